@@ -57,7 +57,7 @@ export interface StorageFile {
 }
 
 export interface Storage {
-  /** Synchronous writes of this size or larger would block the event loop now; Infinity unless the operating system throttles writes. */
+  /** Synchronous writes of this size or larger would block the event loop now; Infinity unless a recent write had to wait for the disk. */
   readonly blockingWriteBytes: number;
   /** Returns the file at a path without touching it. */
   file(path: string): StorageFile;

@@ -24,24 +24,24 @@ import { type FileRegion, realTimers, StorageError } from '@skarab/base';
 import type { StorageFile } from '../ports.ts';
 import type { DescriptorCache, DescriptorOwner } from './descriptor-cache.ts';
 import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
-import type { WriteThrottling } from './write-throttling.ts';
+import type { WriteStalls } from './write-stalls.ts';
 
 /** The number of buffers that one gathered write accepts on every platform. */
 const MAX_GATHERED = 1024;
 
 export class DiskFile implements StorageFile, DescriptorOwner {
   readonly #cache: DescriptorCache;
-  readonly #throttling: WriteThrottling;
+  readonly #stalls: WriteStalls;
   #path: string;
   #fd = -1;
   #retainCount = 0;
   /** True if `close` was called while the file was retained: the last release closes the descriptor. */
   #isClosing = false;
 
-  constructor(path: string, cache: DescriptorCache, throttling: WriteThrottling) {
+  constructor(path: string, cache: DescriptorCache, stalls: WriteStalls) {
     this.#path = path;
     this.#cache = cache;
-    this.#throttling = throttling;
+    this.#stalls = stalls;
   }
 
   get path(): string {
@@ -69,7 +69,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
     } catch (cause) {
       throw toStorageError('write to', this.#path, cause);
     }
-    this.#throttling.onWritten(startMs, false);
+    this.#stalls.onWritten(startMs, realTimers.monotonicNow(), false);
   }
 
   async writeAsync(chunks: readonly Uint8Array[], position: number): Promise<void> {
@@ -80,7 +80,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
       for (const part of gathered(chunks)) {
         const startMs = realTimers.monotonicNow();
         at += await writeGatheredAsync(this.#fd, part, at);
-        this.#throttling.onWritten(startMs, true);
+        this.#stalls.onWritten(startMs, realTimers.monotonicNow(), true);
       }
     } catch (cause) {
       throw toStorageError('write to', this.#path, cause);

@@ -29,7 +29,7 @@ import { DescriptorCache } from './descriptor-cache.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { DiskFile, syncDescriptor } from './disk-file.ts';
 import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
-import { WriteThrottling } from './write-throttling.ts';
+import { WriteStalls } from './write-stalls.ts';
 
 export interface DiskStorageOptions {
   /** Maximum number of open descriptors, not counting those of retained files; default 2,048. */
@@ -38,7 +38,7 @@ export interface DiskStorageOptions {
 
 export class DiskStorage implements Storage {
   readonly #descriptors: DescriptorCache;
-  readonly #throttling = new WriteThrottling();
+  readonly #stalls = new WriteStalls();
 
   constructor(options: DiskStorageOptions = {}) {
     this.#descriptors = new DescriptorCache(options.maxOpenFiles ?? 2048);
@@ -49,11 +49,11 @@ export class DiskStorage implements Storage {
   }
 
   get blockingWriteBytes(): number {
-    return this.#throttling.blockingWriteBytes;
+    return this.#stalls.blockingWriteBytes(realTimers.monotonicNow());
   }
 
   file(path: string): StorageFile {
-    return new DiskFile(path, this.#descriptors, this.#throttling);
+    return new DiskFile(path, this.#descriptors, this.#stalls);
   }
 
   status(path: string): FileStatus | null {

@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { WriteStalls } from './write-stalls.ts';
+
+const FULL_BATCH_BYTES = 15_000;
+const SMALL_BATCH_BYTES = 1100;
+
+test('expects no write to block while all are fast', () => {
+  const stalls = new WriteStalls();
+  stalls.onWritten(0, 9, false);
+  stalls.onWritten(10, 34, true);
+  assert.equal(stalls.blockingWriteBytes(35), Number.POSITIVE_INFINITY);
+});
+
+test('expects a full batch of the default size to block after a stall, but not a small one', () => {
+  const stalls = new WriteStalls();
+  stalls.onWritten(0, 10, false);
+  assert.ok(stalls.blockingWriteBytes(11) <= FULL_BATCH_BYTES);
+  assert.ok(stalls.blockingWriteBytes(11) > SMALL_BATCH_BYTES);
+});
+
+test('remembers the longest stall for more than 100 times its length, and then forgets it', () => {
+  const stalls = new WriteStalls();
+  stalls.onWritten(0, 200, false);
+  assert.ok(stalls.blockingWriteBytes(20_200) <= FULL_BATCH_BYTES);
+  assert.equal(stalls.blockingWriteBytes(30_200), Number.POSITIVE_INFINITY);
+});
+
+test('a stall in the thread pool prolongs the memory', () => {
+  const stalls = new WriteStalls();
+  stalls.onWritten(0, 10, false);
+  stalls.onWritten(20_000, 20_025, true);
+  assert.ok(stalls.blockingWriteBytes(50_000) <= FULL_BATCH_BYTES);
+});
