@@ -44,6 +44,8 @@ export interface TransportEvents {
   onBytes(chunk: Buffer, length: number): void;
   /** The write queue is empty again, after it had exceeded the socket's high-water mark. */
   onDrained(): void;
+  /** The peer will send nothing more. The connection stays open until `close`. */
+  onEnded(): void;
   /** The last event, which occurs exactly once; `error` is set if the connection has failed. */
   onClosed(error: Error | undefined): void;
 }

@@ -101,6 +101,7 @@ export class ServerConnection implements PeerConnection {
       onFilled: (length) => this.#onReceived(length),
       onBytes: (chunk, length) => this.#onReceived(length, chunk),
       onDrained: () => this.#pump(),
+      onEnded: () => this.#onEnded(),
       onClosed: (error) => this.#onClosed(error),
     });
   }
@@ -243,9 +244,7 @@ export class ServerConnection implements PeerConnection {
   get #isSaturated(): boolean {
     const { waiting } = this.#requests;
     if (waiting > MAX_WAITING_REQUESTS || this.#writer.isCongested || this.#mute.isOn) return true;
-    // Reading the end of the stream would drop the requests that wait for their turn.
-    if (this.#isYielding) return true;
-    return (waiting > 0 && this.#settings.budget.isUsedUp) || this.#lacksMemory;
+    return this.#isYielding || (waiting > 0 && this.#settings.budget.isUsedUp) || this.#lacksMemory;
   }
 
   #start(request: QueuedRequest<Buffer, ResponseChunks>): void {
@@ -287,6 +286,12 @@ export class ServerConnection implements PeerConnection {
     this.#reading = true;
     this.lastActiveMs = this.#settings.clock.monotonicMs();
     this.#transport.resume();
+  }
+
+  /** Like Kafka, handles the requests that a client has sent before it closed: with acks=0, it does not wait for them. */
+  #onEnded(): void {
+    if (this.#requests.waiting > 0) this.closeWhenIdle();
+    else this.close();
   }
 
   #onClosed(error: Error | undefined): void {

@@ -27,7 +27,7 @@ class TcpTransport extends SocketTransport {
     socket.on('error', (error) => {
       failure = error;
     });
-    socket.on('end', () => socket.destroy());
+    socket.on('end', () => events.onEnded());
     socket.on('close', () => events.onClosed(failure));
     socket.read(0);
   }
@@ -52,7 +52,7 @@ function takeOver(
   inner._handle = null;
   const options = {
     handle,
-    allowHalfOpen: false,
+    allowHalfOpen: true,
     onread: {
       buffer: () => events.space()?.subarray(0, MAX_BURST_BYTES) ?? sharedReceiveBuffer,
       callback: (length: number, chunk: Uint8Array) => {

@@ -87,7 +87,8 @@ export class TlsTransport extends SocketTransport {
     secured.on('error', (error) => {
       this.#failure = error;
     });
-    secured.on('end', () => this.close());
+    secured.allowHalfOpen = true;
+    secured.on('end', () => events.onEnded());
   }
 
   override close(error?: Error): void {

@@ -75,6 +75,7 @@ export class ClientTransport implements Transport {
         this.#toBroker.send(length, () => events.onBytes(bytes, length));
       },
       onDrained: () => events.onDrained(),
+      onEnded: () => this.#toBroker.send(0, () => events.onEnded()),
       onClosed: (error) => {
         this.#end = () => {
           if (isEnded) return;

@@ -1,0 +1,59 @@
+/** A client may close its connection without waiting for responses, as one with acks=0 does. Kafka handles all that it has sent before. */
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import type { Socket } from 'node:net';
+import { type TestContext, test } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
+import type { FrameHandler } from '@skarab/network';
+import { CertificateAuthority } from '@skarab/network/testing';
+import { bindListener, openSecureSocket, openSocket, secureTransport } from './test-listener.ts';
+
+/** More than enough for the end of the stream to arrive over loopback. */
+const TURNS = 20;
+const authority = new CertificateAuthority('authority of the test');
+const requestOf = (number: number): Buffer => Buffer.from([0, 0, 0, 1, number]);
+
+/** Responds to request 0 only when the test says so. */
+class Handler implements FrameHandler {
+  readonly seen: number[] = [];
+  readonly closed = Promise.withResolvers<void>();
+  readonly first = Promise.withResolvers<() => void>();
+  overlaps = (): boolean => false;
+  onClosed = (): void => this.closed.resolve();
+  handle: FrameHandler['handle'] = (_connection, [number], respond) => {
+    this.seen.push(number!);
+    if (number === 0) this.first.resolve(() => respond(null));
+    else respond(null);
+  };
+}
+
+async function connect(t: TestContext, handler: FrameHandler, isSecure: boolean): Promise<Socket> {
+  const listener = await bindListener(handler, isSecure ? { transport: secureTransport(authority.issue('b')) } : {});
+  listener.open();
+  t.after(() => listener.stop(0));
+  return isSecure ? openSecureSocket(listener, { ca: authority.cert }) : openSocket(listener);
+}
+
+for (const [protocol, isSecure] of [
+  ['TCP', false],
+  ['TLS', true],
+] as const) {
+  test(`handles the requests that wait behind a slow one after the client has closed, over ${protocol}`, async (t) => {
+    const handler = new Handler();
+    const socket = await connect(t, handler, isSecure);
+    await once(socket.end(Buffer.concat([0, 1, 2].map(requestOf))), 'finish');
+    const respond = await handler.first.promise;
+    for (let turn = 0; turn < TURNS; turn++) await nextTurn();
+    respond();
+    await handler.closed.promise;
+    assert.deepEqual(handler.seen, [0, 1, 2]);
+  });
+
+  test(`closes at once if no request waits behind the slow one, over ${protocol}`, async (t) => {
+    const handler = new Handler();
+    const socket = await connect(t, handler, isSecure);
+    socket.end(requestOf(0));
+    await handler.closed.promise;
+    assert.deepEqual(handler.seen, [0]);
+  });
+}
