@@ -4,7 +4,7 @@
  * Source: org.apache.kafka.common.record.internal.MemoryRecordsBuilder.
  */
 import { Buffer } from 'node:buffer';
-import { assert, writeInt16, writeInt32, writeInt64 } from '@skarab/base';
+import { AssertionError, writeInt16, writeInt32, writeInt64 } from '@skarab/base';
 import * as layout from './batch-layout.ts';
 import { compress } from './codec/codec.ts';
 import { type CompressionType, compressionTypeId } from './compression-type.ts';
@@ -96,7 +96,9 @@ export class BatchBuilder {
   /** Appends a record. Its offset, if given, must be greater than the previous one. */
   append(record: TextRecord): void {
     const offset = record.offset ?? this.nextOffset;
-    assert(offset >= this.nextOffset, `offset ${offset} is out of order after ${this.nextOffset - 1}`);
+    // Not `assert`, whose message would be built for every record.
+    if (offset < this.nextOffset)
+      throw new AssertionError(`offset ${offset} is out of order after ${this.nextOffset - 1}`);
     this.baseTimestamp ??= record.timestamp;
     // Near the end of the buffer, the exact size saves growing it.
     if (this.buffer.length - this.position < maxRecordSize(record)) this.reserve(this.sizeOf(record) + WRITE_MARGIN);
@@ -109,10 +111,9 @@ export class BatchBuilder {
 
   /** Returns the finished batch. `producer` sets the producer state if it is known only now. The builder must not be used afterwards. */
   build(producer: ProducerState = {}): Uint8Array {
-    this.options = { ...this.options, ...producer };
     const compression = this.options.compression ?? 'none';
     const bytes = compression === 'none' || this.count === 0 ? this.plain() : this.packed(compression);
-    this.writeHeader(bytes, this.count === 0 ? 'none' : compression);
+    this.writeHeader(bytes, this.count === 0 ? 'none' : compression, producer);
     return bytes;
   }
 
@@ -134,8 +135,8 @@ export class BatchBuilder {
     return bytes;
   }
 
-  private attributes(compression: CompressionType): number {
-    const { logAppendTimeMs, isTransactional, isControlBatch, deleteHorizonMs } = this.options;
+  private attributes(compression: CompressionType, isTransactional = this.options.isTransactional): number {
+    const { logAppendTimeMs, isControlBatch, deleteHorizonMs } = this.options;
     return (
       compressionTypeId(compression) |
       (logAppendTimeMs === undefined ? 0 : layout.LOG_APPEND_TIME_FLAG) |
@@ -151,20 +152,24 @@ export class BatchBuilder {
     return this.count === 0 ? (maxTimestamp ?? layout.NO_TIMESTAMP) : this.maxRecordTimestamp;
   }
 
-  private writeHeader(bytes: Uint8Array, compression: CompressionType): void {
+  private writeHeader(bytes: Uint8Array, compression: CompressionType, producer: ProducerState): void {
     const { options } = this;
     const lastOffset = options.lastOffset ?? this.nextOffset - 1;
     writeInt64(bytes, layout.BASE_OFFSET, this.baseOffset);
     writeInt32(bytes, layout.LENGTH, bytes.length - layout.LOG_OVERHEAD);
     writeInt32(bytes, layout.PARTITION_LEADER_EPOCH, options.partitionLeaderEpoch ?? layout.NO_PARTITION_LEADER_EPOCH);
     bytes[layout.MAGIC] = layout.MAGIC_V2;
-    writeInt16(bytes, layout.ATTRIBUTES, this.attributes(compression));
+    writeInt16(bytes, layout.ATTRIBUTES, this.attributes(compression, producer.isTransactional));
     writeInt32(bytes, layout.LAST_OFFSET_DELTA, lastOffset - this.baseOffset);
     writeInt64(bytes, layout.BASE_TIMESTAMP, this.baseTimestamp ?? layout.NO_TIMESTAMP);
     writeInt64(bytes, layout.MAX_TIMESTAMP, this.maxTimestamp());
-    writeInt64(bytes, layout.PRODUCER_ID, options.producerId ?? layout.NO_PRODUCER_ID);
-    writeInt16(bytes, layout.PRODUCER_EPOCH, options.producerEpoch ?? layout.NO_PRODUCER_EPOCH);
-    writeInt32(bytes, layout.BASE_SEQUENCE, options.baseSequence ?? layout.NO_SEQUENCE);
+    writeInt64(bytes, layout.PRODUCER_ID, producer.producerId ?? options.producerId ?? layout.NO_PRODUCER_ID);
+    writeInt16(
+      bytes,
+      layout.PRODUCER_EPOCH,
+      producer.producerEpoch ?? options.producerEpoch ?? layout.NO_PRODUCER_EPOCH,
+    );
+    writeInt32(bytes, layout.BASE_SEQUENCE, producer.baseSequence ?? options.baseSequence ?? layout.NO_SEQUENCE);
     writeInt32(bytes, layout.RECORD_COUNT, this.count);
     writeInt32(bytes, layout.CRC, crc32c(bytes, layout.ATTRIBUTES));
   }

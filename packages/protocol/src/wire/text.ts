@@ -5,7 +5,7 @@
  * nor allocated again. The cache has a fixed size, and a new value replaces the one with the same slot.
  */
 import type { Buffer } from 'node:buffer';
-import { assert, type Uuid, ZERO_UUID } from '@skarab/base';
+import { AssertionError, type Uuid, ZERO_UUID } from '@skarab/base';
 import type { Memory } from './memory.ts';
 
 const SLOTS = 1024;
@@ -96,5 +96,5 @@ export function writeUuid(uuid: Uuid, bytes: Buffer, position: number): void {
   const w = SEXTETS[uuid.charCodeAt(20)]!;
   const x = SEXTETS[uuid.charCodeAt(21)]!;
   bytes[at] = (w << 2) | (x >> 4);
-  assert((seen | w | x) < 64, `not a uuid: ${uuid}`);
+  if ((seen | w | x) >= 64) throw new AssertionError(`not a uuid: ${uuid}`);
 }
