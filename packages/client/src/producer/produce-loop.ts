@@ -23,6 +23,8 @@ export interface ProduceLoopEvents {
   needsIdentity(): void;
   /** `error` is undefined if new metadata has arrived. */
   onMetadata(error: KafkaError | undefined): void;
+  /** Called after the batches of a response were settled. Records that callers write next join the step that follows. */
+  onResponded(): void;
   onStepped(): void;
 }
 
@@ -83,7 +85,7 @@ export class ProduceLoop {
   #run(): void {
     const nowMs = this.#context.clock.monotonicMs();
     const heldUntilMs = this.#events.beforeStep(nowMs);
-    const { calls, wakeAtMs, needsMetadata, needsIdentity } = this.#sender.step(nowMs);
+    const { calls, wakeAtMs, hasMore, needsMetadata, needsIdentity } = this.#sender.step(nowMs);
     for (const call of calls) {
       this.#telemetry.onSending(call, nowMs);
       void this.#send(call);
@@ -92,8 +94,7 @@ export class ProduceLoop {
     if (needsIdentity) this.#events.needsIdentity();
     this.#settle();
     this.#events.onStepped();
-    // A broker may accept more requests.
-    if (calls.length > 0) this.schedule();
+    if (hasMore) this.schedule();
     this.#arm(Math.min(wakeAtMs, heldUntilMs), nowMs);
   }
 
@@ -120,6 +121,7 @@ export class ProduceLoop {
       this.#sender.onResponse(call, response, clock.monotonicMs());
     }
     this.#settle();
+    this.#events.onResponded();
     this.schedule();
   }
 

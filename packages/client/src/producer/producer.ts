@@ -60,13 +60,14 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     this.#config = config;
     this.#sender = new Sender(config.sender, context.cluster.metadata, context.random);
     this.#intake = new RecordIntake(config.intake, context, this.#sender, () => this.#loop.schedule());
-    const telemetry = new ProducerTelemetry(context, config.intake.bufferMemory, () => this.#buffered);
+    const telemetry = new ProducerTelemetry(context, config.intake.bufferMemory, () => this.#buffered());
     this.#loop = new ProduceLoop(context, this.#sender, telemetry, {
       beforeStep: (nowMs) => this.#intake.advance(nowMs),
-      isBusy: () => this.#buffered > 0 || this.#flushes.length > 0,
+      isBusy: () => this.#buffered() > 0 || this.#flushes.length > 0,
       onSettled: (settled) => this.#onSettled(settled),
       needsIdentity: () => void this.#identify(),
       onMetadata: (error) => this.#intake.onMetadata(error),
+      onResponded: () => this.#endFlushes(),
       onStepped: () => this.#onStepped(),
     });
     this.#fullAtBytes = this.#roomAfter(0);
@@ -101,15 +102,15 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   write(record: ProducerRecord<Key, Value>): boolean;
   write<K, V>(record: TopicRecord<K, V>): boolean;
   write(record: ProducerRecord<Key, Value> | TopicRecord<unknown, unknown>): boolean {
-    if (this.#buffered >= this.#config.intake.bufferMemory)
+    if (this.#buffered() >= this.#config.intake.bufferMemory)
       throw new ClientError('BUFFER_FULL', 'bufferMemory is full: await drained() when write() returns false');
     this.#add(this.#context.tracing?.write(record) ?? record, undefined);
-    return this.#buffered < this.#fullAtBytes;
+    return this.#buffered() < this.#fullAtBytes;
   }
 
   /** Resolves when there is room for more records, or the producer is closed. */
   drained(): Promise<void> {
-    if (this.#buffered < this.#fullAtBytes || this.#isClosed) return Promise.resolve();
+    if (this.#buffered() < this.#fullAtBytes || this.#isClosed) return Promise.resolve();
     return new Promise((resolve) => this.#drains.push(resolve));
   }
 
@@ -207,7 +208,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     return this.close();
   }
 
-  get #buffered(): number {
+  #buffered(): number {
     return this.#intake.bufferedBytes + this.#intake.waitingBytes;
   }
 
@@ -251,9 +252,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /** Resolves when all records so far have their outcome. Errors: StateError if the producer is closed before. */
-  async #settled(): Promise<void> {
-    this.#checkOpen();
-    await new Promise<void>((resolve, reject) => {
+  #settled(): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#checkOpen();
       this.#flushes.push({ ticket: this.#intake.lastTicket, order: undefined, resolve, reject });
       this.#sender.isFlushing = true;
       this.#loop.schedule();
@@ -272,12 +273,13 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     this.#turn = undefined;
     this.#transactions?.onStepped();
     if (this.#intake.needsMetadata) this.#loop.refreshMetadata();
-    this.#fullAtBytes = this.#roomAfter(this.#buffered);
-    if (this.#buffered < this.#fullAtBytes) for (const resolve of this.#drains.splice(0)) resolve();
-    if (this.#flushes.length > 0) this.#endFlushes();
+    this.#fullAtBytes = this.#roomAfter(this.#buffered());
+    if (this.#buffered() < this.#fullAtBytes) for (const resolve of this.#drains.splice(0)) resolve();
+    this.#endFlushes();
   }
 
   #endFlushes(): void {
+    if (this.#flushes.length === 0) return;
     const intake = this.#intake;
     this.#flushes = this.#flushes.filter((flush) => {
       if (intake.isWaitingUpTo(flush.ticket)) return true;

@@ -173,7 +173,7 @@ export class RecordIntake {
     const allHeaders = withHeadersOf(valueField, withHeadersOf(keyField, headers));
     const size = this.#checkedSize(record.topic, sizeOf(key, value, allHeaders));
     const entry = { partition, key, value, headers: allHeaders, size, timestamp, delivery };
-    if (topic.waiting.length === 0 && hasPartition(topic.queues, entry) && !this.#isFull) {
+    if (topic.waiting.length === 0 && hasPartition(topic.queues, entry) && !this.#isFull()) {
       this.#append(topic, entry, nowMs);
       return;
     }
@@ -190,7 +190,7 @@ export class RecordIntake {
       let taken = 0;
       for (const next of waiting) {
         next.error ??= this.#obstacleOf(queues, next, nowMs);
-        const canAppend = next.isSerialized && hasPartition(queues, next.entry) && !this.#isFull;
+        const canAppend = next.isSerialized && hasPartition(queues, next.entry) && !this.#isFull();
         const mustWait = next.error === undefined && !canAppend;
         if (mustWait && (queues.partitions.length === 0 || hasPartition(queues, next.entry))) break;
         taken++;
@@ -235,7 +235,7 @@ export class RecordIntake {
     this.waitingBytes = 0;
   }
 
-  get #isFull(): boolean {
+  #isFull(): boolean {
     return this.bufferedBytes >= this.#settings.bufferMemory;
   }
 
@@ -264,7 +264,7 @@ export class RecordIntake {
   }
 
   #append({ queues, isAvailable }: TopicIntake, entry: Entry, nowMs: number): void {
-    const { key, value, headers, size, timestamp, delivery } = entry;
+    const { key, size, timestamp, delivery } = entry;
     const partition = entry.partition ?? queues.select(key, size, isAvailable);
     const queue = queues.partitions[partition]!;
     let batch = queue.last;
@@ -277,7 +277,7 @@ export class RecordIntake {
       this.#cluster.useTopic(queues.name);
     }
     this.bufferedBytes -= batch.countedBytes;
-    batch.append({ timestamp, key, value, headers }, delivery);
+    batch.append(entry, delivery);
     this.bufferedBytes += batch.countedBytes;
     delivery?.assign(queues.name, partition, timestamp);
   }

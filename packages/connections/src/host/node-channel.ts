@@ -86,8 +86,10 @@ export class NodeChannel {
   }
 
   /** Sends a request, after connecting if necessary. Errors: TransportError as of `ClientConnection`, or UNKNOWN_ADDRESS; StateError once closed. */
-  async send<Request, Response>(api: Api<Request, Response>, request: Request, timeoutMs?: number): Promise<Response> {
-    return (this.#usable() ?? (await this.#connect())).send(api, request, timeoutMs);
+  send<Request, Response>(api: Api<Request, Response>, request: Request, timeoutMs?: number): Promise<Response> {
+    const sendOver = (connection: ClientConnection): Promise<Response> => connection.send(api, request, timeoutMs);
+    const connection = this.#usable();
+    return connection === undefined ? this.#connect().then(sendOver) : sendOver(connection);
   }
 
   /** Sends a request that has no response. Resolves once the bytes have left this process. Errors: as of `send`. */

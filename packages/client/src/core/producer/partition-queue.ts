@@ -131,10 +131,9 @@ export class PartitionQueue {
 
   /** Removes a batch that has its outcome. */
   remove(batch: ProducerBatch): void {
-    for (const batches of [this.#sent, this.#unsent]) {
-      const index = batches.indexOf(batch);
-      if (index >= 0) batches.splice(index, 1);
-    }
+    const batches = batch.attempts > 0 ? this.#sent : this.#unsent;
+    const index = batches.indexOf(batch);
+    if (index >= 0) batches.splice(index, 1);
   }
 
   /** Replaces a batch that was refused by its parts, which get its sequence numbers. */
@@ -174,7 +173,7 @@ export class PartitionQueue {
       batch.number(NO_IDENTITY, -1);
       return;
     }
-    batch.number({ ...this.#identity, producerEpoch: this.#epoch }, this.#nextSequence);
+    batch.number({ producerId: this.#identity.producerId, producerEpoch: this.#epoch }, this.#nextSequence);
     this.#nextSequence = incrementSequence(this.#nextSequence, batch.recordCount);
   }
 }

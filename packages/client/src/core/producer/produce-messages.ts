@@ -4,7 +4,6 @@
 import { type Uuid, ZERO_UUID } from '@skarab/base';
 import {
   type Api,
-  newTopicProduceData,
   type PartitionProduceResponse,
   type ProduceRequest,
   type ProduceResponse,
@@ -40,7 +39,7 @@ export function buildProduceRequest(
   for (const { queue, batch, leader } of batches) {
     let topic = topics.get(queue.topic);
     if (topic === undefined) {
-      topic = newTopicProduceData({ name: queue.topic, topicId: leader.topicId });
+      topic = { name: queue.topic, topicId: leader.topicId, partitionData: [] };
       topics.set(queue.topic, topic);
       hasIds &&= leader.topicId !== ZERO_UUID;
     }

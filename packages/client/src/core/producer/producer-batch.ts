@@ -28,6 +28,7 @@ export interface BatchLimits {
 
 /** For batches that accept no further records. */
 export const SINGLE: BatchLimits = { fullBytes: 0, maxBytes: 0 };
+const UNNUMBERED = { ...NO_IDENTITY, baseSequence: -1 };
 /** A batch is full with fewer bytes than this left. */
 const MIN_ROOM = 64;
 
@@ -43,7 +44,7 @@ export class ProducerBatch {
   readonly #limits: BatchLimits;
   #builder: BatchBuilder | undefined;
   #bytes: Uint8Array | undefined;
-  #state = { ...NO_IDENTITY, baseSequence: -1 };
+  #state = UNNUMBERED;
   #recordCount = 0;
   /** Memory of the records, until the batch has an outcome. */
   sizeInBytes = 0;

@@ -410,6 +410,37 @@ test('incomplete batches wait only while a request is in flight', () => {
   assert.equal(strict.step().length, 0);
 });
 
+test('asks for another step only if it has left batches behind', () => {
+  const bench = new Bench(2, { maxRequestSize: 100 });
+  bench.introduce();
+  const step = (): unknown => {
+    const { calls, hasMore } = bench.sender.step(bench.nowMs);
+    return [calls.flatMap(({ batches }) => batches.map(({ batch }) => valuesOf(batch)[0])).join(), hasMore];
+  };
+  bench.sender.isFlushing = true;
+  bench.write('a');
+  bench.write('b');
+  assert.deepEqual(
+    [step(), step()],
+    [
+      ['a', true],
+      ['b', false],
+    ],
+  );
+  // A request has room for one batch, and partitions take turns.
+  bench.write('c');
+  bench.write('d');
+  bench.write('e', 1);
+  assert.deepEqual(
+    [step(), step(), step()],
+    [
+      ['c', true],
+      ['e', true],
+      ['d', false],
+    ],
+  );
+});
+
 test('random losses, refusals and moves: acknowledged records exactly once and in order', () => {
   const seeds =
     process.env['SEED'] === undefined ? Array.from({ length: 60 }, (_, i) => i) : [Number(process.env['SEED'])];

@@ -64,6 +64,8 @@ export interface Step {
   readonly calls: readonly ProduceCall[];
   /** When to call `step` again; Infinity if only a change can help. */
   readonly wakeAtMs: number;
+  /** The calls have left batches behind, which another step may send at once. */
+  readonly hasMore: boolean;
   /** Batches wait for the leader of their partition. */
   readonly needsMetadata: boolean;
   /** Batches wait for a producer ID. */
@@ -106,6 +108,7 @@ export class Sender {
   /** Results of the current step. */
   #wakeAtMs = Number.POSITIVE_INFINITY;
   #needsMetadata = false;
+  #hasMore = false;
 
   constructor(settings: SenderSettings, metadata: ClusterMetadata, random: Random) {
     this.#settings = settings;
@@ -134,6 +137,7 @@ export class Sender {
   step(nowMs: number): Step {
     this.#wakeAtMs = Number.POSITIVE_INFINITY;
     this.#needsMetadata = false;
+    this.#hasMore = false;
     for (const queue of this.#active) {
       this.#expire(queue, nowMs);
       if (queue.size === 0) this.#active.delete(queue);
@@ -146,7 +150,8 @@ export class Sender {
       broker.isDue = false;
     }
     const needsIdentity = this.identity === undefined && this.#active.size > 0;
-    return { calls, wakeAtMs: this.#wakeAtMs, needsMetadata: this.#needsMetadata, needsIdentity };
+    const hasMore = this.#hasMore;
+    return { calls, wakeAtMs: this.#wakeAtMs, hasMore, needsMetadata: this.#needsMetadata, needsIdentity };
   }
 
   onResponse(call: ProduceCall, response: ProduceResponse, nowMs: number): void {
@@ -258,14 +263,22 @@ export class Sender {
       queue.begin(batch, this.identity!);
       batch.leader = leader;
       batches.push(sent);
-      // Behind the others, so that all partitions get their turn in requests that are full.
-      this.#active.delete(queue);
-      this.#active.add(queue);
+      this.#hasMore ||= queue.next(this.identity!) !== undefined;
     }
+    if (batches.length < broker.ready.length) this.#onRequestFull(batches);
     broker.requestsInFlight++;
     const { usesTransactionV2 } = this;
     const build = (): ProduceMessage => buildProduceRequest(batches, this.#settings, usesTransactionV2);
     return { nodeId: broker.nodeId, batches, build };
+  }
+
+  /** Moves the partitions of a request behind the others, so that all get their turn. */
+  #onRequestFull(batches: readonly SentBatch[]): void {
+    this.#hasMore = true;
+    for (const { queue } of batches) {
+      this.#active.delete(queue);
+      this.#active.add(queue);
+    }
   }
 
   #endRequest({ nodeId, batches }: ProduceCall): Broker {
@@ -348,8 +361,11 @@ export class Sender {
   ): void {
     if (batch.isSettled) return;
     batch.isSettled = true;
-    const place = queue.partition < 0 ? queue.topic : `${queue.topic}-${queue.partition}`;
-    const error = cause && clientError(`cannot write to ${place}`, cause);
+    const error = cause && clientError(`cannot write to ${placeOf(queue)}`, cause);
     this.settled.push({ queue, batch, error, recordErrors, baseOffset, logAppendTimeMs });
   }
+}
+
+function placeOf({ topic, partition }: PartitionQueue): string {
+  return partition < 0 ? topic : `${topic}-${partition}`;
 }

@@ -63,6 +63,7 @@ export class TopicQueues {
   }
 
   #choose(isAvailable: (partition: number) => boolean): number {
+    if (this.partitions.length === 1) return 0;
     const available = this.partitions.filter(({ partition }) => isAvailable(partition));
     const candidates = available.length > 0 ? available : this.partitions;
     if (!this.#settings.adaptivePartitioning) return candidates[this.#random.int(candidates.length)]!.partition;
