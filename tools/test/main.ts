@@ -91,6 +91,8 @@ process.env['SKARAB_OVERWRITE_RELEASED'] ??= '1';
 async function runFiles(root: string, files: readonly string[], name: string | undefined): Promise<void> {
   // Tests that measure time allow for the others.
   if (files.length > 1) process.env['SKARAB_TESTS_SHARE_PROCESSORS'] = '1';
+  // Saves each process up to a second of stripping types and compiling.
+  process.env['NODE_COMPILE_CACHE'] ??= join(root, 'node_modules/.cache/compiled-tests');
   let closing: { counts: Counts; durationMs: number } | undefined;
   let failures = 0;
   const events = run({
