@@ -1,6 +1,7 @@
 /** The admin client and that of kafkajs against one broker. */
 
-import { testOnBoth } from '../../../tools/client-tests/both-brokers.ts';
+import assert from 'node:assert/strict';
+import { testOnBoth, testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
 import { untilPartitions } from '../../../tools/client-tests/topics.ts';
 import { compare, openLibrary, ours } from './libraries.ts';
 
@@ -75,4 +76,25 @@ testOnBoth('creates, changes, describes and deletes topics', (broker) =>
     await admin.disconnect();
     return results;
   }),
+);
+
+testWithFaults(
+  'looks up the end before the time, so that no message is written between the results',
+  async (broker) => {
+    const topic = 'end-before-time';
+    await broker.createTopic({ topic, partitions: 1 });
+    const asked = new Set<bigint>();
+    broker.faults.dropConnection('ListOffsets', {
+      when: ({ topics }) => {
+        if (topics[0]?.name === topic) asked.add(topics[0].partitions[0]!.timestamp);
+        return false;
+      },
+    });
+    const admin = openLibrary(ours, broker).admin();
+    await admin.connect();
+    const offsets = await admin.fetchTopicOffsetsByTimestamp(topic, 1000);
+    await admin.disconnect();
+    assert.deepEqual(offsets, [{ partition: 0, offset: '0' }]);
+    assert.deepEqual([...asked], [-1n, 1000n]);
+  },
 );
