@@ -5,6 +5,8 @@ export interface Caller {
   readonly principal: Principal;
   /** With which a service can act at the broker on behalf of the caller. They are secret. */
   readonly credentials?: CallerCredentials;
+  /** Of its token. A service ends the streams of the caller at this time. */
+  readonly expiresAtMs?: number;
 }
 
 export type CallerCredentials =

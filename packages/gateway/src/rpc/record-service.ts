@@ -11,6 +11,7 @@ import type { StreamRecord } from '../events/streams/stream-record.ts';
 import { PartitionCheck } from '../rest-proxy/partition-check.ts';
 import type { FeatureContext } from '../server/gateway-context.ts';
 import { OrderedResults, type StartedWork } from '../server/ordered-results.ts';
+import { untilAborted, untilExpired, untilStopped } from '../server/stream-ends.ts';
 import { callerIn } from './caller-value.ts';
 import type {
   NewRecord,
@@ -40,19 +41,23 @@ export function recordService(context: FeatureContext, stopping: AbortSignal): S
       return untilAborted(written, signal);
     },
 
-    produceStream: (requests, { values }) =>
-      new OrderedResults(untilStopped(requests, stopping), (request) => startWrite(context, callerIn(values), request)),
+    produceStream: (requests, { values }) => {
+      const caller = callerIn(values);
+      const allowed = untilExpired(untilStopped(requests, stopping), caller, context.clock);
+      return new OrderedResults(allowed, (request) => startWrite(context, caller, request));
+    },
 
     async *subscribe({ topic, start }, { values, signal }) {
       const end = AbortSignal.any([signal, stopping]);
-      const { cursor, close } = await context.streams.open(callerIn(values), topic, placeOf(start));
+      const caller = callerIn(values);
+      const { cursor, close } = await context.streams.open(caller, topic, placeOf(start));
       end.addEventListener('abort', close, { once: true });
       try {
         yield { cursor: cursor.id };
-        while (!end.aborted) {
+        for await (const taken of untilExpired(cursor.batches(end), caller, context.clock)) {
           let records: StreamRecord[] = [];
           let size = 0;
-          for (const record of await cursor.take()) {
+          for (const record of taken) {
             if (size > 0 && size + record.size > RESPONSE_BYTES) {
               yield { records: records.map(({ record }) => recordMessage(record)), cursor: cursor.id };
               [records, size] = [[], 0];
@@ -156,28 +161,5 @@ function placeOf(start: SubscribeRequest['start']): string {
       return start.value ? 'earliest' : 'latest';
     default:
       return 'latest';
-  }
-}
-
-/** Settles as `promise` does, unless the signal aborts before. Errors: the reason of the signal. */
-async function untilAborted<Result>(promise: Promise<Result>, signal: AbortSignal): Promise<Result> {
-  const { promise: aborted, reject } = Promise.withResolvers<never>();
-  const onAbort = (): void => reject(signal.reason);
-  if (signal.aborted) onAbort();
-  signal.addEventListener('abort', onAbort, { once: true });
-  try {
-    return await Promise.race([promise, aborted]);
-  } finally {
-    signal.removeEventListener('abort', onAbort);
-  }
-}
-
-/** Errors: the reason of `stopping`, after the items so far. */
-async function* untilStopped<Item>(items: AsyncIterable<Item>, stopping: AbortSignal): AsyncGenerator<Item> {
-  const iterator = items[Symbol.asyncIterator]();
-  for (;;) {
-    const next = await untilAborted(iterator.next(), stopping);
-    if (next.done === true) return;
-    yield next.value;
   }
 }

@@ -23,6 +23,7 @@ const CODES: readonly (readonly [RegExp, Code])[] = [
 /** By the status of HTTP. */
 const HTTP_CODES: Readonly<Record<number, Code>> = {
   400: Code.InvalidArgument,
+  401: Code.Unauthenticated,
   403: Code.PermissionDenied,
   404: Code.NotFound,
   409: Code.FailedPrecondition,

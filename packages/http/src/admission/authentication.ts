@@ -143,8 +143,10 @@ function callerWith(login: { readonly username: string; readonly password: strin
 /** Returns undefined for an invalid token. Errors: HttpError 403 if it lacks a scope. */
 async function tokenCaller(check: BearerCheck, token: string): Promise<Caller | undefined> {
   const result = await new Promise<Checked>((resolve) => check(token, resolve));
-  if ('user' in result)
-    return { principal: { type: USER_TYPE, name: result.user }, credentials: { kind: 'token', token } };
+  if ('user' in result) {
+    const { user, expiresAtMs } = result;
+    return { principal: { type: USER_TYPE, name: user }, credentials: { kind: 'token', token }, expiresAtMs };
+  }
   if (result.status === 'invalid_token') return undefined;
   const challenge = `Bearer error="insufficient_scope", scope="${result.scope ?? ''}"`;
   throw new HttpError(403, 'the token lacks a scope', { 'www-authenticate': challenge });

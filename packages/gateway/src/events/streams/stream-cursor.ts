@@ -62,6 +62,11 @@ export class StreamCursor {
     return found;
   }
 
+  /** Yields the results of `take` until the signal aborts. */
+  async *batches(signal: AbortSignal): AsyncGenerator<readonly StreamRecord[]> {
+    while (!signal.aborted) yield await this.take();
+  }
+
   /** Has `take` resolve without records if it waits for some. */
   wake(): void {
     this.#wake?.();

@@ -10,6 +10,7 @@ import { HttpError, type HttpRequest, type HttpResponse, type SocketRoute, type 
 import { restErrorOf } from '../../rest-proxy/kafka-failure.ts';
 import type { Feature, GatewayContext } from '../../server/gateway-context.ts';
 import { kafkaRoute } from '../../server/kafka-route.ts';
+import { untilExpired } from '../../server/stream-ends.ts';
 import { recordToEvent } from '../cloud-event.ts';
 import { recordFilter } from './record-filter.ts';
 import type { StreamRecord } from './stream-record.ts';
@@ -24,13 +25,18 @@ const HEADERS = {
 };
 const RETRY_MS = 1000;
 
+interface CallerStream extends OpenStream {
+  /** Ends when the client leaves, and fails when its token expires. */
+  readonly batches: AsyncIterable<readonly StreamRecord[]>;
+}
+
 export function streamRoutes(context: GatewayContext, streams: TopicStreams): Feature {
-  const open = async ({ caller, params, query, headers, signal }: HttpRequest): Promise<OpenStream> => {
+  const open = async ({ caller, params, query, headers, signal }: HttpRequest): Promise<CallerStream> => {
     const from = headers['last-event-id'] ?? query.get('from') ?? 'latest';
     const stream = await streams.open(caller, params['topic']!, String(from));
     if (signal.aborted) stream.close();
     signal.addEventListener('abort', stream.close, { once: true });
-    return stream;
+    return { ...stream, batches: untilExpired(stream.cursor.batches(signal), caller, context.clock) };
   };
   /** Returns how the request wants its records; undefined for those that it does not want. */
   const renderer = (request: HttpRequest): ((record: StreamRecord) => string | undefined) => {
@@ -49,7 +55,7 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
     async (request): Promise<HttpResponse> => {
       const render = renderer(request);
       if (request.method === 'HEAD') return { status: 200, headers: HEADERS, body: '' };
-      return { status: 200, headers: HEADERS, body: eventsOf(await open(request), render, request.signal) };
+      return { status: 200, headers: HEADERS, body: eventsOf(await open(request), render) };
     },
   );
   const socket: SocketRoute = {
@@ -69,13 +75,12 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
 type Render = (record: StreamRecord) => string | undefined;
 
 /** Yields text for as many records as there are at once. */
-async function* eventsOf(stream: OpenStream, render: Render, signal: AbortSignal): AsyncGenerator<string> {
+async function* eventsOf(stream: CallerStream, render: Render): AsyncGenerator<string> {
   const { cursor } = stream;
   try {
     // An event without data is not dispatched, but its ID is remembered. Source: HTML Standard, 9.2.6.
     yield `retry: ${RETRY_MS}\nid: ${cursor.id}\n\n`;
-    while (!signal.aborted) {
-      const records = await cursor.take();
+    for await (const records of stream.batches) {
       let text = '';
       for (const record of records) {
         cursor.pass(record);
@@ -93,15 +98,15 @@ async function* eventsOf(stream: OpenStream, render: Render, signal: AbortSignal
 }
 
 async function sendAll(
-  stream: OpenStream,
+  stream: CallerStream,
   render: Render,
   signal: AbortSignal,
   channel: WebSocketChannel,
 ): Promise<void> {
   const { cursor } = stream;
   try {
-    while (!signal.aborted)
-      for (const record of await cursor.take()) {
+    for await (const records of stream.batches)
+      for (const record of records) {
         cursor.pass(record);
         const data = render(record);
         if (data !== undefined) await channel.send(`{"id":"${cursor.id}","record":${data}}`);

@@ -4,9 +4,11 @@
  * The status is 200 as soon as the stream is accepted; `error_code` in each line tells what has become of the record.
  */
 import { Buffer } from 'node:buffer';
+import type { Clock } from '@skarab/base';
 import { parseExactJson } from '@skarab/serde';
 import { MAX_JSON_BYTES } from '../../server/json-body.ts';
 import { OrderedResults, type StartedWork } from '../../server/ordered-results.ts';
+import { untilExpired } from '../../server/stream-ends.ts';
 import { checkNames, checkType, countIn, fieldsOf, listIn, required, textIn } from '../body.ts';
 import { restErrorOf } from '../kafka-failure.ts';
 import { PartitionCheck } from '../partition-check.ts';
@@ -19,13 +21,13 @@ import type { V3Call, V3Routes } from './v3-route.ts';
 const FIELDS = ['partition_id', 'headers', 'key', 'value', 'timestamp'];
 const NO_BODY = 'Payload error. Request body is empty. Data is required.';
 
-export function addRecordRoutes(routes: V3Routes, formats: RecordFormats): void {
+export function addRecordRoutes(routes: V3Routes, formats: RecordFormats, clock: Clock): void {
   routes.addRaw('POST', '/clusters/:cluster/topics/:topic/records', 'Writes a stream of records', async (call) => {
     const { request } = call;
     checkType(request);
     if (request.headers['content-length'] === '0') throw new RestError(422, NO_BODY);
     const partitions = new PartitionCheck(call.admin, call.param('topic'));
-    const reports = new OrderedResults(textsOf(request.chunks()), (text) =>
+    const reports = new OrderedResults(untilExpired(textsOf(request.chunks()), request.caller, clock), (text) =>
       startWrite(call, formats, partitions, text),
     );
     return { status: 200, headers: { 'content-type': 'application/json' }, body: linesOf(reports) };
@@ -116,7 +118,6 @@ function timestampIn(text: string | undefined): number | undefined {
 }
 
 function failureReport(error: unknown): object {
-  const { errorCode, message } =
-    (restErrorOf(error, 'v3') as RestError | undefined) ?? new RestError(500, 'Internal Server Error');
-  return { error_code: errorCode, message };
+  const known = restErrorOf(error, 'v3') ?? new RestError(500, 'Internal Server Error');
+  return { error_code: known instanceof RestError ? known.errorCode : known.status, message: known.message };
 }

@@ -19,6 +19,6 @@ export function v3Routes(context: GatewayContext, formats: RecordFormats): Route
   addTopicRoutes(routes);
   addAclRoutes(routes);
   addConsumerGroupRoutes(routes);
-  addRecordRoutes(routes, formats);
+  addRecordRoutes(routes, formats, context.clock);
   return routes.routes;
 }
