@@ -35,3 +35,4 @@ export { holdMemory, ReusedMemory, releaseMemory } from './reused-memory.ts';
 export { systemRandom } from './system-random.ts';
 export { finishInTurns, finishNow, type Turns } from './turns.ts';
 export { isUuid, METADATA_TOPIC_ID, randomUuid, type Uuid, uuidFromBytes, uuidToBytes, ZERO_UUID } from './uuid.ts';
+export { withinTime } from './within-time.ts';

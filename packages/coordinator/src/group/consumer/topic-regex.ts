@@ -4,8 +4,8 @@
  * Source: com.google.re2j.Pattern, as Kafka uses it.
  */
 import { createRequire } from 'node:module';
+import { withinTime } from '@skarab/base';
 import type { RE2JS } from 're2js';
-import { withinTime } from './within-time.ts';
 
 type Re2 = typeof import('re2js');
 

@@ -3,15 +3,17 @@
  *
  * For libraries that cannot pause: V8 interrupts the computation from outside. Its objects may be left in an invalid state and must not be reused.
  */
-import { type Context, createContext, Script } from 'node:vm';
+import type { Context, Script } from 'node:vm';
 
-const script = new Script('run()');
-/** Created on first use, because few nodes need its memory. */
+/** Created on first use, because few processes need their memory. */
+let script: Script | undefined;
 let context: Context | undefined;
 
 /** Returns the result of `run`, or undefined if it takes longer than `maxMs`. Adds about a tenth of a millisecond to the call. */
 export function withinTime<Result>(run: () => Result, maxMs: number): Result | undefined {
-  context ??= createContext({ run: null });
+  const vm = process.getBuiltinModule('node:vm');
+  script ??= new vm.Script('run()');
+  context ??= vm.createContext({ run: null });
   context['run'] = run;
   try {
     return script.runInContext(context, { timeout: maxMs }) as Result;
