@@ -46,8 +46,14 @@ test('says which part of a value does not fit the schema', async () => {
     [{ ...valid, id: 'one' }, /the value\.id is not long/],
     [{ ...valid, note: 'text' }, /the value\.note of a union must be one of null, \{"string": …\}/],
     [{ ...valid, scores: { a: [{ int: 1.5 }] } }, /the value\.scores\.a\[0\] is not int/],
-    [{ ...valid, extra: 1 }, /a field that the schema lacks: extra/],
     [{ id: 1 }, /lacks the field note/],
   ] as const;
   for (const [value, message] of cases) assert.throws(() => write(value), { code: 'SERIALIZATION', message });
+  assert.deepEqual(write({ ...valid, extra: 1 }), write(valid));
+});
+
+test('gives up on a pattern that would block the event loop', async () => {
+  const schema = JSON.stringify({ type: 'string', pattern: '^(a+)+$' });
+  const write = await codec.writer(await registry.register('names-value', { schemaType: 'JSON', schema }));
+  assert.throws(() => write(`${'a'.repeat(100)}!`), { code: 'SERIALIZATION', message: /takes more than/ });
 });

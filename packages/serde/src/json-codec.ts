@@ -4,12 +4,21 @@
  * Avro has the form of its JSON encoding, Protobuf that of its JSON mapping. Long integers keep all digits; see `parseExactJson`.
  */
 import { Buffer } from 'node:buffer';
-import { AvroSchema, JsonSchema, type ParsedSchema, ProtobufSchema, protobufRuntime } from '@skarab/schemas';
+import { withinTime } from '@skarab/base';
+import {
+  AvroSchema,
+  JsonSchema,
+  jsonValueOf,
+  type ParsedSchema,
+  ProtobufSchema,
+  protobufRuntime,
+} from '@skarab/schemas';
 import { avroFromJson, avroToJson, bytesOf } from './core/avro/avro-json.ts';
 import { isBytes } from './core/avro/avro-value.ts';
 import { parseExactJson, parseJsonForProtobuf } from './core/exact-json.ts';
+import { withExactTypes, withShortFloats } from './core/protobuf-json.ts';
 import { idPrefix, readSchemaTag, type SchemaTag } from './core/wire-format.ts';
-import { jsonValidator } from './json-validator.ts';
+import { jsonValidator, type Validator } from './json-validator.ts';
 import { LoadingCache } from './registry/loading-cache.ts';
 import type { RegisteredSchema, SchemaRegistry } from './registry/schema-registry.ts';
 import { SerializationError } from './serialization-error.ts';
@@ -19,6 +28,9 @@ export type JsonWriter = (value: unknown) => Uint8Array;
 
 /** Schemas that a codec keeps in their compiled form. */
 const MAX_PREPARED = 1000;
+/** Keywords of JSON Schema whose time can grow much faster than the value. */
+const SLOW_KEYWORDS = /"(pattern|patternProperties|uniqueItems|\$\w*[rR]ef)":/;
+const MAX_CHECK_MS = 500;
 
 export class JsonCodec {
   readonly #registry: SchemaRegistry;
@@ -71,7 +83,7 @@ async function payloadWriter(schema: ParsedSchema, id: number): Promise<JsonWrit
   }
   if (schema instanceof JsonSchema) {
     const prefix = idPrefix(id);
-    const check = await jsonValidator(schema);
+    const check = await limitedValidator(schema);
     return (value) => {
       const text = JSON.stringify(value);
       // The validator does not know numbers with all their digits.
@@ -84,8 +96,22 @@ async function payloadWriter(schema: ParsedSchema, id: number): Promise<JsonWrit
   const prefix = idPrefix(id, [0]);
   const { fromJson, toBinary } = protobufRuntime();
   return (value) => {
-    const json = parseJsonForProtobuf(JSON.stringify(value)) as Parameters<typeof fromJson>[1];
+    const json = withExactTypes(message, parseJsonForProtobuf(JSON.stringify(value))) as Parameters<typeof fromJson>[1];
     return Buffer.concat([prefix, toBinary(message, fromJson(message, json))]);
+  };
+}
+
+/** The schema and the value may both come from a stranger. A pattern such as `(a+)+$` takes minutes for a short text. */
+async function limitedValidator(schema: JsonSchema): Promise<Validator> {
+  const check = await jsonValidator(schema);
+  if (!SLOW_KEYWORDS.test(JSON.stringify(jsonValueOf(schema.root)))) return check;
+  return (value) => {
+    const run = (): true => {
+      check(value);
+      return true;
+    };
+    if (withinTime(run, MAX_CHECK_MS) === undefined)
+      throw new TypeError(`its check takes more than ${MAX_CHECK_MS} ms`);
   };
 }
 
@@ -97,5 +123,5 @@ function readPayload(schema: ParsedSchema, bytes: Uint8Array, { payloadAt, index
   const protobuf = schema as ProtobufSchema;
   const message = protobuf.message(protobuf.messageName(indexes));
   const { fromBinary, toJson } = protobufRuntime();
-  return toJson(message, fromBinary(message, payload), { alwaysEmitImplicit: true });
+  return withShortFloats(message, toJson(message, fromBinary(message, payload), { alwaysEmitImplicit: true }));
 }

@@ -108,9 +108,8 @@ function write(output: AvroOutput, type: AvroType, value: unknown, path: string)
   }
 }
 
+/** Ignores fields that the schema lacks, as Avro's library for Java does. */
 function writeRecord(output: AvroOutput, type: AvroRecord, value: Fields, path: string): void {
-  const unknown = Object.keys(value).find((key) => !type.fields.some(({ name }) => name === key));
-  if (unknown !== undefined) throw new TypeError(`the value${path} has a field that the schema lacks: ${unknown}`);
   for (const { name, type: fieldType } of type.fields) {
     if (!Object.hasOwn(value, name)) throw new TypeError(`the value${path} lacks the field ${name}`);
     write(output, fieldType, value[name], `${path}.${name}`);

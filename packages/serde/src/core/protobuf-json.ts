@@ -1,0 +1,49 @@
+/** The JSON mapping of Protobuf, where the library for Java does more than the one for JavaScript. */
+import type { DescField, DescMessage } from '@bufbuild/protobuf';
+
+type Convert = (type: number | undefined, value: unknown) => unknown;
+
+/** Source: FieldDescriptorProto.Type in descriptor.proto. */
+const [FLOAT, BOOL, STRING] = [2, 8, 9];
+const MAX_FLOAT_DIGITS = 9;
+
+/** Accepts numbers and flags for strings, and strings for flags. */
+export function withExactTypes(message: DescMessage, json: unknown): unknown {
+  return mapScalars(message, json, (type, value) => {
+    if (type === STRING && (typeof value === 'number' || typeof value === 'boolean')) return String(value);
+    return type === BOOL && (value === 'true' || value === 'false') ? value === 'true' : value;
+  });
+}
+
+/** Returns floats with the fewest digits that identify them: 0.1, not 0.10000000149011612. */
+export function withShortFloats(message: DescMessage, json: unknown): unknown {
+  return mapScalars(message, json, (type, value) => {
+    if (type !== FLOAT || typeof value !== 'number') return value;
+    for (let digits = 1; digits <= MAX_FLOAT_DIGITS; digits++) {
+      const short = Number(value.toPrecision(digits));
+      if (Math.fround(short) === value) return short;
+    }
+    return value;
+  });
+}
+
+function mapScalars(message: DescMessage, json: unknown, convert: Convert): unknown {
+  // These have forms of their own.
+  if (message.typeName.startsWith('google.protobuf.')) return json;
+  return mapValues(json, (value, name) => {
+    const field = message.fields.find((one) => one.jsonName === name || one.name === name);
+    return field === undefined ? value : mapField(field, value, convert);
+  });
+}
+
+function mapField(field: DescField, value: unknown, convert: Convert): unknown {
+  const one = (item: unknown): unknown =>
+    field.message === undefined ? convert(field.scalar, item) : mapScalars(field.message, item, convert);
+  if (field.fieldKind === 'list') return Array.isArray(value) ? value.map(one) : value;
+  return field.fieldKind === 'map' ? mapValues(value, one) : one(value);
+}
+
+function mapValues(json: unknown, map: (value: unknown, name: string) => unknown): unknown {
+  if (typeof json !== 'object' || json === null || Array.isArray(json)) return json;
+  return Object.fromEntries(Object.entries(json).map(([name, value]) => [name, map(value, name)]));
+}
