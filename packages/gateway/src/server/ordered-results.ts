@@ -3,7 +3,10 @@
  *
  * Reading pauses while too many results are pending, so that a client that takes none costs bounded memory.
  */
+import { systemClock } from '@skarab/base';
 
+/** How long items that have arrived already may block the event loop. */
+const TURN_MS = 5;
 /** Of items without a result. */
 const MAX_PENDING_BYTES = 4 << 20;
 const MAX_PENDING = 10_000;
@@ -60,13 +63,20 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
   }
 
   async #read(): Promise<void> {
+    let busyMs = 0;
     try {
       for await (const item of this.#items) {
         if (this.#isEnded) return;
+        const startMs = systemClock.monotonicMs();
         const work = await this.#start(item);
         this.#pending.push(work);
         this.#pendingBytes += work.size;
         this.#notify();
+        busyMs += systemClock.monotonicMs() - startMs;
+        if (busyMs > TURN_MS) {
+          busyMs = 0;
+          await new Promise<void>((resolve) => systemClock.soon(resolve));
+        }
         while (!this.#isEnded && (this.#pendingBytes > MAX_PENDING_BYTES || this.#pending.length > MAX_PENDING))
           await this.#changed;
       }
