@@ -102,7 +102,7 @@ test('a caller can write once the gateway may create tokens for it', async () =>
   const write = () => clients.of(knownByName('alice')).producer().send({ topic: 'orders', value: 'x' });
   const failure = await write().then(
     () => undefined,
-    (error: unknown) => restErrorOf(error, 'v3'),
+    (error: unknown) => restErrorOf(error),
   );
   assert.equal(failure?.status, 403);
   assert.match(failure.message, /may not act for User:alice/);

@@ -1,6 +1,6 @@
 /** Compares requests and responses with the gateway's own description of its API, so that the description is true. */
 import assert from 'node:assert/strict';
-import { Ajv2020 } from 'ajv/dist/2020.js';
+import { Ajv2020, type ValidateFunction } from 'ajv/dist/2020.js';
 
 /** A request that was made, and its response. */
 export interface Made {
@@ -39,6 +39,7 @@ export async function compareWithDescription(made: Made): Promise<void> {
 class DescribedApi {
   readonly #description: Description;
   readonly #ajv: Ajv2020;
+  readonly #validators = new Map<object, ValidateFunction>();
 
   static async read(origin: string): Promise<DescribedApi> {
     return new DescribedApi((await (await fetch(`${origin}/openapi.json`)).json()) as Description);
@@ -82,11 +83,14 @@ class DescribedApi {
     if (all.length === 0) assert.equal(text, '', what);
     const [type, { schema }] = all.find(([name]) => name === contentType) ?? all[0] ?? ['', { schema: {} }];
     if (!type.endsWith('json')) return;
-    const validate = this.#ajv.compile(
-      JSON.parse(JSON.stringify(schema), (name, value) => (name === '$ref' ? `api:${value}` : value)),
-    );
+    const validate =
+      this.#validators.get(schema) ??
+      this.#ajv.compile(
+        JSON.parse(JSON.stringify(schema), (name, value) => (name === '$ref' ? `api:${value}` : value)),
+      );
+    this.#validators.set(schema, validate);
     // Streams have one value on each line.
-    const values = isJson(text) ? [text] : text.trimEnd().split('\n');
+    const values = isJson(text) ? [text] : text.split('\n').filter((line) => line !== '');
     for (const value of values)
       assert.ok(validate(JSON.parse(value)), `${what}: ${this.#ajv.errorsText(validate.errors)}\n${value}`);
   }

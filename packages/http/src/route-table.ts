@@ -18,6 +18,8 @@ export interface Route {
   readonly handle: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;
   /** Whether clients need not authenticate. Default: false. */
   readonly isPublic?: boolean;
+  /** Whether the path may end with a slash for other methods than GET. Default: false. */
+  readonly acceptsEndSlash?: boolean;
 }
 
 export interface RouteMatch<Found> {
@@ -28,11 +30,14 @@ export interface RouteMatch<Found> {
 /** The router compares methods too, but it would not tell which others a path has. */
 const ANY_METHOD = 'ALL';
 
-export class RouteTable<Found extends Pick<Route, 'method' | 'path'> = Route> {
+export class RouteTable<Found extends Pick<Route, 'method' | 'path' | 'acceptsEndSlash'> = Route> {
   readonly #router = new TrieRouter<Found>();
 
   constructor(routes: readonly Found[]) {
-    for (const route of routes) this.#router.add(ANY_METHOD, route.path, route);
+    for (const route of routes) {
+      this.#router.add(ANY_METHOD, route.path, route);
+      if (route.acceptsEndSlash === true) this.#router.add(ANY_METHOD, `${route.path}/`, route);
+    }
   }
 
   /** Errors: HttpError 404, 405 with `Allow`, 400 for a path that is badly encoded. */

@@ -51,7 +51,7 @@ export class HttpConnection {
   async exchangePart(part: Buffer): Promise<void> {
     this.#socket.write(part);
     do await this.#more();
-    while (!this.#received.includes('}\n'));
+    while (!this.#received.includes('}\r\n'));
     const response = this.#received;
     this.#received = '';
     if (!response.includes(OK_LINE)) throw new Error(response.slice(0, 500));

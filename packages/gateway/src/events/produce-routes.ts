@@ -84,7 +84,7 @@ function placeOf({ partition, offset, timestamp }: WrittenRecord): WrittenRecord
 }
 
 function failureOf({ reason }: PromiseRejectedResult): object {
-  const { status, message } = restErrorOf(reason, 'v3') ?? new HttpError(500, 'internal error');
+  const { status, message } = restErrorOf(reason) ?? new HttpError(500, 'internal error');
   return { error_code: status, message };
 }
 

@@ -9,7 +9,7 @@
 import { Buffer, isUtf8 } from 'node:buffer';
 import type { ConsumerRecord, HeaderValue } from '@skarab/client';
 import { HttpError } from '@skarab/http';
-import { type Fields, fieldsOf, listIn, textIn } from '../rest-proxy/body.ts';
+import { type Fields, fieldsOf, listIn, textIn } from '../server/json-fields.ts';
 import { mapInTurns } from '../server/map-in-turns.ts';
 import type { RecordToWrite } from './record-to-write.ts';
 

@@ -30,7 +30,10 @@ const inEachFormat = (schema: Schema): Content =>
 
 const place = { topic: TEXT, partition: COUNT };
 const partitions = object({ partitions: listOf(object(place)) });
-const produce: Operation = { request: inEachFormat(ref('RecordsV2')), ...returns(ref('WrittenRecordsV2')) };
+const produce: Operation = {
+  request: inEachFormat(ref('RecordsV2')),
+  responses: { 200: of(ref('WrittenRecordsV2')), 403: of(anyOf(ref('WrittenRecordsV2'), ref('Error'))) },
+};
 
 export const v2Components: Components = {
   TopicV2: object({ name: TEXT, configs: mapOf(orNull(TEXT)), partitions: listOf(ref('PartitionV2')) }),
@@ -51,7 +54,10 @@ export const v2Components: Components = {
       object({
         partition: orNull(COUNT),
         offset: orNull(INTEGER),
-        error_code: describe('1 for a final error, 2 if the client may send the record again', orNull(INTEGER)),
+        error_code: describe(
+          '40301 without permission, 50002 for another final error, 50003 if the client may send the record again',
+          orNull(INTEGER),
+        ),
         error: orNull(TEXT),
       }),
     ),
@@ -60,6 +66,7 @@ export const v2Components: Components = {
   }),
   NewConsumerV2: exactly({
     'name?': TEXT,
+    'id?': describe('An older form of name', TEXT),
     'format?': oneOfTexts(...FORMATS),
     'auto.offset.reset?': TEXT,
     'auto.commit.enable?': anyOf(FLAG, oneOfTexts('true', 'false')),
@@ -73,6 +80,8 @@ export const v2Components: Components = {
 const INSTANCE = '/consumers/{group}/instances/{instance}';
 
 export const v2Operations: Operations = {
+  'GET /': returns(object({})),
+  'POST /': { request: of(object({})), ...returns(object({})) },
   'GET /topics': returns(listOf(TEXT)),
   'GET /topics/{topic}': returns(ref('TopicV2')),
   'POST /topics/{topic}': produce,
@@ -102,7 +111,7 @@ export const v2Operations: Operations = {
   },
   [`POST ${INSTANCE}/offsets`]: {
     request: of(object({ 'offsets?': listOf(object({ ...place, offset: INTEGER, 'metadata?': orNull(TEXT) })) })),
-    responses: { 200: NOTHING },
+    ...returns(describe('Always empty', listOf(ANYTHING))),
   },
   [`GET ${INSTANCE}/offsets`]: {
     request: of(partitions),

@@ -1,6 +1,14 @@
 /** Version 3 of the REST Proxy. */
 import { aclNames } from '@skarab/security';
-import { type Components, jsonOf, type Operation, type Operations, RETURNS_NOTHING, returns } from './operation.ts';
+import {
+  type Components,
+  jsonOf,
+  NOTHING,
+  type Operation,
+  type Operations,
+  RETURNS_NOTHING,
+  returns,
+} from './operation.ts';
 import {
   ANYTHING,
   anyOf,
@@ -11,6 +19,7 @@ import {
   FLAG,
   INTEGER,
   listOf,
+  mapOf,
   object,
   oneOfTexts,
   orNull,
@@ -54,9 +63,10 @@ const KINDS: Readonly<Record<string, Readonly<Record<string, Schema>>>> = {
   KafkaTopic: {
     ...{ topic_name: TEXT, is_internal: FLAG, replication_factor: COUNT, partitions_count: COUNT },
     ...{ partitions: LINK, configs: LINK, partition_reassignments: LINK },
-    'authorized_operations?': listOf(TEXT),
+    authorized_operations: listOf(TEXT),
   },
   KafkaPartition: { ...partition, leader: orNull(LINK), replicas: LINK, reassignment: LINK },
+  KafkaPartitionWithOffsets: { ...partition, earliest_offset: COUNT, latest_offset: COUNT },
   KafkaReplica: { ...partition, broker_id: INTEGER, is_leader: FLAG, is_in_sync: FLAG, broker: LINK },
   KafkaReassignment: {
     ...partition,
@@ -68,7 +78,7 @@ const KINDS: Readonly<Record<string, Readonly<Record<string, Schema>>>> = {
   KafkaAcl: acl,
   KafkaConsumerGroup: {
     ...{ consumer_group_id: TEXT, is_simple: FLAG, partition_assignor: TEXT, state: TEXT },
-    ...{ coordinator: LINK, consumers: LINK, lag_summary: LINK },
+    ...{ type: TEXT, is_mixed_consumer_group: FLAG, coordinator: LINK, consumers: LINK, lag_summary: LINK },
   },
   KafkaConsumer: { consumer_group_id: TEXT, ...member, assignments: LINK },
   KafkaConsumerAssignment: { consumer_group_id: TEXT, consumer_id: TEXT, ...partition, partition: LINK, lag: LINK },
@@ -79,7 +89,7 @@ const KINDS: Readonly<Record<string, Readonly<Record<string, Schema>>>> = {
   KafkaConsumerGroupLagSummary: {
     ...{ consumer_group_id: TEXT, max_lag_consumer_id: TEXT, max_lag_instance_id: orNull(TEXT) },
     ...{ max_lag_client_id: TEXT, max_lag_topic_name: TEXT, max_lag_partition_id: COUNT, max_lag: COUNT },
-    ...{ total_lag: COUNT, max_lag_consumer: orNull(LINK), max_lag_partition: LINK },
+    ...{ total_lag: COUNT, max_lag_consumer: LINK, max_lag_partition: LINK },
   },
 };
 
@@ -91,13 +101,33 @@ const listed = (kind: string): Schema =>
 
 const newField = exactly({
   'type?': oneOfTexts('STRING', 'BINARY', 'JSON', 'AVRO', 'JSONSCHEMA', 'PROTOBUF'),
-  'data?': ANYTHING,
+  data: ANYTHING,
   ...{ 'schema?': TEXT, 'schema_id?': COUNT, 'schema_version?': COUNT, 'subject?': TEXT },
   'subject_name_strategy?': oneOfTexts('TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'),
 });
 const writtenField = object({
-  ...{ type: TEXT, size: COUNT, 'subject?': TEXT, 'schema_id?': COUNT, 'schema_version?': orNull(COUNT) },
+  ...{
+    type: TEXT,
+    size: describe('-1 for null', INTEGER),
+    'subject?': TEXT,
+    'schema_id?': COUNT,
+    'schema_version?': orNull(COUNT),
+  },
 });
+const newRecord = {
+  'partition_id?': orNull(COUNT),
+  'headers?': orNull(listOf(object({ name: TEXT, 'value?': orNull(BASE64) }))),
+  ...{ 'key?': orNull(newField), 'value?': orNull(newField) },
+  'timestamp?': describe('In ISO 8601', orNull(TEXT)),
+};
+const writtenRecord = {
+  cluster_id: TEXT,
+  ...partition,
+  offset: INTEGER,
+  timestamp: TEXT,
+  'key?': writtenField,
+  'value?': writtenField,
+};
 
 export const v3Components: Components = {
   Relationship: object({ related: TEXT }),
@@ -107,21 +137,13 @@ export const v3Components: Components = {
   NewTopic: object({
     topic_name: TEXT,
     ...{ 'partitions_count?': COUNT, 'replication_factor?': COUNT, 'validate_only?': FLAG },
-    'replicas_assignments?': listOf(object({ partition_id: COUNT, broker_ids: listOf(COUNT) })),
+    'replicas_assignments?': describe('The brokers of each partition', mapOf(listOf(COUNT))),
     'configs?': listOf(object({ name: TEXT, value: ref('ConfigValue') })),
   }),
   ConfigValue: { type: ['string', 'number', 'boolean'] },
   NewAcl: object(acl),
-  NewRecordV3: exactly({
-    'partition_id?': orNull(COUNT),
-    'headers?': listOf(object({ name: TEXT, 'value?': orNull(BASE64) })),
-    ...{ 'key?': orNull(newField), 'value?': orNull(newField) },
-    'timestamp?': describe('In ISO 8601', orNull(TEXT)),
-  }),
-  WrittenRecordV3: object({
-    ...{ error_code: { const: 200 }, cluster_id: TEXT, ...partition, offset: INTEGER, timestamp: TEXT },
-    ...{ 'key?': writtenField, 'value?': writtenField },
-  }),
+  NewRecordV3: exactly(newRecord),
+  WrittenRecordV3: object({ error_code: { const: 200 }, ...writtenRecord }),
 };
 
 const one = (kind: string): Operation => returns(ref(kind));
@@ -172,18 +194,22 @@ export const v3Operations: Operations = {
   [`GET ${CLUSTER}/topics/{topic}/partitions/-/reassignment`]: list('KafkaReassignment'),
   [`GET ${CLUSTER}/topics/{topic}/partitions`]: list('KafkaPartition'),
   [`GET ${PARTITION}`]: one('KafkaPartition'),
+  [`GET ${PARTITION}/offset`]: one('KafkaPartitionWithOffsets'),
   [`GET ${PARTITION}/replicas`]: list('KafkaReplica'),
   [`GET ${PARTITION}/replicas/{broker}`]: one('KafkaReplica'),
   [`GET ${PARTITION}/reassignment`]: one('KafkaReassignment'),
-  [`GET ${CLUSTER}/topics`]: list('KafkaTopic'),
-  [`POST ${CLUSTER}/topics`]: { ...takes(ref('NewTopic')), ...returns(ref('KafkaTopic'), 201) },
+  [`GET ${CLUSTER}/topics`]: { query: { includeAuthorizedOperations: FLAG }, ...list('KafkaTopic') },
+  [`POST ${CLUSTER}/topics`]: {
+    ...takes(ref('NewTopic')),
+    responses: { 200: jsonOf(ref('KafkaTopic')), 201: jsonOf(ref('KafkaTopic')) },
+  },
   [`GET ${CLUSTER}/topics/{topic}`]: { query: { include_authorized_operations: FLAG }, ...one('KafkaTopic') },
   [`PATCH ${CLUSTER}/topics/{topic}`]: { ...takes(object({ partitions_count: COUNT })), ...one('KafkaTopic') },
   [`DELETE ${CLUSTER}/topics/{topic}`]: RETURNS_NOTHING,
   [`GET ${CLUSTER}/acls`]: { query: acl, ...list('KafkaAcl') },
-  [`POST ${CLUSTER}/acls`]: { ...takes(ref('NewAcl')), ...returns(object({}), 201) },
+  [`POST ${CLUSTER}/acls`]: { ...takes(ref('NewAcl')), responses: { 201: NOTHING } },
   [`DELETE ${CLUSTER}/acls`]: { query: acl, ...returns(object({ data: listOf(ref('KafkaAcl')) })) },
-  [`POST ${CLUSTER}/acls:batch`]: { ...takes(object({ data: listOf(ref('NewAcl')) })), ...returns(object({}), 201) },
+  [`POST ${CLUSTER}/acls:batch`]: { ...takes(object({ data: listOf(ref('NewAcl')) })), ...RETURNS_NOTHING },
   [`GET ${CLUSTER}/consumer-groups`]: list('KafkaConsumerGroup'),
   [`GET ${GROUP}`]: one('KafkaConsumerGroup'),
   [`GET ${GROUP}/consumers`]: list('KafkaConsumer'),
@@ -196,5 +222,15 @@ export const v3Operations: Operations = {
   [`POST ${CLUSTER}/topics/{topic}/records`]: {
     request: jsonOf(describe('The body may be a stream of such objects', ref('NewRecordV3'))),
     ...returns(describe('A line for each record', anyOf(ref('WrittenRecordV3'), ref('Error')))),
+  },
+  [`POST ${CLUSTER}/topics/{topic}/records:batch`]: {
+    ...takes(exactly({ entries: listOf(exactly({ id: TEXT, ...newRecord })) })),
+    ...returns(
+      object({
+        successes: listOf(object({ id: TEXT, ...writtenRecord })),
+        failures: listOf(object({ id: TEXT, error_code: INTEGER, message: TEXT })),
+      }),
+      207,
+    ),
   },
 };

@@ -8,9 +8,9 @@
  */
 import { HttpError, json, type Route } from '@skarab/http';
 import { StreamRecords } from '../events/streams/stream-record.ts';
-import { listIn } from '../rest-proxy/body.ts';
 import type { Feature, FeatureContext } from '../server/gateway-context.ts';
 import { jsonIn } from '../server/json-body.ts';
+import { listIn } from '../server/json-fields.ts';
 import { kafkaRoute } from '../server/kafka-route.ts';
 import type { LeaseAction } from './leases.ts';
 import { DEFAULT_SECONDS, MAX_RECORDS, MAX_SECONDS } from './queue-limits.ts';

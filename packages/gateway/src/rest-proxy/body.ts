@@ -1,12 +1,16 @@
 /**
  * The JSON body of a request, and checks of its fields. Each check returns undefined for a missing or null value.
- * Errors: RestError 400 for anything but JSON, 415, 422 for a value of a wrong type.
+ * As in Confluent's proxy, numbers and flags may be strings, and the other way round.
+ * Errors: RestError 400 for anything but JSON and for a value of a wrong type, 415, 422 for an unknown field.
  */
 import type { HttpRequest } from '@skarab/http';
 import { jsonIn } from '../server/json-body.ts';
+import { type Fields, isFields } from '../server/json-fields.ts';
 import { RestError } from './rest-error.ts';
 
-export type Fields = Readonly<Record<string, unknown>>;
+export type { Fields };
+
+const MAX_INTEGER = 2 ** 31 - 1;
 
 const JSON_TYPE = /^application\/(json|octet-stream|vnd\.kafka[\w.]*\+json)\s*(;|$)/i;
 
@@ -27,45 +31,58 @@ export async function readBody(request: HttpRequest): Promise<unknown> {
   return bytes.length === 0 ? undefined : jsonIn(bytes);
 }
 
-export function fieldsOf(name: string, value: unknown): Fields {
-  if (typeof value === 'object' && value !== null && !Array.isArray(value)) return value as Fields;
-  throw new RestError(422, `${name} must be an object`);
+/** Refuses fields with other `names`, whose values would be ignored. */
+export function fieldsOf(name: string, value: unknown, names: readonly string[]): Fields {
+  if (!isFields(value)) throw new RestError(400, `${name} must be an object`);
+  const unknown = Object.keys(value).find((field) => !names.includes(field));
+  if (unknown !== undefined) throw new RestError(422, `Unrecognized field: ${unknown}`);
+  return value;
 }
 
-/** Returns the fields. Errors: RestError with the status for a field with another name, whose value would be ignored. */
-export function checkNames(fields: Fields, names: readonly string[], status: 400 | 422): Fields {
-  const unknown = Object.keys(fields).find((name) => !names.includes(name));
-  if (unknown !== undefined) throw new RestError(status, `Unrecognized field: ${unknown}`);
-  return fields;
-}
+export const textIn = check('a string', (value) => (typeof value === 'object' ? undefined : String(value)));
 
-export const textIn = check<string>('a string', (value) => typeof value === 'string');
-
-export const flagIn = check<boolean>('true or false', (value) => typeof value === 'boolean');
-
-/** A whole number that is not negative. */
-export const countIn = check<number>(
-  'a number that is not negative',
-  (value) => Number.isSafeInteger(value) && Number(value) >= 0,
+export const flagIn = check('true or false', (value) =>
+  typeof value !== 'object' && /^(true|false)$/i.test(String(value)) ? /^t/i.test(String(value)) : undefined,
 );
 
-export const listIn = check<readonly unknown[]>('a list', Array.isArray);
+export function integerFrom(min: number, max = MAX_INTEGER) {
+  return check(`an integer from ${min} to ${max}`, (value) => {
+    const number = typeof value === 'string' && /^-?\d+$/.test(value) ? Number(value) : value;
+    return typeof number === 'number' && Number.isInteger(number) && number >= min && number <= max
+      ? number
+      : undefined;
+  });
+}
 
-/** Errors: RestError 422 for a missing value. */
+export const integerIn = integerFrom(-MAX_INTEGER - 1);
+
+export const countIn = integerFrom(0);
+
+export const listIn = check<readonly unknown[]>('a list', (value) => (Array.isArray(value) ? value : undefined));
+
+/** Returns a number that is a part of the path. Errors: RestError 404. */
+export function pathNumber(text: string): number {
+  if (/^-?\d{1,9}$/.test(text)) return Number(text);
+  throw new RestError(404, 'HTTP 404 Not Found');
+}
+
+/** Errors: RestError 400 for a missing value. */
 export function required<Value>(
   name: string,
   value: unknown,
   read: (name: string, value: unknown) => Value | undefined,
 ): Value {
   const found = read(name, value);
-  if (found === undefined) throw new RestError(422, `${name} may not be null`);
+  if (found === undefined) throw new RestError(400, `${name} is missing`);
   return found;
 }
 
-function check<Value>(expected: string, isValid: (value: unknown) => boolean) {
+/** `convert` returns undefined for an invalid value. */
+function check<Value>(expected: string, convert: (value: unknown) => Value | undefined) {
   return (name: string, value: unknown): Value | undefined => {
     if (value === undefined || value === null) return undefined;
-    if (isValid(value)) return value as Value;
-    throw new RestError(422, `${name} must be ${expected}`);
+    const converted = convert(value);
+    if (converted === undefined) throw new RestError(400, `${name} must be ${expected}`);
+    return converted;
   };
 }

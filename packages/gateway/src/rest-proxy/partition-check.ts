@@ -5,6 +5,8 @@ interface PlacedRecord {
   readonly partition?: number | undefined;
 }
 
+const LEFT_TO_WRITE = ['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'];
+
 /** Refuses records for partitions that a topic does not have, for which a producer would wait a minute. */
 export class PartitionCheck {
   readonly #admin: Admin;
@@ -16,13 +18,13 @@ export class PartitionCheck {
     this.#topic = topic;
   }
 
-  /** A missing topic is accepted, since the write may create it. Errors: RestError 40402; AdminError. */
+  /** A topic that is missing or denied is accepted: the write creates it, or fails. Errors: RestError 40402; AdminError. */
   async check(records: readonly PlacedRecord[]): Promise<void> {
     if (!hasMissing(this.#count, records)) return;
     try {
       this.#count = (await this.#admin.describeTopics(this.#topic)).partitions.length;
     } catch (error) {
-      if (error instanceof AdminError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION') return;
+      if (error instanceof AdminError && LEFT_TO_WRITE.includes(error.code)) return;
       throw error;
     }
     checkPartitions(this.#topic, this.#count, records);

@@ -46,7 +46,7 @@ export class RecordFormats {
       try {
         return write(value);
       } catch (error) {
-        throw new RestError(42203, `Conversion of JSON to ${format} failed: ${(error as Error).message}`);
+        throw new RestError(400, `Bad Request: ${(error as Error).message}`);
       }
     };
   }
@@ -74,5 +74,6 @@ export function isBase64(value: unknown): value is string {
 
 function fromBase64(value: unknown): Buffer {
   if (isBase64(value)) return Buffer.from(value, 'base64');
-  throw new RestError(42203, 'Conversion of JSON to binary failed: keys and values must be strings in Base64');
+  const expected = typeof value === 'string' ? 'valid base64 string' : 'base64 string';
+  throw new RestError(400, `Bad Request: data=${JSON.stringify(value).slice(0, 100)} is not a ${expected}.`);
 }

@@ -22,7 +22,7 @@ export function kafkaRoute(
       try {
         return await handle(request);
       } catch (error) {
-        throw restErrorOf(error, 'v3') ?? error;
+        throw restErrorOf(error) ?? error;
       }
     },
   };

@@ -129,7 +129,7 @@ export class NodeLink {
       if (handle === undefined) throw new HttpError(501, `this node does not know ${kind}`);
       return { id, response: await handle(request) };
     } catch (error) {
-      const { status, message } = restErrorOf(error, 'v3') ?? new HttpError(500, 'internal error');
+      const { status, message } = restErrorOf(error) ?? new HttpError(500, 'internal error');
       return { id, failure: { status, message } };
     }
   }

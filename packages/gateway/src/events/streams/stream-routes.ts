@@ -63,7 +63,7 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
     connect: async (request, channel) => {
       const render = renderer(request);
       const stream = await open(request).catch((error: unknown) => {
-        throw restErrorOf(error, 'v3') ?? error;
+        throw restErrorOf(error) ?? error;
       });
       void ignoreMessages(channel);
       await sendAll(stream, render, request.signal, channel);
@@ -113,7 +113,7 @@ async function sendAll(
         if (signal.aborted) return;
       }
   } catch (error) {
-    throw restErrorOf(error, 'v3') ?? error;
+    throw restErrorOf(error) ?? error;
   } finally {
     stream.close();
   }
@@ -125,6 +125,6 @@ async function ignoreMessages(channel: WebSocketChannel): Promise<void> {
 }
 
 function failureOf(error: unknown): object {
-  const { status, message } = restErrorOf(error, 'v3') ?? new HttpError(500, 'internal error');
+  const { status, message } = restErrorOf(error) ?? new HttpError(500, 'internal error');
   return { error_code: status, message };
 }

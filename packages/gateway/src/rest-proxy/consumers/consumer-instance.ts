@@ -77,10 +77,12 @@ export class ConsumerInstance {
     return this.#consumer.assignment;
   }
 
-  /** Errors: RestError 40903 if the instance has another kind of subscription. */
+  /** An empty list ends the subscription. Errors: RestError 40903 if the instance has another kind of subscription. */
   async select(selection: Selection): Promise<void> {
     const [kind] = Object.keys(selection);
-    if (this.#selection !== undefined && !Object.hasOwn(this.#selection, kind!)) throw mixedSubscriptions();
+    if (Object.values(selection)[0].length === 0) return this.unsubscribe();
+    if (this.#selection !== undefined && !Object.hasOwn(this.#selection, kind!))
+      throw illegalState('Subscription to topics, partitions and pattern are mutually exclusive');
     if ('pattern' in selection && this.#selection === undefined) await this.#reopen(true);
     this.#selection = selection;
     if ('partitions' in selection) this.#consumer.assign(selection.partitions);
@@ -117,12 +119,13 @@ export class ConsumerInstance {
     return this.#consumer.commit(offsets);
   }
 
-  committed(partitions: readonly TopicPartition[]): Promise<OffsetToCommit[]> {
-    return this.#consumer.committed(partitions);
-  }
-
-  seek(place: number | 'earliest' | 'latest', partitions: readonly TopicPartition[]): Promise<void> {
-    return this.#consumer.seek(place, partitions);
+  /** Errors: RestError 40903 for a partition that the instance does not read. */
+  async seek(place: number | 'earliest' | 'latest', partitions: readonly TopicPartition[]): Promise<void> {
+    const assigned = new Set(this.assignment.map(nameOf));
+    const other = partitions.map(nameOf).find((name) => !assigned.has(name));
+    if (other !== undefined) throw illegalState(`No current assignment for partition ${other}`);
+    // As in Java, an empty list stands for all partitions.
+    await this.#consumer.seek(place, partitions.length === 0 ? this.assignment : partitions);
   }
 
   close(): Promise<void> {
@@ -191,12 +194,12 @@ export class ConsumerInstance {
     } catch (error) {
       const where = `${topic}-${partition} at offset ${offset}`;
       const text = `The record in ${where} is not ${format}: ${(error as Error).message}. Continue after it with POST positions.`;
-      throw new RestError(50002, text);
+      throw new RestError(40801, text);
     }
   }
 }
 
-function nameOf({ topic, partition }: TopicPartition): string {
+export function nameOf({ topic, partition }: TopicPartition): string {
   return `${topic}-${partition}`;
 }
 
@@ -204,6 +207,6 @@ function sizeOf({ keyBytes, valueBytes }: ConsumerRecord): number {
   return (keyBytes?.length ?? 0) + (valueBytes?.length ?? 0);
 }
 
-export function mixedSubscriptions(): RestError {
-  return new RestError(40903, 'Subscription to topics, partitions and pattern are mutually exclusive.');
+function illegalState(reason: string): RestError {
+  return new RestError(40903, `Illegal state: ${reason}`);
 }

@@ -44,7 +44,8 @@ export class ConsumerInstances {
   /** Errors: RestError 40902 if the name is taken; 503 if there are too many instances, or too many of one caller. */
   add(name: InstanceName, owner: string, create: () => ConsumerInstance): void {
     const key = keyOf(name);
-    if (this.#entries.has(key)) throw new RestError(40902, 'Consumer instance with the specified name already exists.');
+    if (this.#entries.has(key))
+      throw new RestError(40902, 'Consumer with specified consumer ID already exists in the specified consumer group.');
     const { maxInstances } = this.#options;
     const isFull = this.#entries.size >= maxInstances;
     if (isFull || (owner !== ANYBODY && this.#countOf(owner) >= maxInstances * MAX_SHARE))

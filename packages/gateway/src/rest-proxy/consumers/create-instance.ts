@@ -4,7 +4,7 @@
 import { randomUUID } from 'node:crypto';
 import { type Clock, KafkaError } from '@skarab/base';
 import type { ConsumerOptions, Kafka } from '@skarab/client';
-import type { Fields } from '../body.ts';
+import { fieldsOf, integerIn, textIn } from '../body.ts';
 import { FORMATS, type RecordFormats } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';
 import type { RestProxySettings } from '../rest-proxy-settings.ts';
@@ -17,30 +17,40 @@ export interface InstanceSurroundings {
   readonly settings: RestProxySettings;
 }
 
-const KNOWN = new Set([
-  ...['name', 'format', 'auto.offset.reset', 'auto.commit.enable', 'fetch.min.bytes', 'consumer.request.timeout.ms'],
+const KNOWN = [
+  ...[
+    'id',
+    'name',
+    'format',
+    'auto.offset.reset',
+    'auto.commit.enable',
+    'fetch.min.bytes',
+    'consumer.request.timeout.ms',
+  ],
   // Names of Kafka's consumers, which other HTTP bridges accept.
   ...['enable.auto.commit', 'isolation.level'],
-]);
+];
+const MAX_NAME_LENGTH = 255;
 /** What an instance fetches ahead while its client sends no requests. */
 const FETCH_MAX_BYTES = 1 << 20;
 
-/** Errors: RestError 42204. */
+/** Errors: RestError 400, 422, 42204. */
 export function createInstance(
   groupId: string,
-  fields: Fields,
+  body: unknown,
   { kafka, formats, clock, settings: defaults }: InstanceSurroundings,
 ): { readonly name: string; readonly create: () => ConsumerInstance } {
-  const unknown = Object.keys(fields).find((name) => !KNOWN.has(name));
-  if (unknown !== undefined) throw new RestError(422, `Unrecognized field: ${unknown}`);
-  const text = (name: string): string | undefined => (fields[name] == null ? undefined : String(fields[name]));
-  const number = (name: string, fallback: number): number => {
-    const value = Number(text(name) ?? fallback);
-    return Number.isInteger(value) ? value : refuse(`${name} must be a number`);
-  };
+  const fields = fieldsOf('The request body', body, KNOWN);
+  const text = (name: string): string | undefined => textIn(name, fields[name]);
+  const number = (name: string, fallback: number): number => integerIn(name, fields[name]) ?? fallback;
+  // `id` is the older name of this field.
+  const name = text('id') || text('name') || `rest-consumer-${randomUUID()}`;
+  if (name.length > MAX_NAME_LENGTH || !name.isWellFormed() || /^\.\.?$/.test(name))
+    refuse('name cannot be part of a URL');
   const format = FORMATS.find((known) => known === (text('format') ?? 'binary').toLowerCase());
-  if (format === undefined) return refuse(`format must be one of ${FORMATS.join(', ')}`);
+  if (format === undefined) throw new RestError(422, 'Invalid format type.');
   const autoCommit = text('auto.commit.enable') ?? text('enable.auto.commit');
+  if (!/^(true|false)$/i.test(autoCommit ?? 'true')) refuse('auto.commit.enable must be true or false');
   const options: ConsumerOptions = {
     ...{ groupId, fetchMaxBytes: FETCH_MAX_BYTES, maxPartitionFetchBytes: FETCH_MAX_BYTES },
     autoCommit: autoCommit === undefined ? undefined : autoCommit.toLowerCase() === 'true',
@@ -63,7 +73,7 @@ export function createInstance(
       throw error;
     }
   };
-  return { name: text('name') ?? `rest-consumer-${randomUUID()}`, create };
+  return { name, create };
 }
 
 function refuse(reason: string): never {

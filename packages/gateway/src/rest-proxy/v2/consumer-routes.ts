@@ -5,8 +5,8 @@ import type { HttpRequest, Route } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
 import type { LastingLogin } from '../../server/caller-clients.ts';
 import type { GatewayContext } from '../../server/gateway-context.ts';
-import { fieldsOf, listIn, readBody, required, textIn } from '../body.ts';
-import { type ConsumerInstance, mixedSubscriptions } from '../consumers/consumer-instance.ts';
+import { readBody, textIn } from '../body.ts';
+import type { ConsumerInstance } from '../consumers/consumer-instance.ts';
 import type { ConsumerInstances, InstanceName } from '../consumers/consumer-instances.ts';
 import { createInstance } from '../consumers/create-instance.ts';
 import type { RecordFormats } from '../record-format.ts';
@@ -14,7 +14,7 @@ import { RestError } from '../rest-error.ts';
 import type { RestProxySettings } from '../rest-proxy-settings.ts';
 import { responseType } from './content-type.ts';
 import { type InstanceRoute, offsetRoutes } from './offset-routes.ts';
-import { partitionsIn, requiredList } from './partition-fields.ts';
+import { bodyFields, partitionsIn, shortListIn, topicIn } from './partition-fields.ts';
 import { v2Route } from './v2-route.ts';
 
 const INSTANCE = '/consumers/:group/instances/:instance';
@@ -38,8 +38,8 @@ export function consumerRoutes(
       const group = request.params['group']!;
       const login = context.clients.lastingLoginOf(request.caller);
       const { kafka } = login;
-      const fields = fieldsOf('The request body', (await readBody(request)) ?? {});
-      const { name, create } = createInstance(group, fields, { kafka, formats, clock: context.clock, settings });
+      const body = (await readBody(request)) ?? {};
+      const { name, create } = createInstance(group, body, { kafka, formats, clock: context.clock, settings });
       instances.add({ group, name }, ownerOf(request), () => {
         const instance = create();
         logins.set(instance, login);
@@ -56,15 +56,11 @@ export function consumerRoutes(
       '/subscription',
       'Subscribes to topics, or to those that match a pattern',
       async (instance, request) => {
-        const body = fieldsOf('The request body', await readBody(request));
-        const topics = listIn('topics', body['topics']);
+        const body = bodyFields(await readBody(request), ['topics', 'topic_pattern']);
+        const topics = shortListIn('topics', body['topics']);
         const pattern = textIn('topic_pattern', body['topic_pattern']);
-        if (topics !== undefined && pattern !== undefined) throw mixedSubscriptions();
-        if (pattern !== undefined) await instance.select({ pattern: expressionOf(pattern) });
-        else
-          await instance.select({
-            topics: requiredList('topics', topics).map((topic) => required('topics', topic, textIn)),
-          });
+        if (topics !== undefined) await instance.select({ topics: topics.map((topic) => topicIn('topics', topic)) });
+        else if (pattern !== undefined) await instance.select({ pattern: expressionOf(pattern) });
       },
     ),
     route('GET', '/subscription', 'Lists the topics of the subscription', async (instance) => ({
@@ -96,7 +92,7 @@ export function consumerRoutes(
       signal.addEventListener('abort', () => void instance.unread(views), { once: true });
       return views;
     }),
-    ...offsetRoutes(route),
+    ...offsetRoutes(context, route),
   ];
 }
 

@@ -11,13 +11,13 @@ const TYPE = new RegExp(
 const ANY = ['*/*', 'application/*'];
 const PLAIN_TYPE = 'application/vnd.kafka.v2+json';
 
-/** Returns the format of records in the body; undefined if the type names none. Errors: RestError 415. */
-export function requestFormat({ headers }: HttpRequest): Format | undefined {
+/** Returns the format of records in the body; `binary` if it has no type. Errors: RestError 415. */
+export function requestFormat({ headers }: HttpRequest): Format {
   const type = headers['content-type'];
-  if (type === undefined) return undefined;
-  const match = TYPE.exec(nameOf(type));
-  if (match === null) throw new RestError(415, 'HTTP 415 Unsupported Media Type');
-  return match[1] as Format | undefined;
+  if (type === undefined) return 'binary';
+  const format = TYPE.exec(nameOf(type))?.[1];
+  if (format === undefined) throw new RestError(415, 'HTTP 415 Unsupported Media Type');
+  return format as Format;
 }
 
 export interface ResponseType {
@@ -33,12 +33,11 @@ export function responseType({ headers }: HttpRequest): ResponseType {
     .map((text) => ({ type: nameOf(text), weight: weightOf(text) }))
     .filter(({ weight }) => weight > 0)
     .sort((a, b) => b.weight - a.weight);
-  for (const { type } of accepted) {
-    if (ANY.includes(type)) return { format: undefined, contentType: PLAIN_TYPE };
-    const match = TYPE.exec(type);
-    if (match !== null) return { format: match[1] as Format | undefined, contentType: type };
-  }
-  throw new RestError(406, 'HTTP 406 Not Acceptable');
+  const known = accepted.map(({ type }) => (ANY.includes(type) ? PLAIN_TYPE : type)).filter((type) => TYPE.test(type));
+  // Confluent's proxy has only types with a version.
+  const contentType = known.find((type) => type.includes('.v2')) ?? known[0];
+  if (contentType === undefined) throw new RestError(406, 'HTTP 406 Not Acceptable');
+  return { format: TYPE.exec(contentType)![1] as Format | undefined, contentType };
 }
 
 function nameOf(type: string): string {

@@ -1,11 +1,11 @@
 /**
  * The offsets that a consumer instance has committed, and its positions.
  */
-import type { OffsetToCommit } from '@skarab/client';
 import type { HttpRequest, Route } from '@skarab/http';
-import { countIn, fieldsOf, listIn, readBody, required, textIn } from '../body.ts';
-import type { ConsumerInstance } from '../consumers/consumer-instance.ts';
-import { partitionIn, partitionsIn, requiredList } from './partition-fields.ts';
+import type { GatewayContext } from '../../server/gateway-context.ts';
+import { readBody } from '../body.ts';
+import { type ConsumerInstance, nameOf } from '../consumers/consumer-instance.ts';
+import { offsetsIn, partitionsIn } from './partition-fields.ts';
 
 /** Makes a route below an instance. */
 export type InstanceRoute = (
@@ -15,26 +15,27 @@ export type InstanceRoute = (
   handle: (instance: ConsumerInstance, request: HttpRequest) => Promise<unknown>,
 ) => Route;
 
-export function offsetRoutes(route: InstanceRoute): Route[] {
+export function offsetRoutes({ clients }: GatewayContext, route: InstanceRoute): Route[] {
   return [
     route('POST', '/offsets', 'Commits offsets', async (instance, request) => {
-      const body = await readBody(request);
-      const offsets = listIn('offsets', fieldsOf('The request body', body ?? {})['offsets']);
-      await instance.commit(offsets?.map((item, i) => commitIn(item, `offsets[${i}]`)));
-      return '';
+      const offsets = offsetsIn((await readBody(request)) ?? {}, -1);
+      // Clients send the offset of the last record that they have processed. Kafka stores that of the next one.
+      await instance.commit(offsets?.map((one) => ({ ...one, offset: one.offset + 1 })));
+      return [];
     }),
     route('GET', '/offsets', 'Returns committed offsets', async (instance, request) => {
       const body = await readBody(request);
-      const committed = await instance.committed(body === undefined ? instance.assignment : partitionsIn(body));
-      return { offsets: committed.map(({ topic, partition, offset }) => ({ topic, partition, offset, metadata: '' })) };
+      const wanted = new Set((body === undefined ? instance.assignment : partitionsIn(body)).map(nameOf));
+      const { offsets } = await clients.of(request.caller).admin().listGroupOffsets(request.params['group']!);
+      return {
+        offsets: offsets
+          .filter((one) => wanted.has(nameOf(one)))
+          .map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata: metadata ?? '' })),
+      };
     }),
     route('POST', '/positions', 'Continues at other offsets', async (instance, request) => {
-      const body = fieldsOf('The request body', await readBody(request));
-      for (const [i, item] of requiredList('offsets', body['offsets']).entries()) {
-        const name = `offsets[${i}]`;
-        const offset = required(`${name}.offset`, fieldsOf(name, item)['offset'], countIn);
-        await instance.seek(offset, [partitionIn(item, name)]);
-      }
+      for (const { offset, topic, partition } of offsetsIn(await readBody(request), 0) ?? [])
+        await instance.seek(offset, [{ topic, partition }]);
     }),
     route('POST', '/positions/beginning', 'Continues at the beginning of partitions', async (instance, request) =>
       instance.seek('earliest', partitionsIn(await readBody(request))),
@@ -43,11 +44,4 @@ export function offsetRoutes(route: InstanceRoute): Route[] {
       instance.seek('latest', partitionsIn(await readBody(request))),
     ),
   ];
-}
-
-/** Clients send the offset of the last record that they have processed. Kafka stores that of the next one. */
-function commitIn(item: unknown, name: string): OffsetToCommit {
-  const { offset, metadata } = fieldsOf(name, item);
-  const next = required(`${name}.offset`, typeof offset === 'number' ? offset + 1 : offset, countIn);
-  return { ...partitionIn(item, name), offset: next, metadata: textIn(`${name}.metadata`, metadata) ?? '' };
 }

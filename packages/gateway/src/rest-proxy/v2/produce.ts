@@ -3,24 +3,27 @@
  */
 import { KafkaError } from '@skarab/base';
 import type { HttpRequest } from '@skarab/http';
-import type { RegisteredSchema } from '@skarab/serde';
 import type { CallerClient } from '../../server/caller-client.ts';
 import { mapInTurns } from '../../server/map-in-turns.ts';
-import { checkNames, countIn, type Fields, fieldsOf, listIn, readBody, textIn } from '../body.ts';
+import { countIn, type Fields, fieldsOf, listIn, pathNumber, readBody, textIn } from '../body.ts';
 import { PartitionCheck } from '../partition-check.ts';
 import { type Encode, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';
+import { findSchema } from '../schema-choice.ts';
 import { requestFormat } from './content-type.ts';
+import { bodyFields } from './partition-fields.ts';
+import { Refusal } from './v2-route.ts';
 
 const BODY_FIELDS = ['records', 'key_schema', 'key_schema_id', 'value_schema', 'value_schema_id'];
 const RECORD_FIELDS = ['key', 'value', 'partition'];
-const CONCERNS_ALL = /^(AUTHENTICATION|UNKNOWN_TOPIC_OR_PARTITION|.*AUTHORIZATION_FAILED)$/;
+const NOT_AUTHORIZED = 40301;
+const CONCERNS_ALL = /^(AUTHENTICATION|UNKNOWN_TOPIC_OR_PARTITION)$/;
 
 interface Written {
   readonly partition: number | null;
   readonly offset: number | null;
-  /** 1 for a final error, 2 for one after which the client may send the record again. */
-  readonly error_code: 1 | 2 | null;
+  /** 50002 for a final error, 50003 for one after which the client may send the record again. */
+  readonly error_code: typeof NOT_AUTHORIZED | 50002 | 50003 | null;
   readonly error: string | null;
 }
 
@@ -31,23 +34,31 @@ interface FieldEncoder {
 
 /** Errors: RestError. Nothing is written if one of the records is invalid. */
 export async function produce(client: CallerClient, formats: RecordFormats, request: HttpRequest): Promise<unknown> {
-  const format = requestFormat(request) ?? 'binary';
+  const format = requestFormat(request);
   const { topic = '', partition } = request.params;
-  const body = checkNames(fieldsOf('The request body', await readBody(request)), BODY_FIELDS, 422);
+  const fallback = partition === undefined ? undefined : countIn('partition', pathNumber(partition));
+  const body = bodyFields(await readBody(request), BODY_FIELDS);
   const records = (listIn('records', body['records']) ?? []).map((record, i) =>
-    checkNames(fieldsOf(`records[${i}]`, record), RECORD_FIELDS, 422),
+    fieldsOf(`records[${i}]`, record, RECORD_FIELDS),
   );
   if (records.length === 0) throw new RestError(422, 'records may not be empty');
   const encoderOf = (field: 'key' | 'value'): Promise<FieldEncoder> =>
-    openEncoder(formats, format, topic, field, records.some((record) => record[field] != null) ? body : undefined);
+    openEncoder(
+      formats,
+      format,
+      topic,
+      field,
+      body,
+      records.some((record) => record[field] != null),
+    );
   const [key, value] = [await encoderOf('key'), await encoderOf('value')];
   const encoded = await mapInTurns(records, (record, i) => ({
     topic,
     key: record['key'] == null ? null : key.encode(record['key']),
     value: record['value'] == null ? null : value.encode(record['value']),
-    partition: partition === undefined ? countIn(`records[${i}].partition`, record['partition']) : Number(partition),
+    partition: countIn(`records[${i}].partition`, record['partition']) ?? fallback,
   }));
-  if (partition === undefined) await new PartitionCheck(client.admin(), topic).check(encoded);
+  await new PartitionCheck(client.admin(), topic).check(encoded);
   const producer = client.producer();
   // With the signal, records that still wait are dropped when their client leaves. They could fill the memory.
   const sent = await mapInTurns(encoded, (record) => {
@@ -57,33 +68,29 @@ export async function produce(client: CallerClient, formats: RecordFormats, requ
     return result;
   });
   const offsets = await Promise.all(sent);
-  return { offsets, key_schema_id: key.schemaId, value_schema_id: value.schemaId };
+  const result = { offsets, key_schema_id: key.schemaId, value_schema_id: value.schemaId };
+  return offsets.some((one) => one.error_code === NOT_AUTHORIZED) ? new Refusal(403, result) : result;
 }
 
-/** `body` is undefined if no record has this field, which then needs no schema. */
+/** A field that no record has needs no schema. */
 async function openEncoder(
   formats: RecordFormats,
   format: Format,
   topic: string,
   field: 'key' | 'value',
-  body: Fields | undefined,
+  body: Fields,
+  isUsed: boolean,
 ): Promise<FieldEncoder> {
-  if (!hasSchema(format) || body === undefined) return { encode: await formats.encoder(format), schemaId: null };
   const id = countIn(`${field}_schema_id`, body[`${field}_schema_id`]);
   const text = textIn(`${field}_schema`, body[`${field}_schema`]);
-  if (id === undefined && text === undefined) {
+  const isGiven = id !== undefined || text !== undefined;
+  if (!hasSchema(format) || !(isUsed || isGiven)) return { encode: await formats.encoder(format), schemaId: null };
+  if (!isGiven) {
     const code = field === 'key' ? 42201 : 42202;
     throw new RestError(code, `Request includes ${field}s but does not include ${field} schema`);
   }
-  const { schemas } = formats;
-  let schema: RegisteredSchema;
-  try {
-    const definition = { schema: text ?? '', schemaType: SCHEMA_TYPES[format] };
-    schema = id === undefined ? await schemas.register(`${topic}-${field}`, definition) : await schemas.schema(id);
-  } catch (error) {
-    if (error instanceof KafkaError && error.retriable) throw error;
-    throw new RestError(42205, `Invalid schema: ${(error as Error).message}`);
-  }
+  const definition = text === undefined ? undefined : { schema: text, schemaType: SCHEMA_TYPES[format] };
+  const { schema } = await findSchema(formats.schemas, { id, definition, subjectOf: () => `${topic}-${field}` });
   return { encode: await formats.encoder(format, schema), schemaId: schema.id };
 }
 
@@ -94,5 +101,6 @@ function written({ partition, offset }: { readonly partition: number; readonly o
 /** Errors: those that concern the caller or the topic, and so all records. */
 function failed(error: unknown): Written {
   if (!(error instanceof KafkaError) || CONCERNS_ALL.test(error.code)) throw error;
-  return { partition: null, offset: null, error_code: error.retriable ? 2 : 1, error: error.message };
+  const code = error.code.endsWith('AUTHORIZATION_FAILED') ? NOT_AUTHORIZED : error.retriable ? 50003 : 50002;
+  return { partition: null, offset: null, error_code: code, error: error.message };
 }

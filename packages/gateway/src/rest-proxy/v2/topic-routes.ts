@@ -2,6 +2,7 @@ import type { PartitionDescription } from '@skarab/client';
 import type { HttpRequest, Route } from '@skarab/http';
 import type { CallerClient } from '../../server/caller-client.ts';
 import type { GatewayContext } from '../../server/gateway-context.ts';
+import { pathNumber } from '../body.ts';
 import type { RecordFormats } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';
 import { produce } from './produce.ts';
@@ -15,8 +16,10 @@ export function topicRoutes({ clients }: GatewayContext, formats: RecordFormats)
     handle: (client: CallerClient, request: HttpRequest) => Promise<unknown>,
   ) => v2Route(method, path, summary, (request) => handle(clients.of(request.caller), request));
   return [
+    // Health checks use these.
+    ...['GET', 'POST'].map((method) => v2Route(method, '/', 'Returns an empty object', async () => ({}))),
     route('GET', '/topics', 'Lists topics', async (client) => {
-      const topics = await client.admin().listTopics({ includeInternal: true });
+      const topics = await client.admin().listTopics();
       return topics.map(({ name }) => name);
     }),
     route('GET', '/topics/:topic', 'Describes a topic and its configurations', async (client, { params }) => {
@@ -38,10 +41,9 @@ export function topicRoutes({ clients }: GatewayContext, formats: RecordFormats)
     route('GET', '/topics/:topic/partitions/:partition', 'Describes a partition', async (client, request) =>
       partitionView(await findPartition(client, request)),
     ),
-    route('POST', '/topics/:topic/partitions/:partition', 'Writes records to a partition', async (client, request) => {
-      await findPartition(client, request);
-      return produce(client, formats, request);
-    }),
+    route('POST', '/topics/:topic/partitions/:partition', 'Writes records to a partition', (client, request) =>
+      produce(client, formats, request),
+    ),
     route(
       'GET',
       '/topics/:topic/partitions/:partition/offsets',
@@ -64,8 +66,9 @@ export function topicRoutes({ clients }: GatewayContext, formats: RecordFormats)
 
 /** Errors: RestError 40402. */
 async function findPartition(client: CallerClient, { params }: HttpRequest): Promise<PartitionDescription> {
+  const wanted = pathNumber(params['partition']!);
   const { partitions } = await client.admin().describeTopics(params['topic']!);
-  const found = partitions.find(({ partition }) => String(partition) === params['partition']);
+  const found = partitions.find(({ partition }) => partition === wanted);
   if (found === undefined) throw new RestError(40402, 'Partition not found.');
   return found;
 }

@@ -1,11 +1,21 @@
-import type { HttpRequest, HttpResponse, Route } from '@skarab/http';
-import { text } from '@skarab/http';
+import { type HttpRequest, type HttpResponse, type Route, text } from '@skarab/http';
 import { restErrorOf } from '../kafka-failure.ts';
+import { renderError } from '../rest-error.ts';
 import { responseType } from './content-type.ts';
 
+/** A result with another status than 200. */
+export class Refusal {
+  readonly status: number;
+  readonly body: object;
+
+  constructor(status: number, body: object) {
+    this.status = status;
+    this.body = body;
+  }
+}
+
 /**
- * Makes a route whose result becomes JSON of the type that the client accepts. The response has no body if `handle` returns an empty string, and is
- * 204 if it returns undefined.
+ * Makes a route whose result becomes JSON of the type that the client accepts. So do its errors. The response is 204 if `handle` returns undefined.
  */
 export function v2Route(
   method: string,
@@ -17,14 +27,18 @@ export function v2Route(
     method,
     path,
     summary,
+    acceptsEndSlash: method === 'POST',
     handle: async (request): Promise<HttpResponse> => {
       const { contentType } = responseType(request);
       try {
         const result = await handle(request);
         if (result === undefined) return { status: 204, headers: {}, body: '' };
-        return text(200, result === '' ? '' : JSON.stringify(result), contentType);
+        if (result instanceof Refusal) return text(result.status, JSON.stringify(result.body), contentType);
+        return text(200, JSON.stringify(result), contentType);
       } catch (error) {
-        throw restErrorOf(error, 'v2') ?? error;
+        const known = restErrorOf(error);
+        if (known === undefined || known.status === 415) throw known ?? error;
+        return { ...renderError(known), headers: { ...known.headers, 'content-type': contentType } };
       }
     },
   };

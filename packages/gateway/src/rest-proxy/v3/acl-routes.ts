@@ -24,63 +24,60 @@ const VALUES: Partial<Record<FieldName, readonly string[]>> = {
   permission: aclNames.PERMISSION_TYPES,
 };
 const NAMES = Object.keys(FIELDS) as FieldName[];
+const ENUMS = NAMES.filter((name) => name in VALUES);
 
 export function addAclRoutes(routes: V3Routes): void {
   routes.add('GET', '/acls', 'Lists ACLs', async (call) => {
-    const acls = await call.admin.describeAcls(filterOf(call));
-    const query = call.request.query.size === 0 ? '' : `?${call.request.query}`;
-    return call.resources.list('KafkaAclList', ['acls'], aclResources(call.resources, acls), query);
+    const query = queryOf(call);
+    const acls = aclResources(call.resources, await call.admin.describeAcls(filterOf(query)));
+    return call.resources.list('KafkaAclList', ['acls'], acls, `?${new URLSearchParams(query)}`);
   });
   routes.add(
     'POST',
     '/acls',
     'Creates an ACL',
     async ({ admin, body }) => {
-      await admin.createAcls(aclOf(await body()));
-      return {};
+      await admin.createAcls(aclOf(await body(NAMES)));
     },
     201,
   );
-  routes.add(
-    'POST',
-    '/acls:batch',
-    'Creates several ACLs',
-    async ({ admin, body }) => {
-      const { data } = await body();
-      await admin.createAcls(required('data', data, listIn).map((acl, i) => aclOf(fieldsOf(`data[${i}]`, acl))));
-      return {};
-    },
-    201,
-  );
+  routes.add('POST', '/acls:batch', 'Creates several ACLs', async ({ admin, body }) => {
+    const acls = listIn('data', (await body(['data']))['data']);
+    if (acls === undefined) throw new RestError(42206, 'Payload error. Empty input provided. Data is required.');
+    await admin.createAcls(acls.map((acl, i) => aclOf(fieldsOf(`data[${i}]`, acl, NAMES))));
+  });
   routes.add('DELETE', '/acls', 'Deletes the ACLs that match', async (call) => {
     // A forgotten filter would otherwise delete all ACLs.
-    if (!NAMES.some((name) => call.request.query.has(name)))
-      throw new RestError(400, `Name the ACLs to delete by one of ${NAMES.join(', ')}; resource_type=ANY deletes all`);
-    return { data: aclResources(call.resources, await call.admin.deleteAcls(filterOf(call))) };
+    const missing = ENUMS.find((name) => !call.request.query.get(name));
+    if (missing !== undefined) throw new RestError(400, `${missing} cannot be unspecified or UNKNOWN`);
+    return { data: aclResources(call.resources, await call.admin.deleteAcls(filterOf(queryOf(call)))) };
   });
 }
 
-/** Errors: RestError 400 for an unknown value. */
-function filterOf({ request }: V3Call): AclFilter {
-  const entries = NAMES.flatMap((name) => {
-    const value = request.query.get(name);
-    if (value === null || value === '') return [];
-    const checked = checkedValue(name, value);
-    return checked === 'ANY' && VALUES[name] !== undefined ? [] : [[FIELDS[name], checked] as const];
-  });
-  return Object.fromEntries(entries);
+/** Returns all parameters, with ANY or an empty text for missing ones. Errors: RestError 400 for an unknown value. */
+function queryOf({ request }: V3Call): [FieldName, string][] {
+  return NAMES.map((name) => [name, checkedValue(name, request.query.get(name) || anyOf(name))]);
 }
 
-/** Errors: RestError 422 for a missing value, 400 for an unknown one. */
+const anyOf = (name: FieldName): string => (name in VALUES ? 'ANY' : '');
+
+function filterOf(query: readonly [FieldName, string][]): AclFilter {
+  return Object.fromEntries(query.flatMap(([name, value]) => (value === anyOf(name) ? [] : [[FIELDS[name], value]])));
+}
+
+/** Errors: RestError 400 for a missing or unknown value. */
 function aclOf(fields: Fields): Acl {
   const entries = NAMES.map((name) => {
-    return [FIELDS[name], checkedValue(name, required(name, fields[name], textIn))] as const;
+    const value = checkedValue(name, required(name, fields[name], textIn));
+    if (name in VALUES && ['ANY', 'MATCH'].includes(value)) throw new RestError(400, `${name} cannot be ${value}`);
+    return [FIELDS[name], value] as const;
   });
   return Object.fromEntries(entries) as unknown as Acl;
 }
 
 function checkedValue(name: FieldName, value: string): string {
-  const known = VALUES[name];
+  // Brokers close the connection of a request with UNKNOWN.
+  const known = VALUES[name]?.filter((one) => one !== 'UNKNOWN');
   if (known === undefined) return value;
   const upper = value.toUpperCase();
   if (!known.includes(upper)) throw new RestError(400, `${name} must be one of ${known.join(', ')}`);

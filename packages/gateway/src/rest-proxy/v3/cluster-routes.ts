@@ -48,7 +48,7 @@ async function clusterResource({ admin, resources }: V3Call): Promise<Resource> 
 }
 
 /** Errors: RestError 404. */
-async function findBroker(call: V3Call): Promise<DescribedNode> {
+export async function findBroker(call: V3Call): Promise<DescribedNode> {
   const wanted = call.param('broker');
   const { nodes } = await call.admin.describeCluster();
   const found = nodes.find(({ nodeId }) => String(nodeId) === wanted);

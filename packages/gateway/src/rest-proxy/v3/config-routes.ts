@@ -4,6 +4,7 @@
 import type { ConfigChange, ConfigEntry, ConfigResource, DescribedResource } from '@skarab/client';
 import { fieldsOf, flagIn, listIn, required, textIn } from '../body.ts';
 import { RestError } from '../rest-error.ts';
+import { findBroker } from './cluster-routes.ts';
 import type { Resource, ResourcePath, Resources } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
@@ -11,7 +12,7 @@ import type { V3Call, V3Routes } from './v3-route.ts';
 interface ConfigOwner {
   readonly kind: string;
   readonly route: string;
-  readonly resourceOf: (call: V3Call) => ConfigResource;
+  readonly resourceOf: (call: V3Call) => Promise<ConfigResource>;
   readonly path: (resource: ConfigResource) => ResourcePath;
   readonly fields: (resource: ConfigResource) => Resource;
 }
@@ -19,7 +20,7 @@ interface ConfigOwner {
 const TOPIC: ConfigOwner = {
   kind: 'KafkaTopicConfig',
   route: '/topics/:topic/configs',
-  resourceOf: ({ param }) => ({ type: 'TOPIC', name: param('topic') }),
+  resourceOf: async ({ param }) => ({ type: 'TOPIC', name: param('topic') }),
   path: ({ name }) => ['topics', name, 'configs'],
   fields: ({ name }) => ({ topic_name: name }),
 };
@@ -27,7 +28,8 @@ const TOPIC: ConfigOwner = {
 const BROKER: ConfigOwner = {
   kind: 'KafkaBrokerConfig',
   route: '/brokers/:broker/configs',
-  resourceOf: ({ param }) => ({ type: 'BROKER', name: brokerId(param('broker')) }),
+  // The client would wait a minute for an unknown broker.
+  resourceOf: async (call) => ({ type: 'BROKER', name: String((await findBroker(call)).nodeId) }),
   path: ({ name }) => ['brokers', name, 'configs'],
   fields: ({ name }) => ({ broker_id: Number(name) }),
 };
@@ -36,14 +38,14 @@ const ALL_BROKERS: ConfigOwner = {
   kind: 'KafkaClusterConfig',
   route: '/broker-configs',
   // An empty name stands for the defaults of all brokers.
-  resourceOf: () => ({ type: 'BROKER', name: '' }),
+  resourceOf: async () => ({ type: 'BROKER', name: '' }),
   path: () => ['broker-configs'],
   fields: () => ({ config_type: 'BROKER' }),
 };
 
 export function addConfigRoutes(routes: V3Routes): void {
   routes.add('GET', '/topics/-/configs', 'Lists the configurations of all topics', async (call) => {
-    const topics = await call.admin.listTopics({ includeInternal: true });
+    const topics = await call.admin.listTopics();
     return listAll(
       call,
       TOPIC,
@@ -61,34 +63,44 @@ export function addConfigRoutes(routes: V3Routes): void {
 
 function addRoutesOf(owner: ConfigOwner, routes: V3Routes): void {
   const { route, resourceOf, path } = owner;
-  const alter = (call: V3Call, change: Omit<ConfigChange, 'type' | 'name'>, validateOnly = false): Promise<void> =>
-    call.admin.alterConfigs({ ...resourceOf(call), ...change }, { validateOnly });
-  routes.add('GET', route, 'Lists configurations', (call) =>
-    listAll(call, owner, [resourceOf(call)], path(resourceOf(call))),
-  );
+  const alter = async (
+    call: V3Call,
+    change: Omit<ConfigChange, 'type' | 'name'>,
+    validateOnly = false,
+  ): Promise<void> => {
+    const resource = await resourceOf(call);
+    // The defaults of all brokers list only what is set.
+    const names = [...Object.keys(owner === ALL_BROKERS ? {} : (change.set ?? {})), ...(change.delete ?? [])];
+    await checkKnown(call, resource, names);
+    await call.admin.alterConfigs({ ...resource, ...change }, { validateOnly });
+  };
+  routes.add('GET', route, 'Lists configurations', async (call) => {
+    const resource = await resourceOf(call);
+    return listAll(call, owner, [resource], path(resource));
+  });
   routes.add('POST', `${route}:alter`, 'Changes several configurations', async (call) => {
-    const { data, validate_only: validateOnly } = await call.body();
+    const { data, validate_only: validateOnly } = await call.body(['data', 'validate_only']);
     const set: Record<string, string> = {};
     const deleted: string[] = [];
     for (const [i, item] of required('data', data, listIn).entries()) {
-      const fields = fieldsOf(`data[${i}]`, item);
+      const fields = fieldsOf(`data[${i}]`, item, ['name', 'value', 'operation']);
       const name = required(`data[${i}].name`, fields['name'], textIn);
       const operation = textIn(`data[${i}].operation`, fields['operation']) ?? 'SET';
       if (operation === 'DELETE') deleted.push(name);
-      else if (operation === 'SET') set[name] = valueIn(fields['value']);
+      else if (operation === 'SET') set[name] = valueIn(name, fields['value']);
       else throw new RestError(400, `data[${i}].operation must be SET or DELETE`);
     }
     await alter(call, { set, delete: deleted }, flagIn('validate_only', validateOnly));
   });
   routes.add('GET', `${route}/:name`, 'Describes a configuration', async (call) => {
-    const described = await call.admin.describeConfigs(resourceOf(call), { includeSynonyms: true });
+    const described = await call.admin.describeConfigs(await resourceOf(call), { includeSynonyms: true });
     const found = described.configs.find(({ name }) => name === call.param('name'));
     if (found === undefined) throw new RestError(404, `Config ${call.param('name')} cannot be found.`);
     return configResource(call.resources, owner, described, found);
   });
   routes.add('PUT', `${route}/:name`, 'Changes a configuration', async (call) => {
-    const { value } = await call.body();
-    await alter(call, { set: { [call.param('name')]: valueIn(value) } });
+    const { value } = await call.body(['value']);
+    await alter(call, { set: { [call.param('name')]: valueIn(call.param('name'), value) } });
   });
   routes.add('DELETE', `${route}/:name`, 'Returns a configuration to its default', (call) =>
     alter(call, { delete: [call.param('name')] }),
@@ -121,14 +133,22 @@ function configResource(
   });
 }
 
-/** Returns the value of a configuration as text. Errors: RestError 422. */
-export function valueIn(value: unknown): string {
-  if (typeof value === 'string' || typeof value === 'number' || typeof value === 'boolean') return String(value);
-  throw new RestError(422, 'the value of a configuration must be a string');
+/** Kafka accepts misspelled names, except for new values of topics. Errors: RestError 404. */
+async function checkKnown(
+  { admin, resources }: V3Call,
+  resource: ConfigResource,
+  names: readonly string[],
+): Promise<void> {
+  const known = new Set((await admin.describeConfigs(resource)).configs.map(({ name }) => name));
+  const unknown = names.find((name) => !known.has(name));
+  if (unknown === undefined) return;
+  const owner = `${resource.type} ${resource.name} in cluster ${resources.clusterId}`;
+  throw new RestError(404, `Config ${unknown} cannot be found for ${owner}.`);
 }
 
-/** An empty ID would stand for all brokers. Errors: RestError 404. */
-function brokerId(text: string): string {
-  if (/^\d+$/.test(text)) return text;
-  throw new RestError(404, `Broker ${text} cannot be found.`);
+/** Returns the value of a configuration as text. Errors: RestError 400, 40002. */
+export function valueIn(name: string, value: unknown): string {
+  const text = textIn(name, value);
+  if (text === undefined) throw new RestError(40002, `Null value not supported for : ${name}`);
+  return text;
 }

@@ -80,7 +80,6 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
   );
   routes.add('GET', `${GROUP}/lag-summary`, 'Returns how far a group is behind', async (call) => {
     const lags = await lagsOf(call);
-    if (lags.length === 0) throw new RestError(404, 'Consumer lag not found.');
     return summaryResource(call.resources, call.param('group'), lags);
   });
 }
@@ -114,6 +113,7 @@ async function isSimple(admin: Admin, { groupId, type, members }: ConsumerGroupD
 async function lagsOf(call: V3Call): Promise<Lag[]> {
   const { groupId, members } = await findGroup(call);
   const { offsets } = await call.admin.listGroupOffsets(groupId);
+  if (offsets.length === 0) throw new RestError(404, 'Consumer group offsets could not be found.');
   const ends = await call.admin.listOffsets(offsets.map(({ topic, partition }) => ({ topic, partition })));
   return offsets.map(({ topic, partition, offset: current }) => {
     const isSame = (one: TopicPartition): boolean => one.topic === topic && one.partition === partition;
@@ -129,13 +129,15 @@ function pathOf(group: string, { memberId }: ConsumerGroupMember): ResourcePath 
 
 function groupResource(
   resources: Resources,
-  { groupId, assignor, state, coordinator }: ConsumerGroupDescription,
+  { groupId, assignor, state, type, members, coordinator }: ConsumerGroupDescription,
   simple: boolean,
 ): Resource {
   const path = ['consumer-groups', groupId];
   return resources.one('KafkaConsumerGroup', path, {
     ...{ consumer_group_id: groupId, is_simple: simple, partition_assignor: assignor },
     state: state.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase(),
+    type: type.toUpperCase(),
+    is_mixed_consumer_group: type === 'Consumer' && members.some(({ isUpgraded }) => isUpgraded === false),
     coordinator: resources.related('brokers', coordinator.nodeId),
     consumers: resources.related(...path, 'consumers'),
     lag_summary: resources.related(...path, 'lag-summary'),
@@ -187,7 +189,9 @@ function summaryResource(resources: Resources, group: string, lags: readonly Lag
     ...Object.fromEntries(Object.entries(memberFields(member)).map(([name, value]) => [`max_lag_${name}`, value])),
     ...{ max_lag_topic_name: topic, max_lag_partition_id: partition, max_lag: max.lag },
     total_lag: lags.reduce((sum, { lag }) => sum + lag, 0),
-    max_lag_consumer: member === undefined ? null : resources.related(...pathOf(group, member)),
+    max_lag_consumer: resources.related(
+      ...(member === undefined ? ['consumer-groups', group, 'consumers'] : pathOf(group, member)),
+    ),
     max_lag_partition: resources.related('topics', topic, 'partitions', partition),
   });
 }

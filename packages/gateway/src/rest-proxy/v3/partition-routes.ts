@@ -32,6 +32,15 @@ export function addPartitionRoutes(routes: V3Routes): void {
   routes.add('GET', PARTITION, 'Describes a partition', async (call) =>
     partitionResource(call.resources, call.param('topic'), await findPartition(call)),
   );
+  routes.add('GET', `${PARTITION}/offset`, 'Returns the first and the next offset of a partition', async (call) => {
+    const [topic, { partition }] = [call.param('topic'), await findPartition(call, 40402)];
+    const offsetAt = async (at: 'earliest' | 'latest'): Promise<number> =>
+      (await call.admin.listOffsets({ topic, partition, at })).offset;
+    const [earliest, latest] = await Promise.all([offsetAt('earliest'), offsetAt('latest')]);
+    return call.resources.one('KafkaPartitionWithOffsets', ['topics', topic, 'partitions', partition, 'offset'], {
+      ...{ topic_name: topic, partition_id: partition, earliest_offset: earliest, latest_offset: latest },
+    });
+  });
   routes.add('GET', `${PARTITION}/replicas`, 'Lists the replicas of a partition', async (call) => {
     const [{ resources }, topic, found] = [call, call.param('topic'), await findPartition(call)];
     return resources.list(
@@ -48,8 +57,9 @@ export function addPartitionRoutes(routes: V3Routes): void {
   });
   routes.add('GET', `${PARTITION}/reassignment`, 'Describes the reassignment of a partition', async (call) => {
     const topic = call.param('topic');
-    const { partition } = await findPartition(call);
-    const [ongoing] = await call.admin.listPartitionReassignments({ topic, partition });
+    const partition = call.param('partition');
+    const all = await call.admin.listPartitionReassignments();
+    const ongoing = all.find((one) => one.topic === topic && String(one.partition) === partition);
     if (ongoing === undefined) throw new RestError(404, `Partition ${partition} of ${topic} is not being reassigned.`);
     return reassignmentResource(call.resources, ongoing);
   });
@@ -66,11 +76,11 @@ async function listReassignments({ admin, resources }: V3Call, topic?: string): 
   );
 }
 
-/** Errors: RestError 40403. */
-async function findPartition({ admin, param }: V3Call): Promise<PartitionDescription> {
+/** Errors: RestError `errorCode`; 40403 for a missing topic. */
+async function findPartition({ admin, param }: V3Call, errorCode = 404): Promise<PartitionDescription> {
   const { partitions } = await admin.describeTopics(param('topic'));
   const found = partitions.find(({ partition }) => String(partition) === param('partition'));
-  if (found === undefined) throw new RestError(40403, 'This server does not host this topic-partition.');
+  if (found === undefined) throw new RestError(errorCode, 'Partition not found.');
   return found;
 }
 

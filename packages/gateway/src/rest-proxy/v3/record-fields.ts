@@ -1,141 +1,90 @@
 /**
  * Keys and values in requests of version 3: data with a type, or with a schema that is named in one of several ways.
  */
-import { KafkaError } from '@skarab/base';
-import type { RegisteredSchema } from '@skarab/serde';
-import { countIn, fieldsOf, required, textIn } from '../body.ts';
-import {
-  type Format,
-  hasSchema,
-  isBase64,
-  type RecordFormats,
-  SCHEMA_TYPES,
-  type SchemaFormat,
-} from '../record-format.ts';
+import { Buffer } from 'node:buffer';
+import { countIn, type Fields, fieldsOf, textIn } from '../body.ts';
+import { type Encode, FORMATS, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';
+import { findSchema, type SchemaChoice } from '../schema-choice.ts';
+
+export type NewField = { readonly data: unknown } & (
+  | { readonly format: Format | 'string' }
+  | { readonly choice: SchemaChoice }
+);
 
 export interface EncodedField {
   readonly bytes: string | Uint8Array | null;
-  /** What the response says about the field; undefined for a missing one. */
-  readonly view: object | undefined;
+  /** What the response says about the field. */
+  readonly view: object;
 }
 
-const NOTHING: EncodedField = { bytes: null, view: undefined };
-const TYPES: Readonly<Record<string, Format>> = {
-  BINARY: 'binary',
-  JSON: 'json',
-  AVRO: 'avro',
-  JSONSCHEMA: 'jsonschema',
-  PROTOBUF: 'protobuf',
-};
-const SCHEMA_FIELDS = ['schema', 'schema_id', 'schema_version', 'subject', 'subject_name_strategy'];
+const TYPES = ['string', ...FORMATS] as const;
+const SCHEMA_SOURCES = ['schema', 'schema_id', 'schema_version'];
+const SUBJECT_SOURCES = ['subject', 'subject_name_strategy'];
+const SCHEMA_FIELDS = [...SCHEMA_SOURCES, ...SUBJECT_SOURCES];
+const NAMES = ['type', 'data', ...SCHEMA_FIELDS];
 
-/** Errors: RestError. */
-export async function encodeField(
-  formats: RecordFormats,
-  topic: string,
-  name: 'key' | 'value',
-  field: unknown,
-): Promise<EncodedField> {
-  if (field === undefined || field === null) return NOTHING;
-  const fields = fieldsOf(name, field);
+/** Returns undefined for a missing field. Errors: RestError 400, 422. */
+export function fieldIn(topic: string, name: 'key' | 'value', field: unknown): NewField | undefined {
+  if (field == null) return undefined;
+  const fields = fieldsOf(name, field, NAMES);
   const { data } = fields;
-  const type = textIn(`${name}.type`, fields['type'])?.toUpperCase();
-  if (type === 'STRING') return encodeText(data);
-  const format = type === undefined ? undefined : TYPES[type];
+  if (data === undefined) throw badField(`${name}.data is missing`);
+  const type = textIn(`${name}.type`, fields['type'])?.toLowerCase();
+  const format = TYPES.find((known) => known === type);
   if (type !== undefined && format === undefined)
-    throw new RestError(400, `Bad Request: ${name}.type must be one of STRING, ${Object.keys(TYPES).join(', ')}`);
-  if (format !== undefined && !hasSchema(format)) {
-    const given = SCHEMA_FIELDS.find((one) => fields[one] != null);
-    if (given !== undefined) throw new RestError(400, `Bad Request: ${name}.${given} is not possible with ${type}`);
-    if (format === 'binary' && data != null && !isBase64(data))
-      throw new RestError(400, `Bad Request: data=${JSON.stringify(data)} is not a base64 string.`);
-    return encode(data, type!, await formats.encoder(format), {});
+    throw badField(`${name}.type must be one of ${TYPES.join(', ').toUpperCase()}`);
+  const givenOf = (names: readonly string[]): string[] => names.filter((one) => fields[one] != null);
+  if (format === 'string' || (format !== undefined && !hasSchema(format))) {
+    const [given] = givenOf(SCHEMA_FIELDS);
+    if (given !== undefined) throw badField(`${name}.${given} is not possible with ${format.toUpperCase()}`);
+    return { data, format };
   }
-  if (data === undefined || data === null) return NOTHING;
-  const { schema, subject } = await findSchema(formats, topic, name, fields, format);
-  const found = (Object.keys(SCHEMA_TYPES) as SchemaFormat[]).find(
-    (one) => SCHEMA_TYPES[one] === (schema.schemaType ?? 'AVRO'),
-  )!;
-  return encode(data, found.toUpperCase(), await formats.encoder(found, schema), {
-    ...{ subject, schema_id: schema.id, schema_version: schema.version ?? null },
-  });
+  for (const names of [SCHEMA_SOURCES, SUBJECT_SOURCES])
+    if (givenOf(names).length > 1) throw badField(`${name} may have only one of ${names.join(', ')}`);
+  const schema = textIn(`${name}.schema`, fields['schema']);
+  if (schema !== undefined && format === undefined) throw badField(`${name}.schema requires ${name}.type`);
+  const choice = {
+    id: countIn(`${name}.schema_id`, fields['schema_id']),
+    version: countIn(`${name}.schema_version`, fields['schema_version']),
+    definition: schema === undefined ? undefined : { schema, schemaType: SCHEMA_TYPES[format!] },
+    subjectOf: subjectIn(topic, name, fields),
+  };
+  return { data, choice };
 }
 
-function encode(
-  data: unknown,
-  type: string,
-  write: (value: unknown) => string | Uint8Array,
-  schema: object,
-): EncodedField {
-  if (data === undefined || data === null) return NOTHING;
-  const bytes = write(data);
-  const size = typeof bytes === 'string' ? Buffer.byteLength(bytes) : bytes.length;
-  return { bytes, view: { type, ...schema, size } };
+/** Errors: RestError; RegistryError. */
+export async function encodeField(formats: RecordFormats, field: NewField): Promise<EncodedField> {
+  if ('format' in field)
+    return encode(field.data, field.format, field.format === 'string' ? asText : await formats.encoder(field.format));
+  const { schema, subject } = await findSchema(formats.schemas, field.choice);
+  const format = FORMATS.find((one) => hasSchema(one) && SCHEMA_TYPES[one] === (schema.schemaType ?? 'AVRO'))!;
+  const about = { subject, schema_id: schema.id, schema_version: schema.version ?? null };
+  return encode(field.data, format, await formats.encoder(format, schema), about);
 }
 
-function encodeText(data: unknown): EncodedField {
-  return encode(
-    data,
-    'STRING',
-    (value) => {
-      if (typeof value === 'string') return value;
-      throw new RestError(400, `Bad Request: data=${JSON.stringify(value)} is not a string.`);
-    },
-    {},
-  );
+function encode(data: unknown, format: string, write: Encode, schema?: object): EncodedField {
+  const bytes = data === null ? null : write(data);
+  return {
+    bytes,
+    view: { type: format.toUpperCase(), ...schema, size: bytes === null ? -1 : Buffer.byteLength(bytes) },
+  };
 }
 
-async function findSchema(
-  formats: RecordFormats,
-  topic: string,
-  name: 'key' | 'value',
-  fields: Readonly<Record<string, unknown>>,
-  format: SchemaFormat | undefined,
-): Promise<{ readonly schema: RegisteredSchema; readonly subject: string }> {
-  const { schemas } = formats;
-  const text = textIn(`${name}.schema`, fields['schema']);
-  const id = countIn(`${name}.schema_id`, fields['schema_id']);
-  const version = countIn(`${name}.schema_version`, fields['schema_version']);
-  const definition =
-    text === undefined ? undefined : { schema: text, schemaType: SCHEMA_TYPES[formatOf(name, format)] };
+function asText(value: unknown): string {
+  if (typeof value === 'string') return value;
+  throw badField(`data=${JSON.stringify(value).slice(0, 100)} is not a string.`);
+}
+
+function subjectIn(topic: string, name: string, fields: Fields): SchemaChoice['subjectOf'] {
+  const subject = textIn(`${name}.subject`, fields['subject']);
   const strategy = textIn(`${name}.subject_name_strategy`, fields['subject_name_strategy']) ?? 'TOPIC_NAME';
-  try {
-    const byId = id === undefined ? undefined : await schemas.schema(id);
-    const recordName = async (): Promise<string> => {
-      const known = definition ?? byId;
-      return required(`${name}.subject`, known && (await schemas.parse(known)).name, textIn);
-    };
-    const subject =
-      textIn(`${name}.subject`, fields['subject']) ??
-      (await subjectOf(strategy, `${topic}-${name}`, topic, recordName));
-    if (byId !== undefined) return { schema: byId, subject };
-    if (definition !== undefined) return { schema: await schemas.register(subject, definition), subject };
-    const schema = await (version === undefined ? schemas.latest(subject) : schemas.version(subject, version));
-    return { schema, subject };
-  } catch (error) {
-    if (error instanceof RestError || !(error instanceof KafkaError)) throw error;
-    if (error.retriable) throw error;
-    throw new RestError(
-      text === undefined ? 40002 : 42205,
-      `Error when finding the schema of the ${name}: ${error.message}`,
-    );
-  }
+  if (strategy === 'TOPIC_NAME') return () => subject ?? `${topic}-${name}`;
+  if (strategy === 'RECORD_NAME') return (recordName) => recordName();
+  if (strategy === 'TOPIC_RECORD_NAME') return async (recordName) => `${topic}-${await recordName()}`;
+  throw badField('subject_name_strategy must be TOPIC_NAME, RECORD_NAME or TOPIC_RECORD_NAME');
 }
 
-function formatOf(name: string, format: SchemaFormat | undefined): SchemaFormat {
-  if (format !== undefined) return format;
-  throw new RestError(400, `Bad Request: ${name}.schema requires ${name}.type`);
-}
-
-async function subjectOf(
-  strategy: string,
-  topicSubject: string,
-  topic: string,
-  recordName: () => Promise<string>,
-): Promise<string> {
-  if (strategy === 'TOPIC_NAME') return topicSubject;
-  if (strategy === 'RECORD_NAME') return recordName();
-  if (strategy === 'TOPIC_RECORD_NAME') return `${topic}-${await recordName()}`;
-  throw new RestError(400, 'Bad Request: subject_name_strategy must be TOPIC_NAME, RECORD_NAME or TOPIC_RECORD_NAME');
+function badField(reason: string): RestError {
+  return new RestError(400, `Bad Request: ${reason}`);
 }

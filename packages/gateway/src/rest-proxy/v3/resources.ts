@@ -19,6 +19,7 @@ const SINGULARS: Readonly<Record<string, string>> = {
   consumers: 'consumer',
   assignments: 'assignment',
   lags: 'lag',
+  offset: 'offset_type=earliest_and_latest',
 };
 
 export class Resources {

@@ -18,8 +18,8 @@ export interface V3Call {
   readonly resources: Resources;
   /** Returns a parameter of the path. */
   param(name: string): string;
-  /** Errors: RestError 400, 422. */
-  body(): Promise<Fields>;
+  /** `names` are the fields that it may have. Errors: RestError 400, 422, 42206 for an empty body. */
+  body(names: readonly string[]): Promise<Fields>;
 }
 
 export type V3Handler = (call: V3Call) => Promise<unknown>;
@@ -36,11 +36,11 @@ export class V3Routes {
     this.#context = context;
   }
 
-  /** Adds a route below the cluster. The response is 204 if `handle` returns undefined. */
-  add(method: string, path: string, summary: string, handle: V3Handler, status = 200): void {
+  /** Adds a route below the cluster. If `handle` returns undefined, the response has no body, and is 204 by default. */
+  add(method: string, path: string, summary: string, handle: V3Handler, status?: number): void {
     this.addRaw(method, `/clusters/:cluster${path}`, summary, async (call) => {
       const result = await handle(call);
-      return result === undefined ? { status: 204, headers: {}, body: '' } : json(status, result);
+      return result === undefined ? { status: status ?? 204, headers: {}, body: '' } : json(status ?? 200, result);
     });
   }
 
@@ -51,11 +51,12 @@ export class V3Routes {
         method,
         path: `${prefix}${path}`,
         summary,
+        acceptsEndSlash: method === 'POST',
         handle: async (request) => {
           try {
             return await handle(await this.#open(request, prefix));
           } catch (error) {
-            throw restErrorOf(error, 'v3') ?? error;
+            throw restErrorOf(error) ?? error;
           }
         },
       });
@@ -75,7 +76,11 @@ export class V3Routes {
       },
       resources: new Resources(`${this.#context.baseUrl(request)}${prefix}`, this.#clusterId),
       param: (name) => request.params[name]!,
-      body: async () => fieldsOf('The request body', await readBody(request)),
+      body: async (names) => {
+        const body = await readBody(request);
+        if (body == null) throw new RestError(42206, 'Payload error. Request body is empty. Data is required.');
+        return fieldsOf('The request body', body, names);
+      },
     };
   }
 }

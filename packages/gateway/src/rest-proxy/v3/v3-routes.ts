@@ -2,6 +2,7 @@ import type { Route } from '@skarab/http';
 import type { GatewayContext } from '../../server/gateway-context.ts';
 import type { RecordFormats } from '../record-format.ts';
 import { addAclRoutes } from './acl-routes.ts';
+import { addBatchRoutes } from './batch-routes.ts';
 import { addClusterRoutes } from './cluster-routes.ts';
 import { addConfigRoutes } from './config-routes.ts';
 import { addConsumerGroupRoutes } from './consumer-group-routes.ts';
@@ -20,5 +21,6 @@ export function v3Routes(context: GatewayContext, formats: RecordFormats): Route
   addAclRoutes(routes);
   addConsumerGroupRoutes(routes);
   addRecordRoutes(routes, formats, context.clock);
+  addBatchRoutes(routes, formats);
   return routes.routes;
 }

@@ -1,0 +1,79 @@
+/**
+ * Writes the records of a request of version 3, and reports what has become of each.
+ */
+import { KafkaError } from '@skarab/base';
+import { reasonOf, restErrorOf } from '../kafka-failure.ts';
+import { PartitionCheck } from '../partition-check.ts';
+import type { RecordFormats } from '../record-format.ts';
+import { RestError } from '../rest-error.ts';
+import type { NewRecord } from './new-record.ts';
+import { encodeField } from './record-fields.ts';
+import type { V3Call } from './v3-route.ts';
+
+export interface Report {
+  /** 200 if the record was written. */
+  readonly error_code: number;
+  readonly [field: string]: unknown;
+}
+
+/** Errors of Kafka that have another code here than in other responses. */
+const CODES: Readonly<Record<string, number>> = {
+  MESSAGE_TOO_LARGE: 413,
+  RECORD_LIST_TOO_LARGE: 413,
+  INVALID_TIMESTAMP: 50002,
+};
+
+export class RecordWriter {
+  readonly #call: V3Call;
+  readonly #formats: RecordFormats;
+  readonly #partitions: PartitionCheck;
+  readonly #signal: AbortSignal | undefined;
+
+  /** Records that still wait are dropped when the signal aborts. */
+  constructor(call: V3Call, formats: RecordFormats, signal?: AbortSignal) {
+    this.#signal = signal;
+    this.#call = call;
+    this.#formats = formats;
+    this.#partitions = new PartitionCheck(call.admin, call.param('topic'));
+  }
+
+  /** Resolves once the next record may follow, so that the order is kept while schemas are loaded. Neither promise rejects. */
+  async start({ key: newKey, value: newValue, ...others }: NewRecord): Promise<{ readonly result: Promise<Report> }> {
+    const { resources, param } = this.#call;
+    try {
+      if ((others.partition ?? 0) < 0) throw new RestError(40402, 'Partition not found.');
+      const key = newKey && (await encodeField(this.#formats, newKey));
+      const value = newValue && (await encodeField(this.#formats, newValue));
+      await this.#partitions.check([others]);
+      const record = { ...others, topic: param('topic'), key: key?.bytes ?? null, value: value?.bytes ?? null };
+      const result = this.#call.client
+        .producer()
+        .send(record, { signal: this.#signal })
+        .then(
+          ({ topic, partition, offset, timestamp }) => ({
+            ...{ error_code: 200, cluster_id: resources.clusterId, topic_name: topic, partition_id: partition, offset },
+            ...{
+              timestamp: new Date(timestamp).toISOString().replace('.000Z', 'Z'),
+              key: key?.view,
+              value: value?.view,
+            },
+          }),
+          failureReport,
+        );
+      return { result };
+    } catch (error) {
+      return { result: Promise.resolve(failureReport(error)) };
+    }
+  }
+}
+
+export function failureReport(error: unknown): Report {
+  if (error instanceof KafkaError && error.code in CODES)
+    return { error_code: CODES[error.code]!, message: reasonOf(error) };
+  const known = restErrorOf(error) ?? new RestError(500, 'Internal Server Error');
+  const { status, message } = known;
+  const code = known instanceof RestError ? known.errorCode : status;
+  return status === 422 && code !== 422
+    ? { error_code: status, message: `Error: ${code} : ${message}` }
+    : { error_code: code, message };
+}
