@@ -55,5 +55,7 @@ test('says which part of a value does not fit the schema', async () => {
 test('gives up on a pattern that would block the event loop', async () => {
   const schema = JSON.stringify({ type: 'string', pattern: '^(a+)+$' });
   const write = await codec.writer(await registry.register('names-value', { schemaType: 'JSON', schema }));
-  assert.throws(() => write(`${'a'.repeat(100)}!`), { code: 'SERIALIZATION', message: /takes more than/ });
+  const hostile = `${'a'.repeat(100)}!`;
+  assert.throws(() => write(hostile), { code: 'SERIALIZATION', message: /takes more than 500 ms/ });
+  assert.throws(() => write(hostile), { code: 'SERIALIZATION', message: /takes more than 20 ms/ });
 });

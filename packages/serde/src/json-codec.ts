@@ -31,6 +31,8 @@ const MAX_PREPARED = 1000;
 /** Keywords of JSON Schema whose time can grow much faster than the value. */
 const SLOW_KEYWORDS = /"(pattern|patternProperties|uniqueItems|\$\w*[rR]ef)":/;
 const MAX_CHECK_MS = 500;
+/** Once a check of the schema has taken too long, so that repeating it cannot starve others. */
+const MAX_LATER_CHECK_MS = 20;
 
 export class JsonCodec {
   readonly #registry: SchemaRegistry;
@@ -105,13 +107,16 @@ async function payloadWriter(schema: ParsedSchema, id: number): Promise<JsonWrit
 async function limitedValidator(schema: JsonSchema): Promise<Validator> {
   const check = await jsonValidator(schema);
   if (!SLOW_KEYWORDS.test(JSON.stringify(jsonValueOf(schema.root)))) return check;
+  let maxMs = MAX_CHECK_MS;
   return (value) => {
     const run = (): true => {
       check(value);
       return true;
     };
-    if (withinTime(run, MAX_CHECK_MS) === undefined)
-      throw new TypeError(`its check takes more than ${MAX_CHECK_MS} ms`);
+    if (withinTime(run, maxMs) !== undefined) return;
+    const error = new TypeError(`its check takes more than ${maxMs} ms`);
+    maxMs = MAX_LATER_CHECK_MS;
+    throw error;
   };
 }
 
