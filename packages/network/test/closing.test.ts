@@ -4,7 +4,8 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import type { FrameHandler } from '@skarab/network';
+import { ManualClock } from '@skarab/base/testing';
+import { type FrameHandler, RequestBudget, silentProbe } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
 import { bindListener, openSecureSocket, openSocket, secureTransport } from './test-listener.ts';
 
@@ -57,3 +58,44 @@ for (const [protocol, isSecure] of [
     assert.deepEqual(handler.seen, [0]);
   });
 }
+
+test('the incomplete large request of a client that has closed keeps no memory', async (t) => {
+  const budget = new RequestBudget(500, 10 << 20);
+  const beginning = Buffer.alloc(2 << 20);
+  beginning.writeInt32BE(8 << 20);
+  const bytes = Buffer.concat([requestOf(0), requestOf(1), beginning]);
+  let unread = bytes.length;
+  const onBytesIn = (length: number): void => {
+    unread -= length;
+  };
+  const options = { budget, probe: { ...silentProbe, onBytesIn }, maxRequestBytes: 8 << 20 };
+  const listener = await bindListener(new Handler(), options);
+  listener.open();
+  t.after(() => listener.stop(0));
+  const socket = await openSocket(listener);
+  socket.write(bytes);
+  while (unread > 0) await nextTurn();
+  budget.reserve(4 << 20, () => {});
+  const freed = Promise.withResolvers<void>();
+  assert.equal(budget.reserve(4 << 20, freed.resolve), false);
+  socket.end();
+  await freed.promise;
+  assert.equal(budget.queuedRequests, 1);
+});
+
+test('does not wait longer than connections.max.idle.ms for the slow request of a client that has closed', async (t) => {
+  const clock = new ManualClock(0);
+  const handler = new Handler();
+  const listener = await bindListener(handler, { clock, maxIdleMs: 60_000 });
+  listener.open();
+  t.after(() => listener.stop(0));
+  const socket = await openSocket(listener);
+  socket.end(Buffer.concat([0, 1].map(requestOf)));
+  await handler.first.promise;
+  while (listener.connectionCount > 0) {
+    clock.advance(5000);
+    await nextTurn();
+  }
+  assert.ok(clock.monotonicMs() > 60_000);
+  assert.deepEqual(handler.seen, [0]);
+});

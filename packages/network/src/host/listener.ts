@@ -306,7 +306,7 @@ export class Listener implements ServerListener {
     const maxIdleMs = idleMs < 0 ? Number.POSITIVE_INFINITY : idleMs;
     this.#reaper = clock.after(Math.max(100, Math.min(maxIdleMs / 4, MAX_REAPER_INTERVAL_MS)), () => {
       const nowMs = clock.monotonicMs();
-      this.closeWhere((connection) => connection.lastActiveMs < nowMs - maxIdleMs && connection.isIdle);
+      this.closeWhere((connection) => connection.isUnusedSince(nowMs - maxIdleMs));
       this.closeWhere((connection) => connection.lacksLoginSince(nowMs - maxLoginMs));
       // If the event loop was blocked, bytes that have arrived meanwhile are read first.
       if (this.#settings.budget.isAwaited) clock.soon(() => this.#endStalled(nowMs - MAX_STALL_MS));

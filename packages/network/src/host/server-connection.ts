@@ -72,6 +72,8 @@ export class ServerConnection implements PeerConnection {
     this.#pump();
   };
   #reading = true;
+  /** True after the client has closed, while its last requests are handled. */
+  #hasEnded = false;
   #closing = false;
   #closed = false;
   #pumping = false;
@@ -119,12 +121,17 @@ export class ServerConnection implements PeerConnection {
   }
 
   /** True when no request is pending and nothing is left to send. */
-  get isIdle(): boolean {
+  get #isIdle(): boolean {
     return !this.#hasRequests && this.#writer.isIdle;
   }
 
   get #hasRequests(): boolean {
     return this.#requests.running > 0 || this.#requests.waiting > 0;
+  }
+
+  /** Whether nothing has happened since this time, and no client waits for a response. */
+  isUnusedSince(monotonicMs: number): boolean {
+    return this.lastActiveMs < monotonicMs && (this.#isIdle || this.#hasEnded);
   }
 
   /** Whether a large request has reserved memory, but its client has sent no byte since this time, or reads no responses. */
@@ -156,7 +163,7 @@ export class ServerConnection implements PeerConnection {
   }
 
   #closeIfIdle(): void {
-    if (this.isIdle) this.#transport.close();
+    if (this.#isIdle) this.#transport.close();
     else if (!this.#hasRequests && !this.#writer.isStreaming) {
       void this.#transport.flushed().then(() => this.#transport.close());
     }
@@ -290,8 +297,20 @@ export class ServerConnection implements PeerConnection {
 
   /** Like Kafka, handles the requests that a client has sent before it closed: with acks=0, it does not wait for them. */
   #onEnded(): void {
-    if (this.#requests.waiting > 0) this.closeWhenIdle();
-    else this.close();
+    if (this.#requests.waiting === 0) {
+      this.close();
+      return;
+    }
+    this.#hasEnded = true;
+    this.closeWhenIdle();
+    this.#dropIncomplete();
+  }
+
+  /** Frees the memory of a request whose rest will never arrive. */
+  #dropIncomplete(): void {
+    this.#settings.budget.stopWaiting(this.#onMemory);
+    this.#assembler.discard();
+    this.#releaseReserved();
   }
 
   #onClosed(error: Error | undefined): void {
@@ -300,14 +319,12 @@ export class ServerConnection implements PeerConnection {
     this.#writer.destroy();
     const { budget, turns, framePool, logger } = this.#settings;
     if (error !== undefined) logger.debug({ connection: this.id, error: error.message }, 'connection failed');
-    budget.stopWaiting(this.#onMemory);
     turns.stopWaiting(this.#onTurn);
-    this.#assembler.discard();
     budget.onStarted(this.#requests.waiting);
     const { waiting, finished } = this.#requests.drop();
     for (const frame of waiting) framePool.release(frame);
     for (const response of finished) this.#writer.write(response);
-    this.#releaseReserved();
+    this.#dropIncomplete();
     budget.release(this.#requestBytes);
     this.#settings.probe.onClosed();
     this.#settings.handler.onClosed(this);
