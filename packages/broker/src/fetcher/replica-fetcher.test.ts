@@ -238,6 +238,24 @@ test('a request without a partition that is being written says when to look at t
   assert.deepEqual(summaryOf(scene.fetcher.next(1020)), ['fetch', undefined]);
 });
 
+test('waits briefly for the writes of a response, so that the next request need not omit their partitions', () => {
+  const scene = new Scene();
+  scene.fetcher.add(Object.assign(new Replica(2, 1).partition, { index: 1 }));
+  const { log } = scene.follower;
+  const summaryOf = ({ kind, untilMs }: FetcherStep): unknown => [kind, untilMs];
+  scene.leader.write('<a>');
+  scene.round();
+  log.state.unfinishedWrites++;
+  assert.deepEqual(summaryOf(scene.fetcher.next(0)), ['wait', 5]);
+  log.state.unfinishedWrites--;
+  assert.deepEqual(summaryOf(scene.fetcher.next(1)), ['fetch', undefined]);
+  // A write that stalls does not hold up the other partitions.
+  scene.fetcher.onResponse(scene.response(ErrorCode.NONE), 100);
+  log.state.unfinishedWrites++;
+  assert.deepEqual(summaryOf(scene.fetcher.next(104)), ['wait', 105]);
+  assert.deepEqual(summaryOf(scene.fetcher.next(105)), ['fetch', 125]);
+});
+
 test('restarts at the log start offset of a leader that is far ahead', () => {
   const scene = new Scene();
   scene.leader.write('<a>', '<b>');

@@ -83,6 +83,11 @@ const STALE_LEADER_ERRORS: ReadonlySet<number> = new Set([
 ]);
 /** How soon to look again at a log that is being written or synced. If the fetcher only waits for that, the end of it usually wakes it before. */
 const WRITE_CHECK_MS = 20;
+/**
+ * How long the next request waits for the records of a response to be written. A request without their partition may stay at the leader for
+ * `WRITE_CHECK_MS`, while producers with acks=all wait for this replica. Most writes in the background take less than a millisecond.
+ */
+const WRITE_WAIT_MS = 5;
 /** The delay after the first such error; it doubles with each consecutive one. */
 const FIRST_DELAY_MS = 10;
 const DENIALS: ReadonlySet<ErrorCode> = new Set([
@@ -100,6 +105,8 @@ export class ReplicaFetcher {
   readonly #followed = new Map<string, FollowedPartition>();
   #nextDenialMs = Number.NEGATIVE_INFINITY;
   #requested: ReadonlyMap<string, FetchPosition> = new Map();
+  /** The partitions of the last response, and until when the next request waits for their writes. */
+  #writing: { readonly partitions: readonly FollowedPartition[]; readonly untilMs: number } | undefined;
 
   constructor(options: ReplicaFetcherOptions) {
     this.#options = options;
@@ -126,6 +133,7 @@ export class ReplicaFetcher {
     };
     this.#followed.delete(key);
     this.#followed.set(key, followed);
+    this.#writing = undefined;
     // Without epochs, only records below the high watermark are known to match the leader's.
     this.#guarded(key, followed, () => {
       if (log.latestEpoch === null) this.#truncate(followed, log.highWatermark);
@@ -146,6 +154,10 @@ export class ReplicaFetcher {
 
   /** Decides the next step. */
   next(nowMs: number): FetcherStep {
+    const writing = this.#writing;
+    if (writing !== undefined && nowMs < writing.untilMs && writing.partitions.some(isUnwritten))
+      return { kind: 'wait', untilMs: writing.untilMs };
+    this.#writing = undefined;
     const wanted = new Map<string, FetchPosition>();
     let untilMs: number | undefined;
     const { quota, backoffMs } = this.#options;
@@ -154,9 +166,7 @@ export class ReplicaFetcher {
       const isThrottled = lag !== 0 && quota.shouldThrottle(partition.topic, partition.index, nowMs);
       const delayedUntilMs = isThrottled ? nowMs + backoffMs() : followed.delayedUntilMs;
       if (delayedUntilMs > nowMs) untilMs = Math.min(untilMs ?? delayedUntilMs, delayedUntilMs);
-      // The response may require a truncation. And records that are not written yet, or not synced (flush.messages), must not be counted as replicated.
-      else if (partition.log.isBeingWritten || partition.log.logEndOffset < followed.fetchOffset)
-        untilMs = Math.min(untilMs ?? Number.POSITIVE_INFINITY, nowMs + WRITE_CHECK_MS);
+      else if (isUnwritten(followed)) untilMs = Math.min(untilMs ?? Number.POSITIVE_INFINITY, nowMs + WRITE_CHECK_MS);
       else wanted.set(key, this.#positionOf(followed));
     }
     const request = this.#session.build(wanted);
@@ -200,6 +210,7 @@ export class ReplicaFetcher {
       }
     }
     this.#options.flushStaged();
+    this.#writing = { partitions: appended.map(({ followed }) => followed), untilMs: nowMs + WRITE_WAIT_MS };
     for (const { key, followed, data } of appended) {
       const { partition } = followed;
       if (partition.isOffline) continue;
@@ -347,6 +358,14 @@ export class ReplicaFetcher {
       this.#options.logger.error({ topic, partition: index, error: error.message }, 'stopped following a partition');
     }
   }
+}
+
+/**
+ * Whether a partition must not be fetched yet: the response may require a truncation. And records that are not written yet, or not synced
+ * (flush.messages), must not be counted as replicated.
+ */
+function isUnwritten({ partition: { log }, fetchOffset }: FollowedPartition): boolean {
+  return log.isBeingWritten || log.logEndOffset < fetchOffset;
 }
 
 function keyOf(topicId: string, partition: number): string {
