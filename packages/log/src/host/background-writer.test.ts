@@ -131,6 +131,15 @@ test('above the limit of waiting bytes, only the batches that exceed it are writ
   assert.equal(first.logEndOffset, 2);
 });
 
+test('while many logs wait for the background, only very large writes join them', () => {
+  const { fixture, log } = scene();
+  const crowd = Array.from({ length: 16 }, (_, index) => fixture.open({}, `u-${index}`));
+  for (const each of [...crowd, log]) appendValues(fixture, each, [large('a')]);
+  assert.deepEqual(fixture.appended, ['t-0:1']);
+  appendValues(fixture, log, ['b'.repeat(32 * 1024)]);
+  assert.deepEqual(fixture.appended, ['t-0:1']);
+});
+
 test('a deleted log needs no further writes', async () => {
   const { storage, fixture, log } = scene();
   appendValues(fixture, log, [large('a')]);

@@ -12,6 +12,9 @@ import { ConcurrencyLimit } from './concurrency-limit.ts';
 
 /** Threads of the pool that may wait for the disk. The others stay free for syncs, reads and name resolution. */
 const MAX_WRITES = 2;
+/** Only `MAX_WRITES` end in a turn of the event loop. So while this many logs are here, no others join them for less than `CROWD_MIN_BYTES`. */
+const CROWD_LOGS = 16;
+const CROWD_MIN_BYTES = 32 * 1024;
 /** Above this total, the caller must write synchronously, which slows clients down. */
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 
@@ -40,8 +43,7 @@ export class BackgroundWriter {
   accept(log: PartitionLog): boolean {
     const isKnown = this.#logs.has(log);
     const { sizeInBytes } = log.state.staged;
-    if (!isKnown && (sizeInBytes < this.#owner.storage.blockingWriteBytes || !log.state.allowsBackgroundWrites))
-      return false;
+    if (!isKnown && (sizeInBytes < this.#minBytes || !log.state.allowsBackgroundWrites)) return false;
     const othersBytes = this.#waitingBytes - (this.#logs.get(log) ?? 0);
     if (othersBytes + sizeInBytes > MAX_WAITING_BYTES) {
       if (isKnown) this.#count(log, 0);
@@ -50,6 +52,12 @@ export class BackgroundWriter {
     this.#count(log, sizeInBytes);
     if (!isKnown) void this.#run(log);
     return true;
+  }
+
+  /** The smallest write that brings a log here. */
+  get #minBytes(): number {
+    const { blockingWriteBytes } = this.#owner.storage;
+    return this.#logs.size < CROWD_LOGS ? blockingWriteBytes : Math.max(blockingWriteBytes, CROWD_MIN_BYTES);
   }
 
   async #run(log: PartitionLog): Promise<void> {
