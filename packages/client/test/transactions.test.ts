@@ -36,6 +36,20 @@ testAlone('transactions of version 1', async ({ bootstrapServers }, t) => {
   await runCases(t, kafka);
 });
 
+test('flush waits for the unsent records that fail together with their transaction', async () => {
+  await using broker = await startBroker();
+  await broker.createTopic({ topic: 'refused' });
+  const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
+  await using producer = kafka.producer({ transactionalId: 'refused', batchSize: 100 });
+  const transaction = await producer.beginTransaction();
+  broker.faults.fail('Produce', 'INVALID_RECORD');
+  let failures = 0;
+  // The second batch waits for the response to the first.
+  for (const letter of 'ab') transaction.send({ topic: 'refused', value: letter.repeat(100) }).catch(() => failures++);
+  await producer.flush();
+  assert.equal(failures, 2);
+});
+
 test('the process stays alive while a transactional producer looks for a broker', async () => {
   const program = `
     import { Kafka } from '@skarab/client';

@@ -139,9 +139,12 @@ export class ProduceLoop {
   }
 
   #settle(): void {
-    for (const settled of this.#sender.settled.splice(0)) {
-      this.#telemetry.onSettled(settled);
-      this.#events.onSettled(settled);
+    // A batch that fails its transaction takes the unsent ones with it.
+    while (this.#sender.settled.length > 0) {
+      for (const settled of this.#sender.settled.splice(0)) {
+        this.#telemetry.onSettled(settled);
+        this.#events.onSettled(settled);
+      }
     }
   }
 
