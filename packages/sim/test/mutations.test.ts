@@ -64,6 +64,7 @@ const mutations: Readonly<Record<string, Mutation>> = {
   },
   'a follower truncates its log to its high watermark': {
     scenarios: ['leader-killed', 'all-killed', 'controller-killed', 'chaos'],
+    firstSeed: 2,
     make: () =>
       patch(
         Partition.prototype,

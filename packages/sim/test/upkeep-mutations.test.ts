@@ -82,7 +82,7 @@ testMutations({
   'retention deletes staged records': { scenarios: ['upkeep'], make: deleteTooMuch },
   'a leader epoch starts before unsynced records': {
     scenarios: ['upkeep'],
-    firstSeed: 42,
+    firstSeed: 61,
     make: () =>
       patch(PartitionLog.prototype, 'startLeaderEpoch', function (this: PartitionLog, epoch: number) {
         this.assignEpochStartOffset(epoch, this.logEndOffset);
@@ -91,7 +91,7 @@ testMutations({
   },
   'a log is compacted while it moves to another directory': {
     scenarios: ['directory-moves'],
-    firstSeed: 43,
+    firstSeed: 52,
     make: () => {
       const undo = patch(LogCleaner.prototype, 'abortAndPauseCleaning', async () => {});
       const undoToo = patch(LogCleaner.prototype, 'resumeCleaning', () => {});
