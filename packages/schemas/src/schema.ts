@@ -31,6 +31,15 @@ export interface ParsedSchema {
   validate(): void;
 }
 
+/** Of the full name of a type. Its members repeat it, so a small schema with a long one could take gigabytes. */
+const MAX_NAME_LENGTH = 500;
+
+/** Returns the name. Errors: SchemaError if it is too long. */
+export function boundedName(fullName: string): string {
+  if (fullName.length <= MAX_NAME_LENGTH) return fullName;
+  throw new SchemaError(`The name ${fullName.slice(0, 50)}… is longer than ${MAX_NAME_LENGTH} characters`);
+}
+
 /** The text is not a valid schema. */
 export class SchemaError extends KafkaError {
   override readonly name = 'SchemaError';

@@ -11,7 +11,7 @@ import {
   JsonNumber,
   type JsonObject,
 } from '../json/json-text.ts';
-import { SchemaError } from '../schema.ts';
+import { boundedName, SchemaError } from '../schema.ts';
 import {
   AVRO_PRIMITIVES,
   type AvroField,
@@ -171,7 +171,7 @@ function describe(
 ): { fullName: string; aliases: readonly string[]; doc: string | undefined } {
   const name = textIn(node, 'name');
   if (name === undefined) throw new SchemaError(`No name in schema: ${textOf(node)}`);
-  const fullName = qualified(name, textIn(node, 'namespace') ?? enclosing);
+  const fullName = boundedName(qualified(name, textIn(node, 'namespace') ?? enclosing));
   for (const part of fullName.split('.')) checkName(part);
   if (AVRO_PRIMITIVES.has(fullName)) throw new SchemaError(`Schemas may not be named after primitives: ${fullName}`);
   const aliases = textsIn(node, 'aliases').map((alias) => qualified(alias, namespaceOf(fullName)));

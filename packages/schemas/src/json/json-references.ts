@@ -9,6 +9,9 @@ export const ROOT = 'schema://documents/';
 /** In these drafts, a `$ref` is a keyword like others. In older ones, it replaces the schema that it is in. */
 const DRAFTS_WITH_SIBLINGS = /\/draft\/(?:2019-09|2020-12)\//;
 
+/** Longer IDs are ignored: each URI within their schema would repeat them. */
+const MAX_ID_LENGTH = 2000;
+
 /** The parts of a `JsonSchema`. */
 export interface JsonDocuments {
   readonly root: JsonNode;
@@ -40,10 +43,9 @@ export class JsonReferences {
     const index = (node: JsonNode, outer: string): void => {
       if (isJsonArray(node)) for (const element of node) index(element, outer);
       if (!isJsonObject(node)) return;
-      const id = node.get('$id') ?? node.get('id');
+      const uri = idOf(node, outer);
       let base = outer;
-      if (typeof id === 'string') {
-        const uri = resolveUri(id, outer);
+      if (uri !== undefined) {
         targets.set(uri.replace(/#$/, ''), node);
         base = uri.replace(/#.*/, '');
       }
@@ -62,10 +64,10 @@ export class JsonReferences {
     targets.set(ROOT, root);
     index(root, ROOT);
     // References are also found by their names relative to the document that uses them.
-    const own = isJsonObject(root) ? (root.get('$id') ?? root.get('id')) : undefined;
-    if (typeof own !== 'string') return;
+    const own = isJsonObject(root) ? idOf(root, ROOT) : undefined;
+    if (own === undefined) return;
     for (const [name, document] of references) {
-      const uri = resolveUri(name, resolveUri(own, ROOT));
+      const uri = resolveUri(name, own);
       if (!targets.has(uri)) targets.set(uri, document);
     }
   }
@@ -78,6 +80,12 @@ export class JsonReferences {
     const uri = resolveUri(schema.get('$ref') as string, base);
     return { target: find(uri, targets), uri, hasSiblings };
   }
+}
+
+function idOf(schema: JsonObject, base: string): string | undefined {
+  const id = schema.get('$id') ?? schema.get('id');
+  const uri = typeof id === 'string' ? resolveUri(id, base) : undefined;
+  return uri !== undefined && uri.length <= MAX_ID_LENGTH ? uri : undefined;
 }
 
 function find(uri: string, targets: ReadonlyMap<string, JsonNode>): JsonNode | undefined {

@@ -13,11 +13,15 @@ import type {
 } from '@bufbuild/protobuf/wkt';
 import { SchemaError } from '../schema.ts';
 import { withJsonNames } from './json-names.ts';
+import { assign, formatOptionValue, type OptionMessage, type OptionValue, parseOptionValue } from './option-value.ts';
 import { optionValueText } from './proto-options.ts';
 import { protobufRuntime, type Runtime } from './runtime.ts';
 
 type SymbolKind = 'message' | 'enum' | 'extension';
 type Options = Message & { uninterpretedOption: UninterpretedOption[] };
+
+/** Setting an option takes time for each other one of the declaration. */
+const MAX_OPTIONS = 200;
 
 /** Returns the file that an import statement names, which is linked itself. */
 export type Imports = (path: string) => DescFile | undefined;
@@ -53,7 +57,8 @@ class ProtoLinker {
   constructor(file: FileDescriptorProto, imports: Imports) {
     this.#file = file;
     this.#imports = imports;
-    for (const path of file.dependency) this.#addImport(path, new Set());
+    const seen = new Set<string>();
+    for (const path of file.dependency) this.#addImport(path, seen);
     this.#addSymbols(file);
   }
 
@@ -153,30 +158,31 @@ class ProtoLinker {
 
   #interpret(options: Options | undefined, scope: string): void {
     if (options === undefined) return;
-    const unknown: UninterpretedOption[] = [];
+    const values: OptionMessage = new Map();
     for (const option of options.uninterpretedOption.splice(0)) {
       const path = option.name.map(({ namePart, isExtension }) => {
         if (!isExtension) return namePart;
         const found = this.#lookUp(namePart, scope);
         return found?.kind === 'extension' ? `[${found.typeName.slice(1)}]` : undefined;
       });
-      if (path.includes(undefined)) unknown.push(option);
-      else this.#set(options, path as string[], optionValueText(option));
+      if (path.every((name) => name !== undefined)) assign(values, path, parseOptionValue(optionValueText(option)));
+      else options.uninterpretedOption.push(option);
     }
-    options.uninterpretedOption.push(...unknown);
+    if (values.size > MAX_OPTIONS) throw new SchemaError(`A declaration has more than ${MAX_OPTIONS} options`);
+    // Each is set once, because that decodes and encodes all that an extension has so far.
+    for (const [name, value] of values) this.#set(options, name, value);
   }
 
-  /** Sets `path[0].path[1]… = value`, by way of Protobuf's text format. */
-  #set(options: Options, path: readonly string[], value: string): void {
+  /** Sets an option by way of Protobuf's text format. */
+  #set(options: Options, name: string, value: OptionValue): void {
     const { createFileRegistry, mergeFromText } = this.#runtime;
-    const innermost = `${path.at(-1)}${value.startsWith('{') ? ' ' : ': '}${value}`;
-    const text = path.slice(0, -1).reduceRight((inner, name) => `${name} { ${inner} }`, innermost);
+    const text = `${name}: ${formatOptionValue(value)}`;
     try {
       // Names of extensions are in brackets, in the path or in the value.
       if (text.includes('[')) this.#registry ??= createFileRegistry(withJsonNames(this.#file), this.#imports);
       mergeFromText(this.#schemaOf(options), options, text, { registry: this.#registry });
     } catch (error) {
-      throw new SchemaError(`Invalid option ${path.join('.')}: ${(error as Error).message}`, { cause: error });
+      throw new SchemaError(`Invalid option ${name}: ${(error as Error).message}`, { cause: error });
     }
   }
 

@@ -31,9 +31,10 @@ function parseValue(tokens: ProtoTokens): OptionValue {
   }
   if (!tokens.isNumber) tokens.fail('a value');
   const token = tokens.take();
-  if (/^(?:0[xX]|\d+$)/.test(token)) {
+  if (/^(?:0[xX][\da-fA-F]{1,30}|\d{1,30})$/.test(token)) {
     const value = integerOf(token);
-    return isNegative ? { negativeIntValue: -value } : { positiveIntValue: value };
+    if (isNegative && value <= 2n ** 63n) return { negativeIntValue: -value };
+    if (!isNegative && value < 2n ** 64n) return { positiveIntValue: value };
   }
   return { doubleValue: Number(token) * (isNegative ? -1 : 1) };
 }

@@ -14,12 +14,14 @@ import type {
   UninterpretedOption,
 } from '@bufbuild/protobuf/wkt';
 import { SchemaError } from '../schema.ts';
+import { checkDepth } from './proto-limits.ts';
 import { optionValueText, parseOption } from './proto-options.ts';
 import { escapeBytes, ProtoTokens } from './proto-tokens.ts';
 import { protobufRuntime, type Runtime } from './runtime.ts';
 import { fieldTypeOf, MAP_KEYS } from './scalar-types.ts';
 
-const MAX_DEPTH = 100;
+/** Of the options that are copied to each range of an `extensions` statement. */
+const MAX_COPIED_LENGTH = 100_000;
 /** One more than the largest field number. */
 const END_OF_FIELDS = 2 ** 29;
 const MAX_ENUM_NUMBER = 2 ** 31 - 1;
@@ -45,6 +47,7 @@ class ProtoParser {
   readonly #tokens: ProtoTokens;
   #isProto3 = false;
   #depth = 0;
+  #copiedLength = 0;
 
   constructor(text: string) {
     this.#tokens = new ProtoTokens(text);
@@ -101,7 +104,7 @@ class ProtoParser {
   #message(name = this.#tokens.word()): DescriptorProto {
     const { create, DescriptorProtoSchema, MessageOptionsSchema } = this.#runtime;
     const tokens = this.#tokens;
-    if (++this.#depth > MAX_DEPTH) throw new SchemaError(`Messages are nested deeper than ${MAX_DEPTH} levels`);
+    checkDepth(++this.#depth);
     const message = create(DescriptorProtoSchema, { name });
     const mapEntries: DescriptorProto[] = [];
     const scope = { fields: message.field, messages: message.nestedType, mapEntries };
@@ -119,7 +122,7 @@ class ProtoParser {
         message.options.uninterpretedOption.push(this.#end(parseOption(tokens)));
       } else this.#field(scope);
     }
-    message.nestedType.push(...mapEntries);
+    for (const entry of mapEntries) message.nestedType.push(entry);
     this.#addOptionalOneofs(message);
     this.#depth--;
     return message;
@@ -129,11 +132,12 @@ class ProtoParser {
   #addOptionalOneofs(message: DescriptorProto): void {
     const { create, OneofDescriptorProtoSchema } = this.#runtime;
     const names = new Set([...message.field, ...message.oneofDecl].map(({ name }) => name));
+    const chosen = new Map<string, string>();
     for (const field of message.field) {
       if (!field.proto3Optional) continue;
-      let name = `_${field.name}`;
+      let name = chosen.get(field.name) ?? `_${field.name}`;
       while (names.has(name)) name = `X${name}`;
-      names.add(name);
+      chosen.set(field.name, name);
       field.oneofIndex = message.oneofDecl.length;
       message.oneofDecl.push(create(OneofDescriptorProtoSchema, { name }));
     }
@@ -167,7 +171,7 @@ class ProtoParser {
     const { fields, messages, mapEntries, extendee, oneofIndex } = scope;
     const tokens = this.#tokens;
     const labels = { optional: Label.OPTIONAL, required: Label.REQUIRED, repeated: Label.REPEATED };
-    const written = tokens.next in labels ? (tokens.take() as keyof typeof labels) : undefined;
+    const written = Object.hasOwn(labels, tokens.next) ? (tokens.take() as keyof typeof labels) : undefined;
     if (written !== undefined && oneofIndex !== undefined) tokens.fail('a field without label');
     const typeName = tokens.path();
     const field = create(FieldDescriptorProtoSchema, { label: labels[written ?? 'optional'] });
@@ -297,7 +301,11 @@ class ProtoParser {
   #extensionRanges(message: DescriptorProto): void {
     const { create, DescriptorProto_ExtensionRangeSchema: RangeSchema, ExtensionRangeOptionsSchema } = this.#runtime;
     const ranges = this.#ranges(END_OF_FIELDS - 1, 1);
-    const uninterpretedOption = this.#end(this.#compactOptions());
+    const start = this.#tokens.position;
+    const uninterpretedOption = this.#compactOptions();
+    this.#copiedLength += (ranges.length - 1) * (this.#tokens.position - start);
+    if (this.#copiedLength > MAX_COPIED_LENGTH) throw new SchemaError('Too many extension ranges share their options');
+    this.#tokens.expect(';');
     for (const range of ranges) {
       const extensionRange = create(RangeSchema, range);
       if (uninterpretedOption.length > 0)

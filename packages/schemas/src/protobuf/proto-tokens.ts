@@ -1,7 +1,7 @@
 /**
  * Splits the text of a .proto file into words, numbers, strings and punctuation, without comments.
  */
-import { Buffer } from 'node:buffer';
+import { Buffer, isUtf8 } from 'node:buffer';
 import { SchemaError } from '../schema.ts';
 
 const SPACE = /(?:\s+|\/\/[^\n]*|\/\*[\s\S]*?\*\/)*/y;
@@ -25,6 +25,11 @@ export class ProtoTokens {
     this.take();
   }
 
+  /** Of the next token in the text. */
+  get position(): number {
+    return this.#previous;
+  }
+
   get isWord(): boolean {
     return WORD.test(this.next);
   }
@@ -42,6 +47,11 @@ export class ProtoTokens {
     SPACE.lastIndex = this.#at;
     this.#at += SPACE.exec(this.#text)![0].length;
     this.#previous = this.#at;
+    // Looking for its end once more for each `/*` in it would take quadratic time.
+    if (this.#text.startsWith('/*', this.#at)) {
+      this.next = '';
+      this.fail('the end of the comment');
+    }
     TOKEN.lastIndex = this.#at;
     this.next = TOKEN.exec(this.#text)?.[0] ?? '';
     this.#at += this.next.length;
@@ -139,4 +149,11 @@ export function escapeBytes(bytes: Uint8Array): string {
     .replaceAll(/[^ !#-&(-[\]-~]/g, (character) => {
       return QUOTED[character] ?? `\\${character.charCodeAt(0).toString(8).padStart(3, '0')}`;
     });
+}
+
+/** Returns a string literal. Characters beyond ASCII are escaped only if the bytes are not UTF-8. */
+export function quote(value: string | Uint8Array): string {
+  const bytes = Buffer.from(value);
+  if (!isUtf8(bytes)) return `"${escapeBytes(bytes)}"`;
+  return `"${bytes.toString().replaceAll(/\p{ASCII}+/gu, (run) => escapeBytes(Buffer.from(run)))}"`;
 }

@@ -251,7 +251,7 @@ test('rejects invalid schemas with a reason', () => {
       (error) => error instanceof SchemaError && message.test(error.message),
       text,
     );
-  assert.throws(() => new ProtobufSchema(`${'message A {'.repeat(200)}${'}'.repeat(200)}`), /deeper than 100/);
+  assert.throws(() => new ProtobufSchema(`${'message A {'.repeat(200)}${'}'.repeat(200)}`), /deeper than 32/);
 });
 
 test('the text without extensions has no custom options', () => {

@@ -4,6 +4,7 @@ import type { DescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wk
 import { type NamedSchema, type ParsedSchema, SchemaError } from '../schema.ts';
 import { commonImport } from './common-imports.ts';
 import { withoutJsonNames } from './json-names.ts';
+import { checkLimits } from './proto-limits.ts';
 import { type LinkedProto, linkProto } from './proto-linker.ts';
 import { parseProto } from './proto-parser.ts';
 import { formatProto } from './proto-text.ts';
@@ -25,6 +26,7 @@ export class ProtobufSchema implements ParsedSchema {
   constructor(text: string, references: readonly NamedSchema[] = [], name = 'schema.proto') {
     this.#isSerialized = BASE64.test(text);
     this.file = this.#isSerialized ? decodeDescriptor(text, name) : parseProto(name, text);
+    checkLimits(this.file);
     this.#references = references;
   }
 
