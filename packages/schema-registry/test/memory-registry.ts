@@ -1,5 +1,5 @@
 /** A registry without a server and without Kafka: its records are in a list. */
-import { finishNow } from '@skarab/base';
+import type { Turns } from '@skarab/base';
 import { RouteTable } from '@skarab/http';
 import { ApiCall } from '../src/core/api/api-call.ts';
 import { RawText, turnsOf } from '../src/core/api/endpoint.ts';
@@ -16,6 +16,8 @@ export const TIMESTAMP_MS = 1000;
 export class MemoryRegistry {
   /** Of the callers. */
   access: SubjectAccess = fullAccess;
+  /** How often the calls have yielded. */
+  turns = 0;
   readonly records: EncodedRecord[] = [];
   readonly #state = new RegistryState();
   readonly #parser = new SchemaParser(this.#state);
@@ -35,13 +37,20 @@ export class MemoryRegistry {
     const call = new ApiCall(params, searchParams, body, this.#state, this.access);
     try {
       checkAccess(route, call);
-      const decision = finishNow(turnsOf(route.write?.(parts, call)));
-      const { records, result } = decision ?? { records: [], result: finishNow(turnsOf(route.read?.(parts, call))) };
+      const decision = this.#finish(turnsOf(route.write?.(parts, call)));
+      const { records, result } = decision ?? { records: [], result: this.#finish(turnsOf(route.read?.(parts, call))) };
       for (const record of records) this.#append(encodeRecord(record));
       return result instanceof RawText ? result.text : JSON.parse(JSON.stringify(result ?? ''));
     } catch (error) {
       if (error instanceof RestError) return `${error.errorCode} ${error.message}`;
       throw error;
+    }
+  }
+
+  #finish<Result>(work: Turns<Result>): Result {
+    for (let step = work.next(); ; step = work.next()) {
+      if (step.done) return step.value;
+      this.turns++;
     }
   }
 

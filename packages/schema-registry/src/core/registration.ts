@@ -42,16 +42,17 @@ interface RegisteredSchema {
 }
 
 /** Returns undefined if the subject does not have the schema yet. Errors: RestError 42201 for an invalid schema. */
-export function findRegistered(
+export function* findRegistered(
   parts: RegistryParts,
   subject: string,
   { id, version, ...given }: NewSchema,
   normalize: boolean,
-): RegisteredSchema | undefined {
+): Turns<RegisteredSchema | undefined> {
   const { state } = parts;
+  const same = yield* versionsWithSchema(parts, subject, given, { normalize, withDeleted: false });
   const latest = state.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted);
   // A schema may be imported again with another ID, and registered again as another version.
-  const versions = versionsWithSchema(parts, subject, given, { normalize, withDeleted: false }).filter(
+  const versions = same.filter(
     (other) =>
       (id === undefined || id === other.stored.id) &&
       (version === undefined || other.version === (version === -1 ? latest?.version : version)),
@@ -77,7 +78,7 @@ export function* register(
   schema: NewSchema,
   normalize: boolean,
 ): Turns<RegistryDecision> {
-  const registered = findRegistered(parts, subject, schema, normalize);
+  const registered = yield* findRegistered(parts, subject, schema, normalize);
   if (registered !== undefined) return { records: [], result: registered };
 
   const { state, parser } = parts;

@@ -1,6 +1,7 @@
 /**
  * Finds versions by their number and by their schema.
  */
+import type { Turns } from '@skarab/base';
 import { isSameContract, withContract } from './data-contract.ts';
 import { contextOf, inContext } from './qualified-subject.ts';
 import type { SchemaContent } from './registry-record.ts';
@@ -55,33 +56,31 @@ export interface LookupOptions {
 }
 
 /** Returns the versions with this schema, whatever their metadata and rules are. Errors: RestError 42201 if the schema is invalid. */
-export function versionsWithSchema(
+export function* versionsWithSchema(
   { state, parser }: RegistryParts,
   subject: string,
   content: SchemaContent,
   { normalize, withDeleted }: LookupOptions,
-): SubjectVersion[] {
+): Turns<SubjectVersion[]> {
   const context = contextOf(subject);
   const wanted = parser.identify(context, content, normalize);
-  return state
-    .versionsOf(subject)
-    .filter(
-      ({ isDeleted, stored }) =>
-        (withDeleted || !isDeleted) && parser.identifyStored(context, stored, normalize) === wanted,
-    );
+  const found: SubjectVersion[] = [];
+  for (const version of state.versionsOf(subject).filter(({ isDeleted }) => withDeleted || !isDeleted))
+    if ((yield* parser.identifyStored(context, version.stored, normalize)) === wanted) found.push(version);
+  return found;
 }
 
 /**
  * Returns the newest version with this schema and contract; undefined if there is none. Otherwise, any metadata will do for a schema without them, and so
  * for rules. Errors: RestError 42201 if the schema is invalid.
  */
-export function findSchema(
+export function* findSchema(
   parts: RegistryParts,
   subject: string,
   content: SchemaContent,
   options: LookupOptions,
-): SubjectVersion | undefined {
-  const versions = versionsWithSchema(parts, subject, content, options);
+): Turns<SubjectVersion | undefined> {
+  const versions = yield* versionsWithSchema(parts, subject, content, options);
   const wanted = withContract(parts.state.config(subject), content);
   const givenParts = (of: SchemaContent): SchemaContent => {
     return { ...of, metadata: content.metadata && of.metadata, ruleSet: content.ruleSet && of.ruleSet };

@@ -1,7 +1,7 @@
 /**
  * Parses the schemas of requests and of the registry, with those that they reference.
  */
-import { crypto } from '@skarab/base';
+import { crypto, type Turns } from '@skarab/base';
 import { AvroSchema, collectReferences, type NamedSchema, parseSchema, SchemaError } from '@skarab/schemas';
 import { contextOf, inContext, withContextName } from './qualified-subject.ts';
 import type { SchemaContent, SubjectConfig } from './registry-record.ts';
@@ -58,11 +58,16 @@ export class SchemaParser {
     return digestOf({ schemaType, references, schema });
   }
 
-  /** Like `identify`, once for each schema of the registry. Undefined if only the registry that wrote it can parse it. */
-  identifyStored(context: string, stored: StoredSchema, normalize: boolean): string | undefined {
+  /**
+   * Like `identify`, once for each schema of the registry. Undefined if only the registry that wrote it can parse it. Yields after parsing, because the
+   * first lookup after a start parses all versions of its subject.
+   */
+  *identifyStored(context: string, stored: StoredSchema, normalize: boolean): Turns<string | undefined> {
     const identities = this.#identities.get(stored) ?? new Map<boolean, string | undefined>();
-    if (!identities.has(normalize)) identities.set(normalize, this.#identityOf(context, stored, normalize));
-    this.#identities.set(stored, identities);
+    if (!identities.has(normalize)) {
+      this.#identities.set(stored, identities.set(normalize, this.#identityOf(context, stored, normalize)));
+      yield;
+    }
     return identities.get(normalize);
   }
 

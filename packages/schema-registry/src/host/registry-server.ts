@@ -192,7 +192,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
     // The leader knows all changes when it decides on one.
     if (known !== undefined || (read !== undefined && !endpoint.isLasting)) await node.reads.ready();
     checkAccess(endpoint, call);
-    const found = known && knownOf(() => known(parts, call));
+    const found = known && (await permitted(known).catch(unlessRestError));
     if (found !== undefined) return respond(request, 200, found);
     if (write !== undefined) return this.#change(node, () => permitted(write), request, body);
     return respond(request, 200, await readOrRefresh(node.log, () => read && permitted(read)));
@@ -255,14 +255,10 @@ async function readOrRefresh(log: SchemaLog, read: () => unknown): Promise<unkno
 /** True for errors about a subject, version or schema. */
 const isMissing = ({ status, errorCode }: RestError): boolean => status === 404 && errorCode !== 404;
 
-/** Returns undefined also after an error. That is for the leader to decide, because this node may be behind. */
-function knownOf(find: () => unknown): unknown {
-  try {
-    return find();
-  } catch (error) {
-    if (error instanceof RestError) return undefined;
-    throw error;
-  }
+/** An error is for the leader to decide, because this node may be behind. */
+function unlessRestError(error: unknown): undefined {
+  if (error instanceof RestError) return undefined;
+  throw error;
 }
 
 /** Web pages of others can make a browser send requests here, but only with other types, or with none. Browsers name the origin of such requests. */

@@ -6,7 +6,7 @@ import type { RegistryDecision } from '../registry-decision.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
 
-/** The functions throw a `RestError` for the client. Those that compare schemas return `Turns` with their result. */
+/** The functions throw a `RestError` for the client. Those that parse many schemas return `Turns` with their result. */
 export interface Endpoint {
   readonly method: string;
   /** With parameters such as `:subject`. */
@@ -30,7 +30,7 @@ export class RawText {
   }
 }
 
-/** Returns what a function of an endpoint has returned as a task, which yields only while it compares schemas. */
+/** Returns what a function of an endpoint has returned as a task, which yields only between schemas. */
 export function* turnsOf<Result>(returned: Result | Turns<Result>): Turns<Result> {
   return returned instanceof Iterator ? yield* returned as Turns<Result> : (returned as Result);
 }

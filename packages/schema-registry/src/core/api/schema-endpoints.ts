@@ -12,7 +12,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/schemas',
-    read: (parts, call) => {
+    *read(parts, call) {
       const { state } = parts;
       const prefix = call.subjectPrefix('');
       const aliases = call.flag('aliases') ? state.aliases().filter(({ alias }) => hasPrefix(alias, prefix)) : [];
@@ -24,10 +24,14 @@ export const schemaEndpoints: readonly Endpoint[] = [
         .flatMap((subject) => selectedVersions(state, subject, call).slice(call.flag('latestOnly') ? -1 : 0));
       const ruleType = call.parameter('ruleType') || undefined;
       const found = versions.filter(({ stored }) => ruleType === undefined || hasRule(stored, ruleType));
-      return call.page(found).map((version) => ({
-        ...versionView(parts, version, call),
-        aliases: aliasesOf.get(version.subject)?.map(({ alias }) => alias),
-      }));
+      const views: object[] = [];
+      for (const version of call.page(found)) {
+        const names = aliasesOf.get(version.subject)?.map(({ alias }) => alias);
+        views.push({ ...versionView(parts, version, call), aliases: names });
+        // Each schema is parsed for it.
+        if (call.parameter('format')) yield;
+      }
+      return views;
     },
   },
   { method: 'GET', path: '/schemas/types', read: () => ['JSON', 'PROTOBUF', 'AVRO'] },

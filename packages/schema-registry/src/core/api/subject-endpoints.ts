@@ -1,5 +1,6 @@
 /** `/subjects`: registration, lookup and deletion. */
 
+import type { Turns } from '@skarab/base';
 import type { Metadata } from '../data-contract.ts';
 import { deleteSubject, deleteVersion } from '../deletion.ts';
 import { contextOf } from '../qualified-subject.ts';
@@ -26,7 +27,9 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'POST',
     path: '/subjects/:subject',
-    read: (parts, call) => foundView(parts, foundSchema(parts, call), call),
+    *read(parts, call) {
+      return foundView(parts, yield* foundSchema(parts, call), call);
+    },
   },
   {
     method: 'DELETE',
@@ -105,13 +108,15 @@ function foundVersion(state: RegistryState, call: ApiCall, withDeleted = call.fl
 }
 
 /** Errors: RestError 42201, 40401, 40403. */
-function foundSchema(parts: RegistryParts, call: ApiCall): SubjectVersion {
+function* foundSchema(parts: RegistryParts, call: ApiCall): Turns<SubjectVersion> {
   const { state } = parts;
   const options = { normalize: isNormalizing(state, call), withDeleted: call.flag('deleted') };
   let invalid: RestError | undefined;
   for (const subject of call.newSchema.schema === '' ? [] : searchedSubjects(state, call, call.subject))
     try {
-      const found = findSchema(parts, subject, schemaIn(state, call, subject), options);
+      // The schema is parsed again for each context.
+      if (subject !== call.subject) yield;
+      const found = yield* findSchema(parts, subject, schemaIn(state, call, subject), options);
       if (found !== undefined) return found;
     } catch (error) {
       // Its references may exist in only one of the contexts.
