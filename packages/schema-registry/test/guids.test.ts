@@ -31,3 +31,17 @@ test('different schemas with the same GUID have different IDs', () => {
     ['POST /subjects/e/versions', { schema, schemaType: 'JSON', id: 1 }, /^42205 /],
   ]);
 });
+
+test('a GUID is found, and keeps its ID, while any schema has it', () => {
+  const registry = new MemoryRegistry();
+  const schema = '"string"';
+  const { guid } = registry.call('POST /subjects/a/versions', { schema }) as { guid: string };
+  run(registry, [
+    ['PUT /mode/b', { mode: 'IMPORT' }, { mode: 'IMPORT' }],
+    ['POST /subjects/b/versions', { schema, id: 7 }, { id: 7 }],
+    ['DELETE /subjects/a', [1]],
+    ['DELETE /subjects/a?permanent=true', [1]],
+    [`GET /schemas/guids/${guid}/ids`, [{ context: '.', id: 7 }]],
+    ['POST /subjects/c/versions', { schema }, { id: 7 }],
+  ]);
+});

@@ -106,8 +106,8 @@ export function* register(
       throw notPermitted(`Overwrite version ${number} of subject ${subject} is not permitted.`);
   }
   const guid = guidOf(stored);
-  const twin = state.schemaByGuid(context, guid);
-  const chosenId = id ?? (twin !== undefined && isSameContent(twin, stored) ? twin.id : state.lastId(context) + 1);
+  const twin = state.schemasByGuid(context, guid).find((other) => isSameContent(other, stored));
+  const chosenId = id ?? twin?.id ?? state.lastId(context) + 1;
   if (chosenId > MAX_INT || number > MAX_INT) throw new RestError(50005, 'Error while generating a schema ID');
   const isNewContext = context !== DEFAULT_CONTEXT && !state.contexts().includes(context);
   const records: RegistryRecord[] = [

@@ -34,7 +34,8 @@ export interface SubjectVersion {
 
 interface SchemaContext {
   readonly byId: Map<number, StoredSchema>;
-  readonly byGuid: Map<string, StoredSchema>;
+  /** Several after an import with other IDs, or if their contents differ in what a GUID leaves out. */
+  readonly byGuid: Map<string, readonly StoredSchema[]>;
   /** The highest ID so far, also of deleted schemas. */
   lastId: number;
 }
@@ -130,8 +131,8 @@ export class RegistryState {
     return this.#contexts.get(context)?.byId.get(id);
   }
 
-  schemaByGuid(context: string, guid: string): StoredSchema | undefined {
-    return this.#contexts.get(context)?.byGuid.get(guid);
+  schemasByGuid(context: string, guid: string): readonly StoredSchema[] {
+    return this.#contexts.get(context)?.byGuid.get(guid) ?? [];
   }
 
   /** The highest ID of a context so far; 0 if it has none. */
@@ -216,7 +217,7 @@ export class RegistryState {
     const { schemaType, schema, references, metadata, ruleSet } = content;
     const stored = { id, guid, schemaType, schema, references, metadata, ruleSet, versions: new Set<SubjectVersion>() };
     context.byId.set(id, stored);
-    if (!context.byGuid.has(guid)) context.byGuid.set(guid, stored);
+    context.byGuid.set(guid, context.byGuid.get(guid)?.concat(stored) ?? [stored]);
     context.lastId = Math.max(context.lastId, id);
     return stored;
   }
@@ -232,7 +233,8 @@ export class RegistryState {
     if (stored.versions.size > 0) return;
     const { byId, byGuid } = this.#contexts.get(contextOf(subject))!;
     if (byId.get(stored.id) === stored) byId.delete(stored.id);
-    if (byGuid.get(stored.guid) === stored) byGuid.delete(stored.guid);
+    const twins = byGuid.get(stored.guid)!.filter((twin) => twin !== stored);
+    set(byGuid, stored.guid, twins.length === 0 ? undefined : twins);
   }
 
   #replace(changed: SubjectVersion): void {

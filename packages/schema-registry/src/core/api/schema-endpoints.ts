@@ -108,15 +108,15 @@ function foundUse(state: RegistryState, call: ApiCall, shownId?: number): Subjec
     if (found !== undefined && call.access('Read', subject)) return found;
   }
   const isAnySubject = isContext(given) || context === DEFAULT_CONTEXT;
-  const found = isAnySubject ? anyUse(state.schema(context, id), call) : undefined;
+  const found = isAnySubject ? anyUse(state.schema(context, id)?.versions ?? [], call) : undefined;
   if (found === undefined) throw schemaNotFound(shownId);
   return found;
 }
 
-/** Returns the first version with a schema that the caller may read, if possible one that is not deleted. */
-function anyUse(stored: StoredSchema | undefined, call: ApiCall): SubjectVersion | undefined {
+/** Returns the first version that the caller may read, if possible one that is not deleted. */
+function anyUse(versions: Iterable<SubjectVersion>, call: ApiCall): SubjectVersion | undefined {
   let deleted: SubjectVersion | undefined;
-  for (const version of stored?.versions ?? []) {
+  for (const version of versions) {
     if (!call.access('Read', version.subject)) continue;
     if (!version.isDeleted) return version;
     deleted ??= version;
@@ -134,5 +134,13 @@ function usesOf(state: RegistryState, call: ApiCall): SubjectVersion[] {
 
 /** Returns a version of each context that has the schema. */
 function usesByGuid(state: RegistryState, call: ApiCall): SubjectVersion[] {
-  return state.contexts().flatMap((context) => anyUse(state.schemaByGuid(context, call.guid), call) ?? []);
+  return state.contexts().flatMap((context) => {
+    const schemas = state.schemasByGuid(context, call.guid).values();
+    return (
+      anyUse(
+        schemas.flatMap(({ versions }) => versions),
+        call,
+      ) ?? []
+    );
+  });
 }
