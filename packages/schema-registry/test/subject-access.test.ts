@@ -128,6 +128,18 @@ test('the mode IMPORT removes soft-deleted versions only for a caller who may de
   ]);
 });
 
+test('only a caller who may write to the whole context chooses an ID', () => {
+  const registry = new MemoryRegistry();
+  const last = { schema: '"int"', id: 2 ** 31 - 1 };
+  registry.access = rulesIn('* = *:mine, *::.own:*').accessOf({ principal: { type: 'User', name: 'alice' } });
+  run(registry, [
+    ['PUT /mode/mine', { mode: 'IMPORT' }, { mode: 'IMPORT' }],
+    ['POST /subjects/mine/versions', last, /^40301 .* Write on the global settings$/],
+    ['PUT /mode/:.own:s', { mode: 'IMPORT' }, { mode: 'IMPORT' }],
+    ['POST /subjects/:.own:s/versions', last, { id: last.id }],
+  ]);
+});
+
 test('refuses rules that it does not understand', () => {
   for (const rule of ['Reed:a', 'Read', 'Read:', 'a'])
     assert.throws(() => rulesIn(`alice = ${rule}`), { code: 'CONFIG' }, rule);

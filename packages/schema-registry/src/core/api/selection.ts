@@ -17,9 +17,14 @@ export function schemaIn(state: RegistryState, call: ApiCall, subject = call.sub
   return withReferencedVersions(state, context, newSchema);
 }
 
-/** Returns the schema to register. Metadata and rules without a schema are for the latest one. Errors: as of `schemaIn`. */
+/**
+ * Returns the schema to register. Metadata and rules without a schema are for the latest one.
+ * Errors: as of `schemaIn`; RestError 40301 for an ID unless the caller may write to the whole context.
+ */
 export function schemaToRegister(state: RegistryState, call: ApiCall): NewSchema {
   const given = schemaIn(state, call);
+  // It may be that of a deleted schema in the records of others, or the last one that the context has.
+  if (given.id !== undefined) checkOperation(call.access, 'Write', inContext(contextOf(call.subject), ''));
   const latest = state.latestSchema(call.subject);
   if (given.schema !== '' || latest === undefined) return given;
   const { schemaType, schema, references, metadata, ruleSet } = latest;

@@ -4,7 +4,7 @@
  * | calls | operation |
  * | --- | --- |
  * | `GET` and lookups (`POST`) below `/subjects/S` | Read |
- * | `POST /subjects/S/versions` | Write |
+ * | `POST /subjects/S/versions` | Write; with an `id`, also on the context of S |
  * | `DELETE` below `/subjects/S`; the mode IMPORT, if it removes soft-deleted versions of S | Delete |
  * | `GET` of `/config`, `/mode`, with and without a subject; `/compatibility/…` | ReadCompatibility |
  * | changes of `/config` and `/mode`, with and without a subject; `DELETE /contexts/C` | WriteCompatibility |
