@@ -103,3 +103,11 @@ test('finds an ID in the context in which the subject of the request has it', ()
     ['GET /schemas/ids/1/schema?subject=c', '"int"'],
   ]);
 });
+
+test('an object or a list in place of a word is a mistake of the client', () => {
+  run(new MemoryRegistry(), [
+    ['POST /subjects/s/versions', { schema: '"int"', schemaType: { toString: 1 } }, /^400 /],
+    ['PUT /config', { compatibility: { toString: 1 } }, /^42203 /],
+    ['PUT /mode', { mode: ['IMPORT'] }, /^42204 /],
+  ]);
+});

@@ -111,8 +111,9 @@ export class ApiCall {
     // Ignoring them would leave fields unencrypted.
     for (const name of ['schemaTagsToAdd', 'schemaTagsToRemove'])
       if ([this.fields[name] ?? []].flat().length > 0) throw new RestError(422, `${name} is not supported`);
-    const type = SCHEMA_TYPES.find((known) => known === (schemaType ?? 'AVRO'));
-    if (type === undefined) throw invalidSchema(`Invalid schema type ${schemaType}`);
+    const typeName = stringIn('schemaType', schemaType) ?? 'AVRO';
+    const type = SCHEMA_TYPES.find((known) => known === typeName);
+    if (type === undefined) throw invalidSchema(`Invalid schema type ${typeName}`);
     return {
       schema: stringIn('schema', schema) ?? '',
       schemaType: type,

@@ -155,7 +155,7 @@ function only(supported: unknown): FieldReader<unknown> {
 
 function levelIn(_name: string, value: unknown): CompatibilityLevel | undefined {
   if (value === undefined || value === null) return undefined;
-  const level = COMPATIBILITY_LEVELS.find((known) => known === String(value).toUpperCase());
+  const level = COMPATIBILITY_LEVELS.find((known) => known === wordIn(value));
   if (level === undefined) throw invalidLevel();
   return level;
 }
@@ -163,10 +163,12 @@ function levelIn(_name: string, value: unknown): CompatibilityLevel | undefined 
 /** Returns undefined for null, which removes the mode. Errors: RestError 42204. */
 function modeIn(subject: string, value: unknown): Mode | undefined {
   if (value === null) return undefined;
-  const name = String(value).toUpperCase();
+  const name = wordIn(value);
   if (name === 'FORWARD')
     throw invalidMode(`Forward mode ${subject === '' ? 'is not supported' : 'only supported on global level'}`);
   const mode = MODES.find((known) => known === name);
   if (mode === undefined) throw invalidMode();
   return mode;
 }
+
+const wordIn = (value: unknown): string | undefined => (typeof value === 'string' ? value.toUpperCase() : undefined);
