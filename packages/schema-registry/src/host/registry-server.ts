@@ -190,7 +190,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
       return finishInTurns(turnsOf(act(parts, call)), systemClock);
     };
     // The leader knows all changes when it decides on one.
-    if (known !== undefined || (read !== undefined && !endpoint.isLasting)) await node.reads.ready();
+    if (known !== undefined || (read !== undefined && !endpoint.isLasting?.(parts, call))) await node.reads.ready();
     checkAccess(endpoint, call);
     const found = known && (await permitted(known).catch(unlessRestError));
     if (found !== undefined) return respond(request, 200, found);

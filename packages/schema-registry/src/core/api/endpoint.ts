@@ -14,7 +14,7 @@ export interface Endpoint {
   /** Returns the body of the response: a value for JSON, or a `RawText`. */
   readonly read?: (parts: RegistryParts, call: ApiCall) => unknown;
   /** True if no change replaces what `read` has found, so that a node need not know the latest ones. */
-  readonly isLasting?: boolean;
+  readonly isLasting?: (parts: RegistryParts, call: ApiCall) => boolean;
   /** Returns the response to a change that was made before, which any node knows; undefined if there may be something to change. */
   readonly known?: (parts: RegistryParts, call: ApiCall) => unknown;
   /** Decides on a change, whose result is undefined for a response without a body. Only one node at a time makes changes. */

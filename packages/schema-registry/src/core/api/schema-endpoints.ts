@@ -3,6 +3,7 @@ import { RULE_LISTS } from '../data-contract.ts';
 import { contextOf, DEFAULT_CONTEXT, isContext } from '../qualified-subject.ts';
 import type { RegistryState, StoredSchema, SubjectVersion } from '../registry-state.ts';
 import { schemaNotFound } from '../rest-error.ts';
+import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
 import { type Endpoint, RawText } from './endpoint.ts';
 import { historyView, schemaText, schemaView, versionView } from './schema-view.ts';
@@ -38,7 +39,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/schemas/ids/:id',
-    isLasting: true,
+    isLasting: isLastingId,
     read: (parts, call) => {
       const found = foundUse(parts.state, call, call.id);
       const { subject, version } = found;
@@ -49,7 +50,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/schemas/ids/:id/schema',
-    isLasting: true,
+    isLasting: isLastingId,
     read: (parts, call) => {
       const { subject, stored } = foundUse(parts.state, call, call.id);
       return new RawText(schemaText(parts, contextOf(subject), stored, call.parameter('format')));
@@ -71,7 +72,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/schemas/guids/:guid',
-    isLasting: true,
+    isLasting: () => true,
     read: (parts, call) => {
       const [found] = usesByGuid(parts.state, call);
       if (found === undefined) throw schemaNotFound(call.guid);
@@ -91,6 +92,13 @@ export const schemaEndpoints: readonly Endpoint[] = [
       call.page(state.contexts().filter((name) => name.startsWith(call.parameter('contextPrefix') ?? ''))),
   },
 ];
+
+/** A node that is behind may not know the subject's schema in another context yet, and would return that of the default context with the same ID. */
+function isLastingId({ state }: RegistryParts, call: ApiCall): boolean {
+  const { id, subjectParameter: subject } = call;
+  if (call.flag('fetchMaxId')) return false;
+  return isContext(subject) || state.versionsOf(subject).some(({ stored }) => stored.id === id);
+}
 
 function hasRule({ ruleSet = {} }: StoredSchema, ruleType: string): boolean {
   return RULE_LISTS.some((list) => ruleSet[list]?.some(({ type }) => type === ruleType));
