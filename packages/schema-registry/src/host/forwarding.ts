@@ -15,6 +15,10 @@ export const isForwarded = ({ headers }: HttpRequest): boolean => headers[FORWAR
 /** True if another leader may make the change. */
 export const isLeaderLost = ({ errorCode }: RestError): boolean => errorCode === 50003 || errorCode === 50004;
 
+/** True if the change was certainly not made: no connection to the leader was opened. */
+export const isUnsent = ({ cause }: RestError): boolean =>
+  (cause as NodeJS.ErrnoException | undefined)?.code === 'ECONNREFUSED';
+
 /**
  * Returns the response of the leader, which authenticates the same caller. Errors: RestError 50003 if it does not respond, or does not lead; 50005 if it
  * could not know the caller.
@@ -36,8 +40,8 @@ export async function forward(
   }
   let response: HttpResponse;
   try {
-    const received = await requestNode(`${leaderUrl}${request.url}`, {
-      ...{ method: request.method, headers, timeoutMs: TIMEOUT_MS },
+    const received = await requestNode(leaderUrl, {
+      ...{ method: request.method, path: request.url, headers, timeoutMs: TIMEOUT_MS },
       body: body === undefined ? undefined : JSON.stringify(body),
       secureContext: certificates?.clientContext,
     });

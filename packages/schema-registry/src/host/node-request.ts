@@ -4,6 +4,8 @@ import type { SecureContext } from 'node:tls';
 
 export interface NodeRequest {
   readonly method: string;
+  /** With the query. It is sent as it is: in a URL, the subjects `.` and `a\b` would name other resources. */
+  readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | undefined;
   readonly timeoutMs: number;
@@ -19,9 +21,9 @@ export interface NodeResponse {
 
 /** Errors: those of node:http; an AbortError after `timeoutMs`. */
 export async function requestNode(url: string, options: NodeRequest): Promise<NodeResponse> {
-  const { method, headers, body, timeoutMs, secureContext } = options;
+  const { method, path, headers, body, timeoutMs, secureContext } = options;
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();
-  const settings = { method, headers, signal: AbortSignal.timeout(timeoutMs) };
+  const settings = { method, path, headers, signal: AbortSignal.timeout(timeoutMs) };
   const tls = { agent: false, ...(secureContext !== undefined && { secureContext }) };
   // An import of node:http would also load Node's WebSocket client, which delays the start by 50 ms.
   const request = url.startsWith('https:')

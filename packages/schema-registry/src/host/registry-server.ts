@@ -27,7 +27,7 @@ import type { CompatibilityLevel } from '../core/registry-record.ts';
 import { RestError } from '../core/rest-error.ts';
 import type { RegistryParts } from '../core/schema-lookup.ts';
 import type { AccessRules } from './access-rules.ts';
-import { forward, isForwarded, isLeaderLost } from './forwarding.ts';
+import { forward, isForwarded, isLeaderLost, isUnsent } from './forwarding.ts';
 import { RegistryNode, type RegistryNodeOptions } from './registry-node.ts';
 import { LostRecordsError, type SchemaLog } from './schema-log.ts';
 
@@ -194,7 +194,8 @@ export class SchemaRegistryServer implements AsyncDisposable {
     checkAccess(endpoint, call);
     const found = known && (await permitted(known).catch(unlessRestError));
     if (found !== undefined) return respond(request, 200, found);
-    if (write !== undefined) return this.#change(node, () => permitted(write), request, body);
+    if (write !== undefined)
+      return this.#change(node, () => permitted(write), request, body, endpoint.isUnrepeatable?.(call) === true);
     return respond(request, 200, await readOrRefresh(node.log, () => read && permitted(read)));
   }
 
@@ -203,6 +204,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
     decide: () => Promise<RegistryDecision>,
     request: HttpRequest,
     body: unknown,
+    isUnrepeatable: boolean,
   ): Promise<HttpResponse> {
     const endMs = systemClock.monotonicMs() + CHANGE_TIMEOUT_MS;
     let failure = new RestError(50004, 'Error while forwarding the request: the leader is unknown');
@@ -215,6 +217,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
       } catch (error) {
         // The node that has forwarded the request looks for the next leader itself.
         if (isForwarded(request) || !(error instanceof RestError) || !isLeaderLost(error)) throw error;
+        if (isUnrepeatable && !isUnsent(error)) throw error;
         failure = error;
         // The same leader may respond again, such as after late heartbeats.
         await election.elected(RETRY_DELAY_MS, leader.term);

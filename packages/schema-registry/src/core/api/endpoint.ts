@@ -17,6 +17,8 @@ export interface Endpoint {
   readonly isLasting?: (parts: RegistryParts, call: ApiCall) => boolean;
   /** Returns the response to a change that was made before, which any node knows; undefined if there may be something to change. */
   readonly known?: (parts: RegistryParts, call: ApiCall) => unknown;
+  /** True if the request changes something else each time, so that a node must not repeat it. */
+  readonly isUnrepeatable?: (call: ApiCall) => boolean;
   /** Decides on a change, whose result is undefined for a response without a body. Only one node at a time makes changes. */
   readonly write?: (parts: RegistryParts, call: ApiCall) => RegistryDecision | Turns<RegistryDecision>;
 }

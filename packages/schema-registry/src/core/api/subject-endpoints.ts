@@ -7,7 +7,7 @@ import { contextOf } from '../qualified-subject.ts';
 import { findRegistered, register } from '../registration.ts';
 import type { RegistryState, SubjectVersion } from '../registry-state.ts';
 import { RestError, schemaNotFound, subjectNotFound } from '../rest-error.ts';
-import { existingVersions, findSchema, findVersion, type RegistryParts } from '../schema-lookup.ts';
+import { existingVersions, findSchema, findVersion, parseVersion, type RegistryParts } from '../schema-lookup.ts';
 import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
 import { type Endpoint, RawText } from './endpoint.ts';
 import { foundView, schemaText, versionView } from './schema-view.ts';
@@ -74,6 +74,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'DELETE',
     path: '/subjects/:subject/versions/:version',
+    isUnrepeatable: ({ version }) => parseVersion(version) === 'latest',
     write: ({ state }, call) => deleteVersion(state, call.subject, call.version, call.flag('permanent')),
   },
   {
