@@ -6,6 +6,7 @@ import { contracts } from './requests/contracts.ts';
 import { deletion } from './requests/deletion.ts';
 import { differences } from './requests/differences.ts';
 import { modes } from './requests/modes.ts';
+import { protobufTexts } from './requests/protobuf-texts.ts';
 import { references } from './requests/references.ts';
 import type { RegistryRequest } from './requests/samples.ts';
 import { subjects } from './requests/subjects.ts';
@@ -20,7 +21,18 @@ export const finalReads: readonly RegistryRequest[] = [
   ['GET /config/s?defaultToGlobal=true'],
 ];
 
-const parts = { subjects, types, compatibility, config, modes, contexts, contracts, references, deletion };
+const parts = {
+  subjects,
+  types,
+  compatibility,
+  config,
+  modes,
+  contexts,
+  contracts,
+  references,
+  deletion,
+  'protobuf-texts': protobufTexts,
+};
 
 /** After each of these parts, both registries have the same. */
 export const equalParts = Object.keys(parts);

@@ -3,38 +3,112 @@
  */
 import type { Message, Registry } from '@bufbuild/protobuf';
 import type { UninterpretedOption } from '@bufbuild/protobuf/wkt';
+import {
+  assign,
+  formatOptionValue,
+  type OptionMessage,
+  type OptionValue,
+  parseOptionValue,
+  valuesOf,
+} from './option-value.ts';
+import type { ProtoLayout } from './proto-layout.ts';
 import { optionValueText } from './proto-options.ts';
-import { escapeBytes, unquote } from './proto-tokens.ts';
 import { protobufRuntime } from './runtime.ts';
 
 export type Options = Message & { uninterpretedOption: UninterpretedOption[] };
 
-/** `registry` has the definitions of custom options that were looked up. */
-export function optionTexts(options: Options | undefined, registry: Registry | undefined): string[] {
-  if (options === undefined) return [];
-  const { clone, file_google_protobuf_descriptor, toText } = protobufRuntime();
-  const schema = file_google_protobuf_descriptor.messages.find(({ typeName }) => typeName === options.$typeName)!;
-  const known = clone(schema, options) as Options;
-  known.uninterpretedOption = [];
-  return [
-    ...assignments(withEscapes(toText(schema, known, { registry }))),
-    ...options.uninterpretedOption.map(uninterpretedText),
-  ];
+export interface OptionStyle {
+  /** Has the definitions of custom options, if they were looked up. */
+  readonly registry?: Registry | undefined;
+  readonly layout?: ProtoLayout | undefined;
+  readonly isNormalized?: boolean | undefined;
 }
 
-/** Escapes strings as in options that were not looked up. */
-function withEscapes(text: string): string {
-  return text.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"/g, (literal) => `"${escapeBytes(unquote(literal))}"`);
+/** The options that have tags. Confluent's registry knows them without an import. */
+const META = /^\.?(confluent\.(?:file|message|field|enum|enum_value)_meta)$/;
+
+export class OptionTexts {
+  readonly #style: OptionStyle;
+  /** Names of extensions that could mean another one within some scope, unless they start with a dot. */
+  readonly #ambiguous = new Set<string>();
+  /** protoc looks for a name that starts with one of these only within the package. */
+  readonly #packageParts: readonly string[];
+
+  constructor(packageName: string, style: OptionStyle) {
+    this.#style = style;
+    this.#packageParts = packageName.split('.').slice(1);
+    for (const { kind, typeName } of style.registry ?? [])
+      for (const { index } of kind === 'extension' ? typeName.matchAll(/\./g) : [])
+        this.#ambiguous.add(typeName.slice(index + 1));
+  }
+
+  of(options: Options | undefined): string[] {
+    if (options === undefined) return [];
+    const { isNormalized, layout } = this.#style;
+    const known = this.#lookedUp(options);
+    const texts: string[] = [];
+    for (const option of options.uninterpretedOption) {
+      if (isNormalized && metaNameOf(option) !== undefined) assignMeta(known, option);
+      else texts.push(`${nameOf(option)} = ${layout?.numbers.get(option) ?? formatOptionValue(valueIn(option))}`);
+    }
+    return [...[...known].flatMap(([key, value]) => this.#assignments(key, value)), ...texts];
+  }
+
+  #lookedUp(options: Options): OptionMessage {
+    const { file_google_protobuf_descriptor, toText } = protobufRuntime();
+    const schema = file_google_protobuf_descriptor.messages.find(({ typeName }) => typeName === options.$typeName)!;
+    const known: Options = Object.assign(Object.create(Object.getPrototypeOf(options)), options, {
+      uninterpretedOption: [],
+    });
+    return parseOptionValue(`{${toText(schema, known, { registry: this.#style.registry })}}`) as OptionMessage;
+  }
+
+  /** The keys of extensions are in brackets. */
+  #assignments(key: string, values: OptionValue): string[] {
+    const extension = key.startsWith('[') ? key.slice(1, -1) : undefined;
+    const name = extension === undefined ? key : `(${this.#isAmbiguous(extension) ? '.' : ''}${extension})`;
+    return valuesOf(values).map((value) => {
+      if (this.#style.isNormalized) return `${name} = ${formatOptionValue(normalized(value))}`;
+      return `${name} = ${formatOptionValue(META.test(extension ?? '') ? withLists(value) : value)}`;
+    });
+  }
+
+  #isAmbiguous(extension: string): boolean {
+    return this.#ambiguous.has(extension) || this.#packageParts.includes(extension.split('.', 1)[0]!);
+  }
 }
 
-/** Turns the fields of a message in text format into assignments. The lines of a nested message are indented. */
-function* assignments(text: string): Generator<string> {
-  // The dot in front keeps the name from being looked up in other scopes.
-  for (const [, extension, name, value = ''] of text.matchAll(/^(?:\[(.+?)\]|(\w+)):? (.*(?:\n(?: .*|\}))*)$/gm))
-    yield `${extension === undefined ? name : `(.${extension})`} = ${value.replaceAll(/\n\s*/g, ' ')}`;
+/** Returns the name of Confluent's extension that the option sets, or a part of which it sets. */
+export function metaNameOf({ name: [first] }: UninterpretedOption): string | undefined {
+  return first?.isExtension ? META.exec(first.namePart)?.[1] : undefined;
 }
 
-function uninterpretedText(option: UninterpretedOption): string {
-  const name = option.name.map(({ namePart, isExtension }) => (isExtension ? `(${namePart})` : namePart)).join('.');
-  return `${name} = ${optionValueText(option)}`;
+/** Adds an option that has a `metaNameOf` to others. */
+export function assignMeta(options: OptionMessage, option: UninterpretedOption): void {
+  const parts = option.name.slice(1).map(({ namePart }) => namePart);
+  assign(options, [`[${metaNameOf(option)}]`, ...parts], valueIn(option));
+}
+
+/** Sorts assignments by the option that they set. Those of one option keep their order, which is that of its values. */
+export function sortedOptions(texts: readonly string[]): string[] {
+  const byName = Map.groupBy(texts, (text) => /^\(\.?([^)]*)|^\w*/.exec(text)!.findLast(Boolean) ?? '');
+  return [...byName.keys()].sort().flatMap((name) => byName.get(name)!);
+}
+
+const valueIn = (option: UninterpretedOption): OptionValue => parseOptionValue(optionValueText(option));
+
+const nameOf = ({ name }: UninterpretedOption): string =>
+  name.map(({ namePart, isExtension }) => (isExtension ? `(${namePart})` : namePart)).join('.');
+
+/** Sorts fields, and writes a list of one value as that value. */
+function normalized(value: OptionValue): OptionValue {
+  if (typeof value === 'string') return value;
+  if (Array.isArray(value)) return value.length === 1 ? normalized(value[0]!) : value.map(normalized);
+  return new Map([...value.keys()].sort().map((name) => [name, normalized(value.get(name)!)]));
+}
+
+/** All fields of `confluent.Meta` but `doc` are repeated. */
+function withLists(meta: OptionValue): OptionValue {
+  if (!(meta instanceof Map)) return meta;
+  return new Map([...meta].map(([name, value]) => [name, name === 'doc' ? value : valuesOf(value)]));
 }

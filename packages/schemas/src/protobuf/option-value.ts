@@ -12,36 +12,36 @@ const MAX_DEPTH = 20;
 /** Errors: SchemaError. */
 export function parseOptionValue(text: string): OptionValue {
   const tokens = new ProtoTokens(text);
-  const value = valueOf(tokens, 0);
+  const value = takeValue(tokens, 0);
   if (tokens.next !== '') tokens.fail('the end of the value');
   return value;
 }
 
-function valueOf(tokens: ProtoTokens, depth: number): OptionValue {
+function takeValue(tokens: ProtoTokens, depth: number): OptionValue {
   checkDepth(depth);
-  if (tokens.skip('{')) return messageOf(tokens, '}', depth + 1);
-  if (tokens.skip('<')) return messageOf(tokens, '>', depth + 1);
-  if (tokens.skip('[')) return listOf(tokens, depth + 1);
+  if (tokens.skip('{')) return takeMessage(tokens, '}', depth + 1);
+  if (tokens.skip('<')) return takeMessage(tokens, '>', depth + 1);
+  if (tokens.skip('[')) return takeList(tokens, depth + 1);
   if (tokens.isString) return quote(tokens.string());
   const sign = tokens.skip('-') ? '-' : '';
   return tokens.isWord || tokens.isNumber ? sign + tokens.take() : tokens.fail('a value');
 }
 
-function listOf(tokens: ProtoTokens, depth: number): OptionValue[] {
+function takeList(tokens: ProtoTokens, depth: number): OptionValue[] {
   const values: OptionValue[] = [];
   while (!tokens.skip(']')) {
-    values.push(valueOf(tokens, depth));
+    values.push(takeValue(tokens, depth));
     if (tokens.next !== ']') tokens.expect(',');
   }
   return values;
 }
 
-function messageOf(tokens: ProtoTokens, end: string, depth: number): OptionMessage {
+function takeMessage(tokens: ProtoTokens, end: string, depth: number): OptionMessage {
   const message: OptionMessage = new Map();
   while (!tokens.skip(end)) {
     const name = tokens.skip('[') ? extensionName(tokens) : tokens.word();
     tokens.skip(':');
-    assign(message, [name], valueOf(tokens, depth));
+    assign(message, [name], takeValue(tokens, depth));
     if (!tokens.skip(',')) tokens.skip(';');
   }
   return message;

@@ -1,13 +1,13 @@
 /**
  * Options of a .proto file, as protoc's parser leaves them: a name and a value that nobody has looked up yet.
  */
-import { Buffer } from 'node:buffer';
 import type { UninterpretedOption } from '@bufbuild/protobuf/wkt';
-import { escapeBytes, integerOf, type ProtoTokens } from './proto-tokens.ts';
+import type { ProtoLayout } from './proto-layout.ts';
+import { integerOf, type ProtoTokens, quote } from './proto-tokens.ts';
 import { protobufRuntime } from './runtime.ts';
 
 /** Reads `(acme.label).text = "x"`. */
-export function parseOption(tokens: ProtoTokens): UninterpretedOption {
+export function parseOption(tokens: ProtoTokens, layout: ProtoLayout): UninterpretedOption {
   const { create, UninterpretedOptionSchema } = protobufRuntime();
   const name: { namePart: string; isExtension: boolean }[] = [];
   do {
@@ -16,15 +16,18 @@ export function parseOption(tokens: ProtoTokens): UninterpretedOption {
     if (isExtension) tokens.expect(')');
   } while (tokens.skip('.'));
   tokens.expect('=');
-  return create(UninterpretedOptionSchema, { name, ...parseValue(tokens) });
+  const sign = tokens.skip('-') ? '-' : '';
+  const number = tokens.isNumber ? sign + tokens.next : undefined;
+  const option = create(UninterpretedOptionSchema, { name, ...parseValue(tokens, sign === '-') });
+  if (number !== undefined) layout.numbers.set(option, number);
+  return option;
 }
 
 type OptionValue = Partial<Omit<UninterpretedOption, 'name' | '$typeName' | '$unknown'>>;
 
-function parseValue(tokens: ProtoTokens): OptionValue {
-  if (tokens.next === '{') return { aggregateValue: aggregate(tokens) };
-  if (tokens.isString) return { stringValue: Uint8Array.from(tokens.string()) };
-  const isNegative = tokens.skip('-');
+function parseValue(tokens: ProtoTokens, isNegative: boolean): OptionValue {
+  if (!isNegative && tokens.next === '{') return { aggregateValue: aggregate(tokens) };
+  if (!isNegative && tokens.isString) return { stringValue: Uint8Array.from(tokens.string()) };
   if (tokens.isWord) {
     const word = tokens.take();
     return isNegative ? { doubleValue: Number(word === 'inf' ? '-Infinity' : Number.NaN) } : { identifierValue: word };
@@ -68,5 +71,5 @@ export function optionValueText(option: UninterpretedOption): string {
   if (isFieldSet(option, field.doubleValue))
     return String(doubleValue).replace('Infinity', 'inf').replace('NaN', 'nan');
   if (isFieldSet(option, field.aggregateValue)) return `{ ${aggregateValue} }`;
-  return `"${escapeBytes(Buffer.from(stringValue))}"`;
+  return quote(stringValue);
 }

@@ -14,6 +14,7 @@ import type {
   UninterpretedOption,
 } from '@bufbuild/protobuf/wkt';
 import { SchemaError } from '../schema.ts';
+import { ProtoLayout, type Range } from './proto-layout.ts';
 import { checkDepth } from './proto-limits.ts';
 import { optionValueText, parseOption } from './proto-options.ts';
 import { escapeBytes, ProtoTokens } from './proto-tokens.ts';
@@ -37,19 +38,21 @@ interface FieldScope {
   readonly oneofIndex?: number;
 }
 
-/** Errors: SchemaError. */
-export function parseProto(name: string, text: string): FileDescriptorProto {
-  return new ProtoParser(text).file(name);
+/** Fills `layout`. Errors: SchemaError. */
+export function parseProto(name: string, text: string, layout = new ProtoLayout()): FileDescriptorProto {
+  return new ProtoParser(text, layout).file(name);
 }
 
 class ProtoParser {
   readonly #runtime: Runtime = protobufRuntime();
   readonly #tokens: ProtoTokens;
+  readonly #layout: ProtoLayout;
   #isProto3 = false;
   #depth = 0;
   #copiedLength = 0;
 
-  constructor(text: string) {
+  constructor(text: string, layout: ProtoLayout) {
+    this.#layout = layout;
     this.#tokens = new ProtoTokens(text);
   }
 
@@ -64,7 +67,7 @@ class ProtoParser {
       else if (tokens.skip('import')) this.#import(file);
       else if (tokens.skip('option')) {
         file.options ??= create(FileOptionsSchema);
-        file.options.uninterpretedOption.push(this.#end(parseOption(tokens)));
+        file.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
       } else if (tokens.skip('message')) file.messageType.push(this.#message());
       else if (tokens.skip('enum')) file.enumType.push(this.#enum());
       else if (tokens.skip('service')) file.service.push(this.#service());
@@ -81,6 +84,7 @@ class ProtoParser {
       tokens.expect('=');
       const syntax = this.#end(tokens.string().toString());
       if (syntax !== 'proto2' && syntax !== 'proto3') throw new SchemaError(`Unknown syntax "${syntax}"`);
+      this.#layout.hasSyntax = true;
       this.#isProto3 = syntax === 'proto3';
       // As in protoc, an empty syntax is proto2.
       if (this.#isProto3) file.syntax = syntax;
@@ -119,7 +123,7 @@ class ProtoParser {
       else if (tokens.skip('reserved')) this.#reserved(message, END_OF_FIELDS - 1, 1);
       else if (tokens.skip('option')) {
         message.options ??= create(MessageOptionsSchema);
-        message.options.uninterpretedOption.push(this.#end(parseOption(tokens)));
+        message.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
       } else this.#field(scope);
     }
     for (const entry of mapEntries) message.nestedType.push(entry);
@@ -154,7 +158,7 @@ class ProtoParser {
       if (tokens.skip(';')) continue;
       if (tokens.skip('option')) {
         oneof.options ??= create(OneofOptionsSchema);
-        oneof.options.uninterpretedOption.push(this.#end(parseOption(tokens)));
+        oneof.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
       } else this.#field({ fields, messages, oneofIndex });
     }
   }
@@ -247,6 +251,8 @@ class ProtoParser {
   #defaultOf(field: FieldDescriptorProto, option: UninterpretedOption): string {
     const { FieldDescriptorProto_Type: Type } = this.#runtime;
     if (field.typeName !== '') return option.identifierValue;
+    const number = this.#layout.numbers.get(option);
+    if (number !== undefined) this.#layout.numbers.set(field, number);
     if (field.type === Type.STRING) return new TextDecoder().decode(option.stringValue);
     return field.type === Type.BYTES ? escapeBytes(option.stringValue) : optionValueText(option);
   }
@@ -255,7 +261,7 @@ class ProtoParser {
   #compactOptions(): UninterpretedOption[] {
     const options: UninterpretedOption[] = [];
     if (!this.#tokens.skip('[')) return options;
-    do options.push(parseOption(this.#tokens));
+    do options.push(parseOption(this.#tokens, this.#layout));
     while (this.#tokens.skip(','));
     this.#tokens.expect(']');
     return options;
@@ -270,7 +276,7 @@ class ProtoParser {
       if (tokens.skip(';')) continue;
       if (tokens.skip('option')) {
         type.options ??= create(EnumOptionsSchema);
-        type.options.uninterpretedOption.push(this.#end(parseOption(tokens)));
+        type.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
       } else if (tokens.skip('reserved')) this.#reserved(type, MAX_ENUM_NUMBER, 0);
       else {
         const name = tokens.word();
@@ -286,9 +292,9 @@ class ProtoParser {
   }
 
   /** Takes `2, 4 to 6, 100 to max` without the semicolon. `beyond` is added to the last number of each range. */
-  #ranges(max: number, beyond: 0 | 1): { start: number; end: number }[] {
+  #ranges(max: number, beyond: 0 | 1): Range[] {
     const tokens = this.#tokens;
-    const ranges: { start: number; end: number }[] = [];
+    const ranges: Range[] = [];
     do {
       const start = tokens.integer();
       const hasEnd = tokens.skip('to');
@@ -306,22 +312,30 @@ class ProtoParser {
     this.#copiedLength += (ranges.length - 1) * (this.#tokens.position - start);
     if (this.#copiedLength > MAX_COPIED_LENGTH) throw new SchemaError('Too many extension ranges share their options');
     this.#tokens.expect(';');
-    for (const range of ranges) {
+    const statement = ranges.map((range) => {
       const extensionRange = create(RangeSchema, range);
       if (uninterpretedOption.length > 0)
         extensionRange.options = create(ExtensionRangeOptionsSchema, { uninterpretedOption });
       message.extensionRange.push(extensionRange);
-    }
+      return extensionRange;
+    });
+    append(this.#layout.extensions, message, statement);
   }
 
   #reserved(type: DescriptorProto | EnumDescriptorProto, max: number, beyond: 0 | 1): void {
     const { create, DescriptorProto_ReservedRangeSchema, EnumDescriptorProto_EnumReservedRangeSchema } = this.#runtime;
     const tokens = this.#tokens;
+    const statement: (Range | string)[] = [];
+    append(this.#layout.reserved, type, statement);
     if (tokens.isString || tokens.isWord) {
-      do type.reservedName.push(tokens.isString ? tokens.string().toString() : tokens.word());
-      while (tokens.skip(','));
+      do {
+        const name = tokens.isString ? tokens.string().toString() : tokens.word();
+        type.reservedName.push(name);
+        statement.push(name);
+      } while (tokens.skip(','));
     } else {
       for (const range of this.#ranges(max, beyond)) {
+        statement.push({ start: range.start, end: range.end + 1 - beyond });
         if ('field' in type) type.reservedRange.push(create(DescriptorProto_ReservedRangeSchema, range));
         else type.reservedRange.push(create(EnumDescriptorProto_EnumReservedRangeSchema, range));
       }
@@ -340,7 +354,7 @@ class ProtoParser {
       else {
         tokens.expect('option');
         service.options ??= create(ServiceOptionsSchema);
-        service.options.uninterpretedOption.push(this.#end(parseOption(tokens)));
+        service.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
       }
     }
     return service;
@@ -365,7 +379,7 @@ class ProtoParser {
       if (tokens.skip(';')) continue;
       tokens.expect('option');
       method.options ??= create(MethodOptionsSchema);
-      method.options.uninterpretedOption.push(this.#end(parseOption(tokens)));
+      method.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
     }
     return method;
   }
@@ -375,6 +389,12 @@ class ProtoParser {
     this.#tokens.expect(';');
     return parsed;
   }
+}
+
+function append<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
+  const list = lists.get(key) ?? [];
+  list.push(item);
+  lists.set(key, list);
 }
 
 /** Removes underscores and capitalizes the letters after them. */

@@ -8,8 +8,6 @@
  * Invariant: the text declares messages in the order of the descriptor, since records refer to them by position. That is why groups stand where their messages
  * are, with the oneof around them, and why the message of a map field is written out if other messages follow it: the parser puts those of `map<…>` last.
  */
-import { Buffer } from 'node:buffer';
-import type { Registry } from '@bufbuild/protobuf';
 import type {
   DescriptorProto,
   EnumDescriptorProto,
@@ -19,25 +17,17 @@ import type {
   ServiceDescriptorProto,
 } from '@bufbuild/protobuf/wkt';
 import { SchemaError } from '../schema.ts';
-import { type Options, optionTexts } from './option-texts.ts';
+import { type OptionStyle, type Options, OptionTexts, sortedOptions } from './option-texts.ts';
+import type { ProtoLayout, Range } from './proto-layout.ts';
 import { camelCase } from './proto-parser.ts';
-import { escapeBytes } from './proto-tokens.ts';
+import { quote } from './proto-tokens.ts';
 import { protobufRuntime, type Runtime } from './runtime.ts';
 import { scalarNameOf } from './scalar-types.ts';
 
-export interface ProtoTextOptions {
-  /** Has the definitions of custom options, if they were looked up. */
-  readonly registry?: Registry;
-  /** Sorts what may stand in any order: imports, options, fields and ranges. */
-  readonly isNormalized?: boolean;
+/** `isNormalized` sorts what may stand in any order: imports, options, fields and ranges. */
+export interface ProtoTextOptions extends OptionStyle {
   /** Omits custom options and declarations of extensions. */
   readonly withoutExtensions?: boolean;
-}
-
-interface Range {
-  readonly start: number;
-  /** Exclusive. */
-  readonly end: number;
 }
 
 /** The fields and messages that one message declares, or a file. */
@@ -66,18 +56,17 @@ export function formatProto(file: FileDescriptorProto, options: ProtoTextOptions
 class ProtoWriter {
   readonly #runtime: Runtime = protobufRuntime();
   readonly #file: FileDescriptorProto;
-  readonly #registry: Registry | undefined;
+  readonly #texts: OptionTexts;
+  readonly #layout: ProtoLayout | undefined;
   readonly #isNormalized: boolean;
   readonly #withoutExtensions: boolean;
 
-  constructor(
-    file: FileDescriptorProto,
-    { registry, isNormalized = false, withoutExtensions = false }: ProtoTextOptions,
-  ) {
+  constructor(file: FileDescriptorProto, options: ProtoTextOptions) {
     this.#file = file;
-    this.#registry = registry;
-    this.#isNormalized = isNormalized;
-    this.#withoutExtensions = withoutExtensions;
+    this.#texts = new OptionTexts(file.package, options);
+    this.#layout = options.layout;
+    this.#isNormalized = options.isNormalized ?? false;
+    this.#withoutExtensions = options.withoutExtensions ?? false;
   }
 
   text(): string {
@@ -87,20 +76,23 @@ class ProtoWriter {
       file.package === '' ? '.' : `.${file.package}.`,
     );
     const sections = [
-      [this.#syntax(), ...(file.package === '' ? [] : [`package ${file.package};`])],
       this.#imports(),
       this.#options(file.options),
       [...this.#messages(members).flat(), ...file.enumType.flatMap((type) => this.#enum(type))],
       this.#extensions(members).flat(),
       file.service.flatMap((service) => this.#service(service)),
     ];
-    return `${paragraphs(...sections).join('\n')}\n`;
+    const head = [...this.#syntax(), ...(file.package === '' ? [] : [`package ${file.package};`])];
+    // An empty line precedes each section, also at the start of the text.
+    const lines = [...head, ...sections.flatMap((section) => (section.length === 0 ? [] : ['', ...section]))];
+    return `${(lines.length === 0 ? ['syntax = "proto2";'] : lines).join('\n')}\n`;
   }
 
-  #syntax(): string {
+  #syntax(): string[] {
     const { syntax, edition } = this.#file;
-    if (syntax !== 'editions') return `syntax = "${syntax || 'proto2'}";`;
-    return `edition = "${this.#runtime.Edition[edition].replace('EDITION_', '')}";`;
+    if (syntax === 'editions') return [`edition = "${this.#runtime.Edition[edition].replace('EDITION_', '')}";`];
+    const isWritten = this.#isNormalized ? syntax === 'proto3' : syntax !== '' || this.#layout?.hasSyntax;
+    return isWritten ? [`syntax = "${syntax || 'proto2'}";`] : [];
   }
 
   #imports(): string[] {
@@ -114,12 +106,16 @@ class ProtoWriter {
   }
 
   #options(options: Options | undefined): string[] {
-    return this.#sorted(this.#optionTexts(options)).map((text) => `option ${text};`);
+    return this.#sortedOptions(this.#optionTexts(options)).map((text) => `option ${text};`);
   }
 
   #optionTexts(options: Options | undefined): string[] {
-    const texts = optionTexts(options, this.#registry);
+    const texts = this.#texts.of(options);
     return this.#withoutExtensions ? texts.filter((text) => !text.startsWith('(')) : texts;
+  }
+
+  #sortedOptions(texts: string[]): string[] {
+    return this.#isNormalized ? sortedOptions(texts) : texts;
   }
 
   #sorted(texts: string[]): string[] {
@@ -196,17 +192,14 @@ class ProtoWriter {
   }
 
   #members(message: DescriptorProto, scope: string): string[] {
-    const { enumType, extensionRange } = message;
+    const { enumType } = message;
     const members = this.#membersOf(message, scope);
     return paragraphs(
-      this.#reserved(message.reservedRange, message.reservedName, FIELDS_END),
+      this.#reserved(message, message.reservedRange, FIELDS_END),
       this.#options(message.options),
       this.#fields(members),
       this.#oneofs(members),
-      this.#ordered(extensionRange).map(
-        (range) =>
-          `extensions ${rangeText(range, FIELDS_END)}${this.#compactOptions(this.#optionTexts(range.options))};`,
-      ),
+      this.#extensionRanges(message),
       this.#extensions(members).flat(),
       [...this.#messages(members).flat(), ...enumType.flatMap((type) => this.#enum(type))],
     );
@@ -230,10 +223,8 @@ class ProtoWriter {
     const fields = members.byOneof.get(index)!;
     // The messages of groups must keep their order.
     const ordered = fields.some((field) => this.#isGroup(field)) ? fields : this.#byNumber(fields);
-    return block(`oneof ${name}`, [
-      ...this.#options(options),
-      ...ordered.flatMap((field) => this.#field(field, members)),
-    ]);
+    const lines = ordered.flatMap((field) => this.#field(field, members));
+    return block(`oneof ${name}`, paragraphs(this.#options(options), lines));
   }
 
   #byNumber(fields: readonly FieldDescriptorProto[]): readonly FieldDescriptorProto[] {
@@ -273,7 +264,7 @@ class ProtoWriter {
 
   #fieldOptions(field: FieldDescriptorProto): string[] {
     const { isFieldSet, FieldDescriptorProtoSchema, FieldDescriptorProto_Type: Type } = this.#runtime;
-    const { name, type, defaultValue, jsonName, options } = field;
+    const { type, defaultValue, jsonName, options } = field;
     const texts = this.#optionTexts(options);
     if (isFieldSet(field, FieldDescriptorProtoSchema.field.defaultValue)) {
       // Those of bytes are stored escaped.
@@ -281,25 +272,27 @@ class ProtoWriter {
       const isQuoted = type === Type.STRING || type === Type.BYTES;
       // protoc writes 1e-07 for 1e-7. Infinite numbers are words.
       const isFloat = (type === Type.FLOAT || type === Type.DOUBLE) && Number.isFinite(Number(defaultValue));
-      texts.push(`default = ${isQuoted ? quoted : isFloat ? Number(defaultValue) : defaultValue}`);
+      const unquoted = this.#layout?.numbers.get(field) ?? (isFloat ? Number(defaultValue) : defaultValue);
+      texts.push(`default = ${isQuoted ? quoted : unquoted}`);
     }
-    if (jsonName !== '' && jsonName !== camelCase(name)) texts.push(`json_name = ${quote(jsonName)}`);
+    if (jsonName !== '') texts.push(`json_name = ${quote(jsonName)}`);
     return texts;
   }
 
   #compactOptions(texts: string[]): string {
     if (texts.length < 2) return texts.length === 0 ? '' : ` [${texts[0]}]`;
-    return ` [\n${indented(this.#sorted(texts).join(',\n'))}\n]`;
+    return ` [\n${indented(this.#sortedOptions(texts).join(',\n'))}\n]`;
   }
 
-  #enum({ name, options, value, reservedRange, reservedName }: EnumDescriptorProto): string[] {
+  #enum(type: EnumDescriptorProto): string[] {
+    const { name, options, value, reservedRange } = type;
     // Unlike those of messages, these ranges include their end.
     const ranges = reservedRange.map(({ start, end }) => ({ start, end: end + 1 }));
     // Without a default of its own, a field of proto2 has the first value.
     const isSorted = this.#isNormalized && this.#file.syntax === 'proto3' && value[0]?.number === 0;
     const symbols = isSorted ? [value[0]!, ...value.slice(1).toSorted((a, b) => a.number - b.number)] : value;
     return block(`enum ${name}`, [
-      ...this.#reserved(ranges, reservedName, ENUM_END),
+      ...this.#reserved(type, ranges, ENUM_END),
       ...this.#options(options),
       ...symbols.map(
         (symbol) => `${symbol.name} = ${symbol.number}${this.#compactOptions(this.#optionTexts(symbol.options))};`,
@@ -307,11 +300,22 @@ class ProtoWriter {
     ]);
   }
 
-  #reserved(ranges: readonly Range[], names: readonly string[], max: number): string[] {
-    const numbers = this.#ordered(ranges).map((range) => rangeText(range, max));
-    const words = this.#sorted(names.map((name) => (this.#file.syntax === 'editions' ? name : quote(name))));
-    const lists = this.#isNormalized ? [...numbers, ...words].map((one) => [one]) : [numbers, words];
-    return lists.filter((list) => list.length > 0).map((list) => `reserved ${list.join(', ')};`);
+  #reserved(type: DescriptorProto | EnumDescriptorProto, ranges: readonly Range[], max: number): string[] {
+    const items = [...this.#ordered(ranges), ...this.#sorted([...type.reservedName])];
+    const statements = this.#layout?.reserved.get(type) ?? items.map((item) => [item]);
+    const textOf = (item: Range | string): string =>
+      typeof item !== 'string' ? rangeText(item, max) : this.#file.syntax === 'editions' ? item : quote(item);
+    return statements.map((statement) => `reserved ${statement.map(textOf).join(', ')};`);
+  }
+
+  #extensionRanges(message: DescriptorProto): string[] {
+    if (this.#withoutExtensions) return [];
+    const statements =
+      this.#layout?.extensions.get(message) ?? this.#ordered(message.extensionRange).map((one) => [one]);
+    return statements.map((ranges) => {
+      const options = this.#compactOptions(this.#optionTexts(ranges[0]?.options));
+      return `extensions ${ranges.map((range) => rangeText(range, FIELDS_END)).join(', ')}${options};`;
+    });
   }
 
   #ordered<T extends Range>(ranges: readonly T[]): readonly T[] {
@@ -323,10 +327,10 @@ class ProtoWriter {
     if (this.#withoutExtensions) return [];
     const fields = members.extensions.filter((field) => !this.#isGroup(field));
     const byExtendee = Map.groupBy(fields, ({ extendee }) => extendee);
-    return this.#sorted([...byExtendee.keys()]).map((extendee) =>
+    return [...byExtendee].map(([extendee, own]) =>
       block(
         `extend ${extendee}`,
-        byExtendee.get(extendee)!.flatMap((field) => this.#field(field, members)),
+        own.flatMap((field) => this.#field(field, members)),
       ),
     );
   }
@@ -360,8 +364,6 @@ const typeNameOf = ({ type, typeName }: FieldDescriptorProto): string => typeNam
 const mapTypeOf = ({ field }: DescriptorProto): string => `map<${field.map(typeNameOf).join(', ')}>`;
 
 const lastName = (typeName: string): string => typeName.slice(typeName.lastIndexOf('.') + 1);
-
-const quote = (text: string): string => `"${escapeBytes(Buffer.from(text))}"`;
 
 function rangeText({ start, end }: Range, max: number): string {
   return end === start + 1 ? String(start) : `${start} to ${end === max ? 'max' : end - 1}`;

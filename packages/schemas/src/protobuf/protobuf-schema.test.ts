@@ -10,7 +10,13 @@ import "google/protobuf/timestamp.proto";
 import public "money.proto";
 
 option java_package = "com.acme";
-option (file_label) = { text: "a\\nb", numbers: [1, -2] };
+option (file_label) = {
+  text: "a\\nb",
+  numbers: [
+    1,
+    -2
+  ]
+};
 
 message Order {
   reserved 2, 4 to 6, 100 to max;
@@ -84,7 +90,9 @@ test('a serialized descriptor is the same schema', () => {
   assert.equal(again.message('com.acme.Order').field['items']?.fieldKind, 'map');
   const text = again.canonicalText();
   assert.match(text, /map<string, .com.acme.Order.Item> items = 7;/);
-  assert.match(text, /^option \(\.com\.acme\.file_label\) = \{ text: "a\\nb" numbers: 1 numbers: -2 \};$/m);
+  assert(
+    text.includes('\noption (com.acme.file_label) = {\n  text: "a\\nb",\n  numbers: [\n    1,\n    -2\n  ]\n};\n'),
+  );
   assert.equal(new ProtobufSchema(text, [money]).canonicalText(), text);
 });
 
@@ -155,7 +163,7 @@ test('options that were looked up can be parsed again', () => {
     extend google.protobuf.FileOptions { int32 label = 50001; }
     option (.acme.label) = "it's \u2028 é \\\\ \\n"; message M {}`;
   const written = new ProtobufSchema(new ProtobufSchema(text, [label]).serializedText(), [label]).canonicalText();
-  assert.match(written, /^option \(\.acme\.label\) = "it\\'s \\342\\200\\250 \\303\\251 \\\\ \\n";$/m);
+  assert.match(written, /^option \(\.acme\.label\) = "it\\'s \u2028 é \\\\ \\n";$/m);
   const again = new ProtobufSchema(written, [label]);
   assert.equal(again.canonicalText(), written);
   assert.equal(again.normalizedText(), new ProtobufSchema(text, [label]).normalizedText());
@@ -164,7 +172,7 @@ test('options that were looked up can be parsed again', () => {
 test('values of options may name extensions', () => {
   const text = `edition = "2023"; import "google/protobuf/cpp_features.proto";
     message M { string a = 1 [features = { [pb.cpp]: { string_type: CORD } }]; }`;
-  assert.match(new ProtobufSchema(text).normalizedText(), /\[pb\.cpp\]: \{ string_type: CORD \}/);
+  assert.match(new ProtobufSchema(text).normalizedText(), /\[pb\.cpp\]: \{\n {6}string_type: CORD\n {4}\}/);
 });
 
 test('large schemas take time in proportion to their size', () => {
@@ -181,7 +189,8 @@ test('proto2 and editions keep their syntax', () => {
     `syntax = "proto2";
 
 message M {
-  required string a = 1 [default = "x\\n\\"y\\303\\251"];
+  required string a = 1 [default = "x\\n\\"yé"];
+  optional bytes c = 3 [default = "\\377"];
   optional int64 b = 2 [default = -5];
   optional double d = 5 [default = inf];
 
@@ -210,7 +219,9 @@ option features.field_presence = IMPLICIT;
 message M {
   reserved old;
 
-  string a = 1 [features = { field_presence: EXPLICIT }];
+  string a = 1 [features = {
+    field_presence: EXPLICIT
+  }];
 }
 `,
   ];
@@ -256,6 +267,6 @@ test('rejects invalid schemas with a reason', () => {
 
 test('the text without extensions has no custom options', () => {
   const schema = new ProtobufSchema(canonical, [money]);
-  assert.equal(schema.textWithoutExtensions(), schema.canonicalText().replace(/option \(file_label\).*\n/, ''));
+  assert.equal(schema.textWithoutExtensions(), schema.canonicalText().replace(/option \(file_label\)[^;]*;\n/, ''));
   assert.doesNotMatch(new ProtobufSchema(money.text).textWithoutExtensions(), /extend|file_label/);
 });

@@ -4,10 +4,11 @@ import type { DescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wk
 import { type NamedSchema, type ParsedSchema, SchemaError } from '../schema.ts';
 import { commonImport } from './common-imports.ts';
 import { withoutJsonNames } from './json-names.ts';
+import { ProtoLayout } from './proto-layout.ts';
 import { checkLimits } from './proto-limits.ts';
 import { type LinkedProto, linkProto } from './proto-linker.ts';
 import { parseProto } from './proto-parser.ts';
-import { formatProto } from './proto-text.ts';
+import { formatProto, type ProtoTextOptions } from './proto-text.ts';
 import { protobufRuntime } from './runtime.ts';
 
 /** A base64 text contains none of the punctuation without which a .proto file is empty. */
@@ -18,14 +19,15 @@ export class ProtobufSchema implements ParsedSchema {
   readonly type = 'PROTOBUF';
   /** As in the text: names are not looked up. */
   readonly file: FileDescriptorProto;
-  readonly #isSerialized: boolean;
+  /** Undefined if the schema was serialized. */
+  readonly #layout: ProtoLayout | undefined;
   readonly #references: readonly NamedSchema[];
   #linked: LinkedProto | undefined;
 
   /** References come after those that they use. Errors: SchemaError. */
   constructor(text: string, references: readonly NamedSchema[] = [], name = 'schema.proto') {
-    this.#isSerialized = BASE64.test(text);
-    this.file = this.#isSerialized ? decodeDescriptor(text, name) : parseProto(name, text);
+    this.#layout = BASE64.test(text) ? undefined : new ProtoLayout();
+    this.file = this.#layout === undefined ? decodeDescriptor(text, name) : parseProto(name, text, this.#layout);
     checkLimits(this.file);
     this.#references = references;
   }
@@ -46,7 +48,7 @@ export class ProtobufSchema implements ParsedSchema {
 
   /** Errors: SchemaError if the schema was serialized and an import is missing, which may define its options. */
   canonicalText(): string {
-    return formatProto(this.file, this.#isSerialized ? { registry: this.#link().registry } : {});
+    return formatProto(this.file, this.#style());
   }
 
   /** Errors: SchemaError if an import or type is missing. */
@@ -70,8 +72,7 @@ export class ProtobufSchema implements ParsedSchema {
 
   /** The canonical text without custom options and the extensions that define them. Errors: as of `canonicalText`. */
   textWithoutExtensions(): string {
-    const registry = this.#isSerialized ? { registry: this.#link().registry } : {};
-    return formatProto(this.file, { ...registry, withoutExtensions: true });
+    return formatProto(this.file, { ...this.#style(), withoutExtensions: true });
   }
 
   /** The FileDescriptorProto that protoc would create, in base64. Errors: SchemaError if an import or type is missing. */
@@ -118,6 +119,10 @@ export class ProtobufSchema implements ParsedSchema {
   /** Also finds messages of imported files. Errors: SchemaError if the imports are incomplete. */
   findMessage(name: string): DescMessage | undefined {
     return this.#link().registry.getMessage(name);
+  }
+
+  #style(): ProtoTextOptions {
+    return this.#layout === undefined ? { registry: this.#link().registry } : { layout: this.#layout };
   }
 
   #link(): LinkedProto {

@@ -4,20 +4,11 @@ import { fixed, int, one, proto, type RegistryRequest, record } from './samples.
 
 const rule = { name: 'check', kind: 'CONDITION', mode: 'WRITE', type: 'CEL', expr: 'true' };
 const ruleSet = { domainRules: [rule] };
-const tagged = proto(
-  'import "confluent/meta.proto"; message M { string a = 1 [(confluent.field_meta) = { tags: ["PII"] }]; }',
-);
 const tagsToAdd = [{ schemaEntity: { entityPath: 'R.a', entityType: 'sr_field' }, tags: ['PII'] }];
 const references = [{ name: 'R', subject: ':.:s', version: 1 }];
 
 export const differences: readonly RegistryRequest[] = [
   ['POST /subjects/s/versions', one],
-  ['POST /subjects/tagged/versions', tagged, why.layout],
-  [
-    'POST /subjects/older/versions?normalize=true',
-    { schemaType: 'PROTOBUF', schema: 'syntax = "proto2"; message M {}' },
-    why.layout,
-  ],
   ['PUT /mode/imported', { mode: 'IMPORT' }],
   ['POST /subjects/imported/versions', { ...fixed(1), id: 30, version: 1 }],
   ['POST /subjects/imported/versions', { ...fixed(2), id: 31, version: 1 }, why.overwrite],

@@ -5,7 +5,6 @@ export const why = {
   anySubject: 'Any version that has the ID may be named',
   lookupHistory: 'Some lookups of Confluent have ts and deleted, others have not',
   normalized: 'Skarab also finds schemas that were registered without normalize',
-  layout: 'The same Protobuf schema in another layout',
   serialized: 'Skarab returns the descriptor that protoc would create',
   invalid: 'Skarab refuses what no client could use',
   repeated: 'Skarab responds to a repeated request as to the first',

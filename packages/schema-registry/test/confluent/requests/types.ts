@@ -61,7 +61,7 @@ export const types: readonly RegistryRequest[] = [
   ...uses('older', older).slice(0, 3),
   ...uses('small', small),
   ['GET /subjects/small/versions/1?format=serialized', undefined, why.serialized],
-  ['GET /subjects/older/versions/1?format=ignore_extensions', undefined, why.layout],
+  ['GET /subjects/older/versions/1?format=ignore_extensions'],
   ['GET /subjects/avro/versions/1?format=resolved'],
   ['GET /subjects/avro/versions/1?format=serialized'],
   ['GET /subjects/json/versions/1?format=resolved'],

@@ -1,0 +1,25 @@
+/** What the text of a .proto file says and its descriptor does not. Confluent's registry keeps it, and so it counts for the GUID. */
+import type {
+  DescriptorProto,
+  DescriptorProto_ExtensionRange,
+  EnumDescriptorProto,
+  FieldDescriptorProto,
+  UninterpretedOption,
+} from '@bufbuild/protobuf/wkt';
+
+export interface Range {
+  readonly start: number;
+  /** Exclusive. */
+  readonly end: number;
+}
+
+export class ProtoLayout {
+  /** Whether there is a `syntax` statement, which proto2 does not need. */
+  hasSyntax = false;
+  /** Values of options, and defaults of fields, as they are spelled: `0x10`, `1.50`. */
+  readonly numbers = new Map<UninterpretedOption | FieldDescriptorProto, string>();
+  /** The `reserved` statements of a type. */
+  readonly reserved = new Map<DescriptorProto | EnumDescriptorProto, (readonly (Range | string)[])[]>();
+  /** The `extensions` statements of a message. */
+  readonly extensions = new Map<DescriptorProto, (readonly DescriptorProto_ExtensionRange[])[]>();
+}
