@@ -35,11 +35,25 @@ test('refuses contracts that typed clients could not read', () => {
   ]);
 });
 
-test('refuses tags that it would not add to the schema', () => {
+test('refuses tags without their place, and takes an empty list for none', () => {
   run(new MemoryRegistry(), [
-    [register, { schema, schemaTagsToAdd: [{ tags: ['PII'] }] }, '422 schemaTagsToAdd is not supported'],
+    [register, { schema, schemaTagsToAdd: [{ tags: ['PII'] }] }, /^400 schemaTagsToAdd must be /],
     [register, { schema, schemaTagsToAdd: [], schemaTagsToRemove: null }, { id: 1 }],
+    [register, { schema }, { id: 1 }],
   ]);
+});
+
+test('a change of tags keeps the rules of the latest version, and can merge and remove some', () => {
+  const registry = new MemoryRegistry();
+  const rules = (...names: string[]) => ({ domainRules: names.map((name) => ({ ...rule, name })) });
+  const namesAfter = (body: object) => {
+    const { ruleSet } = registry.call(`${register}/1/tags`, body) as { ruleSet: ReturnType<typeof rules> };
+    return ruleSet.domainRules.map(({ name }) => name);
+  };
+  registry.call(register, { schema });
+  assert.deepEqual(namesAfter({ ruleSet: rules('a', 'b') }), ['a', 'b']);
+  assert.deepEqual(namesAfter({}), ['a', 'b']);
+  assert.deepEqual(namesAfter({ rulesToMerge: rules('b', 'c'), rulesToRemove: ['a'] }), ['b', 'c']);
 });
 
 test('a new version keeps the metadata and rules of the latest one, unless it has its own', () => {

@@ -140,6 +140,18 @@ test('only a caller who may write to the whole context chooses an ID', () => {
   ]);
 });
 
+test('a change of tags needs Write, and Read also for references', () => {
+  const registry = new MemoryRegistry();
+  registry.call('POST /subjects/secret/versions', { schema: '{"type":"fixed","name":"Secret","size":7}' });
+  const references = [{ name: 'Secret', subject: 'secret', version: 1 }];
+  registry.call('POST /subjects/s/versions', { schema: '["Secret"]', references });
+  for (const missing of ['Write s', 'Read s', 'Read secret']) {
+    registry.access = (operation, subject) => `${operation} ${subject}` !== missing;
+    const denied = `40301 User is denied operation ${missing.replace(' ', ' on Subject: ')}`;
+    assert.equal(registry.call('POST /subjects/s/versions/1/tags', {}), denied);
+  }
+});
+
 test('refuses rules that it does not understand', () => {
   for (const rule of ['Reed:a', 'Read', 'Read:', 'a'])
     assert.throws(() => rulesIn(`alice = ${rule}`), { code: 'CONFIG' }, rule);

@@ -39,3 +39,4 @@ export {
   type SchemaReference,
   type SchemaType,
 } from './schema.ts';
+export { type SchemaTags, type TagChange, tagsOf, withTags } from './tags/schema-tags.ts';

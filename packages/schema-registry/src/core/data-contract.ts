@@ -94,6 +94,14 @@ function mergeRules(under: RuleSet, over: RuleSet): RuleSet {
   return { ...Object.fromEntries(lists), enableAt: over.enableAt ?? under.enableAt };
 }
 
+/** Returns the rules with those of `merged`, which replace others with their names, and without the removed ones. */
+export function changedRules(ruleSet: RuleSet = {}, merged: RuleSet = {}, removed: readonly string[] = []): RuleSet {
+  const all = mergeRules(ruleSet, merged);
+  const names = new Set(removed);
+  const lists = RULE_LISTS.map((list) => [list, all[list]?.filter(({ name }) => !names.has(name))]);
+  return { ...all, ...Object.fromEntries(lists) };
+}
+
 export function isSameContract(one: SchemaContent, other: SchemaContent): boolean {
   return contractText(one) === contractText(other);
 }

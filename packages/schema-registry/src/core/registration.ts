@@ -77,7 +77,7 @@ export function* register(
   subject: string,
   schema: NewSchema,
   normalize: boolean,
-): Turns<RegistryDecision> {
+): Turns<RegistryDecision & { readonly result: RegisteredSchema }> {
   const registered = yield* findRegistered(parts, subject, schema, normalize);
   if (registered !== undefined) return { records: [], result: registered };
 
@@ -88,7 +88,7 @@ export function* register(
   const context = contextOf(subject);
   const config = state.config(subject);
   const text = textOf(parser.parse(context, given), normalize);
-  const next = (state.versionsOf(subject).at(-1)?.version ?? 0) + 1;
+  const next = state.nextVersion(subject);
   const number = version === undefined || version === -1 ? next : version;
   let stored: SchemaContent;
   if (id === undefined) {

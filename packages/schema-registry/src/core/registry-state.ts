@@ -122,6 +122,11 @@ export class RegistryState {
     return subjects.filter((subject) => subject.startsWith(scope)).flatMap((subject) => this.versionsOf(subject));
   }
 
+  /** The number that a new version of the subject gets. */
+  nextVersion(subject: string): number {
+    return (this.versionsOf(subject).at(-1)?.version ?? 0) + 1;
+  }
+
   /** Of the newest version that is not deleted. */
   latestSchema(subject: string): StoredSchema | undefined {
     return this.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted)?.stored;

@@ -42,11 +42,14 @@ function ours(registry: MemoryRegistry, [request, body]: RegistryRequest): unkno
   }
 }
 
-/** Leaves out the times, and what the parsers say about an invalid schema. */
+/** Leaves out the times, the order of tagged fields, and what the parsers say about an invalid schema. */
 function comparable(response: unknown): unknown {
   return JSON.parse(JSON.stringify(response), (name, value: unknown) => {
     if (name === 'ts') return TIMESTAMP_MS;
-    return typeof value === 'string' ? value.replace(/^((?:42201 )?Invalid schema) (?:of type|\{).*/s, '$1') : value;
+    if (name === 'schemaTags') return new Set(value as unknown[]);
+    if (typeof value !== 'string') return value;
+    if (value.startsWith('42201 java.lang.IllegalArgumentException: No matching ')) return '42201 Invalid schema';
+    return value.replace(/^((?:42201 )?Invalid schema) (?:of type|\{).*/s, '$1');
   });
 }
 

@@ -10,6 +10,7 @@ import { protobufTexts } from './requests/protobuf-texts.ts';
 import { references } from './requests/references.ts';
 import type { RegistryRequest } from './requests/samples.ts';
 import { subjects } from './requests/subjects.ts';
+import { tags } from './requests/tags.ts';
 import { types } from './requests/types.ts';
 
 /** Show all that a registry has. */
@@ -32,6 +33,7 @@ const parts = {
   references,
   deletion,
   'protobuf-texts': protobufTexts,
+  tags,
 };
 
 /** After each of these parts, both registries have the same. */

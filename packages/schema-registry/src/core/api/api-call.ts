@@ -108,9 +108,6 @@ export class ApiCall {
   /** The schema in the body. Errors: RestError 400, 422, 42201. */
   get newSchema(): NewSchema {
     const { schema, schemaType, references, metadata, ruleSet, id, version } = this.fields;
-    // Ignoring them would leave fields unencrypted.
-    for (const name of ['schemaTagsToAdd', 'schemaTagsToRemove'])
-      if ([this.fields[name] ?? []].flat().length > 0) throw new RestError(422, `${name} is not supported`);
     const typeName = stringIn('schemaType', schemaType) ?? 'AVRO';
     const type = SCHEMA_TYPES.find((known) => known === typeName);
     if (type === undefined) throw invalidSchema(`Invalid schema type ${typeName}`);

@@ -1,5 +1,5 @@
 /** Reads the fields of a request's body. Each function returns undefined for a missing value. Errors: RestError 400 for a value of a wrong type. */
-import type { SchemaReference } from '@skarab/schemas';
+import type { SchemaReference, SchemaTags } from '@skarab/schemas';
 import { canonicalMetadata, canonicalRules, type Metadata, RULE_LISTS, type RuleSet } from '../data-contract.ts';
 import { RestError } from '../rest-error.ts';
 
@@ -41,6 +41,14 @@ export const referencesIn: FieldReader<SchemaReference[]> = reader(
     ),
 );
 
+export const stringsIn: FieldReader<string[]> = reader('a list of strings', (value) => isStrings(value));
+
+export const schemaTagsIn: FieldReader<SchemaTags[]> = reader(
+  'a list of objects with tags and a schemaEntity, which has an entityPath and the entityType sr_record or sr_field',
+  (value) =>
+    isList(value) && value.every((one) => isObject(one) && isEntity(one['schemaEntity']) && isStrings(one['tags'])),
+);
+
 function reader<Value>(expected: string, isValid: Check, convert = (value: Value): Value => value): FieldReader<Value> {
   return (name, value) => {
     if (isMissing(value)) return undefined;
@@ -79,6 +87,13 @@ const RULE_CHOICES: Readonly<Record<string, Check>> = {
 };
 
 const isString: Check = (value) => typeof value === 'string';
+
+const isStrings: Check = (value) => isList(value) && value.every(isString);
+
+const isEntity: Check = (value) =>
+  isObject(value) &&
+  isString(value['entityPath']) &&
+  ['sr_record', 'sr_field'].some((type) => type === value['entityType']);
 
 /** Numbers and flags become strings. */
 const isText: Check = (value) => typeof value !== 'object';

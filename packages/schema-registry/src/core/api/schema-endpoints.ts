@@ -6,7 +6,7 @@ import { schemaNotFound } from '../rest-error.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
 import { type Endpoint, RawText } from './endpoint.ts';
-import { historyView, schemaText, schemaView, versionView } from './schema-view.ts';
+import { historyView, schemaText, schemaView, tagsView, versionView } from './schema-view.ts';
 import { hasPrefix, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
 
 export const schemaEndpoints: readonly Endpoint[] = [
@@ -44,7 +44,14 @@ export const schemaEndpoints: readonly Endpoint[] = [
       const found = foundUse(parts.state, call, call.id);
       const { subject, version } = found;
       const maxId = call.flag('fetchMaxId') ? parts.state.lastId(contextOf(subject)) : undefined;
-      return { subject, version, ...schemaView(parts, found, call), maxId, ...historyView(found) };
+      return {
+        subject,
+        version,
+        ...schemaView(parts, found, call),
+        maxId,
+        ...historyView(found),
+        ...tagsView(parts, found, call),
+      };
     },
   },
   {

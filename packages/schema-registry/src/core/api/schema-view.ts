@@ -1,11 +1,13 @@
 /**
  * Schemas as responses contain them.
  */
-import { AvroSchema, ProtobufSchema } from '@skarab/schemas';
+import { AvroSchema, ProtobufSchema, tagsOf } from '@skarab/schemas';
 import { contextOf, inContext } from '../qualified-subject.ts';
+import type { SchemaContent } from '../registry-record.ts';
 import type { StoredSchema, SubjectVersion } from '../registry-state.ts';
 import { guidOf } from '../schema-guid.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
+import { asRestError } from '../schema-parser.ts';
 import type { ApiCall } from './api-call.ts';
 
 /**
@@ -29,18 +31,27 @@ const FORMATS: ReadonlyMap<string, string> = new Map([
 
 /** Follows the parameters `format` and `referenceFormat`. */
 export function schemaView(parts: RegistryParts, { subject, stored }: SubjectVersion, call: ApiCall): object {
-  const { schemaType, metadata, ruleSet } = stored;
   const context = contextOf(subject);
   const isQualified = call.parameter('referenceFormat') === 'qualified';
   const references = isQualified
     ? stored.references.map((used) => ({ ...used, subject: inContext(context, used.subject) }))
     : stored.references;
-  return {
-    ...{ guid: isQualified ? guidOf({ ...stored, references }) : stored.guid, schemaType },
-    ...(references.length > 0 && { references }),
-    ...{ metadata, ruleSet },
-    schema: schemaText(parts, context, stored, call.parameter('format')),
-  };
+  const schema = schemaText(parts, context, stored, call.parameter('format'));
+  const guid = isQualified ? guidOf({ ...stored, references }) : stored.guid;
+  return { guid, ...contentView({ ...stored, references, schema }) };
+}
+
+export function contentView({ schemaType, references, metadata, ruleSet, schema }: SchemaContent): object {
+  return { schemaType, ...(references.length > 0 && { references }), metadata, ruleSet, schema };
+}
+
+/** The records and fields with one of the tags in the parameter `findTags`, or with any for `*`. */
+export function tagsView({ parser }: RegistryParts, { subject, stored }: SubjectVersion, call: ApiCall): object {
+  const wanted = new Set(call.parameters('findTags'));
+  if (wanted.size === 0) return {};
+  const all = asRestError(stored, () => tagsOf(parser.parse(contextOf(subject), stored), { withReferences: true }));
+  const schemaTags = all.filter(({ tags }) => wanted.has('*') || tags.some((tag) => wanted.has(tag)));
+  return schemaTags.length === 0 ? {} : { schemaTags };
 }
 
 /** The response to a lookup by schema. */

@@ -1,6 +1,7 @@
 /** The subjects, versions and schemas that a request selects. */
 import { contextOf, DEFAULT_CONTEXT, inContext, nameOf } from '../qualified-subject.ts';
 import type { NewSchema } from '../registration.ts';
+import type { SchemaContent } from '../registry-record.ts';
 import type { RegistryState, SubjectVersion } from '../registry-state.ts';
 import { withReferencedVersions } from '../schema-lookup.ts';
 import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
@@ -11,10 +12,14 @@ import { checkOperation } from './subject-access.ts';
  * otherwise be shown with it; 42201 for an unknown one.
  */
 export function schemaIn(state: RegistryState, call: ApiCall, subject = call.subject): NewSchema {
-  const { access, newSchema } = call;
-  const context = contextOf(subject);
-  for (const used of newSchema.references) checkOperation(access, 'Read', inContext(context, used.subject));
-  return withReferencedVersions(state, context, newSchema);
+  const { newSchema } = call;
+  checkReferencedSubjects(call, subject, newSchema);
+  return withReferencedVersions(state, contextOf(subject), newSchema);
+}
+
+/** Errors: RestError 40301. */
+export function checkReferencedSubjects({ access }: ApiCall, subject: string, { references }: SchemaContent): void {
+  for (const used of references) checkOperation(access, 'Read', inContext(contextOf(subject), used.subject));
 }
 
 /**

@@ -5,6 +5,7 @@
  * | --- | --- |
  * | `GET` and lookups (`POST`) below `/subjects/S` | Read |
  * | `POST /subjects/S/versions` | Write; with an `id`, also on the context of S |
+ * | `POST /subjects/S/versions/V/tags` | Write and Read |
  * | `DELETE` below `/subjects/S`; the mode IMPORT, if it removes soft-deleted versions of S | Delete |
  * | `GET` of `/config`, `/mode`, with and without a subject; `/compatibility/…` | ReadCompatibility |
  * | changes of `/config` and `/mode`, with and without a subject; `DELETE /contexts/C` | WriteCompatibility |
@@ -51,5 +52,5 @@ function settingOperation(method: string): SubjectOperation {
 
 function subjectOperation(method: string, rest: string): SubjectOperation {
   if (method === 'DELETE') return 'Delete';
-  return method === 'POST' && rest.endsWith('/versions') ? 'Write' : 'Read';
+  return method === 'POST' && /\/(versions|tags)$/.test(rest) ? 'Write' : 'Read';
 }

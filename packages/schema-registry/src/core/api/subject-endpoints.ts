@@ -5,13 +5,16 @@ import type { Metadata } from '../data-contract.ts';
 import { deleteSubject, deleteVersion } from '../deletion.ts';
 import { contextOf } from '../qualified-subject.ts';
 import { findRegistered, register } from '../registration.ts';
+import type { SchemaRecord } from '../registry-record.ts';
 import type { RegistryState, SubjectVersion } from '../registry-state.ts';
 import { RestError, schemaNotFound, subjectNotFound } from '../rest-error.ts';
 import { existingVersions, findSchema, findVersion, parseVersion, type RegistryParts } from '../schema-lookup.ts';
 import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
 import { type Endpoint, RawText } from './endpoint.ts';
-import { foundView, schemaText, versionView } from './schema-view.ts';
-import { schemaIn, schemaToRegister, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
+import { contentView, foundView, schemaText, tagsView, versionView } from './schema-view.ts';
+import { schemaIn, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
+import { checkOperation } from './subject-access.ts';
+import { retaggedSchema, taggedSchemaToRegister } from './tagging.ts';
 
 export const subjectEndpoints: readonly Endpoint[] = [
   {
@@ -51,9 +54,22 @@ export const subjectEndpoints: readonly Endpoint[] = [
     method: 'POST',
     path: '/subjects/:subject/versions',
     known: (parts, call) =>
-      findRegistered(parts, call.subject, schemaToRegister(parts.state, call), isNormalizing(parts.state, call)),
+      findRegistered(parts, call.subject, taggedSchemaToRegister(parts, call), isNormalizing(parts.state, call)),
     write: (parts, call) =>
-      register(parts, call.subject, schemaToRegister(parts.state, call), isNormalizing(parts.state, call)),
+      register(parts, call.subject, taggedSchemaToRegister(parts, call), isNormalizing(parts.state, call)),
+  },
+  {
+    method: 'POST',
+    path: '/subjects/:subject/versions/:version/tags',
+    isUnrepeatable: () => true,
+    *write(parts, call) {
+      // The response shows the schema.
+      checkOperation(call.access, 'Read', call.subject);
+      const schema = retaggedSchema(parts, call, foundVersion(parts.state, call, false).stored);
+      const { records, result } = yield* register(parts, call.subject, schema, isNormalizing(parts.state, call));
+      const stored = parts.state.schema(contextOf(call.subject), result.id) ?? (records.at(-1) as SchemaRecord);
+      return { records, result: { ...result, ...contentView(stored) } };
+    },
   },
   {
     method: 'GET',
@@ -69,7 +85,10 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/subjects/:subject/versions/:version',
-    read: (parts, call) => versionView(parts, foundVersion(parts.state, call), call),
+    read: (parts, call) => {
+      const found = foundVersion(parts.state, call);
+      return { ...versionView(parts, found, call), ...tagsView(parts, found, call) };
+    },
   },
   {
     method: 'DELETE',

@@ -4,11 +4,13 @@ import { fixed, int, one, proto, type RegistryRequest, record } from './samples.
 
 const rule = { name: 'check', kind: 'CONDITION', mode: 'WRITE', type: 'CEL', expr: 'true' };
 const ruleSet = { domainRules: [rule] };
-const tagsToAdd = [{ schemaEntity: { entityPath: 'R.a', entityType: 'sr_field' }, tags: ['PII'] }];
+const tagsToAdd = [{ schemaEntity: { entityPath: 'M.a', entityType: 'sr_field' }, tags: ['PII'] }];
 const references = [{ name: 'R', subject: ':.:s', version: 1 }];
 
 export const differences: readonly RegistryRequest[] = [
   ['POST /subjects/s/versions', one],
+  ['POST /subjects/unpacked/versions', proto('message M { int32 a = 1; }')],
+  ['POST /subjects/unpacked/versions/1/tags', { tagsToAdd }, why.noPackage],
   ['PUT /mode/imported', { mode: 'IMPORT' }],
   ['POST /subjects/imported/versions', { ...fixed(1), id: 30, version: 1 }],
   ['POST /subjects/imported/versions', { ...fixed(2), id: 31, version: 1 }, why.overwrite],
@@ -27,6 +29,6 @@ export const differences: readonly RegistryRequest[] = [
   ['PUT /config/e', { defaultRuleSet: ruleSet }, why.rules],
   ['POST /subjects/rules/versions', { ...one, ruleSet }, why.rules],
   ['POST /subjects/rules/versions', { ...one, ruleSet: { domainRules: [{ ...rule, kind: 'SOME' }] } }, why.parser],
-  ['POST /subjects/s/versions/1/tags', { tagsToAdd }, why.missing],
+  ['GET /associations/subjects/s', undefined, why.missing],
   ['PUT /mode', { mode: 'FORWARD' }, why.unsupported],
 ];

@@ -16,5 +16,6 @@ export const why = {
   rules: "Confluent's registry drops rules without a commercial licence",
   defaultContext: 'A reference can name the default context',
   parser: 'The text is that of a Java library',
+  noPackage: "Confluent's registry takes the tagged schema for one with another package",
   missing: 'Skarab does not have this call',
 } as const;

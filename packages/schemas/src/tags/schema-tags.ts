@@ -1,0 +1,71 @@
+/**
+ * Tags within a schema, such as `PII` on a field, by which rules select what they apply to. The paths are those of Confluent's registry.
+ */
+import { AvroSchema } from '../avro/avro-schema.ts';
+import { type ParsedSchema, SchemaError } from '../schema.ts';
+import { avroDocument } from './avro-tags.ts';
+import { jsonDocument, withoutBranches } from './json-tags.ts';
+import { protobufDocument } from './protobuf-tags.ts';
+import type { EntityType, TaggedDocument, TagList, TagPlace } from './tag-place.ts';
+
+export interface SchemaEntity {
+  readonly entityPath: string;
+  readonly entityType: EntityType;
+}
+
+export interface SchemaTags {
+  readonly schemaEntity: SchemaEntity;
+  readonly tags: readonly string[];
+}
+
+/** Each path repeats the names on its way, so all together could take gigabytes. */
+const MAX_PATH_LENGTH = 2000;
+
+const DOCUMENTS = { AVRO: avroDocument, JSON: jsonDocument, PROTOBUF: protobufDocument };
+
+/** `withReferences` adds the tags in the referenced types of an Avro schema. Errors: SchemaError if a path is too long. */
+export function tagsOf(schema: ParsedSchema, { withReferences = false } = {}): SchemaTags[] {
+  const text = withReferences && schema instanceof AvroSchema ? schema.completeText() : schema.canonicalText();
+  return DOCUMENTS[schema.type](text).places.flatMap((place) => {
+    const tags = place.isAlias ? [] : [...new Set(place.list.get())];
+    if (tags.length === 0) return [];
+    if (place.path.length > MAX_PATH_LENGTH)
+      throw new SchemaError(`The path of a tag is longer than ${MAX_PATH_LENGTH} characters`);
+    return [{ schemaEntity: { entityPath: place.path, entityType: place.type }, tags }];
+  });
+}
+
+export interface TagChange extends SchemaTags {
+  readonly isRemoval: boolean;
+}
+
+/** Returns the text of the schema after the changes, in their order. Errors: SchemaError if a path does not name exactly one record or field. */
+export function withTags(schema: ParsedSchema, changes: readonly TagChange[]): string {
+  const document = DOCUMENTS[schema.type](schema.canonicalText());
+  const find = finderOf(document);
+  const changed = new Map<object, { readonly list: TagList; readonly own: Set<string> }>();
+  for (const { schemaEntity, tags, isRemoval } of changes) {
+    const { list } = find(schemaEntity);
+    const own = changed.get(list.owner)?.own ?? new Set(list.get());
+    changed.set(list.owner, { list, own });
+    for (const tag of tags)
+      if (isRemoval) own.delete(tag);
+      else own.add(tag);
+  }
+  for (const { list, own } of changed.values()) list.set([...own]);
+  return document.text();
+}
+
+function finderOf({ places }: TaggedDocument): (entity: SchemaEntity) => TagPlace {
+  const named = places.filter(({ path }) => path.length <= MAX_PATH_LENGTH);
+  const byPath = Map.groupBy(named, ({ type, path }) => `${type} ${path}`);
+  const byOtherPath = Map.groupBy(named, ({ type, path, otherPath = path }) => `${type} ${otherPath}`);
+  return ({ entityType, entityPath }) => {
+    const path = entityPath.replace(/^\./, '');
+    const [place, other] =
+      byPath.get(`${entityType} ${path}`) ?? byOtherPath.get(`${entityType} ${withoutBranches(path)}`) ?? [];
+    if (place === undefined) throw new SchemaError(`No matching path '${entityPath}' found in the schema`);
+    if (other !== undefined) throw new SchemaError(`The path '${entityPath}' matches several parts of the schema`);
+    return place;
+  };
+}

@@ -1,0 +1,42 @@
+/** The records and fields of a schema, as places for tags. */
+import { formatJson, isJsonArray, type JsonNode, type JsonObject } from '../json/json-text.ts';
+
+export type EntityType = 'sr_record' | 'sr_field';
+
+export interface TagPlace {
+  readonly type: EntityType;
+  readonly path: string;
+  /** Names the place too, unless another one has the same. */
+  readonly otherPath?: string | undefined;
+  /** True if another place has the same list, and reports it. */
+  readonly isAlias?: boolean;
+  readonly list: TagList;
+}
+
+export interface TagList {
+  /** What has the tags. The same for places that share them. */
+  readonly owner: object;
+  readonly get: () => readonly string[];
+  readonly set: (tags: readonly string[]) => void;
+}
+
+/** A copy of a schema that may be changed. */
+export interface TaggedDocument {
+  readonly places: readonly TagPlace[];
+  readonly text: () => string;
+}
+
+const ATTRIBUTE = 'confluent:tags';
+
+/** Avro and JSON Schema have the tags in the same attribute. */
+export function tagsInJson(node: JsonObject): TagList {
+  const members = node as Map<string, JsonNode>;
+  return {
+    owner: node,
+    get: () => {
+      const tags = members.get(ATTRIBUTE);
+      return isJsonArray(tags) ? tags.map((tag) => (typeof tag === 'string' ? tag : formatJson(tag))) : [];
+    },
+    set: (tags) => (tags.length === 0 ? members.delete(ATTRIBUTE) : members.set(ATTRIBUTE, tags)),
+  };
+}
