@@ -48,7 +48,7 @@ export function* findIncompatibilities(
       found.push('Incompatible because of different schema type');
       break;
     }
-    const differences = asRestError(stored, () => compare(compatibilityLevel, schema, parser.parse(context, stored)));
+    const differences = asRestError(stored, () => compare(config, schema, parser.parse(context, stored)));
     if (differences.length > 0) {
       found.push(...differences, `{oldSchemaVersion: ${version}}`, `{oldSchema: '${stored.schema}'}`);
       break;
@@ -60,10 +60,12 @@ export function* findIncompatibilities(
     : [...found, `{validateFields: '${validateFields}', compatibility: '${compatibilityLevel}'}`];
 }
 
-function compare(level: string, schema: Schema, old: Schema): string[] {
+function compare(config: SubjectConfig, schema: Schema, old: Schema): string[] {
+  const { compatibilityLevel: level = 'NONE', compatibilityPolicy } = config;
+  const options = { isLenient: compatibilityPolicy === 'LENIENT' };
   const found = [
-    ...(level.startsWith('BACKWARD') ? [] : incompatibilities(old, schema, { reader: 'old', writer: 'new' })),
-    ...(level.startsWith('FORWARD') ? [] : incompatibilities(schema, old, { reader: 'new', writer: 'old' })),
+    ...(level.startsWith('BACKWARD') ? [] : incompatibilities(old, schema, { reader: 'old', writer: 'new' }, options)),
+    ...(level.startsWith('FORWARD') ? [] : incompatibilities(schema, old, { reader: 'new', writer: 'old' }, options)),
   ];
   return found.map((one) => describe(schema.type, one));
 }

@@ -145,9 +145,9 @@ function checkReferences(state: RegistryState, context: string, { schemaType, re
 /** Schemas have an ID if and only if they are imported. Errors: RestError 42205. */
 function checkMode(state: RegistryState, subject: string, id: number | undefined): void {
   checkWritable(state, subject);
-  const isImporting = state.mode(subject) === 'IMPORT';
-  if (isImporting && id === undefined) throw wrongMode(subject, 'not in read-write mode');
-  if (!isImporting && id !== undefined) throw wrongMode(subject, 'not in import mode');
+  const mode = state.mode(subject);
+  if (mode !== 'READWRITE' && id === undefined) throw wrongMode(subject, 'not in read-write mode');
+  if (mode === 'READWRITE' && id !== undefined) throw wrongMode(subject, 'not in import mode');
 }
 
 /** Errors: RestError 42205. */

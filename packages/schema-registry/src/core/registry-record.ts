@@ -16,9 +16,14 @@ export const COMPATIBILITY_LEVELS = [
 ] as const;
 export type CompatibilityLevel = (typeof COMPATIBILITY_LEVELS)[number];
 
+export const COMPATIBILITY_POLICIES = ['STRICT', 'LENIENT'] as const;
+export type CompatibilityPolicy = (typeof COMPATIBILITY_POLICIES)[number];
+
 /** The settings of a subject or context. Fields that this registry does not know are kept, so that another one finds them. */
 export interface SubjectConfig {
   readonly compatibilityLevel?: CompatibilityLevel | undefined;
+  /** LENIENT lets JSON Schemas gain and lose optional properties, whether they are open or closed. */
+  readonly compatibilityPolicy?: CompatibilityPolicy | undefined;
   /** Whether schemas are normalized even if the request does not say so. */
   readonly normalize?: boolean | undefined;
   /** Whether schemas must respect the fields that their metadata reserve. */
@@ -35,7 +40,8 @@ export interface SubjectConfig {
   readonly overrideRuleSet?: RuleSet | undefined;
 }
 
-export const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'] as const;
+/** FORWARD is for a registry whose IDs another one assigns: like IMPORT, it accepts only schemas with an ID. */
+export const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'] as const;
 export type Mode = (typeof MODES)[number];
 
 /** A schema without its place in the registry. */

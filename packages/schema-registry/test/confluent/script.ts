@@ -6,6 +6,7 @@ import { contracts } from './requests/contracts.ts';
 import { deletion } from './requests/deletion.ts';
 import { differences } from './requests/differences.ts';
 import { modes } from './requests/modes.ts';
+import { forward, lenient } from './requests/policies.ts';
 import { protobufTexts } from './requests/protobuf-texts.ts';
 import { references } from './requests/references.ts';
 import type { RegistryRequest } from './requests/samples.ts';
@@ -34,6 +35,8 @@ const parts = {
   deletion,
   'protobuf-texts': protobufTexts,
   tags,
+  lenient,
+  forward,
 };
 
 /** After each of these parts, both registries have the same. */

@@ -8,11 +8,15 @@ import type { Incompatibility, SideNames } from './incompatibility.ts';
 import { JsonCompatibility } from './json-compatibility.ts';
 import { ProtobufCompatibility } from './protobuf-compatibility.ts';
 
-/** Returns why a reader with one schema may fail to read what a writer with the other wrote; nothing if it never does. */
+/**
+ * Returns why a reader with one schema may fail to read what a writer with the other wrote; nothing if it never does.
+ * With `isLenient`, writers of JSON write only the properties that their schema describes, and readers ignore the others.
+ */
 export function incompatibilities(
   reader: ParsedSchema,
   writer: ParsedSchema,
   names: SideNames = { reader: 'reader', writer: 'writer' },
+  { isLenient = false } = {},
 ): readonly Incompatibility[] {
   if (reader.type !== writer.type) {
     const message = `The ${names.reader} schema has type ${reader.type} and the ${names.writer} schema has type ${writer.type}`;
@@ -24,7 +28,7 @@ export function incompatibilities(
     if (reader instanceof ProtobufSchema && writer instanceof ProtobufSchema)
       return new ProtobufCompatibility(names).compare(reader, writer);
     if (reader instanceof JsonSchema && writer instanceof JsonSchema)
-      return new JsonCompatibility(names).compare(reader, writer);
+      return new JsonCompatibility(names, isLenient).compare(reader, writer);
     throw new TypeError(`Unknown schema type: ${reader.type}`);
   } catch (error) {
     // A RangeError is that of the stack, or of a call with too many arguments.

@@ -29,9 +29,10 @@ export class JsonCompatibility {
   readonly #content: JsonContentComparison;
   #cases = 0;
 
-  constructor(names: SideNames) {
+  constructor(names: SideNames, isLenient: boolean) {
     this.#names = names;
     this.#content = new JsonContentComparison(names, this.#writer, {
+      isLenient,
       compare: this.#compare.bind(this),
       search: (steps) => this.#comparisons.search(steps),
     });

@@ -11,6 +11,8 @@ import type { JsonWriter } from './json-writer.ts';
 import { canBothMatch } from './property-pattern.ts';
 
 interface Comparer {
+  /** Whether properties count only if both sides have a schema for them. */
+  readonly isLenient: boolean;
   readonly compare: (reader: JsonNode, writer: readonly JsonNode[], path: string) => readonly Incompatibility[];
   /** Counts the steps of a search. Errors: TooComplexError. */
   readonly search: (steps: number) => void;
@@ -19,10 +21,12 @@ interface Comparer {
 export class JsonContentComparison {
   readonly #names: SideNames;
   readonly #writer: JsonWriter;
+  readonly #isLenient: boolean;
   readonly #compare: Comparer['compare'];
   readonly #search: Comparer['search'];
 
-  constructor(names: SideNames, writer: JsonWriter, { compare, search }: Comparer) {
+  constructor(names: SideNames, writer: JsonWriter, { isLenient, compare, search }: Comparer) {
+    this.#isLenient = isLenient;
     this.#names = names;
     this.#writer = writer;
     this.#compare = compare;
@@ -93,6 +97,7 @@ export class JsonContentComparison {
     const { rules, given, path, writerPath } = member;
     const isWritten = given.some(({ isDeclared }) => isDeclared);
     return rules.flatMap((rule) => {
+      if (this.#isLenient && what === 'PROPERTY' && isOneSided(rule, given)) return [];
       const place = rule.isDeclared ? `${path}/${rule.path}` : writerPath;
       const found = this.#compare(rule.schema, schemasOf(given), place);
       if (found.length === 0 || (rule.isDeclared && isWritten)) return found;
@@ -102,7 +107,7 @@ export class JsonContentComparison {
         const type = `${what}_REMOVED_${isClosed ? 'FROM_CLOSED' : 'NOT_COVERED_BY_PARTIALLY_OPEN'}_CONTENT_MODEL`;
         return [jsonReason(type, place, this.#names)];
       }
-      const isOpen = given.every(({ schema }) => schema === true || (isJsonObject(schema) && schema.size === 0));
+      const isOpen = schemasOf(given).every(isAny);
       const presence = what === 'ITEM' ? '' : member.isRequired ? 'REQUIRED_' : 'OPTIONAL_';
       const type = isOpen
         ? `${presence}${what}_ADDED_TO_OPEN_CONTENT_MODEL`
@@ -115,7 +120,10 @@ export class JsonContentComparison {
   #compareUndeclared(reader: JsonObject, parts: readonly JsonObject[], path: string): readonly Incompatibility[] {
     const rest = reader.get('additionalProperties') ?? true;
     const writtenRest = parts.flatMap((part) => part.get('additionalProperties') ?? []);
-    const found = [...this.#compareRest('ADDITIONAL_PROPERTIES', rest, writtenRest, `${path}/additionalProperties`)];
+    const isIgnored = this.#isLenient && (rest === false || writtenRest.every(isAny));
+    const found = isIgnored
+      ? []
+      : [...this.#compareRest('ADDITIONAL_PROPERTIES', rest, writtenRest, `${path}/additionalProperties`)];
     const readerPatterns = membersOf(reader, 'patternProperties');
     const written = new Map<string, readonly JsonNode[]>();
     for (const pattern of parts.flatMap((part) => [...membersOf(part, 'patternProperties').keys()]))
@@ -218,6 +226,14 @@ const DEPENDENCIES = ['dependencies', 'dependentRequired', 'dependentSchemas'];
 
 function schemasOf(rules: readonly ContentRule[]): readonly JsonNode[] {
   return rules.map(({ schema }) => schema);
+}
+
+const isAny = (schema: JsonNode): boolean => schema === true || (isJsonObject(schema) && schema.size === 0);
+
+/** True if the reader is closed to a property, or if the writer says nothing about it. */
+function isOneSided(rule: ContentRule, given: readonly ContentRule[]): boolean {
+  const isUnread = !rule.isDeclared && rule.schema === false;
+  return isUnread || given.every(({ isDeclared, schema }) => !isDeclared && isAny(schema));
 }
 
 function requiredBy(parts: readonly JsonObject[]): ReadonlySet<string> {

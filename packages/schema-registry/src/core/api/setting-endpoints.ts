@@ -4,7 +4,9 @@ import { contextOf, GLOBAL_CONTEXT, inContext, isContext } from '../qualified-su
 import { checkWritable } from '../registration.ts';
 import {
   COMPATIBILITY_LEVELS,
+  COMPATIBILITY_POLICIES,
   type CompatibilityLevel,
+  type CompatibilityPolicy,
   MODES,
   type Mode,
   type RegistryRecord,
@@ -30,8 +32,8 @@ const SETTINGS: Readonly<Record<string, FieldReader<unknown>>> = {
   normalize: booleanIn,
   validateFields: booleanIn,
   validateNewSchemas: booleanIn,
-  validateRules: only(false),
-  compatibilityPolicy: only('STRICT'),
+  validateRules: falseIn,
+  compatibilityPolicy: policyIn,
   alias: (name, value) => stringIn(name, value) || undefined,
   compatibilityGroup: stringIn,
   defaultMetadata: metadataIn,
@@ -145,12 +147,17 @@ function changedConfig(old: SubjectConfig | undefined, fields: ApiCall['fields']
   return config;
 }
 
-/** For a setting whose other values ask for what this registry does not do. */
-function only(supported: unknown): FieldReader<unknown> {
-  return (name, value) => {
-    if (value === null || value === supported) return value ?? undefined;
-    throw new RestError(422, `The setting ${name} can only be ${supported}`);
-  };
+/** For a setting that asks for what this registry does not do. */
+function falseIn(name: string, value: unknown): false | undefined {
+  if (value === null || value === false) return value ?? undefined;
+  throw new RestError(422, `The setting ${name} can only be false`);
+}
+
+function policyIn(name: string, value: unknown): CompatibilityPolicy | undefined {
+  if (value === null) return undefined;
+  const policy = COMPATIBILITY_POLICIES.find((known) => known === wordIn(value));
+  if (policy === undefined) throw new RestError(422, `The setting ${name} can only be STRICT or LENIENT`);
+  return policy;
 }
 
 function levelIn(_name: string, value: unknown): CompatibilityLevel | undefined {
@@ -164,8 +171,7 @@ function levelIn(_name: string, value: unknown): CompatibilityLevel | undefined 
 function modeIn(subject: string, value: unknown): Mode | undefined {
   if (value === null) return undefined;
   const name = wordIn(value);
-  if (name === 'FORWARD')
-    throw invalidMode(`Forward mode ${subject === '' ? 'is not supported' : 'only supported on global level'}`);
+  if (name === 'FORWARD' && subject !== ALL_SETTINGS) throw invalidMode('Forward mode only supported on global level');
   const mode = MODES.find((known) => known === name);
   if (mode === undefined) throw invalidMode();
   return mode;

@@ -24,11 +24,10 @@ export const differences: readonly RegistryRequest[] = [
   ['POST /subjects/twice/versions', proto('message M { int32 a = 1; bool b = 1; }'), why.invalid],
   ['PUT /config/a', { compatibilityLevel: 'NONE' }, why.level],
   ['PUT /config/b', { speed: 1 }, why.unsupported],
-  ['PUT /config/c', { compatibilityPolicy: 'LENIENT' }, why.unsupported],
+  ['PUT /config/c', { compatibilityPolicy: 'LAX' }, why.unsupported],
   ['PUT /config/d', { validateRules: true }, why.unsupported],
   ['PUT /config/e', { defaultRuleSet: ruleSet }, why.rules],
   ['POST /subjects/rules/versions', { ...one, ruleSet }, why.rules],
   ['POST /subjects/rules/versions', { ...one, ruleSet: { domainRules: [{ ...rule, kind: 'SOME' }] } }, why.parser],
   ['GET /associations/subjects/s', undefined, why.missing],
-  ['PUT /mode', { mode: 'FORWARD' }, why.unsupported],
 ];
