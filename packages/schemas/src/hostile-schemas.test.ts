@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseSchema } from './parse-schema.ts';
+import { ProtobufSchema } from './protobuf/protobuf-schema.ts';
 import { collectReferences } from './references.ts';
 import type { SchemaType } from './schema.ts';
 
@@ -23,6 +24,11 @@ const refused: readonly [SchemaType, text: string, reason: RegExp][] = [
   ['PROTOBUF', `message M { extensions ${list(999, (i) => i + 1)} [(a) = "${'a'.repeat(200)}"]; }`, /share their/],
   ['PROTOBUF', `syntax = "proto3"; message M { ${'optional bool f = 1;'.repeat(3000)} }`, /field f twice/],
   ['PROTOBUF', list(201, (i) => `option a${i} = 1;`).join(''), /more than 200 options/],
+  [
+    'PROTOBUF',
+    `message M { option (a) = ${'{ a'.repeat(18)}: [${'1,'.repeat(130_000)}1] ${'}'.repeat(18)}; }`,
+    /text is longer/,
+  ],
 ];
 
 for (const [type, text, message] of refused)
@@ -54,4 +60,11 @@ test('references with the same name count for the limit', () => {
   const references = list(1001, () => ({ name: 'a', subject: 's', version: 1 }));
   assert.throws(() => collectReferences(references).next(), /more than 1000 others/);
   assert.throws(() => collectReferences([{ name: 'a'.repeat(2001), subject: 's', version: 1 }]).next(), /longer than/);
+});
+
+test('a serialized schema with a malformed custom option is invalid', () => {
+  const schema = new ProtobufSchema('import "confluent/meta.proto"; option (confluent.file_meta).doc = "abc";');
+  const bytes = Buffer.from(schema.serializedText(), 'base64');
+  bytes[bytes.indexOf('abc') - 1] = 100;
+  assert.throws(() => textOf('PROTOBUF', bytes.toString('base64')), { name: 'SchemaError', message: /Invalid option/ });
 });

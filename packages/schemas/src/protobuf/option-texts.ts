@@ -3,6 +3,7 @@
  */
 import type { Message, Registry } from '@bufbuild/protobuf';
 import type { UninterpretedOption } from '@bufbuild/protobuf/wkt';
+import { SchemaError } from '../schema.ts';
 import {
   assign,
   formatOptionValue,
@@ -60,7 +61,12 @@ export class OptionTexts {
     const known: Options = Object.assign(Object.create(Object.getPrototypeOf(options)), options, {
       uninterpretedOption: [],
     });
-    return parseOptionValue(`{${toText(schema, known, { registry: this.#style.registry })}}`) as OptionMessage;
+    try {
+      return parseOptionValue(`{${toText(schema, known, { registry: this.#style.registry })}}`) as OptionMessage;
+    } catch (error) {
+      // The custom options of a serialized schema are decoded only now.
+      throw new SchemaError(`Invalid option: ${(error as Error).message}`, { cause: error });
+    }
   }
 
   /** The keys of extensions are in brackets. */

@@ -48,6 +48,8 @@ interface Members {
 /** One more than the largest number of a field, and of an enum. */
 const FIELDS_END = 2 ** 29;
 const ENUM_END = 2 ** 31;
+/** Indentation can make a text fifty times as long. */
+const MAX_BLOCK_LENGTH = 5_000_000;
 
 export function formatProto(file: FileDescriptorProto, options: ProtoTextOptions = {}): string {
   return new ProtoWriter(file, options).text();
@@ -352,7 +354,10 @@ function block(head: string, lines: readonly string[]): string[] {
 }
 
 /** Only the empty lines within inner blocks are indented too. */
-const indented = (text: string): string => text && `  ${text.replaceAll('\n', '\n  ')}`;
+function indented(text: string): string {
+  if (text.length > MAX_BLOCK_LENGTH) throw new SchemaError(`The text is longer than ${MAX_BLOCK_LENGTH} characters`);
+  return text && `  ${text.replaceAll('\n', '\n  ')}`;
+}
 
 /** Separates those that have lines by empty lines. */
 function paragraphs(...sections: readonly string[][]): string[] {
