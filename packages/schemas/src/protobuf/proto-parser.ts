@@ -14,7 +14,7 @@ import type {
   UninterpretedOption,
 } from '@bufbuild/protobuf/wkt';
 import { SchemaError } from '../schema.ts';
-import { ProtoLayout, type Range } from './proto-layout.ts';
+import { addStatement, ProtoLayout, type Range } from './proto-layout.ts';
 import { checkDepth } from './proto-limits.ts';
 import { optionValueText, parseOption } from './proto-options.ts';
 import { escapeBytes, ProtoTokens } from './proto-tokens.ts';
@@ -319,14 +319,14 @@ class ProtoParser {
       message.extensionRange.push(extensionRange);
       return extensionRange;
     });
-    append(this.#layout.extensions, message, statement);
+    addStatement(this.#layout.extensions, message, statement);
   }
 
   #reserved(type: DescriptorProto | EnumDescriptorProto, max: number, beyond: 0 | 1): void {
     const { create, DescriptorProto_ReservedRangeSchema, EnumDescriptorProto_EnumReservedRangeSchema } = this.#runtime;
     const tokens = this.#tokens;
     const statement: (Range | string)[] = [];
-    append(this.#layout.reserved, type, statement);
+    addStatement(this.#layout.reserved, type, statement);
     if (tokens.isString || tokens.isWord) {
       do {
         const name = tokens.isString ? tokens.string().toString() : tokens.word();
@@ -389,12 +389,6 @@ class ProtoParser {
     this.#tokens.expect(';');
     return parsed;
   }
-}
-
-function append<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
-  const list = lists.get(key) ?? [];
-  list.push(item);
-  lists.set(key, list);
 }
 
 /** Removes underscores and capitalizes the letters after them. */
