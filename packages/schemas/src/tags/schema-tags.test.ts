@@ -44,4 +44,6 @@ test('a tag with quotes does not change the rest of a Protobuf schema', () => {
 test('paths have a limit', () => {
   const schema = parseSchema('JSON', JSON.stringify(object({ ['a'.repeat(2000)]: { 'confluent:tags': ['PII'] } })), []);
   assert.throws(() => tagsOf(schema), /longer than 2000/);
+  const many = object(Object.fromEntries(Array.from({ length: 2000 }, (_, i) => [i, { 'confluent:tags': ['PII'] }])));
+  assert.throws(() => changed('JSON', object({ ['a'.repeat(1000)]: many })), /in all/);
 });

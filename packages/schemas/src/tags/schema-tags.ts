@@ -20,17 +20,22 @@ export interface SchemaTags {
 
 /** Each path repeats the names on its way, so all together could take gigabytes. */
 const MAX_PATH_LENGTH = 2000;
+const MAX_TOTAL_LENGTH = 2_000_000;
 
 const DOCUMENTS = { AVRO: avroDocument, JSON: jsonDocument, PROTOBUF: protobufDocument };
 
-/** `withReferences` adds the tags in the referenced types of an Avro schema. Errors: SchemaError if a path is too long. */
+/** `withReferences` adds the tags in the referenced types of an Avro schema. Errors: SchemaError if the paths are too long. */
 export function tagsOf(schema: ParsedSchema, { withReferences = false } = {}): SchemaTags[] {
   const text = withReferences && schema instanceof AvroSchema ? schema.completeText() : schema.canonicalText();
+  let totalLength = 0;
   return DOCUMENTS[schema.type](text).places.flatMap((place) => {
     const tags = place.isAlias ? [] : [...new Set(place.list.get())];
     if (tags.length === 0) return [];
     if (place.path.length > MAX_PATH_LENGTH)
       throw new SchemaError(`The path of a tag is longer than ${MAX_PATH_LENGTH} characters`);
+    totalLength += place.path.length;
+    if (totalLength > MAX_TOTAL_LENGTH)
+      throw new SchemaError(`The paths of the tags are longer than ${MAX_TOTAL_LENGTH} characters in all`);
     return [{ schemaEntity: { entityPath: place.path, entityType: place.type }, tags }];
   });
 }
