@@ -22,3 +22,15 @@ test('a lookup does not yield once the versions are parsed', () => {
   for (let i = 0; i < 2; i++) registry.call('POST /subjects/s', schemaOf(i));
   assert.equal(registry.turns, VERSIONS);
 });
+
+test('a long Protobuf schema yields between its phases, and is not parsed again for a lookup', () => {
+  const messages = Array.from({ length: 1000 }, (_, i) => `message M${i} { M0 f = 1 [deprecated = true]; }`);
+  const body = { schemaType: 'PROTOBUF', schema: `syntax = "proto3"; ${messages.join('')}` };
+  const registry = new MemoryRegistry();
+  registry.call('POST /subjects/s/versions?normalize=true', body);
+  assert.ok(registry.turns >= 10, `${registry.turns} turns`);
+  registry.call('POST /subjects/s?normalize=true', body);
+  const { turns } = registry;
+  assert.equal((registry.call('POST /subjects/s?normalize=true', body) as { id: number }).id, 1);
+  assert.equal(registry.turns, turns);
+});

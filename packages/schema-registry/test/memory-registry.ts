@@ -18,6 +18,7 @@ export class MemoryRegistry {
   access: SubjectAccess = fullAccess;
   /** How often the calls have yielded. */
   turns = 0;
+  onTurn = (): void => {};
   readonly records: EncodedRecord[] = [];
   readonly #state = new RegistryState();
   readonly #parser = new SchemaParser(this.#state);
@@ -51,6 +52,7 @@ export class MemoryRegistry {
     for (let step = work.next(); ; step = work.next()) {
       if (step.done) return step.value;
       this.turns++;
+      this.onTurn();
     }
   }
 

@@ -7,7 +7,7 @@ import { contextOf } from './qualified-subject.ts';
 import type { SchemaContent, SubjectConfig } from './registry-record.ts';
 import type { SubjectVersion } from './registry-state.ts';
 import { fieldConflicts } from './reserved-fields.ts';
-import { asRestError, type Schema, type SchemaParser } from './schema-parser.ts';
+import { asRestError, pauseAfter, type Schema, type SchemaParser } from './schema-parser.ts';
 
 /** Returns the versions that a new schema is compared with, newest first: the latest one, or all with a transitive level. */
 export function versionsToCheck(
@@ -41,14 +41,14 @@ export function* findIncompatibilities(
 ): Turns<string[]> {
   const { compatibilityLevel = 'NONE', validateFields = false } = config;
   const context = contextOf(subject);
-  const schema = parser.parseNew(context, content, config);
+  const schema = yield* parser.parseNew(context, content, config);
   const found = validateFields ? fieldConflicts(schema, content, versions[0]?.stored) : [];
   for (const { version, stored } of compatibilityLevel === 'NONE' ? [] : versions) {
     if (stored.schemaType !== content.schemaType) {
       found.push('Incompatible because of different schema type');
       break;
     }
-    const differences = asRestError(stored, () => compare(config, schema, parser.parse(context, stored)));
+    const differences = yield* compare(config, schema, yield* parser.parseWhole(context, stored), stored);
     if (differences.length > 0) {
       found.push(...differences, `{oldSchemaVersion: ${version}}`, `{oldSchema: '${stored.schema}'}`);
       break;
@@ -60,14 +60,15 @@ export function* findIncompatibilities(
     : [...found, `{validateFields: '${validateFields}', compatibility: '${compatibilityLevel}'}`];
 }
 
-function compare(config: SubjectConfig, schema: Schema, old: Schema): string[] {
+function* compare(config: SubjectConfig, schema: Schema, old: Schema, oldContent: SchemaContent): Turns<string[]> {
   const { compatibilityLevel: level = 'NONE', compatibilityPolicy } = config;
   const options = { isLenient: compatibilityPolicy === 'LENIENT' };
-  const found = [
-    ...(level.startsWith('BACKWARD') ? [] : incompatibilities(old, schema, { reader: 'old', writer: 'new' }, options)),
-    ...(level.startsWith('FORWARD') ? [] : incompatibilities(schema, old, { reader: 'new', writer: 'old' }, options)),
-  ];
-  return found.map((one) => describe(schema.type, one));
+  const between = (reader: Schema, writer: Schema, names: { reader: string; writer: string }) =>
+    asRestError(oldContent, () => incompatibilities(reader, writer, names, options));
+  const forward = level.startsWith('BACKWARD') ? [] : between(old, schema, { reader: 'old', writer: 'new' });
+  yield* pauseAfter(schema);
+  const backward = level.startsWith('FORWARD') ? [] : between(schema, old, { reader: 'new', writer: 'old' });
+  return [...forward, ...backward].map((one) => describe(schema.type, one));
 }
 
 /** The quotes are those of Confluent's registry, also the unpaired one. */

@@ -20,7 +20,6 @@ import {
 } from './rest-error.ts';
 import { guidOf, isSameContent } from './schema-guid.ts';
 import { type RegistryParts, versionsWithSchema } from './schema-lookup.ts';
-import { textOf } from './schema-parser.ts';
 
 /** IDs have four bytes in records. */
 const MAX_INT = 0x7fffffff;
@@ -87,7 +86,7 @@ export function* register(
   checkMode(state, subject, id);
   const context = contextOf(subject);
   const config = state.config(subject);
-  const text = textOf(parser.parse(context, given), normalize);
+  const text = yield* parser.text(context, given, normalize);
   const next = state.nextVersion(subject);
   const number = version === undefined || version === -1 ? next : version;
   let stored: SchemaContent;

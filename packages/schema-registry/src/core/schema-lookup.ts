@@ -63,7 +63,7 @@ export function* versionsWithSchema(
   { normalize, withDeleted }: LookupOptions,
 ): Turns<SubjectVersion[]> {
   const context = contextOf(subject);
-  const wanted = parser.identify(context, content, normalize);
+  const wanted = yield* parser.identify(context, content, normalize);
   const found: SubjectVersion[] = [];
   for (const version of state.versionsOf(subject).filter(({ isDeleted }) => withDeleted || !isDeleted))
     if ((yield* parser.identifyStored(context, version.stored, normalize)) === wanted) found.push(version);

@@ -2,7 +2,14 @@
  * Parses the schemas of requests and of the registry, with those that they reference.
  */
 import { crypto, type Turns } from '@skarab/base';
-import { AvroSchema, collectReferences, type NamedSchema, parseSchema, SchemaError } from '@skarab/schemas';
+import {
+  AvroSchema,
+  collectReferences,
+  type NamedSchema,
+  ProtobufSchema,
+  parseSchema,
+  SchemaError,
+} from '@skarab/schemas';
 import { contextOf, inContext, withContextName } from './qualified-subject.ts';
 import type { SchemaContent, SubjectConfig } from './registry-record.ts';
 import type { RegistryState, StoredSchema } from './registry-state.ts';
@@ -10,8 +17,10 @@ import { invalidSchema, RestError, unparsableSchema } from './rest-error.ts';
 
 export type Schema = ReturnType<typeof parseSchema>;
 
-/** Of the texts whose schemas are kept. A parsed schema takes up to 50 times as much memory. */
-const MAX_KEPT_LENGTH = 2_000_000;
+/** Of the texts whose schemas are kept: enough for the largest request, its stored text and the version before. A parsed schema takes up to 50 times as much memory. */
+const MAX_KEPT_LENGTH = 4_000_000;
+/** The work on a longer schema, with those that it references, yields between its phases. */
+const SHORT_LENGTH = 20_000;
 /** Of a schema with those that it references. More would block the event loop. */
 const MAX_LENGTH = 10_000_000;
 
@@ -20,9 +29,11 @@ interface KeptSchema {
   readonly length: number;
 }
 
+const longSchemas = new WeakSet<Schema>();
+
 export class SchemaParser {
   readonly #state: RegistryState;
-  /** The schemas that were parsed last, by context and content. */
+  /** The schemas that were used last, by context and content. */
   readonly #kept = new Map<string, KeptSchema>();
   #keptLength = 0;
   /** Of the state when the schemas were parsed. */
@@ -38,24 +49,54 @@ export class SchemaParser {
     if (this.#removals !== this.#state.removals) this.#forget();
     const key = `${context} ${digestOf(content)}`;
     const known = this.#kept.get(key);
-    if (known !== undefined) return known.schema;
+    if (known !== undefined) {
+      this.#kept.delete(key);
+      this.#kept.set(key, known);
+      return known.schema;
+    }
     const parsed = this.#parse(context, content);
+    if (parsed.length > SHORT_LENGTH) longSchemas.add(parsed.schema);
     this.#keep(key, parsed);
     return parsed.schema;
   }
 
-  /** Like `parse`, with further checks. Those that other registries have accepted remain readable. Errors: RestError 42201. */
-  parseNew(context: string, content: SchemaContent, { validateNewSchemas = true }: SubjectConfig): Schema {
+  /** Like `parse`, for a schema that is compared next. */
+  *parseWhole(context: string, content: SchemaContent): Turns<Schema> {
     const schema = this.parse(context, content);
-    if (validateNewSchemas || !(schema instanceof AvroSchema)) asRestError(content, () => schema.validate());
+    yield* pauseAfter(schema);
+    yield* link(schema);
     return schema;
   }
 
+  /** Like `parseWhole`, with further checks. Those that other registries have accepted remain readable. Errors: RestError 42201. */
+  *parseNew(context: string, content: SchemaContent, { validateNewSchemas = true }: SubjectConfig): Turns<Schema> {
+    const schema = yield* this.parseWhole(context, content);
+    if (validateNewSchemas || !(schema instanceof AvroSchema)) asRestError(content, () => schema.validate());
+    yield* pauseAfter(schema);
+    return schema;
+  }
+
+  /** Returns the text that is stored: the canonical one, or the normalized one if the client wants that. Errors: RestError 42201. */
+  *text(context: string, content: SchemaContent, normalize: boolean): Turns<string> {
+    const schema = this.parse(context, content);
+    const texts = textsBySchema.get(schema) ?? new Map<boolean, string>();
+    let text = texts.get(normalize);
+    if (text !== undefined) return text;
+    yield* pauseAfter(schema);
+    try {
+      text = yield* textOf(schema, normalize);
+    } catch (error) {
+      throw restErrorOf(content, error);
+    }
+    textsBySchema.set(schema, texts.set(normalize, text));
+    yield* pauseAfter(schema);
+    return text;
+  }
+
   /** Returns a text that equal schemas have in common, without regard to metadata and rules. Errors: RestError 42201. */
-  identify(context: string, content: SchemaContent, normalize: boolean): string {
+  *identify(context: string, content: SchemaContent, normalize: boolean): Turns<string> {
     const { schemaType, references } = content;
-    const schema = asRestError(content, () => textOf(this.parse(context, content), normalize));
-    return digestOf({ schemaType, references, schema });
+    return digestOf({ schemaType, references, schema: yield* this.text(context, content, normalize) });
   }
 
   /**
@@ -65,15 +106,16 @@ export class SchemaParser {
   *identifyStored(context: string, stored: StoredSchema, normalize: boolean): Turns<string | undefined> {
     const identities = this.#identities.get(stored) ?? new Map<boolean, string | undefined>();
     if (!identities.has(normalize)) {
-      this.#identities.set(stored, identities.set(normalize, this.#identityOf(context, stored, normalize)));
+      identities.set(normalize, yield* this.#identityOf(context, stored, normalize));
+      this.#identities.set(stored, identities);
       yield;
     }
     return identities.get(normalize);
   }
 
-  #identityOf(context: string, stored: StoredSchema, normalize: boolean): string | undefined {
+  *#identityOf(context: string, stored: StoredSchema, normalize: boolean): Turns<string | undefined> {
     try {
-      return this.identify(context, stored, normalize);
+      return yield* this.identify(context, stored, normalize);
     } catch (error) {
       if (error instanceof RestError) return undefined;
       throw error;
@@ -125,6 +167,18 @@ export class SchemaParser {
   }
 }
 
+/** Ends a phase of the work on a schema. Yields if that is long. */
+export function* pauseAfter(schema: Schema): Turns<void> {
+  if (longSchemas.has(schema)) yield;
+}
+
+/** Looks up the names in a long Protobuf schema. A short one does so when it needs them. */
+function* link(schema: Schema): Turns<void> {
+  if (!(schema instanceof ProtobufSchema && longSchemas.has(schema))) return;
+  yield* schema.prepare();
+  yield;
+}
+
 /** Identifies a schema without its metadata and rules. */
 function digestOf({ schemaType, schema, references }: SchemaContent): string {
   const uses = references.map(({ name, subject, version }) => [name, subject, version]);
@@ -132,23 +186,25 @@ function digestOf({ schemaType, schema, references }: SchemaContent): string {
 }
 
 /** Errors: RestError 42201 about `content` for a SchemaError of `work`. */
-export function asRestError<Result>({ schemaType }: SchemaContent, work: () => Result): Result {
+export function asRestError<Result>(content: SchemaContent, work: () => Result): Result {
   try {
     return work();
   } catch (error) {
-    if (!(error instanceof SchemaError)) throw error;
-    throw unparsableSchema(schemaType, error.message);
+    throw restErrorOf(content, error);
   }
+}
+
+function restErrorOf({ schemaType }: SchemaContent, error: unknown): unknown {
+  return error instanceof SchemaError ? unparsableSchema(schemaType, error.message) : error;
 }
 
 /** Clients register the same schemas whenever they start. By whether the text is normalized. */
 const textsBySchema = new WeakMap<Schema, Map<boolean, string>>();
 
-/** Returns the text that is stored: the canonical one, or the normalized one if the client wants that. */
-export function textOf(schema: Schema, normalize: boolean): string {
-  const texts = textsBySchema.get(schema) ?? new Map<boolean, string>();
-  textsBySchema.set(schema, texts);
-  const text = texts.get(normalize) ?? (normalize ? schema.normalizedText() : schema.canonicalText());
-  texts.set(normalize, text);
-  return text;
+function* textOf(schema: Schema, normalize: boolean): Turns<string> {
+  if (schema instanceof ProtobufSchema && longSchemas.has(schema)) {
+    if (normalize) return yield* schema.normalizeInTurns();
+    if (schema.isSerialized) yield* link(schema);
+  }
+  return normalize ? schema.normalizedText() : schema.canonicalText();
 }

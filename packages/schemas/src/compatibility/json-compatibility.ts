@@ -6,7 +6,7 @@
  */
 import { JsonReferences } from '../json/json-references.ts';
 import type { JsonSchema } from '../json/json-schema.ts';
-import { formatJson, isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../json/json-text.ts';
+import { isJsonArray, isJsonObject, isSameJson, type JsonNode, type JsonObject } from '../json/json-text.ts';
 import { Comparisons } from './comparisons.ts';
 import type { Incompatibility, SideNames } from './incompatibility.ts';
 import { JsonContentComparison } from './json-content-comparison.ts';
@@ -40,7 +40,7 @@ export class JsonCompatibility {
 
   /** Paths are those of keywords in the reader's schema: `#/properties/id`. */
   compare(reader: JsonSchema, writer: JsonSchema): readonly Incompatibility[] {
-    if (textOf(reader) === textOf(writer)) return [];
+    if (isSameDocuments(reader, writer)) return [];
     this.#references.add(reader);
     this.#references.add(writer);
     const found = this.#compare(reader.root, [writer.root], '#');
@@ -185,9 +185,8 @@ export class JsonCompatibility {
 }
 
 /** Returns the text of the schema and of all documents that it refers to. */
-function textOf({ root, references }: JsonSchema): string {
-  const documents = [...references].map(([name, document]) => `${name} ${formatJson(document, { isSorted: true })}`);
-  return [formatJson(root, { isSorted: true }), ...documents].join('\n');
+function isSameDocuments(one: JsonSchema, other: JsonSchema): boolean {
+  return isSameJson(one.root, other.root) && isSameJson(one.references, other.references);
 }
 
 /** Returns the values that the schemas list; undefined if there are too many to list. */

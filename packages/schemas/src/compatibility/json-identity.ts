@@ -41,7 +41,7 @@ export class JsonIdentity {
     if (this.#open.has(node) || this.#open.size === MAX_DEPTH) return ++this.#last;
     this.#open.add(node);
     const id = isJsonArray(node)
-      ? this.#intern(`[${node.map((element) => this.#idOf(element)).join()}]`)
+      ? this.#intern(`[${node.map((element) => this.#keyOf(element)).join()}]`)
       : this.#idOfObject(node);
     this.#open.delete(node);
     this.#known.set(node, id);
@@ -52,10 +52,15 @@ export class JsonIdentity {
     const reference = this.#references.targetOf(node);
     if (reference?.target !== undefined && !reference.hasSiblings) return this.#idOf(reference.target);
     const members = [...node.keys()].sort().map((name) => {
-      if (name !== '$ref' || reference === undefined) return `${JSON.stringify(name)}:${this.#idOf(node.get(name)!)}`;
+      if (name !== '$ref' || reference === undefined) return `${JSON.stringify(name)}:${this.#keyOf(node.get(name)!)}`;
       return `$ref:${reference.target === undefined ? reference.uri : this.#idOf(reference.target)}`;
     });
     return this.#intern(`{${members.join()}}`);
+  }
+
+  /** Plain values within a schema need no ID, which a long `enum` would pay for with each. */
+  #keyOf(node: JsonNode): string | number {
+    return isJsonArray(node) || isJsonObject(node) ? this.#idOf(node) : `=${keyOfValue(node)}`;
   }
 
   #intern(key: string): number {

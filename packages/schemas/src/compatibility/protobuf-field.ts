@@ -24,8 +24,13 @@ const REQUIRED = 3;
 export function protobufFieldOf(field: DescField): ProtobufField {
   const isMap = field.fieldKind === 'map';
   const isGroup = !isMap && field.message !== undefined && field.delimitedEncoding;
+  const { kind, type, entry } = isMap
+    ? { kind: 'message', type: undefined, entry: entryOf(field) }
+    : typeOf(field, isGroup);
   return {
-    ...(isMap ? { kind: 'message', type: undefined, entry: entryOf(field) } : typeOf(field, isGroup)),
+    kind,
+    type,
+    entry,
     number: field.number,
     isRepeated: isMap || field.fieldKind === 'list',
     isPacked: field.fieldKind === 'list' && field.packed,

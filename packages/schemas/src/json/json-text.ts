@@ -63,14 +63,14 @@ class JsonParser {
 
   document(): JsonNode {
     const node = this.#value(0);
-    this.#match(this.#space);
+    this.#skipSpace();
     if (this.#at < this.#text.length) this.#fail();
     return node;
   }
 
   #value(depth: number): JsonNode {
     if (depth > MAX_DEPTH) throw new SchemaError(`Invalid JSON: nested deeper than ${MAX_DEPTH} levels`);
-    this.#match(this.#space);
+    this.#skipSpace();
     if (this.#skip('{')) return this.#object(depth);
     if (this.#skip('[')) return this.#array(depth);
     if (this.#text[this.#at] === '"') return this.#string();
@@ -88,7 +88,7 @@ class JsonParser {
     const members = new Map<string, JsonNode>();
     if (this.#skip('}')) return members;
     do {
-      this.#match(this.#space);
+      this.#skipSpace();
       const name = this.#string();
       if (!this.#skip(':')) this.#fail();
       members.set(name, this.#value(depth + 1));
@@ -118,16 +118,22 @@ class JsonParser {
   }
 
   #skip(character: string): boolean {
-    this.#match(this.#space);
+    this.#skipSpace();
     if (this.#text[this.#at] !== character) return false;
     this.#at++;
     return true;
   }
 
+  #skipSpace(): void {
+    const next = this.#text[this.#at] ?? '';
+    if (next <= ' ' || next === '/') this.#match(this.#space);
+  }
+
   #match(pattern: RegExp): string | undefined {
     pattern.lastIndex = this.#at;
-    const found = pattern.exec(this.#text)?.[0];
-    this.#at += found?.length ?? 0;
+    if (!pattern.test(this.#text)) return undefined;
+    const found = this.#text.slice(this.#at, pattern.lastIndex);
+    this.#at = pattern.lastIndex;
     return found;
   }
 
@@ -166,6 +172,18 @@ function decimalText(text: string): string {
   const places = Number(scale);
   const padded = digits.padStart(places + 1, '0');
   return places === 0 ? sign + digits : `${sign}${padded.slice(0, -places)}.${padded.slice(-places)}`;
+}
+
+/** Returns whether `formatJson` would write both alike if it sorted their members. Stops at the first difference. */
+export function isSameJson(one: JsonNode, other: JsonNode | undefined): boolean {
+  if (one instanceof JsonNumber)
+    return other instanceof JsonNumber && (one.text === other.text || formatJson(one) === formatJson(other));
+  if (isJsonArray(one))
+    return (
+      isJsonArray(other) && one.length === other.length && one.every((element, i) => isSameJson(element, other[i]))
+    );
+  if (!isJsonObject(one) || !isJsonObject(other)) return one === other;
+  return one.size === other.size && one.entries().every(([name, member]) => isSameJson(member, other.get(name)));
 }
 
 /** Returns the value as `JSON.parse` does. */

@@ -2,6 +2,7 @@
  * The names that fields have in JSON. @bufbuild/protobuf expects all of them in descriptors; protoc writes only those that differ from the usual one.
  */
 import type { DescriptorProto, FieldDescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wkt';
+import { shallowCopy } from './descriptor-copy.ts';
 import { camelCase } from './proto-parser.ts';
 import { protobufRuntime } from './runtime.ts';
 
@@ -18,14 +19,22 @@ export function withoutJsonNames(file: FileDescriptorProto): FileDescriptorProto
   });
 }
 
+/** Returns a copy, which shares options, enums and services with the original. */
 function changeFields(file: FileDescriptorProto, change: (field: FieldDescriptorProto) => void): FileDescriptorProto {
-  const { clone, FileDescriptorProtoSchema } = protobufRuntime();
-  const copy = clone(FileDescriptorProtoSchema, file);
-  const changeMessage = ({ field, extension, nestedType }: DescriptorProto): void => {
-    for (const member of [...field, ...extension]) change(member);
-    nestedType.forEach(changeMessage);
+  const changedField = (field: FieldDescriptorProto): FieldDescriptorProto => {
+    const copy = shallowCopy(field);
+    change(copy);
+    return copy;
   };
-  copy.extension.forEach(change);
-  copy.messageType.forEach(changeMessage);
+  const changedMessage = (message: DescriptorProto): DescriptorProto => {
+    const copy = shallowCopy(message);
+    copy.field = message.field.map(changedField);
+    copy.extension = message.extension.map(changedField);
+    copy.nestedType = message.nestedType.map(changedMessage);
+    return copy;
+  };
+  const copy = shallowCopy(file);
+  copy.extension = file.extension.map(changedField);
+  copy.messageType = file.messageType.map(changedMessage);
   return copy;
 }

@@ -4,6 +4,7 @@
 import type { Message, Registry } from '@bufbuild/protobuf';
 import type { UninterpretedOption } from '@bufbuild/protobuf/wkt';
 import { SchemaError } from '../schema.ts';
+import { shallowCopy } from './descriptor-copy.ts';
 import {
   assign,
   formatOptionValue,
@@ -35,6 +36,8 @@ export class OptionTexts {
   /** protoc looks for a name that starts with one of these only within the package. */
   readonly #packageParts: readonly string[];
 
+  readonly #prepared = new Map<Options, string[]>();
+
   constructor(packageName: string, style: OptionStyle) {
     this.#style = style;
     this.#packageParts = packageName.split('.').slice(1);
@@ -45,6 +48,15 @@ export class OptionTexts {
 
   of(options: Options | undefined): string[] {
     if (options === undefined) return [];
+    return this.#prepared.get(options)?.slice() ?? this.#write(options);
+  }
+
+  /** Does the work of `of` in advance. */
+  prepare(options: Options): void {
+    this.#prepared.set(options, this.#write(options));
+  }
+
+  #write(options: Options): string[] {
     const { isNormalized, layout } = this.#style;
     const known = this.#lookedUp(options);
     const texts: string[] = [];
@@ -56,11 +68,10 @@ export class OptionTexts {
   }
 
   #lookedUp(options: Options): OptionMessage {
+    if (Object.keys(options).every((key) => key === '$typeName' || key === 'uninterpretedOption')) return new Map();
     const { file_google_protobuf_descriptor, toText } = protobufRuntime();
     const schema = file_google_protobuf_descriptor.messages.find(({ typeName }) => typeName === options.$typeName)!;
-    const known: Options = Object.assign(Object.create(Object.getPrototypeOf(options)), options, {
-      uninterpretedOption: [],
-    });
+    const known: Options = Object.assign(shallowCopy(options), { uninterpretedOption: [] });
     try {
       return parseOptionValue(`{${toText(schema, known, { registry: this.#style.registry })}}`) as OptionMessage;
     } catch (error) {

@@ -11,7 +11,9 @@ import type {
   FileDescriptorProto,
   UninterpretedOption,
 } from '@bufbuild/protobuf/wkt';
+import { finishNow, type Turns } from '@skarab/base';
 import { SchemaError } from '../schema.ts';
+import { deepCopy } from './descriptor-copy.ts';
 import { withJsonNames } from './json-names.ts';
 import { assign, formatOptionValue, type OptionMessage, type OptionValue, parseOptionValue } from './option-value.ts';
 import { optionValueText } from './proto-options.ts';
@@ -22,6 +24,7 @@ type Options = Message & { uninterpretedOption: UninterpretedOption[] };
 
 /** Setting an option takes time for each other one of the declaration. */
 const MAX_OPTIONS = 200;
+export const OPTIONS_PER_TURN = 1000;
 
 /** Returns the file that an import statement names, which is linked itself. */
 export type Imports = (path: string) => DescFile | undefined;
@@ -30,17 +33,26 @@ export interface LinkedProto {
   readonly file: FileDescriptorProto;
   /** The types of the file and of those that it imports. */
   readonly registry: FileRegistry;
+  /** Of each declaration that has some. */
+  readonly options: readonly Options[];
 }
 
 /** Errors: SchemaError. */
 export function linkProto(parsed: FileDescriptorProto, imports: Imports): LinkedProto {
-  const { clone, createFileRegistry, FileDescriptorProtoSchema } = protobufRuntime();
-  const file = clone(FileDescriptorProtoSchema, parsed);
+  return finishNow(linkInTurns(parsed, imports));
+}
+
+/** Like `linkProto`. Yields between its phases. */
+export function* linkInTurns(parsed: FileDescriptorProto, imports: Imports): Turns<LinkedProto> {
+  const file = deepCopy(parsed);
+  yield;
   const linker = new ProtoLinker(file, imports);
   linker.resolveTypes();
-  linker.interpretOptions();
+  const options = yield* linker.interpretOptions();
+  const named = withJsonNames(file);
+  yield;
   try {
-    return { file, registry: createFileRegistry(withJsonNames(file), imports) };
+    return { file, options, registry: protobufRuntime().createFileRegistry(named, imports) };
   } catch (error) {
     throw new SchemaError(`Invalid schema: ${(error as Error).message}`, { cause: error });
   }
@@ -51,6 +63,8 @@ class ProtoLinker {
   readonly #file: FileDescriptorProto;
   readonly #imports: Imports;
   readonly #symbols = new Map<string, SymbolKind>();
+  /** The options of each declaration that has some. */
+  readonly #declared: [options: Options, scope: string][] = [];
   /** The types of this file and of those that it imports, if an option needs them. */
   #registry: FileRegistry | undefined;
 
@@ -120,44 +134,65 @@ class ProtoLinker {
   }
 
   #lookUp(name: string, scope: string): { typeName: string; kind: SymbolKind } | undefined {
+    const relative = name.startsWith('.') ? name.slice(1) : name;
     for (let outer = name.startsWith('.') ? '' : scope; ; outer = outer.slice(0, Math.max(0, outer.lastIndexOf('.')))) {
-      const fullName = within(outer, name.replace(/^\./, ''));
+      const fullName = within(outer, relative);
       const kind = this.#symbols.get(fullName);
       if (kind !== undefined) return { typeName: `.${fullName}`, kind };
       if (outer === '') return undefined;
     }
   }
 
-  interpretOptions(): void {
+  /** Returns the options of all declarations. */
+  *interpretOptions(): Turns<Options[]> {
+    this.#collectOptions();
+    let count = OPTIONS_PER_TURN;
+    for (const [options, scope] of this.#declared) {
+      if (count >= OPTIONS_PER_TURN) {
+        count = 0;
+        yield;
+      }
+      count += options.uninterpretedOption.length;
+      this.#interpret(options, scope);
+    }
+    yield;
+    return this.#declared.map(([options]) => options);
+  }
+
+  #collectOptions(): void {
     const file = this.#file;
     const scope = file.package;
-    this.#interpret(file.options, scope);
-    for (const field of file.extension) this.#interpret(field.options, scope);
-    for (const type of file.enumType) this.#interpretEnum(type, scope);
-    for (const message of file.messageType) this.#interpretMessage(message, scope);
+    this.#collect(file.options, scope);
+    for (const field of file.extension) this.#collect(field.options, scope);
+    for (const type of file.enumType) this.#collectEnum(type, scope);
+    for (const message of file.messageType) this.#collectMessage(message, scope);
     for (const { name, options, method } of file.service) {
-      this.#interpret(options, within(scope, name));
-      for (const rpc of method) this.#interpret(rpc.options, within(scope, name));
+      this.#collect(options, within(scope, name));
+      for (const rpc of method) this.#collect(rpc.options, within(scope, name));
     }
   }
 
-  #interpretMessage(message: DescriptorProto, outer: string): void {
+  #collectMessage(message: DescriptorProto, outer: string): void {
     const scope = within(outer, message.name);
     const { options, field, extension, oneofDecl, extensionRange, enumType, nestedType } = message;
-    this.#interpret(options, scope);
-    for (const part of [...field, ...extension, ...oneofDecl, ...extensionRange]) this.#interpret(part.options, scope);
-    for (const type of enumType) this.#interpretEnum(type, scope);
-    for (const nested of nestedType) this.#interpretMessage(nested, scope);
+    // That of a map is not written.
+    if (!options?.mapEntry || options.uninterpretedOption.length > 0) this.#collect(options, scope);
+    for (const part of [...field, ...extension, ...oneofDecl, ...extensionRange]) this.#collect(part.options, scope);
+    for (const type of enumType) this.#collectEnum(type, scope);
+    for (const nested of nestedType) this.#collectMessage(nested, scope);
   }
 
-  #interpretEnum({ name, options, value }: EnumDescriptorProto, outer: string): void {
+  #collectEnum({ name, options, value }: EnumDescriptorProto, outer: string): void {
     const scope = within(outer, name);
-    this.#interpret(options, scope);
-    for (const symbol of value) this.#interpret(symbol.options, scope);
+    this.#collect(options, scope);
+    for (const symbol of value) this.#collect(symbol.options, scope);
   }
 
-  #interpret(options: Options | undefined, scope: string): void {
-    if (options === undefined) return;
+  #collect(options: Options | undefined, scope: string): void {
+    if (options !== undefined) this.#declared.push([options, scope]);
+  }
+
+  #interpret(options: Options, scope: string): void {
     const values: OptionMessage = new Map();
     for (const option of options.uninterpretedOption.splice(0)) {
       const path = option.name.map(({ namePart, isExtension }) => {

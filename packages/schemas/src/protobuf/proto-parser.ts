@@ -134,6 +134,7 @@ class ProtoParser {
 
   /** `optional` in proto3 is stored as a oneof with one field. */
   #addOptionalOneofs(message: DescriptorProto): void {
+    if (!message.field.some(({ proto3Optional }) => proto3Optional)) return;
     const { create, OneofDescriptorProtoSchema } = this.#runtime;
     const names = new Set([...message.field, ...message.oneofDecl].map(({ name }) => name));
     const chosen = new Map<string, string>();
@@ -393,5 +394,6 @@ class ProtoParser {
 
 /** Removes underscores and capitalizes the letters after them. */
 export function camelCase(name: string): string {
+  if (!name.includes('_')) return name;
   return name.replaceAll(/_+([^_]?)/g, (_, letter: string) => letter.toUpperCase());
 }

@@ -16,9 +16,11 @@ import type {
   OneofDescriptorProto,
   ServiceDescriptorProto,
 } from '@bufbuild/protobuf/wkt';
+import type { Turns } from '@skarab/base';
 import { SchemaError } from '../schema.ts';
 import { type OptionStyle, type Options, OptionTexts, sortedOptions } from './option-texts.ts';
 import type { ProtoLayout, Range } from './proto-layout.ts';
+import { type LinkedProto, OPTIONS_PER_TURN } from './proto-linker.ts';
 import { camelCase } from './proto-parser.ts';
 import { quote } from './proto-tokens.ts';
 import { protobufRuntime, type Runtime } from './runtime.ts';
@@ -55,6 +57,13 @@ export function formatProto(file: FileDescriptorProto, options: ProtoTextOptions
   return new ProtoWriter(file, options).text();
 }
 
+/** Yields while it writes options, because each that was looked up has to be decoded. */
+export function* formatNormalized({ file, registry, options }: LinkedProto): Turns<string> {
+  const writer = new ProtoWriter(file, { registry, isNormalized: true });
+  yield* writer.prepare(options);
+  return writer.text();
+}
+
 class ProtoWriter {
   readonly #runtime: Runtime = protobufRuntime();
   readonly #file: FileDescriptorProto;
@@ -69,6 +78,14 @@ class ProtoWriter {
     this.#layout = options.layout;
     this.#isNormalized = options.isNormalized ?? false;
     this.#withoutExtensions = options.withoutExtensions ?? false;
+  }
+
+  *prepare(declared: readonly Options[]): Turns<void> {
+    for (const [i, options] of declared.entries()) {
+      if (i % OPTIONS_PER_TURN === 0) yield;
+      this.#texts.prepare(options);
+    }
+    yield;
   }
 
   text(): string {

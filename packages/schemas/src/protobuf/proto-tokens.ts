@@ -45,7 +45,8 @@ export class ProtoTokens {
   take(): string {
     const taken = this.next;
     SPACE.lastIndex = this.#at;
-    this.#at += SPACE.exec(this.#text)![0].length;
+    SPACE.test(this.#text);
+    this.#at = SPACE.lastIndex;
     this.#previous = this.#at;
     // Looking for its end once more for each `/*` in it would take quadratic time.
     if (this.#text.startsWith('/*', this.#at)) {
@@ -53,7 +54,7 @@ export class ProtoTokens {
       this.fail('the end of the comment');
     }
     TOKEN.lastIndex = this.#at;
-    this.next = TOKEN.exec(this.#text)?.[0] ?? '';
+    this.next = TOKEN.test(this.#text) ? this.#text.slice(this.#at, TOKEN.lastIndex) : '';
     this.#at += this.next.length;
     if (this.next === '' && this.#at < this.#text.length) this.fail('a token');
     return taken;
@@ -84,7 +85,8 @@ export class ProtoTokens {
 
   integer(): number {
     const sign = this.skip('-') ? -1 : 1;
-    const value = INTEGER.test(this.next) ? sign * Number(integerOf(this.next)) : Number.NaN;
+    const { next } = this;
+    const value = INTEGER.test(next) ? sign * Number(next.startsWith('0') ? integerOf(next) : next) : Number.NaN;
     if (value !== (value | 0)) this.fail('an integer of 32 bits');
     this.take();
     return value;

@@ -1,14 +1,15 @@
 import { Buffer } from 'node:buffer';
 import type { DescFile, DescMessage } from '@bufbuild/protobuf';
 import type { DescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wkt';
+import { finishNow, type Turns } from '@skarab/base';
 import { type NamedSchema, type ParsedSchema, SchemaError } from '../schema.ts';
 import { commonImport } from './common-imports.ts';
 import { withoutJsonNames } from './json-names.ts';
 import { ProtoLayout } from './proto-layout.ts';
 import { checkLimits } from './proto-limits.ts';
-import { type LinkedProto, linkProto } from './proto-linker.ts';
+import { type LinkedProto, linkInTurns } from './proto-linker.ts';
 import { parseProto } from './proto-parser.ts';
-import { formatProto, type ProtoTextOptions } from './proto-text.ts';
+import { formatNormalized, formatProto, type ProtoTextOptions } from './proto-text.ts';
 import { protobufRuntime } from './runtime.ts';
 
 /** A base64 text contains none of the punctuation without which a .proto file is empty. */
@@ -22,7 +23,7 @@ export class ProtobufSchema implements ParsedSchema {
   /** Undefined if the schema was serialized. */
   readonly #layout: ProtoLayout | undefined;
   readonly #references: readonly NamedSchema[];
-  #linked: LinkedProto | undefined;
+  #linked: LinkedProto | SchemaError | undefined;
 
   /** References come after those that they use. Errors: SchemaError. */
   constructor(text: string, references: readonly NamedSchema[] = [], name = 'schema.proto') {
@@ -46,6 +47,20 @@ export class ProtobufSchema implements ParsedSchema {
     return this.file.messageType[0] && this.messageName([0]);
   }
 
+  get isSerialized(): boolean {
+    return this.#layout === undefined;
+  }
+
+  /** Looks up the names in steps, so that the methods that need them take less time. It is these that report a SchemaError. */
+  *prepare(): Turns<void> {
+    try {
+      this.#linked ??= yield* this.#linkWithReferences();
+    } catch (error) {
+      if (!(error instanceof SchemaError)) throw error;
+      this.#linked = error;
+    }
+  }
+
   /** Errors: SchemaError if the schema was serialized and an import is missing, which may define its options. */
   canonicalText(): string {
     return formatProto(this.file, this.#style());
@@ -53,8 +68,13 @@ export class ProtobufSchema implements ParsedSchema {
 
   /** Errors: SchemaError if an import or type is missing. */
   normalizedText(): string {
-    const { file, registry } = this.#link();
-    return formatProto(file, { registry, isNormalized: true });
+    return finishNow(this.normalizeInTurns());
+  }
+
+  /** Like `normalizedText`, in steps. */
+  *normalizeInTurns(): Turns<string> {
+    yield* this.prepare();
+    return yield* formatNormalized(this.#link());
   }
 
   /** Errors: SchemaError if an import or type is missing, or if fields of a message have the same name or number. */
@@ -62,9 +82,10 @@ export class ProtobufSchema implements ParsedSchema {
     const messages = [...this.#link().file.messageType];
     for (const { name, field, nestedType } of messages) {
       const seen = new Set<string | number>();
-      for (const key of field.flatMap((one) => [one.name, one.number])) {
-        if (seen.has(key)) throw new SchemaError(`The message ${name} has the field ${key} twice`);
-        seen.add(key);
+      for (const one of field) {
+        const twice = seen.has(one.name) ? one.name : seen.has(one.number) ? one.number : undefined;
+        if (twice !== undefined) throw new SchemaError(`The message ${name} has the field ${twice} twice`);
+        seen.add(one.name).add(one.number);
       }
       for (const nested of nestedType) messages.push(nested);
     }
@@ -126,14 +147,22 @@ export class ProtobufSchema implements ParsedSchema {
   }
 
   #link(): LinkedProto {
-    if (this.#linked !== undefined) return this.#linked;
+    this.#linked ??= finishNow(this.#linkWithReferences());
+    if (this.#linked instanceof SchemaError) throw this.#linked;
+    return this.#linked;
+  }
+
+  *#linkWithReferences(): Turns<LinkedProto> {
     const files = new Map<string, DescFile>();
     const imports = (path: string): DescFile | undefined => commonImport(path) ?? files.get(path);
-    for (const { name, text } of this.#references)
-      if (commonImport(name) === undefined)
-        files.set(name, linkProto(new ProtobufSchema(text, [], name).file, imports).registry.getFile(name)!);
-    this.#linked = linkProto(this.file, imports);
-    return this.#linked;
+    for (const { name, text } of this.#references) {
+      if (commonImport(name) !== undefined) continue;
+      const { file } = new ProtobufSchema(text, [], name);
+      yield;
+      files.set(name, (yield* linkInTurns(file, imports)).registry.getFile(name)!);
+      yield;
+    }
+    return yield* linkInTurns(this.file, imports);
   }
 }
 
