@@ -234,3 +234,20 @@ test('does not start on a topic from which brokers delete schemas', async () => 
   await assert.rejects(SchemaRegistryServer.start({ kafka, port: 0, topic: 'wide' }), /has 2 partitions/);
   await assert.rejects(SchemaRegistryServer.start({ kafka, port: 0, topic: 'deleting' }), /cleanup.policy=delete/);
 });
+
+test('every node accepts changes of associations', async () => {
+  const options = { kafka, port: 0, topic: '_associations', groupId: 'associations' };
+  await using first = await SchemaRegistryServer.start(options);
+  await using second = await SchemaRegistryServer.start(options);
+  const headers = { 'content-type': 'application/json' };
+  for (const [i, { url }] of [first, second].entries()) {
+    const resource = { resourceName: `t${i}`, resourceNamespace: 'n', resourceId: `id${i}` };
+    const body = JSON.stringify({ ...resource, associations: [{ schema: { schema: '"int"' } }] });
+    const count = async () => ((await request(`${url}/associations/resources/-/t${i}`))[2] as unknown[]).length;
+    assert.equal((await request(`${url}/associations`, { method: 'POST', headers, body }))[0], 200);
+    assert.equal(await count(), 1);
+    const deleted = await fetch(`${url}/associations/resources/id${i}?cascadeLifecycle=true`, { method: 'DELETE' });
+    assert.equal(deleted.status, 204);
+    assert.equal(await count(), 0);
+  }
+});

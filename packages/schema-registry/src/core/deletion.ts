@@ -9,6 +9,7 @@ import type { RegistryDecision } from './registry-decision.ts';
 import type { RegistryRecord } from './registry-record.ts';
 import type { RegistryState, SubjectVersion } from './registry-state.ts';
 import {
+  associationExists,
   contextNotEmpty,
   notPermitted,
   referenceExists,
@@ -23,6 +24,7 @@ import { existingVersions, findVersion } from './schema-lookup.ts';
 export function deleteSubject(state: RegistryState, subject: string, isPermanent: boolean): RegistryDecision {
   const all = existingVersions(state, subject, true);
   checkWritable(state, subject);
+  checkUnassociated(state, subject);
   const live = all.filter(({ isDeleted }) => !isDeleted);
   if (isPermanent && live.length > 0) throw subjectNotSoftDeleted(subject);
   if (!isPermanent && live.length === 0) throw subjectSoftDeleted(subject);
@@ -46,6 +48,8 @@ export function deleteVersion(
   const { version, stored, isDeleted } = found;
   if (isPermanent && !isDeleted) throw versionNotSoftDeleted(subject, version);
   if (!isPermanent && isDeleted) throw versionSoftDeleted(subject, version);
+  const isLastLive = state.versionsOf(subject).every((other) => other === found || other.isDeleted);
+  if (isPermanent || isLastLive) checkUnassociated(state, subject);
   checkUnused(state, [found], isPermanent);
   if (isPermanent) {
     const settings = state.versionsOf(subject).length === 1 ? settingsRemoval(state, subject) : [];
@@ -54,6 +58,24 @@ export function deleteVersion(
   const { id, schemaType, schema, references, metadata, ruleSet } = stored;
   const content = { id, schemaType, schema, references, metadata, ruleSet };
   return { records: [{ keytype: 'SCHEMA', subject, version, ...content, deleted: true }], result: version };
+}
+
+/** Returns, by subject, the records that delete it softly and then permanently. They are written together, in this order. Errors: RestError 42206. */
+export function subjectPurges(state: RegistryState, subjects: readonly string[]): Map<string, RegistryRecord[]> {
+  const all = subjects.flatMap((subject) => state.versionsOf(subject));
+  checkUnused(state, all, true);
+  return new Map(
+    subjects.map((subject, i) => {
+      const versions = state.versionsOf(subject).toReversed();
+      const records: RegistryRecord[] = [
+        ...(i === 0 ? lastIdRecords(state, all) : []),
+        ...versions.slice(0, 1).map(({ version }) => ({ keytype: 'DELETE_SUBJECT', subject, version }) as const),
+        ...versions.map(({ version }) => ({ keytype: 'SCHEMA', subject, version }) as const),
+        ...settingsRemoval(state, subject),
+      ];
+      return [subject, records];
+    }),
+  );
 }
 
 /** Errors: RestError 42211 unless the context is empty. */
@@ -73,6 +95,11 @@ export function clearForImport(state: RegistryState, scope: string): RegistryRec
   if (versions.some(({ isDeleted }) => !isDeleted)) throw notPermitted('Cannot import since found existing subjects');
   checkUnused(state, versions, true);
   return [...removalOf(state, versions), { keytype: 'CLEAR_SUBJECT', subject: scope }];
+}
+
+/** Errors: RestError 40904. */
+function checkUnassociated(state: RegistryState, subject: string): void {
+  if (state.associations.with('subject', subject).length > 0) throw associationExists(subject);
 }
 
 function settingsRemoval(state: RegistryState, subject: string): RegistryRecord[] {

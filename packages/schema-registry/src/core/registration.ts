@@ -7,7 +7,7 @@ import { hasVersionProperty, inheriting, isSameContract, withContract, withVersi
 import { isLastId } from './last-id.ts';
 import { contextOf, DEFAULT_CONTEXT, GLOBAL_CONTEXT, inContext, nameOf } from './qualified-subject.ts';
 import type { RegistryDecision } from './registry-decision.ts';
-import type { RegistryRecord, SchemaContent } from './registry-record.ts';
+import type { RegistryRecord, SchemaContent, SchemaRecord } from './registry-record.ts';
 import type { RegistryState, SubjectVersion } from './registry-state.ts';
 import {
   idConflict,
@@ -68,7 +68,7 @@ export function* findRegistered(
 }
 
 /**
- * Returns the ID of the schema, which is the old one if its context has the schema already.
+ * Returns the ID of the schema, which is the old one if its context has the schema already. `earlier` are records for other subjects that are written with it.
  * Errors: RestError 40901 for an incompatible schema, 42201 for an invalid one, 42205 if the mode forbids it or another schema has the ID.
  */
 export function* register(
@@ -76,6 +76,7 @@ export function* register(
   subject: string,
   schema: NewSchema,
   normalize: boolean,
+  earlier: readonly RegistryRecord[] = [],
 ): Turns<RegistryDecision & { readonly result: RegisteredSchema }> {
   const registered = yield* findRegistered(parts, subject, schema, normalize);
   if (registered !== undefined) return { records: [], result: registered };
@@ -105,10 +106,11 @@ export function* register(
       throw notPermitted(`Overwrite version ${number} of subject ${subject} is not permitted.`);
   }
   const guid = guidOf(stored);
-  const twin = state.schemasByGuid(context, guid).find((other) => isSameContent(other, stored));
-  const chosenId = id ?? twin?.id ?? state.lastId(context) + 1;
+  const pending = earlier.filter(isSchemaRecord).filter((record) => contextOf(record.subject) === context);
+  const twin = [...state.schemasByGuid(context, guid), ...pending].find((other) => isSameContent(other, stored));
+  const chosenId = id ?? twin?.id ?? Math.max(state.lastId(context), ...pending.map((record) => record.id)) + 1;
   if (chosenId > MAX_INT || number > MAX_INT) throw new RestError(50005, 'Error while generating a schema ID');
-  const isNewContext = context !== DEFAULT_CONTEXT && !state.contexts().includes(context);
+  const isNewContext = context !== DEFAULT_CONTEXT && !state.contexts().includes(context) && pending.length === 0;
   const records: RegistryRecord[] = [
     ...(isNewContext ? [{ keytype: 'CONTEXT', context, exists: true } as const] : []),
     ...supersededVersions(state, subject, chosenId, number),
@@ -117,6 +119,9 @@ export function* register(
   const result: RegisteredSchema = { id: chosenId, version: number, guid };
   return { records, result };
 }
+
+const isSchemaRecord = (record: RegistryRecord): record is SchemaRecord =>
+  record.keytype === 'SCHEMA' && record.id !== undefined;
 
 /** Returns the records that remove earlier soft-deleted versions with the same ID, unless other schemas need them. */
 function supersededVersions(state: RegistryState, subject: string, id: number, before: number): RegistryRecord[] {

@@ -3,6 +3,7 @@
  * keys byte by byte.
  */
 import type { SchemaReference, SchemaType } from '@skarab/schemas';
+import { type Association, type AssociationKey, keyOf } from './association-table.ts';
 import type { Metadata, RuleSet } from './data-contract.ts';
 
 export const COMPATIBILITY_LEVELS = [
@@ -72,6 +73,7 @@ export type RegistryRecord =
   | { readonly keytype: 'CONTEXT'; readonly context: string; readonly exists: boolean }
   | { readonly keytype: 'CONFIG'; readonly subject: string; readonly config: SubjectConfig | undefined }
   | { readonly keytype: 'MODE'; readonly subject: string; readonly mode: Mode | undefined }
+  | { readonly keytype: 'ASSOC'; readonly key: AssociationKey; readonly association: Association | undefined }
   | { readonly keytype: 'NOOP' };
 
 export interface EncodedRecord {
@@ -102,6 +104,10 @@ export function encodeRecord(record: RegistryRecord): EncodedRecord {
       const place = { tenant: TENANT, context: record.context };
       return { key: keyText({ keytype, ...place, magic: 0 }), value: record.exists ? JSON.stringify(place) : null };
     }
+    case 'ASSOC': {
+      const key = keyText({ keytype, tenant: TENANT, ...keyOf(record.key), magic: 0 });
+      return { key, value: record.association === undefined ? null : associationValue(record.association) };
+    }
     case 'NOOP':
       return { key: keyText({ keytype, magic: 0 }), value: null };
   }
@@ -130,6 +136,11 @@ function schemaValue(record: SchemaRecord): string {
   });
 }
 
+function associationValue(association: Association): string {
+  const { guid, resourceId, lifecycle, frozen } = association;
+  return JSON.stringify({ guid, tenant: TENANT, ...keyOf(association), resourceId, lifecycle, frozen });
+}
+
 type Fields = Readonly<Record<string, unknown>>;
 
 /** Returns undefined for records of other kinds, which later releases may add. Errors: SyntaxError or TypeError if the record is malformed. */
@@ -152,11 +163,31 @@ export function decodeRecord(keyJson: string, valueText: string | null): Registr
       return { keytype: 'CONFIG', subject, config: value && settingsIn(value) };
     case 'MODE':
       return { keytype: 'MODE', subject, mode: MODES.find((mode) => mode === value?.['mode']) };
+    case 'ASSOC':
+      return associationRecord(key, value);
     case 'NOOP':
       return { keytype: 'NOOP' };
     default:
       return undefined;
   }
+}
+
+function associationRecord(keyFields: Fields, value: Fields | undefined): RegistryRecord {
+  const key: AssociationKey = {
+    resourceName: stringIn(keyFields, 'resourceName'),
+    resourceNamespace: stringIn(keyFields, 'resourceNamespace'),
+    resourceType: stringIn(keyFields, 'resourceType'),
+    associationType: stringIn(keyFields, 'associationType'),
+    subject: stringIn(keyFields, 'subject'),
+  };
+  const association: Association | undefined = value && {
+    ...key,
+    guid: stringIn(value, 'guid'),
+    resourceId: stringIn(value, 'resourceId'),
+    lifecycle: value['lifecycle'] === 'STRONG' ? 'STRONG' : 'WEAK',
+    frozen: value['frozen'] === true,
+  };
+  return { keytype: 'ASSOC', key, association };
 }
 
 /** Some registries write null for settings that are not set. */
@@ -176,6 +207,12 @@ function contentOf(value: Fields) {
     ruleSet: (ruleSet ?? undefined) as RuleSet | undefined,
     deleted: deleted === true,
   };
+}
+
+function stringIn(fields: Fields, name: string): string {
+  const value = fields[name];
+  if (typeof value !== 'string') throw new TypeError(`${name} is not a string`);
+  return value;
 }
 
 function numberIn(fields: Fields, name: string): number {

@@ -1,6 +1,7 @@
 /**
  * Everything that the registry knows, built from the records of `_schemas` in their order. Only `apply` changes it.
  */
+import { AssociationTable } from './association-table.ts';
 import { isLastId } from './last-id.ts';
 import { contextOf, GLOBAL_CONTEXT, inContext, isContext } from './qualified-subject.ts';
 import type {
@@ -41,6 +42,7 @@ interface SchemaContext {
 }
 
 export class RegistryState {
+  readonly #associations = new AssociationTable();
   readonly #contexts = new Map<string, SchemaContext>();
   /** Without those that were deleted, whose highest IDs are kept. */
   readonly #contextNames = new Set(['.']);
@@ -85,6 +87,9 @@ export class RegistryState {
       case 'MODE':
         set(this.#modes, record.subject, record.mode);
         return;
+      case 'ASSOC':
+        this.#associations.apply(record.key, record.association, timestampMs);
+        return;
       case 'NOOP':
     }
   }
@@ -92,6 +97,10 @@ export class RegistryState {
   /** Assigns no ID that another state knows. Clients may have written records with these. */
   skipIdsOf(other: RegistryState): void {
     for (const [name, { lastId }] of other.#contexts) this.#context(name).lastId = lastId;
+  }
+
+  get associations(): Pick<AssociationTable, 'with'> {
+    return this.#associations;
   }
 
   /** The number of permanent deletions so far. */

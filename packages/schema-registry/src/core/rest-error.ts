@@ -91,3 +91,9 @@ export const contextNotEmpty = (context: string): RestError =>
 
 export const invalidSubject = (subject: string): RestError =>
   new RestError(42208, `The specified subject '${subject}' is not a valid.`);
+
+export const associationExists = (subject: string): RestError =>
+  new RestError(40904, `An association already exists for subject '${subject}'`);
+
+export const invalidAssociation = (property: string, detail: string): RestError =>
+  new RestError(42212, `The association specified an invalid value for property: '${property}', detail: ${detail}`);

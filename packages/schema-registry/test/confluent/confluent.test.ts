@@ -42,10 +42,14 @@ function ours(registry: MemoryRegistry, [request, body]: RegistryRequest): unkno
   }
 }
 
-/** Leaves out the times, the order of tagged fields, and what the parsers say about an invalid schema. */
+const isAssociation = (value: unknown): value is { guid: unknown } =>
+  typeof value === 'object' && value !== null && 'resourceId' in value && 'guid' in value;
+
+/** Leaves out the times, the GUIDs of associations, the order of tagged fields, and what the parsers say about an invalid schema. */
 function comparable(response: unknown): unknown {
   return JSON.parse(JSON.stringify(response), (name, value: unknown) => {
-    if (name === 'ts') return TIMESTAMP_MS;
+    if (name === 'ts' || name.endsWith('Ts')) return TIMESTAMP_MS;
+    if (isAssociation(value)) return { ...value, guid: typeof value.guid };
     if (name === 'schemaTags') return new Set(value as unknown[]);
     if (typeof value !== 'string') return value;
     if (value.startsWith('42201 java.lang.IllegalArgumentException: No matching ')) return '42201 Invalid schema';
@@ -75,11 +79,13 @@ for (const part of equalParts) {
   test(`${part}: writes the same records, with keys that are equal to the byte`, () => {
     const registry = new MemoryRegistry();
     for (const request of script[part]!) ours(registry, request);
-    // Ours deletes a subject up to its last version, theirs up to the last one that is not deleted yet.
+    // Ours deletes a subject up to its last version, theirs up to the last one that is not deleted yet. Their associations have random GUIDs.
     const parsed = ({ key, value }: EncodedRecord): unknown[] => [
       key,
       JSON.parse(value ?? 'null', (name, field: unknown) =>
-        name === 'version' && key.includes('DELETE_SUBJECT') ? undefined : field,
+        (name === 'version' && key.includes('DELETE_SUBJECT')) || (name === 'guid' && key.includes('ASSOC'))
+          ? undefined
+          : field,
       ),
     ];
     const written = registry.records.filter(({ key }) => !key.includes('__last_id'));

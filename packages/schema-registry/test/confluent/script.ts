@@ -1,4 +1,5 @@
 /** The parts of the script. Confluent's registry and this one get the requests of each part in their order, and are empty at its start. */
+import { associations } from './requests/associations.ts';
 import { compatibility } from './requests/compatibility.ts';
 import { config } from './requests/config.ts';
 import { contexts } from './requests/contexts.ts';
@@ -37,6 +38,7 @@ const parts = {
   tags,
   lenient,
   forward,
+  associations,
 };
 
 /** After each of these parts, both registries have the same. */

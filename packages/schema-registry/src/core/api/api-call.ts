@@ -55,27 +55,37 @@ export class ApiCall {
 
   /** The subject of the path. Empty for the context as a whole. */
   get givenSubject(): string {
-    return inContext(this.context, this.#text('subject'));
+    return inContext(this.context, this.pathPart('subject'));
   }
 
   /** The version as in the path. */
   get version(): string {
-    return this.#text('version');
+    return this.pathPart('version');
   }
 
   /** Errors: RestError 404 unless it is an integer of 32 bits. */
   get id(): number {
-    return integerOf(this.#text('id'));
+    return integerOf(this.pathPart('id'));
   }
 
   get guid(): string {
-    return this.#text('guid').toLowerCase();
+    return this.pathPart('guid').toLowerCase();
   }
 
   /** The start of the subjects to list, with their context or with `:*:` for all contexts. `whole` is the default for paths without a context. */
   subjectPrefix(whole: string): string {
     const prefix = this.#query.get('subjectPrefix') ?? (this.#contextOfPath === undefined ? whole : '');
     return prefix.startsWith(ALL_CONTEXTS) ? prefix : inContext(this.context, prefix);
+  }
+
+  /** Returns a call of the same caller about a subject that the body names, with its context. */
+  about(subject: string, body?: object): ApiCall {
+    return new ApiCall({ subject }, new URLSearchParams(), body, this.#state, this.access);
+  }
+
+  /** A parameter of the path. */
+  pathPart(name: string): string {
+    return (this.#params[name] ?? '') as string;
   }
 
   parameter(name: string): string | undefined {
@@ -132,10 +142,6 @@ export class ApiCall {
   #resolved(subject: string): string {
     const alias = this.#state.ownConfig(subject)?.alias;
     return alias ? inContext(contextOf(subject), alias) : subject;
-  }
-
-  #text(param: string): string {
-    return (this.#params[param] ?? '') as string;
   }
 }
 

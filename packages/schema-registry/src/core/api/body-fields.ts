@@ -1,5 +1,6 @@
 /** Reads the fields of a request's body. Each function returns undefined for a missing value. Errors: RestError 400 for a value of a wrong type. */
 import type { SchemaReference, SchemaTags } from '@skarab/schemas';
+import { LIFECYCLES, type Lifecycle } from '../association-table.ts';
 import { canonicalMetadata, canonicalRules, type Metadata, RULE_LISTS, type RuleSet } from '../data-contract.ts';
 import { RestError } from '../rest-error.ts';
 
@@ -39,6 +40,17 @@ export const referencesIn: FieldReader<SchemaReference[]> = reader(
         typeof reference['subject'] === 'string' &&
         Number.isInteger(reference['version']),
     ),
+);
+
+export const objectIn: FieldReader<object> = reader('an object', (value) => isObject(value));
+
+export const objectsIn: FieldReader<Readonly<Record<string, unknown>>[]> = reader(
+  'a list of objects',
+  (value) => isList(value) && value.every(isObject),
+);
+
+export const lifecycleIn: FieldReader<Lifecycle> = reader('WEAK or STRONG', (value) =>
+  LIFECYCLES.some((known) => known === value),
 );
 
 export const stringsIn: FieldReader<string[]> = reader('a list of strings', (value) => isStrings(value));

@@ -1,5 +1,6 @@
 /** All calls of the REST API. */
 import { deleteContext } from '../deletion.ts';
+import { associationEndpoints } from './association-endpoints.ts';
 import { compatibilityEndpoints } from './compatibility-endpoints.ts';
 import type { Endpoint } from './endpoint.ts';
 import { metadataEndpoints } from './metadata-endpoints.ts';
@@ -15,6 +16,7 @@ const all: readonly Endpoint[] = [
   ...settingEndpoints,
   ...compatibilityEndpoints,
   ...metadataEndpoints,
+  ...associationEndpoints,
 ];
 
 /** Each of these paths also exists below `/contexts/:context`. */

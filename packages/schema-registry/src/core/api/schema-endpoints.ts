@@ -5,6 +5,7 @@ import type { RegistryState, StoredSchema, SubjectVersion } from '../registry-st
 import { schemaNotFound } from '../rest-error.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
+import { selectedAssociations } from './association-request.ts';
 import { type Endpoint, RawText } from './endpoint.ts';
 import { historyView, schemaText, schemaView, tagsView, versionView } from './schema-view.ts';
 import { hasPrefix, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
@@ -20,7 +21,11 @@ export const schemaEndpoints: readonly Endpoint[] = [
       const aliasesOf = Map.groupBy(aliases, ({ subject }) => subject);
       const aliased = [...aliasesOf.keys()].filter((subject) => call.access('Read', subject));
       const subjects = new Set([...selectedSubjects(state, call, prefix), ...aliased]);
+      const isByAssociation = ['resourceType', 'associationType', 'lifecycle'].some((name) => call.parameter(name));
+      const associationsOf = (subject: string) =>
+        isByAssociation ? selectedAssociations(call, state.associations.with('subject', subject)) : undefined;
       const versions = [...subjects]
+        .filter((subject) => associationsOf(subject)?.length !== 0)
         .sort()
         .flatMap((subject) => selectedVersions(state, subject, call).slice(call.flag('latestOnly') ? -1 : 0));
       const ruleType = call.parameter('ruleType') || undefined;
@@ -28,7 +33,11 @@ export const schemaEndpoints: readonly Endpoint[] = [
       const views: object[] = [];
       for (const version of call.page(found)) {
         const names = aliasesOf.get(version.subject)?.map(({ alias }) => alias);
-        views.push({ ...versionView(parts, version, call), aliases: names });
+        views.push({
+          ...versionView(parts, version, call),
+          aliases: names,
+          associations: associationsOf(version.subject),
+        });
         // Each schema is parsed for it.
         if (call.parameter('format')) yield;
       }

@@ -7,6 +7,8 @@
  * | `POST /subjects/S/versions` | Write; with an `id`, also on the context of S |
  * | `POST /subjects/S/versions/V/tags` | Write and Read |
  * | `DELETE` below `/subjects/S`; the mode IMPORT, if it removes soft-deleted versions of S | Delete |
+ * | `GET` below `/associations` | Read |
+ * | changes of associations | Write; for a new one also on `TOPIC-key` or `TOPIC-value`; with a schema, also Read; Delete if the subject goes too |
  * | `GET` of `/config`, `/mode`, with and without a subject; `/compatibility/…` | ReadCompatibility |
  * | changes of `/config` and `/mode`, with and without a subject; `DELETE /contexts/C` | WriteCompatibility |
  *

@@ -29,5 +29,4 @@ export const differences: readonly RegistryRequest[] = [
   ['PUT /config/e', { defaultRuleSet: ruleSet }, why.rules],
   ['POST /subjects/rules/versions', { ...one, ruleSet }, why.rules],
   ['POST /subjects/rules/versions', { ...one, ruleSet: { domainRules: [{ ...rule, kind: 'SOME' }] } }, why.parser],
-  ['GET /associations/subjects/s', undefined, why.missing],
 ];

@@ -17,5 +17,5 @@ export const why = {
   defaultContext: 'A reference can name the default context',
   parser: 'The text is that of a Java library',
   noPackage: "Confluent's registry takes the tagged schema for one with another package",
-  missing: 'Skarab does not have this call',
+  wording: 'The error has the same code and another text',
 } as const;

@@ -1,0 +1,118 @@
+/** Requests that create or change the associations of a resource, and register the schemas that come with them. */
+import type { Turns } from '@skarab/base';
+import {
+  changedAssociation,
+  checkChangeable,
+  checkOwnership,
+  newAssociation,
+  type Resource,
+} from '../association-change.ts';
+import type { Association } from '../association-table.ts';
+import { contextOf } from '../qualified-subject.ts';
+import { findRegistered, type NewSchema, register } from '../registration.ts';
+import type { RegistryDecision } from '../registry-decision.ts';
+import type { RegistryRecord, SchemaRecord } from '../registry-record.ts';
+import { invalidAssociation, RestError } from '../rest-error.ts';
+import type { RegistryParts } from '../schema-lookup.ts';
+import type { ApiCall } from './api-call.ts';
+import { associationsIn, type RequestedAssociation, resourceIn } from './association-request.ts';
+import { contentView } from './schema-view.ts';
+import { checkOperation } from './subject-access.ts';
+import { taggedSchemaToRegister } from './tagging.ts';
+
+interface Change {
+  readonly association: Association;
+  /** False if the registry has the association like this. */
+  readonly isNew: boolean;
+  readonly schema: NewSchema | undefined;
+  readonly normalize: boolean;
+}
+
+/** `isCreate` refuses to change an association. The response lists those that are new or changed. Errors: RestError. */
+export function* associate(parts: RegistryParts, call: ApiCall, isCreate: boolean): Turns<RegistryDecision> {
+  const resource = resourceIn(call);
+  if (!isCreate && resource.resourceId !== call.pathPart('resourceId')) {
+    const detail = 'Resource ID in the path parameter does not match the resource ID in the request body';
+    throw invalidAssociation('resourceId', detail);
+  }
+  const changes: Change[] = [];
+  for (const wish of associationsIn(call)) changes.push(yield* changeFor(parts, call, resource, wish, isCreate));
+  const [first, second] = changes.filter(({ schema }) => schema !== undefined);
+  if (second !== undefined && first?.association.subject === second.association.subject)
+    throw invalidAssociation('schema', 'cannot be provided twice for one subject');
+
+  const records: RegistryRecord[] = [];
+  const associations: object[] = [];
+  for (const change of changes) {
+    const { subject, associationType, lifecycle, frozen } = change.association;
+    const schema = yield* addSchema(parts, change, records);
+    if (change.isNew) associations.push({ subject, associationType, lifecycle, frozen, schema });
+  }
+  for (const { association, isNew } of changes)
+    if (isNew) records.push({ keytype: 'ASSOC', key: association, association });
+  const result = { ...resource, resourceId: resource.resourceId || undefined };
+  if (call.flag('dryRun')) return { records: [], result };
+  return { records, result: associations.length === 0 ? result : { ...result, associations } };
+}
+
+function* changeFor(
+  parts: RegistryParts,
+  call: ApiCall,
+  resource: Resource,
+  wish: RequestedAssociation,
+  isCreate: boolean,
+): Turns<Change> {
+  const { state } = parts;
+  const present = state.associations.with('resourceId', resource.resourceId);
+  const old = present.find(({ associationType }) => associationType === wish.associationType);
+  // Errors about a change name the subject.
+  if (old !== undefined && !isCreate) checkOperation(call.access, 'Write', old.subject);
+  const association =
+    old === undefined || isCreate ? newAssociation(resource, wish, isCreate) : changedAssociation(old, wish);
+  const { subject, resourceName, associationType, lifecycle, frozen } = association;
+  checkOperation(call.access, 'Write', subject);
+  // Otherwise, the owner of any subject could direct the serializers of all topics to it.
+  for (const named of old === undefined ? [resource, ...present] : [])
+    checkOperation(call.access, 'Write', `${named.resourceName}-${associationType}`);
+  checkChangeable(state, association);
+
+  const schema = wish.schema && schemaFor(parts, call.about(subject, wish.schema));
+  const normalize = wish.normalize || state.config(subject).normalize === true;
+  const isRegistered = schema === undefined || (yield* findRegistered(parts, subject, schema, normalize)) !== undefined;
+  const isNew = old?.subject !== subject || old.lifecycle !== lifecycle || old.frozen !== frozen;
+  if (old !== undefined && isCreate && (isNew || !isRegistered))
+    throw new RestError(
+      40903,
+      `An association of type '${associationType}' already exists for resource '${resourceName}'`,
+    );
+  if (isNew) {
+    const versions = state.versionsOf(subject).filter(({ isDeleted }) => !isDeleted);
+    if (schema === undefined && versions.length === 0)
+      throw new RestError(40907, `No active (non-deleted) version exists for subject '${subject}'`);
+    if (frozen && versions.length > (isRegistered ? 1 : 0))
+      throw invalidAssociation(
+        'frozen',
+        'cannot create a frozen association when schemas already exist in the subject',
+      );
+    checkOwnership(state, association, old);
+  }
+  return { association, isNew, schema, normalize };
+}
+
+function schemaFor(parts: RegistryParts, registration: ApiCall): NewSchema {
+  // The response shows the schema.
+  checkOperation(registration.access, 'Read', registration.subject);
+  const schema = taggedSchemaToRegister(parts, registration);
+  if (schema.id !== undefined) throw invalidAssociation('schema', 'cannot be imported with an association');
+  return schema;
+}
+
+/** Adds the records that register the schema, and returns it for the response. */
+function* addSchema(parts: RegistryParts, change: Change, records: RegistryRecord[]): Turns<object | undefined> {
+  if (change.schema === undefined) return undefined;
+  const { subject } = change.association;
+  const { records: own, result } = yield* register(parts, subject, change.schema, change.normalize, records);
+  for (const record of own) records.push(record);
+  const stored = parts.state.schema(contextOf(subject), result.id) ?? (own.at(-1) as SchemaRecord);
+  return { subject, ...result, ...contentView(stored) };
+}

@@ -1,0 +1,59 @@
+/** `/associations`: the subjects of topics. */
+import { deleteAssociations } from '../association-change.ts';
+import type { StoredAssociation } from '../association-table.ts';
+import { RestError } from '../rest-error.ts';
+import type { ApiCall } from './api-call.ts';
+import { associate } from './associating.ts';
+import { selectedAssociations } from './association-request.ts';
+import type { Endpoint } from './endpoint.ts';
+import { checkOperation } from './subject-access.ts';
+
+const ANY_NAMESPACE = '-';
+
+export const associationEndpoints: readonly Endpoint[] = [
+  { method: 'POST', path: '/associations', write: (parts, call) => associate(parts, call, true) },
+  { method: 'PUT', path: '/associations/resources/:resourceId', write: (parts, call) => associate(parts, call, false) },
+  {
+    method: 'GET',
+    path: '/associations/subjects/:subject',
+    read: ({ state }, call) => {
+      checkOperation(call.access, 'Read', call.subject);
+      return listed(call, state.associations.with('subject', call.subject));
+    },
+  },
+  {
+    method: 'GET',
+    path: '/associations/resources/:resourceId',
+    read: ({ state }, call) => listed(call, state.associations.with('resourceId', call.pathPart('resourceId'))),
+  },
+  {
+    method: 'GET',
+    path: '/associations/resources/:namespace/:name',
+    read: ({ state }, call) => {
+      const namespace = call.pathPart('namespace');
+      const named = state.associations.with('resourceName', call.pathPart('name'));
+      const found = named.filter((one) => namespace === ANY_NAMESPACE || one.resourceNamespace === namespace);
+      return listed(call, found);
+    },
+  },
+  {
+    method: 'DELETE',
+    path: '/associations/resources/:resourceId',
+    write: ({ state }, call) => {
+      const id = call.pathPart('resourceId');
+      const found = selectedAssociations(call, state.associations.with('resourceId', id));
+      if (found.length === 0) throw new RestError(40410, `Association for '${id}' not found.`);
+      const isCascading = call.flag('cascadeLifecycle');
+      for (const { subject, lifecycle } of found) {
+        checkOperation(call.access, 'Write', subject);
+        if (isCascading && lifecycle === 'STRONG') checkOperation(call.access, 'Delete', subject);
+      }
+      const records = deleteAssociations(state, found, isCascading);
+      return { records: call.flag('dryRun') ? [] : records, result: undefined };
+    },
+  },
+];
+
+function listed(call: ApiCall, all: readonly StoredAssociation[]): readonly StoredAssociation[] {
+  return call.page(selectedAssociations(call, all).filter(({ subject }) => call.access('Read', subject)));
+}
