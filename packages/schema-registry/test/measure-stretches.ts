@@ -38,22 +38,31 @@ const shapes = {
   'json-enum': json(`"enum":[${filled(String, ',')}]`),
 };
 
+const nowMs = (): number => process.threadCpuUsage().user / 1000;
+
+function measure(registry: MemoryRegistry, request: string, body?: object): string {
+  const start = nowMs();
+  let [last, longest] = [start, 0];
+  registry.onTurn = () => {
+    longest = Math.max(longest, nowMs() - last);
+    last = nowMs();
+  };
+  const response = registry.call(request, body);
+  registry.onTurn();
+  const error = typeof response === 'string' ? ` (${response.slice(0, 5)})` : '';
+  return `${Math.round(longest)} of ${Math.round(last - start)} ms${error}`;
+}
+
 const chosen = process.argv.slice(2);
 for (const [shape, schemaWith] of Object.entries(shapes)) {
   if (chosen.length > 0 && !chosen.includes(shape)) continue;
   const registry = new MemoryRegistry();
   registry.call('PUT /config', { compatibility: 'FULL' });
-  let [last, longest, total] = [0, 0, 0];
-  const nowMs = (): number => process.threadCpuUsage().user / 1000;
-  registry.onTurn = () => {
-    const stretch = nowMs() - last;
-    [last, longest, total] = [last + stretch, Math.max(longest, stretch), total + stretch];
-  };
-  const times = ['a', 'b', 'c'].map((name) => {
-    [last, longest, total] = [nowMs(), 0, 0];
-    const response = registry.call(`POST /subjects/s/versions?normalize=${name === 'c'}`, schemaWith(name));
-    registry.onTurn();
-    return `${Math.round(longest)} of ${Math.round(total)} ms${typeof response === 'string' ? ` (${response.slice(0, 5)})` : ''}`;
+  console.log(shape, {
+    first: measure(registry, 'POST /subjects/s/versions', schemaWith('a')),
+    second: measure(registry, 'POST /subjects/s/versions', schemaWith('b')),
+    normalized: measure(registry, 'POST /subjects/s/versions?normalize=true', schemaWith('c')),
+    serialized: measure(new MemoryRegistry(registry.records), 'GET /schemas/ids/1?format=serialized'),
+    findTags: measure(new MemoryRegistry(registry.records), 'GET /schemas/ids/1?findTags=*'),
   });
-  console.log(`${shape}: first version ${times[0]}, second ${times[1]}, normalized third ${times[2]}`);
 }

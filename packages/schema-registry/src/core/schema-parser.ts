@@ -60,7 +60,7 @@ export class SchemaParser {
     return parsed.schema;
   }
 
-  /** Like `parse`, for a schema that is compared next. */
+  /** Like `parse`, for a schema that is compared or converted next. */
   *parseWhole(context: string, content: SchemaContent): Turns<Schema> {
     const schema = this.parse(context, content);
     yield* pauseAfter(schema);

@@ -7,7 +7,7 @@ import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
 import { selectedAssociations } from './association-request.ts';
 import { type Endpoint, RawText } from './endpoint.ts';
-import { historyView, schemaText, schemaView, tagsView, versionView } from './schema-view.ts';
+import { historyView, parsedForView, schemaText, schemaView, tagsView, versionView } from './schema-view.ts';
 import { hasPrefix, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
 
 export const schemaEndpoints: readonly Endpoint[] = [
@@ -32,6 +32,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
       const found = versions.filter(({ stored }) => ruleType === undefined || hasRule(stored, ruleType));
       const views: object[] = [];
       for (const version of call.page(found)) {
+        yield* parsedForView(parts, version, call);
         const names = aliasesOf.get(version.subject)?.map(({ alias }) => alias);
         views.push({
           ...versionView(parts, version, call),
@@ -49,8 +50,8 @@ export const schemaEndpoints: readonly Endpoint[] = [
     method: 'GET',
     path: '/schemas/ids/:id',
     isLasting: isLastingId,
-    read: (parts, call) => {
-      const found = foundUse(parts.state, call, call.id);
+    *read(parts, call) {
+      const found = yield* parsedForView(parts, foundUse(parts.state, call, call.id), call);
       const { subject, version } = found;
       const maxId = call.flag('fetchMaxId') ? parts.state.lastId(contextOf(subject)) : undefined;
       return {
@@ -67,8 +68,8 @@ export const schemaEndpoints: readonly Endpoint[] = [
     method: 'GET',
     path: '/schemas/ids/:id/schema',
     isLasting: isLastingId,
-    read: (parts, call) => {
-      const { subject, stored } = foundUse(parts.state, call, call.id);
+    *read(parts, call) {
+      const { subject, stored } = yield* parsedForView(parts, foundUse(parts.state, call, call.id), call);
       return new RawText(schemaText(parts, contextOf(subject), stored, call.parameter('format')));
     },
   },
@@ -89,9 +90,10 @@ export const schemaEndpoints: readonly Endpoint[] = [
     method: 'GET',
     path: '/schemas/guids/:guid',
     isLasting: () => true,
-    read: (parts, call) => {
+    *read(parts, call) {
       const [found] = usesByGuid(parts.state, call);
       if (found === undefined) throw schemaNotFound(call.guid);
+      yield* parsedForView(parts, found, call);
       return { ...schemaView(parts, found, call), ...historyView(found) };
     },
   },

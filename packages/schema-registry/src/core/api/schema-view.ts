@@ -1,6 +1,7 @@
 /**
  * Schemas as responses contain them.
  */
+import type { Turns } from '@skarab/base';
 import { AvroSchema, ProtobufSchema, tagsOf } from '@skarab/schemas';
 import { contextOf, inContext } from '../qualified-subject.ts';
 import type { SchemaContent } from '../registry-record.ts';
@@ -20,6 +21,14 @@ export function schemaText({ parser }: RegistryParts, context: string, stored: S
   if (schema instanceof AvroSchema) return schema.completeText();
   if (!(schema instanceof ProtobufSchema)) return stored.schema;
   return format.trim() === 'serialized' ? schema.serializedText() : schema.textWithoutExtensions();
+}
+
+/** Returns the version, after parsing its schema in steps if the parameter `format` needs that. */
+export function* parsedForView({ parser }: RegistryParts, found: SubjectVersion, call: ApiCall): Turns<SubjectVersion> {
+  const { subject, stored } = found;
+  if (FORMATS.get(call.parameter('format')?.trim() ?? '') === stored.schemaType)
+    yield* parser.parseWhole(contextOf(subject), stored);
+  return found;
 }
 
 /** The types of schemas that have each format. */

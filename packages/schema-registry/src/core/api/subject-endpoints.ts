@@ -11,7 +11,7 @@ import { RestError, schemaNotFound, subjectNotFound } from '../rest-error.ts';
 import { existingVersions, findSchema, findVersion, parseVersion, type RegistryParts } from '../schema-lookup.ts';
 import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
 import { type Endpoint, RawText } from './endpoint.ts';
-import { contentView, foundView, schemaText, tagsView, versionView } from './schema-view.ts';
+import { contentView, foundView, parsedForView, schemaText, tagsView, versionView } from './schema-view.ts';
 import { schemaIn, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
 import { checkOperation } from './subject-access.ts';
 import { retaggedSchema, taggedSchemaToRegister } from './tagging.ts';
@@ -31,7 +31,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
     method: 'POST',
     path: '/subjects/:subject',
     *read(parts, call) {
-      return foundView(parts, yield* foundSchema(parts, call), call);
+      return foundView(parts, yield* parsedForView(parts, yield* foundSchema(parts, call), call), call);
     },
   },
   {
@@ -74,19 +74,19 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/subjects/:subject/metadata',
-    read: (parts, call) => {
+    *read(parts, call) {
       const found = existingVersions(parts.state, call.subject, call.flag('deleted')).findLast(
         ({ stored }) => stored.metadata !== undefined && hasProperties(stored.metadata, call),
       );
       if (found === undefined) throw schemaNotFound();
-      return versionView(parts, found, call);
+      return versionView(parts, yield* parsedForView(parts, found, call), call);
     },
   },
   {
     method: 'GET',
     path: '/subjects/:subject/versions/:version',
-    read: (parts, call) => {
-      const found = foundVersion(parts.state, call);
+    *read(parts, call) {
+      const found = yield* parsedForView(parts, foundVersion(parts.state, call), call);
       return { ...versionView(parts, found, call), ...tagsView(parts, found, call) };
     },
   },
@@ -99,8 +99,8 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
     path: '/subjects/:subject/versions/:version/schema',
-    read: (parts, call) => {
-      const { subject, stored } = foundVersion(parts.state, call);
+    *read(parts, call) {
+      const { subject, stored } = yield* parsedForView(parts, foundVersion(parts.state, call), call);
       return new RawText(schemaText(parts, contextOf(subject), stored, call.parameter('format')));
     },
   },
