@@ -26,16 +26,19 @@ const small = connect(port, '127.0.0.1').on('error', () => {});
 small.on('connect', () => setTimeout(() => small.write(ping), 100)).on('data', () => small.write(ping));
 `;
 
+/** Adds the size of each request to `seen` when it starts. */
+const notingSizes = (seen: number[]): FrameHandler => ({
+  overlaps: () => true,
+  handle: (_connection, frame, respond) => {
+    seen.push(frame.length);
+    respond(null);
+  },
+  onClosed: () => {},
+});
+
 test('starts a small request before the later ones of a connection with many large ones', async (t) => {
   const seen: number[] = [];
-  const handler: FrameHandler = {
-    overlaps: () => true,
-    handle: (_connection, frame, respond) => {
-      seen.push(frame.length);
-      respond(null);
-    },
-    onClosed: () => {},
-  };
+  const handler = notingSizes(seen);
   const listener = await bindListener(handler);
   listener.open();
   t.after(() => listener.stop(0));
@@ -52,14 +55,7 @@ test('starts a small request before the later ones of a connection with many lar
 
 test('starts the request of a small client before the later ones of many busy connections', async (t) => {
   const seen: number[] = [];
-  const handler: FrameHandler = {
-    overlaps: () => true,
-    handle: (_connection, frame, respond) => {
-      seen.push(frame.length);
-      respond(null);
-    },
-    onClosed: () => {},
-  };
+  const handler = notingSizes(seen);
   const listener = await bindListener(handler, { clock: { ...systemClock, monotonicMs: () => 0 } });
   listener.open();
   t.after(() => listener.stop(0));
