@@ -48,7 +48,7 @@ test('a valid workspace has no findings', () => {
         "import { open } from 'node:fs/promises';\nexport const c = async () => await open('x');\n",
       'packages/log/src/core/log.test.ts':
         "import { requireKafkaJvm } from '../../../../tools/kafka-jvm/jvm.ts';\nimport 'kafkajs';\n",
-      'tools/kafka-jvm/jvm.ts': "import { a } from '@skarab/base';\n",
+      'tests/harness/kafka-jvm/jvm.ts': "import { a } from '@skarab/base';\n",
     },
     { log: needs('@skarab/base') },
   );
@@ -89,13 +89,13 @@ test('relative imports out of a package are errors', () => {
     'packages/base/src/index.ts': "import '../../log/src/index.ts';\nimport '../../../tools/x.ts';\n",
     'packages/base/src/a.test.ts': "import '../../../tools/x.ts';\n",
     'packages/log/src/index.ts': '',
-    'foreign/a.test.ts': "import '../packages/log/src/index.ts';\n",
+    'tests/interop/a.test.ts': "import '../packages/log/src/index.ts';\n",
     'tools/x.ts': '',
   });
   assert.deepEqual(findingLines(workspace), [
     'error: packages/base/src/index.ts:1: reaches into packages/log by a relative path',
     'error: packages/base/src/index.ts:2: relative import leaves the package: ../../../tools/x.ts',
-    'error: foreign/a.test.ts:1: reaches into packages/log by a relative path',
+    'error: tests/interop/a.test.ts:1: reaches into packages/log by a relative path',
   ]);
 });
 

@@ -1,7 +1,7 @@
 /**
  * Generates the files of `packages/protocol/src/generated`.
  */
-import type { KafkaJvm } from '../kafka-jvm/jvm.ts';
+import type { KafkaJvm } from '../../tests/harness/kafka-jvm/jvm.ts';
 import { apisOf, emitApiCodecs, emitApis, emitDescriptor, emitRequests } from './emit-apis.ts';
 import { emitErrors } from './emit-errors.ts';
 import { emitFile, MARKER } from './emit-file.ts';

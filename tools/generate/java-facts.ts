@@ -3,7 +3,7 @@
  */
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { KafkaJvm } from '../kafka-jvm/jvm.ts';
+import type { KafkaJvm } from '../../tests/harness/kafka-jvm/jvm.ts';
 
 export interface ErrorRow {
   readonly code: number;

@@ -2,7 +2,7 @@ import { strict as assert } from 'node:assert';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { requireKafkaJvm, runProgram } from '../kafka-jvm/jvm.ts';
+import { requireKafkaJvm, runProgram } from '../../tests/harness/kafka-jvm/jvm.ts';
 
 test('the generated files are up to date', async (t) => {
   if ((await requireKafkaJvm(t)) === undefined) return;

@@ -7,7 +7,7 @@
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, relative, sep } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { type KafkaJvm, requireKafkaJvm } from '../kafka-jvm/jvm.ts';
+import { type KafkaJvm, requireKafkaJvm } from '../../tests/harness/kafka-jvm/jvm.ts';
 import { generateAssembly } from './assembly.ts';
 import { generateConfigs } from './configs/main.ts';
 import { generate } from './generate.ts';

@@ -14,7 +14,7 @@ test('selects test files by path, slow ones last', (t) => {
     'packages/log/test/c.test.ts',
     'packages/log/node_modules/x/src/no.test.ts',
     'packages/raft/src/not-a-test.ts',
-    'foreign/kcat.test.ts',
+    'tests/interop/kcat.test.ts',
     'tools/check/d.test.ts',
   ];
   for (const path of paths) {
@@ -23,10 +23,10 @@ test('selects test files by path, slow ones last', (t) => {
   }
   const quick = ['packages/log/src/core/a.test.ts', 'packages/log/test/c.test.ts', 'tools/check/d.test.ts'];
   assert.deepEqual(selectFiles(root, { quick: true, filters: [] }), quick);
-  const all = [...quick, 'foreign/kcat.test.ts', 'packages/log/test/b.jvm.test.ts'];
+  const all = [...quick, 'tests/interop/kcat.test.ts', 'packages/log/test/b.jvm.test.ts'];
   assert.deepEqual(selectFiles(root, { quick: false, filters: [] }), all);
   assert.deepEqual(selectFiles(root, { quick: false, filters: ['./foreign/', 'core'] }), [
     'packages/log/src/core/a.test.ts',
-    'foreign/kcat.test.ts',
+    'tests/interop/kcat.test.ts',
   ]);
 });

@@ -24,9 +24,9 @@ const patterns = [
   'packages/*/src/**/*.test.ts',
   'packages/*/test/**/*.test.ts',
   'tools/**/*.test.ts',
-  'foreign/**/*.test.ts',
-  'durability/**/*.test.ts',
-  'fuzz/**/*.test.ts',
+  'tests/interop/**/*.test.ts',
+  'tests/system/durability/**/*.test.ts',
+  'tests/system/fuzz/**/*.test.ts',
   'examples/**/*.test.ts',
 ];
 

@@ -1,7 +1,7 @@
 /** Runs the Java driver's loads that need no storage against the null broker, and checks their results. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { NullBroker } from '../src/null-broker/null-broker.ts';
 import { LineProcess } from '../src/process/line-process.ts';
 import { JvmInstallation } from '../src/systems/jvm-installation.ts';

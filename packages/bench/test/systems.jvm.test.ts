@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { produceApi } from '@skarab/protocol';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { rawProduce } from '../src/load/raw-load.ts';
 import { cpuSecondsOf } from '../src/process/proc-stat.ts';
 import { systemOf } from '../src/systems/catalogue.ts';

@@ -1,8 +1,8 @@
 /** The transcripts in testdata/ contain the responses of JVM Kafka. UPDATE_TRANSCRIPTS=1 rewrites them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
-import { scratchDirectory, startBroker } from '../../../tools/raw-client/brokers.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
+import { scratchDirectory, startBroker } from '../../../tests/harness/raw-client/brokers.ts';
 import { brokerProperties, scripts } from './scripts/index.ts';
 import { advertisedApis, recordApis, recordedApis, showRange } from './transcript/api-table.ts';
 import { expectAsRecorded, isUpdating, transcribe } from './transcript/script.ts';

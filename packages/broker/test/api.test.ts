@@ -1,7 +1,7 @@
 /** Skarab responds as JVM Kafka to every request of the scripts; whole responses are compared. See transcript/script.ts. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { scratchDirectory, skarab, startBroker } from '../../../tools/raw-client/brokers.ts';
+import { scratchDirectory, skarab, startBroker } from '../../../tests/harness/raw-client/brokers.ts';
 import { brokerProperties, scripts } from './scripts/index.ts';
 import { advertisedApis, recordedApis, showRange } from './transcript/api-table.ts';
 import { expectAsJvm, transcribe } from './transcript/script.ts';

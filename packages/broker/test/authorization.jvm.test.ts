@@ -1,7 +1,7 @@
 /** testdata/authorization.txt contains the error codes of JVM Kafka. UPDATE_TRANSCRIPTS=1 rewrites it. */
 import { test } from 'node:test';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
-import { startBroker } from '../../../tools/raw-client/brokers.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
+import { startBroker } from '../../../tests/harness/raw-client/brokers.ts';
 import { authorizationProperties, authorizationScript } from './authorization/authorization-script.ts';
 import { expectAsRecorded, transcribe } from './transcript/script.ts';
 

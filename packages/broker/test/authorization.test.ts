@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { apis } from '@skarab/protocol';
 import { accessRules } from '../../../tools/api-access/access-rules.ts';
-import { skarab, startBroker } from '../../../tools/raw-client/brokers.ts';
+import { skarab, startBroker } from '../../../tests/harness/raw-client/brokers.ts';
 import { authorizationProperties, authorizationScript } from './authorization/authorization-script.ts';
 import { expectAsJvm, transcribe } from './transcript/script.ts';
 

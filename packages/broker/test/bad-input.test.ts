@@ -19,9 +19,9 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
-import { type BrokerProcess, startBrokerProcess } from '../../../tools/kafka-jvm/jvm.ts';
-import { skarab, waitForTopics } from '../../../tools/raw-client/brokers.ts';
-import { RawClient } from '../../../tools/raw-client/raw-client.ts';
+import { type BrokerProcess, startBrokerProcess } from '../../../tests/harness/kafka-jvm/jvm.ts';
+import { skarab, waitForTopics } from '../../../tests/harness/raw-client/brokers.ts';
+import { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
 import { fetch, produce } from './scripts/messages.ts';
 
 const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);

@@ -16,9 +16,9 @@ import {
   type PushTelemetryRequest,
 } from '@skarab/protocol';
 import { compress, compressionTypes } from '@skarab/records';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
-import { type BrokerProcess, connectTo, skarab, startBroker } from '../../../tools/raw-client/brokers.ts';
-import type { RawClient } from '../../../tools/raw-client/raw-client.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
+import { type BrokerProcess, connectTo, skarab, startBroker } from '../../../tests/harness/raw-client/brokers.ts';
+import type { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
 import { advertisedApis } from './transcript/api-table.ts';
 
 const reader = fileURLToPath(new URL('java/ClientMetricsReader.java', import.meta.url));

@@ -1,7 +1,7 @@
-/** Enforcement of client quotas. `foreign/jvm-tools/quota-enforcement.test.ts` compares it with JVM Kafka. */
+/** Enforcement of client quotas. `tests/interop/jvm-tools/quota-enforcement.test.ts` compares it with JVM Kafka. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { QuotaClient, type TimedResponse } from '../../../tools/raw-client/quota-client.ts';
+import { QuotaClient, type TimedResponse } from '../../../tests/harness/raw-client/quota-client.ts';
 import { startInMemoryNode } from './in-memory-node.ts';
 import { makeTopic } from './scripts/messages.ts';
 import { initializeShareGroup, shareFetch } from './share-member.ts';

@@ -18,8 +18,8 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch, type CompressionType, compressionTypes } from '@skarab/records';
-import { connectTo, waitForTopics } from '../../../tools/raw-client/brokers.ts';
-import { RawClient } from '../../../tools/raw-client/raw-client.ts';
+import { connectTo, waitForTopics } from '../../../tests/harness/raw-client/brokers.ts';
+import { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
 import { type InMemoryNode, startInMemoryNode } from './in-memory-node.ts';
 
 const PRODUCE_VERSION = 9;

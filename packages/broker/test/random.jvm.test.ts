@@ -1,8 +1,8 @@
 /** Sends random requests to Skarab and to JVM Kafka, and compares the responses. SEED and STEPS can be set. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
-import { scratchDirectory, skarab, startBroker } from '../../../tools/raw-client/brokers.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
+import { scratchDirectory, skarab, startBroker } from '../../../tests/harness/raw-client/brokers.ts';
 import { groupsReady } from './scripts/messages.ts';
 import { randomScript } from './scripts/random.ts';
 import { describeDifferences } from './transcript/compare.ts';

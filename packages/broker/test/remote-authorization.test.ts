@@ -15,7 +15,7 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
-import { skarab, startBroker, waitForTopics } from '../../../tools/raw-client/brokers.ts';
+import { skarab, startBroker, waitForTopics } from '../../../tests/harness/raw-client/brokers.ts';
 import {
   ADMIN,
   attemptAll,

@@ -16,9 +16,9 @@ import {
   newFindCoordinatorRequest,
   type ProduceResponse,
 } from '@skarab/protocol';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
-import { connectTo, type Distribution, skarab, startBroker, waitForTopics } from '../../../tools/raw-client/brokers.ts';
-import type { RawClient } from '../../../tools/raw-client/raw-client.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
+import { connectTo, type Distribution, skarab, startBroker, waitForTopics } from '../../../tests/harness/raw-client/brokers.ts';
+import type { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
 import { fetch } from './scripts/messages.ts';
 import { end, init, type Producer, write } from './scripts/transaction-messages.ts';
 

@@ -16,8 +16,8 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
-import { connectTo, scratchDirectory, waitForTopics } from '../../../tools/raw-client/brokers.ts';
-import type { RawClient } from '../../../tools/raw-client/raw-client.ts';
+import { connectTo, scratchDirectory, waitForTopics } from '../../../tests/harness/raw-client/brokers.ts';
+import type { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
 import { startInMemoryNode } from './in-memory-node.ts';
 
 const PARTITIONS = 1100;

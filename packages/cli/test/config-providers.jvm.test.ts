@@ -9,7 +9,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { ConfigError } from '@skarab/base';
 import { BrokerConfig, resolveConfigVariables } from '@skarab/config';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { configProviders } from '../src/config/config-providers.ts';
 
 /** Java program that builds a broker configuration with Kafka's own classes. */

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { parseProperties } from '@skarab/config';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { propertiesOf } from '../src/container/image-environment.ts';
 
 test('variables become the properties that KafkaDockerWrapper writes', { timeout: 120_000 }, async (t) => {

@@ -5,7 +5,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { toolScript } from '../src/kafka-tools/kafka-tool.ts';
 import { KAFKA_TOOLS } from '../src/kafka-tools/tools.ts';
 import { runProgram } from './run-program.ts';

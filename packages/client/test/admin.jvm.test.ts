@@ -4,7 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Admin } from '@skarab/client';
-import { requireKafkaJvm, startBrokerProcess } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm, startBrokerProcess } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { recordedTranscript, runAdminScript, SCRIPT_CONFIG, TRANSCRIPT_FILE } from './admin-script.ts';
 
 test('every call of the admin client works with JVM Kafka', { timeout: 120_000 }, async (t) => {

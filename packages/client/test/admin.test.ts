@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Kafka } from '@skarab/client';
 import { startBroker } from '@skarab/testing';
-import { testOnBoth, testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
+import { testOnBoth, testWithFaults } from '../../../tests/harness/client-tests/both-brokers.ts';
 import { recordedTranscript, runAdminScript, SCRIPT_CONFIG } from './admin-script.ts';
 
 test('every call has the same outcome as with JVM Kafka', async () => {

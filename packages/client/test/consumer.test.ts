@@ -5,8 +5,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, type Stall, text } from '@skarab/client';
 import { consumerCases, FAST_GROUPS, handoverCases, Scene, take } from '@skarab/client/testing';
 import { startBroker, type TestBroker } from '@skarab/testing';
-import { limitMs, testOnBoth, testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
-import { configureGroup } from '../../../tools/client-tests/groups.ts';
+import { limitMs, testOnBoth, testWithFaults } from '../../../tests/harness/client-tests/both-brokers.ts';
+import { configureGroup } from '../../../tests/harness/client-tests/groups.ts';
 
 let broker: TestBroker;
 let scene: Scene;

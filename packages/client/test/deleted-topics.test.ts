@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Clock, systemClock } from '@skarab/base';
 import { Kafka, text } from '@skarab/client';
-import { limitMs, testOnBoth } from '../../../tools/client-tests/both-brokers.ts';
-import { deleteTopic, hasTopic } from '../../../tools/client-tests/topics.ts';
+import { limitMs, testOnBoth } from '../../../tests/harness/client-tests/both-brokers.ts';
+import { deleteTopic, hasTopic } from '../../../tests/harness/client-tests/topics.ts';
 
 testOnBoth('a producer does not create a topic again that it has not used for metadataMaxIdleMs', async (broker) => {
   let aheadMs = 0;

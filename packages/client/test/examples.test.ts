@@ -4,8 +4,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@skarab/client';
-import { eventually } from '../../../tools/client-tests/any-broker.ts';
-import { testOnBoth } from '../../../tools/client-tests/both-brokers.ts';
+import { eventually } from '../../../tests/harness/client-tests/any-broker.ts';
+import { testOnBoth } from '../../../tests/harness/client-tests/both-brokers.ts';
 
 const run = (name: string): Promise<unknown> => import(`../../../examples/client/${name}.ts`);
 

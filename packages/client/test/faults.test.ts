@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { setTimeout } from 'node:timers/promises';
 import { Kafka, type RecordMetadata } from '@skarab/client';
-import { testOnClusters } from '../../../tools/client-tests/both-clusters.ts';
+import { testOnClusters } from '../../../tests/harness/client-tests/both-clusters.ts';
 
 testOnClusters('acknowledged records are written exactly once and in order while leaders move', async (cluster) => {
   await cluster.createTopic({ topic: 'crashes', partitions: 3 });

@@ -6,9 +6,9 @@ import { test } from 'node:test';
 import { type Clock, systemClock } from '@skarab/base';
 import { Kafka, type KafkaOptions, text } from '@skarab/client';
 import { take } from '@skarab/client/testing';
-import { boundAddress } from '../../../tools/client-tests/any-broker.ts';
-import { lasting } from '../../../tools/client-tests/any-faults.ts';
-import { limitMs, testOnBoth, testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
+import { boundAddress } from '../../../tests/harness/client-tests/any-broker.ts';
+import { lasting } from '../../../tests/harness/client-tests/any-faults.ts';
+import { limitMs, testOnBoth, testWithFaults } from '../../../tests/harness/client-tests/both-brokers.ts';
 
 const FAST = { requestTimeoutMs: limitMs(200), defaultApiTimeoutMs: limitMs(500) };
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ConsumerOptions, Kafka } from '@skarab/client';
 import { Scene, take } from '@skarab/client/testing';
-import { limitMs, testOnBoth, testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
+import { limitMs, testOnBoth, testWithFaults } from '../../../tests/harness/client-tests/both-brokers.ts';
 
 testOnBoth('a record cannot be committed after the consumer has stalled and lost its partition', async (broker) => {
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });

@@ -11,10 +11,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Kafka } from '@skarab/client';
 import { ApiKey, type GetTelemetrySubscriptionsResponse, newGetTelemetrySubscriptionsRequest } from '@skarab/protocol';
-import { eventually } from '../../../tools/client-tests/any-broker.ts';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
-import { type BrokerProcess, scratchDirectory, skarab, startBroker } from '../../../tools/raw-client/brokers.ts';
-import { RawClient } from '../../../tools/raw-client/raw-client.ts';
+import { eventually } from '../../../tests/harness/client-tests/any-broker.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
+import { type BrokerProcess, scratchDirectory, skarab, startBroker } from '../../../tests/harness/raw-client/brokers.ts';
+import { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
 
 const JAVA_FILE = fileURLToPath(new URL('java/PushedMetrics.java', import.meta.url));
 

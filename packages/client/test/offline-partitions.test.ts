@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, text } from '@skarab/client';
 import { take } from '@skarab/client/testing';
-import { testOnClusters } from '../../../tools/client-tests/both-clusters.ts';
+import { testOnClusters } from '../../../tests/harness/client-tests/both-clusters.ts';
 
 testOnClusters('a new group reads the other partitions from the start', async (cluster) => {
   await cluster.createTopic({ topic: 'offline', partitions: 2, replicationFactor: 1 });

@@ -6,8 +6,8 @@ import { setImmediate } from 'node:timers/promises';
 import { type ClientError, json, Kafka, type ProducerOptions, text } from '@skarab/client';
 import { producerCases, Scene } from '@skarab/client/testing';
 import { startBroker } from '@skarab/testing';
-import { boundAddress } from '../../../tools/client-tests/any-broker.ts';
-import { limitMs, testOnBoth, testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
+import { boundAddress } from '../../../tests/harness/client-tests/any-broker.ts';
+import { limitMs, testOnBoth, testWithFaults } from '../../../tests/harness/client-tests/both-brokers.ts';
 
 test('writes on any broker', async (t) => {
   await using broker = await startBroker();

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { Kafka, text } from '@skarab/client';
 import { take } from '@skarab/client/testing';
-import { RACKS } from '../../../tools/client-tests/any-cluster.ts';
-import { testOnClusters } from '../../../tools/client-tests/both-clusters.ts';
+import { RACKS } from '../../../tests/harness/client-tests/any-cluster.ts';
+import { testOnClusters } from '../../../tests/harness/client-tests/both-clusters.ts';
 
 testOnClusters('a consumer with a rack reads from the follower in it', async (cluster) => {
   await cluster.createTopic({ topic: 'near' });

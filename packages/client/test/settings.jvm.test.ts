@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { Kafka } from '@skarab/client';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { connectionSettings, consumerSettings, producerSettings, type SettingTable } from '../src/settings/index.ts';
 
 const TABLES: readonly SettingTable[] = [connectionSettings, producerSettings, consumerSettings];

@@ -4,8 +4,8 @@ import { after, before, test } from 'node:test';
 import { Kafka, text } from '@skarab/client';
 import { FAST_GROUPS, Scene, shareCases, take } from '@skarab/client/testing';
 import { startBroker, type TestBroker } from '@skarab/testing';
-import { testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
-import { configureGroup } from '../../../tools/client-tests/groups.ts';
+import { testWithFaults } from '../../../tests/harness/client-tests/both-brokers.ts';
+import { configureGroup } from '../../../tests/harness/client-tests/groups.ts';
 
 let broker: TestBroker;
 let scene: Scene;

@@ -4,9 +4,9 @@ import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Clock, systemClock } from '@skarab/base';
 import { type ClientEvents, Kafka, type ShareConsumer, type Stall } from '@skarab/client';
-import type { AnyBroker } from '../../../tools/client-tests/any-broker.ts';
-import { testOnBoth, testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
-import { configureGroup } from '../../../tools/client-tests/groups.ts';
+import type { AnyBroker } from '../../../tests/harness/client-tests/any-broker.ts';
+import { testOnBoth, testWithFaults } from '../../../tests/harness/client-tests/both-brokers.ts';
+import { configureGroup } from '../../../tests/harness/client-tests/groups.ts';
 
 /** Creates a topic with two records, and returns the options of a share group that reads them. */
 async function queue(broker: AnyBroker, name: string) {

@@ -6,7 +6,7 @@ import { AsyncLocalStorageContextManager } from '@opentelemetry/context-async-ho
 import { W3CTraceContextPropagator } from '@opentelemetry/core';
 import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from '@opentelemetry/sdk-trace';
 import { type ClientEvents, type ClientMetric, Kafka, openTelemetry, text } from '@skarab/client';
-import { testOnBoth } from '../../../tools/client-tests/both-brokers.ts';
+import { testOnBoth } from '../../../tests/harness/client-tests/both-brokers.ts';
 
 const metricOf = (metrics: readonly ClientMetric[], name: string): number | undefined =>
   metrics.find((metric) => metric.name === `org.apache.kafka.${name}`)?.value;

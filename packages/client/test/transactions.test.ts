@@ -7,9 +7,9 @@ import { promisify } from 'node:util';
 import { Kafka, text } from '@skarab/client';
 import { Scene, take, transactionCases } from '@skarab/client/testing';
 import { startBroker } from '@skarab/testing';
-import { eventually } from '../../../tools/client-tests/any-broker.ts';
-import { lasting } from '../../../tools/client-tests/any-faults.ts';
-import { limitMs, testAlone, testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
+import { eventually } from '../../../tests/harness/client-tests/any-broker.ts';
+import { lasting } from '../../../tests/harness/client-tests/any-faults.ts';
+import { limitMs, testAlone, testWithFaults } from '../../../tests/harness/client-tests/both-brokers.ts';
 
 async function useVersion(kafka: Kafka, level: number): Promise<void> {
   await using admin = kafka.admin();

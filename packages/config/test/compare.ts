@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { ConfigError } from '@skarab/base';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { askOracle, type OracleCase, type OracleOutcome } from './oracle.ts';
 
 /** Fails if the result of `ours` differs from the JVM's for any case. `reduce` selects the part of the JVM's outcome to compare. */

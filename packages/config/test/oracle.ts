@@ -2,7 +2,7 @@
  * Runs cases on the JVM's configuration classes, with one Java process per test.
  */
 import { fileURLToPath } from 'node:url';
-import type { KafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import type { KafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { minimalProperties } from '../src/testing/minimal-properties.ts';
 
 /** A case for ConfigOracle.java: an operation with its configurations. */

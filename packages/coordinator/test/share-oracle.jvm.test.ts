@@ -7,7 +7,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';
 import { ApiKey, apiCodecs, apiInfo, Writer } from '@skarab/protocol';
-import { type KafkaJvm, requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { type KafkaJvm, requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { parseSharePartitionKey, type ShareStateRequest, type ShareStateRequestKind } from '../src/index.ts';
 import { partitionForSharePartition } from '../src/share/share-partition-key.ts';
 import { runOracle } from './oracle/run-oracle.ts';

@@ -1,8 +1,8 @@
 /** The admin client and that of kafkajs against one broker. */
 
 import assert from 'node:assert/strict';
-import { testOnBoth, testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
-import { untilPartitions } from '../../../tools/client-tests/topics.ts';
+import { testOnBoth, testWithFaults } from '../../../tests/harness/client-tests/both-brokers.ts';
+import { untilPartitions } from '../../../tests/harness/client-tests/topics.ts';
 import { compare, openLibrary, ours } from './libraries.ts';
 
 function comparable(key: string, value: unknown): unknown {

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { PartitionAssigner } from 'kafkajs';
-import { limitMs, testOnBoth, testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
+import { limitMs, testOnBoth, testWithFaults } from '../../../tests/harness/client-tests/both-brokers.ts';
 import { compare, kafkajs, type Library, ours } from './libraries.ts';
 
 function clientsOf(library: Library, bootstrapServers: string, clientId = 'events') {

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel, PartitionAssigners } from '@skarab/kafkajs';
 import type { PartitionAssigner } from 'kafkajs';
-import { limitMs, testOnBoth } from '../../../tools/client-tests/both-brokers.ts';
+import { limitMs, testOnBoth } from '../../../tests/harness/client-tests/both-brokers.ts';
 import { compare, kafkajs, type Library, openLibrary, ours } from './libraries.ts';
 
 testOnBoth('members with kafkajs, with the adapter and with the protocol `consumer` share a group', async (broker) => {

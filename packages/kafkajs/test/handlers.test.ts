@@ -1,8 +1,8 @@
 /** Handlers that never wait, or that stop or move their consumer. */
 import assert from 'node:assert/strict';
 import type { Consumer } from 'kafkajs';
-import type { AnyBroker } from '../../../tools/client-tests/any-broker.ts';
-import { testOnBoth } from '../../../tools/client-tests/both-brokers.ts';
+import type { AnyBroker } from '../../../tests/harness/client-tests/any-broker.ts';
+import { testOnBoth } from '../../../tests/harness/client-tests/both-brokers.ts';
 import { openLibrary, ours } from './libraries.ts';
 
 /** Returns a consumer of a new topic with the messages a, b and c. */

@@ -1,6 +1,6 @@
 /** Logins at a broker with SASL. */
 
-import { testOnBoth } from '../../../tools/client-tests/both-brokers.ts';
+import { testOnBoth } from '../../../tests/harness/client-tests/both-brokers.ts';
 import { compare } from './libraries.ts';
 
 testOnBoth('connects with the right password, and names the error of a wrong one', async (broker) => {

@@ -6,9 +6,9 @@ import { connect as connectSecurely, createServer } from 'node:tls';
 import { Kafka as Client } from '@skarab/client';
 import { CompressionTypes, Kafka, logLevel } from '@skarab/kafkajs';
 import { CertificateAuthority } from '@skarab/network/testing';
-import { type AnyBroker, eventually } from '../../../tools/client-tests/any-broker.ts';
-import { limitMs, testOnBoth, testWithFaults } from '../../../tools/client-tests/both-brokers.ts';
-import { deleteTopic, untilPartitions } from '../../../tools/client-tests/topics.ts';
+import { type AnyBroker, eventually } from '../../../tests/harness/client-tests/any-broker.ts';
+import { limitMs, testOnBoth, testWithFaults } from '../../../tests/harness/client-tests/both-brokers.ts';
+import { deleteTopic, untilPartitions } from '../../../tests/harness/client-tests/topics.ts';
 import { compare, openLibrary, ours } from './libraries.ts';
 
 const timestamp = String(Date.now());

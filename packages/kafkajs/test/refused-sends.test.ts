@@ -1,7 +1,7 @@
 /** What happens to acknowledged messages when leaders refuse requests. */
 import assert from 'node:assert/strict';
-import type { AnyCluster } from '../../../tools/client-tests/any-cluster.ts';
-import { testOnClusters } from '../../../tools/client-tests/both-clusters.ts';
+import type { AnyCluster } from '../../../tests/harness/client-tests/any-cluster.ts';
+import { testOnClusters } from '../../../tests/harness/client-tests/both-clusters.ts';
 import { kafkajs, type Library, openLibrary, ours } from './libraries.ts';
 
 const SENDS = 20;

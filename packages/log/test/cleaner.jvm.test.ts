@@ -22,7 +22,7 @@ import { ManualClock } from '@skarab/base/testing';
 import { parseLogConfig } from '@skarab/config';
 import { type CompressionType, iterateBatches } from '@skarab/records';
 import { DiskStorage } from '@skarab/storage';
-import { type KafkaJvm, requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { type KafkaJvm, requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { defaultCleanerSettings } from '../src/core/cleaner/cleaner-settings.ts';
 import { LogCleaner } from '../src/host/cleaner/log-cleaner.ts';
 import { closePartitionLog, LogHost, openPartitionLog } from '../src/index.ts';

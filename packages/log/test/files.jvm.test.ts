@@ -19,7 +19,7 @@ import {
   RecordBatch,
 } from '@skarab/records';
 import { DiskStorage } from '@skarab/storage';
-import { type KafkaJvm, requireKafkaJvm, type SkippableTest } from '../../../tools/kafka-jvm/jvm.ts';
+import { type KafkaJvm, requireKafkaJvm, type SkippableTest } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { decodeOffsets, encodeCleanShutdown, encodeOffsets } from '../src/core/checkpoint-text.ts';
 import { decodeMetaProperties, encodeMetaProperties } from '../src/core/meta-properties.ts';
 import { closePartitionLog, LogHost, openPartitionLog, type PartitionLog } from '../src/index.ts';

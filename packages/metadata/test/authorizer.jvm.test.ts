@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@skarab/base';
 import { type AclOperation, aclNames, type RequestDetails, type ResourceType } from '@skarab/security';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { StandardAuthorizer } from '../src/core/authorizer/standard-authorizer.ts';
 import type { StandardAcl } from '../src/core/image/acls-image.ts';
 import { PersistentMap } from '../src/core/persistent-map.ts';

@@ -6,7 +6,7 @@
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { seededRandom } from '@skarab/base';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { Cluster } from './controllers/cluster.ts';
 import { ComparedControllers, type ReferenceController } from './controllers/compared-controllers.ts';
 import { runFuzzer } from './controllers/fuzzer.ts';

@@ -17,7 +17,7 @@ import {
 } from '@skarab/protocol';
 import { raftLogDirectory } from '@skarab/raft';
 import { DiskStorage } from '@skarab/storage';
-import { type KafkaJvm, requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { type KafkaJvm, requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import type { MetadataImage } from '../src/core/image/metadata-image.ts';
 import { access, DIRECTORY_ID, format, joinBroker, startNode, type TestNode } from './test-node.ts';
 

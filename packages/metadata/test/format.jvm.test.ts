@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { systemClock, systemRandom } from '@skarab/base';
 import { DiskStorage } from '@skarab/storage';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import type { FormatRequest } from '../src/core/format/format-request.ts';
 import { formatDirectories } from '../src/host/format-directories.ts';
 import { describeBatches } from './batch-text.ts';

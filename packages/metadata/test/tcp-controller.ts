@@ -16,7 +16,7 @@ import {
   newControllerRegistrationResponse,
 } from '@skarab/protocol';
 import type { RaftApis, RaftRequest, RaftResponse, RaftTransport } from '@skarab/raft';
-import { RawClient } from '../../../tools/raw-client/raw-client.ts';
+import { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
 import type { MetadataNode } from '../src/host/metadata-node.ts';
 
 const LISTENER = 'CONTROLLER';

@@ -5,7 +5,7 @@
 import { strict as assert } from 'node:assert';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { readCorpus } from './fuzz/corpus.ts';
 import { checkSubject } from './oracle/check.ts';
 import { checkDamaged } from './oracle/check-damaged.ts';

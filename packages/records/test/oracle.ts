@@ -6,7 +6,7 @@ import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
-import type { KafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import type { KafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import {
   type DecodedRecord,
   iterateBatches,

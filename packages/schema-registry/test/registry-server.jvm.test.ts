@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { Kafka } from '@skarab/client';
 import { SchemaRegistryServer } from '@skarab/schema-registry';
 import { SchemaRegistry } from '@skarab/serde';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { RecordSequence } from '../src/core/record-sequence.ts';
 import type { WriterEpoch } from '../src/core/writer-epoch.ts';
 import { TopicAppender } from '../src/host/topic-appender.ts';

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { ConfigError } from '@skarab/base';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { readDer } from '../src/tls/der.ts';
 import { formatName } from '../src/tls/distinguished-name.ts';
 import { parsePrincipalMapper } from '../src/tls/principal-mapper.ts';

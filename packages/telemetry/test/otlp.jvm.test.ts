@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { encodeMetrics, encodeSpans, type Span } from '@skarab/telemetry';
-import { requireKafkaJvm } from '../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 
 const span: Span = {
   traceId: '4bf92f3577b34da6a3ce929d0e0e4736',

@@ -17,7 +17,7 @@ import {
   newStreamsGroupHeartbeatRequestTopology,
 } from '@skarab/protocol';
 import { startBroker, type TestBroker } from '@skarab/testing';
-import { RawClient } from '../../../tools/raw-client/raw-client.ts';
+import { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
 
 interface Response {
   readonly errorCode: number;

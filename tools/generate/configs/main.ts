@@ -8,7 +8,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { requireKafkaJvm } from '../../kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { catalogueFiles } from './catalogue.ts';
 import { configurationDocument } from './documentation.ts';
 import { readSnapshot, snapshotFile, takeSnapshot } from './snapshot.ts';
@@ -23,7 +23,7 @@ export function generateConfigs(): Map<string, string> {
 
 async function refreshSnapshot(): Promise<void> {
   const jvm = await requireKafkaJvm();
-  if (jvm === undefined) throw new Error('--refresh requires JVM Kafka; see tools/kafka-jvm');
+  if (jvm === undefined) throw new Error('--refresh requires JVM Kafka; see tests/harness/kafka-jvm');
   writeFileSync(snapshotFile, await takeSnapshot(jvm));
 }
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { requireKafkaJvm } from '../../kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { snapshotFile, takeSnapshot } from './snapshot.ts';
 
 test('the snapshot matches JVM Kafka', async (t) => {

@@ -5,7 +5,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import type { KafkaJvm } from '../../kafka-jvm/jvm.ts';
+import type { KafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 
 /** A validator's Java class, its description of the valid values, and its fields. */
 export interface ValidatorSnapshot {

@@ -1,5 +1,5 @@
 /**
- * Builds the commands for JVM Kafka, which tools/kafka-jvm installs, and for the load driver.
+ * Builds the commands for JVM Kafka, which tests/harness/kafka-jvm installs, and for the load driver.
  *
  * They run Java directly, so that no measurement includes a shell. The flags are those of Kafka's start script, which uses no class data archive.
  */

@@ -22,7 +22,7 @@ export function describeSkarab(): string {
   return `${relative(root, bundle)}, built ${statSync(bundle).mtime.toISOString()}, unless a source is newer`;
 }
 
-export const kafkaJvmScript = join(root, 'tools/kafka-jvm/kafka-jvm');
+export const kafkaJvmScript = join(root, 'tests/harness/kafka-jvm/kafka-jvm');
 export const javaSources = join(root, 'packages/bench/java');
 export const nullBrokerProgram = join(root, 'packages/bench/src/null-broker/main.ts');
 export const rawLoadProgram = join(root, 'packages/bench/src/load/main.ts');
@@ -32,5 +32,5 @@ export const clientSource = join(root, 'packages/client/src/index.ts');
 export const clientLoader = join(root, 'tools/pack/load-bundle.cjs');
 export const clientBundleDirectory = join(root, 'dist/bench-client');
 export const bundler = join(root, 'node_modules/.bin/rolldown');
-export const failoverProgram = join(root, 'durability/failover/main.ts');
+export const failoverProgram = join(root, 'tests/system/durability/failover/main.ts');
 export const resultsDirectory = join(root, 'bench-results');

@@ -31,8 +31,8 @@ import {
   accessRules,
   type ListenerKind,
 } from '../../../../tools/api-access/access-rules.ts';
-import { waitForTopics } from '../../../../tools/raw-client/brokers.ts';
-import { ConnectionClosed } from '../../../../tools/raw-client/raw-client.ts';
+import { waitForTopics } from '../../../../tests/harness/raw-client/brokers.ts';
+import { ConnectionClosed } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { TOKEN_SECRET } from '../scripts/tokens.ts';
 import type { Recorder } from '../transcript/recorder.ts';
 import type { Script, Target } from '../transcript/script.ts';

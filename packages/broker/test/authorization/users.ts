@@ -6,7 +6,7 @@ import {
   type SaslAuthenticateResponse,
 } from '@skarab/protocol';
 import type { ListenerKind } from '../../../../tools/api-access/access-rules.ts';
-import { RawClient } from '../../../../tools/raw-client/raw-client.ts';
+import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import type { Target } from '../transcript/script.ts';
 
 /** The password of all users. */

@@ -1,4 +1,4 @@
-/** Listeners that are added and removed while the broker runs. `foreign/security/reload.test.ts` compares them with JVM Kafka. */
+/** Listeners that are added and removed while the broker runs. `tests/interop/security/reload.test.ts` compares them with JVM Kafka. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:net';
@@ -10,7 +10,7 @@ import {
   newIncrementalAlterConfigsRequestAlterableConfig,
   newIncrementalAlterConfigsRequestAlterConfigsResource,
 } from '@skarab/protocol';
-import { freePort } from '../../../../tools/kafka-jvm/jvm.ts';
+import { freePort } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { startInMemoryNode } from '../in-memory-node.ts';
 import { connect } from '../replication/test-producer.ts';
 

@@ -19,7 +19,7 @@ import {
   newIncrementalAlterConfigsRequest,
   newReassignableTopic,
 } from '@skarab/protocol';
-import { RawClient } from '../../../../tools/raw-client/raw-client.ts';
+import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { BrokerCluster } from '../../src/testing/index.ts';
 import { bytesOf, logsOf } from './replica-view.ts';
 import { connect, type Produce, produce } from './test-producer.ts';

@@ -24,7 +24,7 @@ import {
   newMetadataRequest,
   newMetadataRequestTopic,
 } from '@skarab/protocol';
-import { RawClient } from '../../../../tools/raw-client/raw-client.ts';
+import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { BrokerCluster } from '../../src/testing/index.ts';
 
 const name = 'orders';

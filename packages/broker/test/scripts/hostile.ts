@@ -17,7 +17,7 @@ import {
   newMetadataRequest,
   newMetadataRequestTopic,
 } from '@skarab/protocol';
-import { RawClient } from '../../../../tools/raw-client/raw-client.ts';
+import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import type { Recorder } from '../transcript/recorder.ts';
 import type { Script } from '../transcript/script.ts';
 import { batch, fetch, makeTopic, produce } from './messages.ts';

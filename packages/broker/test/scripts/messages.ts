@@ -25,7 +25,7 @@ import {
   type ProduceRequest,
 } from '@skarab/protocol';
 import { type BatchOptions, buildBatch } from '@skarab/records';
-import { RawClient } from '../../../../tools/raw-client/raw-client.ts';
+import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { T0 } from '../transcript/normalise.ts';
 import type { Recorder } from '../transcript/recorder.ts';
 

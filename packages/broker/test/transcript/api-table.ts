@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ApiKey, type ApiVersionsResponse, apiInfo, newApiVersionsRequest } from '@skarab/protocol';
-import { RawClient } from '../../../../tools/raw-client/raw-client.ts';
+import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 
 const testdata = join(dirname(fileURLToPath(import.meta.url)), '../testdata');
 const files = { broker: join(testdata, 'api-table.txt'), controller: join(testdata, 'controller-api-table.txt') };

@@ -5,7 +5,7 @@
  * closed connection, or a timeout.
  */
 import { ApiError, apiInfo } from '@skarab/protocol';
-import { ConnectionClosed, RawClient, ResponseTimeout } from '../../../../tools/raw-client/raw-client.ts';
+import { ConnectionClosed, RawClient, ResponseTimeout } from '../../../../tests/harness/raw-client/raw-client.ts';
 import type { Normaliser } from './normalise.ts';
 import { render } from './render.ts';
 

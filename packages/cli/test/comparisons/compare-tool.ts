@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { describeQuorum } from '@skarab/client/admin';
 import { type StartBrokerOptions, startBroker, type TestBroker, type TestCluster } from '@skarab/testing';
-import type { ToolServer } from '../../../../tools/kafka-jvm/tool-server.ts';
+import type { ToolServer } from '../../../../tests/harness/kafka-jvm/tool-server.ts';
 import { connectAdminClient } from '../../src/client/admin-client.ts';
 import { toolScript } from '../../src/kafka-tools/kafka-tool.ts';
 import { KAFKA_TOOLS } from '../../src/kafka-tools/tools.ts';

@@ -1,7 +1,7 @@
 /** Our tools with JVM Kafka: they change it, and then print about it what its own tools print. The other comparisons use Skarab. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { requireKafkaJvm, startBrokerProcess } from '../../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm, startBrokerProcess } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { toolScript } from '../../src/kafka-tools/kafka-tool.ts';
 import { KAFKA_TOOLS } from '../../src/kafka-tools/tools.ts';
 import { runProgram } from '../run-program.ts';

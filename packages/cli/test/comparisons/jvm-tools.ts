@@ -1,7 +1,7 @@
 /** One JVM for all comparisons of a process, because it starts slowly and its first calls take long. */
 import { after, type TestContext } from 'node:test';
-import { requireKafkaJvm } from '../../../../tools/kafka-jvm/jvm.ts';
-import type { ToolServer } from '../../../../tools/kafka-jvm/tool-server.ts';
+import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import type { ToolServer } from '../../../../tests/harness/kafka-jvm/tool-server.ts';
 
 let tools: ToolServer | undefined;
 after(() => tools?.close());

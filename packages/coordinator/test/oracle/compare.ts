@@ -2,7 +2,7 @@
  * Replays the inputs of test hosts on the JVM's group coordinator and compares the effects, input by input.
  */
 import assert from 'node:assert/strict';
-import type { KafkaJvm } from '../../../../tools/kafka-jvm/jvm.ts';
+import type { KafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import type { GroupRequestKind } from '../../src/index.ts';
 import type { GroupHost } from '../group-host.ts';
 import { commandOf } from './commands.ts';

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
-import type { KafkaJvm } from '../../../../tools/kafka-jvm/jvm.ts';
+import type { KafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 
 /** Returns the output lines of each command. Commands are written one per line; a line with a single dot ends the output of each. */
 export async function runOracle(

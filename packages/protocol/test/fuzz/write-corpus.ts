@@ -5,7 +5,7 @@ import { strict as assert } from 'node:assert';
 import { Buffer } from 'node:buffer';
 import { writeFileSync } from 'node:fs';
 import { seededRandom } from '@skarab/base';
-import { requireKafkaJvm } from '../../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { Writer } from '../../src/wire/writer.ts';
 import { CodecOracle } from '../oracle/codec-oracle.ts';
 import { defaultStruct } from '../oracle/defaults.ts';

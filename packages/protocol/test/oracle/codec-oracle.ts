@@ -6,7 +6,7 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { delimiter, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import type { KafkaJvm } from '../../../../tools/kafka-jvm/jvm.ts';
+import type { KafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 
 /** The result of decoding a message with Kafka. */
 export interface JavaReading {

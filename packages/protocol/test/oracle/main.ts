@@ -6,7 +6,7 @@
  */
 import { parseArgs } from 'node:util';
 import { seededRandom } from '@skarab/base';
-import { requireKafkaJvm } from '../../../../tools/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { readCorpus } from '../fuzz/corpus.ts';
 import { checkSubject } from './check.ts';
 import { checkDamaged } from './check-damaged.ts';

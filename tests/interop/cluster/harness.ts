@@ -1,0 +1,74 @@
+/**
+ * Provides clusters and Kafka's tools for tests. All tool calls of a test share one JVM.
+ *
+ * With SKARAB_FOREIGN_BROKER=jvm, `ours` is JVM Kafka as well, which validates a test.
+ */
+import assert from 'node:assert/strict';
+import type { TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type ClusterPlan, ProcessCluster } from '../../harness/cluster/process-cluster.ts';
+import { type Distribution, type KafkaJvm, requireKafkaJvm, type ToolServer } from '../../harness/kafka-jvm/jvm.ts';
+import { skarab, type ToolResult } from '../harness.ts';
+
+export interface Tools {
+  readonly jvm: KafkaJvm;
+  readonly ours: Distribution;
+  readonly server: ToolServer;
+}
+
+/** Returns undefined if the test is skipped. */
+export async function requireTools(t: TestContext): Promise<Tools | undefined> {
+  const jvm = await requireKafkaJvm(t);
+  if (jvm === undefined) return undefined;
+  const server = jvm.toolServer();
+  t.after(() => server.close());
+  return { jvm, server, ours: process.env['SKARAB_FOREIGN_BROKER'] === 'jvm' ? jvm : skarab };
+}
+
+/** Starts a cluster that ends with the test. */
+export async function startCluster(t: TestContext, plan: ClusterPlan): Promise<ProcessCluster> {
+  const cluster = await ProcessCluster.start(plan);
+  t.after(() => cluster.end());
+  return cluster;
+}
+
+/** Calls a tool and returns its standard output. Errors: rejects with the whole output if the tool fails. */
+export async function mustRun({ server }: Tools, name: string, command: string, input?: string): Promise<string> {
+  const result = await server.tool(name, command.split(' '), input === undefined ? {} : { input });
+  assert.equal(result.code, 0, `${name} ${command}\n${result.stdout}${result.stderr}`);
+  return result.stdout;
+}
+
+/** Calls a tool that may fail. */
+export function tryRun({ server }: Tools, name: string, command: string): Promise<ToolResult> {
+  return server.tool(name, command.split(' '));
+}
+
+/** Repeats `poll` until its result meets the condition. `what` completes the error "timeout waiting for …". Errors: rejects after `withinMs`. */
+export async function until<T>(
+  poll: () => Promise<T>,
+  condition: (result: T) => boolean,
+  what: string,
+  withinMs = 30_000,
+): Promise<T> {
+  const deadlineMs = Date.now() + withinMs;
+  for (;;) {
+    const result = await poll();
+    if (condition(result)) return result;
+    if (Date.now() > deadlineMs) throw new Error(`timeout waiting for ${what}:\n${String(result)}`);
+    await sleep(200);
+  }
+}
+
+/** Returns the IDs of the voters from kafka-metadata-quorum. */
+export async function votersOf(tools: Tools, server: string): Promise<number[]> {
+  const status = await mustRun(tools, 'metadata-quorum', `${server} describe --status`);
+  const voters = /CurrentVoters:\s+(.*)/.exec(status)?.[1] ?? '';
+  return [...voters.matchAll(/"id": (\d+)/g)].map(([, id]) => Number(id)).sort();
+}
+
+/** Returns the ID of the active controller from kafka-metadata-quorum; -1 if there is none. */
+export async function leaderOf(tools: Tools, server: string): Promise<number> {
+  const status = await mustRun(tools, 'metadata-quorum', `${server} describe --status`);
+  return Number(/LeaderId:\s+(\d+)/.exec(status)?.[1] ?? -1);
+}

@@ -1,0 +1,136 @@
+/**
+ * Provides brokers, temporary directories and third-party software for tests.
+ *
+ * The broker under test is Skarab, started with the scripts in bin/. SKARAB_FOREIGN_BROKER=jvm selects JVM Kafka instead, which validates a new test.
+ * Brokers run on free ports and stop when the test ends.
+ */
+
+import { execFile } from 'node:child_process';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { type TestContext, type TestOptions, test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { promisify } from 'node:util';
+import {
+  type BrokerProcess,
+  type Distribution,
+  requireKafkaJvm,
+  type SkippableTest,
+  startBrokerProcess,
+} from '../harness/kafka-jvm/jvm.ts';
+
+export { type RunOptions, runProgram, type ToolResult, writeProperties } from '../harness/kafka-jvm/jvm.ts';
+export type { BrokerProcess };
+
+const root = join(dirname(fileURLToPath(import.meta.url)), '../..');
+
+export const skarab: Distribution = { bin: (name) => join(root, 'bin', `${name}.sh`) };
+
+/** Starts the broker under test. Returns undefined if the test is skipped. */
+export async function startBrokerUnderTest(
+  t: TestContext,
+  properties: Readonly<Record<string, string>> = {},
+): Promise<BrokerProcess | undefined> {
+  const distribution = process.env['SKARAB_FOREIGN_BROKER'] === 'jvm' ? await requireKafkaJvm(t) : skarab;
+  if (distribution === undefined) return undefined;
+  return startBroker(t, distribution, properties);
+}
+
+/** Starts a broker for a test. Returns undefined if the test is skipped. */
+export type StartBroker = (properties?: Readonly<Record<string, string>>) => Promise<BrokerProcess | undefined>;
+
+/** Defines a test that runs on Skarab and on JVM Kafka, so that one run shows the differences. */
+export function testOnBoth(
+  name: string,
+  options: TestOptions,
+  body: (t: TestContext, start: StartBroker) => Promise<void>,
+): void {
+  const isJvmOnly = process.env['SKARAB_FOREIGN_BROKER'] === 'jvm';
+  if (!isJvmOnly) test(name, options, (t) => body(t, (properties) => startBroker(t, skarab, properties)));
+  test(`${name}, on the JVM’s broker`, options, async (t) => {
+    const jvm = await requireKafkaJvm(t);
+    if (jvm !== undefined) await body(t, (properties) => startBroker(t, jvm, properties));
+  });
+}
+
+/** Starts a broker that stops when the test ends. */
+export async function startBroker(
+  t: TestContext,
+  distribution: Distribution,
+  properties: Readonly<Record<string, string>> = {},
+): Promise<BrokerProcess> {
+  const broker = await startBrokerProcess(distribution, { properties });
+  t.after(() => broker.stop());
+  return broker;
+}
+
+/** Returns a temporary directory that is removed when the test ends. */
+export async function scratchDirectory(t: TestContext): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'foreign-'));
+  t.after(() => rm(directory, { recursive: true, force: true, maxRetries: 5 }));
+  return directory;
+}
+
+/** The programs installed by tests/interop/install. */
+export interface ForeignSoftware {
+  readonly kcat: string;
+  readonly python: string;
+  readonly opa: string;
+  /** The class path of Open Policy Agent's plugin for JVM Kafka. */
+  readonly opaPlugin: string;
+  /** The `node_modules` with the tracing libraries. */
+  readonly tracers: string;
+  /** The `node_modules` with the clients of schema registries. */
+  readonly registries: string;
+  readonly grpcurl: string;
+  /** The directory with Connect's conformance runner and its .proto files. */
+  readonly rpc: string;
+  /** Returns the path of one of our Go programs. */
+  go(program: string): string;
+}
+
+let installation: Promise<{ cache: string; missing: readonly string[] }> | undefined;
+
+/** Installs third-party software if necessary. If that fails, skips the test and returns undefined. Errors: rejects instead if CI=true. */
+export async function requireForeign(
+  t: SkippableTest,
+  what:
+    | 'kcat'
+    | 'kerberos'
+    | 'opa'
+    | 'python'
+    | 'go'
+    | 'prometheus'
+    | 'tracers'
+    | 'registries'
+    | 'rpc'
+    | 'chromium'
+    | 'zsh'
+    | 'fish',
+): Promise<ForeignSoftware | undefined> {
+  installation ??= install();
+  const { cache, missing } = await installation;
+  if (!missing.includes(what)) {
+    return {
+      kcat: 'kcat',
+      python: join(cache, 'python', 'bin', 'python'),
+      opa: join(cache, 'opa', 'bin', 'opa'),
+      opaPlugin: join(cache, 'opa', 'plugin', '*'),
+      tracers: join(cache, 'tracers', 'node_modules'),
+      registries: join(cache, 'registries', 'node_modules'),
+      grpcurl: join(cache, 'grpcurl', 'bin', 'grpcurl'),
+      rpc: join(cache, 'rpc'),
+      go: (program) => join(cache, 'go', program),
+    };
+  }
+  if (process.env['CI'] === 'true') throw new Error(`tests/interop/install could not install ${what}`);
+  t.skip(`tests/interop/install could not install ${what}`);
+  return undefined;
+}
+
+async function install(): Promise<{ cache: string; missing: readonly string[] }> {
+  const { stdout, stderr } = await promisify(execFile)(join(root, 'foreign', 'install'), { timeout: 600_000 });
+  const missing = /could not install: (.*)/.exec(stderr)?.[1]?.split(' ') ?? [];
+  return { cache: stdout.trim(), missing };
+}

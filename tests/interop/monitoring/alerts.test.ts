@@ -1,0 +1,88 @@
+/** Checks our alert rules with promtool: each fires in its situation, and only then, and has a paragraph in the runbook. */
+import assert from 'node:assert/strict';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { fileURLToPath } from 'node:url';
+import { requireForeign, runProgram, scratchDirectory } from '../harness.ts';
+
+const monitoring = fileURLToPath(new URL('../../../docs/monitoring/', import.meta.url));
+const rules = join(monitoring, 'alerts.yml');
+
+/** Series with their values in successive minutes, in Prometheus' notation: `0+5x90` is 0, 5, 10 and so on. */
+type Situation = Readonly<Record<string, string>>;
+
+const healthy: Situation = {
+  'up{job="kafka", instance="a"}': '1x90',
+  'kafka_controller_kafkacontroller_activecontrollercount{instance="a"}': '1x90',
+  kafka_controller_kafkacontroller_offlinepartitionscount: '0x90',
+  kafka_controller_kafkacontroller_fencedbrokercount: '0x90',
+  kafka_controller_controllerstats_uncleanleaderelections_total: '1x90',
+  kafka_server_replicamanager_underminisrpartitioncount: '0x90',
+  kafka_server_replicamanager_underreplicatedpartitions: '0x90',
+  kafka_log_logmanager_offlinelogdirectorycount: '0x90',
+  skarab_log_directory_size_bytes: '1000x90',
+  skarab_log_directory_available_bytes: '500x90',
+  kafka_network_socketserver_networkprocessoravgidle_percent: '0.5x90',
+  'jvm_memory_used_bytes{area="heap"}': '50x90',
+  'jvm_memory_max_bytes{area="heap"}': '100x90',
+  'process_open_fds{job="kafka"}': '50x90',
+  'process_max_fds{job="kafka"}': '100x90',
+  'kafka_network_requestmetrics_errors_total{request="Produce", error="NONE"}': '0+1000x90',
+  'kafka_network_requestmetrics_errors_total{request="Produce", error="NOT_LEADER_OR_FOLLOWER"}': '0+1x90',
+  'kafka_consumergroup_group_max_lag_seconds{group="g"}': '100x90',
+};
+
+/** By alert: what differs from the healthy situation. */
+const situations: Readonly<Record<string, Situation>> = {
+  KafkaNodeDown: { 'up{job="kafka", instance="a"}': '0x90' },
+  KafkaNoActiveController: { 'kafka_controller_kafkacontroller_activecontrollercount{instance="a"}': '0x90' },
+  KafkaPartitionsOffline: { kafka_controller_kafkacontroller_offlinepartitionscount: '2x90' },
+  KafkaPartitionsReadOnly: { kafka_server_replicamanager_underminisrpartitioncount: '2x90' },
+  KafkaRecordsLost: { kafka_controller_controllerstats_uncleanleaderelections_total: '1x85 2x5' },
+  KafkaLogDirectoryOffline: { kafka_log_logmanager_offlinelogdirectorycount: '1x90' },
+  KafkaDiskFull: { skarab_log_directory_available_bytes: '50x90' },
+  KafkaDiskFullSoon: { skarab_log_directory_available_bytes: '500-2x90' },
+  KafkaPartitionsUnderReplicated: { kafka_server_replicamanager_underreplicatedpartitions: '1x90' },
+  KafkaBrokerFenced: { kafka_controller_kafkacontroller_fencedbrokercount: '1x90' },
+  KafkaNodeOverloaded: { kafka_network_socketserver_networkprocessoravgidle_percent: '0.05x90' },
+  KafkaMemoryAlmostFull: { 'jvm_memory_used_bytes{area="heap"}': '95x90' },
+  KafkaFilesAlmostExhausted: { 'process_open_fds{job="kafka"}': '90x90' },
+  KafkaProduceFailing: {
+    'kafka_network_requestmetrics_errors_total{request="Produce", error="NOT_LEADER_OR_FOLLOWER"}': '0+100x90',
+  },
+  KafkaConsumerLagging: { 'kafka_consumergroup_group_max_lag_seconds{group="g"}': '1000x90' },
+};
+
+/** Returns promtool's test that after 90 minutes exactly these alerts fire. */
+function testOf(situation: Situation, alerts: readonly string[]): object {
+  const series = Object.entries({ ...healthy, ...situation });
+  return {
+    interval: '1m',
+    input_series: series.map(([name, values]) => ({ series: name, values })),
+    promql_expr_test: [
+      {
+        expr: 'count by (alertname) (ALERTS{alertstate="firing"})',
+        eval_time: '90m',
+        exp_samples: alerts.map((alert) => ({ labels: `{alertname="${alert}"}`, value: 1 })),
+      },
+    ],
+  };
+}
+
+test('each alert fires in its situation and has a paragraph in the runbook', { timeout: 60_000 }, async (t) => {
+  const software = await requireForeign(t, 'prometheus');
+  if (software === undefined) return;
+  const names = [...(await readFile(rules, 'utf8')).matchAll(/- alert: (\w+)/g)].map(([, name]) => name!);
+  assert.deepEqual(names.toSorted(), Object.keys(situations).toSorted());
+  const runbook = await readFile(join(monitoring, 'README.md'), 'utf8');
+  for (const name of names) assert.match(runbook, new RegExp(`^### ${name}$`, 'm'));
+  const tests = Object.entries(situations).map(([alert, situation]) => testOf(situation, [alert]));
+  const file = join(await scratchDirectory(t), 'tests.json');
+  await writeFile(
+    file,
+    JSON.stringify({ rule_files: [rules], evaluation_interval: '1m', tests: [testOf({}, []), ...tests] }),
+  );
+  const { code, stdout, stderr } = await runProgram('promtool', ['test', 'rules', file], {});
+  assert.equal(code, 0, stdout + stderr);
+});

@@ -1,0 +1,87 @@
+/**
+ * Dashboards and alert rules have data, both our own and those made for JVM Kafka: a real Prometheus scrapes a node and evaluates their expressions.
+ */
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Admin, Consumer, Producer, stringDeserializers, stringSerializers } from '@platformatic/kafka';
+import { startBrokerProcess } from '../../harness/kafka-jvm/broker.ts';
+import { freePort } from '../../harness/kafka-jvm/program.ts';
+import { requireForeign, skarab } from '../harness.ts';
+import { Prometheus } from './prometheus.ts';
+
+/** By which dashboards tell clusters and nodes apart. */
+const TARGET_LABELS = {
+  namespace: 'kafka',
+  strimzi_io_cluster: 'test',
+  kubernetes_pod_name: 'test-1',
+  env: 'dev',
+  cluster_name: 'test',
+};
+const PATIENCE_MS = 60_000;
+
+/** Produces and consumes a little, over a quota and with errors, until `signal` aborts. */
+async function load(t: TestContext, bootstrapServers: string, signal: AbortSignal): Promise<void> {
+  const base = { bootstrapBrokers: [bootstrapServers], clientId: 'load', timeout: 30_000, retries: 10 };
+  const admin = new Admin(base);
+  const producer = new Producer({ ...base, serializers: stringSerializers });
+  const consumer = new Consumer({ ...base, groupId: 'readers', deserializers: stringDeserializers });
+  t.after(() => Promise.all([admin.close(), producer.close(), consumer.close(true)]));
+  await admin.createTopics({ topics: ['orders'], partitions: 2, replicas: 1 });
+  await admin.alterClientQuotas({
+    entries: [
+      {
+        entities: [{ entityType: 'client-id', entityName: 'load' }],
+        ops: [
+          { key: 'producer_byte_rate', value: 1000, remove: false },
+          { key: 'consumer_byte_rate', value: 100_000, remove: false },
+          { key: 'request_percentage', value: 50, remove: false },
+        ],
+      },
+    ],
+  });
+  const stream = await consumer.consume({ topics: ['orders'], mode: 'earliest', autocommit: 100 });
+  stream.on('data', () => {});
+  while (!signal.aborted) {
+    await producer.send({ messages: [{ topic: 'orders', key: 'k', value: 'v'.repeat(100) }] });
+    await admin.metadata({ topics: ['missing'], autocreateTopics: false }).catch(() => {});
+    await sleep(100);
+  }
+}
+
+/** Returns the expressions of public dashboards and alert rules, and of our dashboard. */
+async function expressions(): Promise<string[]> {
+  const listed = await readFile(new URL('expressions.txt', import.meta.url), 'utf8');
+  const dashboard = await readFile(new URL('../../../docs/monitoring/dashboard.json', import.meta.url), 'utf8');
+  const own = [...dashboard.matchAll(/"expr": (".*")/g)].map(([, text]) => JSON.parse(text!) as string);
+  assert.ok(own.length > 30);
+  return [
+    ...listed.split('\n').filter((line) => line !== '' && !line.startsWith('#')),
+    ...own.map((text) => text.replace(/\$(cluster|instance)/g, '.*').replaceAll('$__rate_interval', '5m')),
+  ];
+}
+
+test('expressions of public dashboards, of alert rules and of our dashboard have data', {
+  timeout: 180_000,
+}, async (t) => {
+  const software = await requireForeign(t, 'prometheus');
+  if (software === undefined) return;
+  const address = `127.0.0.1:${await freePort()}`;
+  const broker = await startBrokerProcess(skarab, { env: { SKARAB_METRICS_ADDR: address } });
+  t.after(() => broker.stop());
+  const prometheus = await Prometheus.start(t, address, TARGET_LABELS);
+  const running = new AbortController();
+  const loaded = load(t, broker.bootstrapServers, running.signal);
+
+  let missing = await expressions();
+  const deadline = Date.now() + PATIENCE_MS;
+  while (missing.length > 0 && Date.now() < deadline) {
+    await Promise.race([sleep(1000), loaded]);
+    const results = await Promise.all(missing.map((expression) => prometheus.query(expression)));
+    missing = missing.filter((_, i) => results[i]!.length === 0);
+  }
+  running.abort();
+  await loaded;
+  assert.deepEqual(missing, []);
+});

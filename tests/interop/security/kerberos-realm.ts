@@ -1,0 +1,138 @@
+/**
+ * A realm of MIT Kerberos with a key distribution centre of its own, for tests.
+ *
+ * The service is `kafka/localhost`, which brokers use and log in to each other with. `alice` belongs to its realm, and `bob@OTHER.LOCAL` to another one,
+ * whose users it trusts.
+ */
+import { execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { writeFile } from 'node:fs/promises';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import type { TestContext } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
+import { freePort } from '../../harness/kafka-jvm/jvm.ts';
+import { requireForeign, scratchDirectory } from '../harness.ts';
+
+const REALM = 'TEST.LOCAL';
+const OTHER_REALM = 'OTHER.LOCAL';
+const run = promisify(execFile);
+
+export class KerberosRealm {
+  readonly #directory: string;
+
+  private constructor(directory: string) {
+    this.#directory = directory;
+  }
+
+  /** Starts a realm that ends with the test. Returns undefined if the test is skipped. */
+  static async start(t: TestContext): Promise<KerberosRealm | undefined> {
+    if ((await requireForeign(t, 'kerberos')) === undefined) return undefined;
+    const realm = new KerberosRealm(await scratchDirectory(t));
+    const port = await freePort();
+    await realm.#configure(port);
+    for (const name of [REALM, OTHER_REALM]) {
+      await realm.#run('kdb5_util', 'create', '-s', '-P', 'master', '-r', name);
+      // Both realms know the key that tickets of one for the other are encrypted with.
+      await realm.#administer(name, `addprinc -pw trust krbtgt/${REALM}@${OTHER_REALM}`);
+    }
+    for (const principal of ['kafka/localhost', 'alice', `bob@${OTHER_REALM}`]) await realm.#addPrincipal(principal);
+    const centre = spawn('/usr/sbin/krb5kdc', ['-n', '-r', REALM, '-r', OTHER_REALM], {
+      env: realm.environment,
+      stdio: 'ignore',
+    });
+    t.after(() => centre.kill('SIGKILL'));
+    for (let i = 0; i < 100 && !(await accepts(port)); i++) await sleep(50);
+    return realm;
+  }
+
+  /** The environment of programs that use MIT Kerberos. */
+  get environment(): NodeJS.ProcessEnv {
+    const [config, profile] = [this.configFile, join(this.#directory, 'kdc.conf')];
+    return { ...process.env, KRB5_CONFIG: config, KRB5_KDC_PROFILE: profile };
+  }
+
+  get configFile(): string {
+    return join(this.#directory, 'krb5.conf');
+  }
+
+  /** Returns the path of the keytab of `kafka/localhost`, `alice` or `bob@OTHER.LOCAL`. */
+  keytab(principal: string): string {
+    return join(this.#directory, `${principal.replace('/', '-')}.keytab`);
+  }
+
+  /** Returns a JAAS login module. */
+  loginModule(principal: string): string {
+    const options = `useKeyTab=true storeKey=true keyTab="${this.keytab(principal)}" principal="${qualified(principal)}"`;
+    return `com.sun.security.auth.module.Krb5LoginModule required ${options};`;
+  }
+
+  async #configure(port: number): Promise<void> {
+    await writeFile(
+      this.configFile,
+      `[libdefaults]
+ default_realm = ${REALM}
+ dns_lookup_kdc = false
+ dns_canonicalize_hostname = false
+ rdns = false
+ udp_preference_limit = 1
+[realms]
+ ${REALM} = {
+  kdc = 127.0.0.1:${port}
+ }
+ ${OTHER_REALM} = {
+  kdc = 127.0.0.1:${port}
+ }
+[domain_realm]
+ localhost = ${REALM}
+`,
+    );
+    const databases = [REALM, OTHER_REALM].map(
+      (name) => ` ${name} = {
+  database_name = ${this.#directory}/${name}
+  key_stash_file = ${this.#directory}/${name}.stash
+ }`,
+    );
+    await writeFile(
+      join(this.#directory, 'kdc.conf'),
+      `[kdcdefaults]
+ kdc_listen = 127.0.0.1:${port}
+ kdc_tcp_listen = 127.0.0.1:${port}
+[realms]
+${databases.join('\n')}
+`,
+    );
+  }
+
+  async #addPrincipal(name: string): Promise<void> {
+    const principal = qualified(name);
+    const realm = principal.slice(principal.indexOf('@') + 1);
+    await this.#administer(realm, `addprinc -randkey ${principal}`);
+    await this.#administer(realm, `ktadd -k ${this.keytab(name)} ${principal}`);
+  }
+
+  async #administer(realm: string, query: string): Promise<void> {
+    await this.#run('kadmin.local', '-r', realm, '-q', query);
+  }
+
+  async #run(program: string, ...args: readonly string[]): Promise<void> {
+    await run(`/usr/sbin/${program}`, args, { env: this.environment });
+  }
+}
+
+function qualified(principal: string): string {
+  return principal.includes('@') ? principal : `${principal}@${REALM}`;
+}
+
+async function accepts(port: number): Promise<boolean> {
+  const socket = connect(port, '127.0.0.1');
+  try {
+    await once(socket, 'connect');
+    return true;
+  } catch {
+    return false;
+  } finally {
+    socket.destroy();
+  }
+}

@@ -1,0 +1,50 @@
+/**
+ * Reads a Skarab node's readiness and the time for which its event loop was blocked.
+ */
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Distribution, skarab } from '../../harness/raw-client/brokers.ts';
+import { wrapped } from './limits.ts';
+
+const POLL_MS = 100;
+/** Higher if other tests run at the same time. */
+const MAX_BLOCKED_MS = process.env['SKARAB_TESTS_SHARE_PROCESSORS'] === '1' ? 200 : 50;
+
+export class NodeMetrics {
+  readonly #port: number;
+
+  /** `port` is the one of the node's metrics. */
+  constructor(port: number) {
+    this.#port = port;
+  }
+
+  /** Returns a distribution whose nodes serve metrics at the port. Its scripts are written to `directory`. */
+  distribution(directory: string): Distribution {
+    return wrapped(skarab, directory, `export SKARAB_METRICS_ADDR=127.0.0.1:${this.#port}`);
+  }
+
+  async untilReady(): Promise<void> {
+    while ((await this.#get('readyz')).status !== 200) await sleep(POLL_MS);
+  }
+
+  /** Returns the longest time for which the event loop was blocked since the last call. */
+  async maxBlockedMs(): Promise<number> {
+    const text = await (await this.#get('metrics')).text();
+    const [, seconds] = /^skarab_event_loop_held_max_seconds (\S+)$/m.exec(text) ?? [];
+    assert(seconds !== undefined, text);
+    return Math.round(Number(seconds) * 1000);
+  }
+
+  #get(path: string): Promise<Response> {
+    return fetch(`http://127.0.0.1:${this.#port}/${path}`);
+  }
+}
+
+/** Asserts that no node's event loop was blocked for too long during an action. */
+export function assertNotBlocked(what: string, blockedMs: readonly number[]): void {
+  const longest = Math.max(...blockedMs);
+  assert(
+    longest <= MAX_BLOCKED_MS,
+    `${what}: an event loop was blocked for ${longest} ms; the limit is ${MAX_BLOCKED_MS} ms`,
+  );
+}

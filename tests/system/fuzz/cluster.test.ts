@@ -1,0 +1,54 @@
+/**
+ * A short run of `npm run fuzz -- --cluster` for CI: one minute against one node and one minute against three.
+ */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { ApiKey } from '@skarab/protocol';
+import { skarab } from '../../harness/raw-client/brokers.ts';
+import { generateRounds, runCampaign } from './campaign.ts';
+import { generateLargest, singly } from './largest-requests.ts';
+
+/** Fixed, so that a failure is due to a change in the code. `npm run fuzz` uses a new seed each time. */
+const SEED = Number(process.env['SEED'] ?? 1);
+const DURATION_MS = 50_000;
+/** APIs whose largest requests have blocked the event loop for a second or more. `--largest` tests all. */
+const ONCE_BLOCKING = [
+  ...[ApiKey.LIST_GROUPS, ApiKey.DESCRIBE_GROUPS, ApiKey.DELETE_RECORDS],
+  ...[ApiKey.ALTER_CONFIGS, ApiKey.ALTER_USER_SCRAM_CREDENTIALS],
+];
+
+for (const nodes of [1, 3]) {
+  test(`invalid requests do not affect other clients; nodes: ${nodes}`, { timeout: 120_000 }, async (t) => {
+    t.diagnostic(`SEED=${SEED}; npm run fuzz -- --cluster --nodes ${nodes} --seed ${SEED}`);
+    const options = { distribution: skarab, nodes, maxWaitMs: 10_000, maxResidentMiB: 1500, width: 4 };
+    const endMs = performance.now() + DURATION_MS;
+    const { findings, tally, acknowledged } = await runCampaign(options, generateRounds(SEED, nodes), endMs);
+    assert.deepEqual(
+      findings.map(({ what }) => what),
+      [],
+    );
+    assert(tally.responded > 1000 && acknowledged > 100, JSON.stringify({ ...tally, acknowledged }));
+  });
+}
+
+test('the largest requests do not block the event loop', { timeout: 240_000 }, async () => {
+  const options = {
+    distribution: skarab,
+    nodes: 1,
+    maxWaitMs: 10_000,
+    maxResidentMiB: 1500,
+    width: 1,
+    keepsRequests: false,
+  };
+  const endMs = performance.now() + 200_000;
+  const { findings, tally } = await runCampaign(
+    options,
+    singly(generateLargest(SEED, ONCE_BLOCKING, [undefined])),
+    endMs,
+  );
+  assert.deepEqual(
+    findings.map(({ what }) => what),
+    [],
+  );
+  assert(tally.sent > ONCE_BLOCKING.length);
+});
