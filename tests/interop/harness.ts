@@ -79,8 +79,6 @@ export interface ForeignSoftware {
   readonly opa: string;
   /** The class path of Open Policy Agent's plugin for JVM Kafka. */
   readonly opaPlugin: string;
-  /** The `node_modules` with the tracing libraries. */
-  readonly tracers: string;
   /** The `node_modules` with the clients of schema registries. */
   readonly registries: string;
   readonly grpcurl: string;
@@ -92,7 +90,7 @@ export interface ForeignSoftware {
 
 let installation: Promise<{ cache: string; missing: readonly string[] }> | undefined;
 
-/** Installs third-party software if necessary. If that fails, skips the test and returns undefined. Errors: rejects instead if CI=true. */
+/** Returns third-party software. If it is not installed, skips the test and returns undefined. Errors: rejects instead if CI=true. */
 export async function requireForeign(
   t: SkippableTest,
   what:
@@ -102,14 +100,13 @@ export async function requireForeign(
     | 'python'
     | 'go'
     | 'prometheus'
-    | 'tracers'
     | 'registries'
     | 'rpc'
     | 'chromium'
     | 'zsh'
     | 'fish',
 ): Promise<ForeignSoftware | undefined> {
-  installation ??= install();
+  installation ??= findInstallation();
   const { cache, missing } = await installation;
   if (!missing.includes(what)) {
     return {
@@ -117,20 +114,20 @@ export async function requireForeign(
       python: join(cache, 'python', 'bin', 'python'),
       opa: join(cache, 'opa', 'bin', 'opa'),
       opaPlugin: join(cache, 'opa', 'plugin', '*'),
-      tracers: join(cache, 'tracers', 'node_modules'),
       registries: join(cache, 'registries', 'node_modules'),
       grpcurl: join(cache, 'grpcurl', 'bin', 'grpcurl'),
       rpc: join(cache, 'rpc'),
       go: (program) => join(cache, 'go', program),
     };
   }
-  if (process.env['CI'] === 'true') throw new Error(`tests/interop/install could not install ${what}`);
-  t.skip(`tests/interop/install could not install ${what}`);
+  const message = `${what} is not installed, or its installation is out of date. Run: npm run test:install`;
+  if (process.env['CI'] === 'true') throw new Error(message);
+  t.skip(message);
   return undefined;
 }
 
-async function install(): Promise<{ cache: string; missing: readonly string[] }> {
-  const { stdout, stderr } = await promisify(execFile)(join(root, 'foreign', 'install'), { timeout: 600_000 });
-  const missing = /could not install: (.*)/.exec(stderr)?.[1]?.split(' ') ?? [];
+async function findInstallation(): Promise<{ cache: string; missing: readonly string[] }> {
+  const { stdout, stderr } = await promisify(execFile)(join(root, 'tests/interop/install'), ['--check']);
+  const missing = /not installed: (.*)/.exec(stderr)?.[1]?.split(' ') ?? [];
   return { cache: stdout.trim(), missing };
 }

@@ -47,7 +47,7 @@ test('a valid workspace has no findings', () => {
       'packages/log/src/host/disk.ts':
         "import { open } from 'node:fs/promises';\nexport const c = async () => await open('x');\n",
       'packages/log/src/core/log.test.ts':
-        "import { requireKafkaJvm } from '../../../../tools/kafka-jvm/jvm.ts';\nimport 'kafkajs';\n",
+        "import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';\nimport 'kafkajs';\n",
       'tests/harness/kafka-jvm/jvm.ts': "import { a } from '@skarab/base';\n",
     },
     { log: needs('@skarab/base') },

@@ -42,7 +42,7 @@ export const checkPackages: Rule = (workspace) => {
   });
 };
 
-/** Relative imports stay inside their package, except that tests may import from tools/. */
+/** Relative imports stay inside their package, except that tests may import from tests/ and tools/. */
 export const checkRelativeImports: Rule = (workspace) =>
   typeScriptFiles(workspace, true).flatMap((file) => {
     const own = packageDirectoryOf(file.path);
@@ -52,7 +52,7 @@ export const checkRelativeImports: Rule = (workspace) =>
       const there = packageDirectoryOf(target);
       if (there !== own && there !== undefined)
         return [error(`${file.path}:${line}`, `reaches into packages/${there} by a relative path`)];
-      if (own === undefined || there === own || (isTest(file.path) && target.startsWith('tools/'))) return [];
+      if (own === undefined || there === own || (isTest(file.path) && /^(tests|tools)\//.test(target))) return [];
       return [error(`${file.path}:${line}`, `relative import leaves the package: ${specifier}`)];
     });
   });

@@ -1,118 +1,104 @@
 /**
- * `npm test`: runs the repository's tests with node:test, two files at a time, each in its own process.
- *
- * Usage: node tools/test/main.ts [--quick] [--name REGEX] [--list] [PATH…]
- *   PATH…    run only test files whose path, relative to the root, contains one of these
- *   --quick  skip tests that need a JVM or foreign software
- *   --name   run only tests whose name matches
- *   --list   print the files instead of running them
+ * `npm test`: runs a tier of tests with node:test. Each file has its own process, and as many run at a time as there are cores.
  *
  * The summary is printed last, after the details of failures. Exits with code 1 if a test failed or no file matched.
  */
-import { globSync } from 'node:fs';
-import { dirname, join, resolve } from 'node:path';
+import { availableParallelism } from 'node:os';
+import { join, relative, resolve } from 'node:path';
 import { run } from 'node:test';
 import { spec } from 'node:test/reporters';
-import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
+import { affectedTests, changedFiles, readDependencies } from './changes.ts';
+import { longestFirst, readDurations, saveDurations, slowestLines } from './durations.ts';
+import { selectFiles, TIERS, testFiles } from './tiers.ts';
 
-const TEST_TIMEOUT_MS = 120_000;
-const FILE_TIMEOUT_MS = 900_000;
-const CONCURRENCY = 2;
+const USAGE = `Usage: npm test -- [OPTION…] [PATH…]
+  PATH…          runs only the files whose path contains one of these
+  --tier TIER    ${TIERS.join(', ')}; the default is quick
+  --name REGEX   runs only the tests whose name matches
+  --changed      runs only the files that uncommitted changes can affect
+  --watch        runs a file again when it or one of its imports changes
+  --coverage     prints which lines of the packages have run
+  --list         prints the files instead of running them`;
 
-const patterns = [
-  'packages/*/src/**/*.test.ts',
-  'packages/*/test/**/*.test.ts',
-  'tools/**/*.test.ts',
-  'tests/interop/**/*.test.ts',
-  'tests/system/durability/**/*.test.ts',
-  'tests/system/fuzz/**/*.test.ts',
-  'examples/**/*.test.ts',
-];
+/** These only end a test that hangs. They are far above what a test takes on an overloaded machine. */
+const TEST_TIMEOUT_MS = 600_000;
+const FILE_TIMEOUT_MS = 1_800_000;
+const SLOWEST_FILES = 10;
 
-export interface Selection {
-  readonly quick: boolean;
-  /** Parts of paths relative to the root; all files match if this is empty. */
-  readonly filters: readonly string[];
-}
+const root = resolve(import.meta.dirname, '../..');
+const durationsFile = join(root, 'node_modules/.cache/test-durations.json');
 
-/** Returns the selected test files, quick ones first so that their failures show early. */
-export function selectFiles(root: string, { quick, filters }: Selection): string[] {
-  const isSlow = (path: string): boolean => path.endsWith('.jvm.test.ts') || /^(foreign|durability|fuzz)\//.test(path);
-  const wanted = filters.map((filter) => filter.replace(/^\.\//, '').replace(/\/$/, ''));
-  const all = globSync(patterns, { cwd: root, exclude: ['**/node_modules/**'] }).map((path) =>
-    path.replaceAll('\\', '/'),
-  );
-  return all
-    .filter((path) => !(quick && isSlow(path)) && (wanted.length === 0 || wanted.some((part) => path.includes(part))))
-    .sort((a, b) => Number(isSlow(a)) - Number(isSlow(b)) || (a < b ? -1 : 1));
-}
-
-interface Counts {
-  readonly tests: number;
-  readonly suites: number;
-  readonly passed: number;
-  readonly failed: number;
-  readonly cancelled: number;
-  readonly skipped: number;
-  readonly todo: number;
-}
-
-/** Returns the summary lines that node:test's reporter prints after a successful run. */
-function summaryLines(counts: Counts, durationMs: number): string {
-  const { tests, suites, passed, failed, cancelled, skipped, todo } = counts;
-  const rows = { tests, suites, pass: passed, fail: failed, cancelled, skipped, todo, duration_ms: durationMs };
-  return Object.entries(rows)
-    .map(([name, value]) => `ℹ ${name} ${value}\n`)
-    .join('');
-}
+const { values: options, positionals: filters } = parseArgs({
+  options: {
+    tier: { type: 'string', default: 'quick' },
+    name: { type: 'string' },
+    changed: { type: 'boolean', default: false },
+    watch: { type: 'boolean', default: false },
+    coverage: { type: 'boolean', default: false },
+    list: { type: 'boolean', default: false },
+    help: { type: 'boolean', default: false },
+  },
+  allowPositionals: true,
+});
 
 async function main(): Promise<void> {
-  const { values, positionals } = parseArgs({
-    options: { quick: { type: 'boolean' }, list: { type: 'boolean' }, name: { type: 'string' } },
-    allowPositionals: true,
-  });
-  const root = resolve(dirname(fileURLToPath(import.meta.url)), '../..');
-  const files = selectFiles(root, { quick: values.quick === true, filters: positionals });
-  if (values.list === true || files.length === 0) {
-    for (const file of files) console.log(file);
-    if (files.length === 0) {
-      console.error('no test file matches');
-      process.exitCode = 1;
-    }
-    return;
-  }
-  await runFiles(root, files, values.name);
+  const tier = TIERS.find((name) => name === options.tier);
+  if (options.help) return console.log(USAGE);
+  if (tier === undefined) return fail(USAGE);
+  let files = selectFiles(testFiles(root), tier, filters);
+  if (files.length === 0) return fail('No test file matches.');
+  if (options.changed) files = affectedTests(files, changedFiles(root, 'HEAD'), readDependencies(root));
+  if (files.length === 0) return console.log('No change affects a test.');
+  if (options.list) return console.log(files.join('\n'));
+  // Tests of the tier `long` measure time, and need the machine for themselves.
+  await runFiles(files, tier === 'long' ? 1 : availableParallelism());
 }
 
-/** Makes test processes and their nodes overwrite released request buffers, so that a read after the release fails. */
-process.env['SKARAB_OVERWRITE_RELEASED'] ??= '1';
+function fail(message: string): void {
+  console.error(message);
+  process.exitCode = 1;
+}
 
-async function runFiles(root: string, files: readonly string[], name: string | undefined): Promise<void> {
+async function runFiles(files: readonly string[], concurrency: number): Promise<void> {
+  // Test processes and their nodes overwrite released request buffers, so that a read after the release fails.
+  process.env['SKARAB_OVERWRITE_RELEASED'] ??= '1';
   // Tests that measure time allow for the others.
-  if (files.length > 1) process.env['SKARAB_TESTS_SHARE_PROCESSORS'] = '1';
-  // Saves each process up to a second of stripping types and compiling.
-  process.env['NODE_COMPILE_CACHE'] ??= join(root, 'node_modules/.cache/compiled-tests');
-  let closing: { counts: Counts; durationMs: number } | undefined;
-  let failures = 0;
+  if (files.length > 1 && concurrency > 1) process.env['SKARAB_TESTS_SHARE_PROCESSORS'] = '1';
+  // Saves each process up to a second of stripping types and compiling. Code from this cache has no exact coverage.
+  if (!options.coverage) process.env['NODE_COMPILE_CACHE'] ??= join(root, 'node_modules/.cache/compiled-tests');
   const events = run({
     cwd: root,
-    files: files.map((file) => join(root, file)),
-    concurrency: CONCURRENCY,
+    files: longestFirst(files, readDurations(durationsFile)).map((file) => join(root, file)),
+    concurrency,
+    watch: options.watch,
+    coverage: options.coverage,
+    coverageIncludeGlobs: ['packages/*/src/**'],
+    coverageExcludeGlobs: ['**/*.test.ts', '**/generated/**'],
     timeout: FILE_TIMEOUT_MS,
     execArgv: [`--test-timeout=${TEST_TIMEOUT_MS}`],
-    ...(name === undefined ? {} : { testNamePatterns: new RegExp(name) }),
+    ...(options.name === undefined ? {} : { testNamePatterns: new RegExp(options.name) }),
   });
+  const durations: Record<string, number> = {};
+  let summary: string[] = [];
   events.on('test:fail', ({ todo }) => {
-    if (todo === undefined || todo === false) failures++;
+    if (todo === undefined || todo === false) process.exitCode = 1;
   });
   events.on('test:summary', ({ file, counts, duration_ms: durationMs }) => {
-    if (file === undefined) closing = { counts: counts as unknown as Counts, durationMs };
+    if (file === undefined) summary = summaryLines(counts as unknown as Record<string, number>, durationMs);
+    else durations[relative(root, file).replaceAll('\\', '/')] = Math.round(durationMs);
   });
   for await (const text of events.compose(spec)) process.stdout.write(text as string);
-  if (failures === 0) return;
-  process.exitCode = 1;
-  if (closing !== undefined) process.stdout.write(`\n${summaryLines(closing.counts, closing.durationMs)}`);
+  if (options.name === undefined) saveDurations(durationsFile, durations);
+  if (files.length === 1 && process.exitCode !== 1) return;
+  console.log(['', 'Slowest files:', ...slowestLines(durations, SLOWEST_FILES), '', ...summary].join('\n'));
 }
 
-if (import.meta.main) await main();
+/** Returns the summary as node:test's reporter prints it. The reporter puts its own before the details of failures, where it is hard to find. */
+function summaryLines(counts: Readonly<Record<string, number>>, durationMs: number): string[] {
+  const { tests, suites, passed, failed, cancelled, skipped, todo } = counts;
+  const rows = { tests, suites, pass: passed, fail: failed, cancelled, skipped, todo, duration_ms: durationMs };
+  return Object.entries(rows).map(([name, value]) => `ℹ ${name} ${value}`);
+}
+
+await main();

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { apis } from '@skarab/protocol';
-import { accessRules } from '../../../tools/api-access/access-rules.ts';
 import { skarab, startBroker } from '../../../tests/harness/raw-client/brokers.ts';
+import { accessRules } from '../../../tools/api-access/access-rules.ts';
 import { authorizationProperties, authorizationScript } from './authorization/authorization-script.ts';
 import { expectAsJvm, transcribe } from './transcript/script.ts';
 

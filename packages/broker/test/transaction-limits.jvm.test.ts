@@ -17,7 +17,13 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
-import { connectTo, type Distribution, skarab, startBroker, waitForTopics } from '../../../tests/harness/raw-client/brokers.ts';
+import {
+  connectTo,
+  type Distribution,
+  skarab,
+  startBroker,
+  waitForTopics,
+} from '../../../tests/harness/raw-client/brokers.ts';
 import type { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
 import { fetch } from './scripts/messages.ts';
 import { end, init, type Producer, write } from './scripts/transaction-messages.ts';

@@ -13,7 +13,12 @@ import { Kafka } from '@skarab/client';
 import { ApiKey, type GetTelemetrySubscriptionsResponse, newGetTelemetrySubscriptionsRequest } from '@skarab/protocol';
 import { eventually } from '../../../tests/harness/client-tests/any-broker.ts';
 import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
-import { type BrokerProcess, scratchDirectory, skarab, startBroker } from '../../../tests/harness/raw-client/brokers.ts';
+import {
+  type BrokerProcess,
+  scratchDirectory,
+  skarab,
+  startBroker,
+} from '../../../tests/harness/raw-client/brokers.ts';
 import { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
 
 const JAVA_FILE = fileURLToPath(new URL('java/PushedMetrics.java', import.meta.url));

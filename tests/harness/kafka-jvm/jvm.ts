@@ -1,7 +1,7 @@
 /**
  * Runs JVM Kafka 4.3.1 for tests and tools: its scripts, its broker, and Java programs compiled against it.
  *
- * The script `kafka-jvm` installs it. If it cannot be installed, a `*.jvm.test.ts` is skipped, or fails if CI=true.
+ * The script `kafka-jvm` installs it. Without it, a `*.jvm.test.ts` is skipped, or fails if CI=true.
  */
 import { execFile } from 'node:child_process';
 import { createHash } from 'node:crypto';
@@ -106,9 +106,9 @@ export class KafkaJvm {
 
 let installation: Promise<KafkaJvm | string> | undefined;
 
-/** Returns JVM Kafka, installing it if necessary. If that fails, skips the test and returns undefined. Errors: rejects instead if CI=true. */
+/** Returns JVM Kafka. If it is not installed, skips the test and returns undefined. Errors: rejects instead if CI=true. */
 export async function requireKafkaJvm(t?: SkippableTest): Promise<KafkaJvm | undefined> {
-  installation ??= install();
+  installation ??= findInstallation();
   const found = await installation;
   if (typeof found !== 'string') return found;
   if (process.env['CI'] === 'true') throw new Error(found);
@@ -116,14 +116,14 @@ export async function requireKafkaJvm(t?: SkippableTest): Promise<KafkaJvm | und
   return undefined;
 }
 
-/** Returns JVM Kafka or, if it cannot be installed, the reason. */
-async function install(): Promise<KafkaJvm | string> {
+/** Returns JVM Kafka or, if it is not installed, what to do. */
+async function findInstallation(): Promise<KafkaJvm | string> {
   try {
-    const { stdout } = await run(script, ['classpath'], { timeout: 600_000 });
+    await run(script, ['installed']);
+    const { stdout } = await run(script, ['classpath']);
     const home = (await run(script, ['home'])).stdout.trim();
     return new KafkaJvm(home, stdout.trim());
-  } catch (error) {
-    const { stderr, message } = error as { stderr?: string; message: string };
-    return `cannot install JVM Kafka: ${stderr?.trim() || message}`;
+  } catch {
+    return 'JVM Kafka is not installed, or its installation is out of date. Run: npm run test:install';
   }
 }

@@ -10,9 +10,9 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@skarab/base';
 import { Kafka, text } from '@skarab/client';
-import { ProgramProcess } from '../../interop/program-process.ts';
 import { freePorts } from '../../harness/kafka-jvm/jvm.ts';
 import { startBroker } from '../../harness/raw-client/brokers.ts';
+import { ProgramProcess } from '../../interop/program-process.ts';
 import { brokerUnderTest } from './broker-under-test.ts';
 
 const KILLS = Number(process.env['KILLS'] ?? 4);

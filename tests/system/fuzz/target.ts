@@ -5,9 +5,9 @@ import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs'
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { wrapped } from '../durability/limits.ts';
 import { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import type { Distribution } from '../../harness/kafka-jvm/jvm.ts';
+import { wrapped } from '../durability/limits.ts';
 import type { Ports } from './request-sender.ts';
 
 /** Log lines that no request may cause. */

@@ -25,14 +25,14 @@ import {
   newMetadataRequestTopic,
 } from '@skarab/protocol';
 import { CLUSTER_NAME } from '@skarab/security';
+import { waitForTopics } from '../../../../tests/harness/raw-client/brokers.ts';
+import { ConnectionClosed } from '../../../../tests/harness/raw-client/raw-client.ts';
 import {
   type AccessRule,
   type Acl,
   accessRules,
   type ListenerKind,
 } from '../../../../tools/api-access/access-rules.ts';
-import { waitForTopics } from '../../../../tests/harness/raw-client/brokers.ts';
-import { ConnectionClosed } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { TOKEN_SECRET } from '../scripts/tokens.ts';
 import type { Recorder } from '../transcript/recorder.ts';
 import type { Script, Target } from '../transcript/script.ts';

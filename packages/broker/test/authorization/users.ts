@@ -5,8 +5,8 @@ import {
   newSaslHandshakeRequest,
   type SaslAuthenticateResponse,
 } from '@skarab/protocol';
-import type { ListenerKind } from '../../../../tools/api-access/access-rules.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
+import type { ListenerKind } from '../../../../tools/api-access/access-rules.ts';
 import type { Target } from '../transcript/script.ts';
 
 /** The password of all users. */

@@ -3,8 +3,8 @@
  */
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { requireForeign } from '../../../interop/harness.ts';
 import { requireKafkaJvm } from '../../../harness/kafka-jvm/jvm.ts';
+import { requireForeign } from '../../../interop/harness.ts';
 import { programClient } from './program-client.ts';
 import { rawClient } from './raw-client.ts';
 import type { Client } from './writer.ts';

@@ -6,7 +6,7 @@ import { stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { startBroker } from '@skarab/testing';
-import { runProgram, scratchDirectory } from '../harness.ts';
+import { runProgram, scratchDirectory } from '../../interop/harness.ts';
 import { createProject, nodePackage, type Tarballs } from './packed-packages.ts';
 
 const PRODUCES = `

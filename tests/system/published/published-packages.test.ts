@@ -8,7 +8,7 @@ import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { freePort } from '../../harness/kafka-jvm/program.ts';
-import { runProgram, scratchDirectory } from '../harness.ts';
+import { runProgram, scratchDirectory } from '../../interop/harness.ts';
 import { testClientPackage } from './client-package.ts';
 import { testCompiledCode } from './compiled-code.ts';
 import { testKafkajs } from './kafkajs.ts';

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { runProgram, scratchDirectory } from '../harness.ts';
+import { runProgram, scratchDirectory } from '../../interop/harness.ts';
 import { install, root, type Tarballs } from './packed-packages.ts';
 
 /** What the test runner of each recipe prints. */

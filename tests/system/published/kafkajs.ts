@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { requireForeign, runProgram } from '../harness.ts';
+import { runProgram } from '../../interop/harness.ts';
 import { createProject, type Tarballs } from './packed-packages.ts';
 
 const DEPENDENCIES: Tarballs = {
@@ -165,6 +165,7 @@ const FILES = `
   });`;
 
 /** What each program prints. */
+const TRACERS = { 'dd-trace': '5.138.0', newrelic: '13.20.0' };
 const EXPECTED: Readonly<Record<string, unknown>> = {
   'nest.cjs': ['6', ['send sum', 'process sum', 'send sum.reply', 'process sum.reply']],
   'registry.cjs': { amount: 3 },
@@ -178,15 +179,14 @@ const EXPECTED: Readonly<Record<string, unknown>> = {
 
 export async function testKafkajs(t: TestContext, tarballs: Tarballs): Promise<void> {
   await t.test('programs that expect kafkajs work with the adapter under that name', async (t) => {
-    const software = await requireForeign(t, 'tracers');
-    if (software === undefined) return;
+    const tracers = await createProject(t, TRACERS, { '.npmrc': 'omit=optional' });
     const own = { kafkajs: tarballs['@skarab/kafkajs']!, '@skarab/testing': tarballs['@skarab/testing']! };
     const files = {
       ...{ 'nest.cjs': NEST, 'registry.cjs': REGISTRY, 'files.cjs': FILES },
       ...{ 'datadog.cjs': DATADOG, 'new-relic.cjs': NEW_RELIC },
     };
     const project = await createProject(t, { ...DEPENDENCIES, ...own }, files);
-    const options = { timeoutMs: 60_000, env: { NODE_PATH: software.tracers } };
+    const options = { timeoutMs: 60_000, env: { NODE_PATH: join(tracers, 'node_modules') } };
     for (const [file, expected] of Object.entries(EXPECTED)) {
       const { code, stdout, stderr } = await runProgram(process.execPath, [join(project, file)], options);
       assert.equal(code, 0, stderr);

@@ -3,12 +3,11 @@
  */
 import assert from 'node:assert/strict';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
-import { basename, dirname, join } from 'node:path';
+import { basename, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { fileURLToPath } from 'node:url';
-import { runProgram, scratchDirectory } from '../harness.ts';
+import { runProgram, scratchDirectory } from '../../interop/harness.ts';
 
-export const root = join(dirname(fileURLToPath(import.meta.url)), '..', '..');
+export const root = join(import.meta.dirname, '../../..');
 const TIMEOUT_MS = 240_000;
 
 /** The npm package that contains the Node binary for this machine. */

@@ -3,9 +3,9 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { skarab } from '../../../harness/raw-client/brokers.ts';
-import { runChaos } from './chaos.ts';
-import { CLIENT_NAMES, findClients } from './clients.ts';
+import { skarab } from '../../harness/raw-client/brokers.ts';
+import { runChaos } from '../../system/durability/chaos/chaos.ts';
+import { CLIENT_NAMES, findClients } from '../../system/durability/chaos/clients.ts';
 
 const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 

@@ -3,7 +3,7 @@
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { runProgram } from '../harness.ts';
+import { runProgram } from '../../interop/harness.ts';
 import { createProject } from './packed-packages.ts';
 
 const FILES = 20;

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { runProgram, scratchDirectory } from '../harness.ts';
+import { runProgram, scratchDirectory } from '../../interop/harness.ts';
 import { install, nodePackage, root } from './packed-packages.ts';
 
 /** By the name of their package in the project. @platformatic/kafka needs 22.22. */
@@ -35,7 +35,7 @@ const RUNNERS: readonly Runner[] = [
 /** `tarball` contains `@skarab/testing`. */
 export async function testRunners(t: TestContext, tarball: string): Promise<void> {
   const project = join(await scratchDirectory(t), 'runners');
-  await cp(join(root, 'tests/interop/published/runners'), project, { recursive: true });
+  await cp(join(root, 'tests/system/published/runners'), project, { recursive: true });
   const nodes = Object.entries(NODE_VERSIONS).map(([name, version]) => [name, `npm:${nodePackage}@${version}`]);
   await install(project, { '@skarab/testing': tarball, ...Object.fromEntries(nodes) });
   for (const [name, version] of Object.entries(NODE_VERSIONS)) {

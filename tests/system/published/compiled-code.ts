@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { runProgram } from '../harness.ts';
+import { runProgram } from '../../interop/harness.ts';
 import { createProject } from './packed-packages.ts';
 
 const PROGRAM = `
