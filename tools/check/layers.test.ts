@@ -89,7 +89,7 @@ test('relative imports out of a package are errors', () => {
     'packages/base/src/index.ts': "import '../../log/src/index.ts';\nimport '../../../tools/x.ts';\n",
     'packages/base/src/a.test.ts': "import '../../../tools/x.ts';\n",
     'packages/log/src/index.ts': '',
-    'tests/interop/a.test.ts': "import '../packages/log/src/index.ts';\n",
+    'tests/interop/a.test.ts': "import '../../packages/log/src/index.ts';\n",
     'tools/x.ts': '',
   });
   assert.deepEqual(findingLines(workspace), [

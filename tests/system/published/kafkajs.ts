@@ -164,8 +164,9 @@ const FILES = `
     console.log(JSON.stringify([Kafka === require('kafkajs/src'), KafkaJSProtocolError.prototype instanceof KafkaJSError]));
   });`;
 
-/** What each program prints. */
 const TRACERS = { 'dd-trace': '5.138.0', newrelic: '13.20.0' };
+
+/** What each program prints. */
 const EXPECTED: Readonly<Record<string, unknown>> = {
   'nest.cjs': ['6', ['send sum', 'process sum', 'send sum.reply', 'process sum.reply']],
   'registry.cjs': { amount: 3 },
