@@ -1,9 +1,13 @@
 /** Returns the candidate closest to a misspelled word, or undefined if none is close. */
-export function nearest(word: string, candidates: readonly string[]): string | undefined {
+export function nearest(
+  word: string,
+  candidates: readonly string[],
+  maxEdits = Math.max(2, Math.floor(word.length / 3)),
+): string | undefined {
   const ranked = candidates.map((candidate) => ({ candidate, distance: editDistance(word, candidate) }));
   ranked.sort((a, b) => a.distance - b.distance);
   const best = ranked[0];
-  return best !== undefined && best.distance <= Math.max(2, Math.floor(word.length / 3)) ? best.candidate : undefined;
+  return best !== undefined && best.distance <= maxEdits ? best.candidate : undefined;
 }
 
 /** Returns the Levenshtein distance. */

@@ -17,6 +17,8 @@ export type ConfigProviderFactory = (
   parameters: ReadonlyMap<string, string>,
 ) => ConfigProvider | undefined;
 
+/** Shorter parts of a value occur in any text. */
+const MIN_QUOTED_LENGTH = 3;
 const variablePattern = /\$\{([^}]*?):(?:([^}]*?):)?([^}]*?)\}/g;
 
 /** Returns the properties with all variables replaced. Errors: `ConfigError` for an unknown provider class. */
@@ -31,18 +33,62 @@ export function resolveConfigVariables(
   return new Map([...properties].map(([name, value]) => [name, value.replace(variablePattern, replace)]));
 }
 
+/**
+ * Calls `use` with the resolved properties. Errors: those of `resolveConfigVariables` and of `use`, but never with a text that quotes what a provider
+ * has returned.
+ */
+export function withResolvedVariables<Result>(
+  properties: ReadonlyMap<string, string>,
+  providerFor: ConfigProviderFactory,
+  use: (resolved: ReadonlyMap<string, string>) => Result,
+): Result {
+  const resolved = resolveConfigVariables(properties, providerFor);
+  try {
+    return use(resolved);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    const quoted = [...resolved].find(
+      ([name, value]) => value !== properties.get(name) && (name === error.option || quotes(error.message, value)),
+    );
+    if (quoted === undefined) throw error;
+    const option = error.option || quoted[0];
+    const text = `Invalid value for configuration ${option}. The reason is hidden, because it could quote what a configuration provider has returned for ${quoted[0]}.`;
+    throw new ConfigError(option, null, text, text);
+  }
+}
+
+/** Parsers trim values, split them and change their case before they quote them. */
+function quotes(message: string, value: string): boolean {
+  const text = message.toLowerCase();
+  const parts = value.toLowerCase().split(/[\s,:;="'/]+/);
+  return parts.some((part) => part.length >= MIN_QUOTED_LENGTH && text.includes(part));
+}
+
+export interface ProviderDefinition {
+  readonly name: string;
+  readonly className: string;
+  readonly parameters: ReadonlyMap<string, string>;
+}
+
+/** Returns the providers that the properties configure. */
+export function providerDefinitions(properties: ReadonlyMap<string, string>): ProviderDefinition[] {
+  return (properties.get('config.providers') ?? '').split(',').flatMap((name) => {
+    const className = properties.get(`config.providers.${name}.class`);
+    if (className === undefined) return [];
+    return [{ name, className, parameters: withoutPrefix(properties, `config.providers.${name}.param.`) }];
+  });
+}
+
 function configuredProviders(
   properties: ReadonlyMap<string, string>,
   providerFor: ConfigProviderFactory,
 ): Map<string, ConfigProvider> {
   const providers = new Map<string, ConfigProvider>();
-  for (const name of (properties.get('config.providers') ?? '').split(',')) {
-    const option = `config.providers.${name}.class`;
-    const className = properties.get(option);
-    if (className === undefined) continue;
-    const provider = providerFor(className, withoutPrefix(properties, `config.providers.${name}.param.`));
+  for (const { name, className, parameters } of providerDefinitions(properties)) {
+    const provider = providerFor(className, parameters);
     if (provider === undefined) {
-      throw new ConfigError(option, className, 'Could not load config provider class or one of its dependencies');
+      const reason = 'Could not load config provider class or one of its dependencies';
+      throw new ConfigError(`config.providers.${name}.class`, className, reason);
     }
     providers.set(name, provider);
   }

@@ -1,4 +1,4 @@
-// Brokers
+export { allowedProviders } from './allowed-providers.ts';
 export { BrokerConfig } from './broker/broker-config.ts';
 export { describeBroker, describeClusterDefaults } from './broker/describe-broker.ts';
 export { DynamicBrokerConfig } from './broker/dynamic-broker-config.ts';
@@ -8,6 +8,8 @@ export type { Listeners } from './broker/listeners.ts';
 export type { OpaAuthorizerSettings } from './broker/opa-authorizer-settings.ts';
 export { isBrokerConfig } from './broker/parsed-broker-config.ts';
 export { refusedReason } from './broker/refused-broker-configs.ts';
+// Brokers
+export { checkRestrictions } from './broker/restricting-configs.ts';
 export { validateBrokerResource } from './broker/validate-broker-resource.ts';
 // Groups and client metrics
 export {
@@ -22,7 +24,12 @@ export { defaultConfigText, isListConfig, isSensitiveConfig } from './config-res
 export { ConfigResourceType } from './config-resource-type.ts';
 export { formatValue } from './config-value.ts';
 // Files
-export { type ConfigProvider, type ConfigProviderFactory, resolveConfigVariables } from './config-variables.ts';
+export {
+  type ConfigProvider,
+  type ConfigProviderFactory,
+  resolveConfigVariables,
+  withResolvedVariables,
+} from './config-variables.ts';
 export { ConfigSource, type DescribedConfig, type DescribeOptions } from './described-config.ts';
 export type { BrokerConfigValues } from './generated/broker-configs.ts';
 export type { GroupConfigValues } from './generated/group-configs.ts';
@@ -32,6 +39,7 @@ export { type GroupConfig, resolveGroupConfig } from './group/group-config.ts';
 export { validateGroupConfigs } from './group/validate-group.ts';
 export { kafkaProviders } from './host/kafka-providers.ts';
 export { inHashSetOrder } from './java-hash-order.ts';
+export { misspelledName } from './misspelled-name.ts';
 export { formatProperties, parseProperties } from './properties.ts';
 export { brokerConfigDef, groupConfigDef, topicConfigDef } from './resource-defs.ts';
 export { parseSecurityConfigs, SECURITY_PROPERTIES } from './security-configs.ts';

@@ -15,7 +15,7 @@ import {
   systemClock,
   systemRandom,
 } from '@skarab/base';
-import { type BrokerConfig, type ConfigProviderFactory, DynamicBrokerConfig } from '@skarab/config';
+import { type BrokerConfig, type ConfigProviderFactory, checkRestrictions, DynamicBrokerConfig } from '@skarab/config';
 import { type Dialer, tcpDialer } from '@skarab/connections';
 import type { MetadataNode } from '@skarab/metadata';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
@@ -97,6 +97,7 @@ export class KafkaNode {
     const { config, storage = new DiskStorage(), dialer = tcpDialer, listen } = options;
     const { clock = systemClock, random = systemRandom } = options;
     const logger = LevelledLogger.over(options.logger);
+    checkRestrictions(config);
     const dynamicConfig = new DynamicBrokerConfig(config, options.configProviders);
     const tls = new NodeTls({ config: dynamicConfig, dialer, clock, logger });
     const environment: NodeEnvironment = {

@@ -13,12 +13,14 @@ const VALIDATOR = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerValid
 export function bearerTokens(configs: OAuthConfigs, clock: Clock, logger: Logger): BearerCheck {
   const handler = configs.get('sasl.server.callback.handler.class');
   if (handler === null) {
+    if (configs.get('sasl.oauthbearer.jwks.endpoint.url') !== null) {
+      const text = `sasl.oauthbearer.jwks.endpoint.url would have no effect, and tokens without a signature would be accepted. Set listener.name.LISTENER.oauthbearer.sasl.server.callback.handler.class=${VALIDATOR}`;
+      throw new ConfigError('sasl.server.callback.handler.class', null, text, text);
+    }
     logger.warn({}, 'OAUTHBEARER accepts tokens without a signature, so clients can log in with any name');
     return (token, onChecked) => onChecked(checkUnsecuredToken(token, configs.options, clock.nowMs()));
   }
   if (handler !== VALIDATOR)
     throw new ConfigError('sasl.server.callback.handler.class', handler, `only ${VALIDATOR} is supported`);
-  // Kafka's default validator for brokers is the only one that can be configured.
-  configs.get('sasl.oauthbearer.jwt.validator.class');
   return signedTokens(configs, clock, logger);
 }

@@ -5,13 +5,15 @@
  *     config.providers.file.class=org.apache.kafka.common.config.provider.FileConfigProvider
  *     config.providers.file.param.allowed.paths=/etc/secrets
  *
- * Source: EnvVarConfigProvider, FileConfigProvider, DirectoryConfigProvider (KIP-297, KIP-421, KIP-632, KIP-887, KIP-993). Kafka's
- * allowlist of providers (org.apache.kafka.automatic.config.providers) applies to clients only. Other provider classes are not supported.
+ * Source: EnvVarConfigProvider, FileConfigProvider, DirectoryConfigProvider (KIP-297, KIP-421, KIP-632, KIP-887, KIP-993).
+ * Other provider classes are not supported.
  */
+
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, normalize, sep } from 'node:path';
 import { ConfigError } from '@skarab/base';
 import type { ConfigProvider, ConfigProviderFactory } from '../config-variables.ts';
+import { misspelledName } from '../misspelled-name.ts';
 import { parseProperties } from '../properties.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -23,15 +25,22 @@ export function kafkaProviders(env: Environment): ConfigProviderFactory {
   return (className, parameters) => {
     switch (className) {
       case `${PACKAGE}EnvVarConfigProvider`:
-        return envProvider(env, parameters.get('allowlist.pattern'));
+        return envProvider(env, restriction(parameters, 'allowlist.pattern'));
       case `${PACKAGE}FileConfigProvider`:
-        return fileProvider(allowedPaths(parameters.get('allowed.paths')));
+        return fileProvider(allowedPaths(restriction(parameters, 'allowed.paths')));
       case `${PACKAGE}DirectoryConfigProvider`:
-        return directoryProvider(allowedPaths(parameters.get('allowed.paths')));
+        return directoryProvider(allowedPaths(restriction(parameters, 'allowed.paths')));
       default:
         return undefined;
     }
   };
+}
+
+/** Errors: ConfigError if the parameter is misspelled, because the provider would then read everything. */
+function restriction(parameters: ReadonlyMap<string, string>, name: string): string | undefined {
+  const wrong = [...parameters.keys()].find((given) => misspelledName(given, [name]) !== undefined);
+  if (wrong !== undefined) throw providerError(`Unknown parameter ${wrong} of a provider; did you mean ${name}?`);
+  return parameters.get(name);
 }
 
 function envProvider(env: Environment, pattern = '.*'): ConfigProvider {

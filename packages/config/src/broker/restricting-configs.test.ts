@@ -1,0 +1,34 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { minimalProperties } from '../testing/minimal-properties.ts';
+import { BrokerConfig } from './broker-config.ts';
+import { checkRestrictions } from './restricting-configs.ts';
+
+const check = (name: string, value = 'required'): void =>
+  checkRestrictions(BrokerConfig.fromProperties(minimalProperties({ [name]: value })));
+
+test('refuses a misspelled restriction, and names the right spelling', () => {
+  for (const [given, meant] of [
+    ['Authorizer.Class.Name', 'authorizer.class.name'],
+    ['authoriser.class.name', 'authorizer.class.name'],
+    ['authorizer.class', 'authorizer.class.name'],
+    ['ssl_client_auth', 'ssl.client.auth'],
+    ['listener.name.PLAINTEXT.ssl.client.auth', 'listener.name.plaintext.ssl.client.auth'],
+    ['listener.name.plaintxt.ssl.client.auth', 'listener.name.plaintext.ssl.client.auth'],
+    [
+      'listener.name.ssl.OAUTHBEARER.sasl.oauthbearer.expected.isuer',
+      'listener.name.ssl.oauthbearer.sasl.oauthbearer.expected.issuer',
+    ],
+  ] as const)
+    assert.throws(() => check(given), { message: new RegExp(`Write ${meant},`) }, given);
+});
+
+test('refuses classes for a single listener as for all', () => {
+  assert.throws(() => check('listener.name.plaintext.principal.builder.class', 'my.Builder'), /cannot be loaded/);
+  assert.throws(() => check('listener.name.plaintext.ssl.engine.factory.class', 'my.Factory'), /cannot be loaded/);
+});
+
+test('accepts unknown names that restrict nothing, and the listeners of other nodes', () => {
+  for (const name of ['my.plugin.setting', 'log.retention.hour', 'listener.name.elsewhere.ssl.client.auth'])
+    check(name);
+});
