@@ -5,6 +5,7 @@ import { ErrorCode } from '@skarab/protocol';
 import { AlterationKind, checkAlterations } from './alteration-check.ts';
 
 const parts = {
+  mayAlterCluster: () => true,
   nodeId: 1,
   broker: { validate: () => undefined } as unknown as DynamicBrokerConfig,
   stored: () => new Map<string, string>(),

@@ -41,6 +41,12 @@ export interface AlterationCheckParts {
   readonly alterLoggers?: (resource: ResourceAlteration) => AlterationOutcome;
 }
 
+/** The parts for one request. */
+export interface AlterationCheck extends AlterationCheckParts {
+  /** Whether the client may alter the configuration of the cluster. */
+  readonly mayAlterCluster: () => boolean;
+}
+
 /** Translates a legacy alteration, which replaces the whole configuration, to a list of SETs. */
 export function setAlterations(resource: {
   readonly resourceType: number;
@@ -55,7 +61,7 @@ export function setAlterations(resource: {
 
 /** Returns outcomes by position in `resources`. Alterations without an outcome go to the controller. */
 export function checkAlterations(
-  parts: AlterationCheckParts,
+  parts: AlterationCheck,
   resources: readonly ResourceAlteration[],
 ): Map<number, AlterationOutcome> {
   const outcomes = new Map<number, AlterationOutcome>();
@@ -79,7 +85,7 @@ function invalid(errorMessage: string): AlterationOutcome {
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage };
 }
 
-function checkResource(parts: AlterationCheckParts, resource: ResourceAlteration): AlterationOutcome | undefined {
+function checkResource(parts: AlterationCheck, resource: ResourceAlteration): AlterationOutcome | undefined {
   const { configs, resourceType } = resource;
   if (new Set(configs.map(({ name }) => name)).size < configs.length)
     return invalid('Error due to duplicate config keys');
@@ -102,9 +108,11 @@ function checkResource(parts: AlterationCheckParts, resource: ResourceAlteration
 }
 
 function checkBroker(
-  { nodeId, broker, stored }: AlterationCheckParts,
+  { nodeId, broker, stored, mayAlterCluster }: AlterationCheck,
   resource: ResourceAlteration,
 ): AlterationOutcome | undefined {
+  // Trying a configuration reads files, so the controller's authorization would come too late.
+  if (!mayAlterCluster()) return { errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, errorMessage: null };
   const { resourceName: name } = resource;
   if (name !== '' && !/^[+-]?\d+$/.test(name)) return invalid(`Node id must be an integer, but it is: ${name}`);
   if (name !== '' && Number(name) !== nodeId)

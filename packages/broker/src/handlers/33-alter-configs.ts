@@ -24,7 +24,11 @@ export function alterConfigsHandler(
     api: alterConfigsApi,
     handle: async (context, request) => {
       const access = alterConfigsAccess(context, request.resources);
-      const outcomes = checkAlterations({ ...parts, stored: () => new Map() }, request.resources.map(setAlterations));
+      const mayAlterCluster = () => context.isAuthorizedForCluster('ALTER_CONFIGS');
+      const outcomes = checkAlterations(
+        { ...parts, mayAlterCluster, stored: () => new Map() },
+        request.resources.map(setAlterations),
+      );
       const alter = async (resources: AlterConfigsRequest['resources']) =>
         (await controller.alterConfigs(controllerContext(context), { ...request, resources }, access)).responses;
       const newResponse = newAlterConfigsResponseAlterConfigsResourceResponse;

@@ -27,14 +27,15 @@ export function incrementalAlterConfigsHandler(
     api: incrementalAlterConfigsApi,
     handle: async (context, request) => {
       const access = alterConfigsAccess(context, request.resources);
+      const mayAlterCluster = () => context.isAuthorizedForCluster('ALTER_CONFIGS');
       const loggers = {
         nodeId: parts.nodeId,
         levels: parts.logLevels,
-        mayAlter: () => context.isAuthorizedForCluster('ALTER_CONFIGS'),
+        mayAlter: mayAlterCluster,
         validateOnly: request.validateOnly,
       };
       const outcomes = checkAlterations(
-        { ...parts, alterLoggers: (resource) => alterLoggerLevels(loggers, resource) },
+        { ...parts, mayAlterCluster, alterLoggers: (resource) => alterLoggerLevels(loggers, resource) },
         request.resources,
       );
       const alter = async (resources: IncrementalAlterConfigsRequest['resources']) => {

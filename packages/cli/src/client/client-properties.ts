@@ -1,9 +1,11 @@
 /**
  * Reads the file of client properties that `--command-config` names.
  */
+
 import { readFileSync } from 'node:fs';
 import { StateError } from '@skarab/base';
-import { parseProperties, resolveConfigVariables } from '@skarab/config';
+import { allowedProviders, parseProperties, resolveConfigVariables } from '@skarab/config';
+import { systemProperties } from '@skarab/security';
 import { configProviders } from '../config/config-providers.ts';
 
 /** Returns no properties without a file. Errors: `StateError` if it cannot be read, `ConfigError` of its configuration providers. */
@@ -15,6 +17,7 @@ export function readClientProperties(file: string | undefined): Map<string, stri
   } catch (error) {
     throw new StateError(`cannot read ${file}: ${(error as NodeJS.ErrnoException).code}`);
   }
-  const properties = resolveConfigVariables(parseProperties(text), configProviders(process.env));
+  const providers = allowedProviders(configProviders(process.env), systemProperties(process.env));
+  const properties = resolveConfigVariables(parseProperties(text), providers);
   return new Map([...properties].filter(([name]) => !name.startsWith('config.providers')));
 }

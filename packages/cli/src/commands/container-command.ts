@@ -1,7 +1,7 @@
 /** `skarab container`: runs one node that is configured like the Docker image of Apache Kafka. */
 import { existsSync, readFileSync } from 'node:fs';
 import { StateError } from '@skarab/base';
-import { BrokerConfig, parseProperties, resolveConfigVariables } from '@skarab/config';
+import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
 import { configProviders } from '../config/config-providers.ts';
 import { IMAGE_CLUSTER_ID, IMAGE_DEFAULTS } from '../container/image-defaults.ts';
 import { imageProperties } from '../container/image-environment.ts';
@@ -74,7 +74,7 @@ function readContainerConfig(values: OptionValues<typeof options>, env: Environm
   const secrets = { directory: values['secrets-dir'], read: (path: string) => readFileSync(path, 'utf8') };
   const given = new Map([...file, ...imageProperties(env, secrets)]);
   const properties = withSettings(given.size === 0 ? IMAGE_DEFAULTS : given, values.set);
-  return BrokerConfig.fromProperties(resolveConfigVariables(properties, configProviders(env)));
+  return withResolvedVariables(properties, configProviders(env), BrokerConfig.fromProperties);
 }
 
 /** Several controllers without a list of voters would each found a quorum of their own. Errors: StateError. */

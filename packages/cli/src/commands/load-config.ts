@@ -1,6 +1,6 @@
 /** Builds a node's configuration from a command's options and its server.properties file, if any. */
 import { readFile } from 'node:fs/promises';
-import { BrokerConfig, parseProperties, resolveConfigVariables } from '@skarab/config';
+import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
 import { configProviders } from '../config/config-providers.ts';
 import type { Environment } from '../options/options.ts';
 import { type NodeOptionValues, nodeProperties } from './node-options.ts';
@@ -12,5 +12,5 @@ export async function loadConfig(
 ): Promise<BrokerConfig> {
   const file =
     values.config === undefined ? new Map<string, string>() : parseProperties(await readFile(values.config, 'utf8'));
-  return BrokerConfig.fromProperties(resolveConfigVariables(nodeProperties(values, file), configProviders(env)));
+  return withResolvedVariables(nodeProperties(values, file), configProviders(env), BrokerConfig.fromProperties);
 }

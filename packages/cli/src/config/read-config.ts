@@ -1,6 +1,6 @@
 /** Reads a node's server.properties file for Kafka's own programs. */
 import { readFile } from 'node:fs/promises';
-import { BrokerConfig, parseProperties, resolveConfigVariables } from '@skarab/config';
+import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
 import type { Environment } from '../options/options.ts';
 import { configProviders } from './config-providers.ts';
 
@@ -12,5 +12,5 @@ export async function readConfig(
 ): Promise<BrokerConfig> {
   const properties = parseProperties(await readFile(path, 'utf8'));
   for (const [key, value] of overrides) properties.set(key, value);
-  return BrokerConfig.fromProperties(resolveConfigVariables(properties, configProviders(env)));
+  return withResolvedVariables(properties, configProviders(env), BrokerConfig.fromProperties);
 }

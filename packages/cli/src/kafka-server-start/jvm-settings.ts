@@ -18,7 +18,7 @@ const ADVICE: Readonly<Record<string, string>> = {
 
 /** The options in `KAFKA_OPTS` that take effect. */
 const EFFECTIVE =
-  /^-D(?:java\.security\.(?:auth\.login\.config|krb5\.(?:conf|realm|kdc))|org\.apache\.kafka\.sasl\.oauthbearer\.allowed\.(?:urls|files))$/;
+  /^-D(?:java\.security\.(?:auth\.login\.config|krb5\.(?:conf|realm|kdc))|org\.apache\.kafka\.(?:sasl\.oauthbearer\.allowed\.(?:urls|files)|automatic\.config\.providers))$/;
 
 /** For the others, by the beginning of their names. */
 const OPTION_ADVICE: readonly (readonly [RegExp, string])[] = [

@@ -1,6 +1,8 @@
 /** Implements `StartNode` with @skarab/broker, on this machine's disks. */
+
 import { StateError, systemClock } from '@skarab/base';
 import { KafkaNode } from '@skarab/broker';
+import { allowedProviders } from '@skarab/config';
 import { systemProperties } from '@skarab/security';
 import type { MessageWriter } from '@skarab/testing/message-writer';
 import { configProviders } from '../config/config-providers.ts';
@@ -12,7 +14,7 @@ export const startNode: StartNode = async (config, logger, options = {}) => {
   const node = await KafkaNode.start({
     config,
     logger,
-    configProviders: configProviders(process.env),
+    configProviders: allowedProviders(configProviders(process.env), systemProperties(process.env), config.originals),
     systemProperties: systemProperties(process.env),
     topicsOnDemand,
     traces: traceSettings(process.env, logger),

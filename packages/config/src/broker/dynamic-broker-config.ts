@@ -8,7 +8,7 @@
 import { ConfigError } from '@skarab/base';
 import { type ConfigProblem, configProblemOf, invalidRequest } from '../config-problem.ts';
 import { formatValue } from '../config-value.ts';
-import { type ConfigProviderFactory, resolveConfigVariables } from '../config-variables.ts';
+import { type ConfigProviderFactory, withResolvedVariables } from '../config-variables.ts';
 import { BrokerConfig } from './broker-config.ts';
 import { brokerConfigType, synonymsOf } from './broker-synonyms.ts';
 import { clampDynamicConfigs } from './clamp-dynamic-configs.ts';
@@ -92,14 +92,16 @@ export class DynamicBrokerConfig {
 
   /** Checks whether a layer can be replaced with `configs`. Returns the problem, or undefined if it can. */
   validate(configs: Configs, perBroker: boolean): ConfigProblem | undefined {
-    return configProblemOf(() => {
-      const resolved = resolveConfigVariables(configs, this.#providerFor);
+    const check = (resolved: Configs): void => {
       checkDynamicConfigs(resolved, perBroker);
       const layers = perBroker ? [this.#clusterConfigs, resolved] : [resolved, this.#brokerConfigs];
-      const next = BrokerConfig.fromProperties(resolveConfigVariables(this.#merge(layers), this.#providerFor));
-      const fault = this.#check(next) ?? reconfigurationFault(this.#current, next);
-      if (fault !== undefined) throw ruleError('', reconfigurationMessage(fault));
-    }, invalidRequest);
+      withResolvedVariables(this.#merge(layers), this.#providerFor, (merged) => {
+        const next = BrokerConfig.fromProperties(merged);
+        const fault = this.#check(next) ?? reconfigurationFault(this.#current, next);
+        if (fault !== undefined) throw ruleError('', reconfigurationMessage(fault));
+      });
+    };
+    return configProblemOf(() => withResolvedVariables(configs, this.#providerFor, check), invalidRequest);
   }
 
   /** A readable layer is kept even if the resulting configuration is invalid, because a change of the other layer may make it valid. */
@@ -108,8 +110,7 @@ export class DynamicBrokerConfig {
     if (replaced.size === 0 && configs.size === 0) return { changed: new Set(), warnings: [] };
     const warnings: string[] = [];
     const previous = this.#current;
-    try {
-      const resolved = resolveConfigVariables(configs, this.#providerFor);
+    const apply = (resolved: Configs): void => {
       const { applied, ignored } = applicableConfigs(resolved, perBroker);
       warnings.push(...ignored, ...inertAmong(applied.keys()).map(inertWarning));
       if (perBroker) this.#brokerConfigs = applied;
@@ -117,7 +118,10 @@ export class DynamicBrokerConfig {
       const merged = this.#merge([this.#clusterConfigs, this.#brokerConfigs]);
       warnings.push(...clampDynamicConfigs(merged));
       // Dynamic values can also refer to the providers of the file.
-      this.#current = BrokerConfig.fromProperties(resolveConfigVariables(merged, this.#providerFor));
+      this.#current = withResolvedVariables(merged, this.#providerFor, BrokerConfig.fromProperties);
+    };
+    try {
+      withResolvedVariables(configs, this.#providerFor, apply);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
       return { changed: new Set(), warnings: [...warnings, `Dynamic configs could not be applied: ${error.message}`] };
