@@ -1,14 +1,33 @@
 /**
- * Formats an address as Java does, in the hosts of group members and in policies: `/127.0.0.1`, `/0:0:0:0:0:0:0:1`.
- *
- * Takes a `remoteAddress` of Node; an IPv4 address mapped into IPv6 is formatted as IPv4. Source: java.net.InetAddress.toString.
+ * The one form in which addresses are compared and logged. It is Java's, so that ACLs and quotas for JVM Kafka apply. Source: java.net.InetAddress.
  */
-export function clientHostOf(remoteAddress: string): string {
-  const address = remoteAddress.replace(/^::ffff:(?=\d+\.\d+\.\d+\.\d+$)/i, '').replace(/%.*$/, '');
-  if (!address.includes(':')) return `/${address}`;
-  const [head = '', tail] = address.split('::');
-  const groups = head === '' ? [] : head.split(':');
-  const last = tail === undefined || tail === '' ? [] : tail.split(':');
-  if (tail !== undefined) while (groups.length + last.length < 8) groups.push('0');
-  return `/${[...groups, ...last].map((group) => Number.parseInt(group, 16).toString(16)).join(':')}`;
+
+const IPV4_END = /(\d+)\.(\d+)\.(\d+)\.(\d+)$/;
+const MAPPED_PREFIX = '0:0:0:0:0:ffff:';
+
+/** Returns `127.0.0.1`, also if it is mapped into IPv6, or `0:0:0:0:0:0:0:1`, without brackets and zone. Any other text is returned as it is. */
+export function canonicalAddress(address: string): string {
+  if (!address.includes(':')) return address;
+  const hex = address
+    .replace(/^\[(.*)\]$/, '$1')
+    .replace(/%.*$/, '')
+    .replace(IPV4_END, (_, a, b, c, d) => `${groupOf(a, b)}:${groupOf(c, d)}`);
+  const [head = [], tail, ...others] = hex.split('::').map((half) => (half === '' ? [] : half.split(':')));
+  const zeros = tail === undefined ? [] : Array<string>(Math.max(0, 8 - head.length - tail.length)).fill('0');
+  const groups = [...head, ...zeros, ...(tail ?? [])];
+  if (others.length > 0 || groups.length !== 8 || !groups.every((one) => /^[\da-f]{1,4}$/i.test(one))) return address;
+  const numbers = groups.map((group) => Number.parseInt(group, 16));
+  const text = numbers.map((number) => number.toString(16)).join(':');
+  if (!text.startsWith(MAPPED_PREFIX)) return text;
+  return numbers
+    .slice(6)
+    .flatMap((number) => [number >> 8, number & 255])
+    .join('.');
 }
+
+/** Formats an address as in the hosts of group members and in policies: `/127.0.0.1`. */
+export function clientHostOf(address: string): string {
+  return `/${canonicalAddress(address)}`;
+}
+
+const groupOf = (high: string, low: string): string => (Number(high) * 256 + Number(low)).toString(16);

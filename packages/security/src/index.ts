@@ -11,7 +11,7 @@ export {
   type RequestDetails,
   type ResourceType,
 } from './authorizer.ts';
-export { clientHostOf } from './client-host.ts';
+export { canonicalAddress, clientHostOf } from './client-host.ts';
 export { isKnownModule, type LoginModule, moduleFor, parseJaasConfig } from './core/jaas.ts';
 export { type BearerCheck, bearerExchange } from './core/oauth/bearer-exchange.ts';
 export { checkUnsecuredToken } from './core/oauth/unsecured-token.ts';

@@ -25,6 +25,8 @@ export type SaslResult =
       readonly token: Uint8Array;
       readonly principal: Principal;
       readonly lifetimeMs?: number;
+      /** Returns true once the credentials have ended before their time. It is called for each request. */
+      readonly isRevoked?: () => boolean;
     }
   /** `message` is sent to the client, so it must not reveal whether the user exists. Default: Kafka's text for invalid credentials. */
   | { readonly state: 'failed'; readonly message?: string };

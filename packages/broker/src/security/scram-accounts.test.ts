@@ -39,8 +39,12 @@ test('finds a user as soon as the metadata contains its credential', async () =>
   assert.equal(await find('alice', false), undefined);
   const credentials = EMPTY_IMAGE.scram.credentials.set(scramKey(1, 'alice'), credential);
   image = { ...EMPTY_IMAGE, scram: { credentials } };
-  assert.deepEqual(await find('alice', false), { credential, principal: { type: 'User', name: 'alice' } });
+  const { isRevoked, ...found } = (await find('alice', false))!;
+  assert.deepEqual(found, { credential, principal: { type: 'User', name: 'alice' } });
   assert.equal(await find('alice', true), undefined);
+  assert.equal(isRevoked?.(), false);
+  image = EMPTY_IMAGE;
+  assert.equal(isRevoked?.(), true);
 });
 
 test('a delegation token is a credential for its owner, with its HMAC as the password, until it expires', async () => {
@@ -53,7 +57,9 @@ test('a delegation token is a credential for its owner, with its HMAC as the pas
   const password = Buffer.from(tokenHmac('key')!('id')).toString('base64');
   const salted = await saltPassword(SCRAM_SHA_256, password, salt, iterations);
   assert.deepEqual(storedKey, scramServerKeys(SCRAM_SHA_256, salted).storedKey);
+  assert.equal(found.isRevoked?.(), false);
   const expired = { ...token, expirationTimestampMs: BigInt(NOW_MS) };
   image = { ...EMPTY_IMAGE, delegationTokens: { tokens: tokens.set('id', expired) } };
   assert.equal(await find('id', true), undefined);
+  assert.equal(found.isRevoked?.(), true);
 });

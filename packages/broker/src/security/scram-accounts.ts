@@ -44,7 +44,9 @@ export class ScramAccounts {
   find(name: string, isToken: boolean, onFound: (account: ScramAccount | undefined) => void): void {
     if (!isToken) {
       const credential = this.#userCredential(name);
-      onFound(credential && { credential, principal: { type: USER_TYPE, name } });
+      // As in Kafka, sessions outlast a change of the password, so that it can be rotated.
+      const isRevoked = (): boolean => this.#userCredential(name) === undefined;
+      onFound(credential && { credential, principal: { type: USER_TYPE, name }, isRevoked });
       return;
     }
     void this.#token(name).then(onFound, () => onFound(undefined));
@@ -57,14 +59,22 @@ export class ScramAccounts {
   }
 
   async #token(tokenId: string): Promise<ScramAccount | undefined> {
-    const { image, tokenHmac, clock } = this.#options;
+    const { image, tokenHmac } = this.#options;
     const token = image().delegationTokens.tokens.get(tokenId);
     if (token === undefined || tokenHmac === null) return undefined;
-    const lifetimeMs = Number(token.expirationTimestampMs - BigInt(clock.nowMs()));
+    const lifetimeMs = this.#lifetimeMs(tokenId);
     const owner = parsePrincipal(token.owner);
     if (lifetimeMs <= 0 || owner === undefined) return undefined;
     const credential = await this.#tokenCredential(tokenId, tokenHmac(tokenId));
-    return { credential, principal: { ...owner, isTokenAuthenticated: true }, lifetimeMs };
+    const isRevoked = (): boolean => this.#lifetimeMs(tokenId) <= 0;
+    return { credential, principal: { ...owner, isTokenAuthenticated: true }, lifetimeMs, isRevoked };
+  }
+
+  /** Returns the time that a token has left; 0 if it does not exist. */
+  #lifetimeMs(tokenId: string): number {
+    const { image, clock } = this.#options;
+    const token = image().delegationTokens.tokens.get(tokenId);
+    return token === undefined ? 0 : Number(token.expirationTimestampMs) - clock.nowMs();
   }
 
   #tokenCredential(tokenId: string, hmac: Uint8Array): Promise<ScramCredential> {

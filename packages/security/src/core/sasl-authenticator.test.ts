@@ -213,3 +213,25 @@ test('supports mechanisms that need several tokens and evaluate them asynchronou
   assert.equal(Buffer.from(tokenResponse(results[0]!).authBytes).toString(), 'who?');
   assert.equal(authenticator.principal.name, 'carol');
 });
+
+test('a session ends when its credentials are revoked', () => {
+  let isRevoked = false;
+  const principal = { type: 'User', name: 'alice' };
+  const result = { state: 'complete', token: Buffer.of(), principal, isRevoked: () => isRevoked } as const;
+  const authenticator = authenticatorOf({ PLAIN: scripted(result) });
+  logIn(authenticator, 'alice');
+  assert.equal(authenticator.admit(metadata, 1), 'serve');
+  isRevoked = true;
+  assert.equal(authenticator.admit(metadata, 1), 'revoked');
+});
+
+test('knows since when a repeated login is unfinished', () => {
+  const authenticator = authenticatorOf({ PLAIN: plain(10_000) });
+  logIn(authenticator, 'alice');
+  assert.equal(authenticator.isReauthenticatingSince(9000), false);
+  authenticate(authenticator, handshake('PLAIN'), 5000);
+  assert.deepEqual(
+    [4000, 6000].map((ms) => authenticator.isReauthenticatingSince(ms)),
+    [false, true],
+  );
+});

@@ -6,7 +6,7 @@
  *                       ▲                         │
  *                       └── before it expires ────┘ (KIP-368)
  * ```
- * Any other order closes the connection. Unlike Kafka, it sends no response ILLEGAL_SASL_STATE before that.
+ * Any other order closes the connection. Unlike in Kafka, a session also ends when its credentials are revoked.
  * Source: org.apache.kafka.common.security.authenticator.SaslServerAuthenticator, KafkaChannel.maybeBeginServerReauthentication.
  */
 import type { Buffer } from 'node:buffer';
@@ -32,14 +32,16 @@ export interface SaslSettings {
   readonly failureDelayMs: number;
 }
 
-/** `authenticate`: call `SaslAuthenticator.authenticate` with the frame. `unauthenticated` and `expired`: the connection must be closed. */
-export type Admission = 'serve' | 'authenticate' | 'unauthenticated' | 'expired';
+/** `authenticate`: call `SaslAuthenticator.authenticate` with the frame. Otherwise, unless it is `serve`, the connection must be closed. */
+export type Admission = 'serve' | 'authenticate' | 'unauthenticated' | 'expired' | 'revoked';
 
 export interface AuthenticationResult {
   /** null if the client gets no response. */
   readonly response: readonly Uint8Array[] | null;
   /** Why the connection must be closed after the response; undefined if it stays open. */
   readonly failure?: string;
+  /** True for a request of another API in the middle of a login. The caller responds with ILLEGAL_SASL_STATE in the format of that API. */
+  readonly isOutOfOrder?: true;
 }
 
 /** A finished authentication. */
@@ -48,6 +50,7 @@ interface Session {
   readonly principal: Principal;
   /** Infinity if it does not expire. */
   readonly expiresAtMs: number;
+  readonly isRevoked: (() => boolean) | undefined;
 }
 
 /** An authentication after its SaslHandshake. */
@@ -90,6 +93,16 @@ export class SaslAuthenticator {
     return this.#session !== undefined && this.#exchange === undefined;
   }
 
+  /** Whether the credentials of the session have ended before their time. */
+  get isRevoked(): boolean {
+    return this.#session?.isRevoked?.() === true;
+  }
+
+  /** Whether the client began to authenticate again before this time, and has not finished. */
+  isReauthenticatingSince(monotonicMs: number): boolean {
+    return this.hasSession && !this.isAuthenticated && this.#reauthenticationMs < monotonicMs;
+  }
+
   /** The longest frame that the client may send now. */
   get maxFrameBytes(): number {
     return this.isAuthenticated ? Number.POSITIVE_INFINITY : this.#settings.maxReceiveBytes;
@@ -128,7 +141,8 @@ export class SaslAuthenticator {
       return;
     }
     const token = exchange.readToken(frame);
-    if (token === undefined) finish({ response: null, failure: 'a request without a token during authentication' });
+    if (token === undefined)
+      finish({ response: null, failure: 'a request without a token during authentication', isOutOfOrder: true });
     else {
       exchange.tokens.evaluate(token.bytes, (result) => {
         let outcome: AuthenticationResult;
@@ -143,12 +157,13 @@ export class SaslAuthenticator {
   }
 
   #admitAuthenticated({ expiresAtMs }: Session, apiKey: number, nowMs: number): Admission {
-    if (expiresAtMs === Number.POSITIVE_INFINITY) return 'serve';
-    if (apiKey === ApiKey.SASL_HANDSHAKE && nowMs - this.#reauthenticationMs >= MIN_REAUTHENTICATION_INTERVAL_MS) {
+    const isRenewal = apiKey === ApiKey.SASL_HANDSHAKE && expiresAtMs !== Number.POSITIVE_INFINITY;
+    if (isRenewal && nowMs - this.#reauthenticationMs >= MIN_REAUTHENTICATION_INTERVAL_MS) {
       this.#reauthenticationMs = nowMs;
       return 'authenticate';
     }
-    return nowMs > expiresAtMs ? 'expired' : 'serve';
+    if (nowMs > expiresAtMs) return 'expired';
+    return this.isRevoked ? 'revoked' : 'serve';
   }
 
   #handshake(frame: Buffer): AuthenticationResult {
@@ -187,7 +202,12 @@ export class SaslAuthenticator {
         const credentialsMs = result.lifetimeMs ?? Number.POSITIVE_INFINITY;
         const maxReauthMs = exchange.maxReauthMs > 0 ? exchange.maxReauthMs : Number.POSITIVE_INFINITY;
         const lifetimeMs = Math.max(0, Math.round(Math.min(credentialsMs, maxReauthMs)));
-        this.#session = { mechanism, principal: result.principal, expiresAtMs: nowMs + lifetimeMs };
+        this.#session = {
+          mechanism,
+          principal: result.principal,
+          expiresAtMs: nowMs + lifetimeMs,
+          isRevoked: result.isRevoked,
+        };
         this.#exchange = undefined;
         return { response: token.accept(result.token, Number.isFinite(lifetimeMs) ? lifetimeMs : 0) };
       }

@@ -6,7 +6,7 @@
  */
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import type { SecureContext, SecureContextOptions, SecureVersion, TlsOptions } from 'node:tls';
-import { ConfigError } from '@skarab/base';
+import { ConfigError, crypto } from '@skarab/base';
 import { type CertificateStore, isTrustedChain, type KeyEntry } from './certificate-store.ts';
 import { openSslNameOf } from './cipher-suites.ts';
 import { type FileReader, loadKeyStore, loadTrustStore, type SslConfigs } from './ssl-stores.ts';
@@ -81,6 +81,8 @@ function contextOptions(
     }),
     ...(trusted !== undefined && { ca: trusted.map(String) }),
     allowPartialTrustChain: true,
+    // A second handshake could bring another certificate, which nothing would verify.
+    secureOptions: crypto().constants.SSL_OP_NO_RENEGOTIATION,
   };
 }
 

@@ -24,3 +24,8 @@ test('rejects malformed rules and names that are not simple', () => {
   assert.throws(() => principalRules('R', ['RULE:[1:$1']), { message: 'Invalid rule: RULE:[1:$1' });
   assert.equal(principalRules('R', ['RULE:[1:$1@$0]'])('a@R'), undefined);
 });
+
+test('a principal that cannot be parsed has no user name', () => {
+  const userOf = principalRules('R', ['RULE:[1:$1]', 'RULE:[1:guest]']);
+  for (const principal of ['a/b/c@R', 'a@b.com@R', '@R']) assert.equal(userOf(principal), undefined, principal);
+});

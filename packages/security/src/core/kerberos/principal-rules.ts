@@ -12,7 +12,7 @@ type Rule = (realm: string, ...components: readonly string[]) => string | undefi
 const RULE = /^(?:DEFAULT|RULE:\[(\d*):([^\]]*)\](?:\(([^)]*)\))?(?:s\/([^/]*)\/([^/]*)\/(g)?)?\/?([LU])?)$/;
 const PRINCIPAL = /^([^/@]*)(?:\/([^/@]*))?@([^/@]*)$/;
 
-/** Returns a function that maps `kafka/host@REALM`; its result is undefined if no rule applies. Errors: StateError with Kafka's text. */
+/** Returns a function that maps `kafka/host@REALM`; its result is undefined if the name is malformed or no rule applies. Errors: StateError with Kafka's text. */
 export function principalRules(
   defaultRealm: string,
   rules: readonly string[],
@@ -20,10 +20,11 @@ export function principalRules(
   const parsed = rules.map((rule) => parseRule(defaultRealm, rule));
   return (principal) => {
     const [, service = '', host, realm = ''] = PRINCIPAL.exec(principal) ?? [];
+    if (service === '') return undefined;
     const components = host === undefined ? [service] : [service, host];
     for (const rule of parsed) {
       const user = rule(realm, ...components);
-      if (user !== undefined) return /[/@]/.test(user) ? undefined : user;
+      if (user !== undefined) return /^$|[/@]/.test(user) ? undefined : user;
     }
     return undefined;
   };

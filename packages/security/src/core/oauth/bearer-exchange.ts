@@ -13,6 +13,8 @@ import type { SaslExchange, SaslResult } from '../../sasl-mechanism.ts';
 export interface BearerToken {
   readonly user: string;
   readonly expiresAtMs: number;
+  /** Returns true once the provider has withdrawn the key that signed the token. */
+  readonly isRevoked?: () => boolean;
 }
 
 /** Why a token is rejected. */
@@ -63,13 +65,19 @@ export function bearerExchange(check: BearerCheck, nowMs: () => number): SaslExc
   };
 }
 
-function accepted({ user, expiresAtMs }: BearerToken, authorizationId: string, nowMs: number): SaslResult {
+function accepted({ user, expiresAtMs, isRevoked }: BearerToken, authorizationId: string, nowMs: number): SaslResult {
   if (authorizationId !== '' && authorizationId !== user) {
     const message = `Authentication failed: Client requested an authorization id (${authorizationId}) that is different from the token's principal name (${user})`;
     return { state: 'failed', message };
   }
   const principal = { type: USER_TYPE, name: user };
-  return { state: 'complete', token: Buffer.alloc(0), principal, lifetimeMs: expiresAtMs - nowMs };
+  return {
+    state: 'complete',
+    token: Buffer.alloc(0),
+    principal,
+    lifetimeMs: expiresAtMs - nowMs,
+    ...(isRevoked !== undefined && { isRevoked }),
+  };
 }
 
 function parseInitialResponse(text: string): InitialResponse | undefined {

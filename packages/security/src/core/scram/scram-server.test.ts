@@ -104,3 +104,20 @@ test('rejects huge tokens without parsing them', async () => {
   const server = exchange(SCRAM_SHA_256, await account(SCRAM_SHA_256, 'pencil'));
   assert.equal(evaluate(server, RFC.clientFirst + ',a=b'.repeat(10_000)).state, 'failed');
 });
+
+test('the account at the time of the last message decides about a login', async () => {
+  const first = { ...(await account(SCRAM_SHA_256, 'pencil')), lifetimeMs: 9000 };
+  const finishWith = (last: ScramAccount | undefined): SaslResult => {
+    const found = [first, last];
+    const server = scramExchange({
+      mechanism: SCRAM_SHA_256,
+      find: (_name, _isToken, onFound) => onFound(found.shift()),
+      newNonce: () => RFC.nonce,
+    });
+    evaluate(server, RFC.clientFirst);
+    return evaluate(server, RFC.clientFinal);
+  };
+  assert.equal(finishWith(undefined).state, 'failed');
+  assert.equal(finishWith(await account(SCRAM_SHA_256, 'changed')).state, 'failed');
+  assert.partialDeepStrictEqual(finishWith({ ...first, lifetimeMs: 5 }), { state: 'complete', lifetimeMs: 5 });
+});

@@ -24,6 +24,8 @@ export interface ScramAccount {
   readonly principal: Principal;
   /** How long the credential remains valid, if it expires. */
   readonly lifetimeMs?: number;
+  /** Returns true once the user or the token no longer exists. */
+  readonly isRevoked?: () => boolean;
 }
 
 export interface ScramServerOptions {
@@ -36,7 +38,8 @@ export interface ScramServerOptions {
 
 /** The state between the two messages of the client. */
 interface Challenge {
-  readonly account: ScramAccount;
+  readonly user: string;
+  readonly isToken: boolean;
   readonly nonce: string;
   /** The first two messages, as the signatures contain them. */
   readonly messages: string;
@@ -60,7 +63,8 @@ export function scramExchange({ mechanism, find, newNonce }: ScramServerOptions)
       return;
     }
     const { user, authorizationId, extensions, bare } = first;
-    find(user, extensions.get('tokenauth')?.toLowerCase() === 'true', (account) => {
+    const isToken = extensions.get('tokenauth')?.toLowerCase() === 'true';
+    find(user, isToken, (account) => {
       if (account === undefined) onEvaluated(FAILED);
       else if (authorizationId !== '' && authorizationId !== user) onEvaluated(OTHER_ID);
       else if (account.credential.iterations < MIN_SCRAM_ITERATIONS) onEvaluated(FAILED);
@@ -68,11 +72,17 @@ export function scramExchange({ mechanism, find, newNonce }: ScramServerOptions)
         const { salt, iterations } = account.credential;
         const nonce = first.nonce + newNonce();
         const response = `r=${nonce},s=${Buffer.from(salt).toString('base64')},i=${iterations}`;
-        challenge = { account, nonce, messages: `${bare},${response}` };
+        challenge = { user, isToken, nonce, messages: `${bare},${response}` };
         onEvaluated({ state: 'challenge', token: Buffer.from(response) });
       }
     });
   };
+
+  // The account may have changed or ended since the first message.
+  const finish = (sent: Challenge, message: string, onEvaluated: (result: SaslResult) => void): void =>
+    find(sent.user, sent.isToken, (account) =>
+      onEvaluated(account === undefined ? FAILED : verify(mechanism, account, sent, message)),
+    );
 
   return {
     evaluate(token, onEvaluated) {
@@ -82,23 +92,29 @@ export function scramExchange({ mechanism, find, newNonce }: ScramServerOptions)
       }
       const message = Buffer.from(token).toString();
       if (challenge === undefined) begin(message, onEvaluated);
-      else onEvaluated(verify(mechanism, challenge, message));
+      else finish(challenge, message, onEvaluated);
     },
   };
 }
 
-function verify(mechanism: ScramMechanism, { account, nonce, messages }: Challenge, message: string): SaslResult {
+function verify(
+  mechanism: ScramMechanism,
+  account: ScramAccount,
+  { nonce, messages }: Challenge,
+  message: string,
+): SaslResult {
   const final = parseClientFinal(message);
   if (final === undefined || final.nonce !== nonce || final.proof.length !== mechanism.keyBytes) return FAILED;
   const { storedKey, serverKey } = account.credential;
   const signed = `${messages},${final.withoutProof}`;
   const clientKey = xor(final.proof, hmac(mechanism, storedKey, signed));
   if (!crypto().timingSafeEqual(storedKeyOf(mechanism, clientKey), storedKey)) return FAILED;
-  const { principal, lifetimeMs } = account;
+  const { principal, lifetimeMs, isRevoked } = account;
   return {
     state: 'complete',
     token: Buffer.from(`v=${hmac(mechanism, serverKey, signed).toString('base64')}`),
     principal,
     ...(lifetimeMs !== undefined && { lifetimeMs }),
+    ...(isRevoked !== undefined && { isRevoked }),
   };
 }

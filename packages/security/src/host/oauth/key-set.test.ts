@@ -39,6 +39,7 @@ function checkOf(provider: Provider, refreshMs: number, options: Partial<SignedT
   const keys = new KeySet({ url, fetch, refreshMs, retry, clock: systemClock, logger: silentLogger });
   const check = signedTokenCheck({
     findKey: keys.find,
+    isPublished: (key) => keys.isPublished(key),
     audiences: [],
     issuer: null,
     clockSkewSeconds: 30,
@@ -97,4 +98,18 @@ test('logs rejected tokens at most every ten seconds, and little of what they co
     [1, 3].map((tokens) => ({ tokens, reason: undefined })),
   );
   assert.ok(JSON.stringify(lines).length < 1000);
+});
+
+test('a withdrawn key is refused by the first login after the refresh interval, and revokes its tokens', async (t) => {
+  const provider = new Provider(t);
+  await provider.rotate('key');
+  const check = checkOf(provider, 0);
+  const token = await provider.token({});
+  const { isRevoked } = (await check(token)) as BearerToken;
+  assert.equal(isRevoked?.(), false);
+  await check(token);
+  // The new key has the same ID.
+  await provider.rotate('key');
+  assert.deepEqual(await check(token), { status: 'invalid_token' });
+  assert.equal(isRevoked?.(), true);
 });

@@ -1,11 +1,14 @@
 /**
  * The public keys of an identity provider (JWKS), from a URL or a file.
  *
- * The keys are loaded at the first login, and again when they are older than the refresh interval or a token names an unknown key. The last known keys
+ * The keys are loaded at the first login, and again when they are older than the refresh interval or a token names an unknown key. Logins wait for that. The last known keys
  * remain in use while the provider cannot be reached. Source: org.apache.kafka.common.security.oauthbearer.internals.secured.RefreshingHttpsJwks.
  */
+
+import { Buffer } from 'node:buffer';
+import type { webcrypto } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import type { Clock, Logger } from '@skarab/base';
+import { type Clock, crypto, type Logger } from '@skarab/base';
 import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
 import type { ProviderFetch } from './provider-fetch.ts';
 
@@ -21,6 +24,8 @@ export interface KeySetOptions {
 }
 
 const TIMEOUT_MS = 10_000;
+/** How long a login waits for a provider that has failed before. */
+const OUTAGE_WAIT_MS = 1000;
 
 export class KeySet {
   readonly #options: KeySetOptions;
@@ -29,6 +34,10 @@ export class KeySet {
   #attemptedAtMs = Number.NEGATIVE_INFINITY;
   #failures = 0;
   #loading: Promise<void> | undefined;
+  #refreshing: Promise<void> | undefined;
+  /** Of the published keys: see `numberOf`. */
+  #numbers: ReadonlySet<string> = new Set();
+  readonly #numbersOfKeys = new WeakMap<object, string>();
 
   constructor(options: KeySetOptions) {
     this.#options = options;
@@ -37,9 +46,8 @@ export class KeySet {
   /** Finds the key that signed a token. Errors: those of jose; the last failure to load the keys if there are none. */
   readonly find: JWTVerifyGetKey = async (header, token) => {
     const { errors } = await import('jose');
-    const { clock, refreshMs } = this.#options;
     if (this.#keys === undefined) await this.#load();
-    else if (clock.monotonicMs() - this.#loadedAtMs >= refreshMs) this.#refresh();
+    else if (this.#isStale) await this.#awaitRefresh();
     try {
       return await this.#keys!(header, token);
     } catch (error) {
@@ -49,19 +57,50 @@ export class KeySet {
     }
   };
 
+  /** Whether a key that `find` has returned is among the last known ones. Loads them again in the background if they are stale. */
+  isPublished(key: object): boolean {
+    if (this.#isStale) void this.#refresh();
+    let number = this.#numbersOfKeys.get(key);
+    if (number === undefined) {
+      number = numberOf(
+        crypto()
+          .KeyObject.from(key as webcrypto.CryptoKey)
+          .export({ format: 'jwk' }),
+      );
+      this.#numbersOfKeys.set(key, number);
+    }
+    return this.#numbers.has(number);
+  }
+
+  get #isStale(): boolean {
+    const { clock, refreshMs } = this.#options;
+    return clock.monotonicMs() - this.#loadedAtMs >= refreshMs && !(this.#failures > 0 && this.#isPausing);
+  }
+
   get #isPausing(): boolean {
     const { retry, clock } = this.#options;
     const pauseMs = this.#failures === 0 ? retry.maxMs : Math.min(retry.maxMs, retry.initialMs * 2 ** this.#failures);
-    return clock.monotonicMs() - this.#attemptedAtMs < pauseMs;
+    return this.#loading === undefined && clock.monotonicMs() - this.#attemptedAtMs < pauseMs;
   }
 
-  /** Loads newer keys in the background. */
-  #refresh(): void {
-    if (this.#failures > 0 && this.#isPausing) return;
+  async #awaitRefresh(): Promise<void> {
+    const { promise, resolve } = Promise.withResolvers<void>();
+    const timer = this.#failures > 0 ? this.#options.clock.after(OUTAGE_WAIT_MS, resolve) : undefined;
+    await Promise.race([this.#refresh(), promise]);
+    timer?.cancel();
+  }
+
+  /** Never rejects. */
+  #refresh(): Promise<void> {
     const { url, logger } = this.#options;
-    this.#load().catch((error: unknown) =>
-      logger.warn({ url: url.href, error: String(error) }, 'cannot refresh the keys that verify OAuth tokens'),
-    );
+    this.#refreshing ??= this.#load()
+      .catch((error: unknown) =>
+        logger.warn({ url: url.href, error: String(error) }, 'cannot refresh the keys that verify OAuth tokens'),
+      )
+      .finally(() => {
+        this.#refreshing = undefined;
+      });
+    return this.#refreshing;
   }
 
   #load(): Promise<void> {
@@ -74,12 +113,25 @@ export class KeySet {
   async #read(): Promise<void> {
     const { url, fetch, clock } = this.#options;
     this.#attemptedAtMs = clock.monotonicMs();
-    this.#failures++;
-    const { createLocalJWKSet } = await import('jose');
-    this.#keys = createLocalJWKSet(await (url.protocol === 'file:' ? fromFile(url) : fromServer(url, fetch)));
+    try {
+      const { createLocalJWKSet } = await import('jose');
+      const published = await (url.protocol === 'file:' ? fromFile(url) : fromServer(url, fetch));
+      this.#keys = createLocalJWKSet(published);
+      this.#numbers = new Set(published.keys.map(numberOf));
+    } catch (error) {
+      this.#failures++;
+      throw error;
+    }
     this.#loadedAtMs = clock.monotonicMs();
     this.#failures = 0;
   }
+}
+
+/** Returns the number that identifies a public key, whatever its ID and its padding. */
+function numberOf({ n, x, pub }: { readonly n?: unknown; readonly x?: unknown; readonly pub?: unknown }): string {
+  return Buffer.from(String(n ?? x ?? pub), 'base64url')
+    .toString('hex')
+    .replace(/^0+/, '');
 }
 
 async function fromFile(url: URL): Promise<JSONWebKeySet> {

@@ -9,6 +9,8 @@ import type { BearerCheck, BearerRejection, BearerToken } from '../../core/oauth
 
 export interface SignedTokenOptions {
   readonly findKey: JWTVerifyGetKey;
+  /** Whether the provider still has a key that `findKey` has returned. */
+  readonly isPublished: (key: object) => boolean;
   /** A token must be for one of them. */
   readonly audiences: readonly string[];
   /** Null for any issuer. */
@@ -50,7 +52,7 @@ export function signedTokenCheck(options: SignedTokenOptions): BearerCheck {
 async function verify(token: string, options: SignedTokenOptions): Promise<BearerToken | BearerRejection> {
   const { requiredScopes = [], findKey, audiences, issuer, clockSkewSeconds, userClaim, scopeClaim, nowMs } = options;
   const { jwtVerify } = await import('jose');
-  const { payload } = await jwtVerify(token, findKey, {
+  const { payload, key } = await jwtVerify(token, findKey, {
     ...(audiences.length > 0 && { audience: [...audiences] }),
     ...(issuer !== null && { issuer }),
     clockTolerance: clockSkewSeconds,
@@ -64,7 +66,7 @@ async function verify(token: string, options: SignedTokenOptions): Promise<Beare
     return { status: 'insufficient_scope', scope: requiredScopes.join(' ') };
   const user = payload[userClaim];
   if (typeof user !== 'string' || user.trim() === '') throw new Error(`the claim ${userClaim} has no user name`);
-  return { user: user.trim(), expiresAtMs: payload.exp! * 1000 };
+  return { user: user.trim(), expiresAtMs: payload.exp! * 1000, isRevoked: () => !options.isPublished(key) };
 }
 
 /** Errors: throws if the claim is malformed. */

@@ -1,12 +1,14 @@
 /**
  * Creates the check of clients' signed tokens that the configurations `sasl.oauthbearer.*` describe.
  */
-import type { Clock, Logger } from '@skarab/base';
+import { type Clock, ConfigError, type Logger } from '@skarab/base';
 import type { BearerCheck } from '../../core/oauth/bearer-exchange.ts';
 import { KeySet } from './key-set.ts';
 import type { OAuthConfigs } from './oauth-configs.ts';
 import { providerFetch } from './provider-fetch.ts';
 import { signedTokenCheck } from './signed-token-check.ts';
+
+const VALIDATORS = /^org\.apache\.kafka\.common\.security\.oauthbearer\.(Default|Broker)JwtValidator$/;
 
 /** Tokens without all `requiredScopes` are rejected; Kafka requires none. Errors: `ConfigError`. */
 export function signedTokens(
@@ -15,6 +17,11 @@ export function signedTokens(
   logger: Logger,
   requiredScopes: readonly string[] = [],
 ): BearerCheck {
+  const validator = configs.get('sasl.oauthbearer.jwt.validator.class');
+  if (validator !== null && !VALIDATORS.test(validator)) {
+    const reason = 'validator classes cannot be loaded, so that their checks would not apply';
+    throw new ConfigError('sasl.oauthbearer.jwt.validator.class', validator, reason);
+  }
   const url = configs.url('sasl.oauthbearer.jwks.endpoint.url');
   const keys = new KeySet({
     url,
@@ -33,6 +40,7 @@ export function signedTokens(
     logger.warn({}, 'OAUTHBEARER accepts tokens of any issuer: set sasl.oauthbearer.expected.issuer');
   return signedTokenCheck({
     findKey: keys.find,
+    isPublished: (key) => keys.isPublished(key),
     audiences,
     issuer,
     clockSkewSeconds: configs.get('sasl.oauthbearer.clock.skew.seconds'),
