@@ -8,7 +8,7 @@ import { ConfigResourceType, clientMetricsSubscription } from '@skarab/config';
 import type { MetadataDelta, MetadataImage } from '@skarab/metadata';
 import { ErrorCode, type PushTelemetryRequest } from '@skarab/protocol';
 import { compressionTypeOf, decompress } from '@skarab/records';
-import { clientHostOf, formatPrincipal } from '@skarab/security';
+import { canonicalAddress, formatPrincipal } from '@skarab/security';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import { OtlpExporter } from '@skarab/telemetry/export';
 import type { RequestContext } from '../dispatch/request-context.ts';
@@ -106,7 +106,7 @@ function clientOf(instanceId: Uuid, { clientId, connection, host }: RequestConte
     ['client_instance_id', instanceId],
     ['client_software_name', name],
     ['client_software_version', version],
-    ['client_source_address', clientHostOf(host).slice(1)],
+    ['client_source_address', canonicalAddress(host)],
     ['client_source_port', String(connection.remotePort)],
   ]);
   if (clientId !== null) attributes.set('client_id', clientId);

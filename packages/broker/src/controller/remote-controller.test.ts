@@ -107,5 +107,5 @@ test('encodes IPv4 and IPv6 addresses', () => {
   assert.equal(hex('::1'), '00000000000000000000000000000001');
   assert.equal(hex('fe80::1%eth0'), 'fe800000000000000000000000000001');
   assert.equal(hex('2001:db8:1:2:3:4:5:6'), '20010db8000100020003000400050006');
-  assert.equal(hex('::ffff:10.0.0.7'), '00000000000000000000ffff0a000007');
+  assert.equal(hex('::ffff:10.0.0.7'), '0a000007');
 });

@@ -21,7 +21,7 @@ import {
   envelopeApi,
   newEnvelopeRequest,
 } from '@skarab/protocol';
-import { encodePrincipal } from '@skarab/security';
+import { canonicalAddress, encodePrincipal } from '@skarab/security';
 import type { ControllerChannel, ControllerChannels } from './controller-channel.ts';
 
 const LENGTH_BYTES = 4;
@@ -68,17 +68,8 @@ async function callInEnvelope<Request, Response>(
 
 /** Returns the 4 or 16 bytes of an IP address. */
 export function addressBytes(host: string): Uint8Array {
-  if (isIPv4(host)) return Uint8Array.from(host.split('.'), Number);
-  const text = host.replace(/%.*$/, '');
-  const mapped = /^(.*:)(\d+\.\d+\.\d+\.\d+)$/.exec(text);
-  const [high, low] = mapped === null ? [text, []] : [`${mapped[1]}0:0`, mapped[2]!.split('.').map(Number)];
-  const [left = '', right] = high.split('::');
-  const groupsOf = (part: string): string[] => (part === '' ? [] : part.split(':'));
-  const head = groupsOf(left);
-  const tail = right === undefined ? [] : groupsOf(right);
-  const groups = [...head, ...Array<string>(Math.max(0, 8 - head.length - tail.length)).fill('0'), ...tail];
-  const bytes = groups
-    .slice(0, 8)
-    .flatMap((group) => [Number.parseInt(group, 16) >> 8, Number.parseInt(group, 16) & 255]);
-  return Uint8Array.from(low.length === 4 ? [...bytes.slice(0, 12), ...low] : bytes);
+  const address = canonicalAddress(host);
+  if (isIPv4(address)) return Uint8Array.from(address.split('.'), Number);
+  const groups = address.split(':').map((group) => Number.parseInt(group, 16));
+  return Uint8Array.from(groups.flatMap((group) => [group >> 8, group & 255]));
 }

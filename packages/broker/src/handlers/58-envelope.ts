@@ -6,7 +6,6 @@
  * The client also needs the ACLs of the API that it calls.
  */
 import { Buffer } from 'node:buffer';
-import { SocketAddress } from 'node:net';
 import { type Clock, type Logger, toBytes } from '@skarab/base';
 import {
   ApiError,
@@ -20,7 +19,7 @@ import {
   newEnvelopeResponse,
   type RequestFrame,
 } from '@skarab/protocol';
-import { type Authorizer, decodePrincipal, type Principal } from '@skarab/security';
+import { type Authorizer, canonicalAddress, decodePrincipal, type Principal } from '@skarab/security';
 import type { ApiHandler } from '../dispatch/api-handler.ts';
 import { RequestContext } from '../dispatch/request-context.ts';
 import { runHandler } from '../dispatch/run-handler.ts';
@@ -89,7 +88,7 @@ function hostOf(address: Uint8Array): string {
   if (address.length !== 16)
     throw new ApiError(ErrorCode.INVALID_REQUEST, 'Failed to parse client address from envelope');
   const groups = Array.from({ length: 8 }, (_, i) => ((address[2 * i]! << 8) | address[2 * i + 1]!).toString(16));
-  return new SocketAddress({ address: groups.join(':'), family: 'ipv6' }).address;
+  return canonicalAddress(groups.join(':'));
 }
 
 /** Decodes the inner request. Errors: ApiError INVALID_REQUEST if its API cannot be forwarded, UNSUPPORTED_VERSION if it cannot be decoded. */

@@ -13,8 +13,8 @@ function imageOf(...limits: [string | null, number][]): ClientQuotasImage {
   return { entities: new Map(entities) };
 }
 
-const lookUp = async (name: string): Promise<string> => {
-  if (name === 'known') return '10.0.0.9';
+const lookUp = async (name: string): Promise<string[]> => {
+  if (name === 'known') return ['10.0.0.9'];
   throw new Error('unknown');
 };
 

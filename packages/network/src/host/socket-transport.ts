@@ -6,9 +6,11 @@
  * Node reads from one socket until it is empty, or 32 times. A client that sends faster than its requests are handled would keep the event loop
  * from all other connections for hundreds of milliseconds. So such a client waits for the next turn after each `MAX_BURST_BYTES`.
  */
+
 import { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
 import { realTimers } from '@skarab/base';
+import { canonicalAddress } from '@skarab/security';
 import type { TlsSession, Transport, TransportEvents } from '../transport.ts';
 
 const RECEIVE_BUFFER_BYTES = 128 * 1024;
@@ -25,21 +27,19 @@ export abstract class SocketTransport implements Transport {
   /** Bytes received since the socket was last empty or has last waited. */
   #burstBytes = 0;
   #isPaused = false;
+  readonly remoteAddress: string;
 
   constructor(accepted: Socket) {
     this.socket = accepted;
+    this.remoteAddress = canonicalAddress(accepted.remoteAddress ?? '');
   }
 
   get localAddress(): string {
-    return this.socket.localAddress ?? '';
+    return canonicalAddress(this.socket.localAddress ?? '');
   }
 
   get localPort(): number {
     return this.socket.localPort ?? 0;
-  }
-
-  get remoteAddress(): string {
-    return this.socket.remoteAddress ?? '';
   }
 
   get remotePort(): number {

@@ -116,7 +116,7 @@ export class TlsTransport extends SocketTransport {
     this.#deadline?.cancel();
     this.#acceptor.onEnded(this);
     if (this.#session === undefined && this.#failure !== undefined)
-      this.#acceptor.settings.onHandshake?.(this.#accepted.remoteAddress ?? '', this.#failure);
+      this.#acceptor.settings.onHandshake?.(this.remoteAddress, this.#failure);
     this.#events?.onClosed(this.#failure);
   }
 }

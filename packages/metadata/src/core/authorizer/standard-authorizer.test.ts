@@ -132,3 +132,10 @@ test('finds the ACLs of a name without comparing it to every prefix', (t) => {
   assert.ok(comparisons.mock.callCount() < 100);
   assert.deepEqual(found.sort(), ['t', 'team7.', 'team7.orders']);
 });
+
+test('an ACL applies to its host in every notation', () => {
+  for (const host of ['::1', '0:0:0:0:0:0:0:1', '[::0001]']) {
+    const { may } = authorizer(imageOf('ALLOW READ orders', entry('DENY READ orders', { host })));
+    assert.deepEqual([may('READ', 'orders', 'alice', '0:0:0:0:0:0:0:1'), may('READ', 'orders')], [false, true], host);
+  }
+});

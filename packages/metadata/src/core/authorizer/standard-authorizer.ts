@@ -5,7 +5,7 @@
  * which allows the operation, is denied. Source: org.apache.kafka.metadata.authorizer.StandardAuthorizer, StandardAuthorizerData; KIP-801, KIP-679.
  */
 import { ApiError, ErrorCode } from '@skarab/protocol';
-import { type Action, type Authorizer, aclNames, formatPrincipal } from '@skarab/security';
+import { type Action, type Authorizer, aclNames, canonicalAddress, formatPrincipal } from '@skarab/security';
 import type { AclsImage, StandardAcl } from '../image/acls-image.ts';
 import { AclIndex, WILDCARD } from './acl-index.ts';
 
@@ -80,7 +80,7 @@ export class StandardAuthorizer implements Authorizer {
 function isAbout({ principal, host }: StandardAcl, action: Omit<Action, 'resourceName'>): boolean {
   return (
     (principal === ANY_USER || principal === formatPrincipal(action.principal)) &&
-    (host === WILDCARD || host === action.host)
+    (host === WILDCARD || host === action.host || canonicalAddress(host) === action.host)
   );
 }
 

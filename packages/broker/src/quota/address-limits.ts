@@ -1,0 +1,25 @@
+/**
+ * Limits that are configured by address or host name, in the form in which connections have their addresses.
+ */
+import { isIP } from 'node:net';
+import { canonicalAddress } from '@skarab/security';
+
+/** Resolves a host name to its addresses. */
+export type HostLookup = (name: string) => Promise<readonly string[]>;
+
+/** Returns the limits by canonical address. Those of host names are added once they are resolved, unless their address has a limit of its own. */
+export function limitsByAddress(
+  limits: Iterable<readonly [host: string, limit: number]>,
+  lookUp: HostLookup,
+): ReadonlyMap<string, number> {
+  const byAddress = new Map<string, number>();
+  for (const [host, limit] of limits) {
+    const address = canonicalAddress(host);
+    const add = (found: readonly string[]): void => {
+      for (const one of found.map(canonicalAddress)) if (!byAddress.has(one)) byAddress.set(one, limit);
+    };
+    if (isIP(address) !== 0) byAddress.set(address, limit);
+    else lookUp(host).then(add, () => {});
+  }
+  return byAddress;
+}
