@@ -377,16 +377,15 @@ test('while others wait for memory, closes only connections whose client has sto
   send(second);
   while (!budget.isAwaited) await sleep(5);
   await sleep(20);
-  // The event loop was blocked while bytes arrived.
-  first.write(Buffer.alloc(1000));
-  clock.advance(16_000);
+  // The bytes so far count as progress for one interval.
+  clock.advance(10_000);
   await sleep(20);
   assert.equal(listener.connectionCount, 2);
   // The client is throttled, so nothing is read from it.
-  for (const connection of listener.connections()) connection.mute(30_000);
+  for (const connection of listener.connections()) connection.mute(21_000);
   first.write(Buffer.alloc(1000));
   await sleep(20);
-  clock.advance(29_000);
+  clock.advance(20_000);
   await sleep(20);
   assert.equal(listener.connectionCount, 2);
   clock.advance(16_000);

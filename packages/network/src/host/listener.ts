@@ -6,7 +6,7 @@
  */
 import { createServer, type Server, type Socket } from 'node:net';
 import { type Clock, type Logger, listenError, type Timer } from '@skarab/base';
-import type { SaslAuthenticator } from '@skarab/security';
+import { canonicalAddress, type SaslAuthenticator } from '@skarab/security';
 import { ConnectionSlots, type CountedListener } from '../core/connection-slots.ts';
 import type { FramePool } from '../core/frame-pool.ts';
 import { RequestBudget } from '../core/request-budget.ts';
@@ -61,8 +61,6 @@ const unlimited = (): number => Number.POSITIVE_INFINITY;
 const NO_LIMITS = { maxConnections: unlimited, maxConnectionsPerAddress: unlimited };
 const DEFAULT_QUEUED_REQUESTS = 500;
 const DEFAULT_REQUEST_BYTES = 512 << 20;
-/** A connection is closed if no byte of its incomplete large request has arrived for this time, while other requests wait for memory. */
-const MAX_STALL_MS = 10_000;
 const DEFAULT_MAX_LOGIN_MS = 60_000;
 const MAX_REAPER_INTERVAL_MS = 5_000;
 
@@ -234,8 +232,8 @@ export class Listener implements ServerListener {
   }
 
   #admit(socket: Socket): void {
-    const address = socket.remoteAddress;
-    if (address === undefined || this.#stopping) {
+    const address = canonicalAddress(socket.remoteAddress ?? '');
+    if (address === '' || this.#stopping) {
       socket.destroy();
       return;
     }
@@ -300,26 +298,28 @@ export class Listener implements ServerListener {
     if (this.#connections.size === 0) this.#onEmpty?.();
   }
 
-  /** Periodically closes idle connections, those without a login, and those whose incomplete request keeps memory that others need. */
+  /** Periodically closes idle connections, those without a valid login, and those whose stalled requests keep memory that others need. */
   #armReaper(): void {
     const { maxIdleMs: idleMs, maxLoginMs = DEFAULT_MAX_LOGIN_MS, clock } = this.#options;
     const maxIdleMs = idleMs < 0 ? Number.POSITIVE_INFINITY : idleMs;
-    this.#reaper = clock.after(Math.max(100, Math.min(maxIdleMs / 4, MAX_REAPER_INTERVAL_MS)), () => {
+    const intervalMs = Math.max(100, Math.min(maxIdleMs / 4, MAX_REAPER_INTERVAL_MS));
+    this.#reaper = clock.after(intervalMs, () => {
       const nowMs = clock.monotonicMs();
       this.closeWhere((connection) => connection.isUnusedSince(nowMs - maxIdleMs));
       this.closeWhere((connection) => connection.lacksLoginSince(nowMs - maxLoginMs));
-      // If the event loop was blocked, bytes that have arrived meanwhile are read first.
-      if (this.#settings.budget.isAwaited) clock.soon(() => this.#endStalled(nowMs - MAX_STALL_MS));
+      // A parked request would otherwise outlast the credentials of its client.
+      this.closeWhere((connection) => connection.sasl?.isRevoked === true);
+      this.#endStalled(intervalMs);
       // Limits may have been raised.
       this.#admitWaiting();
       if (!this.#stopping) this.#armReaper();
     });
   }
 
-  #endStalled(sinceMs: number): void {
+  #endStalled(intervalMs: number): void {
     for (const connection of this.#connections) {
-      if (connection.isStalledSince(sinceMs))
-        connection.close('incomplete request: no bytes received while other requests wait for memory');
+      if (connection.checkStall(intervalMs) && this.#settings.budget.isAwaited)
+        connection.close('its large requests make no progress while other requests wait for memory');
     }
   }
 }

@@ -4,11 +4,13 @@
  * Reading stops while too many requests are queued or the peer does not read its responses. The connection depends on no particular transport, and on
  * no Kafka message: only the `FrameHandler` knows those.
  */
+
 import type { Buffer } from 'node:buffer';
 import type { Clock, Logger } from '@skarab/base';
 import { FrameAssembler, type FrameError } from '@skarab/protocol';
 import { ANONYMOUS, type Principal, type SaslAuthenticator } from '@skarab/security';
 import type { FramePool } from '../core/frame-pool.ts';
+import { MemoryStall } from '../core/memory-stall.ts';
 import type { RequestBudget } from '../core/request-budget.ts';
 import { type QueuedRequest, RequestQueue } from '../core/request-queue.ts';
 import type { RequestTurns } from '../core/request-turns.ts';
@@ -63,6 +65,9 @@ export class ServerConnection implements PeerConnection {
   #requestBytes = 0;
   /** Memory reserved for the large request that is being received. */
   #reservedBytes = 0;
+  readonly #stall = new MemoryStall();
+  /** Whether the request that started last may overlap with others, as only Produce does. */
+  #isAppending = false;
   readonly #onMemory = (): void => this.#pump();
   #busyAtMs = Number.NEGATIVE_INFINITY;
   /** True while the next request waits for the turn of other connections. */
@@ -134,15 +139,18 @@ export class ServerConnection implements PeerConnection {
     return this.lastActiveMs < monotonicMs && (this.#isIdle || this.#hasEnded);
   }
 
-  /** Whether a large request has reserved memory, but its client has sent no byte since this time, or reads no responses. */
-  isStalledSince(monotonicMs: number): boolean {
-    const dependsOnClient = this.#reading || this.#writer.isCongested;
-    return this.#reservedBytes > 0 && dependsOnClient && this.lastActiveMs < monotonicMs;
+  /** Call this every `intervalMs`. Returns whether the connection keeps much request memory without making progress. */
+  checkStall(intervalMs: number): boolean {
+    const awaitsAppends = this.#requests.running > 0 && this.#isAppending;
+    const isExcused = !this.#reading && !this.#writer.isCongested && (this.#mute.isOn || this.#isYielding);
+    return this.#stall.check(this.#reservedBytes + this.#requestBytes, awaitsAppends || isExcused, intervalMs);
   }
 
-  /** Whether a client that must log in has not done so, although its connection was opened before this time. */
+  /** Whether a client has not finished a login that was due, or that it began, before this time. */
   lacksLoginSince(monotonicMs: number): boolean {
-    return this.sasl?.hasSession === false && this.#openedAtMs < monotonicMs;
+    const { sasl } = this;
+    if (sasl === undefined) return false;
+    return sasl.hasSession ? sasl.isReauthenticatingSince(monotonicMs) : this.#openedAtMs < monotonicMs;
   }
 
   close(reason?: string): void {
@@ -202,6 +210,7 @@ export class ServerConnection implements PeerConnection {
     const { clock, probe, maxRequestBytes } = this.#settings;
     this.lastActiveMs = clock.monotonicMs();
     probe.onBytesIn(length);
+    this.#stall.onMoved(length);
     let failure: FrameError | undefined;
     if (chunk === undefined) this.#assembler.fill(length);
     else {
@@ -258,12 +267,14 @@ export class ServerConnection implements PeerConnection {
     const { budget, handler } = this.#settings;
     const bytes = request.frame.length;
     budget.onStarted(1);
+    this.#isAppending = request.overlaps;
     handler.handle(this, request.frame, (response) => {
       if (this.#closed) {
         if (response !== null) this.#writer.write(response);
         return;
       }
       this.#requestBytes -= bytes;
+      this.#stall.onMoved(bytes);
       budget.release(bytes);
       this.#requests.complete(request, response);
       this.#pump();

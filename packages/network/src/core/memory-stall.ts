@@ -1,0 +1,32 @@
+/**
+ * Finds out whether a connection keeps request memory without using it: its client sends a large request very slowly or not at all, or the request
+ * waits behind a parked one.
+ *
+ * A connection makes progress when it has received or finished a tenth of the bytes that it keeps. So no request keeps its memory for much longer than
+ * 100 seconds, and clients give up a request after 30 by default.
+ */
+
+const MAX_STALL_MS = 10_000;
+/** Applies while the node itself delays the connection, by a quota or because replicas are slow. */
+const MAX_EXCUSED_MS = 60_000;
+const MIN_KEPT_BYTES = 256 << 10;
+const PROGRESS_SHARE = 0.1;
+
+export class MemoryStall {
+  #movedBytes = 0;
+  #stalledMs = 0;
+
+  /** Counts bytes that were received, or whose request has its response. */
+  onMoved(bytes: number): void {
+    this.#movedBytes += bytes;
+  }
+
+  /** Call this every `intervalMs`. Returns whether the connection has stalled. Time in which the event loop was blocked does not count. */
+  check(keptBytes: number, isExcused: boolean, intervalMs: number): boolean {
+    if (keptBytes < MIN_KEPT_BYTES || this.#movedBytes >= keptBytes * PROGRESS_SHARE) {
+      this.#movedBytes = 0;
+      this.#stalledMs = 0;
+    } else this.#stalledMs += isExcused ? (intervalMs * MAX_STALL_MS) / MAX_EXCUSED_MS : intervalMs;
+    return this.#stalledMs >= MAX_STALL_MS;
+  }
+}
