@@ -20,7 +20,11 @@ export interface InMemoryNode extends Target {
 export async function startInMemoryNode(
   dataDir: string,
   properties: Readonly<Record<string, string>>,
-  { storage = new MemoryStorage(), listen }: Pick<KafkaNodeOptions, 'storage' | 'listen'> = {},
+  {
+    storage = new MemoryStorage(),
+    listen,
+    configProviders,
+  }: Pick<KafkaNodeOptions, 'storage' | 'listen' | 'configProviders'> = {},
 ): Promise<InMemoryNode> {
   const [port, controllerPort] = [await freePort(), await freePort()];
   const listeners = `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`;
@@ -66,6 +70,7 @@ export async function startInMemoryNode(
     storage,
     logger: silentLogger,
     ...(listen !== undefined && { listen }),
+    ...(configProviders !== undefined && { configProviders }),
   });
   return { port, controllerPort, dataDir, metrics: node.metrics, stop: () => node.stop() };
 }

@@ -2,9 +2,11 @@
  * Authenticates clients before their requests reach the handlers of the APIs. On a listener with SASL, an unauthenticated client can only send
  * ApiVersions and the requests of the authentication itself.
  */
+
 import type { Buffer } from 'node:buffer';
 import type { Clock } from '@skarab/base';
 import type { FrameHandler, PeerConnection, ResponseChunks } from '@skarab/network';
+import { ErrorCode } from '@skarab/protocol';
 import type { AuthenticationResult, SaslAuthenticator } from '@skarab/security';
 
 /** Where a client has logged in, or tried to. */
@@ -16,16 +18,22 @@ export type OnAuthenticated = (client: LoginSource, failure: string | undefined)
 const FAULTS = {
   unauthenticated: 'request without a login; the client needs security.protocol=SASL_PLAINTEXT or SASL_SSL',
   expired: 'the login has expired, and the client has not repeated it',
+  revoked: 'the user, token or signing key of the login no longer exists',
 } as const;
 
 type Respond = (response: ResponseChunks | null) => void;
 
+export interface ApiFrameHandler extends FrameHandler {
+  /** Returns the response that refuses a request as a whole, without handling it; null if its API has no such response. */
+  refusal?(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null;
+}
+
 export class AuthenticationStep implements FrameHandler {
-  readonly #apis: FrameHandler;
+  readonly #apis: ApiFrameHandler;
   readonly #clock: Clock;
   readonly #onAuthenticated: OnAuthenticated;
 
-  constructor(apis: FrameHandler, clock: Clock, onAuthenticated: OnAuthenticated = () => {}) {
+  constructor(apis: ApiFrameHandler, clock: Clock, onAuthenticated: OnAuthenticated = () => {}) {
     this.#apis = apis;
     this.#clock = clock;
     this.#onAuthenticated = onAuthenticated;
@@ -62,15 +70,16 @@ export class AuthenticationStep implements FrameHandler {
     nowMs: number,
     respond: Respond,
   ): void {
-    const onDone = ({ response, failure }: AuthenticationResult): void => {
+    const onDone = ({ response, failure, isOutOfOrder }: AuthenticationResult): void => {
       if (failure !== undefined || sasl.isAuthenticated) this.#onAuthenticated(connection, failure);
       if (failure === undefined) {
         respond(response);
         return;
       }
+      const refusal = isOutOfOrder && this.#apis.refusal?.(connection, frame, ErrorCode.ILLEGAL_SASL_STATE);
       this.#clock.after(sasl.failureDelayMs, () => {
         connection.closeWhenIdle();
-        respond(response);
+        respond(refusal ?? response);
       });
     };
     try {

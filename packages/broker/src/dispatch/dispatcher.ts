@@ -3,6 +3,7 @@
  *
  * Knows no API except ApiVersions: Kafka responds to its unknown versions in version 0. Source: kafka.network.Processor, RequestChannel.
  */
+
 import type { Buffer } from 'node:buffer';
 import type { Clock, Logger } from '@skarab/base';
 import type { FrameHandler, FramePool, PeerConnection, ResponseChunks } from '@skarab/network';
@@ -18,6 +19,7 @@ import type { Authorizer } from '@skarab/security';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
 import type { AnyApiHandler } from './api-handler.ts';
+import { withoutEmptyReasons } from './empty-reasons.ts';
 import { RequestContext } from './request-context.ts';
 import { RequestLog } from './request-log.ts';
 import { RequestMetrics } from './request-metrics.ts';
@@ -125,6 +127,15 @@ export class Dispatcher implements FrameHandler {
       metrics.onPhases(api.apiKey, context.apiVersion, isFromBroker, localMs, elapsedMs - localMs, throttleMs, sendMs);
     });
     if (quotas.isEnabled || isDetailed) busyMs = clock.monotonicMs() - startMs;
+  }
+
+  /** Returns the response that refuses a request as a whole, without handling it; null if its API has no such response. */
+  refusal(connection: PeerConnection, frame: Buffer, errorCode: ErrorCode): ResponseChunks | null {
+    const decoded = this.#decode(connection, frame, () => {});
+    if (decoded === undefined) return null;
+    const { api, request, context } = decoded;
+    const message = api.handler.failure?.(request, errorCode, context, null) ?? null;
+    return message === null ? null : this.#encode(api.handler, context, withoutEmptyReasons(api.handler.api, message));
   }
 
   #decode(

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger } from '@skarab/base';
-import { ApiError, ErrorCode } from '@skarab/protocol';
+import { ApiError, ErrorCode, metadataApi } from '@skarab/protocol';
 import type { AnyApiHandler } from './api-handler.ts';
 import type { RequestContext } from './request-context.ts';
 import { type OnResponse, runHandler } from './run-handler.ts';
@@ -30,7 +30,13 @@ function run(handler: Partial<AnyApiHandler>, onResponse: OnResponse = () => {})
   const closed: string[] = [];
   const context = { connection: { close: (reason: string) => closed.push(reason) } } as unknown as RequestContext;
   return new Promise((resolve) => {
-    const handled = { handler: handler as AnyApiHandler, context, request: {}, logger: silentLogger, encode };
+    const handled = {
+      handler: { api: metadataApi, ...handler } as AnyApiHandler,
+      context,
+      request: {},
+      logger: silentLogger,
+      encode,
+    };
     runHandler(handled, (chunks, error) => {
       const response = chunks === undefined || chunks === null ? chunks : String(chunks[0]);
       setImmediate(() => resolve({ response, error, closed }));

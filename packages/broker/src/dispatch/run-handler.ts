@@ -4,10 +4,12 @@
  * Used by the dispatcher, and for requests in envelopes. A response that cannot be encoded is a failure like any other: a message may repeat a text
  * of the client and so become too long. Source: kafka.server.RequestHandlerHelper.handleError.
  */
+
 import { KafkaError, type Logger, stackOf } from '@skarab/base';
 import type { ResponseChunks } from '@skarab/network';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AnyApiHandler } from './api-handler.ts';
+import { withoutEmptyReasons } from './empty-reasons.ts';
 import type { RequestContext } from './request-context.ts';
 import { DecisionPending } from './request-decisions.ts';
 
@@ -34,7 +36,7 @@ export function runHandler(handled: HandledRequest, onResponse: OnResponse): voi
   const respond = (message: object | null): void => {
     let chunks: ResponseChunks | null;
     try {
-      chunks = message === null ? null : encode(message);
+      chunks = message === null ? null : encode(withoutEmptyReasons(handler.api, message));
     } catch (error) {
       // The encoder's error may blame the client, but the request was valid.
       fail(new Error('response cannot be encoded', { cause: error }));
@@ -70,7 +72,7 @@ function errorResponse(handled: HandledRequest, error: unknown): ResponseChunks 
   const text = error instanceof ApiError ? textOf(error) : null;
   try {
     const message = handler.failure?.(request, code, context, text);
-    return message === undefined || message === null ? message : encode(message);
+    return message === undefined || message === null ? message : encode(withoutEmptyReasons(handler.api, message));
   } catch (second) {
     log(handled, second, 'the error response cannot be encoded either');
     return undefined;

@@ -4,7 +4,7 @@
  * v2 flexible; v3 KIP-373 requesters of tokens. As in Kafka, clients that have not authenticated or have used a
  * token for it are rejected.
  *
- * Clients need no ACL for tokens that they own or can renew.
+ * Clients need no ACL for tokens that they own, have requested or can renew.
  */
 import { describeDelegationTokens, type TokenHmac } from '@skarab/metadata';
 import {

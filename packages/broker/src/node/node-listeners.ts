@@ -20,10 +20,11 @@ import {
   type ServerListener,
 } from '@skarab/network';
 import type { MetricsRegistry } from '@skarab/telemetry';
-import { AuthenticationStep, type OnAuthenticated } from '../dispatch/authentication-step.ts';
+import { type ApiFrameHandler, AuthenticationStep, type OnAuthenticated } from '../dispatch/authentication-step.ts';
 import { FailedLogins } from '../dispatch/failed-logins.ts';
 import { countAuthentications } from '../metrics/authentication-metrics.ts';
 import { addConnectionMetrics } from '../metrics/connection-metrics.ts';
+import { type HostLookup, limitsByAddress } from '../quota/address-limits.ts';
 import { AddressRates } from '../quota/address-rates.ts';
 import { quotaWindowsOf } from '../quota/quota-windows.ts';
 import { listenerSasl } from '../security/listener-sasl.ts';
@@ -42,7 +43,7 @@ interface NodeListenersOptions {
   /** Returns the current metadata: quotas of IP addresses, and credentials. */
   readonly image: () => MetadataImage;
   readonly logins: LoginContexts;
-  readonly handler: FrameHandler;
+  readonly handler: ApiFrameHandler;
   readonly framePool: FramePool;
   readonly tls: NodeTls;
   /** Creates the listeners. Default: TCP. */
@@ -63,6 +64,11 @@ const PROTOCOL_IDS: Readonly<Record<SecurityProtocol, number>> = {
   SASL_SSL: 3,
 };
 
+const lookUp: HostLookup = async (name) => {
+  const found = await lookup(name, { all: true });
+  return found.map(({ address }) => address);
+};
+
 export class NodeListeners {
   readonly #options: NodeListenersOptions;
   readonly #handler: FrameHandler;
@@ -78,6 +84,7 @@ export class NodeListeners {
   readonly #slots: ConnectionSlots;
   readonly #rate: ConnectionRate;
   readonly #addressRates: AddressRates;
+  #overrides: { readonly text: string; readonly limits: ReadonlyMap<string, number> } | undefined;
 
   /** Errors: ConfigError for security protocols that are not supported yet. */
   constructor(options: NodeListenersOptions) {
@@ -99,10 +106,12 @@ export class NodeListeners {
     this.#slots = new ConnectionSlots({
       maxConnections: () => options.config().get('max.connections'),
       maxConnectionsPerAddress: (address) =>
-        options.config().maxConnectionsPerIpOverrides.get(address) ?? options.config().get('max.connections.per.ip'),
+        this.#connectionOverrides().get(address) ?? options.config().get('max.connections.per.ip'),
     });
     this.#rate = this.#connectionRate(() => options.config().get('max.connection.creation.rate'));
-    this.#addressRates = new AddressRates(quotaWindowsOf(config), async (name) => (await lookup(name)).address);
+    this.#addressRates = new AddressRates(quotaWindowsOf(config), lookUp);
+    // Host names are resolved before the first client connects.
+    this.#connectionOverrides();
     this.#listeners = endpoints.map((endpoint) => this.#create(endpoint));
     this.#warnAboutOpen(endpoints);
     addConnectionMetrics(
@@ -218,6 +227,15 @@ export class NodeListeners {
         'cannot open a listener that was added to the configuration; remove it, or restart the node',
       );
     }
+  }
+
+  /** Returns `max.connections.per.ip.overrides` by canonical address. */
+  #connectionOverrides(): ReadonlyMap<string, number> {
+    const config = this.#options.config();
+    const text = config.get('max.connections.per.ip.overrides');
+    if (this.#overrides?.text !== text)
+      this.#overrides = { text, limits: limitsByAddress(config.maxConnectionsPerIpOverrides, lookUp) };
+    return this.#overrides.limits;
   }
 
   #warnAboutOpen(endpoints: readonly Endpoint[]): void {

@@ -81,7 +81,7 @@ export function authorizationProperties(): Record<string, string> {
 }
 
 /** Creates the topic `t` and the coordinators' topics. Returns the ID of `t`. */
-async function createTopics(users: Users): Promise<string> {
+export async function createTopics(users: Users): Promise<string> {
   const client = await users.client('broker', ADMIN);
   const topic = newCreatableTopic({ name: 't', numPartitions: 1, replicationFactor: 1 });
   const request = newCreateTopicsRequest({ topics: [topic], timeoutMs: 10_000 });

@@ -186,4 +186,6 @@ test('describes tokens to owners, renewers and authorized principals', () => {
     hmac: mine.hmac,
     renewers,
   });
+  const requested = tokens.create({ ownerPrincipalType: 'User', ownerPrincipalName: 'bob' }, carol);
+  assert.deepEqual(ids(carol, ['bob']), new Set([requested.tokenId]));
 });

@@ -8,7 +8,7 @@ import {
   type DescribedDelegationToken,
   newDescribedDelegationToken,
 } from '@skarab/protocol';
-import { type Principal, parsePrincipal } from '@skarab/security';
+import { formatPrincipal, type Principal, parsePrincipal } from '@skarab/security';
 import type { DelegationToken, DelegationTokensImage } from '../image/delegation-tokens-image.ts';
 import { isOwnerOrRenewer, type TokenHmac } from './delegation-token-control.ts';
 
@@ -28,9 +28,14 @@ export function describeDelegationTokens(
 ): DescribedDelegationToken[] {
   const wanted = owners?.map(({ principalType: type, principalName: name }) => ({ type, name }));
   return [...image.tokens.values()]
-    .filter((token) => wanted?.some((owner) => isOwnerOrRenewer(token, owner)) ?? true)
-    .filter((token) => isOwnerOrRenewer(token, requester) || mayDescribe(token))
+    .filter((token) => wanted?.some((owner) => isConcerned(token, owner)) ?? true)
+    .filter((token) => isConcerned(token, requester) || mayDescribe(token))
     .map((token) => describe(token, hmac(token.tokenId), requestVersion));
+}
+
+/** Whoever has requested a token for another owner can see it, but cannot renew it. Source: TokenInformation.ownerOrRenewer. */
+function isConcerned(token: DelegationToken, principal: Principal): boolean {
+  return isOwnerOrRenewer(token, principal) || token.requester === formatPrincipal(principal);
 }
 
 function describe(token: DelegationToken, hmac: Uint8Array, requestVersion: number): DescribedDelegationToken {

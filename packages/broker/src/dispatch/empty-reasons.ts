@@ -1,0 +1,57 @@
+/**
+ * Keeps errors from having an empty text. Java's clients show the text of an error code in place of a null one, but show an empty one as it is.
+ */
+import { type AnyApi, ApiKey, ErrorCode } from '@skarab/protocol';
+
+type Fields = Record<string, unknown>;
+
+/** APIs whose responses have an empty text by default. The others include those with the most requests, which are not searched. */
+const EMPTY_BY_DEFAULT: ReadonlySet<number> = new Set([
+  ApiKey.FIND_COORDINATOR,
+  ApiKey.CREATE_TOPICS,
+  ApiKey.DESCRIBE_ACLS,
+  ApiKey.CREATE_ACLS,
+  ApiKey.DELETE_ACLS,
+  ApiKey.DESCRIBE_CONFIGS,
+  ApiKey.ALTER_CONFIGS,
+  ApiKey.SASL_AUTHENTICATE,
+  ApiKey.ELECT_LEADERS,
+  ApiKey.INCREMENTAL_ALTER_CONFIGS,
+  ApiKey.ALTER_PARTITION_REASSIGNMENTS,
+  ApiKey.LIST_PARTITION_REASSIGNMENTS,
+  ApiKey.DESCRIBE_CLIENT_QUOTAS,
+  ApiKey.ALTER_CLIENT_QUOTAS,
+  ApiKey.DESCRIBE_USER_SCRAM_CREDENTIALS,
+  ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
+  ApiKey.DESCRIBE_QUORUM,
+  ApiKey.UPDATE_FEATURES,
+  ApiKey.UNREGISTER_BROKER,
+  ApiKey.CONTROLLER_REGISTRATION,
+  ApiKey.ADD_RAFT_VOTER,
+  ApiKey.REMOVE_RAFT_VOTER,
+]);
+
+/** Errors for which JVM Kafka sends an empty text too, by API. None of them refuses access. */
+const EMPTY_IN_KAFKA: ReadonlyMap<number, ErrorCode> = new Map([
+  [ApiKey.DESCRIBE_CONFIGS, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
+  [ApiKey.FIND_COORDINATOR, ErrorCode.INVALID_REQUEST],
+]);
+
+/** Replaces the empty texts of errors in a response by null, and returns the response. */
+export function withoutEmptyReasons(api: AnyApi, response: object): object {
+  if (!EMPTY_BY_DEFAULT.has(api.key)) return response;
+  const keptCode = EMPTY_IN_KAFKA.get(api.key);
+  /** `path` has the names of the fields that lead to an error code. */
+  const replaceBelow = (value: unknown, path: readonly string[], depth: number): void => {
+    if (Array.isArray(value)) for (const element of value) replaceBelow(element, path, depth);
+    else if (value != null) {
+      const fields = value as Fields;
+      const field = fields[path[depth]!];
+      if (depth < path.length - 1) replaceBelow(field, path, depth + 1);
+      else if (field !== ErrorCode.NONE && field !== keptCode && fields['errorMessage'] === '')
+        fields['errorMessage'] = null;
+    }
+  };
+  for (const path of api.errorCodes) replaceBelow(response, path.split('.'), 0);
+  return response;
+}
