@@ -3,6 +3,7 @@
  *
  * A descriptor survives renames and deletion of its file. The file is retained while an asynchronous call uses the descriptor.
  */
+
 import {
   close as closeCallback,
   closeSync,
@@ -23,6 +24,7 @@ import {
 import { type FileRegion, realTimers, StorageError } from '@skarab/base';
 import type { StorageFile } from '../ports.ts';
 import type { DescriptorCache, DescriptorOwner } from './descriptor-cache.ts';
+import { fileModeOf } from './file-modes.ts';
 import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
 import type { WriteStalls } from './write-stalls.ts';
 
@@ -211,7 +213,9 @@ export class DiskFile implements StorageFile, DescriptorOwner {
       return this.#fd;
     }
     const flags = modes.O_RDWR | (create ? modes.O_CREAT : 0);
-    this.#fd = onDisk('open', this.#path, () => this.#cache.withRoom(() => openSync(this.#path, flags, 0o644)));
+    this.#fd = onDisk('open', this.#path, () =>
+      this.#cache.withRoom(() => openSync(this.#path, flags, fileModeOf(this.#path))),
+    );
     this.#cache.add(this);
     return this.#fd;
   }

@@ -4,6 +4,7 @@
  * A durable replacement writes and syncs a temporary file, renames it over the old one and syncs the directory, so that a crash at any point
  * leaves the old or the new file.
  */
+
 import {
   close as closeCallback,
   closeSync,
@@ -28,6 +29,7 @@ import type { DirectoryEntry, FileStatus, Storage, StorageFile } from '../ports.
 import { DescriptorCache } from './descriptor-cache.ts';
 import { lockDirectory } from './directory-lock.ts';
 import { DiskFile, syncDescriptor } from './disk-file.ts';
+import { fileModeOf, protectDirectory } from './file-modes.ts';
 import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
 import { WriteStalls } from './write-stalls.ts';
 
@@ -75,7 +77,9 @@ export class DiskStorage implements Storage {
   }
 
   makeDirectory(directory: string): boolean {
-    return onDisk('create', directory, () => makeWithParents(directory));
+    const isNew = onDisk('create', directory, () => makeWithParents(directory));
+    protectDirectory(directory);
+    return isNew;
   }
 
   rename(from: string, to: string): void {
@@ -111,14 +115,14 @@ export class DiskStorage implements Storage {
 
   replaceFile(path: string, bytes: Uint8Array): void {
     onDisk('replace', path, () => {
-      this.#descriptors.withRoom(() => writeFileSync(`${path}.tmp`, bytes));
+      this.#descriptors.withRoom(() => writeFileSync(`${path}.tmp`, bytes, { mode: fileModeOf(path) }));
       this.#renameOver(`${path}.tmp`, path);
     });
   }
 
   async replaceFileDurably(path: string, bytes: Uint8Array): Promise<void> {
     try {
-      const fd = this.#descriptors.withRoom(() => openSync(`${path}.tmp`, 'w', 0o644));
+      const fd = this.#descriptors.withRoom(() => openSync(`${path}.tmp`, 'w', fileModeOf(path)));
       try {
         writeFileSync(fd, bytes);
         await syncDescriptor(fd);

@@ -1,0 +1,21 @@
+/**
+ * The permissions of new files and directories. Cluster metadata contains SCRAM credentials, delegation tokens and the passwords among dynamic
+ * configurations, so only its owner may read it. Everything else has the permissions that Kafka gives it.
+ */
+import { chmodSync } from 'node:fs';
+
+const WITH_CREDENTIALS = /(?:^|[/\\])(?:__cluster_metadata-0(?:[/\\][^/\\]*)?|bootstrap\.checkpoint(?:\.tmp)?)$/;
+
+export function fileModeOf(path: string): number {
+  return WITH_CREDENTIALS.test(path) ? 0o600 : 0o644;
+}
+
+/** Closes a directory with credentials to other users. That also protects the files that JVM Kafka has created in it. */
+export function protectDirectory(directory: string): void {
+  if (!WITH_CREDENTIALS.test(directory)) return;
+  try {
+    chmodSync(directory, 0o700);
+  } catch {
+    // The directory belongs to another user, or its file system has no permissions. Both are the operator's choice.
+  }
+}
