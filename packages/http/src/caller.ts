@@ -5,8 +5,10 @@ export interface Caller {
   readonly principal: Principal;
   /** With which a service can act at the broker on behalf of the caller. They are secret. */
   readonly credentials?: CallerCredentials;
-  /** Of its token. A service ends the streams of the caller at this time. */
+  /** Of its token or certificate. A service ends the streams of the caller at this time. */
   readonly expiresAtMs?: number;
+  /** Returns true once its user was removed or got another password, or the key of its token was withdrawn. A service then ends its streams. */
+  readonly isRevoked?: (() => boolean) | undefined;
 }
 
 export type CallerCredentials =

@@ -2,8 +2,10 @@
  * A request while it is served: what is known about it so far, and the work that ends with it.
  */
 
+import { canonicalAddress, formatPrincipal } from '@skarab/security';
 import type { Admission } from './admission/admission.ts';
-import type { BodyMemory } from './body-memory.ts';
+import { networkOf } from './admission/client-network.ts';
+import type { Body, BodyMemory } from './body-memory.ts';
 import { ANONYMOUS_CALLER, type Caller } from './caller.ts';
 import { HttpError } from './http-error.ts';
 import type { Incoming } from './http-port.ts';
@@ -26,18 +28,17 @@ export class Exchange {
   #isAborted = false;
   #leave: (() => void) | undefined;
   #isOver = false;
-  readonly #memory: BodyMemory | undefined;
-  #bodyBytes = 0;
+  /** For a body that is read as a whole. Set it before the route is called. */
+  memory: BodyMemory | undefined;
+  #body: Body | undefined;
 
-  /** `memory` is needed only if the body is read as a whole. */
-  constructor(incoming: Incoming, memory?: BodyMemory) {
+  constructor(incoming: Incoming) {
     this.incoming = incoming;
-    this.#memory = memory;
     // Clients of proxies send whole URLs, which may contain passwords. Source: RFC 9112, 3.2.2.
     if (incoming.url?.startsWith('/') !== true)
       incoming.url = String(incoming.url).replace(/^https?:\/\/[^/?]*\/?/i, '/');
     const { url = '', socket } = incoming;
-    this.address = socket.remoteAddress;
+    this.address = socket.remoteAddress && canonicalAddress(socket.remoteAddress);
     const end = url.indexOf('?');
     this.path = end < 0 ? url : url.slice(0, end);
   }
@@ -69,14 +70,20 @@ export class Exchange {
   /** Reserves memory for a part of the body until the request ends. Errors: HttpError 503. */
   reserve(bytes: number): void {
     if (this.#isOver) return;
-    this.#memory?.take(bytes);
-    this.#bodyBytes += bytes;
+    const { incoming, caller, address } = this;
+    this.#body ??= {
+      owner: caller === ANONYMOUS_CALLER ? networkOf(address) : formatPrincipal(caller.principal),
+      expectedBytes: Number(incoming.headers['content-length'] ?? 0),
+      isUnfinished: () => !incoming.complete,
+      abort: () => ('stream' in incoming ? incoming.stream : incoming).destroy(),
+    };
+    this.memory?.take(this.#body, bytes);
   }
 
   /** Call this once when the response is sent or the client has gone. */
   end(): void {
     this.#isOver = true;
     this.#leave?.();
-    this.#memory?.release(this.#bodyBytes);
+    if (this.#body !== undefined) this.memory?.release(this.#body);
   }
 }

@@ -6,6 +6,8 @@ import { type MetricsRegistry, PROMETHEUS_CONTENT_TYPE, renderPrometheus } from 
 import { text } from './http-response.ts';
 import type { Route } from './route-table.ts';
 
+export const READINESS_PATH = '/readyz';
+
 /** `reasonNotReady` returns undefined when the service is ready. */
 export function healthRoutes(
   metrics: MetricsRegistry,
@@ -17,7 +19,7 @@ export function healthRoutes(
       handle: () => text(200, 'ok\n'),
     },
     {
-      ...{ method: 'GET', path: '/readyz', summary: 'Returns whether clients are served', isPublic: true },
+      ...{ method: 'GET', path: READINESS_PATH, summary: 'Returns whether clients are served', isPublic: true },
       handle: async () => {
         const reason = await reasonNotReady();
         return reason === undefined ? text(200, 'ready\n') : text(503, `${reason}\n`);

@@ -8,10 +8,12 @@ export interface HttpLimits {
   readonly maxHeaderBytes: number;
   /** The response to a request with a larger body is 413. */
   readonly maxBodyBytes: number;
-  /** Of the bodies of all requests in progress, unless they are read as a stream. The response to more is 503. */
+  /** Of the bodies of all requests in progress, unless they are read as a stream. The response to more is 503. Public routes have a quarter of this for themselves. */
   readonly maxTotalBodyBytes: number;
-  /** Further connections are closed immediately. */
+  /** A further connection replaces one of a stranger or of an address with far more, or is closed immediately. */
   readonly maxConnections: number;
+  /** Further connections of an IPv4 address or an IPv6 network are closed immediately. */
+  readonly maxConnectionsPerAddress: number;
   /** A connection is closed if its client takes nothing of a response for this time. */
   readonly stallMs: number;
 }
@@ -23,5 +25,6 @@ export const defaultHttpLimits: HttpLimits = {
   maxBodyBytes: 1 << 20,
   maxTotalBodyBytes: 256 << 20,
   maxConnections: 1_000,
+  maxConnectionsPerAddress: Number.POSITIVE_INFINITY,
   stallMs: 60_000,
 };

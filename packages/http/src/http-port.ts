@@ -6,6 +6,7 @@
  *                                              └─ others: HTTP/1.1
  * ```
  */
+
 import { Buffer } from 'node:buffer';
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import type { Http2Server, Http2ServerRequest, Http2ServerResponse, ServerHttp2Session } from 'node:http2';
@@ -14,7 +15,10 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TlsOptions } from 'node:tls';
 import { type Logger, listenError, systemClock, type Timer } from '@skarab/base';
+import { networkOf } from './admission/client-network.ts';
+import { ConnectionTable } from './admission/connection-table.ts';
 import type { HttpLimits } from './http-limits.ts';
+import { joinSmallChunks } from './small-chunks.ts';
 
 export type Incoming = IncomingMessage | Http2ServerRequest;
 export type Outgoing = ServerResponse | Http2ServerResponse;
@@ -43,6 +47,8 @@ const IDLE_SESSION_MS = 60_000;
 
 type SocketListener = (this: Server, socket: Socket) => void;
 
+const idOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
+
 export class HttpPort {
   readonly #options: HttpPortOptions;
   readonly #server: Server;
@@ -50,6 +56,7 @@ export class HttpPort {
   /** Created for the first HTTP/2 connection. */
   #http2: Http2Server | undefined;
   readonly #sessions = new Set<ServerHttp2Session>();
+  readonly #table: ConnectionTable;
   /** All open connections. */
   readonly #sockets = new Set<Socket>();
   /** Connections that have sent nothing yet. */
@@ -57,8 +64,13 @@ export class HttpPort {
 
   /** Errors: throws if a key, certificate or cipher is invalid. */
   constructor(options: HttpPortOptions) {
-    const { limits, tls, keepsProcessAlive, onRequest, onUpgrade } = options;
+    const { limits, tls, keepsProcessAlive, onUpgrade } = options;
     this.#options = options;
+    this.#table = new ConnectionTable(limits.maxConnections, limits.maxConnectionsPerAddress);
+    const onRequest = (incoming: IncomingMessage, outgoing: ServerResponse): void => {
+      if (incoming.headers['transfer-encoding'] !== undefined) joinSmallChunks(incoming);
+      options.onRequest(incoming, outgoing);
+    };
     const settings = {
       headersTimeout: limits.headersMs,
       // The time limit for bodies applies where they are read, because some are streams without an end.
@@ -77,16 +89,11 @@ export class HttpPort {
               { ...settings, ...tls, handshakeTimeout: limits.headersMs, ALPNProtocols: ['h2', 'http/1.1'] },
               onRequest,
             );
-    this.#server.maxConnections = limits.maxConnections;
     if (onUpgrade !== undefined) this.#server.on('upgrade', onUpgrade);
     const readyEvent = tls === undefined ? 'connection' : 'secureConnection';
     this.#serveHttp1 = this.#server.listeners(readyEvent)[0] as SocketListener;
     this.#server.off(readyEvent, this.#serveHttp1);
-    this.#server.prependListener('connection', (socket) => {
-      if (!keepsProcessAlive) socket.unref();
-      this.#sockets.add(socket);
-      socket.once('close', () => this.#sockets.delete(socket));
-    });
+    this.#server.prependListener('connection', (socket) => this.#onAccepted(socket));
     this.#server.on(readyEvent, (socket: Socket) => this.#awaitFirstBytes(socket));
     if (!keepsProcessAlive) this.#server.unref();
   }
@@ -131,6 +138,23 @@ export class HttpPort {
   /** Closes all connections immediately. */
   destroy(): void {
     for (const socket of this.#sockets) socket.destroy();
+  }
+
+  /** Call this for each request that was admitted. Its connection is then no longer among the first to be closed when the port is full. */
+  onAdmitted({ socket }: Incoming): void {
+    if (this.#table.hasStrangers) this.#table.onAdmitted(idOf(socket));
+  }
+
+  #onAccepted(socket: Socket): void {
+    if (!this.#options.keepsProcessAlive) socket.unref();
+    const connection = { id: idOf(socket), network: networkOf(socket.remoteAddress), close: () => socket.destroy() };
+    this.#sockets.add(socket);
+    socket.once('close', () => {
+      this.#sockets.delete(socket);
+      this.#table.delete(connection);
+    });
+    // Node's own listener for TLS comes next, and needs an open socket.
+    if (!this.#table.add(connection)) queueMicrotask(connection.close);
   }
 
   #awaitFirstBytes(socket: Socket): void {
@@ -184,6 +208,7 @@ export class HttpPort {
     let streams = 0;
     session.on('stream', (stream) => {
       streams++;
+      if (!stream.endAfterHeaders) joinSmallChunks(stream);
       let deadline: Timer | undefined;
       stream.once('finish', () => {
         // The rest of the request is no longer needed, but some clients send it before they read the response.

@@ -1,9 +1,10 @@
 /**
  * The part of a service's property file that concerns its HTTP server, with the names of Confluent's services.
  */
+
 import type { SecureContext } from 'node:tls';
 import { type Clock, ConfigError, type Logger } from '@skarab/base';
-import { parseSecurityConfigs } from '@skarab/config';
+import { parseSecurityConfigs, SECURITY_PROPERTIES } from '@skarab/config';
 import {
   certificatePrincipal,
   clientTlsContext,
@@ -19,6 +20,7 @@ import type { CorsRules } from './admission/cors.ts';
 import { NodeTrust } from './admission/node-trust.ts';
 import { UserFile } from './admission/user-file.ts';
 import type { HttpServerOptions } from './http-server.ts';
+import { booleanOf, withoutEffect } from './restricting-properties.ts';
 import { ServerCertificates } from './tls/server-certificates.ts';
 
 export interface HttpEnvironment {
@@ -29,7 +31,10 @@ export interface HttpEnvironment {
 }
 
 /** The options of a server that operators configure in the same way for all services. */
-export type HttpSecurity = Pick<HttpServerOptions, 'certificates' | 'authentication' | 'cors' | 'callerLimits'>;
+export type HttpSecurity = Pick<
+  HttpServerOptions,
+  'certificates' | 'authentication' | 'cors' | 'callerLimits' | 'connectionLimits'
+>;
 
 type Properties = ReadonlyMap<string, string>;
 
@@ -52,12 +57,25 @@ const KNOWN = new Set([
   'dos.filter.enabled',
   'dos.filter.max.requests.per.connection.per.sec',
   'inter.instance.secret',
+  'max.connections.per.ip',
   'max.requests.in.flight.per.caller',
+  'server.connection.limit',
+  'ssl.client.auth',
+  'ssl.client.authentication',
+  'ssl.principal.mapping.rules',
 ]);
+/** Properties that only one method reads, with the values that restrict nothing. */
+const OF_METHOD = [
+  ['authentication.users.file', 'BASIC', /^$/],
+  ['authentication.roles', 'BASIC', /^\**$/],
+  ['authentication.scopes', 'BEARER', /^$/],
+  ['sasl.oauthbearer.jwks.endpoint.url', 'BEARER', /^$/],
+] as const;
 
 /** Whether a property has an effect on the HTTP server. */
 export function isHttpProperty(name: string): boolean {
-  return KNOWN.has(name) || /^(ssl|sasl\.oauthbearer)\./.test(name);
+  if (name === 'ssl.engine.factory.class') return false;
+  return KNOWN.has(name) || (/^(ssl|sasl\.oauthbearer)\./.test(name) && SECURITY_PROPERTIES.has(name));
 }
 
 /** Returns the options that the properties determine. Errors: ConfigError. */
@@ -73,6 +91,12 @@ export function parseHttpProperties(
   if (methods.length > 0 && !isSecure)
     environment.logger.warn({}, 'passwords and tokens of clients are not encrypted: set listeners=https://…');
   const clientAuth = clientAuthOf(properties, methods.includes('CERTIFICATE'));
+  if (clientAuth !== 'none' && !isSecure)
+    throw withoutEffect('ssl.client.authentication', 'client certificates need listeners=https://…');
+  for (const [name, method, harmless] of OF_METHOD)
+    if (!methods.includes(method) && !harmless.test(properties.get(name)?.trim() ?? ''))
+      throw withoutEffect(name, `it needs authentication.method=${method}`);
+  const connectionLimits = connectionLimitsOf(properties);
   const cors = corsOf(properties);
   const callerLimits = callerLimitsOf(properties);
   return {
@@ -88,6 +112,7 @@ export function parseHttpProperties(
     }),
     ...(cors !== undefined && { cors }),
     ...(callerLimits !== undefined && { callerLimits }),
+    ...(connectionLimits !== undefined && { connectionLimits }),
   };
 }
 
@@ -107,7 +132,7 @@ function listenerOf(properties: Properties): URL | undefined {
 function methodsOf(properties: Properties): readonly (typeof METHODS)[number][] {
   const name = 'authentication.method';
   return listOf(properties, name, 'NONE')
-    .filter((word) => word !== 'NONE')
+    .filter((word) => word.toUpperCase() !== 'NONE')
     .map((word) => {
       const method = METHODS.find((known) => known === word.toUpperCase());
       if (method !== undefined) return method;
@@ -118,11 +143,12 @@ function methodsOf(properties: Properties): readonly (typeof METHODS)[number][] 
 /** `ssl.client.auth` is the former name, whose values are true and false. */
 function clientAuthOf(properties: Properties, isNeeded: boolean): 'none' | 'requested' | 'required' {
   const name = 'ssl.client.authentication';
-  const former = properties.get('ssl.client.auth') === 'true' ? 'REQUIRED' : 'NONE';
-  const text = (properties.get(name) ?? former).toUpperCase();
+  const former = booleanOf(properties, 'ssl.client.auth', false) ? 'REQUIRED' : 'NONE';
+  const text = (properties.get(name) ?? former).trim().toUpperCase();
   const clientAuth = CLIENT_AUTH[text as keyof typeof CLIENT_AUTH];
   if (clientAuth === undefined)
     throw new ConfigError(name, text, `must be one of ${Object.keys(CLIENT_AUTH).join(', ')}`);
+  if (former === 'REQUIRED' && clientAuth !== 'required') throw withoutEffect('ssl.client.auth', `${name} replaces it`);
   return clientAuth === 'none' && isNeeded ? 'requested' : clientAuth;
 }
 
@@ -181,13 +207,24 @@ function corsOf(properties: Properties): CorsRules | undefined {
 }
 
 function callerLimitsOf(properties: Properties): CallerLimits | undefined {
-  const isRateLimited = properties.get('dos.filter.enabled') === 'true';
+  const isRateLimited = booleanOf(properties, 'dos.filter.enabled', false);
   const inFlight = 'max.requests.in.flight.per.caller';
   if (!isRateLimited && !properties.has(inFlight)) return undefined;
   const rate = 'dos.filter.max.requests.per.connection.per.sec';
   return {
     requestsPerSecond: isRateLimited ? countOf(properties, rate, DEFAULT_REQUESTS_PER_SECOND) : NO_LIMIT,
     requestsInFlight: properties.has(inFlight) ? countOf(properties, inFlight, '') : NO_LIMIT,
+  };
+}
+
+function connectionLimitsOf(properties: Properties): HttpSecurity['connectionLimits'] {
+  const [total, ofAddress] = ['server.connection.limit', 'max.connections.per.ip'];
+  // 0 is Confluent's default.
+  const hasTotal = (properties.get(total)?.trim() ?? '0') !== '0';
+  if (!hasTotal && !properties.has(ofAddress)) return undefined;
+  return {
+    ...(hasTotal && { maxConnections: countOf(properties, total, '') }),
+    ...(properties.has(ofAddress) && { maxConnectionsPerAddress: countOf(properties, ofAddress, '') }),
   };
 }
 

@@ -1,9 +1,10 @@
 /**
  * A request as handlers see it, and its body, which is read only on demand: as a whole within limits, or as a stream.
  */
-import { Buffer } from 'node:buffer';
+
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { systemClock } from '@skarab/base';
+import { ByteCollector } from './byte-collector.ts';
 import type { Caller } from './caller.ts';
 import type { Exchange } from './exchange.ts';
 import { HttpError } from './http-error.ts';
@@ -97,26 +98,20 @@ export class HttpRequest {
 
   /** Collects a body within the limits. Errors: HttpError 413, 503. */
   #newParts(): { readonly add: (chunk: Uint8Array) => void; readonly whole: () => Uint8Array } {
-    const chunks: Uint8Array[] = [];
-    let length = 0;
-    // The listeners keep this object for as long as the request exists.
-    const take = (): Uint8Array[] => chunks.splice(0);
+    const collected = new ByteCollector();
     return {
       add: (chunk) => {
-        length += chunk.length;
         try {
-          if (length > this.#limits.maxBodyBytes) throw this.#tooLarge();
+          if (collected.size + chunk.length > this.#limits.maxBodyBytes) throw this.#tooLarge();
           this.#exchange.reserve(chunk.length);
         } catch (error) {
-          take();
+          // The listeners keep the collector for as long as the request exists.
+          collected.clear();
           throw error;
         }
-        chunks.push(chunk);
+        collected.add(chunk);
       },
-      whole: () => {
-        const all = take();
-        return all.length === 1 ? all[0]! : Buffer.concat(all);
-      },
+      whole: () => collected.take(),
     };
   }
 

@@ -53,6 +53,8 @@ export interface HttpServerOptions {
   readonly sockets?: readonly SocketRoute[];
   readonly nodeRoutes?: readonly NodeRoute[];
   readonly limits?: Partial<HttpLimits>;
+  /** Set by the operator; they replace those in `limits`. */
+  readonly connectionLimits?: Partial<Pick<HttpLimits, 'maxConnections' | 'maxConnectionsPerAddress'>>;
   /** For HTTPS. Default: cleartext. */
   readonly certificates?: ServerCertificates;
   /** Applies to everything but public routes. Default: all callers are anonymous. */
@@ -84,6 +86,8 @@ export class HttpServer {
   readonly #log: RequestLog;
   readonly #port: HttpPort;
   readonly #memory: BodyMemory;
+  /** Strangers can send bodies to public routes, and must not use up the memory of callers. */
+  readonly #publicMemory: BodyMemory;
   /** Requests without a complete response. */
   readonly #exchanges = new Set<Exchange>();
   #isStopping = false;
@@ -91,11 +95,14 @@ export class HttpServer {
   constructor(options: HttpServerOptions) {
     const { routes, sockets = [], keepsProcessAlive = true, certificates, logger } = options;
     this.#options = options;
-    this.#limits = { ...defaultHttpLimits, ...options.limits };
+    this.#limits = { ...defaultHttpLimits, ...options.limits, ...options.connectionLimits };
     this.#memory = new BodyMemory(this.#limits.maxTotalBodyBytes);
+    this.#publicMemory = new BodyMemory(Math.max(this.#limits.maxTotalBodyBytes / 4, this.#limits.maxBodyBytes));
     const upgrades = sockets.map(({ path }) => ({ method: 'GET', path, handle: requireUpgrade }));
     this.#routes = new RouteTable([...routes, ...upgrades]);
-    this.#admission = new Admission(options.authentication, options.callerLimits, systemClock);
+    this.#admission = new Admission(options.authentication, options.callerLimits, systemClock, (incoming) =>
+      this.#port.onAdmitted(incoming),
+    );
     this.#cors = new Cors(options.cors ?? NO_ORIGINS);
     this.#log = new RequestLog(logger, options.metrics);
     if (sockets.length > 0)
@@ -136,7 +143,8 @@ export class HttpServer {
   }
 
   async #serve(incoming: Incoming, outgoing: Outgoing): Promise<void> {
-    const exchange = new Exchange(incoming, this.#memory);
+    const exchange = new Exchange(incoming);
+    exchange.memory = this.#memory;
     const span = this.#options.tracing?.(incoming.method ?? '', incoming.headers);
     this.#track(exchange, outgoing, span);
     const respond = (): Promise<HttpResponse | undefined> => this.#respond(exchange, outgoing);
@@ -207,7 +215,8 @@ export class HttpServer {
       throw error;
     }
     exchange.route = found.route.path;
-    if (found.route.isPublic !== true) await exchange.admit(this.#admission);
+    if (found.route.isPublic === true) exchange.memory = this.#publicMemory;
+    else await exchange.admit(this.#admission);
     return found;
   }
 

@@ -1,5 +1,6 @@
 export { Authentication } from './admission/authentication.ts';
 export { hashPassword } from './admission/password-entry.ts';
+export { ByteCollector } from './byte-collector.ts';
 export { ANONYMOUS_CALLER, type Caller, type CallerCredentials } from './caller.ts';
 export { healthRoutes } from './health-routes.ts';
 export { HttpError } from './http-error.ts';
@@ -22,5 +23,6 @@ export {
   type SocketRoute,
 } from './http-server.ts';
 export { type RequestTracing, requestTracing } from './request-tracing.ts';
+export { booleanOf, checkIgnoredProperties, isIgnoredRestriction } from './restricting-properties.ts';
 export { type Route, RouteTable } from './route-table.ts';
 export type { WebSocketChannel } from './web-sockets.ts';

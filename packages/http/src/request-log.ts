@@ -1,10 +1,12 @@
 /**
  * One log line and one measurement for each request. Neither contains query parameters or headers, which can be secret.
  */
+
 import type { Logger } from '@skarab/base';
 import { formatPrincipal } from '@skarab/security';
 import type { Histogram, MetricsRegistry } from '@skarab/telemetry';
 import type { Exchange } from './exchange.ts';
+import { READINESS_PATH } from './health-routes.ts';
 
 const DURATION = 'http_server_request_duration_seconds';
 
@@ -26,7 +28,9 @@ export class RequestLog {
       ...{ method, path, status, isSent, durationMs: Math.round(durationMs) },
       ...{ caller: formatPrincipal(caller.principal), address },
     };
-    if (status >= 500) this.#logger.warn(fields, 'HTTP request served');
+    // A 503 of the readiness probe is its normal response during a start or a stop.
+    if (status >= 500 && !(status === 503 && route === READINESS_PATH))
+      this.#logger.warn(fields, 'HTTP request served');
     else this.#logger.debug(fields, 'HTTP request served');
     if (this.#metrics === undefined) return;
     // Clients can invent any number of methods, but each would be a series.

@@ -6,6 +6,7 @@ import { request as httpsRequest, type RequestOptions } from 'node:https';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, type TestContext, test } from 'node:test';
+import { connect as connectTls } from 'node:tls';
 import { pathToFileURL } from 'node:url';
 import { silentLogger, systemClock } from '@skarab/base';
 import { hashPassword, json, parseHttpProperties, type Route, text } from '@skarab/http';
@@ -143,6 +144,12 @@ test('serves HTTPS to clients with certificates, and replaces its own', async (t
   const stream = session.request({ ':path': '/whoami' });
   assert.equal(Buffer.concat(await stream.toArray()).toString(), '["ALICE",null]');
   session.close();
+  // A second handshake could bring a certificate that nothing verifies.
+  const socket = connectTls({ host: 'localhost', port: server.port, maxVersion: 'TLSv1.2', ...alice });
+  await once(socket, 'secureConnect');
+  const outcome = new Promise((resolve) => socket.on('error', resolve).resume().renegotiate({}, resolve));
+  assert.match(String(await outcome), /no renegotiation/);
+  socket.destroy();
   store('server.pem', authority.issue('second', ['localhost']));
   while ((await get(alice))[0] !== 'second') await new Promise((resolve) => setTimeout(resolve, 200));
 });
@@ -209,5 +216,19 @@ test('refuses settings that would be less safe than they look', () => {
   const users = fileWith('some-users', 'alice: secret');
   const guessable = { ...login, 'authentication.users.file': users, 'inter.instance.secret': '' };
   assert.throws(() => parse(guessable), /at least 16 characters/);
+  for (const ineffective of [
+    { 'ssl.client.auth': 'True' },
+    { 'ssl.client.authentication': 'required' },
+    { 'authentication.users.file': users },
+    { 'authentication.roles': 'admin' },
+    { ...login, 'authentication.users.file': users, 'authentication.scopes': 'schemas' },
+  ])
+    assert.throws(() => parse(ineffective), /would have no effect/);
+  assert.throws(() => parse({ 'dos.filter.enabled': 'yes' }), /must be true or false/);
+  assert.equal(parse({ 'dos.filter.enabled': 'TRUE' }).callerLimits?.requestsPerSecond, 25);
+  assert.deepEqual(parse({ 'server.connection.limit': '5', 'max.connections.per.ip': '2' }).connectionLimits, {
+    maxConnections: 5,
+    maxConnectionsPerAddress: 2,
+  });
   assert.throws(() => parse({ listeners: 'ftp://localhost:1' }), /listeners/);
 });

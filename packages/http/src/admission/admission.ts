@@ -17,8 +17,15 @@ export class Admission {
   readonly #authentication: Authentication | undefined;
   readonly #usage: CallerUsage | undefined;
   readonly #clock: Clock;
+  readonly #onAdmitted: (incoming: Incoming) => void;
 
-  constructor(authentication: Authentication | undefined, limits: CallerLimits | undefined, clock: Clock) {
+  constructor(
+    authentication: Authentication | undefined,
+    limits: CallerLimits | undefined,
+    clock: Clock,
+    onAdmitted: (incoming: Incoming) => void,
+  ) {
+    this.#onAdmitted = onAdmitted;
     this.#authentication = authentication;
     this.#usage = limits && new CallerUsage(limits);
     this.#clock = clock;
@@ -27,6 +34,7 @@ export class Admission {
   /** Errors: HttpError. */
   async enter(incoming: Incoming): Promise<AdmittedRequest> {
     const caller = (await this.#authentication?.callerOf(incoming)) ?? ANONYMOUS_CALLER;
+    this.#onAdmitted(incoming);
     const address = incoming.socket.remoteAddress ?? '';
     return { caller, leave: this.#usage?.enter(caller, address, this.#clock.monotonicMs()) ?? (() => {}) };
   }

@@ -22,7 +22,11 @@ function authentication(tokens: BearerCheck, users?: UserFile): Authentication {
 }
 
 test('after ten wrong passwords, a network must wait for a minute, but not with a token', async () => {
-  const users = { knows: () => false, matches: async (_: string, password: string) => password === 'right' };
+  const users = {
+    knows: () => false,
+    revocationOf: () => () => false,
+    matches: async (_: string, password: string) => password === 'right',
+  };
   const subject = authentication(
     (token, onChecked) =>
       onChecked(token === 'valid' ? { user: 'alice', expiresAtMs: 1 } : { status: 'invalid_token' }),
@@ -44,17 +48,15 @@ test('after ten wrong passwords, a network must wait for a minute, but not with 
   assert.equal(await attempt('2001:db8::1', right!), 'bob');
 });
 
-test('requests with the same credentials share a check, and there is a limit for others', async () => {
+test('requests with the same token share a check, and many different tokens are all served', async () => {
   const finish: (() => void)[] = [];
   const subject = authentication((user, onChecked) => {
     finish.push(() => onChecked({ user, expiresAtMs: 1 }));
   });
   const same = Array.from({ length: 100 }, () => subject.callerOf(requestFrom('a', 'same')));
-  const others = Array.from({ length: 100 }, (_, i) => subject.callerOf(requestFrom('a', String(i))));
-  await assert.rejects(others.pop()!, { status: 503 });
+  const others = Array.from({ length: 9999 }, (_, i) => subject.callerOf(requestFrom('a', String(i))));
+  await assert.rejects(subject.callerOf(requestFrom('a', 'one-too-many')), { status: 503 });
   for (const one of finish) one();
-  assert.equal(finish.length, 64);
-  assert.equal((await Promise.all(same)).length, 100);
-  const statuses = (await Promise.allSettled(others)).map(({ status }) => status);
-  assert.equal(statuses.filter((status) => status === 'fulfilled').length, 63);
+  assert.equal(finish.length, 10_000);
+  await Promise.all([...same, ...others]);
 });

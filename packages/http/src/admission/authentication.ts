@@ -10,8 +10,9 @@ import { ANONYMOUS_CALLER, type Caller } from '../caller.ts';
 import { HttpError } from '../http-error.ts';
 import type { Incoming } from '../http-port.ts';
 import type { HttpRequest } from '../http-request.ts';
-import { FailedAttempts } from './failed-attempts.ts';
+import { networkOf } from './client-network.ts';
 import { isOnBehalf, type NodeTrust } from './node-trust.ts';
+import { type PasswordLogin, PasswordLogins } from './password-logins.ts';
 import type { UserFile } from './user-file.ts';
 
 export interface AuthenticationOptions {
@@ -30,16 +31,16 @@ export interface AuthenticationOptions {
   readonly clock: Clock;
 }
 
-/** Of all clients, because each check of a password takes a thread. */
-const MAX_CHECKS = 64;
+/** Tokens wait for their check only while the provider's keys are loaded. */
+const MAX_TOKEN_CHECKS = 10_000;
 
 type Checked = Parameters<Parameters<BearerCheck>[1]>[0];
 
 export class Authentication {
   readonly #options: AuthenticationOptions;
-  readonly #attempts = new FailedAttempts();
-  /** Checks in flight, which requests with the same credentials share. */
-  readonly #checks = new Map<string, Promise<Caller | undefined>>();
+  #passwords: PasswordLogins | undefined;
+  /** Checks in flight, which requests with the same token share. */
+  readonly #tokenChecks = new Map<string, Promise<Caller | undefined>>();
 
   constructor(options: AuthenticationOptions) {
     this.#options = options;
@@ -57,16 +58,9 @@ export class Authentication {
     if (forwarded !== undefined) return forwarded;
     const { authorization = '' } = incoming.headers;
     const [, scheme = '', credentials = ''] = /^(\S+) +(\S+) *$/.exec(authorization) ?? [];
-    const address = incoming.socket.remoteAddress ?? '';
-    if (users !== undefined && /^basic$/i.test(scheme)) {
-      const login = passwordLogin(credentials);
-      if (login !== undefined && users.knows(login.username, login.password)) return callerWith(login);
-      return this.#checked(authorization, address, async () =>
-        login !== undefined && (await users.matches(login.username, login.password)) ? callerWith(login) : undefined,
-      );
-    }
-    if (tokens !== undefined && /^bearer$/i.test(scheme))
-      return this.#checked(authorization, undefined, () => tokenCaller(tokens, credentials));
+    if (users !== undefined && /^basic$/i.test(scheme))
+      return this.#passwordCaller(users, credentials, networkOf(incoming.socket.remoteAddress));
+    if (tokens !== undefined && /^bearer$/i.test(scheme)) return this.#tokenCaller(tokens, credentials);
     // The certificate is that of the node, whose secret or clock differs from ours.
     if (isOnBehalf(incoming)) throw this.#unauthorized();
     const caller = this.#certificateCaller(incoming);
@@ -85,37 +79,42 @@ export class Authentication {
     return certificates === undefined || caller.credentials !== undefined ? {} : undefined;
   }
 
-  /**
-   * `check` returns undefined for wrong credentials. `address` is undefined for tokens: nobody can guess these, and one client with an expired token must
-   * not lock out the others behind the same proxy.
-   */
-  async #checked(
-    credentials: string,
-    address: string | undefined,
-    check: () => Promise<Caller | undefined>,
-  ): Promise<Caller> {
-    const { clock } = this.#options;
-    let running = this.#checks.get(credentials);
-    if (running === undefined) {
-      const waitSeconds = address === undefined ? 0 : this.#attempts.waitSeconds(address, clock.monotonicMs());
-      if (waitSeconds > 0) throw new HttpError(429, 'too many failed logins', { 'retry-after': String(waitSeconds) });
-      if (this.#checks.size >= MAX_CHECKS) throw new HttpError(503, 'too many logins at once', { 'retry-after': '1' });
-      running = check().finally(() => this.#checks.delete(credentials));
-      this.#checks.set(credentials, running);
-    }
-    const caller = await running;
-    if (caller !== undefined) return caller;
-    if (address !== undefined) this.#attempts.onFailure(address, clock.monotonicMs());
-    throw this.#unauthorized();
+  async #passwordCaller(users: UserFile, credentials: string, network: string): Promise<Caller> {
+    const login = passwordLogin(credentials);
+    if (login === undefined) throw this.#unauthorized();
+    // The file may change during the check.
+    const isRevoked = users.revocationOf(login.username);
+    this.#passwords ??= new PasswordLogins(users, this.#options.clock);
+    if (!(await this.#passwords.check(network, login))) throw this.#unauthorized();
+    const principal = { type: USER_TYPE, name: login.username };
+    return { principal, credentials: { kind: 'password', ...login }, isRevoked };
   }
 
+  /** Wrong tokens are not counted: nobody can guess one, and a client with an expired token must not lock out the others behind the same proxy. */
+  async #tokenCaller(tokens: BearerCheck, token: string): Promise<Caller> {
+    let running = this.#tokenChecks.get(token);
+    if (running === undefined) {
+      if (this.#tokenChecks.size >= MAX_TOKEN_CHECKS)
+        throw new HttpError(503, 'too many logins at once', { 'retry-after': '1' });
+      running = tokenCaller(tokens, token).finally(() => this.#tokenChecks.delete(token));
+      this.#tokenChecks.set(token, running);
+    }
+    const caller = await running;
+    if (caller === undefined) throw this.#unauthorized();
+    return caller;
+  }
+
+  /** Errors: HttpError 401 if the connection has outlasted its certificate. */
   #certificateCaller(incoming: Incoming): Caller | undefined {
-    const { certificates } = this.#options;
+    const { certificates, clock } = this.#options;
     const socket = incoming.socket as TLSSocket;
     if (certificates === undefined || socket.authorized !== true) return undefined;
     const certificate: X509Certificate | undefined = socket.getPeerX509Certificate();
-    const principal = certificate && certificates(certificate);
-    return principal && { principal };
+    if (certificate === undefined) return undefined;
+    const expiresAtMs = certificate.validToDate.getTime();
+    if (clock.nowMs() > expiresAtMs) throw this.#unauthorized();
+    const principal = certificates(certificate);
+    return principal && { principal, expiresAtMs };
   }
 
   #unauthorized(): HttpError {
@@ -130,22 +129,23 @@ export class Authentication {
 }
 
 /** Returns undefined if the credentials are malformed. */
-function passwordLogin(credentials: string): { readonly username: string; readonly password: string } | undefined {
+function passwordLogin(credentials: string): PasswordLogin | undefined {
   const text = Buffer.from(credentials, 'base64').toString();
   const colon = text.indexOf(':');
   return colon < 1 ? undefined : { username: text.slice(0, colon), password: text.slice(colon + 1) };
-}
-
-function callerWith(login: { readonly username: string; readonly password: string }): Caller {
-  return { principal: { type: USER_TYPE, name: login.username }, credentials: { kind: 'password', ...login } };
 }
 
 /** Returns undefined for an invalid token. Errors: HttpError 403 if it lacks a scope. */
 async function tokenCaller(check: BearerCheck, token: string): Promise<Caller | undefined> {
   const result = await new Promise<Checked>((resolve) => check(token, resolve));
   if ('user' in result) {
-    const { user, expiresAtMs } = result;
-    return { principal: { type: USER_TYPE, name: user }, credentials: { kind: 'token', token }, expiresAtMs };
+    const { user, expiresAtMs, isRevoked } = result;
+    return {
+      principal: { type: USER_TYPE, name: user },
+      credentials: { kind: 'token', token },
+      expiresAtMs,
+      isRevoked,
+    };
   }
   if (result.status === 'invalid_token') return undefined;
   const challenge = `Bearer error="insufficient_scope", scope="${result.scope ?? ''}"`;

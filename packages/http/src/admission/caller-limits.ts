@@ -4,7 +4,7 @@
 import { formatPrincipal } from '@skarab/security';
 import { ANONYMOUS_CALLER, type Caller } from '../caller.ts';
 import { HttpError } from '../http-error.ts';
-import { networkOf } from './failed-attempts.ts';
+import { networkOf } from './client-network.ts';
 
 export interface CallerLimits {
   /** A caller that was idle may send this many at once. */

@@ -8,6 +8,8 @@ import { PasswordEntry } from './password-entry.ts';
 
 interface User {
   readonly password: PasswordEntry;
+  /** As the file has it. */
+  readonly passwordText: string;
   readonly roles: readonly string[];
 }
 
@@ -37,6 +39,15 @@ export class UserFile {
     return isCorrect && user !== undefined && this.#isAllowed(user);
   }
 
+  /** Returns a function that tells whether the user has since been removed, or has lost her password or her role. */
+  revocationOf(name: string): () => boolean {
+    const passwordText = this.#users.current.get(name)?.passwordText;
+    return () => {
+      const user = this.#users.current.get(name);
+      return user === undefined || user.passwordText !== passwordText || !this.#isAllowed(user);
+    };
+  }
+
   #isAllowed({ roles }: User): boolean {
     return this.#allowedRoles.some((role) => role === ANY_ROLE || roles.includes(role));
   }
@@ -46,7 +57,7 @@ function parseUsers(text: string): ReadonlyMap<string, User> {
   return new Map(
     [...parseProperties(text)].map(([name, value]) => {
       const [password = '', ...roles] = value.split(',').map((part) => part.trim());
-      return [name, { password: new PasswordEntry(name, password), roles }];
+      return [name, { password: new PasswordEntry(name, password), passwordText: password, roles }];
     }),
   );
 }

@@ -1,0 +1,99 @@
+/**
+ * Limits the connections of a port so that no client can keep others out.
+ *
+ * Any network may use all connections while no other needs one, because it may be a proxy. Once the port is full, a new connection replaces an old one:
+ * one of a stranger, on which no request was admitted yet, or else one of the network that has far more than its own.
+ */
+
+export interface Connection {
+  /** The client's address and port. */
+  readonly id: string;
+  readonly network: string;
+  readonly close: () => void;
+}
+
+/** With fewer strangers than this share of all connections, they are taken for clients that are about to log in. */
+const STRANGERS_SHARE = 0.1;
+
+/** Connections by network, the oldest first. */
+class Groups {
+  readonly #groups = new Map<string, Set<Connection>>();
+  size = 0;
+
+  sizeOf(network: string): number {
+    return this.#groups.get(network)?.size ?? 0;
+  }
+
+  add(connection: Connection): void {
+    const group = this.#groups.get(connection.network) ?? new Set();
+    this.#groups.set(connection.network, group.add(connection));
+    this.size++;
+  }
+
+  delete(connection: Connection): void {
+    const group = this.#groups.get(connection.network);
+    if (group?.delete(connection) !== true) return;
+    this.size--;
+    if (group.size === 0) this.#groups.delete(connection.network);
+  }
+
+  oldestOfLargest(): Connection | undefined {
+    let largest = new Set<Connection>();
+    for (const group of this.#groups.values()) if (group.size > largest.size) largest = group;
+    const [oldest] = largest;
+    return oldest;
+  }
+}
+
+export class ConnectionTable {
+  readonly #max: number;
+  readonly #maxOfNetwork: number;
+  readonly #all = new Groups();
+  readonly #strangers = new Groups();
+  readonly #strangersById = new Map<string, Connection>();
+
+  constructor(max: number, maxOfNetwork: number) {
+    this.#max = max;
+    this.#maxOfNetwork = maxOfNetwork;
+  }
+
+  get hasStrangers(): boolean {
+    return this.#strangers.size > 0;
+  }
+
+  /** Returns false if there is no room for the connection. May close another one. */
+  add(connection: Connection): boolean {
+    if (this.#all.sizeOf(connection.network) >= this.#maxOfNetwork) return false;
+    if (this.#all.size >= this.#max) {
+      const replaced = this.#replacedBy(connection);
+      if (replaced === undefined) return false;
+      this.delete(replaced);
+      replaced.close();
+    }
+    this.#all.add(connection);
+    this.#strangers.add(connection);
+    this.#strangersById.set(connection.id, connection);
+    return true;
+  }
+
+  /** Call this when a request was admitted on a connection. */
+  onAdmitted(id: string): void {
+    const connection = this.#strangersById.get(id);
+    if (connection === undefined) return;
+    this.#strangersById.delete(id);
+    this.#strangers.delete(connection);
+  }
+
+  delete(connection: Connection): void {
+    this.#all.delete(connection);
+    this.#strangers.delete(connection);
+    if (this.#strangersById.get(connection.id) === connection) this.#strangersById.delete(connection.id);
+  }
+
+  #replacedBy({ network }: Connection): Connection | undefined {
+    if (this.#strangers.size > Math.max(1, this.#max * STRANGERS_SHARE)) return this.#strangers.oldestOfLargest();
+    const oldest = this.#all.oldestOfLargest();
+    const isUnfair = oldest !== undefined && this.#all.sizeOf(oldest.network) > 2 * (this.#all.sizeOf(network) + 1);
+    return isUnfair ? oldest : undefined;
+  }
+}

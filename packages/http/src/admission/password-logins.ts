@@ -1,0 +1,104 @@
+/**
+ * Checks passwords so that they cannot be guessed, without refusing many users at once or all users behind the same proxy as a guesser.
+ *
+ * The passwords of a network are checked one after the other, and none while it has to wait for its wrong ones. A user who has logged in from that
+ * network before is exempt, and has a count of her own. No response depends on the password unless a wrong one would have been counted.
+ */
+import type { Clock } from '@skarab/base';
+import { HttpError } from '../http-error.ts';
+import { FailedAttempts } from './failed-attempts.ts';
+import { TaskQueue } from './task-queue.ts';
+import type { UserFile } from './user-file.ts';
+
+export interface PasswordLogin {
+  readonly username: string;
+  readonly password: string;
+}
+
+type Passwords = Pick<UserFile, 'knows' | 'matches'>;
+
+/** Each takes a thread of the pool, which tokens and host names need too. */
+const MAX_SLOW_CHECKS = 2;
+const MAX_PENDING_OF_NETWORK = 1000;
+const MAX_PENDING = 10_000;
+/** The oldest are forgotten first. */
+const MAX_FAMILIAR = 100_000;
+
+export class PasswordLogins {
+  readonly #users: Passwords;
+  readonly #clock: Clock;
+  readonly #ofNetworks = new FailedAttempts();
+  readonly #ofFamiliar = new FailedAttempts();
+  /** Pairs of a network and a user who has logged in from it. */
+  readonly #familiar = new Set<string>();
+  /** By network. */
+  readonly #queues = new Map<string, TaskQueue>();
+  readonly #slowChecks = new TaskQueue(MAX_SLOW_CHECKS);
+  /** Requests with the same network and credentials share a check. */
+  readonly #pending = new Map<string, Promise<boolean>>();
+
+  constructor(users: Passwords, clock: Clock) {
+    this.#users = users;
+    this.#clock = clock;
+  }
+
+  /** Returns whether the password is right. Errors: HttpError 429 after too many wrong ones, 503 if too many wait for their check. */
+  async check(network: string, login: PasswordLogin): Promise<boolean> {
+    const source = `${network} ${login.username}`;
+    const key = `${source}:${login.password}`;
+    const pending = this.#pending.get(key);
+    if (pending !== undefined) return pending;
+    const isFamiliar = this.#familiar.has(source);
+    if (isFamiliar) {
+      this.#refuseWhileWaiting(this.#ofFamiliar, source);
+      if (this.#users.knows(login.username, login.password)) return true;
+    }
+    const checking = isFamiliar
+      ? this.#checkFamiliar(network, source, login)
+      : this.#checkUnfamiliar(network, source, login);
+    this.#pending.set(key, checking);
+    return checking.finally(() => this.#pending.delete(key));
+  }
+
+  /** The password may be a new one. It counts as wrong until that is known, or a client could send any number at once. */
+  async #checkFamiliar(network: string, source: string, login: PasswordLogin): Promise<boolean> {
+    const takeBack = this.#ofFamiliar.add(source, this.#clock.monotonicMs());
+    const isRight = await this.#matches(network, login);
+    if (isRight) takeBack();
+    return isRight;
+  }
+
+  async #checkUnfamiliar(network: string, source: string, login: PasswordLogin): Promise<boolean> {
+    const queue = this.#queues.get(network) ?? new TaskQueue(1);
+    if (queue.length >= MAX_PENDING_OF_NETWORK || this.#pending.size >= MAX_PENDING)
+      throw new HttpError(503, 'too many logins at once', { 'retry-after': '1' });
+    this.#queues.set(network, queue);
+    try {
+      return await queue.run(async () => {
+        this.#refuseWhileWaiting(this.#ofNetworks, network);
+        const isRight = this.#users.knows(login.username, login.password) || (await this.#matches(network, login));
+        if (isRight) this.#addFamiliar(source);
+        return isRight;
+      });
+    } finally {
+      if (queue.length === 0 && this.#queues.get(network) === queue) this.#queues.delete(network);
+    }
+  }
+
+  async #matches(network: string, { username, password }: PasswordLogin): Promise<boolean> {
+    const isRight = await this.#slowChecks.run(() => this.#users.matches(username, password));
+    if (!isRight) this.#ofNetworks.add(network, this.#clock.monotonicMs());
+    return isRight;
+  }
+
+  #addFamiliar(source: string): void {
+    const [oldest] = this.#familiar;
+    if (this.#familiar.size >= MAX_FAMILIAR && oldest !== undefined) this.#familiar.delete(oldest);
+    this.#familiar.add(source);
+  }
+
+  #refuseWhileWaiting(attempts: FailedAttempts, source: string): void {
+    const waitSeconds = attempts.waitSeconds(source, this.#clock.monotonicMs());
+    if (waitSeconds > 0) throw new HttpError(429, 'too many failed logins', { 'retry-after': String(waitSeconds) });
+  }
+}

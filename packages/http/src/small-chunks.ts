@@ -1,0 +1,34 @@
+/**
+ * Node passes each chunk of a body on as an object of its own, and limits only the bytes that wait to be read. Chunks of one byte would take hundreds of
+ * times their size, and block the event loop.
+ */
+import type { Readable } from 'node:stream';
+import { realTimers } from '@skarab/base';
+import { ByteCollector } from './byte-collector.ts';
+
+const SMALL_BYTES = 512;
+/** So many small chunks are passed on at once, which is all of most bodies. */
+const FREE_CHUNKS = 16;
+/** After so many, the connection yields to the event loop. */
+const CHUNKS_PER_TURN = 2048;
+
+/** Lets a body pass on the small chunks of each turn as one. */
+export function joinSmallChunks(body: Readable): void {
+  const push = body.push.bind(body);
+  const joined = new ByteCollector();
+  let freeChunks = FREE_CHUNKS;
+  let chunksOfTurn = 0;
+  const flush = (): void => {
+    chunksOfTurn = 0;
+    if (joined.size > 0 && !body.destroyed) push(joined.take());
+  };
+  body.push = (chunk: Uint8Array | null) => {
+    if (chunk === null || chunk.length === 0 || chunk.length >= SMALL_BYTES || freeChunks-- > 0) {
+      flush();
+      return push(chunk);
+    }
+    if (joined.size === 0) realTimers.setImmediate(flush);
+    joined.add(chunk);
+    return ++chunksOfTurn < CHUNKS_PER_TURN && body.readableLength < body.readableHighWaterMark;
+  };
+}
