@@ -2,7 +2,14 @@
  * Reads the property file of Confluent's registry, so that a node can replace one of theirs.
  */
 import { ConfigError } from '@skarab/base';
-import { type HttpEnvironment, isHttpProperty, parseHttpProperties } from '@skarab/http';
+import {
+  booleanOf,
+  checkIgnoredProperties,
+  type HttpEnvironment,
+  isHttpProperty,
+  isIgnoredRestriction,
+  parseHttpProperties,
+} from '@skarab/http';
 import { COMPATIBILITY_LEVELS } from './core/registry-record.ts';
 import { AccessRules } from './host/access-rules.ts';
 import type { SchemaRegistryOptions } from './host/registry-server.ts';
@@ -18,6 +25,7 @@ export interface RegistryProperties {
 type Values = Record<string, string | undefined>;
 
 const CLIENT = /^kafkastore\.(bootstrap\.servers|security\.protocol|ssl\..*|sasl\..*)$/;
+const RESTRICTING = ['subject.access.file', 'kafkastore.security.protocol'];
 const KNOWN = new Set([
   'host.name',
   'subject.access.file',
@@ -34,7 +42,8 @@ export function registryVariables(env: HttpEnvironment['env']): Map<string, stri
     const [, name = ''] = /^SCHEMA_REGISTRY_(.+)$/.exec(variable) ?? [];
     const property = name.toLowerCase().replaceAll('_', '.');
     // Other programs have variables with the same prefix, such as SCHEMA_REGISTRY_URL.
-    if (value !== undefined && hasEffect(property)) properties.set(property, value);
+    if (value !== undefined && (hasEffect(property) || isIgnoredRestriction(property, value, RESTRICTING)))
+      properties.set(property, value);
   }
   return properties;
 }
@@ -56,6 +65,7 @@ export function parseRegistryProperties(
     if (clientName !== undefined) client.set(clientName, value);
     else if (!hasEffect(name)) ignored.push(name);
   }
+  checkIgnoredProperties(properties, ignored, RESTRICTING);
   const values: Values = Object.fromEntries(properties);
   const { host, port, ...security } = parseHttpProperties(properties, environment);
   const { clock, logger } = environment;
@@ -70,7 +80,7 @@ export function parseRegistryProperties(
       topic: values['kafkastore.topic'],
       groupId: values['schema.registry.group.id'],
       compatibilityLevel: levelOf(values['schema.compatibility.level']),
-      isEligible: values['leader.eligibility'] !== 'false',
+      isEligible: booleanOf(properties, 'leader.eligibility', true),
     },
   };
 }

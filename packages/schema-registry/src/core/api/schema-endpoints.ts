@@ -1,6 +1,6 @@
 /** `/schemas` and `/contexts`: schemas by their IDs. */
 import { RULE_LISTS } from '../data-contract.ts';
-import { contextOf, DEFAULT_CONTEXT, isContext } from '../qualified-subject.ts';
+import { contextOf, DEFAULT_CONTEXT, inContext, isContext } from '../qualified-subject.ts';
 import type { RegistryState, StoredSchema, SubjectVersion } from '../registry-state.ts';
 import { schemaNotFound } from '../rest-error.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
@@ -107,9 +107,20 @@ export const schemaEndpoints: readonly Endpoint[] = [
     method: 'GET',
     path: '/contexts',
     read: ({ state }, call) =>
-      call.page(state.contexts().filter((name) => name.startsWith(call.parameter('contextPrefix') ?? ''))),
+      call.page(readableContexts(state, call).filter((name) => name.startsWith(call.parameter('contextPrefix') ?? ''))),
   },
 ];
+
+/** Returns the default context, and those that the caller may read as a whole or in which it may read a subject. */
+function readableContexts(state: RegistryParts['state'], { access }: ApiCall): string[] {
+  const isOpen = (name: string): boolean => name === DEFAULT_CONTEXT || access('Read', inContext(name, ''));
+  const all = state.contexts();
+  if (all.every(isOpen)) return all;
+  const withSubject = new Set(
+    state.subjects().flatMap((subject) => (access('Read', subject) ? contextOf(subject) : [])),
+  );
+  return all.filter((name) => isOpen(name) || withSubject.has(name));
+}
 
 /** A node that is behind may not know the subject's schema in another context yet, and would return that of the default context with the same ID. */
 function isLastingId({ state }: RegistryParts, call: ApiCall): boolean {
