@@ -72,19 +72,21 @@ export class Queues {
 
   /** Resolves with no records if none arrive in time. Errors: ClientError, AdminError; HttpError 503 if there are too many queues. */
   async acquire({ caller, topic, group, max, waitMs, lockMs, signal }: AcquireRequest): Promise<AcquiredRecord[]> {
-    // Other nodes must be able to reach this one before they see a receipt.
-    await this.#context.nodes.open();
     const queue = this.#use(caller, { topic, group });
     try {
       const consumer = await queue.opening;
+      // Other nodes must be able to reach this one before they see a receipt.
+      await this.#context.nodes.open();
       const records = await consumer.acquire({ max, timeoutMs: waitMs, signal });
       const principal = formatPrincipal(caller.principal);
-      return records.map((record) => {
+      const acquired = records.map((record) => {
         queue.uses++;
         const onEnd = (): void => this.#leave(queue);
         const lease = this.#leases.add({ record, consumer, principal, lockMs, onEnd });
         return { record, receipt: `${this.#context.nodes.ownId}.${lease}` };
       });
+      // The credentials may have ended during the wait. The records return to the queue when their leases end.
+      return caller.isRevoked?.() === true ? [] : acquired;
     } catch (error) {
       this.#onFailed(queue);
       throw error;

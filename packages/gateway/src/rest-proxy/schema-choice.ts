@@ -1,9 +1,11 @@
 /**
  * Finds the schema with which a key or value is written.
  */
+
 import { KafkaError } from '@skarab/base';
 import { type RegisteredSchema, RegistryError, type SchemaDefinition, type SchemaRegistry } from '@skarab/serde';
 import { RestError } from './rest-error.ts';
+import type { WritePermission } from './write-permission.ts';
 
 /** Without an ID, a definition or a version, the latest version of the subject applies. */
 export interface SchemaChoice {
@@ -19,12 +21,18 @@ export interface ChosenSchema {
   readonly subject: string;
 }
 
-/** An ID must be one of the subject. Errors: RestError 400, 42205, 42207; RegistryError if the registry does not respond. */
-export async function findSchema(schemas: SchemaRegistry, choice: SchemaChoice): Promise<ChosenSchema> {
+/** An ID must be one of the subject. Errors: RestError 400, 40301, 42205, 42207; RegistryError if the registry does not respond. */
+export async function findSchema(
+  schemas: SchemaRegistry,
+  choice: SchemaChoice,
+  permission: WritePermission,
+): Promise<ChosenSchema> {
   const { id, definition, version, subjectOf } = choice;
+  await permission.checkTopic();
   const byId =
     id === undefined ? undefined : await schemas.schema(id).catch(failed(`fetching schema by id. schemaId = ${id}`));
   const subject = await subjectOf(() => recordNameOf(schemas, byId ?? definition));
+  await permission.checkSubject(subject, byId === undefined ? definition?.schema : undefined);
   if (byId !== undefined) {
     const found = await schemas.lookUp(subject, byId).catch(failed(`fetching schema version. subject = ${subject}`));
     return { subject, schema: { ...byId, version: found.version } };

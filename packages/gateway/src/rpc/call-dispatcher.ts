@@ -5,7 +5,14 @@ import { Code, ConnectError, type ContextValues, cors } from '@connectrpc/connec
 import { type UniversalHandler, type UniversalServerRequest, uResponseNotFound } from '@connectrpc/connect/protocol';
 import { universalRequestFromNodeRequest, universalResponseToNodeResponse } from '@connectrpc/connect-node';
 import { type Logger, stackOf, systemClock, type Timer } from '@skarab/base';
-import { HttpError, type Incoming, isClosed, type NodeRequestDetails, type Outgoing } from '@skarab/http';
+import {
+  ByteCollector,
+  HttpError,
+  type Incoming,
+  isClosed,
+  type NodeRequestDetails,
+  type Outgoing,
+} from '@skarab/http';
 import { rpcErrorOf } from './rpc-error.ts';
 
 export interface CallDispatcherOptions {
@@ -17,6 +24,7 @@ export interface CallDispatcherOptions {
 }
 
 const STALL_MS = 300_000;
+const MIN_PIECE_BYTES = 16 << 10;
 
 export class CallDispatcher {
   readonly #options: CallDispatcherOptions;
@@ -63,11 +71,15 @@ export class CallDispatcher {
     reserve: NodeRequestDetails['reserve'],
   ): AsyncGenerator<Uint8Array> {
     const isWhole = method.methodKind === 'unary' || method.methodKind === 'server_streaming';
+    // The library keeps each piece of a whole body as an object of its own.
+    const collected = new ByteCollector();
     try {
       for await (const chunk of body as AsyncIterable<Uint8Array>) {
         if (isWhole) reserve(chunk.length);
-        yield chunk;
+        collected.add(chunk);
+        if (!isWhole || collected.size >= MIN_PIECE_BYTES) yield collected.take();
       }
+      if (collected.size > 0) yield collected.take();
     } catch (error) {
       if (error instanceof HttpError) throw rpcErrorOf(error, this.#options.logger);
       throw error instanceof ConnectError ? error : new ConnectError('the client has left', Code.Canceled);

@@ -2,7 +2,13 @@
  * Reads the property file of Confluent's REST Proxy, so that a gateway can replace one of theirs.
  */
 import { ConfigError } from '@skarab/base';
-import { isHttpProperty, parseClientTls, parseHttpProperties } from '@skarab/http';
+import {
+  checkIgnoredProperties,
+  isHttpProperty,
+  isIgnoredRestriction,
+  parseClientTls,
+  parseHttpProperties,
+} from '@skarab/http';
 import type { SchemaRegistryOptions } from '@skarab/serde';
 import type { RestProxySettings } from '../rest-proxy/rest-proxy-settings.ts';
 import type { GatewayOptions } from './gateway-server.ts';
@@ -30,6 +36,7 @@ const SETTINGS: Readonly<Record<string, keyof RestProxySettings>> = {
 const REGISTRY_USER = 'schema.registry.basic.auth.user.info';
 const REGISTRY_TLS = /^schema\.registry\.(ssl\.(?:keystore\..+|truststore\..+|key\.password))$/;
 const DELEGATION = 'delegation.token.mechanism';
+const RESTRICTING = ['confluent.rest.auth.propagate.method', DELEGATION];
 const OTHERS = new Set([
   ...['bootstrap.servers', 'advertised.listeners', 'host.name'],
   ...['schema.registry.url', REGISTRY_USER, 'confluent.rest.auth.propagate.method', DELEGATION],
@@ -48,7 +55,8 @@ export function gatewayVariables(env: HttpEnvironment['env']): Map<string, strin
     const [, name = ''] = /^KAFKA_REST_(.+)$/.exec(variable) ?? [];
     const property = name.toLowerCase().replaceAll('_', '.');
     // Other programs have variables with the same prefix, such as KAFKA_REST_URL.
-    if (value !== undefined && hasEffect(property)) properties.set(property, value);
+    if (value !== undefined && (hasEffect(property) || isIgnoredRestriction(property, value, RESTRICTING)))
+      properties.set(property, value);
   }
   return properties;
 }
@@ -71,6 +79,7 @@ export function parseGatewayProperties(properties: Properties, environment: Http
     else if (Object.hasOwn(SETTINGS, name)) settings[SETTINGS[name]!] = numberIn(name, value);
     else if (kind !== undefined) clients[kind]!.push([clientName!, value]);
   }
+  checkIgnoredProperties(properties, ignored, RESTRICTING);
   const common: [string, string][] = [
     ['client.id', 'gateway'],
     ['bootstrap.servers', properties.get('bootstrap.servers') ?? 'localhost:9092'],

@@ -3,7 +3,7 @@
  */
 import { ConfigError, type Logger, silentLogger, systemClock } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
-import { ANONYMOUS_CALLER, HttpServer, type HttpServerOptions, healthRoutes, type RequestTracing } from '@skarab/http';
+import { ANONYMOUS_CALLER, type HttpSecurity, HttpServer, healthRoutes, type RequestTracing } from '@skarab/http';
 import { SchemaRegistry, type SchemaRegistryOptions } from '@skarab/serde';
 import { MetricsRegistry } from '@skarab/telemetry';
 import { KeyedWrites } from '../events/idempotency/keyed-writes.ts';
@@ -40,7 +40,7 @@ export interface GatewayOptions {
    */
   readonly tokenMechanism?: TokenMechanism | undefined;
   /** TLS, authentication, and the limits of callers; see `parseHttpProperties` of @skarab/http. Default: everybody may use the gateway, in cleartext. */
-  readonly http?: Pick<HttpServerOptions, 'certificates' | 'authentication' | 'cors' | 'callerLimits'> | undefined;
+  readonly http?: HttpSecurity | undefined;
   /** Traces requests: see `requestTracing` of @skarab/http. Default: no traces. */
   readonly tracing?: RequestTracing | undefined;
   /** Default: those of Confluent's REST Proxy. */

@@ -1,10 +1,12 @@
 /**
  * Parses request bodies without blocking the event loop: large ones in several turns, in which the records of a list are parsed one by one.
  */
+
 import { Buffer } from 'node:buffer';
 import { finishInTurns, systemClock, type Turns } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import { parseExactJson } from '@skarab/serde';
+import { withinJsonLimits } from './json-limits.ts';
 
 /** Shorter bodies are parsed at once. */
 const SHORT_BYTES = 32 << 10;
@@ -31,7 +33,7 @@ export async function jsonIn(body: Uint8Array, isRecord = false): Promise<unknow
 }
 
 function parse(bytes: Uint8Array): unknown {
-  return parseExactJson(textOf(bytes));
+  return parseExactJson(withinJsonLimits(textOf(bytes)));
 }
 
 function textOf(bytes: Uint8Array): string {

@@ -1,13 +1,13 @@
 /**
- * Ends streams that wait for their next item: when a signal aborts, or the token of their caller expires.
+ * Ends streams that wait for their next item: when a signal aborts, or the credentials of their caller end.
  */
 import type { Clock } from '@skarab/base';
 import { type Caller, HttpError } from '@skarab/http';
 
 /** Tokens are still accepted shortly after their time, because clocks differ. A short stream must work with such a token, as other requests do. */
 const MIN_LIFETIME_MS = 1000;
-/** The longest time of a timer. */
-const MAX_LIFETIME_MS = 2 ** 31 - 1;
+/** Of streams without items. */
+const CHECK_INTERVAL_MS = 1000;
 
 /** Settles as `promise` does, unless the signal aborts before. Errors: the reason of the signal. */
 export async function untilAborted<Result>(promise: Promise<Result>, signal: AbortSignal): Promise<Result> {
@@ -32,18 +32,27 @@ export async function* untilStopped<Item>(items: AsyncIterable<Item>, signal: Ab
   }
 }
 
-/** Errors: HttpError 401, after the items so far. */
+/** Ends a stream when the credentials of its caller expire or are revoked. Errors: HttpError 401, after the items so far. */
 export function untilExpired<Item>(items: AsyncIterable<Item>, caller: Caller, clock: Clock): AsyncIterable<Item> {
-  const { expiresAtMs } = caller;
-  return expiresAtMs === undefined ? items : expiring(items, expiresAtMs, clock);
+  return caller.expiresAtMs === undefined && caller.isRevoked === undefined ? items : expiring(items, caller, clock);
 }
 
-async function* expiring<Item>(items: AsyncIterable<Item>, expiresAtMs: number, clock: Clock): AsyncGenerator<Item> {
-  const expiry = new AbortController();
-  const lifetimeMs = Math.min(MAX_LIFETIME_MS, Math.max(MIN_LIFETIME_MS, expiresAtMs - clock.nowMs()));
-  const timer = clock.after(lifetimeMs, () => expiry.abort(new HttpError(401, 'the token has expired')));
+async function* expiring<Item>(items: AsyncIterable<Item>, caller: Caller, clock: Clock): AsyncGenerator<Item> {
+  const { expiresAtMs = Number.POSITIVE_INFINITY, isRevoked, credentials } = caller;
+  const end = new AbortController();
+  const revoked = (): HttpError => new HttpError(401, 'the credentials are no longer valid');
+  const check = (): void => {
+    const leftMs = expiresAtMs - clock.nowMs();
+    if (leftMs <= 0) end.abort(new HttpError(401, `the ${credentials?.kind ?? 'certificate'} has expired`));
+    else if (isRevoked?.() === true) end.abort(revoked());
+    else timer = clock.after(Math.min(leftMs, CHECK_INTERVAL_MS), check);
+  };
+  let timer = clock.after(MIN_LIFETIME_MS, check);
   try {
-    yield* untilStopped(items, expiry.signal);
+    for await (const item of untilStopped(items, end.signal)) {
+      if (isRevoked?.() === true) throw revoked();
+      yield item;
+    }
   } finally {
     timer.cancel();
   }

@@ -27,6 +27,18 @@ export function checkSignature(kind: SignatureKind, message: SignedMessage): str
   return CHECKS[kind](message);
 }
 
+/** Refuses a message that cannot be valid, before its body is read. Errors: HttpError 401. */
+export function checkSignatureHeaders(kind: SignatureKind, headers: IncomingHttpHeaders, nowMs: number): void {
+  for (const name of HEADERS[kind]) textOf(headers, name);
+  if (kind === 'standard') checkAge(textOf(headers, 'webhook-timestamp'), nowMs);
+}
+
+const HEADERS: Readonly<Record<SignatureKind, readonly string[]>> = {
+  standard: ['webhook-id', 'webhook-timestamp', 'webhook-signature'],
+  github: ['x-hub-signature-256', 'x-github-delivery'],
+  stripe: ['stripe-signature'],
+};
+
 const CHECKS: Readonly<Record<SignatureKind, (message: SignedMessage) => string>> = {
   standard: ({ headers, body, secret, nowMs }) => {
     const id = textOf(headers, 'webhook-id');

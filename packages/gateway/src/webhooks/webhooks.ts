@@ -7,7 +7,7 @@ import { StreamRecords } from '../events/streams/stream-record.ts';
 import type { Feature, GatewayContext } from '../server/gateway-context.ts';
 import { kafkaRoute } from '../server/kafka-route.ts';
 import { OutgoingWebhookSender } from './outgoing-webhook.ts';
-import { checkSignature } from './webhook-signatures.ts';
+import { checkSignature, checkSignatureHeaders } from './webhook-signatures.ts';
 
 /** Headers of a message that are kept with its record. */
 const KEPT_HEADERS = ['content-type', 'x-github-event'];
@@ -29,6 +29,7 @@ export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites): Fea
       const webhook = incoming.get(params['name']!);
       if (webhook === undefined) throw new HttpError(404, `there is no webhook ${params['name']}`);
       const { topic, signature, secret } = webhook;
+      checkSignatureHeaders(signature, headers, clock.nowMs());
       const value = await request.bytes();
       const id = checkSignature(signature, { headers, body: value, secret, nowMs: clock.nowMs() });
       const kept = KEPT_HEADERS.flatMap((name) => (headers[name] === undefined ? [] : [[name, String(headers[name])]]));

@@ -1,6 +1,7 @@
 /**
  * `POST /topics/TOPIC`: writes records, and responds with the partition and offset or the error of each.
  */
+
 import { KafkaError } from '@skarab/base';
 import type { HttpRequest } from '@skarab/http';
 import type { CallerClient } from '../../server/caller-client.ts';
@@ -10,6 +11,7 @@ import { PartitionCheck } from '../partition-check.ts';
 import { type Encode, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';
 import { findSchema } from '../schema-choice.ts';
+import { WritePermission } from '../write-permission.ts';
 import { requestFormat } from './content-type.ts';
 import { bodyFields } from './partition-fields.ts';
 import { Refusal } from './v2-route.ts';
@@ -42,9 +44,11 @@ export async function produce(client: CallerClient, formats: RecordFormats, requ
     fieldsOf(`records[${i}]`, record, RECORD_FIELDS),
   );
   if (records.length === 0) throw new RestError(422, 'records may not be empty');
+  const permission = new WritePermission(() => client.admin(), topic);
   const encoderOf = (field: 'key' | 'value'): Promise<FieldEncoder> =>
     openEncoder(
       formats,
+      permission,
       format,
       topic,
       field,
@@ -75,6 +79,7 @@ export async function produce(client: CallerClient, formats: RecordFormats, requ
 /** A field that no record has needs no schema. */
 async function openEncoder(
   formats: RecordFormats,
+  permission: WritePermission,
   format: Format,
   topic: string,
   field: 'key' | 'value',
@@ -90,7 +95,11 @@ async function openEncoder(
     throw new RestError(code, `Request includes ${field}s but does not include ${field} schema`);
   }
   const definition = text === undefined ? undefined : { schema: text, schemaType: SCHEMA_TYPES[format] };
-  const { schema } = await findSchema(formats.schemas, { id, definition, subjectOf: () => `${topic}-${field}` });
+  const { schema } = await findSchema(
+    formats.schemas,
+    { id, definition, subjectOf: () => `${topic}-${field}` },
+    permission,
+  );
   return { encode: await formats.encoder(format, schema), schemaId: schema.id };
 }
 

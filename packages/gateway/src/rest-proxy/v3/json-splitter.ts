@@ -2,6 +2,7 @@
  * Splits a stream of concatenated JSON objects into their texts. Pure.
  */
 import { Buffer } from 'node:buffer';
+import { ByteCollector } from '@skarab/http';
 import { RestError } from '../rest-error.ts';
 
 const [OPEN, CLOSE, QUOTE, BACKSLASH] = [0x7b, 0x7d, 0x22, 0x5c];
@@ -10,8 +11,7 @@ const WHITESPACE: ReadonlySet<number> = new Set([0x20, 0x09, 0x0a, 0x0d]);
 export class JsonSplitter {
   readonly #maxBytes: number;
   /** The start of an incomplete object. */
-  #pieces: Uint8Array[] = [];
-  #size = 0;
+  readonly #pieces = new ByteCollector();
   #depth = 0;
   #isText = false;
   #isEscaped = false;
@@ -39,9 +39,7 @@ export class JsonSplitter {
       } else if (byte === QUOTE) this.#isText = true;
       else if (byte === CLOSE && --this.#depth === 0) {
         this.#keep(chunk.subarray(start, at + 1));
-        yield Buffer.concat(this.#pieces, this.#size).toString();
-        this.#pieces = [];
-        this.#size = 0;
+        yield Buffer.from(this.#pieces.take()).toString();
       }
     }
     if (this.#depth > 0) this.#keep(chunk.subarray(start));
@@ -54,12 +52,11 @@ export class JsonSplitter {
   }
 
   #keep(piece: Uint8Array): void {
-    this.#size += piece.length;
-    if (this.#size > this.#maxBytes)
+    if (this.#pieces.size + piece.length > this.#maxBytes)
       throw new RestError(
         413,
         'The request included a message larger than the maximum message size the server can accept.',
       );
-    this.#pieces.push(piece);
+    this.#pieces.add(piece);
   }
 }

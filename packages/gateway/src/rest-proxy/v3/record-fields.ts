@@ -1,11 +1,13 @@
 /**
  * Keys and values in requests of version 3: data with a type, or with a schema that is named in one of several ways.
  */
+
 import { Buffer } from 'node:buffer';
 import { countIn, type Fields, fieldsOf, textIn } from '../body.ts';
 import { type Encode, FORMATS, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';
 import { findSchema, type SchemaChoice } from '../schema-choice.ts';
+import type { WritePermission } from '../write-permission.ts';
 
 export type NewField = { readonly data: unknown } & (
   | { readonly format: Format | 'string' }
@@ -54,10 +56,14 @@ export function fieldIn(topic: string, name: 'key' | 'value', field: unknown): N
 }
 
 /** Errors: RestError; RegistryError. */
-export async function encodeField(formats: RecordFormats, field: NewField): Promise<EncodedField> {
+export async function encodeField(
+  formats: RecordFormats,
+  field: NewField,
+  permission: WritePermission,
+): Promise<EncodedField> {
   if ('format' in field)
     return encode(field.data, field.format, field.format === 'string' ? asText : await formats.encoder(field.format));
-  const { schema, subject } = await findSchema(formats.schemas, field.choice);
+  const { schema, subject } = await findSchema(formats.schemas, field.choice, permission);
   const format = FORMATS.find((one) => hasSchema(one) && SCHEMA_TYPES[one] === (schema.schemaType ?? 'AVRO'))!;
   const about = { subject, schema_id: schema.id, schema_version: schema.version ?? null };
   return encode(field.data, format, await formats.encoder(format, schema), about);

@@ -3,9 +3,11 @@
  *
  * The status is 200 as soon as the stream is accepted; `error_code` in each line tells what has become of the record.
  */
+
 import type { Clock } from '@skarab/base';
 import { parseExactJson } from '@skarab/serde';
 import { MAX_JSON_BYTES } from '../../server/json-body.ts';
+import { withinJsonLimits } from '../../server/json-limits.ts';
 import { OrderedResults, type StartedWork } from '../../server/ordered-results.ts';
 import { untilExpired } from '../../server/stream-ends.ts';
 import { checkType, fieldsOf } from '../body.ts';
@@ -44,7 +46,9 @@ async function* textsOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<strin
 async function startWrite(writer: RecordWriter, topic: string, text: string): Promise<StartedWork<Report>> {
   const size = text.length;
   try {
-    const { result } = await writer.start(recordIn(topic, fieldsOf('The record', parseExactJson(text), RECORD_FIELDS)));
+    const { result } = await writer.start(
+      recordIn(topic, fieldsOf('The record', parseExactJson(withinJsonLimits(text)), RECORD_FIELDS)),
+    );
     return { result, size };
   } catch (error) {
     // In a stream, unknown fields have this code too.

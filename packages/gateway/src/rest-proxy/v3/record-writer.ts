@@ -1,11 +1,13 @@
 /**
  * Writes the records of a request of version 3, and reports what has become of each.
  */
+
 import { KafkaError } from '@skarab/base';
 import { reasonOf, restErrorOf } from '../kafka-failure.ts';
 import { PartitionCheck } from '../partition-check.ts';
 import type { RecordFormats } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';
+import { WritePermission } from '../write-permission.ts';
 import type { NewRecord } from './new-record.ts';
 import { encodeField } from './record-fields.ts';
 import type { V3Call } from './v3-route.ts';
@@ -27,6 +29,7 @@ export class RecordWriter {
   readonly #call: V3Call;
   readonly #formats: RecordFormats;
   readonly #partitions: PartitionCheck;
+  readonly #permission: WritePermission;
   readonly #signal: AbortSignal | undefined;
 
   /** Records that still wait are dropped when the signal aborts. */
@@ -34,6 +37,7 @@ export class RecordWriter {
     this.#signal = signal;
     this.#call = call;
     this.#formats = formats;
+    this.#permission = new WritePermission(() => call.client.admin(), call.param('topic'));
     this.#partitions = new PartitionCheck(call.admin, call.param('topic'));
   }
 
@@ -42,8 +46,8 @@ export class RecordWriter {
     const { resources, param } = this.#call;
     try {
       if ((others.partition ?? 0) < 0) throw new RestError(40402, 'Partition not found.');
-      const key = newKey && (await encodeField(this.#formats, newKey));
-      const value = newValue && (await encodeField(this.#formats, newValue));
+      const key = newKey && (await encodeField(this.#formats, newKey, this.#permission));
+      const value = newValue && (await encodeField(this.#formats, newValue, this.#permission));
       await this.#partitions.check([others]);
       const record = { ...others, topic: param('topic'), key: key?.bytes ?? null, value: value?.bytes ?? null };
       const result = this.#call.client

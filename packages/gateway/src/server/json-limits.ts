@@ -1,0 +1,32 @@
+/**
+ * Limits the values of one record in JSON. It is parsed and written again without yielding to the event loop, and they take far more time
+ * than their few bytes suggest.
+ */
+import { HttpError } from '@skarab/http';
+
+/** As in Jackson, which Confluent's REST Proxy uses. */
+const MAX_DEPTH = 1000;
+const MAX_VALUES = 250_000;
+const COMMA = 0x2c;
+const [OPEN_OBJECT, OPEN_LIST, CLOSE_OBJECT, CLOSE_LIST, QUOTE, BACKSLASH] = [0x7b, 0x5b, 0x7d, 0x5d, 0x22, 0x5c];
+
+/** Returns the text. Errors: HttpError 400 if it is nested too deeply, 413 for too many values. */
+export function withinJsonLimits(text: string): string {
+  if (text.length <= MAX_DEPTH) return text;
+  let depth = 0;
+  let values = 0;
+  let isText = false;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code === QUOTE) isText = !isText;
+    else if (isText) at += code === BACKSLASH ? 1 : 0;
+    else if (code === CLOSE_OBJECT || code === CLOSE_LIST) depth--;
+    else if (code === OPEN_OBJECT || code === OPEN_LIST) {
+      if (++depth > MAX_DEPTH) throw new HttpError(400, `JSON may be nested at most ${MAX_DEPTH} levels deep`);
+      values++;
+    } else if (code === COMMA) values++;
+    if (values > MAX_VALUES)
+      throw new HttpError(413, `a record in JSON may have at most ${MAX_VALUES} values; send a larger one as bytes`);
+  }
+  return text;
+}
