@@ -1,8 +1,10 @@
 /** `skarab gateway`: serves a Kafka cluster over HTTP. */
+
 import { readFileSync } from 'node:fs';
 import { systemClock } from '@skarab/base';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
 import { parseOptions } from '../options/options.ts';
+import { withoutServiceLinks } from '../options/service-links.ts';
 import { runService } from '../service/run-service.ts';
 import type { Command } from './command.ts';
 import { parseAddress } from './node-options.ts';
@@ -53,7 +55,7 @@ export const gatewayCommand: Command = {
     const traces = serviceTraces('kafka-gateway', context.env, logger);
     const surroundings = { tracing: traces?.records };
     const properties = readClientProperties(values.config);
-    for (const [name, value] of gatewayVariables(context.env)) properties.set(name, value);
+    for (const [name, value] of gatewayVariables(withoutServiceLinks(context.env))) properties.set(name, value);
     const given = { 'bootstrap.servers': values['bootstrap-server'], 'schema.registry.url': values['schema-registry'] };
     for (const [name, value] of Object.entries(given)) if (value !== undefined) properties.set(name, value);
     const {

@@ -1,7 +1,9 @@
 /** `skarab schema-registry`: runs one node of a schema registry on any Kafka cluster. */
+
 import { systemClock } from '@skarab/base';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
 import { parseOptions } from '../options/options.ts';
+import { withoutServiceLinks } from '../options/service-links.ts';
 import { runService } from '../service/run-service.ts';
 import type { Command } from './command.ts';
 import { parseAddress } from './node-options.ts';
@@ -50,7 +52,7 @@ export const schemaRegistryCommand: Command = {
     const { readClientProperties } = await import('../client/client-properties.ts');
     const { serviceTraces } = await import('../service/service-traces.ts');
     const properties = readClientProperties(values.config);
-    for (const [name, value] of registryVariables(env)) properties.set(name, value);
+    for (const [name, value] of registryVariables(withoutServiceLinks(env))) properties.set(name, value);
     const servers = values['bootstrap-server'];
     if (servers !== undefined) properties.set('kafkastore.bootstrap.servers', servers);
     const {

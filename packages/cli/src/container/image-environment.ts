@@ -4,9 +4,11 @@
  * In names, `_` stands for a dot, `__` for an underscore and `___` for a hyphen. Pure, except for the files with passwords, which `readSecret` reads.
  * Source: KafkaDockerWrapper and the script `configure` of the image.
  */
+
 import { join } from 'node:path';
 import { parseProperties } from '@skarab/config';
 import type { Environment } from '../options/options.ts';
+import { withoutServiceLinks } from '../options/service-links.ts';
 
 /** Variables of the image that are not configurations. */
 const NOT_CONFIGS: ReadonlySet<string> = new Set([
@@ -45,7 +47,7 @@ export interface Secrets {
 
 /** Returns the properties that the environment sets. Errors: ConfigError for a malformed escape, and those of `secrets.read`. */
 export function imageProperties(env: Environment, secrets: Secrets): Map<string, string> {
-  return propertiesOf(withListeners(withSecrets(env, secrets)));
+  return propertiesOf(withListeners(withSecrets(withoutServiceLinks(env), secrets)));
 }
 
 /** Returns the properties for all variables that start with `KAFKA_`. Values have the syntax of a properties file, as in the image. */

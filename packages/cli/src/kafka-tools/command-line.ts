@@ -1,7 +1,7 @@
 /**
  * The command line of Kafka's tools with subcommands, with the same error texts and similar usage lines. Pure.
  *
- * Accepts `--name value`, `--name=value`, `-x value`, `-xvalue`, and unambiguous prefixes of long names. Source: argparse4j.
+ * Accepts `--name value`, `--name=value`, `-x value`, `-x=value`, `-xvalue`, and unambiguous prefixes of long names. Source: argparse4j.
  */
 import { UsageError } from '../options/usage-error.ts';
 import { ToolArguments, type ToolOption, type ToolOptions } from './tool-arguments.ts';
@@ -173,7 +173,7 @@ function findOption(options: ToolOptions, word: string): { name: string; attache
     return short !== undefined && word.startsWith(`-${short}`);
   });
   if (name === undefined) return undefined;
-  return word.length === 2 ? { name } : { name, attached: word.slice(2) };
+  return word.length === 2 ? { name } : { name, attached: word.slice(2).replace(/^=/, '') };
 }
 
 /** Returns the usage lines of the script, or of one of its subcommands. */

@@ -4,8 +4,10 @@
  * A command declares its options as a constant, from which the types of the values follow. Each option can also be set through an environment
  * variable (`SKARAB_LOG_DIR` for `--log-dir`) unless it has `noEnv`. Pure.
  */
+
 import { parseArgs } from 'node:util';
 import { nearest } from '@skarab/base';
+import { isServiceLink } from './service-links.ts';
 import { UsageError } from './usage-error.ts';
 
 export interface Option {
@@ -71,10 +73,22 @@ function parse(options: Options, args: readonly string[]): { values: Record<stri
     ]),
   );
   try {
-    return parseArgs({ options: config, args: [...args], allowPositionals: true, strict: true });
+    return parseArgs({
+      options: config,
+      args: args.map((word) => inLongForm(options, word)),
+      allowPositionals: true,
+      strict: true,
+    });
   } catch (error) {
     throw new UsageError(explain(error as Error & { code?: string }, options));
   }
+}
+
+/** `parseArgs` would keep the `=` of `-c=FILE` in the value. */
+function inLongForm(options: Options, word: string): string {
+  const [, letter, value] = /^-(\w)=(.*)$/s.exec(word) ?? [];
+  const name = Object.keys(options).find((one) => letter !== undefined && options[one]!.short === letter);
+  return name === undefined ? word : `--${name}=${value}`;
 }
 
 function explain(error: Error & { code?: string }, options: Options): string {
@@ -90,7 +104,7 @@ function explain(error: Error & { code?: string }, options: Options): string {
 
 function fromEnvironment(name: string, option: Option, env: Environment): unknown {
   const text = option.noEnv ? undefined : env[envName(name)];
-  if (text === undefined || text === '') return undefined;
+  if (text === undefined || text === '' || isServiceLink(envName(name), text)) return undefined;
   if (option.multiple) return text.split(';');
   if (option.value !== undefined) return text;
   if (text === 'true' || text === '1') return true;
