@@ -32,7 +32,7 @@ await admin.createAcls([
 const { clusterId } = await admin.describeCluster();
 
 const registryRequests: string[] = [];
-const registry = new HttpServer({
+const schemas = new HttpServer({
   host: '127.0.0.1',
   port: 0,
   logger: silentLogger,
@@ -45,7 +45,7 @@ const registry = new HttpServer({
     },
   })),
 });
-await registry.start();
+await schemas.start();
 
 const directory = mkdtempSync(join(tmpdir(), 'gateway-'));
 const writeUsers = (names: readonly string[]): void =>
@@ -60,13 +60,13 @@ const properties = {
   'authentication.method': 'BASIC',
   'authentication.users.file': join(directory, 'users'),
   'confluent.rest.auth.propagate.method': 'SASL',
-  'schema.registry.url': `http://127.0.0.1:${registry.port}`,
+  'schema.registry.url': `http://127.0.0.1:${schemas.port}`,
 };
 const environment = { env: {}, clock: systemClock, logger: silentLogger };
 const { consumers, options } = parseGatewayProperties(new Map(Object.entries(properties)), environment);
 const gateway = await GatewayServer.start({ ...options, kafka: Kafka.fromProperties(consumers) });
 after(async () => {
-  await Promise.all([gateway.close(), registry.stop(0), admin.close()]);
+  await Promise.all([gateway.close(), schemas.stop(0), admin.close()]);
   await broker.close();
   rmSync(directory, { recursive: true });
 });
