@@ -12,6 +12,11 @@ test('refuses a misspelled restriction, and names the right spelling', () => {
     ['Authorizer.Class.Name', 'authorizer.class.name'],
     ['authoriser.class.name', 'authorizer.class.name'],
     ['authorizer.class', 'authorizer.class.name'],
+    ['listener.name.sasl.ssl.ssl.client.auth', 'listener.name.sasl_ssl.ssl.client.auth'],
+    [
+      'listener.name.ssl.scram.sha.256.connections.max.reauth.ms',
+      'listener.name.ssl.scram-sha-256.connections.max.reauth.ms',
+    ],
     ['ssl_client_auth', 'ssl.client.auth'],
     ['listener.name.PLAINTEXT.ssl.client.auth', 'listener.name.plaintext.ssl.client.auth'],
     ['listener.name.plaintxt.ssl.client.auth', 'listener.name.plaintext.ssl.client.auth'],

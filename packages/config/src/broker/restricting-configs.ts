@@ -60,15 +60,26 @@ export function checkRestrictions(config: ParsedBrokerConfig): void {
 
 /** Returns the right spelling of a name; undefined unless it is meant to restrict access. */
 function meantName(config: ParsedBrokerConfig, name: string): string | undefined {
-  const [, prefix, listener = '', mechanism = '', base = name] = OF_LISTENER.exec(name) ?? [];
+  const listeners = [...config.listeners.securityProtocols.keys()].map((one) => one.toLowerCase());
+  const [, prefix, listener = '', mechanism = '', base = name] =
+    OF_LISTENER.exec(withWholeListener(name, listeners)) ?? [];
   const meant = isBrokerConfig(base)
     ? RESTRICTING.find((known) => known === base)
     : (MISTAKEN.get(base) ?? misspelledName(base, RESTRICTING));
   if (meant === undefined || prefix === undefined || meant === AUTHORIZER) return meant;
-  const nameFor = (one: string): string => `listener.name.${one}.${mechanism.toLowerCase()}${meant}`;
-  const listeners = [...config.listeners.securityProtocols.keys()].map((one) => one.toLowerCase());
+  const nameFor = (one: string): string =>
+    `listener.name.${one}.${mechanism.toLowerCase().replace(/[._](?!$)/g, '-')}${meant}`;
   // Files may configure listeners that only other nodes have, or that are added later.
   const near = nearest(listener.toLowerCase(), listeners, 2);
   const isMeant = near !== undefined && !config.originals.has(nameFor(near));
   return nameFor(isMeant ? near : listener.toLowerCase());
+}
+
+/** The variables of a container turn the listener SASL_SSL into `sasl.ssl`, unless its underscore is doubled. */
+function withWholeListener(name: string, listeners: readonly string[]): string {
+  // The name is right as it is, even if another listener's name begins like it.
+  if (isBrokerConfig(OF_LISTENER.exec(name)?.[4] ?? '') && listeners.includes(name.split('.')[2] ?? '')) return name;
+  const dotted = (listener: string): string => `listener.name.${listener.replace(/[_-]/g, '.')}.`;
+  const split = listeners.find((one) => /[_-]/.test(one) && name.startsWith(dotted(one)));
+  return split === undefined ? name : `listener.name.${split}.${name.slice(dotted(split).length)}`;
 }
