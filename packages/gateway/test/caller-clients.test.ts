@@ -217,3 +217,13 @@ test('closes the clients of idle callers, and refuses more callers than it may h
   assert.equal(clients.of(callerOf('alice')), alice);
   await clients.close();
 });
+
+test('a user with many tokens leaves room for the clients of others', async () => {
+  const clients = openClients(new ManualClock(0), { maxCallers: 100, passesTokens: true });
+  const open = (name: string, token: string) =>
+    clients.of({ ...knownByName(name), credentials: { kind: 'token', token } });
+  for (let i = 0; i < 90; i++) open('alice', `token-${i}`);
+  assert.throws(() => open('alice', 'one more'), { status: 503 });
+  open('bob', 'his first');
+  await clients.close();
+});

@@ -1,5 +1,7 @@
 /** No route of the gateway uses its own logins, at Kafka or at the registry, for a caller without rights. */
+
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -151,6 +153,14 @@ test('refuses a record whose JSON would block the event loop', async () => {
   const statusOf = async (body: unknown) => (await send('writer', 'POST', '/v1/topics/orders/records', [body])).status;
   assert.deepEqual([await statusOf(deep), await statusOf(Array(200_000).fill([]))], [400, 413]);
   assert.equal(await statusOf('['.repeat(200_000)), 200);
+});
+
+test('closes a WebSocket whose client sends a large message', async () => {
+  const headers = { authorization: `Basic ${btoa('reader:secret')}` };
+  const socket = new WebSocket(`${gateway.url}/v1/topics/payments/records`, { headers });
+  await once(socket, 'open');
+  socket.send('x'.repeat(20_000));
+  assert.equal((await once(socket, 'close'))[0].code, 1009);
 });
 
 test('the stream of a user ends when she is removed', async () => {

@@ -8,6 +8,8 @@ export interface HttpLimits {
   readonly maxHeaderBytes: number;
   /** The response to a request with a larger body is 413. */
   readonly maxBodyBytes: number;
+  /** Of a message on a WebSocket, which is closed after a larger one. Default: `maxBodyBytes`. */
+  readonly maxMessageBytes?: number;
   /** Of the bodies of all requests in progress, unless they are read as a stream. The response to more is 503. Public routes have a quarter of this for themselves. */
   readonly maxTotalBodyBytes: number;
   /** A further connection replaces one of a stranger or of an address with far more, or is closed immediately. */

@@ -88,7 +88,7 @@ export class SocketServer {
     exchange.route = route.path;
     const request = new HttpRequest(exchange, params, limits);
     const module = await import('./web-sockets.ts');
-    this.#webSockets ??= new module.WebSockets(limits.maxBodyBytes);
+    this.#webSockets ??= new module.WebSockets(limits.maxMessageBytes ?? limits.maxBodyBytes);
     const onOpen = (channel: WebSocketChannel): void => void this.#connect(route, request, exchange, channel);
     this.#webSockets.accept(incoming, socket, head, onOpen);
   }

@@ -8,12 +8,14 @@
  * ```
  * A share session belongs to the node that has opened it. If that node ends, the brokers give its records to other members.
  */
+
 import type { Timer } from '@skarab/base';
 import type { ShareConsumer, ShareRecord } from '@skarab/client';
-import { type Caller, HttpError } from '@skarab/http';
+import { ANONYMOUS_CALLER, type Caller, HttpError } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
 import type { CallerClient } from '../server/caller-client.ts';
 import type { GatewayContext } from '../server/gateway-context.ts';
+import { hasPlace } from '../server/reserved-places.ts';
 import { type LeaseAction, Leases } from './leases.ts';
 import { openQueue, type QueueName } from './open-queue.ts';
 
@@ -42,6 +44,8 @@ interface SettleMessage {
 interface OpenQueue {
   readonly opening: Promise<ShareConsumer>;
   readonly client: CallerClient;
+  /** The caller that has opened it. */
+  readonly user: string;
   /** Requests that wait for records, and records with a receipt. */
   uses: number;
   /** Its consumer never returns records again, and is closed. */
@@ -137,19 +141,20 @@ export class Queues {
     const key = JSON.stringify([name.topic, name.group]);
     let queue = queues.get(key);
     if (queue === undefined) {
-      if (this.#count >= MAX_QUEUES) throw new HttpError(503, 'too many queues are in use', { 'retry-after': '10' });
+      const user = formatPrincipal(caller.principal);
+      const all = [...this.#queues.values()].flatMap((those) => [...those.values()]);
+      // Callers without a login cannot be told apart, so nothing is reserved for others.
+      const countOwn = (): number => (caller === ANONYMOUS_CALLER ? 0 : all.filter((one) => one.user === user).length);
+      if (!hasPlace(MAX_QUEUES, all.length, countOwn))
+        throw new HttpError(503, 'too many queues are in use', { 'retry-after': '10' });
       const opening = openQueue(client.kafka, client.admin(), name);
-      queue = { opening, client, uses: 0, hasFailed: false, idle: undefined };
+      queue = { opening, client, user, uses: 0, hasFailed: false, idle: undefined };
       queues.set(key, queue);
       this.#queues.set(client, queues);
     }
     queue.uses++;
     queue.idle?.cancel();
     return queue;
-  }
-
-  get #count(): number {
-    return [...this.#queues.values()].reduce((sum, { size }) => sum + size, 0);
   }
 
   /** The next request opens the queue again. */

@@ -4,6 +4,7 @@
  * The gateway passes on the password or token of a caller, or logs in with a delegation token for its name. Unless it may do either, callers share the
  * clients of the gateway itself, which `ANONYMOUS_CALLER` stands for.
  */
+
 import { createHash } from 'node:crypto';
 import type { Clock, Logger, Timer } from '@skarab/base';
 import type { Kafka, SaslOptions } from '@skarab/client';
@@ -13,6 +14,7 @@ import { CallerClient, type KafkaCluster } from './caller-client.ts';
 import { CallerTokens, type TokenMechanism } from './caller-tokens.ts';
 import { DelegatedLogin } from './delegated-login.ts';
 import { LatestToken } from './latest-token.ts';
+import { hasPlace } from './reserved-places.ts';
 
 /** How callers with a password log in to Kafka. */
 export type PasswordMechanism = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
@@ -46,6 +48,8 @@ interface Login {
 
 interface Entry {
   readonly client: CallerClient;
+  /** One user can have any number of tokens, and each has an entry. */
+  readonly user: string;
   /** Only with a delegation token. */
   readonly delegated: DelegatedLogin | undefined;
   usedMs: number;
@@ -78,7 +82,7 @@ export class CallerClients {
     const login = this.#loginOf(caller);
     if (login === undefined) return this.#own;
     const { key } = login;
-    const entry = this.#entries.get(key) ?? this.#open(login.open());
+    const entry = this.#entries.get(key) ?? this.#open(formatPrincipal(caller.principal), login.open());
     entry.usedMs = this.#options.clock.monotonicMs();
     this.#entries.delete(key);
     this.#entries.set(key, entry);
@@ -131,10 +135,12 @@ export class CallerClients {
     throw new HttpError(403, `the gateway cannot log in to Kafka with a ${credentials?.kind ?? 'certificate'}`);
   }
 
-  #open(login: SaslOptions | DelegatedLogin): Entry {
+  #open(user: string, login: SaslOptions | DelegatedLogin): Entry {
     const { cluster, maxCallers = MAX_CALLERS } = this.#options;
-    if (this.#entries.size >= maxCallers) this.#closeIdle();
-    if (this.#entries.size >= maxCallers) throw new HttpError(503, 'too many callers', { 'retry-after': '60' });
+    const countOwn = (): number => [...this.#entries.values()].filter((entry) => entry.user === user).length;
+    const hasRoom = (): boolean => hasPlace(maxCallers, this.#entries.size, countOwn);
+    if (!hasRoom()) this.#closeIdle();
+    if (!hasRoom()) throw new HttpError(503, 'too many callers', { 'retry-after': '60' });
     this.#timer ??= this.#startTimer();
     const { kafka, producers, admins } = cluster;
     const own = kafka.withLogin(login);
@@ -142,6 +148,7 @@ export class CallerClients {
     return {
       client: new CallerClient({ kafka: own, producers: sameOr(producers), admins: sameOr(admins) }),
       delegated: login instanceof DelegatedLogin ? login : undefined,
+      user,
       usedMs: 0,
     };
   }

@@ -63,6 +63,8 @@ const STOP_TIMEOUT_MS = 5000;
 /** When the latest version of a subject is looked up again, because other clients may have registered a new one. */
 const LATEST_SCHEMA_MS = 30_000;
 const MAX_BODY_BYTES = 16 << 20;
+/** The messages of WebSockets are ignored, but each connection would keep one in memory until it is complete. */
+const MAX_MESSAGE_BYTES = 16 << 10;
 /** Most of them are event streams, which wait. */
 const MAX_CONNECTIONS = 10_000;
 
@@ -124,7 +126,7 @@ export class GatewayServer implements AsyncDisposable {
     ];
     this.#http = new HttpServer({
       ...{ host, port, keepsProcessAlive, logger, renderError },
-      limits: { maxBodyBytes: MAX_BODY_BYTES, maxConnections: MAX_CONNECTIONS },
+      limits: { maxBodyBytes: MAX_BODY_BYTES, maxMessageBytes: MAX_MESSAGE_BYTES, maxConnections: MAX_CONNECTIONS },
       ...{ ...options.http, metrics, tracing: options.tracing },
       routes: [...routes, openApiRoute(routes)],
       sockets: this.#features.flatMap(({ sockets = [] }) => sockets),
