@@ -32,6 +32,7 @@ import { offsetFromRecord } from './offsets/offset-and-metadata.ts';
 import { OffsetStore } from './offsets/offset-store.ts';
 import type { GroupRecord, OffsetCommitRecord } from './records/group-record.ts';
 import { isStreamsGroupRecord } from './records/streams-group-records.ts';
+import { removeGroup } from './replayed-group.ts';
 import type { ShardParts } from './shard-parts.ts';
 import { withoutDeletedTopics } from './share/offsets.ts';
 import { replayShareGroupRecord } from './share/replay.ts';
@@ -108,8 +109,8 @@ export class GroupShard implements CoordinatorShard<GroupRecord> {
   }
 
   #replayGroupMetadata(groupId: string, value: GroupMetadataValue | null): void {
-    if (value === null) this.parts.registry.delete(groupId);
-    else this.parts.registry.put(ClassicGroup.fromRecord(groupId, value));
+    removeGroup(this.parts, groupId);
+    if (value !== null) this.parts.registry.put(ClassicGroup.fromRecord(groupId, value));
   }
 
   replayEndTransactionMarker(producerId: number, isCommit: boolean): void {

@@ -23,6 +23,9 @@ export abstract class ModernGroup<M> {
     this.members = new TimelineMap(timeline);
   }
 
+  /** Returns the topics whose changes the group must learn of. */
+  abstract watchedTopics(): Iterable<string>;
+
   get isEmpty(): boolean {
     return this.members.size === 0;
   }

@@ -1,10 +1,12 @@
 /**
- * Finds or creates the group of a replayed record.
+ * Finds, creates and removes the groups of replayed records.
+ *
+ * Compaction keeps the last record of each key, and any of the earlier ones. So a record may meet a state that it never met when it was written,
+ * such as a group of another type whose tombstones are gone. The record is right then, because it is newer.
  */
-import { CorruptDataError } from '@skarab/base';
 import type { Timeline } from '../runtime/timeline.ts';
-import { ClassicGroup } from './classic/classic-group.ts';
 import type { Group } from './group.ts';
+import { ModernGroup } from './modern-group.ts';
 import type { ShardParts } from './shard-parts.ts';
 
 /** The parts of a shard that change when records are replayed. */
@@ -16,21 +18,24 @@ interface GroupRecordEntry {
   readonly value: unknown;
 }
 
-/**
- * Returns the group of a record. A new one replaces a missing group, or one that only holds offsets. Null if the record is a tombstone and the
- * group is missing. Errors: `CorruptDataError` if the group has another type.
- */
+/** Returns the group of a record, after removing a group of another type. Returns null if the record is a tombstone and its group is missing. */
 export function replayedGroup<G extends Group>(
-  { registry, timeline }: ReplayParts,
+  parts: ReplayParts,
   GroupClass: new (groupId: string, timeline: Timeline) => G,
   { key: { groupId }, value }: GroupRecordEntry,
 ): G | null {
-  const existing = registry.get(groupId);
+  const existing = parts.registry.get(groupId);
   if (existing instanceof GroupClass) return existing;
-  if (existing === undefined && value === null) return null;
-  if (existing !== undefined && !(existing instanceof ClassicGroup && existing.isSimple))
-    throw new CorruptDataError(`${existing.type} group ${groupId} has a record of another group type`);
-  const group = new GroupClass(groupId, timeline);
-  registry.put(group);
+  if (existing !== undefined) removeGroup(parts, groupId);
+  if (value === null) return null;
+  const group = new GroupClass(groupId, parts.timeline);
+  parts.registry.put(group);
   return group;
+}
+
+/** Removes a group with all that is left of its members and subscriptions. Its offsets have their own records. */
+export function removeGroup({ registry, topics }: ReplayParts, groupId: string): void {
+  const group = registry.get(groupId);
+  if (group instanceof ModernGroup) topics.onSubscriptionChanged(groupId, new Set(group.watchedTopics()), new Set());
+  registry.delete(groupId);
 }

@@ -3,3 +3,4 @@ export { PartitionEpochs } from '../group/consumer/partition-epochs.ts';
 export { OffsetStore } from '../group/offsets/offset-store.ts';
 export { TransactionCoordinator } from '../transaction/transaction-coordinator.ts';
 export { TransactionStore } from '../transaction/transaction-store.ts';
+export { compactAtRandom } from './random-compaction.ts';

@@ -76,6 +76,10 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     this.#classicMemberCount = new TimelineValue(timeline, 0);
   }
 
+  override watchedTopics(): Iterable<string> {
+    return this.subscriptions.topics();
+  }
+
   override get groupEpoch(): number {
     return this.#groupEpoch.get();
   }
@@ -134,7 +138,7 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
     return (owner === undefined ? undefined : this.targets.get(owner)) ?? NO_PARTITIONS;
   }
 
-  /** Adds or replaces a member. Errors: `CorruptDataError` if another member still owns one of its partitions. */
+  /** Adds or replaces a member. */
   putMember(member: ConsumerMember): void {
     const before = this.members.get(member.memberId);
     this.#order.onPut(this.members.size);
@@ -152,10 +156,16 @@ export class ConsumerGroup extends ModernGroup<ConsumerMember> implements Group 
   #updateDerived(before: ConsumerMember | undefined, after: ConsumerMember | undefined): void {
     if (before !== undefined) this.#discount(before);
     this.partitionEpochs.update(before, after);
-    if (before?.instanceId != null && after === undefined) this.staticMembers.delete(before.instanceId);
+    if (before?.instanceId != null && before.instanceId !== after?.instanceId)
+      this.#forgetInstance(before.instanceId, before);
     if (after !== undefined) this.#count(after);
     const type = subscriptionTypeOf(this.regexCounts, this.subscriptions, this.members.size);
     this.#subscriptionType.set(type);
+  }
+
+  /** Another member has the same instance ID if compaction has removed the tombstone of the earlier one. */
+  #forgetInstance(instanceId: string, { memberId }: ConsumerMember): void {
+    if (this.staticMembers.get(instanceId) === memberId) this.staticMembers.delete(instanceId);
   }
 
   #discount(member: ConsumerMember): void {

@@ -1,10 +1,9 @@
 /**
  * Replays the records of consumer groups. No other code changes their hard state.
  *
- * A tombstone of missing state changes nothing: compaction may have removed the records before it. A record that contradicts the state is corrupt.
+ * Each record sets its own part of the state and asks nothing of the rest, because compaction may have removed any earlier record.
  * Source: GroupMetadataManager.replay.
  */
-import { CorruptDataError } from '@skarab/base';
 import { stringSetOrder } from '../java-hash-order.ts';
 import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type {
@@ -16,14 +15,14 @@ import type {
   ConsumerGroupTargetAssignmentMemberRecord,
   ConsumerGroupTargetAssignmentMetadataRecord,
 } from '../records/consumer-group-records.ts';
-import { type ReplayParts, replayedGroup } from '../replayed-group.ts';
+import { type ReplayParts, removeGroup, replayedGroup } from '../replayed-group.ts';
 import { NO_TARGET } from '../target-metadata.ts';
 import { assignmentOf, NO_PARTITIONS } from './assignment.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { newConsumerMember, withCurrentAssignment, withMetadata } from './consumer-member.ts';
 
 /**
- * Applies one record. Errors: `CorruptDataError`.
+ * Applies one record.
  * Walk: group-heartbeat 6 — applies the records to the state, as after loading.
  */
 export function replayConsumerGroupRecord(parts: ReplayParts, record: ConsumerGroupRecord): void {
@@ -54,19 +53,12 @@ export function replayConsumerGroupRecord(parts: ReplayParts, record: ConsumerGr
   }
 }
 
-function corrupt(group: ConsumerGroup, what: string): CorruptDataError {
-  return new CorruptDataError(`consumer group ${group.groupId}: ${what}`);
-}
-
-function replayEpoch({ registry }: ReplayParts, group: ConsumerGroup, { value }: ConsumerGroupMetadataRecord): void {
+function replayEpoch(parts: ReplayParts, group: ConsumerGroup, { value }: ConsumerGroupMetadataRecord): void {
   if (value !== null) {
     group.setEpoch(value.epoch, value.metadataHash);
     return;
   }
-  if (!group.isEmpty) throw corrupt(group, `deleted with ${group.members.size} members`);
-  if (group.targets.size > 0) throw corrupt(group, `deleted with ${group.targets.size} target assignments`);
-  if (group.target.epoch !== NO_TARGET.epoch) throw corrupt(group, 'deleted before its target assignment');
-  registry.delete(group.groupId);
+  removeGroup(parts, group.groupId);
 }
 
 function replayMember(group: ConsumerGroup, { key, value }: ConsumerGroupMemberMetadataRecord): void {
@@ -76,15 +68,11 @@ function replayMember(group: ConsumerGroup, { key, value }: ConsumerGroupMemberM
     group.putMember(withMetadata(member ?? newConsumerMember(memberId), value));
     return;
   }
-  if (member === undefined) return;
-  if (member.memberEpoch !== LEAVE_EPOCH) throw corrupt(group, `member ${memberId} deleted with an assignment`);
-  if (group.targets.has(memberId)) throw corrupt(group, `member ${memberId} deleted with a target assignment`);
-  group.removeMember(memberId);
+  if (member !== undefined) group.removeMember(memberId);
 }
 
 function replayTargetEpoch(group: ConsumerGroup, { value }: ConsumerGroupTargetAssignmentMetadataRecord): void {
   if (value !== null) group.setTarget({ epoch: value.assignmentEpoch, timestampMs: Number(value.assignmentTimestamp) });
-  else if (group.targets.size > 0) throw corrupt(group, `target deleted with ${group.targets.size} assignments`);
   else group.setTarget(NO_TARGET);
 }
 

@@ -4,7 +4,6 @@
  *
  * Source: GroupMetadataManager (validateOnlineUpgrade, convertToConsumerGroup), ConsumerGroup.fromClassicGroup, createConsumerGroupRecords.
  */
-import { CorruptDataError } from '@skarab/base';
 import { ErrorCode, newJoinGroupResponse, newSyncGroupResponse } from '@skarab/protocol';
 import { type Refusal, refused } from '../../runtime/decision.ts';
 import type { ClassicGroup } from '../classic/classic-group.ts';
@@ -77,14 +76,11 @@ function convert({ topics }: Pick<ShardParts, 'topics'>, classic: ClassicGroup):
     const converted = convertMember(topics.image, classic.member(memberId), protocolName, generationId);
     if (typeof converted === 'string') return cannotUpgrade(groupId, converted);
     if ('kind' in converted) return converted;
-    try {
-      group.targets.set(memberId, converted.target);
-      group.putMember(converted.member);
-    } catch (error) {
-      // The leader has assigned a partition to two members.
-      if (!(error instanceof CorruptDataError)) throw error;
+    // The leader has assigned a partition to two members.
+    if (group.partitionEpochs.isAnyOwned(converted.member.assignedPartitions))
       return refused(ErrorCode.UNKNOWN_SERVER_ERROR);
-    }
+    group.targets.set(memberId, converted.target);
+    group.putMember(converted.member);
   }
   group.setEpoch(generationId, topics.hashOf(group.subscriptions.topics()));
   return group;

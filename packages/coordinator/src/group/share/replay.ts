@@ -1,27 +1,26 @@
 /**
  * Replays the records of share groups. No other code changes them.
  *
- * A tombstone of missing state changes nothing: compaction may have removed the records before it. Source: GroupMetadataManager.replay.
+ * Each record sets its own part of the state and asks nothing of the rest, because compaction may have removed any earlier record. Source: GroupMetadataManager.replay.
  */
-import { CorruptDataError } from '@skarab/base';
 import type { ShareGroupStatePartitionMetadataValue, TopicPartitionsInfo } from '@skarab/protocol';
 import { assignmentOf, NO_PARTITIONS } from '../consumer/assignment.ts';
 import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type { ShareGroupRecord } from '../records/share-group-records.ts';
-import type { ReplayParts } from '../replayed-group.ts';
+import { type ReplayParts, removeGroup, replayedGroup } from '../replayed-group.ts';
 import { NO_TARGET } from '../target-metadata.ts';
 import { ShareGroup } from './share-group.ts';
 import { newShareMember } from './share-member.ts';
 import type { ShareStatePartitions, StatePartitions } from './state-partitions.ts';
 
-/** Applies one record. Errors: `CorruptDataError`. */
+/** Applies one record. */
 export function replayShareGroupRecord(parts: ReplayParts, record: ShareGroupRecord): void {
   const { groupId } = record.key;
-  const group = persistedGroup(parts, groupId, record.value !== null);
+  const group = replayedGroup(parts, ShareGroup, record);
   if (group === null) return;
   switch (record.type) {
     case 'shareGroupMetadata':
-      if (record.value === null) parts.registry.delete(groupId);
+      if (record.value === null) removeGroup(parts, groupId);
       else group.epoch.set({ groupEpoch: record.value.epoch, metadataHash: record.value.metadataHash });
       break;
     case 'shareGroupMemberMetadata':
@@ -68,17 +67,6 @@ export function replayShareGroupRecord(parts: ReplayParts, record: ShareGroupRec
       group.states.set(record.value === null ? null : statesOf(record.value));
       break;
   }
-}
-
-/** Returns the group of a record, which may be new; null if the record is a tombstone and the group is missing. */
-function persistedGroup({ registry, timeline }: ReplayParts, groupId: string, isNeeded: boolean): ShareGroup | null {
-  const group = registry.get(groupId);
-  if (group instanceof ShareGroup) return group;
-  if (group !== undefined) throw new CorruptDataError(`group ${groupId} is not a share group`);
-  if (!isNeeded) return null;
-  const fresh = new ShareGroup(groupId, timeline);
-  registry.put(fresh);
-  return fresh;
 }
 
 function statesOf(value: ShareGroupStatePartitionMetadataValue): ShareStatePartitions {

@@ -35,6 +35,10 @@ export class ShareGroup extends ModernGroup<ShareMember> implements Group {
     this.states = new TimelineValue<ShareStatePartitions | null>(timeline, null);
   }
 
+  override watchedTopics(): Iterable<string> {
+    return this.subscriptions.topics();
+  }
+
   override get groupEpoch(): number {
     return this.epoch.get().groupEpoch;
   }

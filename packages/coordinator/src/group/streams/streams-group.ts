@@ -19,7 +19,7 @@ import type { ConfiguredTopology } from './configured-topology.ts';
 import { isStreamsReconciledTo, type StreamsMember } from './streams-member.ts';
 import { TaskProcesses } from './task-processes.ts';
 import { NO_TASKS, type Tasks } from './tasks.ts';
-import type { Topology } from './topology.ts';
+import { requiredTopics, type Topology } from './topology.ts';
 
 /** By the names that ListGroups returns. */
 type StreamsGroupState = 'Empty' | 'NotReady' | 'Assigning' | 'Reconciling' | 'Stable';
@@ -52,6 +52,11 @@ export class StreamsGroup extends ModernGroup<StreamsMember> implements Group {
       assignmentConfigs: new Map(),
     });
     this.target = new TimelineValue<TargetMetadata>(timeline, { epoch: 1, timestampMs: 0 });
+  }
+
+  override watchedTopics(): Iterable<string> {
+    const topology = this.topology.get();
+    return topology === null ? [] : requiredTopics(topology);
   }
 
   override get groupEpoch(): number {

@@ -1,0 +1,38 @@
+/**
+ * The claims of a group's members on partitions or tasks. Hard state that is derived from the members.
+ *
+ * A key usually has one claim. While a compacted log is loaded it can have several, because the record in which a member gave a partition up may
+ * be gone. The result does not depend on the order in which claims are added and removed, so it is right once all records are replayed.
+ */
+import type { Timeline } from '../runtime/timeline.ts';
+import { TimelineMap } from '../runtime/timeline-map.ts';
+
+const NO_CLAIMS: readonly never[] = [];
+
+export class Claims<Key, Claim> {
+  readonly #claims: TimelineMap<Key, readonly Claim[]>;
+
+  constructor(timeline: Timeline) {
+    this.#claims = new TimelineMap(timeline);
+  }
+
+  get isEmpty(): boolean {
+    return this.#claims.size === 0;
+  }
+
+  /** Returns the claims on a key, oldest first. */
+  of(key: Key): readonly Claim[] {
+    return this.#claims.get(key) ?? NO_CLAIMS;
+  }
+
+  add(key: Key, claim: Claim): void {
+    this.#claims.set(key, [...this.of(key), claim]);
+  }
+
+  /** Removes one claim that equals `claim`, which must have been added. */
+  remove(key: Key, claim: Claim): void {
+    const claims = this.of(key);
+    if (claims.length <= 1) this.#claims.delete(key);
+    else this.#claims.set(key, claims.toSpliced(claims.indexOf(claim), 1));
+  }
+}

@@ -1,0 +1,27 @@
+/** Removes records from a coordinator's log as compaction could, also on a replica that has copied parts of it from different leaders. */
+import type { Random } from '@skarab/base';
+import { buildBatch, RecordBatch } from '@skarab/records';
+
+/**
+ * Returns the batches without a random part of the records that a later, committed record of the same key supersedes. Records in transactions
+ * supersede nothing, because they may be aborted.
+ */
+export function compactAtRandom(batches: readonly RecordBatch[], highWatermark: number, random: Random): RecordBatch[] {
+  const keyOf = (key: Uint8Array | null): string => String(key);
+  const lastOffsets = new Map<string, number>();
+  for (const batch of batches) {
+    if (batch.isTransactional || batch.lastOffset >= highWatermark) continue;
+    for (const { key, offset } of batch.records()) lastOffsets.set(keyOf(key), offset);
+  }
+  const share = random.next();
+  // A replica that was offline has its own records up to some point, and the leader's compacted ones after it.
+  const intactEnd = random.int(2) === 0 ? 0 : random.next() * highWatermark;
+  const isKept = ({ key, offset }: { key: Uint8Array | null; offset: number }): boolean =>
+    offset < intactEnd || offset >= (lastOffsets.get(keyOf(key)) ?? 0) || (intactEnd === 0 && random.next() >= share);
+  return batches.map((batch) => {
+    if (batch.isControlBatch) return batch;
+    const { baseOffset, lastOffset, producerId, producerEpoch, isTransactional } = batch;
+    const records = [...batch.records()].filter(isKept);
+    return new RecordBatch(buildBatch({ baseOffset, lastOffset, producerId, producerEpoch, isTransactional, records }));
+  });
+}
