@@ -14,9 +14,9 @@
  * Source: org.apache.kafka.storage.internals.log.LogValidator, UnifiedLog (analyzeAndValidateRecords, append).
  */
 import { assert, CorruptDataError } from '@skarab/base';
-import { wholeBatchSize } from './batch-iterator.ts';
 import { MAGIC_V2, NO_TIMESTAMP, RECORD_BATCH_OVERHEAD } from './batch-layout.ts';
 import { recompress, reencode } from './batch-rebuild.ts';
+import { wholeBatchSize } from './batch-size.ts';
 import { decompress, decompressToScratch } from './codec/codec.ts';
 import type { CompressionType } from './compression-type.ts';
 import { headerFailure } from './header-check.ts';

@@ -7,7 +7,7 @@ export {
   validateAtOnce,
 } from './append-validation.ts';
 export { BatchBuilder, type BatchOptions, buildBatch, type ProducerState, setProducerState } from './batch-builder.ts';
-export { iterateBatches, nextBatchSize, wholeBatchSize } from './batch-iterator.ts';
+export { iterateBatches } from './batch-iterator.ts';
 export {
   HEADER_SIZE_UP_TO_MAGIC,
   LOG_OVERHEAD,
@@ -19,6 +19,7 @@ export {
   RECORD_BATCH_OVERHEAD,
   type TimestampType,
 } from './batch-layout.ts';
+export { nextBatchSize, wholeBatchSize } from './batch-size.ts';
 export { compress, DEFAULT_MAX_DECOMPRESSED_BYTES, decompress } from './codec/codec.ts';
 export { type CompressionType, compressionTypeOf, compressionTypes } from './compression-type.ts';
 export {
@@ -35,6 +36,7 @@ export { inspectBatch } from './host/batch-inspection.ts';
 export { findRecord } from './host/record-search.ts';
 export type { Pause } from './host/walked-pieces.ts';
 export { murmur2, partitionForKey } from './key-partition.ts';
+export { batchAt, LegacyBatch, legacyTimestamp } from './legacy-batch.ts';
 export { checkMessageCrc, type LegacyMessage, readMessageSet } from './message-set.ts';
 export { ExpansionAllowance, ONE_TURN } from './one-turn.ts';
 export { validateProduceBatches } from './produce-request.ts';

@@ -1,44 +1,10 @@
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
-import { crc32 } from 'node:zlib';
 import { CorruptDataError } from '@skarab/base';
 import { compress } from './codec/codec.ts';
-import { type CompressionType, compressionTypeId } from './compression-type.ts';
 import { readMessageSet } from './message-set.ts';
-
-interface Fields {
-  magic: 0 | 1;
-  offset: number;
-  attributes?: number;
-  timestamp?: number;
-  key?: Uint8Array | null;
-  value?: Uint8Array | null;
-}
-
-function sized(field: Uint8Array | null): Buffer {
-  const size = Buffer.alloc(4);
-  size.writeInt32BE(field?.length ?? -1);
-  return Buffer.concat([size, field ?? Buffer.alloc(0)]);
-}
-
-function message({ magic, offset, attributes = 0, timestamp = 0, key = null, value = null }: Fields): Buffer {
-  const time = Buffer.alloc(magic === 1 ? 8 : 0);
-  if (magic === 1) time.writeBigInt64BE(BigInt(timestamp));
-  const body = Buffer.concat([Buffer.from([magic, attributes]), time, sized(key), sized(value)]);
-  const head = Buffer.alloc(16);
-  head.writeBigInt64BE(BigInt(offset));
-  head.writeInt32BE(body.length + 4, 8);
-  head.writeUInt32BE(crc32(body), 12);
-  return Buffer.concat([head, body]);
-}
-
-const wrapped = (codec: CompressionType, inner: Uint8Array, fields: Fields): Buffer =>
-  message({
-    ...fields,
-    attributes: (fields.attributes ?? 0) | compressionTypeId(codec),
-    value: compress(codec, inner),
-  });
+import { oldMessage as message, oldWrapper as wrapped } from './testing/index.ts';
 
 const a = Buffer.from('a');
 const b = Buffer.from('b');

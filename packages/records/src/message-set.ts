@@ -8,8 +8,8 @@
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, readInt32, readInt64, readSaturatedInt64, readUint32 } from '@skarab/base';
-import { wholeBatchSize } from './batch-iterator.ts';
 import * as layout from './batch-layout.ts';
+import { wholeBatchSize } from './batch-size.ts';
 import { DEFAULT_MAX_DECOMPRESSED_BYTES, decompress } from './codec/codec.ts';
 import { lz4DecompressToScratch } from './codec/lz4.ts';
 import { zlib } from './codec/node-zlib.ts';

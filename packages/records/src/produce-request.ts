@@ -5,8 +5,8 @@
  * Source: org.apache.kafka.common.requests.ProduceRequest (validateRecords).
  */
 import { CorruptDataError } from '@skarab/base';
-import { wholeBatchSize } from './batch-iterator.ts';
 import { ATTRIBUTES, COMPRESSION_MASK, MAGIC, MAGIC_V2 } from './batch-layout.ts';
+import { wholeBatchSize } from './batch-size.ts';
 import { compressionTypeId } from './compression-type.ts';
 import { batchFailure, ValidationErrorCode, type ValidationFailure } from './validation.ts';
 

@@ -3,7 +3,8 @@ import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { AssertionError, CorruptDataError } from '@skarab/base';
 import { BatchBuilder, buildBatch, setProducerState } from './batch-builder.ts';
-import { iterateBatches, nextBatchSize } from './batch-iterator.ts';
+import { iterateBatches } from './batch-iterator.ts';
+import { nextBatchSize } from './batch-size.ts';
 import { RecordBatch } from './record-batch.ts';
 
 const records = [

@@ -226,6 +226,11 @@ export class RecordBatch {
     }
   }
 
+  /** Returns a batch with the same records in the format v2: this one, unless it is a `LegacyBatch`. Errors: `CorruptDataError`. */
+  inCurrentFormat(_maxDecompressedBytes?: number): RecordBatch {
+    return this;
+  }
+
   /** Returns the header fields that are needed to decode records. */
   recordContext(): RecordContext {
     return {

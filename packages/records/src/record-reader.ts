@@ -41,7 +41,8 @@ export class RecordReader implements RecordPositions {
   #left: number;
 
   /** Errors: `CorruptDataError` if the records cannot be decompressed to at most `maxDecompressedBytes`. */
-  constructor(batch: RecordBatch, maxDecompressedBytes?: number) {
+  constructor(source: RecordBatch, maxDecompressedBytes?: number) {
+    const batch = source.inCurrentFormat(maxDecompressedBytes);
     const { baseOffset, baseTimestamp, logAppendTime } = batch.recordContext();
     this.#baseOffset = baseOffset;
     this.#baseTimestamp = baseTimestamp;

@@ -1,7 +1,7 @@
 /** Reads the batches of a segment or snapshot one after the other, so that large files need little memory. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { StateError } from '@skarab/base';
-import { HEADER_SIZE_UP_TO_MAGIC, iterateBatches, nextBatchSize, type RecordBatch } from '@skarab/records';
+import { batchAt, HEADER_SIZE_UP_TO_MAGIC, iterateBatches, MAGIC_V2, nextBatchSize, type RecordBatch } from '@skarab/records';
 
 export class SegmentFile implements Disposable {
   readonly #descriptor: number;
@@ -18,19 +18,16 @@ export class SegmentFile implements Disposable {
     this.size = Math.min(fstatSync(this.#descriptor).size, maxBytes);
   }
 
-  /** Yields the complete batches from a position on. Errors: `CorruptDataError`, also for messages of the formats v0 and v1. */
+  /** Yields the complete batches from a position on. Errors: `CorruptDataError`. */
   *batchesFrom(start: number): Generator<{ batch: RecordBatch; position: number }, void, undefined> {
-    for (const { bytes, position } of this.entriesFrom(start))
-      for (const batch of iterateBatches(bytes)) yield { batch, position };
-  }
-
-  /** Yields the bytes of complete batches and, in old segments, of messages. Errors: `CorruptDataError`. */
-  *entriesFrom(start: number): Generator<{ bytes: Uint8Array; position: number }, void, undefined> {
     let position = start;
     while (position + HEADER_SIZE_UP_TO_MAGIC <= this.size) {
       const size = nextBatchSize(this.#read(position, HEADER_SIZE_UP_TO_MAGIC), 0);
       if (position + size > this.size) return;
-      yield { bytes: this.#read(position, size), position };
+      const bytes = this.#read(position, size);
+      // An old message is returned even with a wrong CRC, so that it can be shown as invalid.
+      const isOld = bytes[HEADER_SIZE_UP_TO_MAGIC - 1]! < MAGIC_V2;
+      for (const batch of isOld ? [batchAt(bytes)] : iterateBatches(bytes)) yield { batch, position };
       position += size;
     }
   }

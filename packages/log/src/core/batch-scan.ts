@@ -1,11 +1,18 @@
 /**
  * Iterates over the batch headers of a file with small reads, without touching the records.
  *
- * Includes messages v0 and v1 of old segments, but reads only their offset and size.
+ * Includes messages v0 and v1 of old segments, but reads only their offset, size and timestamp.
  * Source: org.apache.kafka.common.record.internal.FileLogInputStream, FileRecords.
  */
 import { CorruptDataError, readInt32, readSaturatedInt64 } from '@skarab/base';
-import { HEADER_SIZE_UP_TO_MAGIC, LOG_OVERHEAD, MAGIC_V2, RECORD_BATCH_OVERHEAD, RecordBatch } from '@skarab/records';
+import {
+  HEADER_SIZE_UP_TO_MAGIC,
+  LOG_OVERHEAD,
+  legacyTimestamp,
+  MAGIC_V2,
+  RECORD_BATCH_OVERHEAD,
+  RecordBatch,
+} from '@skarab/records';
 import type { StorageFile } from '@skarab/storage';
 
 /** Bytes read at a time, and the required size of a buffer passed to a scan. */
@@ -99,9 +106,9 @@ export class BatchScan {
     return readSaturatedInt64(this.#block, this.position - this.#blockStart);
   }
 
-  /** The largest timestamp; -1 for older formats. */
+  /** The largest timestamp; -1 in the format v0. */
   get maxTimestamp(): number {
-    return this.header?.maxTimestamp ?? -1;
+    return this.header?.maxTimestamp ?? legacyTimestamp(this.#block, this.position - this.#blockStart);
   }
 
   /** Returns the index in the block of the header at a position, reading the block if necessary; -1 if the file ends before it. */

@@ -4,7 +4,7 @@
  * Source: org.apache.kafka.storage.internals.log.LogSegment (recover).
  */
 import { CorruptDataError } from '@skarab/base';
-import type { RecordBatch } from '@skarab/records';
+import { batchAt, type RecordBatch } from '@skarab/records';
 import { IndexBuilder } from './index-rebuild.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { LogSegment } from './log-segment.ts';
@@ -46,8 +46,11 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
   const fileSize = segment.size;
   let misplaced: { readonly position: number; readonly offset: number } | null = null;
   let overflow: SegmentOverflow | null = null;
-  const validSize = yield* eachWholeBatch(segment.log, 0, fileSize, (batch, position, size) => {
-    if (batch === null) return true;
+  const validSize = yield* eachWholeBatch(segment.log, 0, fileSize, (batch, position, size, bytes, at) => {
+    if (batch === null) {
+      index.add(batchAt(bytes, at), position);
+      return true;
+    }
     if (!isValidBatch(batch, size)) return false;
     if (!order.isAfterLast(batch)) {
       misplaced = order.gapBefore(batch);

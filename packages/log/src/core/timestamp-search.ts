@@ -4,7 +4,15 @@
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog (fetchOffsetByTimestamp), LogSegment (findOffsetByTimestamp), FileRecords.
  */
 import { CorruptDataError } from '@skarab/base';
-import { type DecodedRecord, NO_TIMESTAMP, ONE_TURN, RecordBatch, type RecordOutline } from '@skarab/records';
+import {
+  batchAt,
+  type DecodedRecord,
+  LegacyBatch,
+  NO_TIMESTAMP,
+  ONE_TURN,
+  type RecordBatch,
+  type RecordOutline,
+} from '@skarab/records';
 import type { BatchScan } from './batch-scan.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
@@ -93,15 +101,15 @@ function findMaxTimestamp(segment: LogSegment, fromOffset: number): TimestampAnd
 
 function findRecord(
   segment: LogSegment,
-  { position, size, header }: BatchScan,
+  { position, size }: BatchScan,
   matches: (record: Candidate) => boolean,
 ): TimestampAndOffset | null {
-  if (header === null) return null;
-  const leaderEpoch = header.partitionLeaderEpoch >= 0 ? header.partitionLeaderEpoch : null;
   const bytes = new Uint8Array(size);
   segment.log.read(bytes, position);
-  const batch = new RecordBatch(bytes);
-  const found = findWithinTurn(batch, matches);
+  const batch = batchAt(bytes);
+  const leaderEpoch = batch.partitionLeaderEpoch >= 0 ? batch.partitionLeaderEpoch : null;
+  // Only batches of the current format can be searched in slices.
+  const found = batch instanceof LegacyBatch ? (batch.records().find(matches) ?? null) : findWithinTurn(batch, matches);
   if (found === undefined) {
     const { baseOffset: offset, baseTimestamp: timestamp } = batch;
     return { timestamp, offset, leaderEpoch, within: { batch, matches } };

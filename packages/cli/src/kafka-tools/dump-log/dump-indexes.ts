@@ -4,7 +4,6 @@ import { Reader } from '@skarab/protocol';
 import { SegmentFile } from '../segment-file.ts';
 import { type Findings, type PrintEntry, readBytes } from './dump-files.ts';
 import type { DumpLogContext } from './dump-log-tool.ts';
-import { dumpedBatches } from './dumped-batches.ts';
 
 const OFFSET_ENTRY_BYTES = 8;
 const TIME_ENTRY_BYTES = 12;
@@ -41,7 +40,7 @@ export function dumpOffsetIndex(
   }
   using segment = new SegmentFile(besides(file, '.log'));
   for (const { offset, position } of withoutPadding(entries, file)) {
-    const found = dumpedBatches(segment, position).next().value?.batch.lastOffset;
+    const found = segment.batchesFrom(position).next().value?.batch.lastOffset;
     if (found !== offset) findings.add('Mismatches in :', file, `  Index offset: ${offset}, log offset: ${found}`);
     if (!args.has('verify-index-only')) printEntry({ offset, position });
   }
@@ -64,7 +63,7 @@ export function dumpTimeIndex(
   let previous = -1;
   for (const { timestamp, offset } of withoutPadding(entries, file)) {
     const start = positions.findLast((entry) => entry.offset <= offset)?.position ?? 0;
-    const batch = dumpedBatches(segment, start).find((found) => found.batch.lastOffset >= offset)?.batch;
+    const batch = segment.batchesFrom(start).find((found) => found.batch.lastOffset >= offset)?.batch;
     if (batch?.lastOffset !== offset)
       findings.add(
         'The following indexed offsets are not found in :',

@@ -13,6 +13,7 @@ import { recordJson } from '@skarab/protocol/record-json';
 import {
   ControlRecordType,
   type DecodedRecord,
+  LegacyBatch,
   type LegacyMessage,
   parseControlRecordType,
   parseEndTransactionMarker,
@@ -21,8 +22,6 @@ import {
 import { SegmentFile } from '../segment-file.ts';
 import { type Findings, fieldTexts, optionalText } from './dump-files.ts';
 import type { DumpLogContext } from './dump-log-tool.ts';
-import { dumpedBatches } from './dumped-batches.ts';
-import { LegacyBatch } from './legacy-batch.ts';
 import { type RecordText, recordTexts } from './record-texts.ts';
 
 export function dumpSegment(
@@ -38,12 +37,12 @@ export function dumpSegment(
   const maxBytes = args.integer('max-bytes');
   using segment = new SegmentFile(file, maxBytes);
   let [end, lastOffset] = [0, -1];
-  for (const { batch, position } of dumpedBatches(segment, 0)) {
+  for (const { batch, position } of segment.batchesFrom(0)) {
     const fields = batchFields(batch, position);
     const records: object[] = [];
     if (!isJson) stdout.write(`${fieldTexts(fields)}\n`);
     end = position + batch.sizeInBytes;
-    for (const record of areRecordsShown ? batch.records() : []) {
+    for (const record of areRecordsShown ? recordsOf(batch) : []) {
       if (record.offset !== lastOffset + 1)
         findings.add('Non-consecutive offsets in ', file, `  ${lastOffset} is followed by ${record.offset}`);
       lastOffset = record.offset;
@@ -51,11 +50,19 @@ export function dumpSegment(
       else stdout.write(`${recordText(batch, record, textOf, args.has('skip-record-metadata'))}\n`);
     }
     if (!isJson) continue;
-    const deleteHorizonMs = batch instanceof LegacyBatch ? null : batch.deleteHorizonMs;
+    const { deleteHorizonMs } = batch;
     printJson({ file, ...fields, deleteHorizonMs, ...(areRecordsShown && { records }) });
   }
   if (segment.size > end && maxBytes === undefined)
     stdout.write(`Found ${segment.size - end} invalid bytes at the end of ${basename(file)}\n`);
+}
+
+function recordsOf(batch: RecordBatch): Iterable<DecodedRecord | LegacyMessage> {
+  return batch instanceof LegacyBatch ? [...batch.messages()] : batch.records();
+}
+
+function timestampTypeOf({ magic, timestampType }: RecordBatch): string {
+  return magic === 0 ? 'NoTimestampType' : timestampType;
 }
 
 function titleOf(name: string): string {
@@ -67,11 +74,11 @@ function titleOf(name: string): string {
     : `Snapshot end offset: ${Number(offset)}, epoch: ${Number(epoch)}`;
 }
 
-function batchFields(batch: RecordBatch | LegacyBatch, position: number): Record<string, unknown> {
+function batchFields(batch: RecordBatch, position: number): Record<string, unknown> {
   return {
     ...(batch instanceof LegacyBatch ? { offset: batch.lastOffset } : ownFields(batch)),
     position,
-    [batch.timestampType]: batch.maxTimestamp,
+    [timestampTypeOf(batch)]: batch.maxTimestamp,
     size: batch.sizeInBytes,
     magic: batch.magic,
     compresscodec: batch.compressionType,
@@ -98,28 +105,28 @@ function ownFields(batch: RecordBatch): Record<string, unknown> {
 }
 
 function recordObject(
-  batch: RecordBatch | LegacyBatch,
+  batch: RecordBatch,
   record: DecodedRecord | LegacyMessage,
   textOf: RecordText | undefined,
 ): object {
   const { offset, timestamp, key, value } = record;
-  const isControl = !(batch instanceof LegacyBatch) && batch.isControlBatch;
+  const isControl = batch.isControlBatch;
   const content = isControl ? { control: controlText(record) } : textOf?.(record);
   return { offset, timestamp, keySize: key?.length ?? -1, valueSize: value?.length ?? -1, ...content };
 }
 
 function recordText(
-  batch: RecordBatch | LegacyBatch,
+  batch: RecordBatch,
   record: DecodedRecord | LegacyMessage,
   textOf: RecordText | undefined,
   isContentOnly: boolean,
 ): string {
   const parts: string[] = [];
-  const isControl = !(batch instanceof LegacyBatch) && batch.isControlBatch;
+  const isControl = batch.isControlBatch;
   if (!isContentOnly) {
     const metadata = fieldTexts({
       offset: record.offset,
-      [batch.timestampType]: record.timestamp,
+      [timestampTypeOf(batch)]: record.timestamp,
       keySize: record.key?.length ?? -1,
       valueSize: record.value?.length ?? -1,
       ...('crc' in record

@@ -1,9 +1,9 @@
 /**
  * Writes a new segment as `.cleaned` files with indexes, which replace old segments once they are durable.
  */
-import { CorruptDataError, readSaturatedInt64 } from '@skarab/base';
+import { CorruptDataError } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
-import { MAGIC_V2, RecordBatch } from '@skarab/records';
+import { batchAt } from '@skarab/records';
 import type { Storage, StorageFile } from '@skarab/storage';
 import {
   CLEANED_SUFFIX,
@@ -75,7 +75,7 @@ export class CleanedSegmentWriter {
   append(batches: readonly Uint8Array[]): void {
     const segment = this.#segment;
     const chunks = mergeAdjacent(batches);
-    const headers = batches.map(headerOf);
+    const headers = batches.map((bytes) => batchAt(bytes));
     const size = batches.reduce((sum, { length }) => sum + length, segment.size);
     const lastOffset = headers.at(-1)?.lastOffset ?? segment.baseOffset;
     if (size > MAX_POSITION || !segment.offsetIndex.canAppendOffset(lastOffset)) {
@@ -112,14 +112,6 @@ export class CleanedSegmentWriter {
   delete(): void {
     this.#segment.delete();
   }
-}
-
-const MAGIC_POSITION = 16;
-
-/** Returns the properties of a batch for the indexes. Messages of older formats have no timestamp here, so searches by time skip them. */
-function headerOf(bytes: Uint8Array): { lastOffset: number; maxTimestamp: number; sizeInBytes: number } {
-  if (bytes[MAGIC_POSITION]! >= MAGIC_V2) return new RecordBatch(bytes);
-  return { lastOffset: readSaturatedInt64(bytes, 0), maxTimestamp: -1, sizeInBytes: bytes.length };
 }
 
 /** Merges views that are adjacent in the same buffer. */

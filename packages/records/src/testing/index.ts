@@ -1,0 +1,1 @@
+export { type OldMessage, oldMessage, oldWrapper } from './old-messages.ts';
