@@ -1,6 +1,6 @@
 /**
- * `npm run build [-- DIRECTORY]`: bundles the server and its command line into `skarab.mjs`, the log cleaner's thread into a second
- * file, and the launcher of the published package into a third.
+ * `npm run build [-- DIRECTORY]`: bundles the server and its command line into `skarab.mjs`. The entry points of threads and the
+ * launcher of the published package get files of their own.
  *
  * The bundle starts several times faster than the sources. `bin/skarab` uses it if it is newer than every source file. The default directory is
  * `dist`.
@@ -49,5 +49,6 @@ async function build(name: string, entry: string): Promise<void> {
 rmSync(directory, { recursive: true, force: true });
 await build('skarab', 'packages/cli/src/main.ts');
 await build('cleaner-thread', 'packages/log/src/host/cleaner/cleaner-thread.ts');
+await build('writer-thread', 'packages/storage/src/write-behind/writer-thread.ts');
 await build('launch', 'packages/cli/src/launch.ts');
 chmodSync(join(directory, 'launch.mjs'), 0o755);

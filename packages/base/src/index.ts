@@ -12,6 +12,7 @@ export {
 } from './big-endian.ts';
 export { type ByteSource, type FileRegion, readBytes, releaseBytes, toBytes } from './byte-source.ts';
 export { type Clock, systemClock, type Timer } from './clock.ts';
+export { ConcurrencyLimit, ConcurrencyLimits } from './concurrency-limit.ts';
 export { doubleToText } from './double-to-text.ts';
 export {
   ConfigError,

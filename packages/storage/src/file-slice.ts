@@ -37,7 +37,7 @@ export class FileSlice implements ByteSource {
   }
 
   fileRegion(): FileRegion | undefined {
-    return this.#file.region(this.#position);
+    return this.#file.region(this.#position, this.byteLength);
   }
 
   get isRecent(): boolean {

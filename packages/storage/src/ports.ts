@@ -50,13 +50,29 @@ export interface StorageFile {
   /** Keeps the descriptor open until `release`; the bytes stay readable even if the file is deleted. */
   retain(): void;
   release(): void;
-  /** Returns the region that starts at `position`, or undefined unless the file is retained and has a descriptor. */
-  region(position: number): FileRegion | undefined;
+  /** Returns where the operating system has these bytes, or undefined unless the file is retained and its descriptor can read them. */
+  region(position: number, length: number): FileRegion | undefined;
   /** Closes the descriptor, after the last release if the file is retained. The file can still be used. */
   close(): void;
 }
 
+/** The changes of a directory that have not reached the operating system yet. */
+export interface WriteBacklog {
+  readonly bytes: number;
+  /** How long the disk has been busy with the oldest of them. */
+  readonly waitedMs: number;
+}
+
 export interface Storage {
+  /** True if other threads and processes find the same files at the same paths. */
+  readonly isOnDisk?: boolean;
+  /**
+   * Only in a storage that applies changes later. Resolves once all changes up to now of the directory that contains `path` survive a crash of the
+   * process. Returns undefined if they already do. Errors: rejects with `StorageError`.
+   */
+  whenWritten?(path: string): Promise<void> | undefined;
+  /** Only in a storage that applies changes later. Returns the pending changes of the directory that contains `path`. */
+  backlog?(path: string): WriteBacklog;
   /** Synchronous writes of this size or larger would block the event loop now; Infinity unless a recent write had to wait for the disk. */
   readonly blockingWriteBytes: number;
   /** Returns the file at a path without touching it. */

@@ -3,12 +3,11 @@
  *
  * A log stays here until the disk is fast again or little is left to write. Meanwhile, its further batches wait here too.
  */
-import { StorageError } from '@skarab/base';
+import { ConcurrencyLimit, StorageError } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import { type BackgroundWrite, beginWrite, endWrite } from '../core/background-write.ts';
 import type { LogState } from '../core/log-state.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
-import { ConcurrencyLimit } from './concurrency-limit.ts';
 
 /** Threads of the pool that may wait for the disk. The others stay free for syncs, reads and name resolution. */
 const MAX_WRITES = 2;

@@ -4,13 +4,12 @@
  * Runs a few at a time in order of arrival, and yields to the event loop between slices. Each takes at most some hundred KB of memory, whatever it
  * decompresses to. Callers must not change the bytes in the meantime, and must preserve the order of their appends.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, ConcurrencyLimit } from '@skarab/base';
 import { findRecord, inspectBatch, type Pause } from '@skarab/records';
 import { appendRules } from '../core/append-rules.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import type { Inspection } from '../core/results.ts';
 import type { TimestampAndOffset } from '../core/timestamp-search.ts';
-import { ConcurrencyLimit } from './concurrency-limit.ts';
 
 /** While one waits for a thread of node:zlib, the other one can use the event loop. */
 const CONCURRENCY = 2;

@@ -39,6 +39,7 @@ export interface DiskStorageOptions {
 }
 
 export class DiskStorage implements Storage {
+  readonly isOnDisk = true;
   readonly #descriptors: DescriptorCache;
   readonly #stalls = new WriteStalls();
 

@@ -26,3 +26,19 @@ export class ConcurrencyLimit {
     }
   }
 }
+
+/** A separate limit for each of a few keys, such as the log directories of a node, so that the operations of one never wait for another. */
+export class ConcurrencyLimits {
+  readonly #limit: number;
+  readonly #byKey = new Map<string, ConcurrencyLimit>();
+
+  constructor(limit: number) {
+    this.#limit = limit;
+  }
+
+  of(key: string): ConcurrencyLimit {
+    const limit = this.#byKey.get(key) ?? new ConcurrencyLimit(this.#limit);
+    this.#byKey.set(key, limit);
+    return limit;
+  }
+}

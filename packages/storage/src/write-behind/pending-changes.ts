@@ -1,0 +1,107 @@
+/**
+ * The changes of a directory that are not applied yet, and what they mean for a path.
+ *
+ * `lookUp` follows a path back through the changes, from the newest to the oldest. It ends at the change that has created or removed the path, or
+ * else at the path that the file still has on the disk. Changes are kept by the entry of the directory that they affect, such as one partition, so
+ * that a lookup does not pass those of the others.
+ */
+import { baseName, isWithin, parentOf } from '../paths.ts';
+import type { Change, Patch } from './change.ts';
+
+/** A change and its place in the order of all changes of the directory, from 1 on. */
+export interface Numbered<C extends Change = Change> {
+  readonly number: number;
+  readonly change: C;
+}
+
+/** What a path will be once all pending changes are applied. */
+export interface LookUp {
+  /** `onDisk`: whatever is at one of `sources`, which may be nothing. */
+  readonly origin: 'onDisk' | 'newFile' | 'newDirectory' | 'absent';
+  /** One path, or two in the order in which to try them while the file is being renamed. */
+  readonly sources: readonly string[];
+  /** The patches of a file, oldest first. */
+  readonly patches: Numbered<Patch>[];
+  /** The names in a directory that pending changes may create or remove. */
+  readonly changedNames: ReadonlySet<string>;
+}
+
+export class PendingChanges {
+  readonly #root: string;
+  readonly #byEntry = new Map<string, Numbered[]>();
+
+  constructor(root: string) {
+    this.#root = root;
+  }
+
+  add(numbered: Numbered): void {
+    for (const entry of this.#entriesOf(numbered.change)) {
+      const changes = this.#byEntry.get(entry);
+      if (changes === undefined) this.#byEntry.set(entry, [numbered]);
+      else changes.push(numbered);
+    }
+  }
+
+  /** Removes changes that have been applied. They must be the oldest ones, in order. */
+  remove(applied: readonly Numbered[]): void {
+    const lastNumber = applied.at(-1)?.number ?? 0;
+    for (const entry of new Set(applied.flatMap(({ change }) => this.#entriesOf(change)))) {
+      const rest = this.#byEntry.get(entry)!.filter(({ number }) => number > lastNumber);
+      if (rest.length === 0) this.#byEntry.delete(entry);
+      else this.#byEntry.set(entry, rest);
+    }
+  }
+
+  /** `startedNumber` is the last change that the writer may have applied already. At most one rename may be among those. */
+  lookUp(wanted: string, startedNumber: number): LookUp {
+    const patches: Numbered<Patch>[] = [];
+    const changedNames = new Set(wanted === this.#root ? this.#byEntry.keys() : []);
+    let sources = [wanted];
+    const found = (origin: LookUp['origin']): LookUp => ({ origin, sources, patches: patches.reverse(), changedNames });
+    let path = wanted;
+    let changes = this.#changesOf(path);
+    for (let index = changes.length - 1; index >= 0; index--) {
+      const { number, change } = changes[index]!;
+      if (parentOf(change.path) === path) changedNames.add(baseName(change.path));
+      if (change.kind === 'rename') {
+        if (parentOf(change.target) === path) changedNames.add(baseName(change.target));
+        if (isWithin(path, change.path)) return found('absent');
+        if (!isWithin(path, change.target)) continue;
+        const earlier = change.path + path.slice(change.target.length);
+        sources = number <= startedNumber ? [earlier, path] : [earlier];
+        path = earlier;
+        changes = this.#changesOf(path);
+        index = changes.findIndex((other) => other.number === number);
+      } else if (change.kind === 'createDirectory' && isWithin(path, change.path)) {
+        return found(path === change.path ? 'newDirectory' : 'absent');
+      } else if (change.path === path) {
+        if (change.kind === 'delete') return found('absent');
+        if (change.kind === 'replace') patches.push({ number, change: { ...change, kind: 'write', position: 0 } });
+        if (change.kind === 'replace' || change.kind === 'createFile') return found('newFile');
+        if (isPatch(change)) patches.push({ number, change });
+      }
+    }
+    return found('onDisk');
+  }
+
+  #changesOf(path: string): readonly Numbered[] {
+    return this.#byEntry.get(this.#entryOf(path)) ?? [];
+  }
+
+  #entriesOf(change: Change): string[] {
+    const entry = this.#entryOf(change.path);
+    const other = change.kind === 'rename' ? this.#entryOf(change.target) : entry;
+    return other === entry ? [entry] : [entry, other];
+  }
+
+  /** Returns the name of the root's entry that is or contains a path. */
+  #entryOf(path: string): string {
+    const start = this.#root.length + 1;
+    const end = path.indexOf('/', start);
+    return end < 0 ? path.slice(start) : path.slice(start, end);
+  }
+}
+
+function isPatch(change: Change): change is Patch {
+  return change.kind === 'write' || change.kind === 'truncate' || change.kind === 'setModified';
+}

@@ -1,0 +1,127 @@
+/** One directory as its users see it: the content of the disk with the pending changes on top. Errors of all methods: `StorageError`. */
+import { type Clock, StorageError } from '@skarab/base';
+import { isMissing } from '../disk/storage-errors.ts';
+import { parentOf } from '../paths.ts';
+import type { DirectoryEntry, FileStatus, Storage } from '../ports.ts';
+import type { DirectoryQueue } from './directory-queue.ts';
+import { patchBytes, patchedSize, patchedStatus } from './patches.ts';
+
+export class WriteBehindDirectory {
+  readonly queue: DirectoryQueue;
+  /** The storage that the queue's writer changes. It is only read and synced here. */
+  readonly disk: Storage;
+  readonly #clock: Clock;
+
+  constructor(queue: DirectoryQueue, disk: Storage, clock: Clock) {
+    this.queue = queue;
+    this.disk = disk;
+    this.#clock = clock;
+  }
+
+  status(path: string): FileStatus | null {
+    const { origin, sources, patches } = this.queue.lookUp(path);
+    if (origin === 'absent') return null;
+    const nowMs = this.#clock.nowMs();
+    const status =
+      origin === 'onDisk'
+        ? atSource(sources, (source) => this.disk.status(source))
+        : { size: 0, modifiedMs: nowMs, isDirectory: origin === 'newDirectory' };
+    return status && patchedStatus(status, changesOf(patches), nowMs);
+  }
+
+  readFile(path: string): Uint8Array | null {
+    const { origin, sources, patches: numbered } = this.queue.lookUp(path);
+    if (origin === 'absent') return null;
+    const stored = origin === 'onDisk' ? atSource(sources, (source) => this.disk.readFile(source)) : new Uint8Array(0);
+    if (stored === null || numbered.length === 0) return stored;
+    const patches = changesOf(numbered);
+    const bytes = new Uint8Array(patchedSize(stored.length, patches));
+    const kept = stored.subarray(0, bytes.length);
+    bytes.set(kept);
+    patchBytes(bytes, kept.length, 0, patches);
+    return bytes;
+  }
+
+  list(directory: string): DirectoryEntry[] {
+    const { origin, sources, changedNames } = this.queue.lookUp(directory);
+    const stored = origin === 'onDisk' ? atSource(sources, (source) => this.disk.list(source)) : null;
+    if (stored === null && origin !== 'newDirectory') throw missing('list', directory);
+    const entries = (stored ?? []).filter(({ name }) => !changedNames.has(name));
+    for (const name of changedNames) {
+      const status = this.status(`${directory}/${name}`);
+      if (status !== null) entries.push({ name, isDirectory: status.isDirectory });
+    }
+    return entries.sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  makeDirectory(path: string): boolean {
+    if (path === this.queue.root) return this.disk.makeDirectory(path);
+    const status = this.status(path);
+    if (status?.isDirectory === false) throw new StorageError(path, 'EEXIST', `Cannot create ${path}: it is a file`);
+    if (status !== null) return false;
+    if (this.status(parentOf(path)) === null) this.makeDirectory(parentOf(path));
+    this.queue.add({ kind: 'createDirectory', path });
+    return true;
+  }
+
+  /** Creates an empty file unless it exists. */
+  createFile(path: string): void {
+    if (this.status(path) !== null) return;
+    this.#require('create', parentOf(path));
+    this.queue.add({ kind: 'createFile', path });
+  }
+
+  replaceFile(path: string, bytes: Uint8Array): void {
+    this.#require('replace a file in', parentOf(path));
+    this.queue.add({ kind: 'replace', path, bytes: new Uint8Array(bytes) });
+  }
+
+  rename(path: string, target: string): void {
+    this.#require('rename', path);
+    this.#require('rename into', parentOf(target));
+    if (path !== target) this.queue.add({ kind: 'rename', path, target });
+  }
+
+  delete(path: string): boolean {
+    const exists = this.status(path) !== null;
+    if (exists) this.queue.add({ kind: 'delete', path });
+    return exists;
+  }
+
+  setModifiedMs(path: string, modifiedMs: number): void {
+    this.#require('set the modification time of', path);
+    this.queue.add({ kind: 'setModified', path, modifiedMs });
+  }
+
+  /** Runs a call in the thread pool once the changes up to now are applied. */
+  async afterChanges(call: () => Promise<void>): Promise<void> {
+    await this.queue.whenWritten();
+    await this.queue.pool.run(call);
+  }
+
+  /** A change that is bound to fail is refused here, because its failure in the writer would end the whole queue. */
+  #require(action: string, path: string): void {
+    if (this.status(path) === null) throw missing(action, path);
+  }
+}
+
+/** Returns the result of `read` for the first of the paths that exists, or null. */
+export function atSource<Result>(sources: readonly string[], read: (source: string) => Result | null): Result | null {
+  for (const source of sources) {
+    try {
+      const result = read(source);
+      if (result !== null) return result;
+    } catch (error) {
+      if (!isMissing(error)) throw error;
+    }
+  }
+  return null;
+}
+
+export function missing(action: string, path: string): StorageError {
+  return new StorageError(path, 'ENOENT', `Cannot ${action} ${path}: no such file or directory`);
+}
+
+export function changesOf<C>(numbered: readonly { readonly change: C }[]): C[] {
+  return numbered.map(({ change }) => change);
+}

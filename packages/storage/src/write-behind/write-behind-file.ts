@@ -1,0 +1,181 @@
+/**
+ * A file whose changes wait in the queue of its directory.
+ *
+ * Every read retains the file. While it is retained, it holds a descriptor and its own pending patches, so it stays readable whatever happens to its
+ * path. A file that is not on the disk yet consists of its patches only, and gets its descriptor as soon as it is created.
+ */
+import { Buffer } from 'node:buffer';
+import type { FileRegion } from '@skarab/base';
+import type { StorageFile } from '../ports.ts';
+import { MAX_LIST_BYTES, type Patch } from './change.ts';
+import { patchBytes, patchedSize } from './patches.ts';
+import type { Numbered } from './pending-changes.ts';
+import { atSource, changesOf, missing, type WriteBehindDirectory } from './write-behind-directory.ts';
+
+interface Retention {
+  count: number;
+  hasDescriptor: boolean;
+  patches: Numbered<Patch>[];
+}
+
+export class WriteBehindFile implements StorageFile {
+  path: string;
+  readonly #directory: WriteBehindDirectory;
+  readonly #onDisk: StorageFile;
+  #retention: Retention | undefined;
+  /** True from the first patch until the file is closed. The file then exists, and the writer may have it open. */
+  #isPatched = false;
+
+  constructor(path: string, directory: WriteBehindDirectory) {
+    this.path = path;
+    this.#directory = directory;
+    this.#onDisk = directory.disk.file(path);
+  }
+
+  size(): number {
+    const retention = this.#retention;
+    if (retention === undefined) return this.#directory.status(this.path)?.size ?? 0;
+    return patchedSize(retention.hasDescriptor ? this.#onDisk.size() : 0, this.#pendingPatches(retention));
+  }
+
+  write(chunks: readonly Uint8Array[], position: number): void {
+    this.#create();
+    const all = Buffer.concat(chunks);
+    for (let start = 0; start < all.length; start += MAX_LIST_BYTES) {
+      const bytes = all.subarray(start, start + MAX_LIST_BYTES);
+      this.#patch({ kind: 'write', path: this.path, position: position + start, bytes });
+    }
+  }
+
+  async writeAsync(chunks: readonly Uint8Array[], position: number): Promise<void> {
+    this.write(chunks, position);
+    await this.#directory.queue.whenWritten();
+  }
+
+  truncate(size: number): void {
+    this.#create();
+    this.#patch({ kind: 'truncate', path: this.path, size });
+  }
+
+  read(target: Uint8Array, position: number): number {
+    const retention = this.#retain();
+    try {
+      const count = retention.hasDescriptor ? this.#onDisk.read(target, position) : 0;
+      return patchBytes(target, count, position, this.#pendingPatches(retention));
+    } finally {
+      this.release();
+    }
+  }
+
+  async readAsync(target: Uint8Array, position: number): Promise<number> {
+    const retention = this.#retain();
+    try {
+      // These may be applied during the read, or after it.
+      const patches = this.#pendingPatches(retention);
+      const read = (): Promise<number> => this.#onDisk.readAsync(target, position);
+      const count = retention.hasDescriptor ? await this.#directory.queue.pool.run(read) : 0;
+      return patchBytes(target, count, position, patches);
+    } finally {
+      this.release();
+    }
+  }
+
+  view(): undefined {
+    return undefined;
+  }
+
+  async sync(): Promise<void> {
+    if (this.#retention === undefined && this.#directory.status(this.path) === null) return;
+    this.#retain();
+    try {
+      await this.#directory.afterChanges(() => this.#onDisk.sync());
+    } finally {
+      this.release();
+    }
+  }
+
+  rename(path: string): void {
+    if (this.#directory.status(this.path) !== null) this.#directory.rename(this.path, path);
+    this.path = path;
+  }
+
+  relocate(path: string): void {
+    this.path = path;
+  }
+
+  delete(): void {
+    this.#isPatched = false;
+    this.#onDisk.close();
+    this.#directory.delete(this.path);
+  }
+
+  retain(): void {
+    this.#retain();
+  }
+
+  release(): void {
+    const retention = this.#retention!;
+    if (--retention.count > 0) return;
+    this.#retention = undefined;
+    if (retention.hasDescriptor) this.#onDisk.release();
+  }
+
+  region(position: number, length: number): FileRegion | undefined {
+    const retention = this.#retention;
+    if (retention?.hasDescriptor !== true) return undefined;
+    const isAfter = (patch: Patch): boolean => patch.kind === 'write' && patch.position >= position + length;
+    return this.#pendingPatches(retention).every(isAfter) ? this.#onDisk.region(position, length) : undefined;
+  }
+
+  close(): void {
+    const { queue } = this.#directory;
+    if (this.#isPatched && !queue.hasFailed) queue.add({ kind: 'close', path: this.path });
+    this.#isPatched = false;
+    this.#onDisk.close();
+  }
+
+  #create(): void {
+    if (!this.#isPatched) this.#directory.createFile(this.path);
+    this.#isPatched = true;
+  }
+
+  #patch(patch: Patch): void {
+    const numbered = this.#directory.queue.add(patch);
+    if (this.#retention === undefined) return;
+    this.#forgetApplied(this.#retention);
+    this.#retention.patches.push(numbered);
+  }
+
+  #retain(): Retention {
+    this.#retention ??= this.#open();
+    this.#retention.count++;
+    return this.#retention;
+  }
+
+  #open(): Retention {
+    const { path } = this;
+    const { queue } = this.#directory;
+    const { origin, sources, patches } = queue.lookUp(path);
+    const retention: Retention = { count: 0, hasDescriptor: false, patches };
+    const openAt = (source: string): true => {
+      this.#onDisk.relocate(source);
+      this.#onDisk.retain();
+      retention.hasDescriptor = true;
+      return true;
+    };
+    if (origin === 'newFile') queue.atThisPoint(() => this.#retention === retention && openAt(path));
+    else if (origin !== 'onDisk' || atSource(sources, openAt) === null) throw missing('open', path);
+    return retention;
+  }
+
+  #pendingPatches(retention: Retention): Patch[] {
+    this.#forgetApplied(retention);
+    return changesOf(retention.patches);
+  }
+
+  #forgetApplied(retention: Retention): void {
+    const { appliedNumber } = this.#directory.queue;
+    if (!retention.hasDescriptor || (retention.patches[0]?.number ?? Number.POSITIVE_INFINITY) > appliedNumber) return;
+    retention.patches = retention.patches.filter(({ number }) => number > appliedNumber);
+  }
+}

@@ -1,0 +1,16 @@
+/** The messages between a `ThreadWriter` and its thread. The bytes of writes pass through shared memory, which saves two copies. */
+import type { Change } from './change.ts';
+
+/** A write whose bytes lie in the shared memory, from `start` up to `end`. */
+interface SharedWrite {
+  readonly kind: 'sharedWrite';
+  readonly path: string;
+  readonly position: number;
+  readonly start: number;
+  readonly end: number;
+}
+
+export type ToWriterThread = readonly (Change | SharedWrite)[];
+
+/** Null if all changes were applied. */
+export type FromWriterThread = { readonly path: string; readonly errno: string; readonly message: string } | null;
