@@ -432,3 +432,15 @@ test('throttles a replica that is out of sync, but not one that is in sync', () 
   assert.deepEqual(scene.fetcher.next(0), { kind: 'wait', untilMs: BACKOFF_MS });
   assert.equal(scene.fetcher.next(2 * BACKOFF_MS).kind, 'fetch');
 });
+
+test('a partition without epochs that is added during a background write is truncated after it', () => {
+  const follower = new Replica(2, 1);
+  follower.log.appendAsFollower(buildBatch({ records: [{ key: null, value: null, timestamp: 1 }] }), {
+    leaderEpoch: 1,
+  });
+  follower.log.state.unfinishedWrites = 1;
+  const { fetcher } = new Scene(follower);
+  assert.deepEqual([fetcher.next(0).kind, follower.log.stagedEndOffset], ['wait', 1]);
+  follower.log.state.unfinishedWrites = 0;
+  assert.deepEqual([fetcher.next(0).kind, follower.log.stagedEndOffset], ['fetch', 0]);
+});

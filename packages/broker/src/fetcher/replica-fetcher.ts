@@ -43,6 +43,8 @@ interface FollowedPartition {
   staleLeaderErrors: number;
   /** Offsets missing below the leader's high watermark at the last response; undefined before the first. */
   lag: number | undefined;
+  /** False until the log has been cleared of records that may not match the leader's. */
+  isPrepared: boolean;
 }
 
 /** The next action of the host. */
@@ -130,11 +132,19 @@ export class ReplicaFetcher {
       delayedUntilMs: 0,
       staleLeaderErrors: 0,
       lag: undefined,
+      isPrepared: false,
     };
     this.#followed.delete(key);
     this.#followed.set(key, followed);
     this.#writing = undefined;
-    // Without epochs, only records below the high watermark are known to match the leader's.
+    this.#prepare(key, followed);
+  }
+
+  /** Without epochs, only records below the high watermark are known to match the leader's. The others are removed once they are written. */
+  #prepare(key: string, followed: FollowedPartition): void {
+    const { log } = followed.partition;
+    if (log.isBeingWritten) return;
+    followed.isPrepared = true;
     this.#guarded(key, followed, () => {
       if (log.latestEpoch === null) this.#truncate(followed, log.highWatermark);
       followed.lastFetchedEpoch = log.latestEpoch ?? -1;
@@ -158,6 +168,7 @@ export class ReplicaFetcher {
     if (writing !== undefined && nowMs < writing.untilMs && writing.partitions.some(isUnwritten))
       return { kind: 'wait', untilMs: writing.untilMs };
     this.#writing = undefined;
+    for (const [key, followed] of this.#followed) if (!followed.isPrepared) this.#prepare(key, followed);
     const wanted = new Map<string, FetchPosition>();
     let untilMs: number | undefined;
     const { quota, backoffMs } = this.#options;
