@@ -11,16 +11,17 @@ import type { AppendedBatch, CoordinatorLog } from './coordinator-log.ts';
 /** The largest read in one turn of the event loop, even if `loadBufferBytes` is larger. */
 const MAX_READ_BYTES = 1 << 20;
 const ALL_REPLICAS = -1;
+const PAUSED_RETRY_MS = 10;
 
 export class ReplicaCoordinatorLog implements CoordinatorLog {
-  readonly #topic: string;
+  readonly topic: string;
   readonly #replicas: ReplicaSet;
   readonly #clock: Clock;
   readonly #readBytes: number;
 
   /** `loadBufferBytes` is the size of reads while loading. */
   constructor(topic: string, replicas: ReplicaSet, clock: Clock, loadBufferBytes: number) {
-    this.#topic = topic;
+    this.topic = topic;
     this.#replicas = replicas;
     this.#clock = clock;
     this.#readBytes = Math.min(loadBufferBytes, MAX_READ_BYTES);
@@ -31,7 +32,7 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
     leaderEpoch: number,
     { bytes, ...options }: AppendedBatch,
   ): { readonly nextOffset: number } | { readonly errorCode: ErrorCode } {
-    const partition = this.#replicas.get(this.#topic, index);
+    const partition = this.#replicas.get(this.topic, index);
     if (partition === undefined || partition.leaderEpoch !== leaderEpoch)
       return { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER };
     const result = partition.append(bytes, ALL_REPLICAS, 'coordinator', options);
@@ -42,11 +43,18 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
     index: number,
     onBatch: (batch: RecordBatch, highWatermark: number) => boolean,
   ): Promise<{ highWatermark: number; logEndOffset: number }> {
-    const partition = this.#replicas.get(this.#topic, index);
-    if (partition === undefined)
-      throw new StateError(`partition ${this.#topic}-${index} has no replica on this broker`);
+    const partition = this.#replicas.get(this.topic, index);
+    if (partition === undefined) throw new StateError(`partition ${this.topic}-${index} has no replica on this broker`);
     // Batches of previous leaders count even if this replica has not flushed them yet (flush.messages).
-    if (partition.log.logEndOffset < partition.log.stagedEndOffset) await flush(partition.log);
+    const { stagedEndOffset } = partition.log;
+    const isBehind = (): boolean =>
+      partition.log.logEndOffset < Math.min(stagedEndOffset, partition.log.stagedEndOffset);
+    while (isBehind()) {
+      if (partition.log.state.isClosed) throw new StateError(`partition ${this.topic}-${index} is closed`);
+      await flush(partition.log);
+      // The log is paused for the end of a move to another log directory.
+      if (isBehind()) await new Promise<void>((resolve) => this.#clock.after(PAUSED_RETRY_MS, resolve));
+    }
     let offset = partition.log.logStartOffset;
     while (offset < partition.log.logEndOffset) {
       // Looked up for each read, because a move to another log directory may replace the log.
@@ -58,7 +66,7 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
         upperBound: 'logEnd',
       });
       if (read.errorCode !== ErrorCode.NONE)
-        throw new StateError(`cannot read ${this.#topic}-${index} from offset ${offset}`);
+        throw new StateError(`cannot read ${this.topic}-${index} from offset ${offset}`);
       // Compaction may have removed all records from here on.
       if (read.records.byteLength === 0) break;
       const bytes = toBytes(read.records);
@@ -67,7 +75,7 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
         offset = batch.nextOffset;
         if (!onBatch(batch, log.highWatermark)) return { highWatermark: log.highWatermark, logEndOffset: offset };
       }
-      if (offset === previous) throw new StateError(`no batch at offset ${offset} of ${this.#topic}-${index}`);
+      if (offset === previous) throw new StateError(`no batch at offset ${offset} of ${this.topic}-${index}`);
       await this.#yield();
     }
     return { highWatermark: partition.log.highWatermark, logEndOffset: partition.log.logEndOffset };
@@ -75,12 +83,12 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
 
   /** Deletes the records below an offset, if this broker is the leader and the offset is committed. */
   deleteBefore(index: number, offset: number): void {
-    const partition = this.#replicas.get(this.#topic, index);
+    const partition = this.#replicas.get(this.topic, index);
     if (partition?.isLeader === true) partition.deleteRecordsBefore(offset);
   }
 
   maxBatchBytes(): number {
-    return this.#replicas.ofTopic(this.#topic)[0]?.log.config.maxMessageBytes ?? MAX_READ_BYTES;
+    return this.#replicas.ofTopic(this.topic)[0]?.log.config.maxMessageBytes ?? MAX_READ_BYTES;
   }
 
   #yield(): Promise<void> {

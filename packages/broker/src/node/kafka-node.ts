@@ -26,7 +26,7 @@ import {
   newCreatableTopicConfig,
   newCreateTopicsRequest,
 } from '@skarab/protocol';
-import { DiskStorage, type Storage } from '@skarab/storage';
+import { DiskStorage, type Storage, separateDisks } from '@skarab/storage';
 import { MetricsRegistry } from '@skarab/telemetry';
 import type { TraceSettings } from '@skarab/telemetry/export';
 import type { RequestInterceptor } from '../dispatch/dispatcher.ts';
@@ -94,10 +94,12 @@ export class KafkaNode {
    * Errors: `ConfigError`, `CorruptDataError`, `StateError`, `StorageError`, `TransportError`.
    */
   static async start(options: KafkaNodeOptions): Promise<KafkaNode> {
-    const { config, storage = new DiskStorage(), dialer = tcpDialer, listen } = options;
+    const { config, dialer = tcpDialer, listen } = options;
     const { clock = systemClock, random = systemRandom } = options;
     const logger = LevelledLogger.over(options.logger);
     checkRestrictions(config);
+    const lifetime = new NodeLifetime(clock, logger);
+    const storage = options.storage ?? openStorage(config, lifetime);
     const dynamicConfig = new DynamicBrokerConfig(config, options.configProviders);
     const tls = new NodeTls({ config: dynamicConfig, dialer, clock, logger });
     const environment: NodeEnvironment = {
@@ -113,7 +115,6 @@ export class KafkaNode {
       logger,
       ...(listen !== undefined && { listen }),
     };
-    const lifetime = new NodeLifetime(clock, logger);
     lifetime.onStop(() => tls.stop());
     const limits = { maxMs: config.get('server.max.startup.time.ms'), signal: options.signal };
     const parts = await lifetime.start(() => startParts(options, environment, lifetime), limits);
@@ -223,6 +224,15 @@ async function startParts(
   }
   lifetime.reasonNotReady = () => broker?.reasonNotReady;
   return { metadata: quorum.metadata, broker };
+}
+
+/** With one directory, small writes stay on the event loop, which is faster. With several, none may wait for the disk of another. */
+function openStorage({ processRoles, logDirs, metadataLogDir }: BrokerConfig, lifetime: NodeLifetime): Storage {
+  const directories = [...new Set([metadataLogDir, ...logDirs])];
+  if (directories.length === 1 || !processRoles.has('broker')) return new DiskStorage();
+  const storage = separateDisks(directories);
+  lifetime.onStop(() => storage.stop());
+  return storage;
 }
 
 /** Keeps other processes from the metadata log, even while this node finds out that it cannot start. Errors: `StateError`. */

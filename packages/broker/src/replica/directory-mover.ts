@@ -3,9 +3,9 @@
  * log with its copy, the future log, once the copy has caught up (KIP-113).
  *
  * ```
- *  copy a chunk ─► caught up ─► assign directory (KIP-858) ─► accepted? ─► flush the copy ─► replace the log ─► done
- *        ▲                                                       │ no          new appends │
- *        └───────────────────────────────────────────────────────┴─────────────────────────┘
+ *  copy a chunk ─► caught up ─► assign directory (KIP-858) ─► accepted? ─► flushed once? ─► pause the log, catch up, replace it
+ *        ▲                                                       │ no          │ no: flush the copy
+ *        └───────────────────────────────────────────────────────┴─────────────┘
  * ```
  * Moves one replica at a time, yields to the event loop between chunks and pauses while the quota is exceeded. A move interrupted by a
  * restart is resumed. Source: kafka.server.ReplicaAlterLogDirsThread, kafka.server.ReplicaManager (alterReplicaLogDirs).
@@ -32,6 +32,8 @@ interface Move {
   readonly future: PartitionLog;
   /** Whether the new directory has been reported to, and accepted by, the controller. */
   assignment: 'none' | 'reported' | 'accepted';
+  /** True once the bulk of the copy is durable. */
+  isSettled: boolean;
 }
 
 const CHUNK_BYTES = 1 << 20;
@@ -73,7 +75,7 @@ export class DirectoryMover {
   }
 
   #add(partition: Partition, future: PartitionLog): void {
-    this.#queue.push({ partition, future, assignment: 'none' });
+    this.#queue.push({ partition, future, assignment: 'none', isSettled: false });
     void this.#run();
   }
 
@@ -135,8 +137,15 @@ export class DirectoryMover {
       await this.#pause(ASSIGNMENT_WAIT_MS);
       return false;
     }
-    await this.#track(logs.settleFuture(topicPartition));
+    if (!move.isSettled) {
+      await this.#track(logs.settleFuture(topicPartition));
+      move.isSettled = true;
+      return false;
+    }
     if (!this.#isCurrent(move)) return false;
+    await this.#track(logs.catchUpFuture(topicPartition));
+    // Even a mover that was stopped meanwhile must go on, because this ends the pause of the log.
+    if (logs.getFuture(topicPartition) !== future || partition.isOffline) return false;
     const log = logs.maybeReplaceCurrentWithFuture(topicPartition);
     if (log === null) return false;
     partition.replaceLog(log);

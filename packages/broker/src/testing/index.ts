@@ -2,6 +2,7 @@
 
 /** Classes that tests break on purpose, to check that invariant violations are detected. */
 export { LocalMarkers } from '../coordinator/local-markers.ts';
+export { ReplicaCoordinatorLog } from '../coordinator/replica-coordinator-log.ts';
 export { DirectoryMover } from '../replica/directory-mover.ts';
 export { Leadership } from '../replica/leadership.ts';
 export { Partition } from '../replica/partition.ts';

@@ -89,3 +89,8 @@ export function parseLogDirectoryName(name: string): (TopicPartition & { readonl
 export function isIndexFileName(name: string): boolean {
   return name.endsWith(INDEX_SUFFIX) || name.endsWith(TIME_INDEX_SUFFIX) || name.endsWith(TXN_INDEX_SUFFIX);
 }
+
+/** In a partition directory: the checkpoints may describe an earlier log of the same name. JVM Kafka removes the file because of its suffix. */
+export const STALE_CHECKPOINTS_MARKER = `stale-checkpoints${DELETED_SUFFIX}`;
+/** In a log directory, until a clean shutdown: when Skarab opened it, in milliseconds since the epoch. */
+export const OPENED_FILE = '.skarab_opened';

@@ -9,6 +9,7 @@
  * Source: kafka.cluster.Partition (maybeReplaceCurrentWithFutureReplica), kafka.server.ReplicaAlterLogDirsThread.
  */
 import { assert, StateError } from '@skarab/base';
+import type { LogState } from './log-state.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { findOffset } from './reading.ts';
 
@@ -58,10 +59,15 @@ export function alignFuture(future: PartitionLog, log: PartitionLog): void {
   future.followStart(log);
 }
 
-/** True if a future log contains everything written to the current log, and is at least as durable. */
+/** True if a future log contains everything written to the current log, and the visible records are at least as safe in it. */
 export function isComplete({ state: future }: PartitionLog, { state: log }: PartitionLog): boolean {
   const hasAll = future.writtenEndOffset === log.writtenEndOffset && future.staged.isEmpty && log.staged.isEmpty;
-  return hasAll && future.recoveryPoint >= log.recoveryPoint;
+  return hasAll && future.logEnd.offset >= log.logEnd.offset && future.recoveryPoint >= promisedDurable(log);
+}
+
+/** Returns the offset below which clients may rely on the records of a log to survive a power loss. */
+export function promisedDurable({ recoveryPoint, logEnd }: LogState): number {
+  return Math.min(recoveryPoint, logEnd.offset);
 }
 
 /** Transfers the state that is not in the records to a complete future log. Errors: `StorageError`. */

@@ -199,7 +199,8 @@ async function withGap(
 describe('a gap between segments of a topic that is not compacted now', () => {
   test('is kept after a process crash', async () => {
     const { open } = await withGap();
-    for (let i = 0; i < 2; i++) assert.deepEqual(readAll(open()), ['0:v', '1:v', '10:v', '11:v']);
+    for (let i = 0; i < 2; i++)
+      assert.deepEqual(readAll(open({ mayHaveLostPower: false })), ['0:v', '1:v', '10:v', '11:v']);
   });
 
   test('is kept after a power loss if the log was compacted', async () => {

@@ -19,6 +19,7 @@ import {
   isIndexFileName,
   LOG_SUFFIX,
   offsetOfFileName,
+  STALE_CHECKPOINTS_MARKER,
   SWAP_SUFFIX,
   segmentFileName,
   TIME_INDEX_SUFFIX,
@@ -43,6 +44,8 @@ interface LoadOptions {
   readonly recoveryPoint: number;
   /** True if the log has been compacted or may have been, whatever the topic's configuration is now. */
   readonly wasCompacted: boolean;
+  /** False if everything that the previous process wrote is in the files, even without a sync. */
+  readonly mayHaveLostPower: boolean;
   /** True if `leader-epoch-checkpoint` was unreadable; the epochs are then read from the batches. */
   readonly hasLostEpochs: boolean;
   /** Called before each segment is recovered, with the number of remaining segments. */
@@ -94,7 +97,9 @@ function finishSwaps(state: LogState, names: readonly string[]): readonly string
   const firstCleaned = Math.min(...cleaned.map((name) => offsetOfFileName(name) ?? Number.POSITIVE_INFINITY));
   const swaps = names.filter((name) => name.endsWith(SWAP_SUFFIX));
   const remove = (name: string): void => void storage.delete(`${state.directory}/${name}`);
-  names.filter((name) => name.endsWith(DELETED_SUFFIX) && !name.endsWith(CHECKPOINT_DELETED_SUFFIX)).forEach(remove);
+  const isKept = (name: string): boolean =>
+    name.endsWith(CHECKPOINT_DELETED_SUFFIX) || name === STALE_CHECKPOINTS_MARKER;
+  names.filter((name) => name.endsWith(DELETED_SUFFIX) && !isKept(name)).forEach(remove);
   // Files are renamed to .swap from the last to the first: a .swap file after a .cleaned one belongs to an incomplete swap.
   swaps.filter((name) => (offsetOfFileName(name) ?? -1) >= firstCleaned).forEach(remove);
   cleaned.forEach(remove);
@@ -203,7 +208,8 @@ function* recover(state: LogState, options: LoadOptions): Steps<void> {
       isLast: later.length === 0,
     });
     wasCompacted ||= isSparse;
-    if (removedBytes === 0 && (wasCompacted || !isFollowedByGap(state, segment, later[0]))) continue;
+    if (removedBytes === 0 && (wasCompacted || !options.mayHaveLostPower || !isFollowedByGap(segment, later[0])))
+      continue;
     environment.logger.warn(
       { log: state.name, baseOffset: segment.baseOffset, removedBytes, laterSegments: later.length },
       'truncated log at its first incomplete, damaged or missing batch',
@@ -238,9 +244,8 @@ function* truncateIncompleteTail(state: LogState, { logStartOffset }: LoadOption
  *
  * Not meaningful for logs that have ever been compacted, here or on the replica that the records came from: compaction leaves gaps as well.
  */
-function isFollowedByGap(state: LogState, segment: LogSegment, next: LogSegment | undefined): boolean {
-  if (next === undefined || next.modifiedMs > state.environment.storage.upSinceMs()) return false;
-  return segment.readNextOffset() < next.baseOffset;
+function isFollowedByGap(segment: LogSegment, next: LogSegment | undefined): boolean {
+  return next !== undefined && segment.readNextOffset() < next.baseOffset;
 }
 
 function* recoverOrEmpty(state: LogState, segment: LogSegment, options: SegmentOptions): Steps<Recovered> {

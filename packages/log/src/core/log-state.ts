@@ -74,6 +74,8 @@ export class LogState {
   /** True if files were created or renamed since the partition directory was last synced. */
   isDirectoryDirty = false;
   isClosed = false;
+  /** True during the last step of a move to another log directory. No further records become visible, so that the copy can catch up. */
+  isPaused = false;
   /** Positions of the upper bounds of recent reads. */
   knownBounds: readonly LogOffsetMetadata[] = [];
   /** Number of truncations. An operation that started before a truncation must not be completed after it. */
@@ -104,6 +106,11 @@ export class LogState {
 
   get isFuture(): boolean {
     return baseName(this.directory).endsWith('-future');
+  }
+
+  /** False for the log of the quorum, which has its own rules: it counts records only once they are synced. */
+  get waitsForStorage(): boolean {
+    return this.#allowsBackgroundWrites;
   }
 
   get allowsBackgroundWrites(): boolean {

@@ -28,6 +28,10 @@ import type { BatchMetadata } from './producer-state-entry.ts';
 import type { AppendOptions, AppendResult } from './results.ts';
 import { roll } from './rolling.ts';
 
+/** A disk hangs if one write takes this long. It may then collect this many bytes, which keep the memory of their requests from other disks. */
+const HANGING_MS = 1000;
+const MAX_HANGING_BYTES = 16 * 1024 * 1024;
+
 /** Valid batches, which can be appended if the state of their producers permits. */
 interface Accepted {
   readonly batches: readonly RecordBatch[];
@@ -49,6 +53,9 @@ export function stageAsLeader(state: LogState, bytes: Uint8Array, options: Appen
   if (origin === 'raftLeader' || origin === 'replication')
     return stageWithOffsets(state, bytes, options.leaderEpoch, origin);
   const { config } = state;
+  if (origin === 'client' && isHanging(state)) {
+    return rejected(state, ErrorCode.KAFKA_STORAGE_ERROR, `The disk of ${state.name} does not complete its writes.`);
+  }
   const valid = validate(state, bytes, options, origin);
   if (valid === null) return { ...rejected(state, ErrorCode.NONE, null), needsInspection: true };
   if (!valid.ok) return { ...rejected(state, valid.error, valid.message), recordErrors: valid.recordErrors };
@@ -71,6 +78,11 @@ export function stageAsLeader(state: LogState, bytes: Uint8Array, options: Appen
   }
   const { verificationGuard, transactionVersion } = options;
   return stageAccepted(state, accepted, { origin, verificationGuard, transactionVersion });
+}
+
+function isHanging({ environment, directory }: LogState): boolean {
+  const backlog = environment.storage.backlog?.(directory);
+  return backlog !== undefined && backlog.waitedMs >= HANGING_MS && backlog.bytes >= MAX_HANGING_BYTES;
 }
 
 /** Returns the batch with its offsets, or the validation failure; null if validation would block the event loop and the caller can wait. */

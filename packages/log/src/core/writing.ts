@@ -50,7 +50,7 @@ export function mustSyncFirst(state: LogState): boolean {
  * Walk: produce 10 — advances the log end offset and notifies the broker with `onAppended`.
  */
 export function completeAppend(state: LogState, end: LogOffsetMetadata): boolean {
-  if (end.offset <= state.logEnd.offset) return false;
+  if (end.offset <= state.logEnd.offset || state.isPaused) return false;
   state.logEnd = end;
   return true;
 }

@@ -25,7 +25,16 @@ export async function copyNext(host: LogHost, copy: LogCopy, maxBytes: number): 
   const version = versionOf(copy);
   const bytes = await readUnlessTruncated(host, copy, records);
   if (versionOf(copy) === version) appendCopy(host, copy, bytes);
+  await whenWritten(host, copy.future);
   return bytes.length;
+}
+
+/** Keeps the copy from running ahead of its disk. Errors: rejects with `StorageError`. */
+async function whenWritten(host: LogHost, { logDir }: PartitionLog): Promise<void> {
+  await host.storage.whenWritten?.(logDir)?.catch((error: StorageError) => {
+    host.onStorageError(logDir, error);
+    throw error;
+  });
 }
 
 /** Copies up to `maxBytes` synchronously, for the last, recently written bytes. Errors: as `copyNext`. */
@@ -44,17 +53,17 @@ function readNext(host: LogHost, { log, future }: LogCopy, maxBytes: number): Re
   host.writer.writeNow(log);
   future.followStart(log);
   const read = log.read({
-    startOffset: future.logEndOffset,
+    startOffset: future.stagedEndOffset,
     maxBytes,
     minOneMessage: true,
     upperBound: 'written',
   });
   if (read.errorCode !== ErrorCode.NONE) {
-    throw new StateError(`Cannot read offset ${future.logEndOffset} of ${log.name}: ${errorName(read.errorCode)}`);
+    throw new StateError(`Cannot read offset ${future.stagedEndOffset} of ${log.name}: ${errorName(read.errorCode)}`);
   }
   // Records were deleted or truncated in the middle of a batch. The copy gets the whole batch, like the log.
   const { offset } = read.fetchOffset;
-  if (read.records.byteLength > 0 && offset < future.logEndOffset) {
+  if (read.records.byteLength > 0 && offset < future.stagedEndOffset) {
     if (future.isEmpty) future.truncateFullyAndStartAt(offset);
     else future.truncateTo(offset);
   }
@@ -77,10 +86,12 @@ function appendCopy(host: LogHost, { log, future }: LogCopy, bytes: Uint8Array):
   if (bytes.length > 0) {
     const result = future.appendAsFollower(bytes, { leaderEpoch: log.latestEpoch ?? 0 });
     if (result.errorCode !== ErrorCode.NONE) {
-      throw new StateError(`Cannot copy offset ${future.logEndOffset} of ${log.name}: ${errorName(result.errorCode)}`);
+      throw new StateError(
+        `Cannot copy offset ${future.stagedEndOffset} of ${log.name}: ${errorName(result.errorCode)}`,
+      );
     }
     host.writer.writeNow(future);
-  } else if (future.logEndOffset < log.state.writtenEndOffset) {
+  } else if (future.stagedEndOffset < log.state.writtenEndOffset) {
     // Compaction or a truncation has removed all records before the end.
     future.state.setEnd(log.state.writtenEndOffset);
   }

@@ -5,14 +5,13 @@
  * flusher starts the write early and waits for `settled`. Otherwise, writes are delayed a little: when a thousand partitions are created or
  * recovered, requests come first, and the changes by recovery and the following election are written together.
  */
-import { type Clock, StorageError } from '@skarab/base';
+import { type Clock, ConcurrencyLimits, StorageError } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import { encodeEpochs } from '../core/checkpoint-text.ts';
 import { LEADER_EPOCH_CHECKPOINT } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
-import { ConcurrencyLimit } from './concurrency-limit.ts';
 
-/** Maximum number of concurrent writes. */
+/** Maximum number of concurrent writes in one log directory. */
 const MAX_WRITES = 16;
 /** How long a write is delayed, to include later changes. */
 const DELAY_MS = 1000;
@@ -20,7 +19,7 @@ const DELAY_MS = 1000;
 export class EpochCheckpoints {
   readonly #storage: Storage;
   readonly #clock: Clock;
-  readonly #limit = new ConcurrencyLimit(MAX_WRITES);
+  readonly #limits = new ConcurrencyLimits(MAX_WRITES);
   readonly #onError: (log: PartitionLog, error: StorageError) => void;
   readonly #dirty = new Set<PartitionLog>();
   readonly #writing = new Map<PartitionLog, Promise<void>>();
@@ -61,7 +60,7 @@ export class EpochCheckpoints {
         const { directory } = state;
         try {
           const path = `${directory}/${LEADER_EPOCH_CHECKPOINT}`;
-          await this.#limit.run(async () => {
+          await this.#limits.of(log.logDir).run(async () => {
             if (directory === state.directory)
               await this.#storage.replaceFileDurably(path, encodeEpochs(state.epochs.entries));
             else this.#dirty.add(log);

@@ -6,14 +6,15 @@
  */
 import { finishInTurns } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
-import { PARTITION_METADATA, parseLogDirectoryName, type TopicPartition } from '../core/file-names.ts';
+import { parseLogDirectoryName, type TopicPartition } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { SegmentOverflow } from '../core/segment-split.ts';
-import type { CheckpointedOffsets, LogDirectory } from './log-directory.ts';
+import { type CheckpointedOffsets, type LogDirectory, NOT_CHECKPOINTED } from './log-directory.ts';
 import type { LogHost } from './log-host.ts';
 import type { LoadProgress } from './log-manager-options.ts';
 import { openPartitionLog, openPartitionLogNow } from './open-log.ts';
 import { forEachSliced } from './sliced.ts';
+import { markerOf } from './stale-checkpoints.ts';
 
 interface LoadDirectoryOptions {
   readonly configFor: (topic: string) => LogConfig;
@@ -52,18 +53,17 @@ export async function loadDirectory(
     configs.set(topic, known);
     return known;
   };
-  // After a clean shutdown, the checkpoints match the logs. `partition.metadata` is written only when a log is created.
-  const createdMs = (path: string): number =>
-    directory.wasClean ? 0 : (host.storage.status(`${path}/${PARTITION_METADATA}`)?.modifiedMs ?? 0);
-  const checkpointed = (path: string, log: string): CheckpointedOffsets => offsetsOf(log, createdMs(path));
+  // After a clean shutdown, the checkpoints match the logs.
+  const checkpointed = (path: string, log: string): CheckpointedOffsets =>
+    directory.wasClean || host.storage.status(markerOf(path)) === null ? offsetsOf(log) : NOT_CHECKPOINTED;
   const prepare = ({ path, topic, partition }: PartitionDirectory) => {
     const { recoveryPoint, logStartOffset, wasCompacted } = checkpointed(path, `${topic}-${partition}`);
     const onProgress = (segmentsLeft: number): void =>
       options.onProgress?.({ logDir: directory.path, logsLoaded: logs.length, logCount: toLoad.length, segmentsLeft });
     const config = configOf(topic);
-    const { wasClean: isClean } = directory;
-    const offsets = { recoveryPoint, logStartOffset };
-    return { path, options: { ...offsets, config, isClean, wasCompacted, onProgress, allowsBackgroundWrites: true } };
+    const { wasClean: isClean, mayHaveLostPower } = directory;
+    const found = { recoveryPoint, logStartOffset, wasCompacted, isClean, mayHaveLostPower };
+    return { path, options: { ...found, config, onProgress, allowsBackgroundWrites: true } };
   };
   const add = (log: PartitionLog): void => {
     const { highWatermark } = checkpointed(log.directory, log.name);
@@ -87,6 +87,7 @@ export async function loadDirectory(
     add(await openPartitionLog(host, prepared.path, prepared.options));
   }
   options.onProgress?.({ logDir: directory.path, logsLoaded: logs.length, logCount: toLoad.length, segmentsLeft: 0 });
+  await directory.markOpened(host.clock.nowMs());
   directory.isLoaded = true;
   return { logs, deleted: directories.filter(({ isDeleted }) => isDeleted).map(({ path }) => path) };
 }

@@ -12,6 +12,7 @@ import {
   LOCK_FILE,
   LOG_START_OFFSET_CHECKPOINT,
   META_PROPERTIES,
+  OPENED_FILE,
   RECOVERY_POINT_CHECKPOINT,
   REPLICATION_OFFSET_CHECKPOINT,
   type TopicPartition,
@@ -30,10 +31,13 @@ export interface CheckpointedOffsets {
   readonly wasCompacted: boolean;
 }
 
-interface ReadCheckpoint {
-  readonly offsets: ReadonlyMap<string, PartitionOffset>;
-  readonly modifiedMs: number;
-}
+/** The state of a log that no checkpoint describes. */
+export const NOT_CHECKPOINTED: CheckpointedOffsets = {
+  recoveryPoint: 0,
+  logStartOffset: 0,
+  highWatermark: null,
+  wasCompacted: false,
+};
 
 /** Checkpoints with more logs than this are read in separate event-loop turns. */
 const MAX_LOGS_PER_TURN = 1000;
@@ -47,6 +51,8 @@ export class LogDirectory {
   id: Uuid | null = null;
   /** True if the previous process shut down cleanly. */
   wasClean = false;
+  /** True if the machine has been restarted since Skarab last opened the directory. If that is unknown, it is false, as Kafka assumes. */
+  mayHaveLostPower = false;
   /** The broker epoch of the previous process, if it was recorded. */
   previousBrokerEpoch: number | null = null;
   /** True once all logs have been loaded, so that the next shutdown can be marked as clean. */
@@ -89,6 +95,13 @@ export class LogDirectory {
     const marker = this.#storage.readFile(`${this.path}/${CLEAN_SHUTDOWN_FILE}`);
     this.wasClean = marker !== null;
     this.previousBrokerEpoch = marker === null ? null : decodeCleanShutdown(marker);
+    const opened = this.#storage.readFile(`${this.path}/${OPENED_FILE}`);
+    this.mayHaveLostPower = opened !== null && Number(new TextDecoder().decode(opened)) <= this.#storage.upSinceMs();
+  }
+
+  /** Records that the logs are complete as of now, for `mayHaveLostPower` of the next start. Errors: rejects with `StorageError`. */
+  async markOpened(nowMs: number): Promise<void> {
+    await this.#storage.replaceFileDurably(`${this.path}/${OPENED_FILE}`, new TextEncoder().encode(`${nowMs}\n`));
   }
 
   /** Removes the clean shutdown marker, so that a crash from now on counts as unclean, even while logs are being loaded. */
@@ -98,17 +111,14 @@ export class LogDirectory {
 
   /** Marks the directory as cleanly shut down. Errors: rejects with `StorageError`. */
   async markClean(brokerEpoch: number): Promise<void> {
+    this.#storage.delete(`${this.path}/${OPENED_FILE}`);
     await this.#storage.replaceFileDurably(`${this.path}/${CLEAN_SHUTDOWN_FILE}`, encodeCleanShutdown(brokerEpoch));
   }
 
-  /**
-   * Returns a function that looks up the checkpointed state of a log. An unreadable checkpoint counts as empty, so that everything is recovered.
-   * `createdMs` is the creation time of the log. An older checkpoint describes a previous log of the same name: the topic was deleted and created
-   * again shortly before a crash.
-   */
-  *readCheckpoints(): Turns<(log: string, createdMs: number) => CheckpointedOffsets> {
+  /** Returns a function that looks up the checkpointed state of a log. An unreadable checkpoint counts as empty, so that everything is recovered. */
+  *readCheckpoints(): Turns<(log: string) => CheckpointedOffsets> {
     const recoveryPoints = this.#read(this.recoveryPoints);
-    const isLong = recoveryPoints !== null && recoveryPoints.offsets.size > MAX_LOGS_PER_TURN;
+    const isLong = recoveryPoints !== null && recoveryPoints.size > MAX_LOGS_PER_TURN;
     if (isLong) yield;
     const logStartOffsets = this.#read(this.logStartOffsets);
     if (isLong) yield;
@@ -117,16 +127,12 @@ export class LogDirectory {
     const cleaned = this.#read(
       new OffsetCheckpoint(this.#storage, `${this.path}/${CLEANER_OFFSET_CHECKPOINT}`, () => []),
     );
-    return (log, createdMs) => {
-      const offsetIn = (checkpoint: ReadCheckpoint | null): number | undefined =>
-        checkpoint === null || checkpoint.modifiedMs < createdMs ? undefined : checkpoint.offsets.get(log)?.offset;
-      return {
-        recoveryPoint: offsetIn(recoveryPoints) ?? 0,
-        logStartOffset: offsetIn(logStartOffsets) ?? 0,
-        highWatermark: offsetIn(highWatermarks) ?? null,
-        wasCompacted: cleaned === null || cleaned.offsets.has(log),
-      };
-    };
+    return (log) => ({
+      recoveryPoint: recoveryPoints?.get(log)?.offset ?? 0,
+      logStartOffset: logStartOffsets?.get(log)?.offset ?? 0,
+      highWatermark: highWatermarks?.get(log)?.offset ?? null,
+      wasCompacted: cleaned === null || cleaned.has(log),
+    });
   }
 
   /** Writes all three checkpoints. Errors: rejects with `StorageError`. */
@@ -141,9 +147,9 @@ export class LogDirectory {
   }
 
   /** Returns null if the checkpoint is unreadable. */
-  #read(checkpoint: OffsetCheckpoint): ReadCheckpoint | null {
+  #read(checkpoint: OffsetCheckpoint): ReadonlyMap<string, PartitionOffset> | null {
     try {
-      return { offsets: checkpoint.read(), modifiedMs: this.#storage.status(checkpoint.path)?.modifiedMs ?? 0 };
+      return checkpoint.read();
     } catch (error) {
       if (!(error instanceof CorruptDataError)) throw error;
       this.#logger.warn({ file: checkpoint.path, error: error.message }, 'ignoring unreadable checkpoint');

@@ -5,14 +5,13 @@
  *  flush ─► write what is only in memory ─► epochs settled, files synced, directory synced ─► recovery point, visible end ─► callbacks
  * ```
  */
-import { StorageError } from '@skarab/base';
+import { ConcurrencyLimits, StorageError } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { completeAppend, completeFlush, type FlushPlan, planFlush } from '../core/writing.ts';
-import { ConcurrencyLimit } from './concurrency-limit.ts';
 import type { EpochCheckpoints } from './epoch-checkpoints.ts';
 
-/** Maximum number of concurrent syncs of all logs: each holds a descriptor, and the thread pool runs only a few at a time. */
+/** Maximum number of concurrent syncs in one log directory: each holds a descriptor, and the thread pool runs only a few at a time. */
 const MAX_SYNCS = 16;
 
 type OnFlushed = (error: StorageError | null) => void;
@@ -28,7 +27,7 @@ interface LogFlusherOwner {
 export class LogFlusher {
   readonly #owner: LogFlusherOwner;
   readonly #epochs: EpochCheckpoints;
-  readonly #limit = new ConcurrencyLimit(MAX_SYNCS);
+  readonly #limits = new ConcurrencyLimits(MAX_SYNCS);
   /** Callbacks waiting for the next flush of each log. A log is present only while a flush is running. */
   readonly #waiting = new Map<PartitionLog, OnFlushed[]>();
 
@@ -66,7 +65,7 @@ export class LogFlusher {
       this.#checkOnline(log);
       const plan = state.isClosed ? null : planFlush(state);
       await this.#epochs.settled(log);
-      if (plan !== null) await this.#sync(plan);
+      if (plan !== null) await this.#sync(log, plan);
       // If another sync of the directory has failed, data from before may be lost as well.
       this.#checkOnline(log);
       if (plan === null) return null;
@@ -88,11 +87,15 @@ export class LogFlusher {
     throw new StorageError(logDir, 'OFFLINE', `Log directory ${logDir} is offline`);
   }
 
-  async #sync({ files, smallFiles, directory }: FlushPlan): Promise<void> {
+  async #sync(log: PartitionLog, { files, smallFiles, directory }: FlushPlan): Promise<void> {
+    const limit = this.#limits.of(log.logDir);
     await Promise.all([
-      ...files.map((file) => this.#limit.run(() => file.sync())),
-      ...smallFiles.map((file) => this.#limit.run(() => file.sync().finally(() => file.close()))),
+      ...files.map((file) => limit.run(() => file.sync())),
+      ...smallFiles.map((file) => limit.run(() => file.sync().finally(() => file.close()))),
     ]);
-    if (directory !== null) await this.#limit.run(() => this.#owner.storage.syncDirectory(directory));
+    if (directory === null) return;
+    await limit.run(() => this.#owner.storage.syncDirectory(directory));
+    // A move has renamed the partition directory meanwhile, so the sync may have missed it.
+    if (directory !== log.directory) await limit.run(() => this.#owner.storage.syncDirectory(log.directory));
   }
 }

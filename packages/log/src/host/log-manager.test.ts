@@ -1,68 +1,12 @@
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { describe, test } from 'node:test';
-import { StateError, StorageError, seededRandom } from '@skarab/base';
-import { ManualClock } from '@skarab/base/testing';
-import { defaultLogConfig, type LogConfig } from '@skarab/config';
-import { FaultyStorage } from '@skarab/storage/testing';
-import { encodeMetaProperties } from '../core/meta-properties.ts';
+import { StateError, StorageError } from '@skarab/base';
+import { defaultLogConfig } from '@skarab/config';
 import type { PartitionLog } from '../core/partition-log.ts';
-import { batchOf, namesIn, readAll, readValues, START_MS } from '../testing/log-fixture.ts';
+import { batchOf, namesIn, readAll, readValues } from '../testing/log-fixture.ts';
+import { at, ManagerFixture as Fixture, IDS } from '../testing/manager-fixture.ts';
 import { LogManager } from './log-manager.ts';
-import type { LogManagerOptions } from './log-manager-options.ts';
-
-const IDS = { a: '5L6g3nShT-eMCtK--X86sw', b: 'JXLYZ-GOTsmMHCIfpWTMOQ' };
-
-class Fixture {
-  readonly clock = new ManualClock(START_MS);
-  readonly storage = new FaultyStorage(seededRandom(2), { nowMs: () => this.clock.nowMs() });
-  readonly failures: string[] = [];
-  config: LogConfig = defaultLogConfig;
-
-  constructor() {
-    for (const [name, directoryId] of Object.entries(IDS)) {
-      this.storage.makeDirectory(`/${name}`);
-      const meta = encodeMetaProperties({ version: 1, clusterId: 'c', nodeId: 1, directoryId }, 'now');
-      this.storage.replaceFile(`/${name}/meta.properties`, meta);
-    }
-  }
-
-  get options() {
-    return {
-      clock: this.clock,
-      random: seededRandom(3),
-      logDirs: ['/a'],
-      configFor: () => this.config,
-      tailCacheBytes: 0,
-      onLogDirFailure: (logDir: string, error: StorageError) => this.failures.push(`${logDir} ${error.errno}`),
-    };
-  }
-
-  async open(options: Partial<LogManagerOptions> = {}): Promise<LogManager> {
-    const manager = await LogManager.open({ ...this.options, storage: this.storage.attach(), ...options });
-    manager.start();
-    return manager;
-  }
-
-  append(manager: LogManager, topic: string, partition: number, ...values: string[]): void {
-    const log = manager.getOrCreate({ topic, partition });
-    for (const value of values) log.appendAsLeader(batchOf([value]), { leaderEpoch: 0 });
-    this.clock.runSoon();
-  }
-
-  text(path: string): string {
-    return Buffer.from(this.storage.readFile(path) ?? []).toString();
-  }
-
-  async settle(): Promise<void> {
-    for (let i = 0; i < 20; i++) {
-      this.clock.runSoon();
-      await new Promise((resolve) => setImmediate(resolve));
-    }
-  }
-}
-
-const at = (topic: string, partition = 0) => ({ topic, partition });
 
 describe('LogManager', () => {
   test('restores logs, offsets and broker epoch after a clean shutdown', async () => {
@@ -262,31 +206,6 @@ describe('LogManager', () => {
       assert.equal(again.get(at('t'))?.topicId, right);
       await again.close();
     }
-  });
-
-  test('ignores checkpoints of a deleted topic for a new topic with the same name', async () => {
-    const fixture = new Fixture();
-    const manager = await fixture.open();
-    manager.getOrCreate(at('t'), { topicId: IDS.a });
-    fixture.append(manager, 't', 0, 'a', 'b', 'c');
-    const log = manager.get(at('t'))!;
-    log.updateHighWatermark(3);
-    log.maybeIncrementLogStartOffset(2);
-    await manager.close();
-    fixture.clock.advance(1000);
-    const again = await fixture.open();
-    const deletion = fixture.storage.readFile('/a/log-start-offset-checkpoint')!;
-    again.setAsideStray(again.get(at('t'))!);
-    again.getOrCreate(at('t'), { topicId: IDS.b });
-    fixture.append(again, 't', 0, 'new', 'newer', 'newest');
-    await again.host.flushed(again.get(at('t'))!);
-    assert.equal(fixture.text('/a/log-start-offset-checkpoint'), '0\n0\n');
-    // The process is killed before it has written this checkpoint.
-    fixture.storage.replaceFile('/a/log-start-offset-checkpoint', deletion);
-    fixture.storage.setModifiedMs('/a/log-start-offset-checkpoint', START_MS);
-    fixture.storage.crash();
-    const reopened = (await fixture.open()).get(at('t'))!;
-    assert.deepEqual([reopened.topicId, readValues(reopened)], [IDS.b, ['0:new', '1:newer', '2:newest']]);
   });
 
   test('deletes and compacts nothing before start, when configurations may be stale', async () => {

@@ -170,7 +170,8 @@ export class LogManager implements UpkeepOwner {
     // The future log may replace the log during the write.
     for (let log = this.get(topicPartition); log !== undefined && log !== kept; log = this.get(topicPartition)) {
       kept = log;
-      await this.#partitionDirectories.writeStarts(log.logDir);
+      const copies = log.future === null ? [log] : [log, log.future];
+      await Promise.all(copies.map((copy) => this.#partitionDirectories.persistStart(copy)));
     }
   }
 
@@ -195,6 +196,11 @@ export class LogManager implements UpkeepOwner {
   /** Makes the copied records durable and updates the checkpoints. Errors: rejects with `StateError`, `StorageError`. */
   settleFuture(topicPartition: TopicPartition): Promise<void> {
     return this.#moves.settle(topicPartition);
+  }
+
+  /** Stops acknowledging appends until the future log has caught up. See `LogMoves.catchUp`. Errors: rejects with `StateError`, `StorageError`. */
+  catchUpFuture(topicPartition: TopicPartition): Promise<void> {
+    return this.#moves.catchUp(topicPartition);
   }
 
   /**
@@ -232,7 +238,7 @@ export class LogManager implements UpkeepOwner {
     if (!log.isFuture) this.#cleaner?.onRemoved(log.topicPartition, log.logDir);
     this.#partitionDirectories.rename(log, this.#partitionDirectories.transientName(log.topicPartition, 'stray'));
     log.abandon();
-    void this.#partitionDirectories.writeCheckpoints(log.logDir);
+    this.#partitionDirectories.forget(log);
     this.#stray.set(log.name, log);
     this.logger.warn({ log: log.name, directory: log.directory }, 'stray log renamed and taken out of service');
   }
@@ -337,7 +343,7 @@ export class LogManager implements UpkeepOwner {
     await this.#moves.resolveLoaded(duplicates);
     // Recovery points on disk may be too high for logs that were truncated shortly before a crash. New records would then count as durable.
     const unclean = this.onlineLogDirectories().filter(({ wasClean }) => !wasClean);
-    await Promise.all(unclean.map(({ path }) => this.#partitionDirectories.writeCheckpoints(path)));
+    await Promise.all(unclean.map(({ path }) => this.#partitionDirectories.renewCheckpoints(path, this.logsIn(path))));
     if (this.onlineDirectories().length > 0) return;
     const reasons = this.host.failures.join('; ');
     const message = `All log directories are offline: ${reasons}`;
@@ -365,6 +371,7 @@ export class LogManager implements UpkeepOwner {
   async #closeDirectory(directory: LogDirectory, brokerEpoch: number): Promise<void> {
     try {
       const closing: Promise<void>[] = [];
+      await this.#partitionDirectories.settled(this.logsIn(directory.path));
       await forEachSliced(this.host.clock, this.logsIn(directory.path), (log) => {
         closing.push(closePartitionLog(this.host, log));
       });

@@ -2,7 +2,7 @@
  * Moves logs to other log directories: copies each log, replaces it with the copy, and resolves what a crash during a move has left (KIP-113).
  *
  * ```
- *  begin ─► copy … copy ─► settle ─► maybeReplace ─► the copy becomes the log, the old one is deleted
+ *  begin ─► copy … copy ─► settle ─► copy … ─► catchUp ─► maybeReplace ─► the copy becomes the log, the old one is deleted
  *             └─► delete: cancelled
  * ```
  * The rules between a log and its copy are in `core/future-log.ts`. Source: kafka.log.LogManager (replaceCurrentWithFutureLog, abandonFutureLog).
@@ -16,6 +16,7 @@ import {
   isAhead,
   isComplete,
   keepBounds,
+  promisedDurable,
   takeOver,
 } from '../core/future-log.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
@@ -83,8 +84,30 @@ export class LogMoves {
     const { log, future } = this.#copyOf(topicPartition);
     await host.flushed(future);
     await Promise.all([partitionDirectories.writeCheckpoints(future.logDir), cleaner()?.onCopied(log, future)]);
-    // With flush.messages, further records may have become durable in the log.
-    await host.flushed(future);
+    await partitionDirectories.settled([future]);
+  }
+
+  /**
+   * Pauses the log, and makes the copy at least as complete and as durable as what clients have seen of it. Appends go on, but are not acknowledged
+   * before `maybeReplace` or `delete`, one of which must follow. Without the pause, a busy log would always be ahead of a disk with slow syncs.
+   *
+   * Errors: rejects with `StateError`, `StorageError`.
+   */
+  async catchUp(topicPartition: TopicPartition): Promise<void> {
+    const { host } = this.#parts;
+    const copy = this.#copyOf(topicPartition);
+    const { log, future } = copy;
+    log.state.isPaused = true;
+    await this.#copyUpTo(copy, log.logEndOffset);
+    if (future.recoveryPoint < promisedDurable(log.state)) await host.flushed(future);
+    await this.#copyUpTo(copy, log.stagedEndOffset);
+  }
+
+  async #copyUpTo(copy: LogCopy, endOffset: number): Promise<void> {
+    const { log, future } = copy;
+    while (log.future === future && future.stagedEndOffset < Math.min(endOffset, log.stagedEndOffset)) {
+      await copyNext(this.#parts.host, copy, MAX_REMAINING_BYTES);
+    }
   }
 
   /**
@@ -96,10 +119,13 @@ export class LogMoves {
     const copy = this.#copyOf(topicPartition);
     const { log, future } = copy;
     copyRemaining(host, copy, MAX_REMAINING_BYTES);
-    if (!isComplete(future, log)) return null;
+    if (!isComplete(future, log)) {
+      this.#resume(log);
+      return null;
+    }
     takeOver(future, log);
     this.#replace(log, future);
-    // Records that the log had written but not synced become visible, and are acknowledged, once the copy has synced them.
+    // Records that the log had written but not published become visible, and are acknowledged, once they are safe in the copy.
     host.clock.soon(() => host.writer.publish(future));
     return future;
   }
@@ -109,7 +135,10 @@ export class LogMoves {
     const { current, future, cleaner } = this.#parts;
     future.delete(name);
     const log = current.get(name);
-    if (log !== undefined) log.future = null;
+    if (log !== undefined) {
+      log.future = null;
+      this.#resume(log);
+    }
     cleaner()?.resumeCleaning(topicPartition);
   }
 
@@ -181,6 +210,14 @@ export class LogMoves {
       if (error instanceof StorageError) return false;
       throw error;
     }
+  }
+
+  /** Ends the pause of `catchUp`. A log that has been replaced by then publishes nothing. */
+  #resume(log: PartitionLog): void {
+    const { host } = this.#parts;
+    if (!log.state.isPaused) return;
+    log.state.isPaused = false;
+    host.clock.soon(() => host.writer.publish(log));
   }
 
   #copyOf(topicPartition: TopicPartition): LogCopy {

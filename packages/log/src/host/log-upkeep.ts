@@ -4,8 +4,10 @@
  * Each task is scheduled again after it has completed, so it never overlaps itself. Source: kafka.log.LogManager (startup).
  */
 import { type Clock, type Logger, StorageError, type Timer } from '@skarab/base';
+import type { Storage } from '@skarab/storage';
 import type { PartitionLog } from '../core/partition-log.ts';
 import type { LogDirectory } from './log-directory.ts';
+import type { OffsetCheckpoint } from './offset-checkpoint.ts';
 import { forEachSliced } from './sliced.ts';
 
 /** The intervals of the tasks, with Kafka's configuration names in comments. */
@@ -41,6 +43,8 @@ export const defaultUpkeepIntervals: UpkeepIntervals = {
 export interface UpkeepOwner {
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly storage: Storage;
+  isOnline(logDir: string): boolean;
   /** Returns all logs in online log directories. */
   logs(): PartitionLog[];
   onlineLogDirectories(): LogDirectory[];
@@ -53,6 +57,8 @@ export interface UpkeepOwner {
 const EXPOSE_INDEXES_MS = 1000;
 /** Maximum number of logs whose indexes are written per interval. If more logs receive appends, it takes longer. */
 const MAX_EXPOSED_LOGS = 200;
+/** A write that takes this long is logged, and again at this interval. */
+const HANG_WARNING_MS = 5000;
 
 export class LogUpkeep {
   readonly #owner: UpkeepOwner;
@@ -66,16 +72,7 @@ export class LogUpkeep {
     const { initialDelayMs } = intervals;
     this.#repeat('retention', initialDelayMs, intervals.retentionCheckMs, () => this.deleteOldSegments());
     this.#repeat('flush', initialDelayMs, intervals.flushCheckMs, () => this.#flushByTime());
-    this.#repeat('recovery points', initialDelayMs, intervals.recoveryPointCheckpointMs, () =>
-      this.#forEachDirectory((directory) => directory.recoveryPoints.write()),
-    );
-    this.#repeat('log start offsets', initialDelayMs, intervals.logStartOffsetCheckpointMs, () =>
-      this.#forEachDirectory((directory) => directory.logStartOffsets.write()),
-    );
-    const { highWatermarkCheckpointMs } = intervals;
-    this.#repeat('high watermarks', highWatermarkCheckpointMs, highWatermarkCheckpointMs, () =>
-      this.#forEachDirectory((directory) => directory.highWatermarks.write()),
-    );
+    for (const directory of owner.onlineLogDirectories()) this.#maintain(directory, intervals);
     this.#repeat('indexes', EXPOSE_INDEXES_MS, EXPOSE_INDEXES_MS, () => this.#exposeIndexes());
     this.#repeat('producers', initialDelayMs, intervals.producerExpirationCheckMs, () => this.removeExpiredProducers());
   }
@@ -96,6 +93,29 @@ export class LogUpkeep {
     this.#isStopped = true;
     for (const timer of this.#timers.values()) timer.cancel();
     this.#timers.clear();
+  }
+
+  /** Each log directory has its own tasks, so that a slow disk does not delay the checkpoints of another. */
+  #maintain(directory: LogDirectory, intervals: UpkeepIntervals): void {
+    const { path, recoveryPoints, logStartOffsets, highWatermarks } = directory;
+    const { initialDelayMs, highWatermarkCheckpointMs } = intervals;
+    for (const [checkpoint, delayMs, intervalMs] of [
+      [recoveryPoints, initialDelayMs, intervals.recoveryPointCheckpointMs],
+      [logStartOffsets, initialDelayMs, intervals.logStartOffsetCheckpointMs],
+      [highWatermarks, highWatermarkCheckpointMs, highWatermarkCheckpointMs],
+    ] as const) {
+      this.#repeat(checkpoint.path, delayMs, intervalMs, () => this.#writeCheckpoint(path, checkpoint));
+    }
+    if (this.#owner.storage.backlog === undefined) return;
+    this.#repeat(path, HANG_WARNING_MS, HANG_WARNING_MS, async () => this.#warnOfHang(path));
+  }
+
+  #warnOfHang(logDir: string): void {
+    const { storage, logger } = this.#owner;
+    const { waitedMs, bytes } = storage.backlog!(logDir);
+    if (waitedMs < HANG_WARNING_MS || !this.#owner.isOnline(logDir)) return;
+    const fields = { logDir, waitedMs: Math.round(waitedMs), pendingBytes: bytes };
+    logger.warn(fields, 'a log directory does not complete its writes, and its partitions wait; check its disk');
   }
 
   #repeat(task: string, delayMs: number, intervalMs: number, run: () => Promise<void>): void {
@@ -144,14 +164,12 @@ export class LogUpkeep {
     });
   }
 
-  async #forEachDirectory(visit: (directory: LogDirectory) => Promise<void>): Promise<void> {
-    for (const directory of this.#owner.onlineLogDirectories()) {
-      try {
-        await visit(directory);
-      } catch (error) {
-        if (!(error instanceof StorageError)) throw error;
-        this.#owner.onStorageError(directory.path, error);
-      }
+  async #writeCheckpoint(logDir: string, checkpoint: OffsetCheckpoint): Promise<void> {
+    try {
+      await checkpoint.write();
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      this.#owner.onStorageError(logDir, error);
     }
   }
 }

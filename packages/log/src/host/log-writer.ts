@@ -6,6 +6,7 @@
  * ```
  * Large amounts are written as soon as the current caller returns, while they are in the CPU cache and before the next request takes another buffer.
  * While the disk is too slow for that, they are left to the `BackgroundWriter`.
+ * With several log directories, the storage itself writes in the background, and batches become visible when it has done so.
  * If a write fails, its log directory goes offline and the other logs in that directory are skipped; the remaining logs are written.
  */
 import { type Clock, realTimers, StorageError } from '@skarab/base';
@@ -83,7 +84,7 @@ export class LogWriter {
     if (this.#write(log)) this.publish(log);
   }
 
-  /** Makes written records visible, after a sync if the log's configuration requires it. */
+  /** Makes written records visible once they survive a crash of the process, or after a sync if the log's configuration requires it. */
   publish(log: PartitionLog): void {
     const { state } = log;
     if (state.isClosed) return;
@@ -92,7 +93,22 @@ export class LogWriter {
       this.#owner.flush(log, () => {});
       return;
     }
-    if (completeAppend(state, state.writtenEnd())) this.#owner.listener.onAppended(log);
+    const written = state.waitsForStorage ? this.#owner.storage.whenWritten?.(log.logDir) : undefined;
+    if (written !== undefined) void this.#publishAfter(written, log);
+    else if (completeAppend(state, state.writtenEnd())) this.#owner.listener.onAppended(log);
+  }
+
+  async #publishAfter(written: Promise<void>, log: PartitionLog): Promise<void> {
+    const { state } = log;
+    const [end, { truncationCount }] = [state.writtenEnd(), state];
+    try {
+      await written;
+    } catch (error) {
+      this.#owner.onStorageError(log.logDir, error as StorageError);
+      return;
+    }
+    if (state.isClosed || state.truncationCount !== truncationCount) return;
+    if (completeAppend(state, end)) this.#owner.listener.onAppended(log);
   }
 
   #write(log: PartitionLog): boolean {

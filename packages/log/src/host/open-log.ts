@@ -27,6 +27,8 @@ export interface OpenLogOptions {
   readonly recoveryPoint?: number;
   /** True if the log has been compacted or may have been; default false. */
   readonly wasCompacted?: boolean;
+  /** False if the machine has not been restarted since the previous process opened the log; default true. */
+  readonly mayHaveLostPower?: boolean;
   /** For a new log. */
   readonly topicId?: Uuid | null;
   /** True if large appends may be written in the background while the disk is slow: see `PartitionLog.isBeingWritten`. Default false. */
@@ -121,6 +123,7 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
     logStartOffset: options.logStartOffset ?? 0,
     recoveryPoint: options.recoveryPoint ?? 0,
     wasCompacted: options.wasCompacted ?? false,
+    mayHaveLostPower: options.mayHaveLostPower ?? true,
     hasLostEpochs: stored === null,
     ...(options.onProgress === undefined ? {} : { onProgress: options.onProgress }),
   });

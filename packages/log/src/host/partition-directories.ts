@@ -13,6 +13,7 @@ import type { LogDirectory } from './log-directory.ts';
 import type { LogHost } from './log-host.ts';
 import type { CreateLogOptions, LogManagerOptions } from './log-manager-options.ts';
 import { openPartitionLogNow } from './open-log.ts';
+import { StaleCheckpoints } from './stale-checkpoints.ts';
 
 const FILE_DELETE_DELAY_MS = 60_000;
 
@@ -26,11 +27,13 @@ interface PartitionDirectoriesParts {
 
 export class PartitionDirectories {
   readonly #parts: PartitionDirectoriesParts;
+  readonly #stale: StaleCheckpoints;
   /** While logs are being loaded, a failure takes its log directory offline without an error to the caller. */
   isLoading = true;
 
   constructor(parts: PartitionDirectoriesParts) {
     this.#parts = parts;
+    this.#stale = new StaleCheckpoints(parts.host);
   }
 
   /** Creates a log in a partition directory of this name. Errors: `StorageError`, including if an offline log directory may contain the log. */
@@ -45,13 +48,15 @@ export class PartitionDirectories {
       );
     }
     const directory = (options.directory && directories.find(options.directory)) || directories.emptiest(countIn);
-    return this.onDirectory(directory, () =>
-      openPartitionLogNow(host, `${directory.path}/${name}`, {
+    return this.onDirectory(directory, () => {
+      const log = openPartitionLogNow(host, `${directory.path}/${name}`, {
         config: settings.configFor(topicPartition.topic),
         topicId: options.topicId ?? null,
         allowsBackgroundWrites: true,
-      }),
-    )!;
+      });
+      this.#stale.onCreated(log);
+      return log;
+    })!;
   }
 
   /** Returns a unique directory name: `<topic>-<partition>.<unique>-<kind>`. */
@@ -80,9 +85,24 @@ export class PartitionDirectories {
     if (!host.isOnline(log.logDir)) return;
     this.rename(log, this.transientName(log.topicPartition, 'delete'));
     log.abandon();
-    // The checkpoints must not contain the log when another one of the same name is created.
-    void this.writeCheckpoints(log.logDir);
+    this.forget(log);
     this.removeLater(log.directory, log.logDir);
+  }
+
+  /** Removes a log from the checkpoints. It must no longer be among the logs of its log directory. */
+  forget(log: PartitionLog): void {
+    this.#stale.onRemoved(log, this.writeCheckpoints(log.logDir));
+  }
+
+  /** Resolves once the checkpoints count for these logs after a crash. */
+  async settled(logs: readonly PartitionLog[]): Promise<void> {
+    await Promise.all(logs.map((log) => this.#stale.settled(log)));
+  }
+
+  /** Writes the checkpoints after an unclean shutdown. From then on, they describe the logs that were loaded. */
+  async renewCheckpoints(logDir: string, logs: readonly PartitionLog[]): Promise<void> {
+    await this.writeCheckpoints(logDir);
+    await Promise.all(logs.map((log) => this.#stale.unmark(log)));
   }
 
   /** Deletes a partition directory after `log.segment.delete.delay.ms`, when it is no longer being read. */
@@ -96,9 +116,10 @@ export class PartitionDirectories {
     return this.#write(logDir, (directory) => directory.writeCheckpoints());
   }
 
-  /** Like `writeCheckpoints`, but writes only the log start offsets. */
-  writeStarts(logDir: string): Promise<void> {
-    return this.#write(logDir, (directory) => directory.logStartOffsets.write());
+  /** Resolves once the start offset of a log survives a crash, or its log directory has failed. */
+  async persistStart(log: PartitionLog): Promise<void> {
+    await this.#write(log.logDir, (directory) => directory.logStartOffsets.write());
+    await this.#stale.settled(log);
   }
 
   /**

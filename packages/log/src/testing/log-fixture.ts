@@ -5,7 +5,7 @@ import { Buffer } from 'node:buffer';
 import { type Clock, type StorageError, seededRandom, toBytes } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
 import { defaultLogConfig, type LogConfig } from '@skarab/config';
-import { type BatchOptions, buildBatch, RecordBatch, type SimpleRecord } from '@skarab/records';
+import { type BatchOptions, batchAt, buildBatch, type SimpleRecord } from '@skarab/records';
 import type { Storage } from '@skarab/storage';
 import { MemoryStorage } from '@skarab/storage';
 import type { LogSettings } from '../core/log-environment.ts';
@@ -132,7 +132,7 @@ export function valuesOf(bytes: Uint8Array): string[] {
   const values: string[] = [];
   let position = 0;
   while (bytes.length - position >= 61) {
-    const batch = new RecordBatch(bytes, position);
+    const batch = batchAt(bytes, position);
     if (batch.sizeInBytes > bytes.length - position) break;
     for (const { offset, value } of batch.records()) {
       values.push(`${offset}:${batch.isControlBatch ? 'marker' : Buffer.from(value ?? []).toString()}`);

@@ -18,7 +18,6 @@ import {
   type Timer,
 } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
-import { DiskStorage } from '@skarab/storage';
 import { type CleanerSettings, limitsOf } from '../../core/cleaner/cleaner-settings.ts';
 import { CleaningPlan } from '../../core/cleaner/cleaning-plan.ts';
 import { CleaningStates } from '../../core/cleaner/cleaning-states.ts';
@@ -79,7 +78,7 @@ export class LogCleaner {
     this.#owner = owner;
     this.#settings = options.settings;
     this.#random = options.random ?? systemRandom;
-    this.#runner = options.runner ?? (storage instanceof DiskStorage ? new ThreadRunner({ loop, logger }) : loop);
+    this.#runner = options.runner ?? (storage.isOnDisk === true ? new ThreadRunner({ loop, logger }) : loop);
     this.metrics = new CleanerMetrics(clock.nowMs(), () => this.#settings.threads);
     this.#checkpoints = new CleanerCheckpoints(owner, owner.onlineDirectories());
     this.#checkpoints.retain(owner.logs());
@@ -285,6 +284,9 @@ export class LogCleaner {
     let plan: CleaningPlan | null = null;
     try {
       plan = this.#plan(found);
+      // A cleaner thread reads the files directly, and does not see pending changes.
+      const written = this.#owner.storage.whenWritten?.(log.logDir);
+      if (written !== undefined) await written;
       const outcome = await this.#runner.run(plan.task, this.#committer(log, plan), controller.signal);
       return this.#onOutcome(found, plan, outcome);
     } catch (error) {

@@ -1,0 +1,69 @@
+/**
+ * Keeps the checkpoints of a deleted log from being applied to a new log of the same name.
+ *
+ * Checkpoints know logs only by name, and they are written in the background. A log that is created before they have forgotten its predecessor
+ * gets a marker file, which is removed once they have. After a crash, the checkpoints do not count for a log that has the marker.
+ */
+import { StorageError } from '@skarab/base';
+import { STALE_CHECKPOINTS_MARKER } from '../core/file-names.ts';
+import type { PartitionLog } from '../core/partition-log.ts';
+import type { LogHost } from './log-host.ts';
+
+export class StaleCheckpoints {
+  readonly #host: LogHost;
+  /** By log directory and name: resolves once the checkpoints no longer describe the deleted log, and the marker of its successor is gone. */
+  readonly #pending = new Map<string, Promise<void>>();
+
+  constructor(host: LogHost) {
+    this.#host = host;
+  }
+
+  /** `rewritten` resolves once the checkpoints no longer contain the removed log. */
+  onRemoved(log: PartitionLog, rewritten: Promise<void>): void {
+    this.#track(log, rewritten);
+  }
+
+  /** Marks a new log if the checkpoints may still describe its predecessor. Errors: `StorageError`. */
+  onCreated(log: PartitionLog): void {
+    const rewritten = this.#pending.get(keyOf(log));
+    if (rewritten === undefined) return;
+    this.#host.storage.replaceFile(markerOf(log.directory), new Uint8Array(0));
+    this.#track(
+      log,
+      rewritten.then(() => this.unmark(log)),
+    );
+  }
+
+  /** Resolves once the checkpoints count for this log after a crash. */
+  async settled(log: PartitionLog): Promise<void> {
+    await this.#pending.get(keyOf(log));
+  }
+
+  /** Removes the marker of a log, if it has one. The checkpoints must have been written since the log was created. */
+  async unmark(log: PartitionLog): Promise<void> {
+    const host = this.#host;
+    if (log.state.isClosed || !host.isOnline(log.logDir)) return;
+    try {
+      if (host.storage.delete(markerOf(log.directory))) await host.storage.syncDirectory(log.directory);
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      host.onStorageError(log.logDir, error);
+    }
+  }
+
+  #track(log: PartitionLog, work: Promise<void>): void {
+    const key = keyOf(log);
+    const tracked = work.finally(() => {
+      if (this.#pending.get(key) === tracked) this.#pending.delete(key);
+    });
+    this.#pending.set(key, tracked);
+  }
+}
+
+export function markerOf(partitionDirectory: string): string {
+  return `${partitionDirectory}/${STALE_CHECKPOINTS_MARKER}`;
+}
+
+function keyOf({ logDir, name }: PartitionLog): string {
+  return `${logDir}/${name}`;
+}
