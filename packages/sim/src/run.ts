@@ -1,7 +1,9 @@
 /**
  * Runs a scenario: starts a cluster and the clients, causes faults, repairs them, and checks the result.
  */
+import { seededRandom } from '@skarab/base';
 import { Admin } from './clients/admin.ts';
+import { compactBeforeLoads } from './cluster/compacted-loads.ts';
 import { Simulation } from './cluster/simulation.ts';
 import type { Scenario } from './scenarios/scenario.ts';
 import { Ledger } from './workloads/ledger.ts';
@@ -23,6 +25,7 @@ const ledger: NonNullable<Scenario['workload']> = (...world) => new Ledger(...wo
 export async function run(scenario: Scenario, seed: number, isVerbose = false): Promise<RunResult> {
   const { nodes = 3, voters = nodes, properties = {}, features = {}, hasLongTurns = false } = scenario;
   const setting = { seed, nodes, voters, properties, features, hasLongTurns, isVerbose };
+  using _ = compactBeforeLoads(seededRandom(seed));
   const simulation = await Simulation.start(setting);
   const onUnhandled = (error: unknown): void => simulation.violation(error);
   process.on('unhandledRejection', onUnhandled);

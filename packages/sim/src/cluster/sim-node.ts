@@ -7,10 +7,12 @@ import { type Logger, type Random, seededRandom } from '@skarab/base';
 import { KafkaNode } from '@skarab/broker';
 import { BrokerConfig } from '@skarab/config';
 import { formatDirectories, type InitialController } from '@skarab/metadata';
+import { type Storage, WriteBehindStorage } from '@skarab/storage';
 import { FaultyStorage } from '@skarab/storage/testing';
 import { portOf, type SimNetwork } from '../world/network.ts';
 import { NodeClock } from '../world/node-clock.ts';
 import { SlowStorage } from '../world/slow-storage.ts';
+import { SlowWriter } from '../world/slow-writer.ts';
 
 export interface SimNodeOptions {
   readonly id: number;
@@ -33,11 +35,15 @@ export interface DiskSpeed {
 
 /** Disks with a higher latency also throttle writes. */
 const MAX_NORMAL_LATENCY_MS = 50;
+/** How long a write takes compared with a sync. */
+const WRITE_SHARE = 0.1;
 
 export class SimNode {
   readonly id: number;
   readonly storage: FaultyStorage;
   disk: DiskSpeed = { maxLatencyMs: 1 };
+  /** One of several directories that completes no write before this time of the simulation. */
+  hang: { readonly directory: string; readonly untilMs: number } | undefined;
   /** Difference between the machine's wall clock and the right time. */
   wallOffsetMs = 0;
   readonly #options: SimNodeOptions;
@@ -108,11 +114,9 @@ export class SimNode {
       this.kill();
       onFailure(this, error);
     };
-    const latencyMs = (): number => this.#diskRandom.next() * this.disk.maxLatencyMs;
-    const isThrottling = (): boolean => this.disk.maxLatencyMs > MAX_NORMAL_LATENCY_MS;
     KafkaNode.start({
       config: this.#config(),
-      storage: new SlowStorage(this.storage.openForProcess(), clock, latencyMs, isThrottling),
+      storage: this.#openStorage(clock),
       clock,
       random: seededRandom(seed * 1009 + id * 101 + this.#lives),
       dialer: network.dialerOf(id),
@@ -124,6 +128,21 @@ export class SimNode {
       this.#trace('started');
       kafka.ended.catch(fail);
     }, fail);
+  }
+
+  /** As in a real node, each of several directories has its own writer. */
+  #openStorage(clock: NodeClock): Storage {
+    const latencyMs = (): number => this.#diskRandom.next() * this.disk.maxLatencyMs;
+    const isThrottling = (): boolean => this.disk.maxLatencyMs > MAX_NORMAL_LATENCY_MS;
+    const disk = new SlowStorage(this.storage.openForProcess(), clock, latencyMs, isThrottling);
+    const directories = this.#config().logDirs;
+    if (directories.length === 1) return disk;
+    const newWriter = (directory: string): SlowWriter => {
+      const hangMs = (): number =>
+        this.hang?.directory === directory ? this.hang.untilMs - this.#options.network.clock.monotonicMs() : 0;
+      return new SlowWriter(disk, clock, () => Math.max(hangMs(), latencyMs() * WRITE_SHARE));
+    };
+    return new WriteBehindStorage({ disk, directories, newWriter, clock });
   }
 
   /** Shuts the process down cleanly; resolves once it has ended. */

@@ -51,3 +51,23 @@ export const logDirFailure: Scenario = {
     }
   },
 };
+
+/** One of two log directories hangs, with or without the metadata. The node is sometimes killed meanwhile, which loses its pending changes. */
+export const hangingDisk: Scenario = {
+  name: 'hanging-disk',
+  properties: { 'log.dirs': '/data,/more' },
+  async disrupt({ simulation }) {
+    const { random, clock } = simulation;
+    for (let round = 0; round < 3; round++) {
+      const node = someLeader(simulation);
+      const hangMs = between(simulation, 100, 15_000);
+      const directory = random.int(2) === 0 ? '/data' : '/more';
+      if (node !== undefined) node.hang = { directory, untilMs: clock.monotonicMs() + hangMs };
+      await simulation.pass(hangMs * 0.9);
+      if (random.int(2) === 0) node?.kill();
+      await simulation.pass(hangMs * 0.1);
+      node?.start();
+      await simulation.pass(between(simulation, 500, 4000));
+    }
+  },
+};

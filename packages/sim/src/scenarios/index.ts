@@ -6,7 +6,7 @@ import { chaos } from './chaos.ts';
 import { churn, clientChurn } from './churn.ts';
 import { clientProducer } from './client.ts';
 import { clockJumps } from './clocks.ts';
-import { fullDisk, logDirFailure, slowDisk } from './disks.ts';
+import { fullDisk, hangingDisk, logDirFailure, slowDisk } from './disks.ts';
 import {
   allKilled,
   controllerKilled,
@@ -22,7 +22,7 @@ import { connectionsReset } from './resets.ts';
 import type { Scenario } from './scenario.ts';
 import { clientShare, share } from './share.ts';
 import { steady } from './steady.ts';
-import { damagedFiles, directoryMoves, upkeep } from './upkeep.ts';
+import { damagedFiles, directoryMoves, unsyncedDirectoryMoves, upkeep } from './upkeep.ts';
 
 export const scenarios: readonly Scenario[] = [
   steady,
@@ -41,8 +41,10 @@ export const scenarios: readonly Scenario[] = [
   slowDisk,
   fullDisk,
   logDirFailure,
+  hangingDisk,
   upkeep,
   directoryMoves,
+  unsyncedDirectoryMoves,
   damagedFiles,
   contestedElections,
   votersChanged,

@@ -121,6 +121,13 @@ export const directoryMoves: Scenario = {
   },
 };
 
+/** The same moves with Kafka's default of not syncing before an acknowledgement. */
+export const unsyncedDirectoryMoves: Scenario = {
+  ...directoryMoves,
+  name: 'directory-moves-unsynced',
+  properties: { ...UPKEEP_PROPERTIES, 'log.dirs': DIRECTORIES.join(',') },
+};
+
 /** Damages the files of dead nodes that can be rebuilt. */
 export const damagedFiles: Scenario = {
   ...shared,

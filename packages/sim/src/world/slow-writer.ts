@@ -1,0 +1,25 @@
+/** The writer of one directory of a node that has several. Each change reaches the disk at its own time, so a kill can fall between any two. */
+import type { Clock } from '@skarab/base';
+import { type Change, ChangeApplier, type ChangeWriter, type Storage } from '@skarab/storage';
+
+export class SlowWriter implements ChangeWriter {
+  readonly #applier: ChangeApplier;
+  readonly #clock: Clock;
+  readonly #delayMs: () => number;
+
+  /** `delayMs` returns how long the next change takes. */
+  constructor(disk: Storage, clock: Clock, delayMs: () => number) {
+    this.#applier = new ChangeApplier(disk);
+    this.#clock = clock;
+    this.#delayMs = delayMs;
+  }
+
+  async apply(changes: readonly Change[]): Promise<void> {
+    for (const change of changes) {
+      await new Promise<void>((resolve) => this.#clock.after(this.#delayMs(), resolve));
+      this.#applier.apply(change);
+    }
+  }
+
+  async close(): Promise<void> {}
+}
