@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { breakRule, parseRules } from './rules.ts';
 
@@ -28,4 +29,14 @@ test('rejects a rule whose lines are missing or not unique', () => {
   assert.throws(() => breakRule('end(); end();', ends!), {
     message: 'found 2 times in src/a.ts instead of once: end();',
   });
+});
+
+test('every rule of the repository still finds its lines', async () => {
+  const read = (path: string): string => readFileSync(new URL(`../../${path}`, import.meta.url), 'utf8');
+  const stale = parseRules(read('tools/mutate/rules.txt')).map((rule) =>
+    Promise.try(() => void [read(rule.test), breakRule(read(rule.file), rule)]).catch(
+      (error) => `${rule.rule}: ${error}`,
+    ),
+  );
+  assert.deepEqual((await Promise.all(stale)).filter(Boolean), []);
 });
