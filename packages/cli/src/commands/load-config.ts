@@ -1,5 +1,5 @@
 /** Builds a node's configuration from a command's options and its server.properties file, if any. */
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
 import { configProviders } from '../config/config-providers.ts';
 import type { Environment } from '../options/options.ts';
@@ -11,6 +11,6 @@ export async function loadConfig(
   env: Environment,
 ): Promise<BrokerConfig> {
   const file =
-    values.config === undefined ? new Map<string, string>() : parseProperties(await readFile(values.config, 'utf8'));
+    values.config === undefined ? new Map<string, string>() : parseProperties(readFileSync(values.config, 'utf8'));
   return withResolvedVariables(nodeProperties(values, file), configProviders(env), BrokerConfig.fromProperties);
 }

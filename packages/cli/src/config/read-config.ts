@@ -1,5 +1,5 @@
 /** Reads a node's server.properties file for Kafka's own programs. */
-import { readFile } from 'node:fs/promises';
+import { readFileSync } from 'node:fs';
 import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
 import type { Environment } from '../options/options.ts';
 import { configProviders } from './config-providers.ts';
@@ -10,7 +10,8 @@ export async function readConfig(
   env: Environment,
   overrides: Iterable<readonly [string, string]> = [],
 ): Promise<BrokerConfig> {
-  const properties = parseProperties(await readFile(path, 'utf8'));
+  // An asynchronous read would fix the size of Node's thread pool, which depends on the number of log directories.
+  const properties = parseProperties(readFileSync(path, 'utf8'));
   for (const [key, value] of overrides) properties.set(key, value);
   return withResolvedVariables(properties, configProviders(env), BrokerConfig.fromProperties);
 }

@@ -55,8 +55,9 @@ export class WriteBehindDirectory {
   }
 
   makeDirectory(path: string): boolean {
-    if (path === this.queue.root) return this.disk.makeDirectory(path);
     const status = this.status(path);
+    // The disk also corrects the permissions of a directory that it has already.
+    if (path === this.queue.root || (status !== null && this.#isUnchanged(path))) return this.disk.makeDirectory(path);
     if (status?.isDirectory === false) throw new StorageError(path, 'EEXIST', `Cannot create ${path}: it is a file`);
     if (status !== null) return false;
     if (this.status(parentOf(path)) === null) this.makeDirectory(parentOf(path));
@@ -97,6 +98,11 @@ export class WriteBehindDirectory {
   async afterChanges(call: () => Promise<void>): Promise<void> {
     await this.queue.whenWritten();
     await this.queue.pool.run(call);
+  }
+
+  #isUnchanged(path: string): boolean {
+    const { origin, sources } = this.queue.lookUp(path);
+    return origin === 'onDisk' && sources[0] === path;
   }
 
   /** A change that is bound to fail is refused here, because its failure in the writer would end the whole queue. */
