@@ -86,7 +86,11 @@ class Bench {
       this.#progress.printRun(scenario, run);
     };
     if (scenario.kind === 'load') {
-      await runLoad(scenario, capable, { fleet: this.#fleet, loads, effort, onRun });
+      const onWarm = ({ name }: SystemUnderTest, runs: number, hasSettled: boolean): void =>
+        this.#progress.print(
+          `${scenario.name} ${name} is ${hasSettled ? 'warm' : 'STILL IMPROVING'} after ${runs} runs`,
+        );
+      await runLoad(scenario, capable, { fleet: this.#fleet, loads, effort, onRun, onWarm });
       return;
     }
     await this.#fleet.discardAll();

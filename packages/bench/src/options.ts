@@ -34,6 +34,7 @@ export const usage = `Usage: npm run bench -- [options]
   --proxy COMMAND    with --gateway: also measure another REST proxy, which this shell command starts at 127.0.0.1:18083 for the brokers in
                      KAFKA_BOOTSTRAP_SERVERS
   --quick            run some of the scenarios, without cold runs; takes at most three minutes
+  --keep-servers     use the same servers for consecutive scenarios; this saves most of the warm-up, but has no cold runs
   --scenario A,B     run only these scenarios; * matches any characters
   --systems A,B      any of ${systemNames.join(', ')}; default: all, with --quick: skarab,jvm
   --rounds N         measured runs per scenario and system; default 3, with --quick 2 (1 if the scenario starts servers itself)
@@ -45,8 +46,8 @@ export const usage = `Usage: npm run bench -- [options]
 
 const FULL: Effort = {
   seconds: 5,
-  warmupSeconds: 3,
-  warmups: 2,
+  warmupSeconds: 5,
+  maxWarmups: 36,
   rounds: 3,
   lifeRounds: 3,
   fillBytes: 1_000_000_000,
@@ -57,7 +58,7 @@ const FULL: Effort = {
 const QUICK: Effort = {
   seconds: 1.2,
   warmupSeconds: 0.5,
-  warmups: 2,
+  maxWarmups: 2,
   rounds: 2,
   lifeRounds: 1,
   fillBytes: 200_000_000,
@@ -74,6 +75,7 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
       gateway: { type: 'boolean', default: false },
       proxy: { type: 'string' },
       quick: { type: 'boolean', default: false },
+      'keep-servers': { type: 'boolean', default: false },
       scenario: { type: 'string' },
       systems: { type: 'string' },
       rounds: { type: 'string' },
@@ -96,7 +98,14 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
     comparesClients: values.clients,
     measuresGateway: values.gateway,
     proxyCommand: values.proxy,
-    effort: { ...base, rounds, lifeRounds, seconds, warmupSeconds: Math.min(base.warmupSeconds, seconds) },
+    effort: {
+      ...base,
+      rounds,
+      lifeRounds,
+      seconds,
+      warmupSeconds: Math.min(base.warmupSeconds, seconds),
+      freshServers: base.freshServers && !values['keep-servers'],
+    },
     jsonFile: values.json ?? join(resultsDirectory, `${now.toISOString().replaceAll(/[:.]/g, '-')}.json`),
     workDirectory: values.work ?? tmpdir(),
     list: values.list,

@@ -17,7 +17,7 @@ import { rawLoadProgram } from '../src/systems/repository.ts';
 const effort: Effort = {
   seconds: 0.2,
   warmupSeconds: 0.1,
-  warmups: 1,
+  maxWarmups: 1,
   rounds: 2,
   lifeRounds: 2,
   fillBytes: 2_000_000,

@@ -1,35 +1,32 @@
 /**
- * Runs a load scenario on all systems alternately: cold, then warm-ups, then the measured rounds. Every other round reverses the order.
+ * Runs a load scenario. Each system has a cold run, and is warmed up until its figures have stopped improving. Then the systems alternate in the
+ * measured rounds; every other round reverses their order.
  *
  * Each run uses a new topic and deletes it afterwards; scenarios that only read fill one topic and use it for all runs.
  * A failed run is part of the report. The system's server is then replaced, because its state is unknown, and skips the rest of the scenario.
  */
+import type { Measurement } from '../report/metrics.ts';
 import type { Run, Warmth } from '../report/report.ts';
 import type { Effort, LoadProcesses, LoadScenario, Target } from '../scenarios/scenario.ts';
 import type { Server } from '../systems/server.ts';
 import type { SystemUnderTest } from '../systems/system.ts';
 import type { Fleet } from './fleet.ts';
 import { settle } from './settle.ts';
+import { isImproving } from './warm-up.ts';
 
 export interface LoadContext {
   readonly fleet: Fleet;
   readonly loads: LoadProcesses;
   readonly effort: Effort;
   readonly onRun: (run: Run) => void;
+  /** Called after the warm-up of a system. `hasSettled` is false if its figures were still improving. */
+  readonly onWarm?: (system: SystemUnderTest, runs: number, hasSettled: boolean) => void;
 }
 
-/** A step runs on every system before the next step starts. */
 interface Step {
   readonly warmth: Warmth | 'warm-up';
   readonly round: number;
   readonly seconds: number;
-}
-
-export function planSteps({ freshServers, warmups, warmupSeconds, rounds, seconds }: Effort): Step[] {
-  const repeat = (count: number, warmth: Step['warmth'], length: number): Step[] =>
-    Array.from({ length: count }, (_, index) => ({ warmth, round: index + 1, seconds: length }));
-  const cold = freshServers ? repeat(1, 'cold', seconds) : [];
-  return [...cold, ...repeat(warmups, 'warm-up', warmupSeconds), ...repeat(rounds, 'warm', seconds)];
 }
 
 /** Calls `onRun` after each measured run and each failed run. */
@@ -39,23 +36,36 @@ export async function runLoad(
   context: LoadContext,
 ): Promise<void> {
   const { fleet, effort } = context;
+  const { seconds } = effort;
   if (effort.freshServers) await fleet.discardAll();
   const failed = new Set<SystemUnderTest>();
   const filled = new Map<SystemUnderTest, string>();
-  for (const step of planSteps(effort)) {
-    for (const system of orderFor(systems, step.round)) {
-      if (failed.has(system) || !takesStep(system, step)) continue;
-      const run = await runStep(scenario, system, step, filled, context);
-      if (run.error !== undefined) {
-        failed.add(system);
-        await fleet.discard(system);
-      }
-      if (step.warmth !== 'warm-up' || run.error !== undefined) context.onRun(run);
-      await settle(effort.pauseMs);
+  const take = async (system: SystemUnderTest, step: Step): Promise<Measurement> => {
+    if (failed.has(system)) return {};
+    const run = await runStep(scenario, system, step, filled, context);
+    if (run.error !== undefined) {
+      failed.add(system);
+      await fleet.discard(system);
     }
+    if (step.warmth !== 'warm-up' || run.error !== undefined) context.onRun(run);
+    await settle(step.warmth === 'warm-up' ? 0 : effort.pauseMs);
+    return run.measurement;
+  };
+  // The null broker only shows the upper limit of the clients.
+  for (const system of systems.filter(({ storesRecords }) => storesRecords)) {
+    if (effort.freshServers) await take(system, { warmth: 'cold', round: 1, seconds });
+    const runs: Measurement[] = [];
+    while (!failed.has(system) && runs.length < effort.maxWarmups && isImproving(runs, scenario.metrics[0]!)) {
+      runs.push(await take(system, { warmth: 'warm-up', round: runs.length + 1, seconds: effort.warmupSeconds }));
+    }
+    context.onWarm?.(system, runs.length, !isImproving(runs, scenario.metrics[0]!));
+    await settle(effort.pauseMs);
+  }
+  for (let round = 1; round <= effort.rounds; round++) {
+    for (const system of orderFor(systems, round)) await take(system, { warmth: 'warm', round, seconds });
   }
   for (const [system, topic] of filled) {
-    if (!failed.has(system)) await (await fleet.get(system, scenario.nodes ?? 1)).deleteTopic(topic);
+    if (!failed.has(system)) await (await fleet.get(system, scenario.server)).deleteTopic(topic);
   }
 }
 
@@ -63,9 +73,6 @@ export async function runLoad(
 function orderFor(systems: readonly SystemUnderTest[], round: number): readonly SystemUnderTest[] {
   return round % 2 === 0 ? systems.toReversed() : systems;
 }
-
-/** Whether a system takes part in a step. The null broker has no cold runs, because it only shows the upper limit of the clients. */
-const takesStep = ({ storesRecords }: SystemUnderTest, { warmth }: Step): boolean => storesRecords || warmth === 'warm';
 
 async function runStep(
   scenario: LoadScenario,
@@ -77,7 +84,7 @@ async function runStep(
   const warmth = step.warmth === 'warm-up' ? 'warm' : step.warmth;
   const identity = { scenario: scenario.name, system: system.name, warmth, round: step.round };
   try {
-    const server = await context.fleet.get(system, scenario.nodes ?? 1);
+    const server = await context.fleet.get(system, scenario.server);
     const topic = filled.get(system) ?? `${scenario.name}-${step.warmth}-${step.round}`;
     const target = { server, topic, loads: context.loads, seconds: step.seconds, fillBytes: context.effort.fillBytes };
     if (!filled.has(system)) await prepareTopic(server, topic, scenario, target);

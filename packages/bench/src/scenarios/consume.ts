@@ -29,13 +29,13 @@ function catchUp(size: number, codec: 'none' | 'lz4', clients: 1 | 4): LoadScena
     fill: async (target) => {
       const { server, topic, loads } = target;
       const records = recordsOf(target, size);
-      const options = { bootstrap: server.bootstrap, topic, records, size, compression: codec };
+      const options = { ...server.access, topic, records, size, compression: codec };
       await loads.driver.run('produce', options, FILL_TIMEOUT_MS);
     },
     run: (target) => {
       const { server, topic, loads } = target;
       const records = recordsOf(target, size);
-      const options = { bootstrap: server.bootstrap, topic, records, partitions: PARTITIONS, clients };
+      const options = { ...server.access, topic, records, partitions: PARTITIONS, clients };
       return measure(loads.driver, 'consume', options, server.pids);
     },
   };
@@ -53,7 +53,7 @@ function tail(size: number, clients: 1 | 4): LoadScenario {
     needsStorage: true,
     partitions: PARTITIONS,
     run: ({ server, topic, loads, seconds }) => {
-      const options = { bootstrap: server.bootstrap, topic, size, partitions: PARTITIONS, clients, seconds };
+      const options = { ...server.access, topic, size, partitions: PARTITIONS, clients, seconds };
       return measure(loads.driver, 'tail', options, server.pids);
     },
   };

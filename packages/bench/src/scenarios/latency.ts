@@ -28,7 +28,7 @@ function openLoop({ name, about, set, metrics, options, isFollowed }: OpenLoop):
     partitions: PARTITIONS,
     run: ({ server, topic, loads, seconds }) => {
       const all = {
-        bootstrap: server.bootstrap,
+        ...server.access,
         topic,
         size: SIZE,
         partitions: PARTITIONS,
@@ -71,7 +71,7 @@ function closedLoop(acks: 'all' | '1', set: LoadScenario['set']): LoadScenario {
     needsStorage: false,
     partitions: 1,
     run: ({ server, topic, loads, seconds }) => {
-      const options = { bootstrap: server.bootstrap, topic, size: SIZE, acks, linger: 0, seconds };
+      const options = { ...server.access, topic, size: SIZE, acks, linger: 0, seconds };
       return measure(loads.driver, 'closed-loop', options, server.pids);
     },
   };
@@ -80,6 +80,7 @@ function closedLoop(acks: 'all' | '1', set: LoadScenario['set']): LoadScenario {
 export const latencyScenarios: readonly LoadScenario[] = [
   endToEnd(20_000, 0, 'quick'),
   endToEnd(20_000, 5, 'full'),
+  endToEnd(5_000, 0, 'full'),
   endToEnd(2_000, 0, 'full'),
   closedLoop('all', 'quick'),
   closedLoop('1', 'full'),

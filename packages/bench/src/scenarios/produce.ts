@@ -62,7 +62,7 @@ function scenarioOf(variant: Variant): LoadScenario {
     partitions,
     run: ({ server, topic, loads, seconds }) => {
       const options = {
-        bootstrap: server.bootstrap,
+        ...server.access,
         topic,
         partitions,
         size,

@@ -5,6 +5,7 @@ import type { LineProcess } from '../process/line-process.ts';
 import type { Measurement } from '../report/metrics.ts';
 import type { ScenarioInfo } from '../report/report.ts';
 import type { Server } from '../systems/server.ts';
+import type { ServerKind } from '../systems/server-kind.ts';
 import type { SystemUnderTest } from '../systems/system.ts';
 
 /** The processes that generate load. They are started once and warmed up. */
@@ -21,8 +22,8 @@ export interface Effort {
   readonly seconds: number;
   /** Duration of a warm-up run. */
   readonly warmupSeconds: number;
-  /** Number of unmeasured runs before the measured ones. */
-  readonly warmups: number;
+  /** The most warm-up runs of a system. They end earlier once its figures have stopped improving. */
+  readonly maxWarmups: number;
   /** Number of measured runs of a load scenario. */
   readonly rounds: number;
   /** Number of measured runs of a lifecycle scenario. */
@@ -55,8 +56,8 @@ interface Common extends ScenarioInfo {
 export interface LoadScenario extends Common {
   readonly kind: 'load';
   readonly partitions: number;
-  /** Number of nodes, and replication factor. Default: 1. */
-  readonly nodes?: number;
+  /** Default: one node. The replication factor is the number of nodes. */
+  readonly server?: ServerKind;
   /** Fills the topic, which all runs then share. Without it, every run has a new topic. */
   readonly fill?: (target: Target) => Promise<void>;
   readonly run: (target: Target) => Promise<Measurement>;

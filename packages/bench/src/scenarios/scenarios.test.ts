@@ -1,7 +1,5 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseOptions } from '../options.ts';
-import { planSteps } from '../runner/run-load.ts';
 import { scenarios, selectScenarios } from './catalogue.ts';
 import { failoverArgs } from './failover.ts';
 import { derive } from './measure.ts';
@@ -49,15 +47,6 @@ test('patterns select scenarios, and a pattern without a match is an error', () 
   assert.equal(select('raw-*').length, 30);
   assert.deepEqual(select('sasl-*-*k'), ['sasl-produce-1k', 'sasl-consume-1k', 'sasl-open-loop-2k']);
   assert.throws(() => select('produce'), /no scenario matches 'produce'; see --list/);
-});
-
-test('steps are cold, warm-ups, then rounds', () => {
-  const steps = (args: string[]): string[] =>
-    planSteps(parseOptions(args, new Date(0)).effort).map(
-      ({ warmth, round, seconds }) => `${warmth} ${round} ${seconds}`,
-    );
-  assert.deepEqual(steps(['--rounds', '2']), ['cold 1 5', 'warm-up 1 3', 'warm-up 2 3', 'warm 1 5', 'warm 2 5']);
-  assert.deepEqual(steps(['--quick', '--rounds', '1']), ['warm-up 1 0.5', 'warm-up 2 0.5', 'warm 1 1.2']);
 });
 
 test('derives rates and CPU costs', () => {

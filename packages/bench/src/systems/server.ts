@@ -3,6 +3,7 @@
  */
 import { type Admin, type ClientError, Kafka } from '@skarab/client';
 import type { ClientConnection } from '@skarab/connections';
+import type { Options } from '../process/line-process.ts';
 import { awaitLeaders } from '../wire/topics.ts';
 import { type AdditionalProperties, createNodeFiles } from './node-files.ts';
 import { ServerNode } from './server-node.ts';
@@ -13,6 +14,9 @@ const ADMIN_TIMEOUT_MS = 60_000;
 export class Server {
   readonly system: SystemUnderTest;
   readonly nodes: readonly ServerNode[];
+
+  /** The options that make a load use a secured listener instead of the plain one. */
+  securedAccess: Options | undefined;
 
   private constructor(system: SystemUnderTest, nodes: readonly ServerNode[]) {
     this.system = system;
@@ -37,6 +41,11 @@ export class Server {
 
   get bootstrap(): string {
     return this.nodes.map(({ address }) => address).join(',');
+  }
+
+  /** The options with which a load connects. */
+  get access(): Options {
+    return this.securedAccess ?? { bootstrap: this.bootstrap };
   }
 
   get pids(): readonly number[] {

@@ -1,0 +1,23 @@
+/**
+ * Decides when a server is warm. A JVM needs about a minute of load until its code is compiled, and its p99 falls more than tenfold meanwhile, so no
+ * fixed number of runs is fair to every load.
+ */
+import { type Measurement, type MetricName, metrics } from '../report/metrics.ts';
+
+/** The server is warm once this many runs in a row have brought no improvement. */
+const PATIENCE_RUNS = 4;
+/** A figure must be better than all before it by this share to count as an improvement. */
+const MIN_GAIN = 0.05;
+/** Processor time falls for as long as the compiler works, also where the clients limit the throughput. */
+const COSTS: readonly MetricName[] = ['brokerUsPerRecord', 'brokerUsPerRequest'];
+
+/** Returns true if the headline figure or the broker's processor time has improved in one of the last runs, or if there are too few runs to tell. */
+export function isImproving(runs: readonly Measurement[], headline: MetricName): boolean {
+  if (runs.length <= PATIENCE_RUNS) return true;
+  return [headline, ...COSTS].some((name) => {
+    const costs = runs.map((run) =>
+      metrics[name].better === 'higher' ? 1 / (run[name] ?? Number.NaN) : (run[name] ?? Number.NaN),
+    );
+    return Math.min(...costs.slice(-PATIENCE_RUNS)) < Math.min(...costs.slice(0, -PATIENCE_RUNS)) * (1 - MIN_GAIN);
+  });
+}
