@@ -68,18 +68,18 @@ export class WriteBehindDirectory {
   /** Creates an empty file unless it exists. */
   createFile(path: string): void {
     if (this.status(path) !== null) return;
-    this.#require('create', parentOf(path));
+    this.#mustExist('create', parentOf(path));
     this.queue.add({ kind: 'createFile', path });
   }
 
   replaceFile(path: string, bytes: Uint8Array): void {
-    this.#require('replace a file in', parentOf(path));
+    this.#mustExist('replace a file in', parentOf(path));
     this.queue.add({ kind: 'replace', path, bytes: new Uint8Array(bytes) });
   }
 
   rename(path: string, target: string): void {
-    this.#require('rename', path);
-    this.#require('rename into', parentOf(target));
+    this.#mustExist('rename', path);
+    this.#mustExist('rename into', parentOf(target));
     if (path !== target) this.queue.add({ kind: 'rename', path, target });
   }
 
@@ -90,7 +90,7 @@ export class WriteBehindDirectory {
   }
 
   setModifiedMs(path: string, modifiedMs: number): void {
-    this.#require('set the modification time of', path);
+    this.#mustExist('set the modification time of', path);
     this.queue.add({ kind: 'setModified', path, modifiedMs });
   }
 
@@ -106,7 +106,7 @@ export class WriteBehindDirectory {
   }
 
   /** A change that is bound to fail is refused here, because its failure in the writer would end the whole queue. */
-  #require(action: string, path: string): void {
+  #mustExist(action: string, path: string): void {
     if (this.status(path) === null) throw missing(action, path);
   }
 }
