@@ -1,3 +1,4 @@
+export { decimalDigitsOf, logicalNameOf, standardLogicalNameOf } from './avro/avro-meaning.ts';
 export { AvroSchema } from './avro/avro-schema.ts';
 export {
   type AvroArray,
@@ -17,6 +18,9 @@ export {
 } from './avro/avro-type.ts';
 export { incompatibilities } from './compatibility/incompatibilities.ts';
 export type { Incompatibility, SideNames } from './compatibility/incompatibility.ts';
+export { type Verdict, verdictOn } from './compatibility/verdict.ts';
+export { compilePattern } from './json/json-pattern.ts';
+export { JsonReferences } from './json/json-references.ts';
 export { JsonSchema } from './json/json-schema.ts';
 export {
   formatJson,

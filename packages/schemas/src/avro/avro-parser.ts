@@ -1,5 +1,6 @@
 /**
- * Turns the JSON of an Avro schema into types. Names must be defined before they are used.
+ * Turns the JSON of an Avro schema into types. As in Avro 1.12 for Java, a name may be used before its definition, and a type may be defined
+ * again in the same way. The characters of names are not checked here, because registries hold old schemas with any names.
  *
  * Source: the Avro specification 1.12, and org.apache.avro.Schema.Parser where it says nothing.
  */
@@ -12,6 +13,7 @@ import {
   type JsonObject,
 } from '../json/json-text.ts';
 import { boundedName, SchemaError } from '../schema.ts';
+import { isSameDefinition } from './avro-definition.ts';
 import {
   AVRO_PRIMITIVES,
   type AvroField,
@@ -24,15 +26,23 @@ import {
   namespaceOf,
 } from './avro-type.ts';
 
-const NAME = /^[\p{L}_][\p{L}\p{N}_]*$/u;
 const MAX_DEPTH = 500;
 
 const RESERVED = ['type', 'name', 'namespace', 'doc', 'aliases', 'fields', 'items', 'values', 'symbols', 'size'];
 const ENUM_RESERVED = ['type', 'name', 'namespace', 'doc', 'aliases', 'symbols', 'default'];
 const FIELD_RESERVED = ['type', 'name', 'doc', 'aliases', 'default', 'order'];
 
+/** The JSON of a named type, and the namespace around it. */
+type Definition = readonly [node: JsonObject, enclosing: string];
+
 export class AvroParser {
   readonly #names: Map<string, AvroNamedType>;
+  /** Lets a definition that was parsed early, for a use of its name, have the same type at its own place. */
+  readonly #parsed = new Map<JsonObject, AvroNamedType>();
+  readonly #repeated: AvroNamedType[] = [];
+  #document: JsonNode = null;
+  /** Of the document, by full name. They are collected when a name is first unknown. */
+  #definitions: ReadonlyMap<string, Definition> | undefined;
   #depth = 0;
 
   /** Adds the named types of the schema to `names`. */
@@ -40,8 +50,18 @@ export class AvroParser {
     this.#names = names;
   }
 
-  /** Errors: SchemaError. */
-  parse(node: JsonNode | undefined, namespace = ''): AvroType {
+  /** Later documents may use the types of earlier ones. Errors: SchemaError. */
+  parse(document: JsonNode): AvroType {
+    this.#document = document;
+    this.#definitions = undefined;
+    const root = this.#type(document, '');
+    for (const type of this.#repeated.splice(0))
+      if (!isSameDefinition(type, this.#names.get(type.fullName)!))
+        throw new SchemaError(`Can't redefine: ${type.fullName}`);
+    return root;
+  }
+
+  #type(node: JsonNode | undefined, namespace: string): AvroType {
     if (++this.#depth > MAX_DEPTH) throw new SchemaError(`The schema is nested deeper than ${MAX_DEPTH} levels`);
     const type = this.#parse(node, namespace);
     this.#depth--;
@@ -52,6 +72,8 @@ export class AvroParser {
     if (typeof node === 'string') return this.#lookUp(node, namespace);
     if (isJsonArray(node)) return this.#union(node, namespace);
     if (!isJsonObject(node)) throw new SchemaError(`Not a type: ${textOf(node)}`);
+    const parsed = this.#parsed.get(node);
+    if (parsed !== undefined) return parsed;
     const type = node.get('type');
     switch (type) {
       case 'record':
@@ -62,9 +84,9 @@ export class AvroParser {
       case 'fixed':
         return this.#fixed(node, namespace);
       case 'array':
-        return { type, items: this.parse(node.get('items'), namespace), properties: otherThan(RESERVED, node) };
+        return { type, items: this.#type(node.get('items'), namespace), properties: otherThan(RESERVED, node) };
       case 'map':
-        return { type, values: this.parse(node.get('values'), namespace), properties: otherThan(RESERVED, node) };
+        return { type, values: this.#type(node.get('values'), namespace), properties: otherThan(RESERVED, node) };
     }
     if (typeof type !== 'string') throw new SchemaError(`No type: ${textOf(node)}`);
     if (!AVRO_PRIMITIVES.has(type)) return this.#lookUp(type, namespace);
@@ -73,13 +95,17 @@ export class AvroParser {
 
   #lookUp(name: string, namespace: string): AvroType {
     if (AVRO_PRIMITIVES.has(name)) return { type: name as AvroPrimitiveName, properties: NO_PROPERTIES };
-    const type = this.#names.get(qualified(name, namespace)) ?? this.#names.get(name);
-    if (type === undefined) throw new SchemaError(`Undefined name: ${JSON.stringify(name)}`);
-    return type;
+    const fullName = qualified(name, namespace);
+    const known = this.#names.get(fullName) ?? this.#names.get(name);
+    if (known !== undefined) return known;
+    this.#definitions ??= definitionsIn(this.#document, '', new Map());
+    const later = this.#definitions.get(fullName) ?? this.#definitions.get(name);
+    if (later === undefined) throw new SchemaError(`Undefined name: ${JSON.stringify(name)}`);
+    return this.#type(...later);
   }
 
   #union(nodes: readonly JsonNode[], namespace: string): AvroType {
-    const branches = nodes.map((node) => this.parse(node, namespace));
+    const branches = nodes.map((node) => this.#type(node, namespace));
     const names = new Set<string>();
     for (const branch of branches) {
       const name = avroTypeName(branch);
@@ -99,7 +125,7 @@ export class AvroParser {
       fields,
       properties: otherThan(RESERVED, node),
     };
-    this.#define(record);
+    const defined = this.#define(node, record);
     const nodes = node.get('fields');
     if (!isJsonArray(nodes)) throw new SchemaError(`Record ${record.fullName} has no fields`);
     const names = new Set<string>();
@@ -109,21 +135,20 @@ export class AvroParser {
       names.add(parsed.name);
       fields.push(parsed);
     }
-    return record;
+    return defined;
   }
 
   #field(node: JsonNode, record: string): AvroField {
     if (!isJsonObject(node)) throw new SchemaError(`Not a field of ${record}: ${textOf(node)}`);
     const name = node.get('name');
     if (typeof name !== 'string') throw new SchemaError(`A field of ${record} has no name`);
-    checkName(name);
     const order = textIn(node, 'order')?.toLowerCase() ?? 'ascending';
     if (order !== 'ascending' && order !== 'descending' && order !== 'ignore')
       throw new SchemaError(`Invalid order of ${record}.${name}: ${order}`);
     if (!node.has('type')) throw new SchemaError(`No type: ${record}.${name}`);
     return {
       name,
-      type: this.parse(node.get('type'), namespaceOf(record)),
+      type: this.#type(node.get('type'), namespaceOf(record)),
       doc: textIn(node, 'doc'),
       default: node.get('default'),
       order,
@@ -137,13 +162,12 @@ export class AvroParser {
     const { fullName } = named;
     const symbols = textsIn(node, 'symbols');
     if (!node.has('symbols')) throw new SchemaError(`Enum ${fullName} has no symbols`);
-    for (const symbol of symbols) checkName(symbol);
     if (new Set(symbols).size < symbols.length) throw new SchemaError(`Duplicate symbol in enum ${fullName}`);
     const fallback = textIn(node, 'default');
     if (fallback !== undefined && !symbols.includes(fallback))
       throw new SchemaError(`The default ${fallback} is not a symbol of enum ${fullName}`);
     const properties = otherThan(ENUM_RESERVED, node);
-    return this.#define({ type: 'enum', ...named, symbols, default: fallback, properties });
+    return this.#define(node, { type: 'enum', ...named, symbols, default: fallback, properties });
   }
 
   #fixed(node: JsonObject, enclosing: string): AvroType {
@@ -151,15 +175,42 @@ export class AvroParser {
     const size = node.get('size');
     if (!(size instanceof JsonNumber) || !size.isInteger || size.text.startsWith('-'))
       throw new SchemaError(`Invalid size of ${named.fullName}: ${textOf(size)}`);
-    return this.#define({ type: 'fixed', ...named, size: Number(size.text), properties: otherThan(RESERVED, node) });
+    return this.#define(node, {
+      type: 'fixed',
+      ...named,
+      size: Number(size.text),
+      properties: otherThan(RESERVED, node),
+    });
   }
 
-  #define(type: AvroNamedType): AvroNamedType {
-    const { fullName } = type;
-    if (this.#names.has(fullName)) throw new SchemaError(`Can't redefine: ${fullName}`);
-    this.#names.set(fullName, type);
-    return type;
+  /** Returns the first definition of the name. */
+  #define(node: JsonObject, type: AvroNamedType): AvroNamedType {
+    const first = this.#names.get(type.fullName) ?? type;
+    if (first !== type) this.#repeated.push(type);
+    this.#names.set(type.fullName, first);
+    this.#parsed.set(node, first);
+    return first;
   }
+}
+
+/** Adds the first definition of each name to `found`. */
+function definitionsIn(
+  node: JsonNode | undefined,
+  enclosing: string,
+  found: Map<string, Definition>,
+): Map<string, Definition> {
+  if (isJsonArray(node)) for (const branch of node) definitionsIn(branch, enclosing, found);
+  if (!isJsonObject(node)) return found;
+  const type = node.get('type');
+  if (type === 'array' || type === 'map')
+    return definitionsIn(node.get(type === 'map' ? 'values' : 'items'), enclosing, found);
+  if (type !== 'record' && type !== 'error' && type !== 'enum' && type !== 'fixed') return found;
+  const { fullName } = describe(node, enclosing);
+  if (!found.has(fullName)) found.set(fullName, [node, enclosing]);
+  const fields = node.get('fields');
+  for (const field of isJsonArray(fields) ? fields : [])
+    if (isJsonObject(field)) definitionsIn(field.get('type'), namespaceOf(fullName), found);
+  return found;
 }
 
 const NO_PROPERTIES: AvroProperties = new Map();
@@ -172,7 +223,6 @@ function describe(
   const name = textIn(node, 'name');
   if (name === undefined) throw new SchemaError(`No name in schema: ${textOf(node)}`);
   const fullName = boundedName(qualified(name, textIn(node, 'namespace') ?? enclosing));
-  for (const part of fullName.split('.')) checkName(part);
   if (AVRO_PRIMITIVES.has(fullName)) throw new SchemaError(`Schemas may not be named after primitives: ${fullName}`);
   const aliases = textsIn(node, 'aliases').map((alias) => qualified(alias, namespaceOf(fullName)));
   return { fullName, aliases, doc: textIn(node, 'doc') };
@@ -181,10 +231,6 @@ function describe(
 function qualified(name: string, namespace: string): string {
   if (name.startsWith('.')) return name.slice(1);
   return name.includes('.') || namespace === '' ? name : `${namespace}.${name}`;
-}
-
-function checkName(name: string): void {
-  if (!NAME.test(name)) throw new SchemaError(`Invalid name: ${JSON.stringify(name)}`);
 }
 
 function textIn(node: JsonObject, attribute: string): string | undefined {

@@ -91,14 +91,46 @@ test('rejects invalid schemas with a reason', () => {
     '{"type":"enum","name":"E","symbols":["A","A"]}': /Duplicate symbol/,
     '{"type":"enum","name":"E","symbols":["A"],"default":"B"}': /default B is not a symbol/,
     '{"type":"fixed","name":"F","size":-1}': /Invalid size/,
-    '[{"type":"fixed","name":"F","size":1},{"type":"fixed","name":"F","size":1}]': /redefine: F/,
+    '[{"type":"fixed","name":"F","size":1},{"type":"array","items":{"type":"fixed","name":"F","size":2}}]':
+      /redefine: F/,
   };
   for (const [text, message] of Object.entries(invalid))
     assert.throws(
-      () => new AvroSchema(text),
+      () => new AvroSchema(text).validate(),
       (error) => error instanceof SchemaError && message.test(error.message),
       text,
     );
   const deep = `${'{"type":"array","items":'.repeat(600)}"int"${'}'.repeat(600)}`;
   assert.throws(() => new AvroSchema(deep), /deeper than 500/);
+});
+
+const recordOf = (name: string, ...types: unknown[]) => ({
+  type: 'record',
+  name,
+  fields: types.map((type, i) => ({ name: `f${i}`, type })),
+});
+const colour = { type: 'enum', name: 'Colour', symbols: ['RED'] };
+
+test('a type may be defined again in the same way, and a name may come before its definition', () => {
+  const expected = new AvroSchema(JSON.stringify(recordOf('a.R', colour, 'Colour'))).canonicalText();
+  for (const types of [
+    [colour, { ...colour, doc: 'again' }],
+    ['Colour', colour],
+    ['a.Colour', colour],
+  ])
+    assert.equal(new AvroSchema(JSON.stringify(recordOf('a.R', ...types))).canonicalText(), expected);
+  const references = ['A', 'B'].map((name) => ({ name, text: JSON.stringify(recordOf(name, colour, ['null', name])) }));
+  assert.equal(new AvroSchema('["A","B"]', references).canonicalText(), '["A","B"]');
+  const mutual = new AvroSchema(JSON.stringify([recordOf('A', ['null', 'B']), recordOf('B', 'A')]));
+  assert.deepEqual([...mutual.types.keys()], ['A', 'B']);
+  const changed = recordOf('R', recordOf('Inner', 'int'), recordOf('Inner', 'long'));
+  assert.throws(() => new AvroSchema(JSON.stringify(changed)), /redefine: Inner/);
+});
+
+test('names with other characters are parsed, and refused only for new schemas', () => {
+  const field = { type: 'record', name: 'R', fields: [{ name: 'order-id', type: 'int' }] };
+  for (const old of [recordOf('shop-db.Value'), field, { ...colour, symbols: ['light red'] }]) {
+    const schema = new AvroSchema(JSON.stringify(old));
+    assert.throws(() => schema.validate(), /Invalid name/);
+  }
 });

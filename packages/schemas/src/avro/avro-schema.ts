@@ -1,6 +1,7 @@
 import { parseJson } from '../json/json-text.ts';
 import { type NamedSchema, type ParsedSchema, SchemaError } from '../schema.ts';
 import { checkDefaults } from './avro-default.ts';
+import { checkNames } from './avro-definition.ts';
 import { AvroParser } from './avro-parser.ts';
 import { formatAvro } from './avro-text.ts';
 import { AVRO_PRIMITIVES, type AvroNamedType, type AvroType, isNamed } from './avro-type.ts';
@@ -42,8 +43,14 @@ export class AvroSchema implements ParsedSchema {
     return formatAvro(this.root, { known: this.#referenced, isNormalized: true });
   }
 
-  /** Errors: SchemaError if a default does not fit its type. */
+  /** Like `completeText`, with sorted attributes and aliases. Schemas that Avro for Java calls equal have the same text. */
+  comparableText(isNormalized = false): string {
+    return formatAvro(this.root, { known: [], isNormalized, isSorted: true });
+  }
+
+  /** Errors: SchemaError if a name is invalid, or if a default does not fit its type. */
   validate(): void {
+    for (const type of this.types.values()) checkNames(type);
     checkDefaults(this.types.values());
   }
 }

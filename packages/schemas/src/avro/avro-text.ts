@@ -2,6 +2,7 @@
  * Writes Avro types as JSON, byte for byte as org.apache.avro.Schema.toString does. A type is defined where it is first used.
  */
 import { formatJson, type JsonNode, JsonNumber } from '../json/json-text.ts';
+import { SchemaError } from '../schema.ts';
 import {
   type AvroField,
   type AvroNamedType,
@@ -14,13 +15,15 @@ import {
 export interface AvroTextOptions {
   /** Full names of types that are defined elsewhere. */
   readonly known: Iterable<string>;
-  /** Sorts aliases and properties, omits empty docs, and writes the default 1 of a double as 1.0. */
+  /** Omits empty docs, and writes the default 1 of a double as 1.0. */
   readonly isNormalized: boolean;
+  /** Sorts aliases and properties. Default: `isNormalized`. */
+  readonly isSorted?: boolean;
 }
 
 type Members = Record<string, JsonNode | undefined>;
 
-export function formatAvro(root: AvroType, { known, isNormalized }: AvroTextOptions): string {
+export function formatAvro(root: AvroType, { known, isNormalized, isSorted = isNormalized }: AvroTextOptions): string {
   const defined = new Set(known);
 
   function nodeOf(type: AvroType, namespace: string): JsonNode {
@@ -64,14 +67,20 @@ export function formatAvro(root: AvroType, { known, isNormalized }: AvroTextOpti
 
   function listOf(names: readonly string[], shorten: (name: string) => string): JsonNode | undefined {
     if (names.length === 0) return undefined;
-    return (isNormalized ? [...names].sort() : names).map(shorten);
+    return (isSorted ? [...names].sort() : names).map(shorten);
   }
 
   function propertiesOf(properties: AvroProperties): [string, JsonNode][] {
-    return isNormalized ? [...properties].sort(([a], [b]) => rank(a) - rank(b) || (a < b ? -1 : 1)) : [...properties];
+    return isSorted ? [...properties].sort(([a], [b]) => rank(a) - rank(b) || (a < b ? -1 : 1)) : [...properties];
   }
 
-  return formatJson(nodeOf(root, ''));
+  try {
+    return formatJson(nodeOf(root, ''));
+  } catch (error) {
+    // Types that use each other by name can be nested deeper than the stack allows.
+    if (error instanceof RangeError) throw new SchemaError('The schema is too complex', { cause: error });
+    throw error;
+  }
 }
 
 function withFraction(type: AvroType, value: JsonNode | undefined): JsonNode | undefined {

@@ -3,6 +3,7 @@
  *
  * Source: "Schema Resolution" in the Avro specification 1.12; names of incompatibilities and paths as in org.apache.avro.SchemaCompatibility.
  */
+import { decimalDigitsOf, standardLogicalNameOf } from '../avro/avro-meaning.ts';
 import {
   type AvroEnum,
   type AvroField,
@@ -29,6 +30,8 @@ const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {
 export class AvroCompatibility {
   readonly #comparisons = new Comparisons();
   readonly #names: SideNames;
+  /** Places at which Avro resolves the raw values, but the logical types give them another meaning. */
+  readonly changedMeanings: Incompatibility[] = [];
 
   constructor(names: SideNames) {
     this.#names = names;
@@ -52,10 +55,20 @@ export class AvroCompatibility {
       return this.compare(reader.items, writer.items, `${path}/items`);
     if (reader.type === 'map' && writer.type === 'map')
       return this.compare(reader.values, writer.values, `${path}/values`);
+    this.#compareMeanings(reader, writer, path);
     if (isNamed(reader) && reader.type === writer.type)
       return this.#compareNamed(reader, writer as typeof reader, path);
     if (reader.type === writer.type || PROMOTIONS[reader.type]?.includes(writer.type)) return [];
     return [this.#typeMismatch(reader, writer, path)];
+  }
+
+  #compareMeanings(reader: AvroType, writer: AvroType, path: string): void {
+    if (reader.type !== writer.type && !PROMOTIONS[reader.type]?.includes(writer.type)) return;
+    const [read, written] = [meaningOf(reader), meaningOf(writer)];
+    if (read === undefined || written === undefined || read === written) return;
+    const { reader: own, writer: other } = this.#names;
+    const message = `The logical type at path '${path || '/'}' is ${read} in the ${own} schema and ${written} in the ${other} schema`;
+    this.changedMeanings.push({ type: 'LOGICAL_TYPE_CHANGED', path: path || '/', message });
   }
 
   /** The reader must read each branch, because the writer may have chosen any. */
@@ -128,6 +141,11 @@ export class AvroCompatibility {
     const message = `The field '${name}' at path '${path}' in the ${own} schema has no default value and is missing in the ${other} schema`;
     return { type: 'READER_FIELD_MISSING_DEFAULT_VALUE', path, message, detail: name };
   }
+}
+
+function meaningOf(type: AvroType): string | undefined {
+  const name = standardLogicalNameOf(type);
+  return name === 'decimal' ? `decimal with scale ${decimalDigitsOf(type).scale}` : name;
 }
 
 /** Returns whether the types are worth a closer look. Large unions would take long without it. */

@@ -17,6 +17,11 @@ export class TooComplexError extends Error {
   override readonly name = 'TooComplexError';
 }
 
+/** A RangeError is that of the stack, or of a call with too many arguments. */
+export function isTooComplex(error: unknown): boolean {
+  return error instanceof TooComplexError || error instanceof RangeError;
+}
+
 interface Comparison {
   readonly key: string;
   readonly compare: () => readonly Incompatibility[];

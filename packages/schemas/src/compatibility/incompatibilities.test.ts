@@ -5,6 +5,7 @@ import { parseSchema } from '../parse-schema.ts';
 import { ProtobufSchema } from '../protobuf/protobuf-schema.ts';
 import type { NamedSchema, ParsedSchema, SchemaType } from '../schema.ts';
 import { incompatibilities } from './incompatibilities.ts';
+import { isAcceptedByConfluent, verdictOn } from './verdict.ts';
 
 interface Change {
   /** The strictest level that accepts the change: NONE, BACKWARD, FORWARD or FULL. */
@@ -81,6 +82,31 @@ test("the list of Confluent's other verdicts names changes of the tables, with o
     lines.filter((line) => !titles.has(line.replace(/ \w+/, ''))),
     [],
   );
+});
+
+test("Confluent's recorded verdicts are reproduced, and ours become warnings where they are stricter", () => {
+  const text = readFileSync(new URL('testdata/confluent.txt', import.meta.url), 'utf8');
+  const theirLevels = new Map(
+    [...text.matchAll(/^([A-Z]+) (\w+) \w+ (.*)/gm)].map(([, type, level, reason]) => [`${type} ${reason}`, level!]),
+  );
+  const wrong: string[] = [];
+  for (const [type, file] of TABLES.slice(1))
+    for (const { level, reason, old, new: newer } of readChanges(type, file)) {
+      const theirs = theirLevels.get(`${type} ${reason}`) ?? level;
+      if (theirs === 'INVALID' || theirs === 'ERROR') continue;
+      for (const [direction, reader, writer] of [
+        ['BACKWARD', newer, old],
+        ['FORWARD', old, newer],
+      ] as const) {
+        const [isOurs, isTheirs] = [level, theirs].map((one) => one === 'FULL' || one === direction);
+        const { errors, warnings } = verdictOn(reader, writer, { reader: 'reader', writer: 'writer' });
+        const isRight = errors.length > 0 === (!isOurs && !isTheirs) && warnings.length > 0 === (!isOurs && isTheirs);
+        if (!isRight) wrong.push(`${direction} ${reason}: Confluent ${isTheirs ? 'accepts' : 'refuses'}`);
+        else if (isTheirs && !isAcceptedByConfluent(reader, writer))
+          wrong.push(`${direction} ${reason}: only we accept`);
+      }
+    }
+  assert.deepEqual(wrong, []);
 });
 
 function describeChange(type: SchemaType, older: string, newer: string): readonly string[] {
@@ -176,4 +202,43 @@ test('a serialized Protobuf descriptor is compatible with its text', () => {
     message Order { Item first = 1; map<string, Item> items = 2; oneof o { google.protobuf.Timestamp at = 3; bool never = 4; } message Item { int32 id = 1; } }`;
   const schema = new ProtobufSchema(text);
   assert.equal(levelOf(schema, new ProtobufSchema(schema.serializedText())), 'FULL');
+});
+
+test('a change beside an unchanged recursive part of a JSON Schema is compared alone', () => {
+  const ref = (name: string) => ({ $ref: `#/definitions/${name}` });
+  const many = (name: string) => ({ oneOf: [ref(name), { type: 'array', items: ref(name) }] });
+  const kinds = ['page', 'panel', 'menu'];
+  const schema = (themes: string[], nameType = 'string'): string => {
+    const nodes = kinds.map((kind) => [
+      kind,
+      {
+        type: 'object',
+        allOf: [ref('base')],
+        properties: { [`${kind}Name`]: { type: nameType } },
+        additionalProperties: many(kind),
+      },
+    ]);
+    const base = {
+      properties: Object.fromEntries(kinds.map((kind) => [kind, many(kind)])),
+      additionalProperties: many('page'),
+    };
+    return JSON.stringify({
+      properties: { theme: { enum: themes }, root: ref('page') },
+      definitions: { base, ...Object.fromEntries(nodes) },
+    });
+  };
+  assert.deepEqual(describeChange('JSON', schema(['light']), schema(['light', 'dark'])), []);
+  assert.notDeepEqual(describeChange('JSON', schema(['light']), schema(['light'], 'integer')), []);
+});
+
+test('minContains may be lowered and maxContains raised', () => {
+  const list = (limits: object): string => JSON.stringify({ contains: { const: 1 }, ...limits });
+  for (const [narrow, wide] of [
+    [{ minContains: 3 }, { minContains: 2 }],
+    [{ maxContains: 2 }, { maxContains: 3 }],
+    [{ maxContains: 2 }, {}],
+  ]) {
+    assert.deepEqual(describeChange('JSON', list(narrow!), list(wide!)), []);
+    assert.equal(describeChange('JSON', list(wide!), list(narrow!)).length, 1);
+  }
 });

@@ -3,7 +3,7 @@ import { JsonSchema } from '../json/json-schema.ts';
 import { ProtobufSchema } from '../protobuf/protobuf-schema.ts';
 import type { ParsedSchema } from '../schema.ts';
 import { AvroCompatibility } from './avro-compatibility.ts';
-import { TooComplexError } from './comparisons.ts';
+import { isTooComplex } from './comparisons.ts';
 import type { Incompatibility, SideNames } from './incompatibility.ts';
 import { JsonCompatibility } from './json-compatibility.ts';
 import { ProtobufCompatibility } from './protobuf-compatibility.ts';
@@ -22,7 +22,7 @@ export function incompatibilities(
     const message = `The ${names.reader} schema has type ${reader.type} and the ${names.writer} schema has type ${writer.type}`;
     return [{ type: 'SCHEMA_TYPE_CHANGED', message, path: '/' }];
   }
-  try {
+  return unlessTooComplex(() => {
     if (reader instanceof AvroSchema && writer instanceof AvroSchema)
       return new AvroCompatibility(names).compare(reader.root, writer.root);
     if (reader instanceof ProtobufSchema && writer instanceof ProtobufSchema)
@@ -30,9 +30,15 @@ export function incompatibilities(
     if (reader instanceof JsonSchema && writer instanceof JsonSchema)
       return new JsonCompatibility(names, isLenient).compare(reader, writer);
     throw new TypeError(`Unknown schema type: ${reader.type}`);
+  });
+}
+
+/** Returns the result of a comparison, or TOO_COMPLEX if it gives up. */
+export function unlessTooComplex(compare: () => readonly Incompatibility[]): readonly Incompatibility[] {
+  try {
+    return compare();
   } catch (error) {
-    // A RangeError is that of the stack, or of a call with too many arguments.
-    if (!(error instanceof TooComplexError || error instanceof RangeError)) throw error;
+    if (!isTooComplex(error)) throw error;
     const message = 'The schemas have too many combinations to be compared';
     return [{ type: 'TOO_COMPLEX', message, path: '/' }];
   }

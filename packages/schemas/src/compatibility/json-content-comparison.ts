@@ -209,20 +209,26 @@ export class JsonContentComparison {
     const schema = reader.get('contains');
     if (schema === undefined) return [];
     const place = `${path}/contains`;
-    const isImplied = parts.some(
-      (part) =>
-        part.has('contains') &&
-        this.#compare(schema, [part.get('contains')!], place).length === 0 &&
-        ['minContains', 'maxContains'].every(
-          (keyword) => numberOf(part.get(keyword)) === numberOf(reader.get(keyword)),
-        ),
-    );
+    const [least, most] = containsLimits(reader);
+    if (least === 0 && most === Number.POSITIVE_INFINITY) return [];
+    const isImplied = parts.some((part) => {
+      const written = part.get('contains');
+      const [writtenLeast, writtenMost] = containsLimits(part);
+      if (written === undefined || writtenLeast < least || writtenMost > most) return false;
+      // Under an upper limit, the reader must not count more elements than the writer.
+      const countsMore = most !== Number.POSITIVE_INFINITY && this.#compare(written, [schema], place).length > 0;
+      return !countsMore && this.#compare(schema, [written], place).length === 0;
+    });
     if (isImplied) return [];
     return [jsonReason('CONTAINS_ADDED', place, this.#names)];
   }
 }
 
 const DEPENDENCIES = ['dependencies', 'dependentRequired', 'dependentSchemas'];
+
+function containsLimits(schema: JsonObject): [least: number, most: number] {
+  return [numberOf(schema.get('minContains')) ?? 1, numberOf(schema.get('maxContains')) ?? Number.POSITIVE_INFINITY];
+}
 
 function schemasOf(rules: readonly ContentRule[]): readonly JsonNode[] {
   return rules.map(({ schema }) => schema);

@@ -5,8 +5,12 @@ import type { JsonReferences } from '../json/json-references.ts';
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../json/json-text.ts';
 import { keyOfValue } from './json-values.ts';
 
-/** Deeper schemas equal no others. */
+/** Deeper schemas get no ID in common with others. */
 const MAX_DEPTH = 100;
+/** Of all walks through recursive schemas together. After that, these only equal themselves. */
+const MAX_STEPS = 200_000;
+
+type Pair = readonly [JsonNode | undefined, JsonNode | undefined];
 
 export class JsonIdentity {
   readonly #references: JsonReferences;
@@ -16,15 +20,67 @@ export class JsonIdentity {
   /** Schemas around the current one. */
   readonly #open = new Set<JsonNode>();
   readonly #lists = new Map<readonly JsonNode[], ReadonlySet<number>>();
+  /** IDs of schemas that contain themselves or are too deep, and of those around them. Equal ones may have different IDs. */
+  readonly #uncertain = new Set<number>();
+  /** Whether two such schemas are equal, by their IDs. */
+  readonly #verdicts = new Map<string, boolean>();
+  /** How often an uncertain ID was used. */
+  #doubts = 0;
+  #steps = 0;
   #last = 0;
 
   constructor(references: JsonReferences) {
     this.#references = references;
   }
 
-  /** Returns whether the schemas are equal, with all that they refer to. Recursive schemas only equal themselves. */
+  /** Returns whether the schemas are equal, with all that they refer to. */
   isSame(one: JsonNode, other: JsonNode): boolean {
-    return one === other || this.#idOf(one) === this.#idOf(other);
+    if (one === other) return true;
+    const [id, otherId] = [this.#idOf(one), this.#idOf(other)];
+    if (id === otherId) return true;
+    if (!this.#uncertain.has(id) || !this.#uncertain.has(otherId)) return false;
+    const key = `${id} ${otherId}`;
+    const verdict = this.#verdicts.get(key) ?? this.#walk(one, other);
+    this.#verdicts.set(key, verdict);
+    return verdict;
+  }
+
+  /** Returns the list without repetitions. */
+  distinct(list: readonly JsonNode[]): readonly JsonNode[] {
+    return [...new Map(list.map((schema) => [this.#idOf(schema), schema])).values()];
+  }
+
+  /** Walks through both schemas side by side. They are equal if no pair of parts differs. */
+  #walk(one: JsonNode, other: JsonNode): boolean {
+    const seen = new Set<string>();
+    const pairs: Pair[] = [[one, other]];
+    for (const [left, right] of pairs) {
+      if (++this.#steps > MAX_STEPS || left === undefined || right === undefined) return false;
+      const [id, otherId] = [this.#idOf(left), this.#idOf(right)];
+      const key = `${id} ${otherId}`;
+      if (id === otherId || seen.has(key) || this.#verdicts.get(key) === true) continue;
+      if (!this.#uncertain.has(id) || !this.#uncertain.has(otherId) || this.#verdicts.has(key)) return false;
+      seen.add(key);
+      const [parts, otherParts] = [this.#partsOf(left), this.#partsOf(right)];
+      if (parts.size !== otherParts.size) return false;
+      this.#steps += parts.size;
+      for (const [name, part] of parts) pairs.push([part, otherParts.get(name)]);
+    }
+    for (const key of seen) this.#verdicts.set(key, true);
+    return true;
+  }
+
+  /** Returns the elements or members, with the target in place of a `$ref`. */
+  #partsOf(node: JsonNode): ReadonlyMap<string | number, JsonNode> {
+    let schema = node;
+    for (let depth = 0; isJsonObject(schema) && depth < MAX_DEPTH; depth++) {
+      const reference = this.#references.targetOf(schema);
+      if (reference === undefined) return schema;
+      const { target, uri, hasSiblings } = reference;
+      if (target === undefined || hasSiblings) return new Map([...schema, ['$ref', target ?? uri]]);
+      schema = target;
+    }
+    return new Map<string | number, JsonNode>(isJsonArray(schema) ? schema.entries() : [[-1, schema]]);
   }
 
   /** Returns whether one of the schemas in the list equals one of the others. */
@@ -37,14 +93,23 @@ export class JsonIdentity {
   #idOf(node: JsonNode): number {
     if (!isJsonArray(node) && !isJsonObject(node)) return this.#intern(keyOfValue(node));
     const known = this.#known.get(node);
-    if (known !== undefined) return known;
-    if (this.#open.has(node) || this.#open.size === MAX_DEPTH) return ++this.#last;
+    if (known !== undefined) {
+      if (this.#uncertain.has(known)) this.#doubts++;
+      return known;
+    }
+    if (this.#open.has(node) || this.#open.size === MAX_DEPTH) {
+      this.#doubts++;
+      this.#uncertain.add(++this.#last);
+      return this.#last;
+    }
+    const doubts = this.#doubts;
     this.#open.add(node);
     const id = isJsonArray(node)
       ? this.#intern(`[${node.map((element) => this.#keyOf(element)).join()}]`)
       : this.#idOfObject(node);
     this.#open.delete(node);
     this.#known.set(node, id);
+    if (this.#doubts > doubts) this.#uncertain.add(id);
     return id;
   }
 

@@ -1,3 +1,5 @@
+import { compilePattern } from '../json/json-pattern.ts';
+
 /** Long texts and patterns could take a long time to match. */
 const MAX_PATTERN_LENGTH = 200;
 const MAX_TEXT_LENGTH = 100;
@@ -9,7 +11,7 @@ const IS_COSTLY = /\)[*+?{]|\\[1-9k]|(?:[*+}].*){3}/;
 export function matchesPattern(pattern: string, text: string): boolean | undefined {
   if (pattern.length > MAX_PATTERN_LENGTH || text.length > MAX_TEXT_LENGTH || IS_COSTLY.test(pattern)) return undefined;
   try {
-    return new RegExp(pattern, 'u').test(text);
+    return compilePattern(pattern).test(text);
   } catch {
     return undefined;
   }

@@ -12,16 +12,7 @@ import type { DescriptorProto } from '@bufbuild/protobuf/wkt';
 import { within } from '../protobuf/proto-linker.ts';
 import type { ProtobufSchema } from '../protobuf/protobuf-schema.ts';
 import type { Incompatibility, SideNames } from './incompatibility.ts';
-import { type ProtobufField, protobufFieldOf } from './protobuf-field.ts';
-
-/** Kinds of the same group are written alike. */
-const WIRE_GROUPS: readonly (readonly string[])[] = [
-  ['int32', 'int64', 'uint32', 'uint64', 'bool', 'enum'],
-  ['sint32', 'sint64'],
-  ['fixed32', 'sfixed32'],
-  ['fixed64', 'sfixed64'],
-  ['string', 'bytes'],
-];
+import { localNameOf, type ProtobufField, protobufFieldOf, wireGroupOf } from './protobuf-field.ts';
 
 const NAMED_KINDS = ['enum', 'message', 'group'];
 
@@ -145,18 +136,12 @@ export class ProtobufCompatibility {
 }
 
 function isReadable(reader: string, writer: string): boolean {
-  if (reader === writer || WIRE_GROUPS.some((group) => group.includes(reader) && group.includes(writer))) return true;
+  if (wireGroupOf(reader) === wireGroupOf(writer)) return true;
   return reader === 'bytes' && writer === 'message';
 }
 
 function fieldsOf({ entry, type }: ProtobufField): readonly ProtobufField[] {
   return entry ?? (type?.kind === 'message' ? type.fields.map(protobufFieldOf) : []);
-}
-
-/** Packages are not written, so the types of fields may move to another one. */
-function localNameOf({ typeName, file }: DescMessage | DescEnum): string {
-  const { package: scope } = file.proto;
-  return scope === '' ? typeName : typeName.slice(scope.length + 1);
 }
 
 function pathOf(message: DescMessage): string {

@@ -21,6 +21,26 @@ export interface ProtobufField {
 /** LEGACY_REQUIRED of google.protobuf.FeatureSet.FieldPresence. */
 const REQUIRED = 3;
 
+/** Kinds of the same group are written alike. */
+const WIRE_GROUPS: readonly (readonly string[])[] = [
+  ['int32', 'int64', 'uint32', 'uint64', 'bool', 'enum'],
+  ['sint32', 'sint64'],
+  ['fixed32', 'sfixed32'],
+  ['fixed64', 'sfixed64'],
+  ['string', 'bytes'],
+];
+
+/** Returns the same name for kinds that are written alike. */
+export function wireGroupOf(kind: string): string {
+  return WIRE_GROUPS.find((group) => group.includes(kind))?.[0] ?? kind;
+}
+
+/** Packages are not written, so the types of fields may move to another one. */
+export function localNameOf({ typeName, file }: DescMessage | DescEnum): string {
+  const { package: scope } = file.proto;
+  return scope === '' ? typeName : typeName.slice(scope.length + 1);
+}
+
 export function protobufFieldOf(field: DescField): ProtobufField {
   const isMap = field.fieldKind === 'map';
   const isGroup = !isMap && field.message !== undefined && field.delimitedEncoding;

@@ -1,8 +1,9 @@
 /**
- * Finds mistakes in a JSON Schema with which no validator would load it: unknown types, keywords of a wrong form, and a `$ref` to a missing part of
+ * Finds mistakes in a JSON Schema with which no validator would load it: unknown types, keywords of a wrong form, invalid patterns, and a `$ref` to a missing part of
  * the document or to a missing reference. Definitions count only if they are used. Documents with an absolute URI may be missing, because nothing is downloaded.
  */
 import { SchemaError } from '../schema.ts';
+import { compilePattern } from './json-pattern.ts';
 import { type JsonDocuments, JsonReferences, ROOT } from './json-references.ts';
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from './json-text.ts';
 
@@ -12,6 +13,9 @@ const MAPS = ['properties', 'patternProperties'];
 const SCHEMA_LISTS = ['allOf', 'anyOf', 'oneOf', 'prefixItems'];
 /** Keywords with one schema. `items` may also have a list. */
 const SINGLES = ['items', 'additionalItems', 'additionalProperties', 'not'];
+/** Keywords with one schema that older drafts do not have, so that other values mean nothing. */
+const NEWER_SINGLES = ['contains', 'propertyNames', 'if', 'then', 'else', 'unevaluatedItems', 'unevaluatedProperties'];
+const DEPENDENCIES = ['dependencies', 'dependentSchemas'];
 
 /** Errors: SchemaError. */
 export function checkKeywords(documents: JsonDocuments): void {
@@ -42,5 +46,19 @@ function checkedParts(schema: JsonObject): JsonNode[] {
     if (!isJsonObject(value)) throw new SchemaError(`${keyword} must be an object`);
     return [...value.values()];
   });
-  return [...named, ...[...SCHEMA_LISTS, ...SINGLES].flatMap((keyword) => schema.get(keyword) ?? [])];
+  for (const pattern of [schema.get('pattern'), ...membersIn(schema.get('patternProperties')).keys()])
+    if (typeof pattern === 'string') compilePattern(pattern);
+  const optional = [
+    ...NEWER_SINGLES.map((keyword) => schema.get(keyword)),
+    ...DEPENDENCIES.flatMap((keyword) => [...membersIn(schema.get(keyword)).values()]),
+  ];
+  return [
+    ...named,
+    ...[...SCHEMA_LISTS, ...SINGLES].flatMap((keyword) => schema.get(keyword) ?? []),
+    ...optional.filter(isJsonObject),
+  ];
+}
+
+function membersIn(node: JsonNode | undefined): JsonObject {
+  return isJsonObject(node) ? node : new Map();
 }

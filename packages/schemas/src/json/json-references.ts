@@ -9,6 +9,8 @@ export const ROOT = 'schema://documents/';
 /** In these drafts, a `$ref` is a keyword like others. In older ones, it replaces the schema that it is in. */
 const DRAFTS_WITH_SIBLINGS = /\/draft\/(?:2019-09|2020-12)\//;
 
+const REFERRING = ['$ref', '$dynamicRef', '$recursiveRef'] as const;
+
 /** Longer IDs are ignored: each URI within their schema would repeat them. */
 const MAX_ID_LENGTH = 2000;
 
@@ -21,6 +23,9 @@ export interface JsonDocuments {
 
 interface Place {
   readonly base: string;
+  /** The nearest schema with a URI of its own, and the document around it. */
+  readonly resource: JsonNode;
+  readonly document: JsonNode;
   readonly targets: ReadonlyMap<string, JsonNode>;
   readonly hasSiblings: boolean;
 }
@@ -40,21 +45,25 @@ export class JsonReferences {
   add({ root, references, draft }: JsonDocuments): void {
     const targets = new Map<string, JsonNode>();
     const hasSiblings = DRAFTS_WITH_SIBLINGS.test(draft ?? '');
-    const index = (node: JsonNode, outer: string): void => {
-      if (isJsonArray(node)) for (const element of node) index(element, outer);
+    const index = (node: JsonNode, outer: string, document = node, around = node): void => {
+      if (isJsonArray(node)) for (const element of node) index(element, outer, document, around);
       if (!isJsonObject(node)) return;
       const uri = idOf(node, outer);
       let base = outer;
       if (uri !== undefined) {
-        targets.set(uri.replace(/#$/, ''), node);
+        const key = uri.replace(/#$/, '');
+        // Parts are often copied with their ID.
+        if (node === document || !targets.has(key)) targets.set(key, node);
         base = uri.replace(/#.*/, '');
       }
+      const resource = base === outer ? around : node;
       for (const keyword of ['$anchor', '$dynamicAnchor']) {
         const anchor = node.get(keyword);
         if (typeof anchor === 'string') targets.set(`${base}#${anchor}`, node);
       }
-      if (typeof node.get('$ref') === 'string') this.#places.set(node, { base, targets, hasSiblings });
-      for (const member of node.values()) index(member, base);
+      if (REFERRING.some((keyword) => typeof node.get(keyword) === 'string'))
+        this.#places.set(node, { base, resource, document, targets, hasSiblings });
+      for (const member of node.values()) index(member, base, document, resource);
     };
     for (const [name, document] of references) {
       const uri = resolveUri(name, ROOT);
@@ -72,13 +81,18 @@ export class JsonReferences {
     }
   }
 
-  /** Returns undefined if the schema has no `$ref`. */
-  targetOf(schema: JsonObject): JsonReferenceTarget | undefined {
+  /** Returns undefined if the schema lacks the keyword. A dynamic reference gives the target at which its search starts. */
+  targetOf(schema: JsonObject, keyword: (typeof REFERRING)[number] = '$ref'): JsonReferenceTarget | undefined {
     const place = this.#places.get(schema);
-    if (place === undefined) return undefined;
-    const { base, targets, hasSiblings } = place;
-    const uri = resolveUri(schema.get('$ref') as string, base);
-    return { target: find(uri, targets), uri, hasSiblings };
+    const text = schema.get(keyword);
+    if (place === undefined || typeof text !== 'string') return undefined;
+    const { base, resource, document, targets, hasSiblings } = place;
+    const uri = resolveUri(text, base);
+    // Authors who give a part an ID often still mean the whole document, or the name of a reference as it is written.
+    const target = /^(#|#\/.*|)$/s.test(text)
+      ? (partOf(resource, text.slice(1)) ?? partOf(document, text.slice(1)))
+      : (find(uri, targets) ?? find(resolveUri(text, ROOT), targets));
+    return { target, uri, hasSiblings };
   }
 }
 
@@ -91,8 +105,17 @@ function idOf(schema: JsonObject, base: string): string | undefined {
 function find(uri: string, targets: ReadonlyMap<string, JsonNode>): JsonNode | undefined {
   const [document = '', fragment = ''] = uri.split('#', 2);
   if (!fragment.startsWith('/')) return targets.get(fragment === '' ? document : uri);
-  let node = targets.get(document);
-  for (const token of decodeFragment(fragment).slice(1).split('/')) {
+  return partOf(targets.get(document), fragment);
+}
+
+/** As in Confluent's registry, `#/$defs/NAME` also finds a name in `definitions`. */
+function partOf(document: JsonNode | undefined, pointer: string): JsonNode | undefined {
+  return follow(document, pointer) ?? follow(document, pointer.replace(/^\/\$defs\//, '/definitions/'));
+}
+
+function follow(document: JsonNode | undefined, pointer: string): JsonNode | undefined {
+  let node = document;
+  for (const token of decodeFragment(pointer).split('/').slice(1)) {
     const name = token.replaceAll('~1', '/').replaceAll('~0', '~');
     if (isJsonObject(node)) node = node.get(name);
     else node = isJsonArray(node) ? node[Number(name)] : undefined;

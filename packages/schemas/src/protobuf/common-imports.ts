@@ -18,3 +18,23 @@ export function commonImport(path: string): DescFile | undefined {
   loaded.set(path, file);
   return file;
 }
+
+const WELL_KNOWN = [
+  'any',
+  'api',
+  'descriptor',
+  'duration',
+  'empty',
+  'field_mask',
+  'source_context',
+  'struct',
+  'timestamp',
+  'type',
+  'wrappers',
+];
+
+/** The files whose types Confluent's registry finds even without an import. */
+export const COMMON_PATHS: readonly string[] = [
+  ...WELL_KNOWN.map((name) => `google/protobuf/${name}.proto`),
+  ...Object.keys(COMMON_PROTOS),
+];

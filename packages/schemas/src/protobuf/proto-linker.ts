@@ -1,7 +1,8 @@
 /**
  * Looks up the names in a parsed .proto file: types of fields and methods, and options. The result is what protoc returns.
  *
- * Custom options whose definition is not imported stay uninterpreted, because records can be read without them.
+ * It also links what Confluent's registry stores and protoc refuses, as long as records can be read with it. Unknown options and those with a wrong value
+ * stay uninterpreted, a missing import is left out, and a type may come from a file that is available but not imported.
  */
 import type { DescFile, DescMessage, FileRegistry, Message } from '@bufbuild/protobuf';
 import type {
@@ -13,7 +14,7 @@ import type {
 } from '@bufbuild/protobuf/wkt';
 import { finishNow, type Turns } from '@skarab/base';
 import { SchemaError } from '../schema.ts';
-import { deepCopy } from './descriptor-copy.ts';
+import { deepCopy, shallowCopy } from './descriptor-copy.ts';
 import { withJsonNames } from './json-names.ts';
 import { assign, formatOptionValue, type OptionMessage, type OptionValue, parseOptionValue } from './option-value.ts';
 import { optionValueText } from './proto-options.ts';
@@ -31,6 +32,8 @@ export type Imports = (path: string) => DescFile | undefined;
 
 export interface LinkedProto {
   readonly file: FileDescriptorProto;
+  /** The same with the imports that it really has. */
+  readonly usable: FileDescriptorProto;
   /** The types of the file and of those that it imports. */
   readonly registry: FileRegistry;
   /** Of each declaration that has some. */
@@ -42,17 +45,26 @@ export function linkProto(parsed: FileDescriptorProto, imports: Imports): Linked
   return finishNow(linkInTurns(parsed, imports));
 }
 
-/** Like `linkProto`. Yields between its phases. */
-export function* linkInTurns(parsed: FileDescriptorProto, imports: Imports): Turns<LinkedProto> {
+/** Like `linkProto`. Yields between its phases. `available` returns the paths of the files to search for a type that no import has. */
+export function* linkInTurns(
+  parsed: FileDescriptorProto,
+  imports: Imports,
+  available: () => readonly string[] = () => [],
+): Turns<LinkedProto> {
   const file = deepCopy(parsed);
   yield;
-  const linker = new ProtoLinker(file, imports);
+  const linker = new ProtoLinker(file, imports, available);
   linker.resolveTypes();
   const options = yield* linker.interpretOptions();
-  const named = withJsonNames(file);
+  const usable = linker.usableFile();
+  const named = withJsonNames(usable);
   yield;
+  return { file, usable, options, registry: asSchemaError(() => protobufRuntime().createFileRegistry(named, imports)) };
+}
+
+function asSchemaError(create: () => FileRegistry): FileRegistry {
   try {
-    return { file, options, registry: protobufRuntime().createFileRegistry(named, imports) };
+    return create();
   } catch (error) {
     throw new SchemaError(`Invalid schema: ${(error as Error).message}`, { cause: error });
   }
@@ -62,42 +74,46 @@ class ProtoLinker {
   readonly #runtime: Runtime = protobufRuntime();
   readonly #file: FileDescriptorProto;
   readonly #imports: Imports;
+  readonly #available: () => readonly string[];
+  /** Paths of files whose types are used without an import. */
+  readonly #implied = new Set<string>();
+  /** The paths of the available files by the full names of their types, once a type was missing. */
+  #elsewhere: Map<string, string> | undefined;
   readonly #symbols = new Map<string, SymbolKind>();
   /** The options of each declaration that has some. */
   readonly #declared: [options: Options, scope: string][] = [];
   /** The types of this file and of those that it imports, if an option needs them. */
   #registry: FileRegistry | undefined;
 
-  constructor(file: FileDescriptorProto, imports: Imports) {
+  constructor(file: FileDescriptorProto, imports: Imports, available: () => readonly string[]) {
     this.#file = file;
     this.#imports = imports;
+    this.#available = available;
     const seen = new Set<string>();
     for (const path of file.dependency) this.#addImport(path, seen);
-    this.#addSymbols(file);
+    addSymbols(this.#symbols, file);
   }
 
   #addImport(path: string, seen: Set<string>): void {
-    if (seen.has(path)) return;
+    const file = seen.has(path) ? undefined : this.#imports(path)?.proto;
+    if (file === undefined) return;
     seen.add(path);
-    const file = this.#imports(path)?.proto;
-    if (file === undefined)
-      throw new SchemaError(`${this.#file.name || 'The schema'} imports "${path}", which is missing`);
-    this.#addSymbols(file);
+    addSymbols(this.#symbols, file);
     for (const index of file.publicDependency) this.#addImport(file.dependency[index]!, seen);
   }
 
-  #addSymbols({ package: scope, messageType, enumType, extension }: FileDescriptorProto): void {
-    for (const { name } of enumType) this.#symbols.set(within(scope, name), 'enum');
-    for (const { name } of extension) this.#symbols.set(within(scope, name), 'extension');
-    for (const message of messageType) this.#addMessage(message, scope);
-  }
-
-  #addMessage({ name, nestedType, enumType, extension }: DescriptorProto, scope: string): void {
-    const fullName = within(scope, name);
-    this.#symbols.set(fullName, 'message');
-    for (const nested of nestedType) this.#addMessage(nested, fullName);
-    for (const nested of enumType) this.#symbols.set(within(fullName, nested.name), 'enum');
-    for (const nested of extension) this.#symbols.set(within(fullName, nested.name), 'extension');
+  /** Returns the file without missing imports, and with those that its types imply. */
+  usableFile(): FileDescriptorProto {
+    const { dependency, publicDependency, weakDependency } = this.#file;
+    const present = dependency.filter((path) => this.#imports(path) !== undefined);
+    if (present.length === dependency.length && this.#implied.size === 0) return this.#file;
+    const moved = (indexes: readonly number[]): number[] =>
+      indexes.map((index) => present.indexOf(dependency[index]!)).filter((index) => index >= 0);
+    return Object.assign(shallowCopy(this.#file), {
+      dependency: [...present, ...this.#implied],
+      publicDependency: moved(publicDependency),
+      weakDependency: moved(weakDependency),
+    });
   }
 
   resolveTypes(): void {
@@ -126,21 +142,33 @@ class ProtoLinker {
     if (field.type !== Type.GROUP) field.type = kind === 'enum' ? Type.ENUM : Type.MESSAGE;
   }
 
-  /** Searches the scopes from the inside out. Returns the full name with a dot in front. */
+  /** Returns the full name with a dot in front. */
   #resolve(name: string, scope: string): { typeName: string; kind: SymbolKind } {
-    const found = this.#lookUp(name, scope);
-    if (found === undefined || found.kind === 'extension') throw new SchemaError(`"${name}" is not defined`);
-    return found;
+    const found = this.#lookUp(name, scope) ?? this.#lookUpElsewhere(name, scope);
+    if (found !== undefined && found.kind !== 'extension') return found;
+    const missing = this.#file.dependency.find((path) => this.#imports(path) === undefined);
+    const advice = missing === undefined ? '' : `; ${this.#file.name} imports "${missing}", which is missing`;
+    throw new SchemaError(`"${name}" is not defined${advice}`);
   }
 
   #lookUp(name: string, scope: string): { typeName: string; kind: SymbolKind } | undefined {
-    const relative = name.startsWith('.') ? name.slice(1) : name;
-    for (let outer = name.startsWith('.') ? '' : scope; ; outer = outer.slice(0, Math.max(0, outer.lastIndexOf('.')))) {
-      const fullName = within(outer, relative);
-      const kind = this.#symbols.get(fullName);
-      if (kind !== undefined) return { typeName: `.${fullName}`, kind };
-      if (outer === '') return undefined;
-    }
+    const fullName = findName(this.#symbols, name, scope);
+    return fullName === undefined ? undefined : { typeName: `.${fullName}`, kind: this.#symbols.get(fullName)! };
+  }
+
+  #lookUpElsewhere(name: string, scope: string): { typeName: string; kind: SymbolKind } | undefined {
+    this.#elsewhere ??= new Map(
+      this.#available().flatMap((path) => {
+        const symbols = new Map<string, SymbolKind>();
+        addSymbols(symbols, this.#imports(path)!.proto);
+        return [...symbols.keys()].map((fullName) => [fullName, path] as const);
+      }),
+    );
+    const path = this.#elsewhere.get(findName(this.#elsewhere, name, scope) ?? '');
+    if (path === undefined) return undefined;
+    this.#implied.add(path);
+    addSymbols(this.#symbols, this.#imports(path)!.proto);
+    return this.#lookUp(name, scope);
   }
 
   /** Returns the options of all declarations. */
@@ -194,35 +222,75 @@ class ProtoLinker {
 
   #interpret(options: Options, scope: string): void {
     const values: OptionMessage = new Map();
+    const written: [name: string, option: UninterpretedOption][] = [];
     for (const option of options.uninterpretedOption.splice(0)) {
       const path = option.name.map(({ namePart, isExtension }) => {
         if (!isExtension) return namePart;
         const found = this.#lookUp(namePart, scope);
         return found?.kind === 'extension' ? `[${found.typeName.slice(1)}]` : undefined;
       });
-      if (path.every((name) => name !== undefined)) assign(values, path, parseOptionValue(optionValueText(option)));
-      else options.uninterpretedOption.push(option);
+      if (path.every((name) => name !== undefined)) {
+        assign(values, path, parseOptionValue(optionValueText(option)));
+        written.push([path[0]!, option]);
+      } else options.uninterpretedOption.push(option);
     }
     if (values.size > MAX_OPTIONS) throw new SchemaError(`A declaration has more than ${MAX_OPTIONS} options`);
     // Each is set once, because that decodes and encodes all that an extension has so far.
-    for (const [name, value] of values) this.#set(options, name, value);
+    const failed = new Set<string>();
+    for (const [name, value] of values)
+      if (!this.#set(options, name, value) && !this.#set(options, name, withoutQuotes(value))) failed.add(name);
+    for (const [name, option] of written) if (failed.has(name)) options.uninterpretedOption.push(option);
   }
 
-  /** Sets an option by way of Protobuf's text format. */
-  #set(options: Options, name: string, value: OptionValue): void {
+  /** Sets an option by way of Protobuf's text format. Returns false if the option is unknown or the value does not fit it. */
+  #set(options: Options, name: string, value: OptionValue): boolean {
     const { createFileRegistry, mergeFromText } = this.#runtime;
     const text = `${name}: ${formatOptionValue(value)}`;
+    // Names of extensions are in brackets, in the path or in the value.
+    if (text.includes('['))
+      this.#registry ??= asSchemaError(() => createFileRegistry(withJsonNames(this.usableFile()), this.#imports));
     try {
-      // Names of extensions are in brackets, in the path or in the value.
-      if (text.includes('[')) this.#registry ??= createFileRegistry(withJsonNames(this.#file), this.#imports);
       mergeFromText(this.#schemaOf(options), options, text, { registry: this.#registry });
-    } catch (error) {
-      throw new SchemaError(`Invalid option ${name}: ${(error as Error).message}`, { cause: error });
+      return true;
+    } catch {
+      return false;
     }
   }
 
   #schemaOf({ $typeName }: Options): DescMessage {
     return this.#runtime.file_google_protobuf_descriptor.messages.find(({ typeName }) => typeName === $typeName)!;
+  }
+}
+
+/** Confluent's registry takes `"true"` for `true`. */
+function withoutQuotes(value: OptionValue): OptionValue {
+  return typeof value === 'string' ? value.replace(/^"([\w.+-]+)"$/, '$1') : value;
+}
+
+function addSymbols(symbols: Map<string, SymbolKind>, file: FileDescriptorProto): void {
+  const add = (
+    scope: string,
+    { enumType, extension }: FileDescriptorProto | DescriptorProto,
+    messages: readonly DescriptorProto[],
+  ): void => {
+    for (const { name } of enumType) symbols.set(within(scope, name), 'enum');
+    for (const { name } of extension) symbols.set(within(scope, name), 'extension');
+    for (const message of messages) {
+      const fullName = within(scope, message.name);
+      symbols.set(fullName, 'message');
+      add(fullName, message, message.nestedType);
+    }
+  };
+  add(file.package, file, file.messageType);
+}
+
+/** Searches the scopes from the inside out. Returns the full name. */
+function findName(known: ReadonlyMap<string, unknown>, name: string, scope: string): string | undefined {
+  const relative = name.startsWith('.') ? name.slice(1) : name;
+  for (let outer = name.startsWith('.') ? '' : scope; ; outer = outer.slice(0, Math.max(0, outer.lastIndexOf('.')))) {
+    const fullName = within(outer, relative);
+    if (known.has(fullName)) return fullName;
+    if (outer === '') return undefined;
   }
 }
 

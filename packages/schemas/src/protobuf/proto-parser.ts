@@ -63,8 +63,10 @@ class ProtoParser {
     this.#syntax(file);
     while (tokens.next !== '') {
       if (tokens.skip(';')) continue;
-      if (tokens.skip('package')) file.package = this.#end(tokens.path());
-      else if (tokens.skip('import')) this.#import(file);
+      if (tokens.skip('package')) {
+        if (file.package !== '') throw new SchemaError('The file has two packages');
+        file.package = this.#end(tokens.path());
+      } else if (tokens.skip('import')) this.#import(file);
       else if (tokens.skip('option')) {
         file.options ??= create(FileOptionsSchema);
         file.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
@@ -183,8 +185,10 @@ class ProtoParser {
     if (extendee !== undefined) field.extendee = extendee;
     if (oneofIndex !== undefined) field.oneofIndex = oneofIndex;
     if (written === 'optional' && this.#isProto3 && extendee === undefined) field.proto3Optional = true;
-    if (typeName === 'map' && mapEntries !== undefined && tokens.next === '<') this.#mapField(field, mapEntries);
-    else {
+    if (typeName === 'map' && mapEntries !== undefined && tokens.next === '<') {
+      if (written !== undefined) tokens.fail('a map without label');
+      this.#mapField(field, mapEntries);
+    } else {
       const type = fieldTypeOf(typeName);
       if (type !== undefined && typeName !== 'group') field.type = type;
       else field.typeName = typeName;
@@ -212,7 +216,6 @@ class ProtoParser {
       FieldDescriptorProtoSchema,
     } = this.#runtime;
     const tokens = this.#tokens;
-    if (field.proto3Optional) tokens.fail('a map without label');
     tokens.expect('<');
     const keyName = tokens.word();
     if (!MAP_KEYS.has(keyName)) throw new SchemaError(`Invalid type of map keys: ${keyName}`);
@@ -251,11 +254,13 @@ class ProtoParser {
 
   #defaultOf(field: FieldDescriptorProto, option: UninterpretedOption): string {
     const { FieldDescriptorProto_Type: Type } = this.#runtime;
-    if (field.typeName !== '') return option.identifierValue;
+    if (field.typeName !== '') return option.identifierValue || new TextDecoder().decode(option.stringValue);
     const number = this.#layout.numbers.get(option);
     if (number !== undefined) this.#layout.numbers.set(field, number);
     if (field.type === Type.STRING) return new TextDecoder().decode(option.stringValue);
-    return field.type === Type.BYTES ? escapeBytes(option.stringValue) : optionValueText(option);
+    if (field.type === Type.BYTES) return escapeBytes(option.stringValue);
+    // Confluent's registry also takes a number or a flag in quotes.
+    return optionValueText(option).replace(/^"([\w.+-]+)"$/, '$1');
   }
 
   /** Takes `[name = value, …]` if it is next. */

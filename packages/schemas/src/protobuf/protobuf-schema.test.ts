@@ -248,8 +248,9 @@ test('rejects invalid schemas with a reason', () => {
     'message A { oneof o { repeated int32 a = 1; } }': /without label/,
     'message A { map<double, int32> a = 1; }': /type of map keys: double/,
     'message A { optional B b = 1; }': /"B" is not defined/,
-    'import "missing.proto";': /imports "missing.proto", which is missing/,
-    'message A { option unknown = 1; }': /Invalid option unknown/,
+    'import "missing.proto"; message A { optional B b = 1; }': /imports "missing.proto", which is missing/,
+    'message A { repeated map<int32, int32> a = 1; }': /a map without label/,
+    'package a; package b;': /two packages/,
     '/* unfinished': /Syntax error/,
     'message A { int32 a = 08; }': /Invalid octal number: 08/,
     'option java_package = "\\UFFFFFFFF";': /Invalid character/,
@@ -269,4 +270,35 @@ test('the text without extensions has no custom options', () => {
   const schema = new ProtobufSchema(canonical, [money]);
   assert.equal(schema.textWithoutExtensions(), schema.canonicalText().replace(/option \(file_label\)[^;]*;\n/, ''));
   assert.doesNotMatch(new ProtobufSchema(money.text).textWithoutExtensions(), /extend|file_label/);
+});
+
+test('a new schema must not declare a name twice, or have a required field in proto3', () => {
+  for (const text of [
+    'message A {} message A {}',
+    'message A {} enum A { X = 0; }',
+    'message A { message B {} message B {} }',
+    'service S {} service S {}',
+    'message A { message B { required int32 a = 1; } }',
+  ])
+    assert.throws(() => new ProtobufSchema(`syntax = "proto3"; ${text}`).validate(), /twice|proto3 forbids/, text);
+});
+
+test("links what Confluent's registry stores although protoc refuses it", () => {
+  const inner = { name: 'inner.proto', text: 'message Inner {}' };
+  const outer = { name: 'outer.proto', text: 'import "inner.proto";' };
+  for (const text of [
+    'message M { optional int32 a = 1 [deprecated = "true"]; }',
+    'option optimize_for = "SPEED"; option java_package = acme; message M { optional int32 a = 1 [default = "5"]; }',
+    'message M { option unknown = 1; optional int32 a = 1 [packed = 7]; }',
+    'import "gogo.proto"; message M { optional int32 a = 1 [(gogo.nullable) = false]; }',
+    'message M { optional google.protobuf.Timestamp a = 1; }',
+    'import "outer.proto"; message M { optional Inner a = 1; }',
+  ]) {
+    const schema = new ProtobufSchema(text, [inner, outer]);
+    schema.validate();
+    for (const other of [schema.canonicalText(), schema.normalizedText(), schema.serializedText()])
+      assert.equal(new ProtobufSchema(other, [inner, outer]).message('M').fields[0]?.name, 'a', text);
+  }
+  const { fields } = new ProtobufSchema('message M { repeated int32 a = 1 [packed = "true"]; }').message('M');
+  assert.equal(fields[0]?.proto.options?.packed, true);
 });

@@ -1,10 +1,11 @@
 import { Buffer } from 'node:buffer';
-import type { DescFile, DescMessage } from '@bufbuild/protobuf';
+import type { DescFile, DescMessage, Registry } from '@bufbuild/protobuf';
 import type { DescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wkt';
 import { finishNow, type Turns } from '@skarab/base';
 import { type NamedSchema, type ParsedSchema, SchemaError } from '../schema.ts';
-import { commonImport } from './common-imports.ts';
+import { COMMON_PATHS, commonImport } from './common-imports.ts';
 import { withoutJsonNames } from './json-names.ts';
+import { checkDeclarations } from './proto-checks.ts';
 import { ProtoLayout } from './proto-layout.ts';
 import { checkLimits } from './proto-limits.ts';
 import { type LinkedProto, linkInTurns } from './proto-linker.ts';
@@ -66,7 +67,7 @@ export class ProtobufSchema implements ParsedSchema {
     return formatProto(this.file, this.#style());
   }
 
-  /** Errors: SchemaError if an import or type is missing. */
+  /** Errors: SchemaError if a type is missing. */
   normalizedText(): string {
     return finishNow(this.normalizeInTurns());
   }
@@ -77,18 +78,14 @@ export class ProtobufSchema implements ParsedSchema {
     return yield* formatNormalized(this.#link());
   }
 
-  /** Errors: SchemaError if an import or type is missing, or if fields of a message have the same name or number. */
+  /** Errors: SchemaError if a type is missing, if something is declared twice, or if a field of proto3 is required. */
   validate(): void {
-    const messages = [...this.#link().file.messageType];
-    for (const { name, field, nestedType } of messages) {
-      const seen = new Set<string | number>();
-      for (const one of field) {
-        const twice = seen.has(one.name) ? one.name : seen.has(one.number) ? one.number : undefined;
-        if (twice !== undefined) throw new SchemaError(`The message ${name} has the field ${twice} twice`);
-        seen.add(one.name).add(one.number);
-      }
-      for (const nested of nestedType) messages.push(nested);
-    }
+    checkDeclarations(this.#link().file);
+  }
+
+  /** The types of the file and of those that it imports. Errors: SchemaError if a type is missing. */
+  get types(): Registry {
+    return this.#link().registry;
   }
 
   /** The canonical text without custom options and the extensions that define them. Errors: as of `canonicalText`. */
@@ -96,9 +93,9 @@ export class ProtobufSchema implements ParsedSchema {
     return formatProto(this.file, { ...this.#style(), withoutExtensions: true });
   }
 
-  /** The FileDescriptorProto that protoc would create, in base64. Errors: SchemaError if an import or type is missing. */
+  /** The FileDescriptorProto that protoc would create, in base64. Errors: SchemaError if a type is missing. */
   serializedText(): string {
-    return serialize(this.#link().file);
+    return serialize(this.#link().usable);
   }
 
   /** Returns the name of the message at these positions, from the outside in. Errors: SchemaError if there is none. */
@@ -155,14 +152,15 @@ export class ProtobufSchema implements ParsedSchema {
   *#linkWithReferences(): Turns<LinkedProto> {
     const files = new Map<string, DescFile>();
     const imports = (path: string): DescFile | undefined => commonImport(path) ?? files.get(path);
+    const available = (): string[] => [...COMMON_PATHS, ...files.keys()];
     for (const { name, text } of this.#references) {
       if (commonImport(name) !== undefined) continue;
       const { file } = new ProtobufSchema(text, [], name);
       yield;
-      files.set(name, (yield* linkInTurns(file, imports)).registry.getFile(name)!);
+      files.set(name, (yield* linkInTurns(file, imports, available)).registry.getFile(name)!);
       yield;
     }
-    return yield* linkInTurns(this.file, imports);
+    return yield* linkInTurns(this.file, imports, available);
   }
 }
 

@@ -1,0 +1,92 @@
+/**
+ * A JSON Schema as Confluent's registry sees it when it compares two: each schema is of one kind, and a schema with keywords of several kinds is the
+ * `allOf` of one part for each.
+ */
+import type { JsonReferences } from '../../json/json-references.ts';
+import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../../json/json-text.ts';
+import type { JsonIdentity } from '../json-identity.ts';
+
+export type Combination = 'allOf' | 'anyOf' | 'oneOf';
+
+export interface JsonShape {
+  /** A type of JSON, a keyword such as `enum` or `oneOf`, `anything` or `nothing`. */
+  readonly kind: string;
+  readonly keywords: JsonObject;
+  /** The members of a combination. */
+  readonly members?: readonly JsonShape[];
+  /** Whether its draft is 2019-09 or later. */
+  readonly isModern: boolean;
+}
+
+const COMBINATIONS: readonly Combination[] = ['allOf', 'anyOf', 'oneOf'];
+const NO_KEYWORDS: JsonObject = new Map();
+
+/** Keywords that make a schema one of this kind, even without `type`. */
+const HINTS: Readonly<Record<string, readonly string[]>> = {
+  array: ['items', 'additionalItems', 'minItems', 'maxItems', 'uniqueItems', 'contains'],
+  object: [
+    'properties',
+    'required',
+    'minProperties',
+    'maxProperties',
+    'dependencies',
+    'patternProperties',
+    'additionalProperties',
+    'propertyNames',
+  ],
+  number: ['minimum', 'maximum', 'exclusiveMinimum', 'exclusiveMaximum', 'multipleOf'],
+  string: ['minLength', 'maxLength', 'pattern'],
+  if: ['if', 'then', 'else'],
+};
+const OLDER_HINTS: Readonly<Record<string, readonly string[]>> = { string: ['format'] };
+const MODERN_HINTS: Readonly<Record<string, readonly string[]>> = {
+  array: ['prefixItems', 'unevaluatedItems'],
+  object: ['dependentRequired', 'dependentSchemas', 'unevaluatedProperties'],
+};
+
+export class JsonShapes {
+  readonly #references: JsonReferences;
+  readonly #identity: JsonIdentity;
+  readonly #known = new Map<JsonNode, JsonShape>();
+
+  constructor(references: JsonReferences, identity: JsonIdentity) {
+    this.#references = references;
+    this.#identity = identity;
+  }
+
+  /** Returns the same object for the same schema. */
+  of(schema: JsonNode, isModern: boolean): JsonShape {
+    if (!isJsonObject(schema))
+      return { kind: schema === false ? 'nothing' : 'anything', keywords: NO_KEYWORDS, isModern };
+    const shape = this.#known.get(schema) ?? this.#make(schema, isModern);
+    this.#known.set(schema, shape);
+    return shape;
+  }
+
+  /** Follows one `$ref`. */
+  resolved(shape: JsonShape): JsonShape {
+    const target = shape.kind === '$ref' ? this.#references.targetOf(shape.keywords)?.target : undefined;
+    return target === undefined ? shape : this.of(target, shape.isModern);
+  }
+
+  #make(keywords: JsonObject, isModern: boolean): JsonShape {
+    const plain = (kind: string): JsonShape => ({ kind, keywords, isModern });
+    if (keywords.has('$ref') && !isModern) return plain('$ref');
+    const parts = ['$ref', 'enum', 'const', 'not'].filter((keyword) => keywords.has(keyword)).map(plain);
+    for (const kind of COMBINATIONS) {
+      const list = keywords.get(kind);
+      if (isJsonArray(list))
+        parts.push({ ...plain(kind), members: this.#identity.distinct(list).map((one) => this.of(one, isModern)) });
+    }
+    const type = keywords.get('type') ?? [];
+    const types = [type].flat().map(String);
+    if (typeof type === 'string') parts.push(plain(type));
+    else if (types.length > 0) parts.push({ ...plain('anyOf'), members: types.map(plain) });
+    const covered = types.map((name) => (name === 'integer' ? 'number' : name));
+    for (const [kind, hints] of Object.entries(HINTS)) {
+      const all = [...hints, ...((isModern ? MODERN_HINTS : OLDER_HINTS)[kind] ?? [])];
+      if (!covered.includes(kind) && all.some((keyword) => keywords.has(keyword))) parts.push(plain(kind));
+    }
+    return parts.length > 1 ? { ...plain('allOf'), members: parts } : (parts[0] ?? plain('anything'));
+  }
+}

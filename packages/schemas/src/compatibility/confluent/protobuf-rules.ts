@@ -1,0 +1,109 @@
+/**
+ * Decides whether Confluent's registry accepts a change of a Protobuf schema. It takes all enums for numbers, compares labels only where both fields have one
+ * in the text, compares the fields of oneofs only within a oneof of the same name, and skips groups.
+ *
+ * Source: the behaviour of Confluent's Schema Registry 8.3.1.
+ */
+import type { DescField, DescMessage, DescOneof } from '@bufbuild/protobuf';
+import type { ProtobufSchema } from '../../protobuf/protobuf-schema.ts';
+import { localNameOf, type ProtobufField, protobufFieldOf, wireGroupOf } from '../protobuf-field.ts';
+
+export class ConfluentProtobufRules {
+  /** Pairs of messages to compare, by the writer's name. */
+  readonly #pairs = new Map<string, readonly [reader: DescMessage, writer: DescMessage]>();
+
+  /** Errors: SchemaError if a type is missing. */
+  accepts(reader: ProtobufSchema, writer: ProtobufSchema): boolean {
+    if (reader.file.package !== writer.file.package) return false;
+    const messagesOf = (schema: ProtobufSchema): DescMessage[] =>
+      schema.file.messageType.map((_, index) => schema.message(schema.messageName([index])));
+    // Comparing messages adds further pairs.
+    return (
+      this.#keepsMessages(messagesOf(reader), messagesOf(writer)) &&
+      this.#pairs.values().every(([own, other]) => this.#acceptsMessage(own, other))
+    );
+  }
+
+  #keepsMessages(messages: readonly DescMessage[], written: readonly DescMessage[]): boolean {
+    const byName = new Map(messages.map((message) => [message.name, message]));
+    return written.every((old) => {
+      const own = byName.get(old.name);
+      if (own !== undefined) this.#pairs.set(old.typeName, [own, old]);
+      return own !== undefined;
+    });
+  }
+
+  #acceptsMessage(reader: DescMessage, writer: DescMessage): boolean {
+    const [fields, written] = [byNumber(reader.fields), byNumber(writer.fields)];
+    const oneofs = new Map(reader.oneofs.map((oneof) => [oneof.name, oneof]));
+    const acceptsWritten = (old: DescField): boolean => {
+      const own = fields.get(old.number);
+      if (old.oneof === undefined)
+        return own === undefined ? !isRequired(old) : own.oneof !== undefined || this.#acceptsField(own, old);
+      const oneof = oneofs.get(old.oneof.name);
+      return oneof === undefined || (own?.oneof === oneof && this.#acceptsField(own, old));
+    };
+    const isNew = ({ number }: DescField): boolean => !written.has(number) || written.get(number)!.oneof !== undefined;
+    return (
+      written.values().every(acceptsWritten) &&
+      !fields.values().some((field) => isRequired(field) && isNew(field)) &&
+      reader.oneofs.every((oneof) => acceptsOneof(oneof, written)) &&
+      this.#keepsMessages(declaredIn(reader), declaredIn(writer))
+    );
+  }
+
+  #acceptsField(reader: DescField, writer: DescField): boolean {
+    const [own, old] = [protobufFieldOf(reader), protobufFieldOf(writer)];
+    const labels = [labelOf(reader), labelOf(writer)];
+    const isNumber = !['message', 'group', 'string', 'bytes'].includes(own.kind);
+    if (isNumber && !labels.includes(undefined) && labels[0] !== labels[1]) return false;
+    return this.#acceptsType(own, old);
+  }
+
+  #acceptsType(reader: ProtobufField, writer: ProtobufField): boolean {
+    if (reader.entry !== undefined || writer.entry !== undefined)
+      return (
+        writer.entry?.every(
+          (old, index) => reader.entry !== undefined && this.#acceptsType(reader.entry[index]!, old),
+        ) ?? false
+      );
+    const [own, old] = [reader.type, writer.type];
+    if (own?.kind !== 'message' || old?.kind !== 'message')
+      return wireGroupOf(reader.kind) === wireGroupOf(writer.kind);
+    if (!this.#pairs.has(old.typeName)) this.#pairs.set(old.typeName, [own, old]);
+    return localNameOf(own) === localNameOf(old);
+  }
+}
+
+/** A field may move into a oneof only if that has no other field of the writer. */
+function acceptsOneof({ fields }: DescOneof, written: ReadonlyMap<number, DescField>): boolean {
+  const known = fields.flatMap(({ number }) => written.get(number) ?? []);
+  return known.length < 2 || known.every(({ oneof }) => oneof !== undefined);
+}
+
+function byNumber(fields: readonly DescField[]): ReadonlyMap<number, DescField> {
+  return new Map(fields.filter((field) => !isGroup(field)).map((field) => [field.number, field]));
+}
+
+/** Returns the nested messages without those of groups. */
+function declaredIn({ fields, nestedMessages }: DescMessage): readonly DescMessage[] {
+  const groups = new Set(fields.filter(isGroup).map(({ message }) => message));
+  return nestedMessages.filter((message) => !groups.has(message));
+}
+
+function isGroup(field: DescField): boolean {
+  return field.parent.file.proto.syntax !== 'editions' && protobufFieldOf(field).kind === 'group';
+}
+
+function isRequired(field: DescField): boolean {
+  return protobufFieldOf(field).isRequired;
+}
+
+/** Returns the label that the text has. */
+function labelOf(field: DescField): string | undefined {
+  if (field.fieldKind === 'list') return 'repeated';
+  const { syntax } = field.parent.file.proto;
+  if (field.oneof !== undefined || syntax === 'editions') return undefined;
+  if (syntax === 'proto3') return field.proto.proto3Optional ? 'optional' : undefined;
+  return isRequired(field) ? 'required' : 'optional';
+}
