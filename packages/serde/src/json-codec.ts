@@ -17,6 +17,7 @@ import { avroFromJson, avroToJson, bytesOf } from './core/avro/avro-json.ts';
 import { isBytes } from './core/avro/avro-value.ts';
 import { parseExactJson, parseJsonForProtobuf } from './core/exact-json.ts';
 import { withExactTypes, withShortFloats } from './core/protobuf-json.ts';
+import { contextPrefixOf } from './core/subject-name.ts';
 import { idPrefix, readSchemaTag, type SchemaTag } from './core/wire-format.ts';
 import { jsonValidator, type Validator } from './json-validator.ts';
 import { LoadingCache } from './registry/loading-cache.ts';
@@ -34,19 +35,29 @@ const MAX_CHECK_MS = 500;
 /** Once a check of the schema has taken too long, so that repeating it cannot starve others. */
 const MAX_LATER_CHECK_MS = 20;
 
+export interface JsonCodecOptions {
+  /**
+   * Gives Avro's decimals as strings such as "12.50". To write a value, fields with a default may be missing and the values of unions need no name if their
+   * branch is clear, but unknown fields are errors. Default: false, which is the form of Confluent's REST Proxy.
+   */
+  readonly isReadable?: boolean | undefined;
+}
+
 export class JsonCodec {
   readonly #registry: SchemaRegistry;
-  readonly #writers = new LoadingCache<number, JsonWriter>(MAX_PREPARED);
-  readonly #schemas = new LoadingCache<number | string, ParsedSchema>(MAX_PREPARED);
+  readonly #isReadable: boolean;
+  readonly #writers = new LoadingCache<string, JsonWriter>(MAX_PREPARED);
+  readonly #schemas = new LoadingCache<string, ParsedSchema>(MAX_PREPARED);
 
-  constructor(registry: SchemaRegistry) {
+  constructor(registry: SchemaRegistry, { isReadable = false }: JsonCodecOptions = {}) {
+    this.#isReadable = isReadable;
     this.#registry = registry;
   }
 
   /** Returns a function that writes values with a schema and its ID. Errors: RegistryError, SchemaError. */
   writer(registered: RegisteredSchema): Promise<JsonWriter> {
-    return this.#writers.load(registered.id, async () => {
-      const write = await payloadWriter(await this.#registry.parse(registered), registered.id);
+    return this.#writers.load(keyOf(registered), async () => {
+      const write = await payloadWriter(await this.#registry.parse(registered), registered.id, this.#isReadable);
       return (value) => {
         try {
           return write(value);
@@ -57,26 +68,38 @@ export class JsonCodec {
     });
   }
 
-  /** `header` is that of the record with the schema, if there is one. Errors: RegistryError, SerializationError, SchemaError. */
-  async read(bytes: Uint8Array, header?: Uint8Array | null): Promise<unknown> {
+  /**
+   * `header` is that of the record with the schema, if there is one. `subject` is that of the record, such as `orders-value`; it decides in which context an
+   * ID is looked up. Errors: RegistryError, SerializationError, SchemaError.
+   */
+  async read(bytes: Uint8Array, header?: Uint8Array | null, subject?: string): Promise<unknown> {
     const { schema } = readSchemaTag(bytes, header, false);
-    const parsed = await this.#schemas.load(schema, async () =>
-      this.#registry.parse(
-        await (typeof schema === 'number' ? this.#registry.schema(schema) : this.#registry.schemaByGuid(schema)),
-      ),
-    );
+    const registered = await (typeof schema === 'number'
+      ? this.#registry.schema(schema, subject)
+      : this.#registry.schemaByGuid(schema, subject));
+    const parsed = await this.#schemas.load(keyOf(registered), () => this.#registry.parse(registered));
     try {
-      return readPayload(parsed, bytes, readSchemaTag(bytes, header, parsed instanceof ProtobufSchema));
+      return readPayload(
+        parsed,
+        bytes,
+        readSchemaTag(bytes, header, parsed instanceof ProtobufSchema),
+        this.#isReadable,
+      );
     } catch (error) {
       throw new SerializationError(`cannot read a value with schema ${schema}`, error);
     }
   }
 }
 
-async function payloadWriter(schema: ParsedSchema, id: number): Promise<JsonWriter> {
+/** An ID is unique only within its context. */
+function keyOf({ id, guid, subject }: RegisteredSchema): string {
+  return `${id} ${guid ?? ''} ${contextPrefixOf(subject)}`;
+}
+
+async function payloadWriter(schema: ParsedSchema, id: number, isReadable: boolean): Promise<JsonWriter> {
   if (schema instanceof AvroSchema) {
     const prefix = idPrefix(id);
-    if (!isBytes(schema)) return (value) => avroFromJson(schema.root, value, prefix);
+    if (!isBytes(schema)) return (value) => avroFromJson(schema.root, value, prefix, isReadable);
     return (value) => {
       const bytes = bytesOf(value);
       if (bytes === undefined) throw new TypeError('the value is not bytes');
@@ -99,7 +122,7 @@ async function payloadWriter(schema: ParsedSchema, id: number): Promise<JsonWrit
   const { fromJson, toBinary } = protobufRuntime();
   return (value) => {
     const json = withExactTypes(message, parseJsonForProtobuf(JSON.stringify(value))) as Parameters<typeof fromJson>[1];
-    return Buffer.concat([prefix, toBinary(message, fromJson(message, json))]);
+    return Buffer.concat([prefix, toBinary(message, fromJson(message, json, { registry: protobuf.types }))]);
   };
 }
 
@@ -120,13 +143,19 @@ async function limitedValidator(schema: JsonSchema): Promise<Validator> {
   };
 }
 
-function readPayload(schema: ParsedSchema, bytes: Uint8Array, { payloadAt, indexes }: SchemaTag): unknown {
+function readPayload(
+  schema: ParsedSchema,
+  bytes: Uint8Array,
+  { payloadAt, indexes }: SchemaTag,
+  isReadable: boolean,
+): unknown {
   const payload = Buffer.from(bytes.buffer, bytes.byteOffset + payloadAt, bytes.byteLength - payloadAt);
   if (schema instanceof AvroSchema)
-    return isBytes(schema) ? payload.toString('latin1') : avroToJson(schema.root, payload, 0);
+    return isBytes(schema) ? payload.toString('latin1') : avroToJson(schema.root, payload, 0, isReadable);
   if (schema instanceof JsonSchema) return parseExactJson(payload.toString());
   const protobuf = schema as ProtobufSchema;
   const message = protobuf.message(protobuf.messageName(indexes));
   const { fromBinary, toJson } = protobufRuntime();
-  return withShortFloats(message, toJson(message, fromBinary(message, payload), { alwaysEmitImplicit: true }));
+  const options = { alwaysEmitImplicit: true, registry: protobuf.types };
+  return withShortFloats(message, toJson(message, fromBinary(message, payload), options));
 }

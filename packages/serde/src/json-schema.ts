@@ -1,5 +1,6 @@
 import type { Serde } from '@skarab/client';
 import { JsonSchema, type ParsedSchema, type SchemaReference } from '@skarab/schemas';
+import { isPlainJson, parseJsonWithBigints, stringifyExactly } from './core/exact-json.ts';
 import { jsonValidator } from './json-validator.ts';
 import type { SchemaFormat } from './schema-format.ts';
 import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
@@ -24,31 +25,36 @@ export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T> {
           schema: typeof schema === 'string' ? schema : JSON.stringify(schema),
           references,
         };
-  const read = (bytes: Uint8Array, at: number): T => JSON.parse(Buffer.from(bytes.subarray(at)).toString()) as T;
+  const read = (bytes: Uint8Array, at: number): T => parseJsonWithBigints(textAt(bytes, at)) as T;
   const format: SchemaFormat<T, T> = {
     definition: async () => definition,
     writer: async (parsed) => {
       const check = validate === 'none' ? undefined : await jsonValidator(jsonSchemaOf(parsed));
       return {
         write(value, prefix) {
-          check?.(value);
-          const text = JSON.stringify(value);
-          if (text === undefined) throw new TypeError('the value cannot be written as JSON');
+          const isPlain = isPlainJson(value);
+          const text = isPlain ? JSON.stringify(value) : stringifyExactly(value);
+          // What is checked must be what is written, also for a value with `toJSON` or with undefined properties.
+          check?.(isPlain ? value : JSON.parse(text));
           return Buffer.concat([prefix, Buffer.from(text)]);
         },
       };
     },
-    read: validate === 'all' ? undefined : read,
+    readerWithoutSchema: () => (validate === 'all' ? undefined : read),
     reader: async (written) => {
       const check = await jsonValidator(jsonSchemaOf(written));
       return (bytes, at) => {
         const value = read(bytes, at);
-        check(value);
+        check(isPlainJson(value) ? value : JSON.parse(textAt(bytes, at)));
         return value;
       };
     },
   };
   return new SchemaSerde(options, format);
+}
+
+function textAt(bytes: Uint8Array, at: number): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset + at, bytes.length - at).toString();
 }
 
 function jsonSchemaOf(schema: ParsedSchema): JsonSchema {

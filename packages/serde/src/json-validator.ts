@@ -1,33 +1,55 @@
-import { type JsonNode, type JsonSchema, jsonValueOf, SchemaError } from '@skarab/schemas';
-import type { Ajv, AnySchema, Options, ValidateFunction } from 'ajv';
-import { fromDraft4 } from './core/draft-4.ts';
+import { compilePattern, type JsonSchema, SchemaError } from '@skarab/schemas';
+import type { FuncKeywordDefinition, Options, ValidateFunction } from 'ajv';
+import { hasNoDuplicates, isMultiple, memberOf } from './core/json-comparisons.ts';
+import { plainJsonSchema } from './core/plain-json-schema.ts';
 
-/** Unknown keywords and formats are ignored, as the specification demands. */
 const OPTIONS: Options = {
-  ...{ strict: false, validateFormats: false, logger: false, allowUnionTypes: true },
-  // JSON has no NaN and no infinity: `JSON.stringify` writes null.
-  strictNumbers: true,
+  strict: false,
+  logger: false,
+  allowUnionTypes: true,
+  // `plainJsonSchema` returns only valid keywords, so the meta-schema need not be compiled.
+  meta: false,
+  validateSchema: false,
+  // A schema that uses a large definition often would give code of quadratic size.
+  inlineRefs: 10,
+  code: { regExp: Object.assign((pattern: string) => compilePattern(pattern), { code: 'compilePattern' }) },
 };
 
-/** Throws a TypeError that says where and why a value is invalid. */
+/** These replace the keywords of Ajv. */
+const KEYWORDS: readonly (FuncKeywordDefinition & { readonly keyword: string })[] = [
+  {
+    keyword: 'multipleOf',
+    type: 'number',
+    compile: (factor: number) => (value: number) => isMultiple(value, factor),
+    error: { message: ({ schema }) => `must be multiple of ${schema}` },
+  },
+  { keyword: 'enum', compile: memberOf, error: { message: 'must be equal to one of the allowed values' } },
+  { keyword: 'const', compile: (only: unknown) => memberOf([only]), error: { message: 'must be equal to constant' } },
+  {
+    keyword: 'uniqueItems',
+    type: 'array',
+    compile: () => hasNoDuplicates,
+    error: { message: 'must NOT have duplicate items' },
+  },
+];
+
+/** Names of properties that all objects inherit. */
+const INHERITED = new RegExp(`"(${Object.getOwnPropertyNames(Object.prototype).join('|')})"`);
+
+/** Takes what `JSON.parse` returns. Throws a TypeError that says where and why a value is invalid. */
 export type Validator = (value: unknown) => void;
 
 /** Loads the validator, which is large, when it is first needed. Errors: SchemaError. */
-export async function jsonValidator({ root, references, draft = '' }: JsonSchema): Promise<Validator> {
-  const ajv = await newValidator(draft);
-  const documentOf = (node: JsonNode): AnySchema => {
-    const document = jsonValueOf(node);
-    // The draft is chosen already, and its URI may be written in several ways.
-    if (typeof document === 'object') Reflect.deleteProperty(document as object, '$schema');
-    return (draft.includes('draft-04') ? fromDraft4(document) : document) as AnySchema;
-  };
+export async function jsonValidator(schema: JsonSchema): Promise<Validator> {
+  const { Ajv2020 } = await import('ajv/dist/2020.js');
   let validate: ValidateFunction;
   try {
-    const own = documentOf(root);
-    const documents = [...references].map(([name, node]): [string, AnySchema] => [name, documentOf(node)]);
-    for (const [name, document] of documents) ajv.addSchema(document, name);
-    addUris(ajv, own, documents);
-    validate = ajv.compile(own);
+    const plain = plainJsonSchema(schema);
+    // Looking only at own properties is slower, so it is done only where it matters.
+    const ajv = new Ajv2020({ ...OPTIONS, ownProperties: INHERITED.test(JSON.stringify(plain)) });
+    for (const definition of KEYWORDS)
+      ajv.removeKeyword(definition.keyword).addKeyword({ ...definition, errors: false });
+    validate = ajv.compile(plain);
   } catch (error) {
     throw new SchemaError(`Invalid JSON Schema: ${(error as Error).message}`, { cause: error });
   }
@@ -36,29 +58,4 @@ export async function jsonValidator({ root, references, draft = '' }: JsonSchema
     const [error] = validate.errors ?? [];
     throw new TypeError(`the value${error?.instancePath ?? ''} ${error?.message ?? 'is invalid'}`);
   };
-}
-
-/** A relative `$ref` is resolved against the `$id` of its document, so references also need the URIs that result. */
-function addUris(ajv: Ajv, own: AnySchema, documents: readonly (readonly [string, AnySchema])[]): void {
-  const { resolve } = ajv.opts.uriResolver;
-  const ids = [own, ...documents.map(([, document]) => document)].map(idOf).filter((id) => id !== '');
-  const directories = new Set(ids.map((id) => resolve(id, '.')));
-  for (const directory of directories)
-    for (const [name, document] of documents) {
-      const uri = resolve(directory, name);
-      if (!(uri in ajv.schemas || uri in ajv.refs || ids.includes(uri))) ajv.addSchema(document, uri);
-    }
-}
-
-function idOf(document: AnySchema): string {
-  const id: unknown = typeof document === 'object' ? document.$id : undefined;
-  return typeof id === 'string' ? id.replace(/#$/, '') : '';
-}
-
-async function newValidator(draft: string) {
-  if (draft.includes('2020-12')) return new (await import('ajv/dist/2020.js')).Ajv2020(OPTIONS);
-  if (draft.includes('2019-09')) return new (await import('ajv/dist/2019.js')).Ajv2019(OPTIONS);
-  const { Ajv } = await import('ajv');
-  // Draft 6 is a subset of draft 7.
-  return new Ajv(OPTIONS);
 }

@@ -18,7 +18,7 @@ export interface ProtoOptions extends SerdeOptions {
   readonly schema?: string | undefined;
   /** Files in the registry that the schema imports, by their path. */
   readonly references?: readonly SchemaReference[] | undefined;
-  /** The full name of the message. Default: the first one. */
+  /** The full name of the message. Default: the first one for writing, and that of each record for reading. */
   readonly message?: string | undefined;
 }
 
@@ -39,17 +39,43 @@ type Fields = Readonly<Record<string, unknown>>;
 type MessageFormat = SchemaFormat<Fields, Message>;
 
 function generated(options: SerdeOptions, message: DescMessage): MessageFormat {
+  const read = readerOf(message);
+  const position = indexesOf(message).join();
   return {
     name: message.typeName,
-    definition: async () => ({
+    hasGeneratedCode: true,
+    definition: async (contextPrefix) => ({
       schemaType: 'PROTOBUF',
       schema: ProtobufSchema.textOf(message.file),
-      references: await registerImports(options, message.file),
+      references: await registerImports(options, contextPrefix, message.file),
     }),
     writer: (schema) => writerOf(message, protobufSchemaOf(schema).messageIndexes(message.typeName)),
-    read: readerOf(message),
-    reader: () => readerOf(message),
+    // A record with another position in its file may be another message.
+    readerWithoutSchema: (indexes) =>
+      (indexes.length === 1 ? String(indexes[0]) : indexes.join()) === position ? read : undefined,
+    reader(written, _own, indexes) {
+      checkMessage(protobufSchemaOf(written), indexes, message.typeName);
+      return read;
+    },
   };
+}
+
+/** Returns the positions that lead to a message in its file. */
+function indexesOf(message: DescMessage): number[] {
+  const { parent, file } = message;
+  return parent === undefined
+    ? [file.messages.indexOf(message)]
+    : [...indexesOf(parent), parent.nestedMessages.indexOf(message)];
+}
+
+/**
+ * Refuses to read a record as a message that its writer knew too and did not choose. Any other name may be an earlier one of the same message.
+ * Errors: TypeError.
+ */
+function checkMessage(written: ProtobufSchema, indexes: readonly number[], wanted: string): void {
+  const name = written.messageName(indexes);
+  if (name !== wanted && written.findMessage(wanted) !== undefined)
+    throw new TypeError(`the record is a ${name}, not a ${wanted}`);
 }
 
 function fromText({ schema, references, message }: ProtoOptions): MessageFormat {
@@ -64,8 +90,12 @@ function fromText({ schema, references, message }: ProtoOptions): MessageFormat 
       return writerOf(own.message(name), own.messageIndexes(name));
     },
     reader(written, own, indexes) {
+      const writer = protobufSchemaOf(written);
       const source = protobufSchemaOf(own ?? written);
-      const name = own === undefined ? source.messageName(indexes) : (message ?? source.name ?? '');
+      const same = source.findMessage(writer.messageName(indexes));
+      if (same !== undefined && (own === undefined || message === undefined)) return readerOf(same);
+      const name = message ?? source.name ?? '';
+      checkMessage(writer, indexes, name);
       return readerOf(source.message(name));
     },
   };
@@ -103,7 +133,11 @@ function copyOf(bytes: Uint8Array, at: number): Uint8Array {
 }
 
 /** Registers the files that a file imports, each under its path, and returns references to them. */
-async function registerImports(options: SerdeOptions, file: DescFile): Promise<SchemaReference[]> {
+async function registerImports(
+  options: SerdeOptions,
+  contextPrefix: string,
+  file: DescFile,
+): Promise<SchemaReference[]> {
   const { registry, autoRegister = true, normalize = false } = options;
   const references: SchemaReference[] = [];
   for (const dependency of file.dependencies) {
@@ -112,12 +146,13 @@ async function registerImports(options: SerdeOptions, file: DescFile): Promise<S
     const definition: SchemaDefinition = {
       schemaType: 'PROTOBUF',
       schema: ProtobufSchema.textOf(dependency),
-      references: await registerImports(options, dependency),
+      references: await registerImports(options, contextPrefix, dependency),
     };
     let registered: RegisteredSchema | undefined;
-    if (autoRegister) registered = await registry.register(name, definition, { normalize });
+    if (autoRegister) registered = await registry.register(contextPrefix + name, definition, { normalize });
     // Older registries return only the ID when a schema is registered.
-    if (registered?.version === undefined) registered = await registry.lookUp(name, definition, { normalize });
+    if (registered?.version === undefined)
+      registered = await registry.lookUp(contextPrefix + name, definition, { normalize });
     references.push({ name, subject: name, version: registered.version! });
   }
   return references;

@@ -16,11 +16,13 @@ export type PayloadReader<Out> = (bytes: Uint8Array, at: number) => Out;
 export interface SchemaFormat<In, Out> {
   /** The full name of the message, if the application has chosen one. Default: that of the schema. */
   readonly name?: string | undefined;
-  /** Returns the schema of the application, and registers those that it uses if necessary; undefined if it has none. */
-  definition(): Promise<SchemaDefinition | undefined>;
+  /** True if `reader` needs no schema of the application, whose `definition` would register files. */
+  readonly hasGeneratedCode?: boolean;
+  /** Returns the schema of the application, and registers those that it uses if necessary; undefined if it has none. `contextPrefix` begins their subjects. */
+  definition(contextPrefix: string): Promise<SchemaDefinition | undefined>;
   writer(schema: ParsedSchema): PayloadWriter<In> | Promise<PayloadWriter<In>>;
-  /** Reads values whose schema is unimportant. If undefined, `reader` is used. */
-  readonly read?: PayloadReader<Out> | undefined;
+  /** Returns the reader for records that can be read without their schema; undefined if `reader` is needed. */
+  readerWithoutSchema?(indexes: readonly number[]): PayloadReader<Out> | undefined;
   /** `own` is the schema of the application. `indexes` are empty for other types than Protobuf. */
   reader(
     written: ParsedSchema,

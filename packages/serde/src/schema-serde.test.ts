@@ -145,7 +145,8 @@ test('JSON Schema rejects numbers that JSON lacks, and finds references relative
   const serde = jsonSchema({ registry, schema, references });
   assert.deepEqual(await roundTrip(serde, { money: 5 }), { money: 5 });
   for (const money of [Number.NaN, Number.POSITIVE_INFINITY])
-    await assert.rejects(async () => serde.serialize({ money }, context), /\/money must be number/);
+    await assert.rejects(async () => serde.serialize({ money }, context), /money is \w+, which JSON cannot hold/);
+  await assert.rejects(async () => serde.serialize({ money: '5' }, context), /\/money must be number/);
 });
 
 test('references are loaded for writing and reading', async () => {

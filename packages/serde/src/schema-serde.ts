@@ -12,7 +12,7 @@ import type {
   Serializer,
 } from '@skarab/client';
 import type { ParsedSchema } from '@skarab/schemas';
-import { SUBJECT_NAMES, type SubjectNameStrategy, type SubjectNames } from './core/subject-name.ts';
+import { contextPrefixOf, SUBJECT_NAMES, type SubjectNameStrategy, type SubjectNames } from './core/subject-name.ts';
 import { guidHeader, idPrefix, readSchemaTag, type SchemaTag, schemaHeader } from './core/wire-format.ts';
 import { LoadingCache } from './registry/loading-cache.ts';
 import { RegistryError } from './registry/registry-error.ts';
@@ -44,8 +44,17 @@ interface TopicWriter<In> {
   readonly untilMs: number;
 }
 
+/** By the key of a `SchemaTag`. The same ID may mean another schema in another topic, whose subject is in another context. */
+interface TopicReaders<Out> {
+  readonly readers: LoadingCache<number | string, PayloadReader<Out>>;
+  /** Why schemas cannot be used. */
+  readonly unreadable: LoadingCache<number | string, unknown>;
+}
+
 /** Topics and schemas for which a serde is prepared. */
 const MAX_PREPARED = 1000;
+/** One fetch may have records of this many topics, whose readers must all be kept until they are read. */
+const MAX_READ_TOPICS = 100_000;
 const NO_PREFIX = new Uint8Array(0);
 
 export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
@@ -54,9 +63,10 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   readonly #hasIndexes: boolean;
   readonly #keyWriters = new LoadingCache<string, TopicWriter<In>>(MAX_PREPARED);
   readonly #valueWriters = new LoadingCache<string, TopicWriter<In>>(MAX_PREPARED);
-  readonly #readers = new LoadingCache<number | string, PayloadReader<Out>>(MAX_PREPARED);
-  /** Why schemas cannot be used, by the key of their reader. */
-  readonly #unreadable = new LoadingCache<number | string, unknown>(MAX_PREPARED);
+  readonly #keyReaders = new LoadingCache<string, TopicReaders<Out>>(MAX_READ_TOPICS);
+  readonly #valueReaders = new LoadingCache<string, TopicReaders<Out>>(MAX_READ_TOPICS);
+  /** Lets topics with the same schema share a reader. */
+  readonly #compiled = new LoadingCache<string, PayloadReader<Out>>(MAX_PREPARED);
 
   constructor(options: SerdeOptions, format: SchemaFormat<In, Out>, { hasIndexes = false } = {}) {
     this.#options = options;
@@ -78,7 +88,6 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   }
 
   prepare(bytes: Uint8Array, context: SerdeContext, record: HeaderSource): Promise<void> | undefined {
-    if (this.#format.read !== undefined) return undefined;
     let tag: SchemaTag;
     try {
       tag = this.#tagOf(bytes, context, record);
@@ -86,16 +95,26 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
       // `deserialize` reports it, so that the other records can be read.
       return undefined;
     }
-    const key = keyOf(tag);
-    return this.#readers.get(key) === undefined ? this.#openReader(key, tag) : undefined;
+    if (this.#format.readerWithoutSchema?.(tag.indexes) !== undefined) return undefined;
+    return this.#readersOf(context).readers.get(keyOf(tag)) === undefined ? this.#openReader(context, tag) : undefined;
   }
 
   deserialize(bytes: Uint8Array, context: SerdeContext, record: HeaderSource): Out {
     const tag = this.#tagOf(bytes, context, record);
-    const key = keyOf(tag);
-    const read = this.#format.read ?? this.#readers.get(key);
+    const read = this.#format.readerWithoutSchema?.(tag.indexes) ?? this.#readersOf(context).readers.get(keyOf(tag));
     if (read !== undefined) return read(bytes, tag.payloadAt);
-    throw new SerializationError(`cannot use schema ${tag.schema}`, this.#unreadable.get(key) ?? 'it was not loaded');
+    const reason = this.#readersOf(context).unreadable.get(keyOf(tag)) ?? 'it was not loaded';
+    throw new SerializationError(`cannot use schema ${tag.schema}`, reason);
+  }
+
+  #readersOf({ topic, isKey }: SerdeContext): TopicReaders<Out> {
+    const topics = isKey ? this.#keyReaders : this.#valueReaders;
+    let known = topics.get(topic);
+    if (known === undefined) {
+      known = { readers: new LoadingCache(MAX_PREPARED), unreadable: new LoadingCache(MAX_PREPARED) };
+      topics.set(topic, known);
+    }
+    return known;
   }
 
   #tagOf(bytes: Uint8Array, { isKey }: SerdeContext, record: HeaderSource): SchemaTag {
@@ -109,7 +128,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     const untilMs = useLatest ? performance.now() + registry.latestTtlMs : Number.POSITIVE_INFINITY;
     if (schemaIn !== 'header')
       return { payload, prefix: idPrefix(registered.id, payload.indexes), headers: undefined, untilMs };
-    const guid = registered.guid ?? (await registry.schema(registered.id)).guid;
+    const guid = registered.guid ?? (await registry.schema(registered.id, registered.subject)).guid;
     if (guid === undefined)
       throw new TypeError("the registry has no GUIDs, which came with release 8: set schemaIn to 'payload'");
     const header = { key: schemaHeader(context.isKey), value: guidHeader(guid, payload.indexes) };
@@ -119,14 +138,13 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   /** Returns the schema to write with, as registered and parsed. */
   async #schemaFor(context: SerdeContext): Promise<[RegisteredSchema, ParsedSchema]> {
     const { registry, autoRegister = true, useLatest = false, schemaId, normalize = false } = this.#options;
-    if (schemaId !== undefined) return this.#parsed(await registry.schema(schemaId));
-    if (useLatest) {
-      const name = this.#format.name ?? (await this.#own())?.schema.name;
-      return this.#parsed(await registry.latest(this.#subjectOf(context, name)));
-    }
-    const own = await this.#own();
-    if (own === undefined) throw new TypeError('to write records, a serde needs a schema, schemaId or useLatest');
-    const subject = this.#subjectOf(context, this.#format.name ?? own.schema.name);
+    if (schemaId !== undefined)
+      return this.#parsed(await registry.schema(schemaId, await this.#likelySubject(context)));
+    const own = useLatest && this.#format.name !== undefined ? undefined : await this.#own(context);
+    if (own === undefined && !useLatest)
+      throw new TypeError('to write records, a serde needs a schema, schemaId or useLatest');
+    const subject = this.#subjectOf(context, this.#format.name ?? own?.schema.name);
+    if (own === undefined || useLatest) return this.#parsed(await registry.latest(subject));
     const registered = await (autoRegister
       ? registry.register(subject, own.definition, { normalize })
       : registry.lookUp(subject, own.definition, { normalize }));
@@ -138,10 +156,34 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     return (typeof subject === 'string' ? SUBJECT_NAMES[subject] : subject)(context, name);
   }
 
+  /** Returns the subject as far as it is known before the schema is; undefined if its name needs that of the schema. */
+  #subjectWithout(context: SerdeContext, name = this.#format.name): string | undefined {
+    try {
+      return this.#subjectOf(context, name);
+    } catch {
+      return undefined;
+    }
+  }
+
+  /** Returns the subject with which to look up an ID. A function that needs the name of the schema still tells the context for an empty one. */
+  async #likelySubject(context: SerdeContext): Promise<string | undefined> {
+    if (this.#options.subject === undefined || this.#options.subject === 'topic')
+      return this.#subjectOf(context, undefined);
+    const name = this.#format.name ?? (await this.#own(context))?.schema.name;
+    return this.#subjectWithout(context, name) ?? (this.#contextPrefixOf(context) || undefined);
+  }
+
+  #contextPrefixOf(context: SerdeContext): string {
+    return contextPrefixOf(this.#subjectWithout(context) ?? this.#subjectWithout(context, ''));
+  }
+
   /** Returns the schema of the application; undefined if it has none. */
-  async #own(): Promise<{ readonly definition: SchemaDefinition; readonly schema: ParsedSchema } | undefined> {
-    const definition = await this.#format.definition();
-    return definition && { definition, schema: await this.#options.registry.parse(definition) };
+  async #own(
+    context: SerdeContext,
+  ): Promise<{ readonly definition: SchemaDefinition; readonly schema: ParsedSchema } | undefined> {
+    const prefix = this.#contextPrefixOf(context);
+    const definition = await this.#format.definition(prefix);
+    return definition && { definition, schema: await this.#options.registry.parse({ ...definition, subject: prefix }) };
   }
 
   async #parsed(registered: RegisteredSchema): Promise<[RegisteredSchema, ParsedSchema]> {
@@ -152,22 +194,30 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
    * Rejects unless the failure is due to the schema of the record, because a consumer cannot pass a record whose preparation fails. Other failures, such as a
    * missing permission, would make all records unreadable, and an application that skips those would lose them.
    */
-  async #openReader(key: number | string, { schema, indexes }: SchemaTag): Promise<void> {
+  async #openReader(context: SerdeContext, tag: SchemaTag): Promise<void> {
     const { registry } = this.#options;
+    const { schema, indexes } = tag;
+    const key = keyOf(tag);
+    const { readers, unreadable } = this.#readersOf(context);
     const open = async (): Promise<PayloadReader<Out>> => {
-      const own = await this.#own();
+      const own = this.#format.hasGeneratedCode ? undefined : await this.#own(context);
+      const subject = await this.#likelySubject(context);
       try {
-        const written = await (typeof schema === 'number' ? registry.schema(schema) : registry.schemaByGuid(schema));
-        return await this.#format.reader(await registry.parse(written), own?.schema, indexes);
+        const written = await (typeof schema === 'number'
+          ? registry.schema(schema, subject)
+          : registry.schemaByGuid(schema, subject));
+        const compile = async () => this.#format.reader(await registry.parse(written), own?.schema, indexes);
+        const contexts = [contextPrefixOf(written.subject), this.#contextPrefixOf(context)];
+        return await this.#compiled.load(JSON.stringify([key, contexts, written.guid ?? written.schema]), compile);
       } catch (error) {
-        if (!(error instanceof RegistryError) || error.isAboutSchema) this.#unreadable.set(key, error);
+        if (!(error instanceof RegistryError) || error.isAboutSchema) unreadable.set(key, error);
         throw error;
       }
     };
     try {
-      await this.#readers.load(key, open);
+      await readers.load(key, open);
     } catch (error) {
-      if (this.#unreadable.get(key) !== error) throw error;
+      if (unreadable.get(key) !== error) throw error;
     }
   }
 }

@@ -1,5 +1,5 @@
 /**
- * JSON whose long integers keep all digits, which `JSON.parse` alone would round.
+ * JSON whose long numbers keep all digits, which `JSON.parse` alone would round.
  */
 
 /** `rawJSON` is written by `JSON.stringify` as it is. Not in TypeScript's library yet. */
@@ -12,29 +12,78 @@ export interface RawNumber {
   readonly rawJSON: string;
 }
 
-/** Shorter integers fit into a number. */
-const LONG_INTEGER = /\d{16}/;
+/** Shorter numbers with shorter exponents fit into a double. */
+const LONG_NUMBER = /\d[\d.]{15}|\d[eE][+-]?\d{3}/;
+const INTEGER = /^-?\d+$/;
 
-/** Integers that do not fit into a number become a `RawNumber`. Errors: SyntaxError. */
+/** Numbers that do not fit into a double become a `RawNumber`. Errors: SyntaxError. */
 export function parseExactJson(text: string): unknown {
   return parseWith(text, rawJSON);
 }
 
-/** Integers that do not fit into a number become strings, as Protobuf expects them. Errors: SyntaxError. */
+/** Numbers that do not fit into a double become strings, as Protobuf expects them. Errors: SyntaxError. */
 export function parseJsonForProtobuf(text: string): unknown {
   return parseWith(text, String);
 }
 
-function parseWith(text: string, longInteger: (digits: string) => unknown): unknown {
-  if (!LONG_INTEGER.test(text)) return JSON.parse(text);
-  const revive = (_name: string, value: unknown, { source }: { readonly source: string }): unknown =>
-    typeof value === 'number' && !Number.isSafeInteger(value) && /^-?\d+$/.test(source) ? longInteger(source) : value;
+/** Integers that would lose digits as a number become bigints. Errors: SyntaxError. */
+export function parseJsonWithBigints(text: string): unknown {
+  return parseWith(text, (source) =>
+    INTEGER.test(source) && String(Number(source)) !== source ? BigInt(source) : Number(source),
+  );
+}
+
+function parseWith(text: string, longNumber: (source: string) => unknown): unknown {
+  if (!LONG_NUMBER.test(text)) return JSON.parse(text);
+  const revive = (_name: string, value: unknown, { source }: { readonly source: string }): unknown => {
+    if (typeof value !== 'number') return value;
+    const fits = INTEGER.test(source)
+      ? Number.isSafeInteger(value)
+      : !LONG_NUMBER.test(source) || String(value) === source;
+    return fits ? value : longNumber(source);
+  };
   return JSON.parse(text, revive as Parameters<typeof JSON.parse>[1]);
 }
 
-/** Returns the bigint of a `RawNumber`, and anything else unchanged. */
+/** Returns the bigint of a `RawNumber` that is an integer, the nearest number of another one, and anything else unchanged. */
 export function integerOf(value: unknown): unknown {
-  return isRawJSON(value) ? BigInt(value.rawJSON) : value;
+  if (!isRawJSON(value)) return value;
+  return INTEGER.test(value.rawJSON) ? BigInt(value.rawJSON) : Number(value.rawJSON);
+}
+
+/** Returns the text of a `RawNumber`, and anything else unchanged. */
+export function digitsOf(value: unknown): unknown {
+  return isRawJSON(value) ? value.rawJSON : value;
+}
+
+/** Like `JSON.stringify`, but writes bigints. Errors: TypeError for what JSON would turn into null or into an empty object. */
+export function stringifyExactly(value: unknown): string {
+  const text = JSON.stringify(value, (name, part: unknown) => {
+    if (typeof part === 'bigint') return exactInteger(part);
+    const isLost = typeof part === 'number' ? !Number.isFinite(part) : part instanceof Map || part instanceof Set;
+    if (isLost)
+      throw new TypeError(`${name === '' ? 'the value' : `the property ${name}`} is ${part}, which JSON cannot hold`);
+    return part;
+  });
+  if (text === undefined) throw new TypeError('the value cannot be written as JSON');
+  return text;
+}
+
+/** Returns whether a value consists only of what `JSON.parse` returns. */
+export function isPlainJson(value: unknown): boolean {
+  if (typeof value !== 'object')
+    return typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value);
+  if (value === null) return true;
+  if (Array.isArray(value)) {
+    for (const item of value) if (!isPlainJson(item)) return false;
+    return true;
+  }
+  if (Object.getPrototypeOf(value) !== Object.prototype) return false;
+  for (const name in value) {
+    const part = (value as Readonly<Record<string, unknown>>)[name];
+    if (part === undefined || !isPlainJson(part)) return false;
+  }
+  return true;
 }
 
 /** Returns a value that `JSON.stringify` writes as this integer. */

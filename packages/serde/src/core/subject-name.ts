@@ -16,6 +16,16 @@ export const SUBJECT_NAMES: Readonly<Record<SubjectNames, SubjectNameStrategy>> 
   'topic-record': ({ topic }, name) => `${topic}-${named(name)}`,
 };
 
+/** Returns `:.bank:` for the subject `:.bank:orders-value`, and an empty text for a subject that names no context. */
+export function contextPrefixOf(subject = ''): string {
+  return /^:\.[^:]*:/.exec(subject)?.[0] ?? '';
+}
+
+/** Returns the subject in the context of `other`, unless it names a context itself. */
+export function inContextOf(other: string | undefined, subject: string): string {
+  return contextPrefixOf(subject) === '' ? contextPrefixOf(other) + subject : subject;
+}
+
 function named(name: string | undefined): string {
   if (name === undefined) throw new TypeError('the schema has no name that its subject could have');
   return name;

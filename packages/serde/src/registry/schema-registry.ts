@@ -5,9 +5,11 @@ import {
   collectReferences,
   type NamedSchema,
   parseSchema,
+  SchemaError,
   type SchemaReference,
   type SchemaType,
 } from '@skarab/schemas';
+import { contextPrefixOf, inContextOf } from '../core/subject-name.ts';
 import { LoadingCache } from './loading-cache.ts';
 import { RegistryHttp, type RegistryHttpOptions } from './registry-http.ts';
 
@@ -23,13 +25,14 @@ export interface SchemaDefinition {
   /** Default: AVRO. */
   readonly schemaType?: SchemaType | undefined;
   readonly references?: readonly SchemaReference[] | undefined;
+  /** References that name no context are in that of this subject. Default: the default context. */
+  readonly subject?: string | undefined;
 }
 
 export interface RegisteredSchema extends SchemaDefinition {
   readonly id: number;
   /** Since release 8 of the registry. */
   readonly guid?: string | undefined;
-  readonly subject?: string | undefined;
   readonly version?: number | undefined;
 }
 
@@ -51,7 +54,7 @@ export class SchemaRegistry {
   /** Milliseconds after which the latest version of a subject is looked up again. */
   readonly latestTtlMs: number;
   readonly #http: RegistryHttp;
-  readonly #byId: LoadingCache<number, RegisteredSchema>;
+  readonly #byId: LoadingCache<string, RegisteredSchema>;
   readonly #byGuid: LoadingCache<string, RegisteredSchema>;
   readonly #versions: LoadingCache<string, RegisteredSchema>;
   readonly #latest: LoadingCache<string, { readonly found: RegisteredSchema; readonly atMs: number }>;
@@ -71,7 +74,7 @@ export class SchemaRegistry {
 
   /** Registers a schema under a subject, unless it is there already. Errors: RegistryError INCOMPATIBLE_SCHEMA, INVALID_SCHEMA. */
   async register(subject: string, schema: SchemaDefinition, { normalize = false } = {}): Promise<RegisteredSchema> {
-    const registered = await this.#identify(`/subjects/${encodeURIComponent(subject)}/versions`, schema, normalize);
+    const registered = await this.#identify(subject, '/versions', schema, normalize);
     // There may be a new version.
     this.#latest.delete(subject);
     return registered;
@@ -79,17 +82,48 @@ export class SchemaRegistry {
 
   /** Finds a schema under a subject. Errors: RegistryError SUBJECT_NOT_FOUND, SCHEMA_NOT_FOUND. */
   lookUp(subject: string, schema: SchemaDefinition, { normalize = false } = {}): Promise<RegisteredSchema> {
-    return this.#identify(`/subjects/${encodeURIComponent(subject)}`, schema, normalize);
+    return this.#identify(subject, '', schema, normalize);
   }
 
-  /** Errors: RegistryError SCHEMA_NOT_FOUND. */
-  schema(id: number): Promise<RegisteredSchema> {
-    return this.#byId.load(id, async () => ({ ...(await this.#get<RegisteredSchema>(`/schemas/ids/${id}`)), id }));
+  /**
+   * Each context of a registry counts its IDs from 1, so pass the subject of the record. If that names a context, the ID is one of this context. Otherwise the
+   * registry prefers the context in which a subject of this name has the ID. Errors: RegistryError SCHEMA_NOT_FOUND.
+   */
+  schema(id: number, subject?: string): Promise<RegisteredSchema> {
+    const scope = contextPrefixOf(subject) || subject;
+    return this.#byId.load(`${id} ${scope ?? ''}`, async () => {
+      const found = await this.#get<RegisteredSchema>(`/schemas/ids/${id}`, { subject: scope });
+      // Registries before release 8 do not name the subject.
+      return { ...(contextPrefixOf(scope) !== '' && { subject: scope }), ...found, id };
+    });
   }
 
-  /** Errors: RegistryError SCHEMA_NOT_FOUND. */
-  schemaByGuid(guid: string): Promise<RegisteredSchema> {
-    return this.#byGuid.load(guid, () => this.#get<RegisteredSchema>(`/schemas/guids/${guid}`));
+  /**
+   * The result may lack the ID, which depends on the context. A GUID covers only the names of references, which may mean other schemas in each context, so pass
+   * the subject of the record. Errors: RegistryError SCHEMA_NOT_FOUND; SchemaError if it is unclear which context is meant.
+   */
+  async schemaByGuid(guid: string, subject = ''): Promise<RegisteredSchema> {
+    const found = await this.#byGuid.load(guid, () => this.#get<RegisteredSchema>(`/schemas/guids/${guid}`));
+    if (found.references === undefined || found.references.length === 0) return found;
+    return this.#byGuid.load(`${guid} ${subject}`, async () => {
+      return { ...found, subject: contextPrefixOf(subject) || (await this.#contextPrefixOfGuid(guid, subject)) };
+    });
+  }
+
+  async #contextPrefixOfGuid(guid: string, subject: string): Promise<string> {
+    const places = await this.#get<{ context: string; id: number }[]>(`/schemas/guids/${guid}/ids`);
+    const prefixes = places.map(({ context }) => (context === '.' ? '' : `:${context}:`));
+    if (places.length === 1) return prefixes[0]!;
+    for (const [index, { id }] of places.entries()) {
+      const prefix = prefixes[index]!;
+      const users = await this.#get<string[]>(`/schemas/ids/${id}/subjects`, {
+        subject: prefix || undefined,
+        deleted: true,
+      });
+      if (users.includes(prefix + subject)) return prefix;
+    }
+    if (prefixes.includes('')) return '';
+    throw new SchemaError(`several contexts have the schema ${guid}; name the context in the option subject`);
   }
 
   /** Errors: RegistryError SUBJECT_NOT_FOUND, VERSION_NOT_FOUND. */
@@ -155,10 +189,14 @@ export class SchemaRegistry {
   }
 
   /** Loads all schemas that a schema uses, each after those that it uses itself. */
-  async references({ references }: SchemaDefinition): Promise<NamedSchema[]> {
-    const search = collectReferences(references);
+  async references(schema: SchemaDefinition): Promise<NamedSchema[]> {
+    const search = collectReferences(qualifiedReferences(schema));
     let step = search.next();
-    while (!step.done) step = search.next(await this.version(step.value.subject, step.value.version));
+    while (!step.done) {
+      const { subject, version } = step.value;
+      const used = await this.version(subject, version);
+      step = search.next({ schema: used.schema, references: qualifiedReferences({ subject, ...used }) });
+    }
     return step.value;
   }
 
@@ -177,17 +215,22 @@ export class SchemaRegistry {
     for (const cache of [this.#byId, this.#byGuid, this.#versions, this.#latest, this.#registered]) cache.clear();
   }
 
-  async #get<T>(path: string, query: { readonly deleted?: boolean } = {}): Promise<T> {
+  async #get<T>(path: string, query: Readonly<Record<string, string | boolean | undefined>> = {}): Promise<T> {
     return (await this.#http.call('GET', path, { query })) as T;
   }
 
-  #identify(path: string, schema: SchemaDefinition, normalize: boolean): Promise<RegisteredSchema> {
+  #identify(subject: string, action: string, schema: SchemaDefinition, normalize: boolean): Promise<RegisteredSchema> {
+    const path = `/subjects/${encodeURIComponent(subject)}${action}`;
     const body = bodyOf(schema);
     return this.#registered.load(`${path} ${normalize} ${JSON.stringify(body)}`, async () => {
       const found = await this.#http.call('POST', path, { query: { normalize }, body });
-      return { ...schema, ...(found as { id: number }) };
+      return { ...schema, subject, ...(found as { id: number }) };
     });
   }
+}
+
+function qualifiedReferences({ subject, references = [] }: SchemaDefinition): SchemaReference[] {
+  return references.map((reference) => ({ ...reference, subject: inContextOf(subject, reference.subject) }));
 }
 
 function bodyOf({ schema, schemaType = 'AVRO', references = [] }: SchemaDefinition): object {

@@ -38,6 +38,8 @@ export class RegistryStub {
       schema === undefined ? otherwise : { status: 200, body: isSerialized ? this.#serialized(schema) : schema };
     if (collection === 'schemas') {
       const wanted = kind ?? '';
+      const ids = this.#schemas.filter(({ guid }) => guid === wanted).map(({ id }) => ({ context: '.', id }));
+      if (wantedVersion === 'ids') return { status: 200, body: ids };
       return found(
         this.#schemas.find(({ id, guid }) => String(id) === wanted || guid === wanted),
         NO_SCHEMA,

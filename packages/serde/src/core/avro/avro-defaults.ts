@@ -35,7 +35,11 @@ function plainValue(type: AvroType, node: JsonNode, logicalTypes: LogicalTypes):
       if (isJsonObject(node)) {
         const record: Record<string, unknown> = {};
         for (const { name, type: fieldType, default: fallback } of type.fields)
-          setField(record, name, defaultValue(fieldType, node.get(name) ?? fallback ?? null, logicalTypes));
+          setField(
+            record,
+            name,
+            defaultValue(fieldType, (node.has(name) ? node.get(name) : fallback) ?? null, logicalTypes),
+          );
         return record;
       }
       break;
@@ -52,6 +56,8 @@ function plainValue(type: AvroType, node: JsonNode, logicalTypes: LogicalTypes):
     case 'float':
     case 'double':
       if (node instanceof JsonNumber) return Number(node.text);
+      // JSON has no NaN and no infinity, so Avro for Java also takes a text.
+      if (typeof node === 'string' && (node === 'NaN' || !Number.isNaN(Number(node)))) return Number(node);
       break;
     case 'bytes':
     case 'fixed':
@@ -72,6 +78,8 @@ function unionValue(
   wrapped: boolean,
 ): unknown {
   for (const branch of branches) {
+    // A text is the default of a float only if no branch takes texts.
+    if (typeof node === 'string' && /^(float|double)$/.test(branch.type) && branches.some(takesText)) continue;
     try {
       const value = defaultValue(branch, node, logicalTypes);
       return wrapped && isObject(branch) ? { [avroTypeName(branch)]: value } : value;
@@ -80,4 +88,8 @@ function unionValue(
     }
   }
   throw new SchemaError(`Invalid default for the union of ${branches.map(avroTypeName).join(', ')}`);
+}
+
+function takesText({ type }: AvroType): boolean {
+  return type === 'string' || type === 'enum' || type === 'bytes' || type === 'fixed';
 }

@@ -30,6 +30,10 @@ export class AvroInput {
     this.#buffer = NOTHING;
   }
 
+  get isAtEnd(): boolean {
+    return this.#remaining === 0;
+  }
+
   get #remaining(): number {
     return this.#buffer.length - this.#at;
   }

@@ -6,29 +6,50 @@
  * | union | null, or an object with the name of the branch: `{ "string": "tea" }` |
  * | bytes, fixed | a string with one character from U+0000 to U+00FF per byte |
  *
+ * The readable form differs from that: a decimal is a string such as "12.50". To write it, a field with a default may be missing, a union's value needs no
+ * name if its branch is clear, and a field that the schema lacks is an error.
+ *
  * Source: "JSON Encoding" in the Avro specification; org.apache.avro.io.JsonEncoder for numbers that JSON lacks.
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
-import { type AvroFixed, type AvroRecord, type AvroType, type AvroUnion, avroTypeName } from '@skarab/schemas';
-import { exactInteger, integerOf } from '../exact-json.ts';
+import {
+  type AvroField,
+  type AvroFixed,
+  type AvroRecord,
+  type AvroType,
+  type AvroUnion,
+  avroTypeName,
+  logicalNameOf,
+} from '@skarab/schemas';
+import { digitsOf, exactInteger, integerOf } from '../exact-json.ts';
+import { defaultValue } from './avro-defaults.ts';
 import { AvroInput } from './avro-input.ts';
 import { AvroOutput } from './avro-output.ts';
-import { type Fields, isFields, isFloat, isInt, isLong, setField } from './avro-value.ts';
+import { branchOf, type Fields, isFields, isFloat, isInt, isLong, isObject, isText, setField } from './avro-value.ts';
+import { avroWriter } from './avro-writer.ts';
+import { decimal } from './logical-types.ts';
 
 /** Errors: TypeError that names the part of the value that does not fit the schema. */
-export function avroFromJson(type: AvroType, value: unknown, prefix: Uint8Array): Buffer {
+export function avroFromJson(type: AvroType, value: unknown, prefix: Uint8Array, isReadable = false): Buffer {
   const output = new AvroOutput();
   output.start(prefix);
-  write(output, type, value, '');
+  write({ output, isReadable }, type, value, '');
   return output.finish();
 }
 
-/** Errors: CorruptDataError. */
-export function avroToJson(type: AvroType, bytes: Uint8Array, at: number): unknown {
+/** The readable form also demands that no bytes remain, since its callers only guess that the bytes are Avro. Errors: CorruptDataError. */
+export function avroToJson(type: AvroType, bytes: Uint8Array, at: number, isReadable = false): unknown {
   const input = new AvroInput();
   input.start(bytes, at);
-  return read(input, type);
+  const value = read(input, type, isReadable);
+  if (isReadable && !input.isAtEnd) throw new CorruptDataError('The value is longer than its schema allows');
+  return value;
+}
+
+interface Writing {
+  readonly output: AvroOutput;
+  readonly isReadable: boolean;
 }
 
 /** JSON has no such numbers. */
@@ -38,10 +59,13 @@ const SPECIAL_NUMBERS: ReadonlyMap<unknown, number> = new Map([
   ['-Infinity', Number.NEGATIVE_INFINITY],
 ]);
 
-function write(output: AvroOutput, type: AvroType, value: unknown, path: string): void {
+function write(writing: Writing, type: AvroType, value: unknown, path: string): void {
+  const { output, isReadable } = writing;
   const checked = <T>(found: unknown, isValid: boolean): T => {
     if (isValid) return found as T;
-    throw new TypeError(`the value${path} is not ${avroTypeName(type)}`);
+    throw new TypeError(
+      `the value${path} is not ${isReadable && isDecimal(type) ? 'a decimal with the digits of its type' : avroTypeName(type)}`,
+    );
   };
   switch (type.type) {
     case 'null':
@@ -66,11 +90,11 @@ function write(output: AvroOutput, type: AvroType, value: unknown, path: string)
       break;
     }
     case 'string':
-      output.text(checked(value, typeof value === 'string'));
+      output.text(checked(value, isText(value)));
       break;
     case 'bytes':
     case 'fixed': {
-      const bytes = bytesOf(value);
+      const bytes = isReadable && isDecimal(type) ? decimalBytesOf(type, value) : bytesOf(value);
       const size = type.type === 'fixed' ? (type as AvroFixed).size : bytes?.length;
       const valid = checked<Buffer>(bytes, bytes !== undefined && bytes.length === size);
       if (type.type === 'bytes') output.long(valid.length);
@@ -85,49 +109,90 @@ function write(output: AvroOutput, type: AvroType, value: unknown, path: string)
     case 'array': {
       const items = checked<unknown[]>(value, Array.isArray(value));
       if (items.length > 0) output.long(items.length);
-      for (const [i, item] of items.entries()) write(output, type.items, item, `${path}[${i}]`);
+      for (const [i, item] of items.entries()) write(writing, type.items, item, `${path}[${i}]`);
       output.byte(0);
       break;
     }
     case 'map': {
-      const entries = Object.entries(checked<Fields>(value, isFields(value)));
+      const entries = Object.entries(checked<Fields>(value, isFields(integerOf(value))));
       if (entries.length > 0) output.long(entries.length);
       for (const [key, item] of entries) {
         output.text(key);
-        write(output, type.values, item, `${path}.${key}`);
+        write(writing, type.values, item, `${path}.${key}`);
       }
       output.byte(0);
       break;
     }
     case 'record':
-      writeRecord(output, type, checked(value, isFields(value)), path);
+      writeRecord(writing, type, checked(value, isFields(integerOf(value))), path);
       break;
     case 'union':
-      writeBranch(output, type, value, path);
+      writeBranch(writing, type, value, path);
       break;
   }
 }
 
-/** Ignores fields that the schema lacks, as Avro's library for Java does. */
-function writeRecord(output: AvroOutput, type: AvroRecord, value: Fields, path: string): void {
-  for (const { name, type: fieldType } of type.fields) {
-    if (!Object.hasOwn(value, name)) throw new TypeError(`the value${path} lacks the field ${name}`);
-    write(output, fieldType, value[name], `${path}.${name}`);
+/** The JSON encoding ignores fields that the schema lacks, as Avro's library for Java does. */
+function writeRecord(writing: Writing, type: AvroRecord, value: Fields, path: string): void {
+  let count = 0;
+  for (const field of type.fields) {
+    const { name, type: fieldType, default: fallback } = field;
+    if (Object.hasOwn(value, name)) {
+      write(writing, fieldType, value[name], `${path}.${name}`);
+      count++;
+    } else if (writing.isReadable && fallback !== undefined) writing.output.bytes(defaultBytesOf(field));
+    else throw new TypeError(`the value${path} lacks the field ${name}`);
   }
+  if (!writing.isReadable || count === Object.keys(value).length) return;
+  const names = new Set(type.fields.map(({ name }) => name));
+  throw new TypeError(
+    `the value${path}.${Object.keys(value).find((name) => !names.has(name))} is not a field of ${type.fullName}`,
+  );
 }
 
-function writeBranch(output: AvroOutput, { branches }: AvroUnion, value: unknown, path: string): void {
+const defaultBytes = new WeakMap<AvroField, Uint8Array>();
+
+function defaultBytesOf(field: AvroField): Uint8Array {
+  const bytes =
+    defaultBytes.get(field) ??
+    avroWriter(field.type, {})(defaultValue(field.type, field.default!, {}), new Uint8Array());
+  defaultBytes.set(field, bytes);
+  return bytes;
+}
+
+function writeBranch(writing: Writing, union: AvroUnion, value: unknown, path: string): void {
+  const { branches } = union;
   const [name, ...others] = isFields(value) ? Object.keys(value) : [];
-  const index = branches.findIndex((branch) =>
+  const named = branches.findIndex((branch) =>
     value === null ? branch.type === 'null' : others.length === 0 && avroTypeName(branch) === name,
   );
+  const index = named < 0 && writing.isReadable ? plainBranchOf(union, value) : named;
   const branch = branches[index];
   if (branch === undefined) {
     const wanted = branches.map((one) => (one.type === 'null' ? 'null' : `{"${avroTypeName(one)}": …}`));
     throw new TypeError(`the value${path} of a union must be one of ${wanted.join(', ')}`);
   }
-  output.long(index);
-  write(output, branch, value === null ? null : (value as Fields)[name!], path);
+  writing.output.long(index);
+  write(writing, branch, named < 0 || value === null ? value : (value as Fields)[name!], path);
+}
+
+/** Returns the branch for a value without a name: the only one besides null, or the first that holds it exactly. Returns -1 if it is not clear. */
+function plainBranchOf(union: AvroUnion, value: unknown): number {
+  const others = union.branches.filter(({ type }) => type !== 'null');
+  if (others.length === 1) return union.branches.indexOf(others[0]!);
+  const plain = integerOf(value);
+  if (typeof plain !== 'object') return branchOf(union, plain, { decimal });
+  const fitting = others.filter((branch) => (Array.isArray(plain) ? branch.type === 'array' : isObject(branch)));
+  return fitting.length === 1 ? union.branches.indexOf(fitting[0]!) : -1;
+}
+
+function isDecimal(type: AvroType): boolean {
+  return logicalNameOf(type) === 'decimal';
+}
+
+function decimalBytesOf(type: AvroType, value: unknown): Buffer | undefined {
+  const bytes = decimal.toAvro(digitsOf(value), type);
+  return Buffer.isBuffer(bytes) ? bytes : undefined;
 }
 
 /** Returns the bytes of a JSON string; undefined if it is none, or has other characters. */
@@ -135,7 +200,7 @@ export function bytesOf(value: unknown): Buffer | undefined {
   return typeof value === 'string' && /^[\0-\xff]*$/.test(value) ? Buffer.from(value, 'latin1') : undefined;
 }
 
-function read(input: AvroInput, type: AvroType): unknown {
+function read(input: AvroInput, type: AvroType, isReadable: boolean): unknown {
   switch (type.type) {
     case 'null':
       return null;
@@ -153,31 +218,33 @@ function read(input: AvroInput, type: AvroType): unknown {
     case 'string':
       return input.text(input.int());
     case 'bytes':
-      return input.bytes(input.int()).toString('latin1');
-    case 'fixed':
-      return input.bytes(type.size).toString('latin1');
+    case 'fixed': {
+      const bytes = input.bytes(type.type === 'fixed' ? type.size : input.int());
+      return isReadable && isDecimal(type) ? decimal.fromAvro(bytes, type) : bytes.toString('latin1');
+    }
     case 'enum':
       return at(type.symbols, input.int());
     case 'array': {
       const items: unknown[] = [];
       for (let count = input.blockLength(); count > 0; count = input.blockLength())
-        for (let i = 0; i < count; i++) items.push(read(input, type.items));
+        for (let i = 0; i < count; i++) items.push(read(input, type.items, isReadable));
       return items;
     }
     case 'map': {
       const entries: Record<string, unknown> = {};
       for (let count = input.blockLength(); count > 0; count = input.blockLength())
-        for (let i = 0; i < count; i++) setField(entries, input.text(input.int()), read(input, type.values));
+        for (let i = 0; i < count; i++)
+          setField(entries, input.text(input.int()), read(input, type.values, isReadable));
       return entries;
     }
     case 'record': {
       const fields: Record<string, unknown> = {};
-      for (const { name, type: fieldType } of type.fields) setField(fields, name, read(input, fieldType));
+      for (const { name, type: fieldType } of type.fields) setField(fields, name, read(input, fieldType, isReadable));
       return fields;
     }
     case 'union': {
       const branch = at(type.branches, input.int());
-      return branch.type === 'null' ? null : { [avroTypeName(branch)]: read(input, branch) };
+      return branch.type === 'null' ? null : { [avroTypeName(branch)]: read(input, branch, isReadable) };
     }
   }
 }

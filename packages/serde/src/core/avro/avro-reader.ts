@@ -4,6 +4,7 @@
  * Types that cannot be resolved are an error when such a value is read, since other branches of a union may still be readable.
  * Source: "Schema Resolution" in the Avro specification; org.apache.avro.Resolver where it leaves a choice.
  */
+import { type Buffer, isUtf8 } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
 import {
   type AvroEnum,
@@ -18,7 +19,8 @@ import {
 import { defaultValue } from './avro-defaults.ts';
 import { AvroInput } from './avro-input.ts';
 import { isObject, isWrapped, setField } from './avro-value.ts';
-import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
+import { conversionOf } from './logical-resolution.ts';
+import type { LogicalTypes } from './logical-types.ts';
 
 type Read = (input: AvroInput) => unknown;
 
@@ -60,15 +62,17 @@ class ReaderCompiler {
     if (writer.type === 'union') return this.#fromUnion(writer, reader);
     if (reader.type === 'union') return this.#toUnion(writer, reader);
     const read = this.#compile(writer, reader);
-    const logical = logicalTypeOf(reader, this.#logicalTypes);
-    return logical === undefined ? read : (input) => logical.fromAvro(read(input), reader);
+    const convert = conversionOf(writer, reader, this.#logicalTypes);
+    return convert === undefined ? read : (input) => convert(read(input));
   }
 
   #fromUnion(writer: AvroUnion, reader: AvroType): Read {
     const isSame = writer === reader;
-    const reads = writer.branches.map((branch) =>
-      isSame ? this.#wrapped(reader as AvroUnion, branch, this.compile(branch, branch)) : this.compile(branch, reader),
-    );
+    const reads = writer.branches.map((branch) => {
+      if (isSame) return this.#wrapped(writer, branch, this.compile(branch, branch));
+      // The name tells the branches apart, so one must not be read as a type of another name.
+      return isNamed(reader) && !isMatch(branch, reader) ? unreadable(branch, reader) : this.compile(branch, reader);
+    });
     return (input) => {
       const read = reads[input.int()];
       if (read === undefined) throw new CorruptDataError('A union has no such branch');
@@ -79,7 +83,7 @@ class ReaderCompiler {
   #toUnion(writer: AvroType, reader: AvroUnion): Read {
     const branch =
       reader.branches.find((candidate) => isSameType(writer, candidate)) ??
-      reader.branches.find((candidate) => isReadable(writer, candidate));
+      reader.branches.find((candidate) => isMatch(writer, candidate));
     return branch === undefined
       ? unreadable(writer, reader)
       : this.#wrapped(reader, branch, this.compile(writer, branch));
@@ -165,6 +169,13 @@ function isSameType(writer: AvroType, reader: AvroType): boolean {
   return !isNamed(writer) || !isNamed(reader) || [reader.fullName, ...reader.aliases].includes(writer.fullName);
 }
 
+/** Named types match if their names do without the namespace, as in the registry's check. */
+function isMatch(writer: AvroType, reader: AvroType): boolean {
+  if (!isReadable(writer, reader)) return false;
+  const shortName = (type: AvroType): string | undefined => avroTypeName(type).split('.').at(-1);
+  return !isNamed(writer) || isSameType(writer, reader) || shortName(writer) === shortName(reader);
+}
+
 function isReadable(writer: AvroType, reader: AvroType): boolean {
   if (writer.type === 'fixed' && reader.type === 'fixed') return writer.size === reader.size;
   return writer.type === reader.type || PROMOTIONS[writer.type]?.includes(reader.type) === true;
@@ -186,14 +197,25 @@ function primitive(writer: AvroType['type'], reader: AvroType['type']): Read {
     case 'int':
       return (input) => input.int();
     case 'long':
-      return reader === 'long' ? (input) => input.long() : (input) => Number(input.long());
+      return reader === 'long' ? (input) => input.long() : (input) => exactNumber(input.long());
     case 'float':
       return (input) => input.float();
     case 'double':
       return (input) => input.double();
     default:
-      return reader === 'string' ? (input) => input.text(input.int()) : (input) => input.bytes(input.int());
+      if (reader !== 'string') return (input) => input.bytes(input.int());
+      return writer === 'string' ? (input) => input.text(input.int()) : (input) => exactText(input.bytes(input.int()));
   }
+}
+
+function exactNumber(long: number | bigint): number {
+  if (typeof long === 'number' || BigInt(Number(long)) === long) return Number(long);
+  throw new SchemaError(`The long ${long} would lose digits as a floating-point number`);
+}
+
+function exactText(bytes: Buffer): string {
+  if (isUtf8(bytes)) return bytes.toString();
+  throw new SchemaError('The bytes are not UTF-8, so they cannot be read as a string');
 }
 
 function enumOf(writer: AvroEnum, reader: AvroEnum): Read {

@@ -7,8 +7,9 @@
  * | long | number, or bigint beyond 2^53 |
  * | bytes, fixed | Buffer; any Uint8Array can be written |
  * | record, map | object |
- * | union | the value of its branch; if several branches are records or maps, theirs are wrapped: `{ 'com.acme.Card': { … } }` |
+ * | union | the value of its branch; if several branches are records or maps, theirs are wrapped: `{ 'com.acme.Card': { … } }`. A writer may name any branch in this way |
  */
+import { Buffer } from 'node:buffer';
 import { type AvroSchema, type AvroType, type AvroUnion, avroTypeName } from '@skarab/schemas';
 import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
 
@@ -36,6 +37,11 @@ export function isObject({ type }: AvroType): boolean {
   return type === 'record' || type === 'map';
 }
 
+/** Excludes strings with half of a surrogate pair, which UTF-8 cannot hold. */
+export function isText(value: unknown): boolean {
+  return typeof value === 'string' && value.isWellFormed();
+}
+
 export function isInt(value: unknown): boolean {
   return typeof value === 'number' && (value | 0) === value;
 }
@@ -55,13 +61,42 @@ export function setField(fields: Record<string, unknown>, name: string, value: u
   else Object.defineProperty(fields, name, { value, enumerable: true, configurable: true, writable: true });
 }
 
-/** Finds the branch of a union whose type accepts the value. Returns -1 if there is none. */
+/** Returns the field of a record. What all objects inherit, such as `constructor`, is no field. */
+export function fieldOf(record: Fields, name: string): unknown {
+  return name in Object.prototype && !Object.hasOwn(record, name) ? undefined : record[name];
+}
+
+/** Returns the index of the branch that a value names, as `{ float: 1.5 }` does; -1 if it names none. */
+export function namedBranchOf(union: AvroUnion, value: unknown): number {
+  const [name, other] = isFields(value) ? Object.keys(value) : [];
+  if (name === undefined || other !== undefined) return -1;
+  // The only record or map of a union is not wrapped, and the name may be one of its keys.
+  const hasKey = (branch: AvroType): boolean =>
+    branch.type === 'map' || (branch.type === 'record' && branch.fields.some((field) => field.name === name));
+  if (!isWrapped(union) && union.branches.some(hasKey)) return -1;
+  return union.branches.findIndex((branch) => avroTypeName(branch) === name);
+}
+
+/** Finds the branch for a value that names none: the first from which the same value is read, or else the first that loses least. Returns -1 if none accepts it. */
 export function branchOf(union: AvroUnion, value: unknown, logicalTypes: LogicalTypes): number {
   const wrapped = isWrapped(union);
-  return union.branches.findIndex((branch) => {
-    if (!wrapped || !isObject(branch)) return mismatch(branch, value, logicalTypes) === undefined;
-    return isFields(value) && Object.hasOwn(value, avroTypeName(branch)) && Object.keys(value).length === 1;
-  });
+  let best = -1;
+  for (const [index, branch] of union.branches.entries()) {
+    if ((wrapped && isObject(branch)) || mismatch(branch, value, logicalTypes) !== undefined) continue;
+    if (isKeptBy(branch, value, logicalTypes)) return index;
+    // A float rounds the value, while the others only change its form.
+    if (best < 0 || union.branches[best]!.type === 'float') best = index;
+  }
+  return best;
+}
+
+/** Returns whether a value that the type accepts is read as it was written. */
+function isKeptBy(type: AvroType, value: unknown, logicalTypes: LogicalTypes): boolean {
+  const logical = logicalTypeOf(type, logicalTypes);
+  if (logical === undefined) return type.type !== 'float' || Object.is(Math.fround(value as number), value);
+  const raw = logical.toAvro(value, type);
+  const read = logical.fromAvro(raw instanceof Uint8Array ? Buffer.from(raw) : raw, type);
+  return typeof read === 'object' ? raw !== value && JSON.stringify(read) === JSON.stringify(value) : read === value;
 }
 
 /** Returns where and why a value does not have the type; undefined if it does. */
@@ -74,13 +109,14 @@ export function mismatch(
   const logical = logicalTypeOf(type, logicalTypes);
   const plain = logical === undefined ? value : logical.toAvro(value, type);
   const isValid = (ok: boolean): string | undefined =>
-    ok ? undefined : `${path} is not ${nameOf(type)}: ${show(value)}`;
+    ok ? undefined : `${path} is not ${nameOf(type)}: ${show(value)}${adviceFor(type, value)}`;
   switch (type.type) {
     case 'null':
       return isValid(plain == null);
     case 'boolean':
+      return isValid(typeof plain === 'boolean');
     case 'string':
-      return isValid(typeof plain === type.type);
+      return isValid(isText(plain));
     case 'int':
       return isValid(isInt(plain));
     case 'long':
@@ -104,9 +140,9 @@ export function mismatch(
     case 'record':
       if (!isFields(plain)) return isValid(false);
       return first(type.fields, ({ name, type: fieldType, default: fallback }) =>
-        plain[name] === undefined && fallback !== undefined
+        fieldOf(plain, name) === undefined && fallback !== undefined
           ? undefined
-          : mismatch(fieldType, plain[name], logicalTypes, `${path}.${name}`),
+          : mismatch(fieldType, fieldOf(plain, name), logicalTypes, `${path}.${name}`),
       );
     case 'union':
       return unionMismatch(type, plain, logicalTypes, path);
@@ -114,12 +150,12 @@ export function mismatch(
 }
 
 function unionMismatch(type: AvroUnion, value: unknown, logicalTypes: LogicalTypes, path: string): string | undefined {
-  const branch = type.branches[branchOf(type, value, logicalTypes)];
-  if (branch !== undefined) {
-    if (!isWrapped(type) || !isObject(branch)) return undefined;
-    const name = avroTypeName(branch);
-    return mismatch(branch, (value as Fields)[name], logicalTypes, `${path}.${name}`);
+  const named = type.branches[namedBranchOf(type, value)];
+  if (named !== undefined) {
+    const name = avroTypeName(named);
+    return mismatch(named, (value as Fields)[name], logicalTypes, `${path}.${name}`);
   }
+  if (branchOf(type, value, logicalTypes) >= 0) return undefined;
   if (isFields(value) && isWrapped(type)) {
     const names = type.branches.filter(isObject).map(avroTypeName);
     return `${path} could have several types: wrap it as { '${names[0]}': … }, with one of ${names.join(', ')}`;
@@ -138,6 +174,10 @@ function first<T>(items: Iterable<T>, check: (item: T) => string | undefined): s
   return undefined;
 }
 
+function adviceFor(type: AvroType, value: unknown): string {
+  return value instanceof Date && nameOf(type) === 'int (date)' ? '; a date must be midnight in UTC' : '';
+}
+
 function nameOf(type: AvroType): string {
   const logical = type.type === 'union' ? undefined : type.properties.get('logicalType');
   return typeof logical === 'string' ? `${avroTypeName(type)} (${logical})` : avroTypeName(type);
@@ -145,6 +185,10 @@ function nameOf(type: AvroType): string {
 
 function show(value: unknown): string {
   if (value instanceof Map || value instanceof Set) return `a ${value.constructor.name}, not a plain object`;
-  const text = typeof value === 'bigint' ? `${value}n` : (JSON.stringify(value) ?? String(value));
+  const text = typeof value === 'bigint' ? `${value}n` : (JSON.stringify(value, withoutBigints) ?? String(value));
   return text.length > 80 ? `${text.slice(0, 80)}…` : text;
+}
+
+function withoutBigints(_name: string, value: unknown): unknown {
+  return typeof value === 'bigint' ? String(value) : value;
 }

@@ -7,13 +7,14 @@ import { AvroOutput } from './avro-output.ts';
 import {
   branchOf,
   type Fields,
+  fieldOf,
   isFields,
   isFloat,
   isInt,
   isLong,
-  isObject,
-  isWrapped,
+  isText,
   mismatch,
+  namedBranchOf,
 } from './avro-value.ts';
 import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
 
@@ -70,7 +71,7 @@ class WriterCompiler {
       case 'double':
         return (output, value) => output.double(checked<number>(value, typeof value === 'number'));
       case 'string':
-        return (output, value) => output.text(checked<string>(value, typeof value === 'string'));
+        return (output, value) => output.text(checked<string>(value, isText(value)));
       case 'bytes':
         return (output, value) => {
           const bytes = checked<Uint8Array>(value, value instanceof Uint8Array);
@@ -130,11 +131,12 @@ class WriterCompiler {
   /** Returns a function that receives the record. */
   #field({ name, type, default: node }: AvroField): Write {
     const write = this.compile(type);
-    if (node === undefined) return (output, record) => write(output, (record as Fields)[name]);
+    const isInherited = name in Object.prototype;
+    if (node === undefined && !isInherited) return (output, record) => write(output, (record as Fields)[name]);
     let fallback: unknown;
     return (output, record) => {
-      const value = (record as Fields)[name];
-      if (value === undefined) fallback ??= defaultValue(type, node, this.#logicalTypes);
+      const value = isInherited ? fieldOf(record as Fields, name) : (record as Fields)[name];
+      if (value === undefined && node !== undefined) fallback ??= defaultValue(type, node, this.#logicalTypes);
       write(output, value === undefined ? fallback : value);
     };
   }
@@ -144,16 +146,16 @@ class WriterCompiler {
     const nullAt = union.branches.findIndex(({ type }) => type === 'null');
     // The usual union of null and one type needs no search.
     const only = writes.length === 2 && nullAt >= 0 ? 1 - nullAt : undefined;
-    const wrapped = isWrapped(union);
     return (output, value) => {
       if (value == null && nullAt >= 0) {
         output.long(nullAt);
         return;
       }
-      const index = only ?? branchOf(union, value, this.#logicalTypes);
+      const named = only === undefined ? namedBranchOf(union, value) : -1;
+      const index = only ?? (named < 0 ? branchOf(union, value, this.#logicalTypes) : named);
       const branch = union.branches[index] ?? fail();
       output.long(index);
-      writes[index]!(output, wrapped && isObject(branch) ? (value as Fields)[avroTypeName(branch)] : value);
+      writes[index]!(output, named < 0 ? value : (value as Fields)[avroTypeName(branch)]);
     };
   }
 }

@@ -70,7 +70,7 @@ test('types are promoted', () => {
   assert.throws(() => resolve('double', ['null', 'int'], 1), /Found double, expected null, int/);
   const fixed = (name: string, size: number) => ({ type: 'fixed', name, size });
   assert.throws(() => resolve(fixed('F', 2), fixed('F', 1), Buffer.of(1, 2)), /Found F, expected F/);
-  assert.deepEqual(resolve(fixed('F', 2), [fixed('A', 1), fixed('B', 2)], Buffer.of(1, 2)), Buffer.of(1, 2));
+  assert.deepEqual(resolve(fixed('F', 2), [fixed('a.F', 1), fixed('b.F', 2)], Buffer.of(1, 2)), Buffer.of(1, 2));
 });
 
 test('unions are resolved by branch', () => {
@@ -80,7 +80,7 @@ test('unions are resolved by branch', () => {
   const [card, cash] = [record('Card', { name: 'n', type: 'int' }), record('Cash', { name: 'n', type: 'int' })];
   assert.deepEqual(resolve([card, cash], [cash, card], { Card: { n: 1 } }), { Card: { n: 1 } });
   assert.deepEqual(resolve(card, [cash, card], { n: 1 }), { Card: { n: 1 } });
-  assert.deepEqual(resolve([card, cash], card, { Cash: { n: 1 } }), { n: 1 });
+  assert.deepEqual(resolve([card, cash], card, { Card: { n: 1 } }), { n: 1 });
 });
 
 test('unknown symbols become the default of an enum', () => {
@@ -164,4 +164,80 @@ test('blocks may have a negative count and a size', () => {
     read({ type: 'array', items: 'int' }, { type: 'array', items: 'int' }, Buffer.from('0304020400', 'hex')),
     [1, 2],
   );
+});
+
+const logical = (type: string, logicalType: string, more = {}) => ({ type, logicalType, ...more });
+const decimalOf = (scale: unknown) => logical('bytes', 'decimal', { precision: 12, scale });
+const [DATE, MILLIS, MICROS] = [
+  logical('int', 'date'),
+  logical('long', 'timestamp-millis'),
+  logical('long', 'timestamp-micros'),
+];
+
+test('a value keeps its meaning if the reader has another scale or unit', () => {
+  assert.equal(resolve(decimalOf(2), ['null', decimalOf(4)], '12.50'), '12.50');
+  assert.equal(resolve(MILLIS, MICROS, new Date(5)), 5000);
+  assert.deepEqual(resolve(MICROS, MILLIS, 5000), new Date(5));
+  assert.deepEqual(resolve(DATE, MILLIS, new Date('2026-03-04')), new Date('2026-03-04'));
+  assert.equal(resolve(logical('int', 'time-millis'), logical('long', 'time-micros'), 7), 7000);
+  assert.equal(resolve(MILLIS, MILLIS, 2n ** 63n - 1n), 2n ** 63n - 1n);
+  // An invalid logical type is ignored.
+  assert.deepEqual(resolve(decimalOf('2'), decimalOf('2'), Buffer.of(1)), Buffer.of(1));
+});
+
+test('a value that the reader would change is an error', () => {
+  const [refund, payment] = ['Refund', 'Payment'].map((name) => record(name, { name: 'cents', type: 'int' }));
+  const samples: readonly (readonly [written: unknown, own: unknown, value: unknown])[] = [
+    [MICROS, MILLIS, 5001],
+    [MILLIS, logical('long', 'local-timestamp-millis'), 5],
+    [logical('long', 'time-micros'), MICROS, 5],
+    [decimalOf(2), 'string', '0.65'],
+    ['string', decimalOf(2), '12'],
+    ['bytes', 'string', Buffer.of(0xff)],
+    ['long', 'double', 2n ** 53n + 1n],
+    [[refund, payment], ['null', payment], { Refund: { cents: 1 } }],
+    [[refund, payment], payment, { Refund: { cents: 1 } }],
+  ];
+  for (const [written, own, value] of samples) {
+    const bytes = write(written, value);
+    assert.throws(() => read(written, own, bytes), { name: 'SchemaError' }, JSON.stringify([written, own]));
+  }
+});
+
+test('a value that the writer would change is an error', () => {
+  assert.throws(() => write(DATE, new Date('2026-03-04T05:00:00Z')), /must be midnight in UTC/);
+  assert.throws(() => write('string', '\ud83d'), /is not string/);
+  const uuid = { ...logical('fixed', 'uuid'), name: 'Id', size: 16 };
+  assert.throws(() => write(uuid, `${'0'.repeat(32)}z`), /is not Id/);
+});
+
+test('a union takes the branch that holds the value exactly', () => {
+  const samples: readonly (readonly [union: unknown[], value: unknown])[] = [
+    [['null', 'float', 'double'], 52.5200066],
+    [['float', 'int'], 123_456_789],
+    [['float', 'long'], 2 ** 40 + 1],
+    [[DATE, MILLIS], new Date('2026-03-04T05:06:07Z')],
+    [[DATE, 'long'], 5],
+    [[MILLIS, 'double'], 5],
+    [[decimalOf(2), 'string'], '007'],
+    [[decimalOf(2), 'double'], 1.5],
+    [[decimalOf(2), { type: 'fixed', name: 'F', size: 1 }], Buffer.of(1)],
+  ];
+  for (const [union, value] of samples) assert.deepEqual(resolve(union, union, value), value, JSON.stringify(union));
+});
+
+test('a value may name any branch of its union', () => {
+  assert.deepEqual(write(['int', 'long'], { long: 1 }), Buffer.of(2, 2));
+  assert.deepEqual(write(['string', { type: 'enum', name: 'E', symbols: ['A'] }], { E: 'A' }), Buffer.of(2, 0));
+  const withMap = ['int', { type: 'map', values: 'int' }];
+  assert.deepEqual(resolve(withMap, withMap, { int: 1 }), { int: 1 });
+});
+
+test('defaults apply to a field named constructor, and may be NaN', () => {
+  const schema = record(
+    'R',
+    { name: 'constructor', type: 'int', default: 1 },
+    { name: 'x', type: 'double', default: 'NaN' },
+  );
+  assert.deepEqual(resolve(schema, schema, {}), { constructor: 1, x: Number.NaN });
 });

@@ -3,13 +3,13 @@
  *
  * | Logical type | Value |
  * | --- | --- |
- * | date, timestamp-millis, local-timestamp-millis | Date |
+ * | date, timestamp-millis, local-timestamp-millis | Date; the number itself if no Date can hold it, such as the largest long |
  * | decimal | string, such as '12.50' |
  * | uuid | string |
  * | others | as their Avro type, for example microseconds as numbers |
  */
 import { Buffer } from 'node:buffer';
-import { type AvroType, JsonNumber } from '@skarab/schemas';
+import { type AvroType, decimalDigitsOf, logicalNameOf } from '@skarab/schemas';
 import { uuidText } from '../uuid-text.ts';
 
 export interface LogicalType<T = unknown> {
@@ -22,58 +22,70 @@ export interface LogicalType<T = unknown> {
 
 const DAY_MS = 86_400_000;
 
+const UUID = /^[\da-f]{8}(-?[\da-f]{4}){3}-?[\da-f]{12}$/i;
+/** Converting a longer decimal to digits would block the event loop. */
+const MAX_DECIMAL_SIZE = 16_384;
+
 const date: LogicalType = {
   of: ['int'],
-  toAvro: (value) => (value instanceof Date ? Math.floor(value.getTime() / DAY_MS) : value),
-  fromAvro: (days) => new Date((days as number) * DAY_MS),
+  // A Date with a time of day gives a fraction, which is no int.
+  toAvro: (value) => (value instanceof Date ? value.getTime() / DAY_MS : value),
+  fromAvro: (days) => dateOr(days, (days as number) * DAY_MS),
 };
 
 const timestamp: LogicalType = {
   of: ['long'],
   toAvro: (value) => (value instanceof Date ? value.getTime() : value),
-  fromAvro: (ms) => new Date(Number(ms)),
+  fromAvro: (ms) => dateOr(ms, Number(ms)),
 };
+
+/** The range of a Date. Source: ECMAScript, "Time Values and Time Range". */
+const MAX_DATE_MS = 100_000_000 * DAY_MS;
+
+function dateOr(raw: unknown, ms: number): unknown {
+  return Math.abs(ms) <= MAX_DATE_MS ? new Date(ms) : raw;
+}
 
 const uuid: LogicalType = {
   of: ['string', 'fixed'],
   toAvro: (value, type) =>
-    type.type === 'fixed' && typeof value === 'string' ? Buffer.from(value.replaceAll('-', ''), 'hex') : value,
+    type.type === 'fixed' && typeof value === 'string' && UUID.test(value)
+      ? Buffer.from(value.replaceAll('-', ''), 'hex')
+      : value,
   fromAvro: (value) => (typeof value === 'string' ? value : uuidText(value as Buffer)),
 };
 
 /** The unscaled number as a two's complement with the most significant byte first. */
-const decimal: LogicalType = {
+export const decimal: LogicalType = {
   of: ['bytes', 'fixed'],
   toAvro(value, type) {
     const digits =
-      typeof value === 'string' || typeof value === 'number' ? /^([+-]?)(\d+)(?:\.(\d+))?$/.exec(`${value}`) : null;
+      typeof value === 'string' || typeof value === 'number' || typeof value === 'bigint'
+        ? /^([+-]?)(\d+)(?:\.(\d+))?$/.exec(`${value}`)
+        : null;
     if (digits === null) return value;
     const [, sign, whole, fraction = ''] = digits;
-    const scale = numberIn(type, 'scale') ?? 0;
-    if (fraction.length > scale) return undefined;
-    const unscaled = BigInt(`${whole}${fraction.padEnd(scale, '0')}`);
-    if (String(unscaled).length > (numberIn(type, 'precision') ?? Number.POSITIVE_INFINITY)) return undefined;
+    const { scale, precision } = decimalDigitsOf(type);
+    if (/[^0]/.test(fraction.slice(scale)) || whole!.length > MAX_DECIMAL_SIZE) return undefined;
+    const unscaled = BigInt(`${whole}${fraction.slice(0, scale).padEnd(scale, '0')}`);
+    if (String(unscaled).length > precision) return undefined;
     return toTwosComplement(sign === '-' ? -unscaled : unscaled, type.type === 'fixed' ? type.size : undefined);
   },
   fromAvro(value, type) {
     const bytes = value as Buffer;
+    if (bytes.length > MAX_DECIMAL_SIZE) throw new RangeError(`A decimal has more than ${MAX_DECIMAL_SIZE} bytes`);
     const unscaled = BigInt.asIntN(8 * bytes.length, BigInt(`0x0${bytes.toString('hex')}`));
-    const scale = numberIn(type, 'scale') ?? 0;
+    const { scale } = decimalDigitsOf(type);
     const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0');
     const point = digits.length - scale;
     return `${unscaled < 0n ? '-' : ''}${digits.slice(0, point)}${scale === 0 ? '' : `.${digits.slice(point)}`}`;
   },
 };
 
-function numberIn(type: AvroType, name: 'scale' | 'precision'): number | undefined {
-  const value = type.type === 'union' ? undefined : type.properties.get(name);
-  return value instanceof JsonNumber ? Number(value.text) : undefined;
-}
-
 /** Returns undefined if the number needs more than `size` bytes. Default: as many as necessary. */
 function toTwosComplement(value: bigint, size?: number): Buffer | undefined {
-  let length = size ?? 1;
   const fits = (): boolean => BigInt.asIntN(8 * length, value) === value;
+  let length = size ?? Math.max(1, (value.toString(16).length >> 1) - 1);
   while (size === undefined && !fits()) length++;
   if (!fits()) return undefined;
   return Buffer.from(
@@ -87,12 +99,16 @@ function toTwosComplement(value: bigint, size?: number): Buffer | undefined {
 export type LogicalTypes = Readonly<Record<string, LogicalType>>;
 
 export const DEFAULT_LOGICAL_TYPES: LogicalTypes = {
-  ...{ date, decimal, uuid, 'timestamp-millis': timestamp, 'local-timestamp-millis': timestamp },
+  date,
+  decimal,
+  uuid,
+  'timestamp-millis': timestamp,
+  'local-timestamp-millis': timestamp,
 };
 
 /** Returns undefined if values of the type are those of its Avro type. */
 export function logicalTypeOf(type: AvroType, known: LogicalTypes): LogicalType | undefined {
-  const name = type.type === 'union' ? undefined : type.properties.get('logicalType');
-  const logical = typeof name === 'string' && Object.hasOwn(known, name) ? known[name] : undefined;
+  const name = logicalNameOf(type);
+  const logical = name !== undefined && Object.hasOwn(known, name) ? known[name] : undefined;
   return logical?.of.includes(type.type) ? logical : undefined;
 }

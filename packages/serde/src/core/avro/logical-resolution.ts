@@ -1,0 +1,51 @@
+/**
+ * Resolves logical types. Avro resolves only the raw values, which would turn 12.50 into 0.1250, or milliseconds into microseconds.
+ */
+import { type AvroType, logicalNameOf, SchemaError, standardLogicalNameOf } from '@skarab/schemas';
+import { isInt, isLong } from './avro-value.ts';
+import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
+
+/** Turns the writer's raw value into the value for the application. Errors: SchemaError if the reader's type cannot hold it. */
+export type Conversion = (raw: unknown) => unknown;
+
+/** What each logical type of time counts from, and the nanoseconds of its unit. */
+const TIME_UNITS: ReadonlyMap<string, readonly [origin: string, nanos: bigint]> = new Map([
+  ['date', ['epoch', 86_400_000_000_000n]],
+  ['timestamp-millis', ['epoch', 1_000_000n]],
+  ['timestamp-micros', ['epoch', 1000n]],
+  ['timestamp-nanos', ['epoch', 1n]],
+  ['local-timestamp-millis', ['local epoch', 1_000_000n]],
+  ['local-timestamp-micros', ['local epoch', 1000n]],
+  ['local-timestamp-nanos', ['local epoch', 1n]],
+  ['time-millis', ['midnight', 1_000_000n]],
+  ['time-micros', ['midnight', 1000n]],
+]);
+
+/** Returns undefined if the raw value is the value. A side without a logical type takes the raw value as the other side means it. */
+export function conversionOf(writer: AvroType, reader: AvroType, known: LogicalTypes): Conversion | undefined {
+  const logical = logicalTypeOf(reader, known);
+  const [written, wanted] = [meaningOf(writer, known), meaningOf(reader, known)];
+  const refuse = (what: string): never => {
+    throw new SchemaError(`Cannot read ${what} of the type ${written ?? writer.type} as ${wanted ?? reader.type}`);
+  };
+  // The digits of a decimal are not text.
+  const isTextAndDecimal = [written, wanted].includes('decimal') && [writer.type, reader.type].includes('string');
+  if (isTextAndDecimal) return () => refuse('a value');
+  if (written === undefined || wanted === undefined) return logical && ((raw) => logical.fromAvro(raw, reader));
+  // Only the writer's type has the scale of a decimal.
+  if (written === wanted) return logical && ((raw) => logical.fromAvro(raw, written === 'decimal' ? writer : reader));
+  const [from, to] = [TIME_UNITS.get(written), TIME_UNITS.get(wanted)];
+  if (from === undefined || to === undefined || from[0] !== to[0]) return () => refuse('a value');
+  return (raw) => {
+    const nanos = BigInt(raw as number | bigint) * from[1];
+    const count = nanos / to[1];
+    const value = Number.isSafeInteger(Number(count)) ? Number(count) : count;
+    if (count * to[1] !== nanos || !(reader.type === 'int' ? isInt(value) : isLong(value))) refuse(`the value ${raw}`);
+    return logical === undefined ? value : logical.fromAvro(value, reader);
+  };
+}
+
+/** The specification says to ignore logical types that are unknown. */
+function meaningOf(type: AvroType, known: LogicalTypes): string | undefined {
+  return logicalTypeOf(type, known) === undefined ? standardLogicalNameOf(type) : logicalNameOf(type);
+}

@@ -1,0 +1,44 @@
+/**
+ * The checks of JSON Schema that compare values. Those of Ajv divide in binary, and call `valueOf` of objects, which may be a property of the value.
+ */
+
+/** Compares the decimal digits that JSON has, so 19.99 is a multiple of 0.01. */
+export function isMultiple(value: number, factor: number): boolean {
+  if (factor <= 0 || !Number.isFinite(factor)) return true;
+  if (Number.isSafeInteger(value) && Number.isSafeInteger(factor)) return value % factor === 0;
+  const [digits, exponent] = decimalOf(value);
+  const [factorDigits, factorExponent] = decimalOf(factor);
+  const shift = 10n ** BigInt(Math.abs(exponent - factorExponent));
+  return (exponent > factorExponent ? (digits * shift) % factorDigits : digits % (factorDigits * shift)) === 0n;
+}
+
+/** Returns the number as `digits × 10^exponent`. */
+function decimalOf(value: number): [digits: bigint, exponent: number] {
+  const [mantissa = '', exponent] = value.toExponential().split('e');
+  const [whole, fraction = ''] = mantissa.split('.');
+  return [BigInt(whole + fraction), Number(exponent) - fraction.length];
+}
+
+/** Returns a function that tells whether a value is equal to one of these. */
+export function memberOf(values: readonly unknown[]): (value: unknown) => boolean {
+  const scalars = new Set(values.filter((value) => !isComposite(value)));
+  const texts = new Set(values.filter(isComposite).map(sortedText));
+  return (value) => (isComposite(value) ? texts.size > 0 && texts.has(sortedText(value)) : scalars.has(value));
+}
+
+export function hasNoDuplicates(items: readonly unknown[]): boolean {
+  return new Set(items.map(sortedText)).size === items.length;
+}
+
+function isComposite(value: unknown): value is object {
+  return typeof value === 'object' && value !== null;
+}
+
+/** Equal values have the same text, whatever the order of their properties. */
+function sortedText(value: unknown): string {
+  if (!isComposite(value)) return JSON.stringify(value);
+  if (Array.isArray(value)) return `[${value.map(sortedText)}]`;
+  return `{${Object.entries(value)
+    .map(([name, part]) => `${JSON.stringify(name)}:${sortedText(part)}`)
+    .sort()}}`;
+}

@@ -1,0 +1,208 @@
+/**
+ * Rewrites a JSON Schema of any draft as one document of 2020-12 that has only the keywords that decide on validity.
+ *
+ * The validator thus never sees IDs, references to other documents, or words that it would take for its own extensions, such as `$async` and `nullable`.
+ * References are resolved by the same code as in the registry.
+ */
+import {
+  isJsonArray,
+  isJsonObject,
+  type JsonNode,
+  JsonNumber,
+  type JsonObject,
+  JsonReferences,
+  type JsonSchema,
+  jsonValueOf,
+} from '@skarab/schemas';
+
+type Keywords = Record<string, unknown>;
+export type PlainSchema = Keywords | boolean;
+
+/** The first draft that has a keyword, unless that is draft 4. Older drafts ignore it. */
+const FIRST_DRAFTS: Readonly<Record<string, number>> = {
+  const: 6,
+  contains: 6,
+  propertyNames: 6,
+  if: 7,
+  dependentRequired: 2019,
+  dependentSchemas: 2019,
+  maxContains: 2019,
+  minContains: 2019,
+  prefixItems: 2019,
+  unevaluatedItems: 2019,
+  unevaluatedProperties: 2019,
+};
+
+const TYPES: readonly JsonNode[] = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'];
+const NUMBERS = [
+  'maximum',
+  'minimum',
+  'exclusiveMaximum',
+  'exclusiveMinimum',
+  'multipleOf',
+  'maxLength',
+  'minLength',
+  'maxItems',
+  'minItems',
+  'maxContains',
+  'minContains',
+  'maxProperties',
+  'minProperties',
+];
+const SINGLES = [
+  'not',
+  'if',
+  'then',
+  'else',
+  'contains',
+  'propertyNames',
+  'additionalProperties',
+  'unevaluatedItems',
+  'unevaluatedProperties',
+];
+
+/** Keywords with a value of the wrong form are left out. A reference to a document that is not in the registry allows any value. */
+export function plainJsonSchema(schema: JsonSchema): PlainSchema {
+  return new Rewriter(schema).document();
+}
+
+class Rewriter {
+  readonly #root: JsonNode;
+  readonly #draft: number;
+  readonly #references = new JsonReferences();
+  /** The targets of references, with their names in `$defs`. */
+  readonly #targets = new Map<JsonNode, string>();
+
+  constructor(schema: JsonSchema) {
+    this.#root = schema.root;
+    this.#draft = schema.draftNumber;
+    this.#references.add(schema);
+  }
+
+  document(): PlainSchema {
+    const root = this.#rewrite(this.#root);
+    const $defs: Keywords = {};
+    // Rewriting a target may add further ones.
+    for (const [target, name] of this.#targets) $defs[name] = this.#rewrite(target);
+    return typeof root === 'boolean' ? root : { ...root, $defs };
+  }
+
+  #rewrite(node: JsonNode | undefined): PlainSchema {
+    if (!isJsonObject(node)) return node !== false;
+    const reference = this.#references.targetOf(node);
+    const linked = reference?.target === undefined ? {} : this.#linkTo(reference.target);
+    if (reference?.hasSiblings === false) return linked;
+    const schema = new Map([...node].filter(([keyword]) => this.#knows(keyword)));
+    const plain = {
+      ...linked,
+      ...assertionsOf(schema),
+      ...this.#applicators(schema),
+      ...this.#elements(schema),
+      ...this.#dependencies(schema),
+    };
+    const dynamic = this.#draft < 2019 ? undefined : this.#dynamicTarget(node);
+    if (dynamic !== undefined) plain['allOf'] = [...((plain['allOf'] as unknown[]) ?? []), this.#linkTo(dynamic)];
+    return plain;
+  }
+
+  #knows(keyword: string): boolean {
+    return !Object.hasOwn(FIRST_DRAFTS, keyword) || this.#draft >= FIRST_DRAFTS[keyword]!;
+  }
+
+  #linkTo(target: JsonNode): Keywords {
+    const name = this.#targets.get(target) ?? `n${this.#targets.size}`;
+    this.#targets.set(target, name);
+    return { $ref: `#/$defs/${name}` };
+  }
+
+  /** Of the schemas that may replace the target of a dynamic reference, only the root and its definitions are considered. */
+  #dynamicTarget(schema: JsonObject): JsonNode | undefined {
+    const isRecursive = schema.has('$recursiveRef');
+    const target = this.#references.targetOf(schema, isRecursive ? '$recursiveRef' : '$dynamicRef')?.target;
+    const keyword = isRecursive ? '$recursiveAnchor' : '$dynamicAnchor';
+    const anchor = isRecursive || String(schema.get('$dynamicRef')).split('#')[1];
+    const hasAnchor = (node: JsonNode | undefined): boolean =>
+      isJsonObject(node) && anchor !== undefined && node.get(keyword) === anchor;
+    if (!hasAnchor(target) || !isJsonObject(this.#root)) return target;
+    const definitions = [...membersOf(this.#root, '$defs').values()].filter(
+      (one) => isJsonObject(one) && !one.has('$id'),
+    );
+    return [this.#root, ...definitions].find(hasAnchor) ?? target;
+  }
+
+  #applicators(schema: JsonObject): Keywords {
+    const plain: Keywords = {};
+    for (const keyword of SINGLES) {
+      const inner = schema.get(keyword);
+      if (isSchema(inner)) plain[keyword] = this.#rewrite(inner);
+    }
+    for (const keyword of ['allOf', 'anyOf', 'oneOf']) {
+      const list = schema.get(keyword);
+      if (isJsonArray(list) && list.length > 0) plain[keyword] = list.map((inner) => this.#rewrite(inner));
+    }
+    for (const keyword of ['properties', 'patternProperties'])
+      if (schema.has(keyword)) plain[keyword] = this.#byName([...membersOf(schema, keyword)]);
+    return plain;
+  }
+
+  /** Before 2020-12, `items` could be the tuple, and `additionalItems` was the rest. */
+  #elements(schema: JsonObject): Keywords {
+    const items = schema.get('items');
+    const [tuple, rest] = isJsonArray(items)
+      ? [items, schema.get('additionalItems')]
+      : [schema.get('prefixItems'), items];
+    return {
+      ...(isJsonArray(tuple) && tuple.length > 0 && { prefixItems: tuple.map((inner) => this.#rewrite(inner)) }),
+      ...(isSchema(rest) && { items: this.#rewrite(rest) }),
+    };
+  }
+
+  #dependencies(schema: JsonObject): Keywords {
+    const keywords = this.#draft < 2019 ? ['dependencies'] : ['dependentRequired', 'dependentSchemas'];
+    const all = keywords.flatMap((keyword) => [...membersOf(schema, keyword)]);
+    if (all.length === 0) return {};
+    const lists = all.filter(([, one]) => isJsonArray(one)).map(([name, list]) => [name, textsIn(list)]);
+    return {
+      dependentRequired: Object.fromEntries(lists),
+      dependentSchemas: this.#byName(all.filter(([, one]) => isSchema(one))),
+    };
+  }
+
+  #byName(members: readonly (readonly [string, JsonNode])[]): Keywords {
+    return Object.fromEntries(members.map(([name, inner]) => [name, this.#rewrite(inner)]));
+  }
+}
+
+/** Returns the keywords that contain no schemas. */
+function assertionsOf(schema: JsonObject): Keywords {
+  const plain: Keywords = {};
+  for (const keyword of NUMBERS) {
+    const number = schema.get(keyword);
+    if (number instanceof JsonNumber) plain[keyword] = Number(number.text);
+  }
+  // In draft 4, the exclusive limit is a flag beside the other one.
+  if (schema.get('exclusiveMaximum') === true) plain['exclusiveMaximum'] = plain['maximum'];
+  if (schema.get('exclusiveMinimum') === true) plain['exclusiveMinimum'] = plain['minimum'];
+  const types = [schema.get('type') ?? []].flat().filter((type) => TYPES.includes(type));
+  if (types.length > 0) plain['type'] = [...new Set(types)];
+  if (typeof schema.get('pattern') === 'string') plain['pattern'] = schema.get('pattern');
+  if (schema.get('uniqueItems') === true) plain['uniqueItems'] = true;
+  if (schema.has('required')) plain['required'] = textsIn(schema.get('required'));
+  if (schema.has('const')) plain['const'] = jsonValueOf(schema.get('const')!);
+  const values = schema.get('enum');
+  if (isJsonArray(values)) plain['enum'] = jsonValueOf(values);
+  return plain;
+}
+
+function isSchema(node: JsonNode | undefined): boolean {
+  return typeof node === 'boolean' || isJsonObject(node);
+}
+
+function membersOf(schema: JsonObject, keyword: string): JsonObject {
+  const members = schema.get(keyword);
+  return isJsonObject(members) ? members : new Map();
+}
+
+function textsIn(list: JsonNode | undefined): string[] {
+  return isJsonArray(list) ? [...new Set(list.filter((text) => typeof text === 'string'))] : [];
+}
