@@ -26,12 +26,14 @@ type Values = Record<string, string | undefined>;
 
 const CLIENT = /^kafkastore\.(bootstrap\.servers|security\.protocol|ssl\..*|sasl\..*)$/;
 const RESTRICTING = ['subject.access.file', 'kafkastore.security.protocol'];
+const FAIL_ON_WARNINGS = 'schema.compatibility.fail.on.warnings';
 const KNOWN = new Set([
   'host.name',
   'subject.access.file',
   'kafkastore.topic',
   'schema.registry.group.id',
   'schema.compatibility.level',
+  FAIL_ON_WARNINGS,
   'leader.eligibility',
 ]);
 
@@ -80,6 +82,7 @@ export function parseRegistryProperties(
       topic: values['kafkastore.topic'],
       groupId: values['schema.registry.group.id'],
       compatibilityLevel: levelOf(values['schema.compatibility.level']),
+      ...(booleanOf(properties, FAIL_ON_WARNINGS, false) && { failOnWarnings: true }),
       isEligible: booleanOf(properties, 'leader.eligibility', true),
     },
   };

@@ -15,8 +15,11 @@ test("GUIDs are derived as Confluent's client for Java does it", () => {
   const metadata = { sensitive: ['b'], properties: { b: 'B', 9: 'N', 10: 'T' }, tags: { 'R.a': ['PII', 'KEY'] } };
   assert.equal(hexOf({ schema, metadata }), hash('md5', '"string"\x01R.aKEYPII10T9NbBb'));
   const rule = { name: 'n', type: 'CEL', expr: 'e', params: { k: 'v' }, disabled: true };
-  const ruleSet = { domainRules: [rule], migrationRules: [{ name: 'm', mode: 'UPGRADE' }] };
-  assert.equal(hexOf({ schema, ruleSet }), hash('md5', '"string"\x01mTRANSFORMUPGRADEnTRANSFORMWRITEREADCELkve\x01'));
+  const ruleSet = { domainRules: [rule], migrationRules: [{ name: 'm', mode: 'UPGRADE', type: 'JSONATA' }] };
+  assert.equal(
+    hexOf({ schema, ruleSet }),
+    hash('md5', '"string"\x01mTRANSFORMUPGRADEJSONATAnTRANSFORMWRITEREADCELkve\x01'),
+  );
   assert.equal(hexOf({ schema, ruleSet: { enableAt: 'CLIENT' } }), hash('md5', '"string"\x01CLIENT'));
 });
 

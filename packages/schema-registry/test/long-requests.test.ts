@@ -14,7 +14,8 @@ for (const request of ['POST /subjects/s', 'POST /subjects/s/versions', 'GET /sc
   test(`${request} yields for each version after a start`, () => {
     const registry = new MemoryRegistry(first.records);
     registry.call(request, schemaOf(0));
-    assert.equal(registry.turns, VERSIONS);
+    // The version with the same text need not be parsed.
+    assert.equal(registry.turns, request.startsWith('POST') ? VERSIONS - 1 : VERSIONS);
   });
 
 test('a lookup does not yield once the versions are parsed', () => {

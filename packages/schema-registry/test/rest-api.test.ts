@@ -56,7 +56,13 @@ test('registers schemas once, and finds them by ID, version and content', () => 
     ['GET /subjects/s/versions/3', '40402 Version 3 not found.'],
     ['GET /subjects/s/versions/0', /^42202 The specified version '0' is not a valid version id/],
   ]);
-  assert.deepEqual(registry.call('POST /subjects/s/versions', { schema: one }), { id: 1, version: 1, guid: ONE });
+  assert.deepEqual(registry.call('POST /subjects/s/versions', { schema: one }), {
+    id: 1,
+    version: 1,
+    guid: ONE,
+    schemaType: 'AVRO',
+    schema: one,
+  });
   const listed = (query: string) => (registry.call(`GET /schemas?${query}`) as SubjectVersion[]).map(placeOf);
   assert.deepEqual(listed(''), ['other 1', 's 1', 's 2']);
   assert.deepEqual(listed('latestOnly=true'), ['other 1', 's 2']);
@@ -170,7 +176,8 @@ test('settings apply to a subject or its context', () => {
     ['PUT /mode/s', { mode: 'READWRITE' }, { mode: 'READWRITE' }],
     ['DELETE /subjects/s/versions/3', 3],
     ['PUT /mode', { mode: 'READONLY_OVERRIDE' }, { mode: 'READONLY_OVERRIDE' }],
-    ['DELETE /subjects/s', '42205 Subject s in context  is in read-only mode'],
+    ['POST /subjects/t/versions', { schema: one }, '42205 Subject t in context  is in read-only mode'],
+    ['DELETE /subjects/s', [4]],
   ]);
 });
 
@@ -258,17 +265,19 @@ test('each level allows its changes, and transitive ones compare with all versio
   });
 });
 
-test('finds schemas in another order of attributes if they are normalized', () => {
-  const [first, second] = ['"a"', '"b"'].map((value) => `"x":${value}`);
-  const schema = (...attributes: unknown[]): string => `{"type":"fixed","name":"F","size":1,${attributes.join()}}`;
-  const [given, other] = [schema(first, '"y":1'), schema('"y":1', first)];
+test('normalize finds a schema in another order of attributes only if that was registered normalized', () => {
+  const [given, other] = ['{"type":"string","title":"t"}', '{"title":"t","type":"string"}'].map((schema) => ({
+    schemaType: 'JSON',
+    schema,
+  }));
   run(new MemoryRegistry(), [
-    ['POST /subjects/s/versions', { schema: given }, { id: 1 }],
-    ['POST /subjects/s', { schema: other }, '40403 Schema not found'],
-    ['POST /subjects/s/versions?normalize=true', { schema: other }, { id: 1 }],
+    ['POST /subjects/s/versions', given!, { id: 1 }],
+    ['POST /subjects/s', other!, '40403 Schema not found'],
+    ['POST /subjects/s?normalize=true', given!, '40403 Schema not found'],
+    ['POST /subjects/s/versions?normalize=true', given!, { id: 2 }],
     ['PUT /config/s', { normalize: true }, { normalize: true }],
-    ['POST /subjects/s/versions', { schema: other }, { id: 1 }],
-    ['POST /subjects/s/versions', { schema: schema(second, '"y":1') }, { id: 2 }],
+    ['POST /subjects/s/versions', given!, { id: 2 }],
+    ['POST /subjects/s/versions', other!, { id: 2 }],
   ]);
 });
 
@@ -298,7 +307,14 @@ test('refuses names that are reserved or have control characters', () => {
 });
 
 test('adds defaults and overrides to data contracts', () => {
-  const rule = (name: string, expr: string) => ({ name, kind: 'CONDITION', mode: 'WRITE', expr, disabled: false });
+  const rule = (name: string, expr: string) => ({
+    name,
+    kind: 'CONDITION',
+    mode: 'WRITE',
+    type: 'CEL',
+    expr,
+    disabled: false,
+  });
   const settings = {
     defaultMetadata: { properties: { owner: 'none', team: 'a' }, tags: { 'R.a': ['PII'], 'R.b': ['PII'] } },
     overrideMetadata: { properties: { owner: 'us' } },

@@ -2,12 +2,13 @@
  * Compares a new schema with earlier versions, as the compatibility level of a subject demands.
  */
 import type { Turns } from '@skarab/base';
-import { type Incompatibility, incompatibilities, type SchemaType } from '@skarab/schemas';
+import { type Incompatibility, SchemaError, type SchemaType, verdictOn } from '@skarab/schemas';
 import { contextOf } from './qualified-subject.ts';
 import type { SchemaContent, SubjectConfig } from './registry-record.ts';
 import type { SubjectVersion } from './registry-state.ts';
 import { fieldConflicts } from './reserved-fields.ts';
-import { asRestError, pauseAfter, type Schema, type SchemaParser } from './schema-parser.ts';
+import { RestError } from './rest-error.ts';
+import { pauseAfter, type Schema, type SchemaParser } from './schema-parser.ts';
 
 /** Returns the versions that a new schema is compared with, newest first: the latest one, or all with a transitive level. */
 export function versionsToCheck(
@@ -27,10 +28,18 @@ function groupOf({ metadata }: SchemaContent, property: string | undefined): str
   return property === undefined ? undefined : metadata?.properties?.[property];
 }
 
+/** Texts in the form of Confluent's registry. */
+export interface Findings {
+  /** Why the schema is refused; empty if it is accepted. */
+  readonly messages: readonly string[];
+  /** Why records may become unreadable, although Confluent's registry accepts the schema. With `failOnWarnings`, these are messages. */
+  readonly warnings: readonly string[];
+}
+
 /**
- * Returns what is wrong with the first of the versions that a schema is incompatible with; nothing if it is compatible with all. Yields between versions,
- * since comparing many large ones takes long.
- * Errors: RestError 42201 if one of the schemas is invalid.
+ * Returns what is wrong with the first of the versions that a schema is incompatible with, and the warnings about the first that has some. Yields between
+ * versions, since comparing many large ones takes long.
+ * Errors: RestError 42201 if the new schema is invalid.
  */
 export function* findIncompatibilities(
   parser: SchemaParser,
@@ -38,37 +47,53 @@ export function* findIncompatibilities(
   subject: string,
   content: SchemaContent,
   versions: readonly SubjectVersion[],
-): Turns<string[]> {
-  const { compatibilityLevel = 'NONE', validateFields = false } = config;
+): Turns<Findings> {
+  const { compatibilityLevel = 'NONE', validateFields = false, failOnWarnings = false } = config;
   const context = contextOf(subject);
   const schema = yield* parser.parseNew(context, content, config);
-  const found = validateFields ? fieldConflicts(schema, content, versions[0]?.stored) : [];
+  const messages = validateFields ? fieldConflicts(schema, content, versions[0]?.stored) : [];
+  let warnings: readonly string[] = [];
   for (const { version, stored } of compatibilityLevel === 'NONE' ? [] : versions) {
     if (stored.schemaType !== content.schemaType) {
-      found.push('Incompatible because of different schema type');
+      messages.push('Incompatible because of different schema type');
       break;
     }
-    const differences = yield* compare(config, schema, yield* parser.parseWhole(context, stored), stored);
-    if (differences.length > 0) {
-      found.push(...differences, `{oldSchemaVersion: ${version}}`, `{oldSchema: '${stored.schema}'}`);
+    const found = yield* compare(config, schema, parser.parseWhole(context, stored));
+    const reasons = failOnWarnings ? [...found.messages, ...found.warnings] : found.messages;
+    if (!failOnWarnings && warnings.length === 0 && found.warnings.length > 0)
+      warnings = [...found.warnings, `{oldSchemaVersion: ${version}}`];
+    if (reasons.length > 0) {
+      messages.push(...reasons, `{oldSchemaVersion: ${version}}`, `{oldSchema: '${stored.schema}'}`);
       break;
     }
     yield;
   }
-  return found.length === 0
-    ? []
-    : [...found, `{validateFields: '${validateFields}', compatibility: '${compatibilityLevel}'}`];
+  if (messages.length > 0)
+    messages.push(`{validateFields: '${validateFields}', compatibility: '${compatibilityLevel}'}`);
+  return { messages, warnings };
 }
 
-function* compare(config: SubjectConfig, schema: Schema, old: Schema, oldContent: SchemaContent): Turns<string[]> {
+/** An old schema that only another registry can parse gives a warning. An error would keep the subject from ever getting a corrected version. */
+function* compare(config: SubjectConfig, schema: Schema, parsing: Turns<Schema>): Turns<Findings> {
   const { compatibilityLevel: level = 'NONE', compatibilityPolicy } = config;
   const options = { isLenient: compatibilityPolicy === 'LENIENT' };
-  const between = (reader: Schema, writer: Schema, names: { reader: string; writer: string }) =>
-    asRestError(oldContent, () => incompatibilities(reader, writer, names, options));
-  const forward = level.startsWith('BACKWARD') ? [] : between(old, schema, { reader: 'old', writer: 'new' });
-  yield* pauseAfter(schema);
-  const backward = level.startsWith('FORWARD') ? [] : between(schema, old, { reader: 'new', writer: 'old' });
-  return [...forward, ...backward].map((one) => describe(schema.type, one));
+  const texts = (found: readonly Incompatibility[]): string[] => found.map((one) => describe(schema.type, one));
+  try {
+    const old = yield* parsing;
+    const verdicts = level.startsWith('BACKWARD')
+      ? []
+      : [verdictOn(old, schema, { reader: 'old', writer: 'new' }, options)];
+    yield* pauseAfter(schema);
+    if (!level.startsWith('FORWARD')) verdicts.push(verdictOn(schema, old, { reader: 'new', writer: 'old' }, options));
+    return {
+      messages: texts(verdicts.flatMap(({ errors }) => errors)),
+      warnings: texts(verdicts.flatMap(({ warnings }) => warnings)),
+    };
+  } catch (error) {
+    if (!(error instanceof RestError || error instanceof SchemaError)) throw error;
+    const message = `The old schema cannot be parsed, so it was not compared: ${error.message}`;
+    return { messages: [], warnings: texts([{ type: 'OLD_SCHEMA_INVALID', path: '/', message }]) };
+  }
 }
 
 /** The quotes are those of Confluent's registry, also the unpaired one. */

@@ -33,11 +33,13 @@ export interface NewSchema extends SchemaContent {
   readonly version: number | undefined;
 }
 
-/** Identifies a registered schema. Without the text, which confluent-kafka for Python would take for a serialized one. */
-interface RegisteredSchema {
+export interface RegisteredSchema {
   readonly id: number;
   readonly version: number;
   readonly guid: string;
+  readonly content: SchemaContent;
+  /** The version, if it was found by its number or in spite of its `confluent:version`. Confluent's registry then responds with its time. */
+  readonly found?: SubjectVersion | undefined;
 }
 
 /** Returns undefined if the subject does not have the schema yet. Errors: RestError 42201 for an invalid schema. */
@@ -64,7 +66,17 @@ export function* findRegistered(
       ? isSameContract(withVersionProperty(stored, 0), withVersionProperty(inherited, 0))
       : isSameContract(stored, inherited);
   const found = versions.findLast(({ stored }) => isSameContract(stored, own)) ?? versions.findLast(isInherited);
-  return found && { id: found.stored.id, version: found.version, guid: found.stored.guid };
+  if (found === undefined) return undefined;
+  const { stored } = found;
+  const isByVersion =
+    (version !== undefined && id === undefined) || (hasVersionProperty(stored) && !hasVersionProperty(given));
+  return {
+    id: stored.id,
+    version: found.version,
+    guid: stored.guid,
+    content: stored,
+    found: isByVersion ? found : undefined,
+  };
 }
 
 /**
@@ -96,7 +108,8 @@ export function* register(
     stored = { ...withContract(config, inheriting(state.latestSchema(subject), given)), schema: text };
     if (version !== undefined || hasVersionProperty(stored)) stored = withVersionProperty(stored, number);
     checkReferences(state, context, given);
-    yield* checkCompatibility(parts, subject, stored);
+    // The text of the request is checked, because the canonical one may hide a mistake, such as `required` in proto3.
+    yield* checkCompatibility(parts, subject, { ...stored, schema: given.schema });
   } else {
     stored = { ...withContract(config, given), schema: text };
     const known = state.schema(context, id);
@@ -116,7 +129,7 @@ export function* register(
     ...supersededVersions(state, subject, chosenId, number),
     { keytype: 'SCHEMA', subject, version: number, id: chosenId, ...stored, deleted: false },
   ];
-  const result: RegisteredSchema = { id: chosenId, version: number, guid };
+  const result: RegisteredSchema = { id: chosenId, version: number, guid, content: stored };
   return { records, result };
 }
 
@@ -162,7 +175,7 @@ export function checkWritable(state: RegistryState, subject: string): void {
 function* checkCompatibility({ state, parser }: RegistryParts, subject: string, content: SchemaContent): Turns<void> {
   const config = state.config(subject);
   const versions = versionsToCheck(config, state.versionsOf(subject), content);
-  const messages = yield* findIncompatibilities(parser, config, subject, content, versions);
+  const { messages } = yield* findIncompatibilities(parser, config, subject, content, versions);
   if (messages.length === 0) return;
   const details = messages.join(', ');
   throw new RestError(

@@ -25,11 +25,13 @@ export interface SubjectConfig {
   readonly compatibilityLevel?: CompatibilityLevel | undefined;
   /** LENIENT lets JSON Schemas gain and lose optional properties, whether they are open or closed. */
   readonly compatibilityPolicy?: CompatibilityPolicy | undefined;
+  /** Refuses changes after which records may be unreadable, even if Confluent's registry accepts them. Only Skarab has this setting. */
+  readonly failOnWarnings?: boolean | undefined;
   /** Whether schemas are normalized even if the request does not say so. */
   readonly normalize?: boolean | undefined;
   /** Whether schemas must respect the fields that their metadata reserve. */
   readonly validateFields?: boolean | undefined;
-  /** False accepts Avro schemas whose defaults do not fit their types, as older registries do. */
+  /** False accepts Avro schemas with invalid names or defaults, as older registries do. */
   readonly validateNewSchemas?: boolean | undefined;
   /** A property of the metadata: only versions that have the same value are compared. */
   readonly compatibilityGroup?: string | undefined;

@@ -52,11 +52,11 @@ export class RegistryState {
   readonly #references = new Map<string, Set<SubjectVersion>>();
   readonly #configs = new Map<string, SubjectConfig>();
   readonly #modes = new Map<string, Mode>();
-  readonly #defaultLevel: CompatibilityLevel;
+  readonly #defaults: SubjectConfig;
   #removals = 0;
 
-  constructor(defaultLevel: CompatibilityLevel = 'BACKWARD') {
-    this.#defaultLevel = defaultLevel;
+  constructor(compatibilityLevel: CompatibilityLevel = 'BACKWARD', failOnWarnings = false) {
+    this.#defaults = failOnWarnings ? { compatibilityLevel, failOnWarnings } : { compatibilityLevel };
   }
 
   apply(record: RegistryRecord, timestampMs: number): void {
@@ -188,14 +188,13 @@ export class RegistryState {
   }
 
   withDefaults(config: SubjectConfig | undefined): SubjectConfig {
-    return { compatibilityLevel: this.#defaultLevel, ...config };
+    return { ...this.#defaults, ...config };
   }
 
   mode(subject: string): Mode {
     const [ofAll, ofContext] = settingKeys(subject).map((key) => this.#modes.get(key));
-    // Protects all subjects, whatever their own mode is.
-    const override = [ofAll, ofContext].find((mode) => mode === 'READONLY_OVERRIDE');
-    return override ?? this.#modes.get(subject) ?? ofContext ?? ofAll ?? 'READWRITE';
+    // As in Confluent's registry, READONLY_OVERRIDE yields to the mode of a subject, although its documentation says otherwise.
+    return this.#modes.get(subject) ?? ofContext ?? ofAll ?? 'READWRITE';
   }
 
   #add({ subject, version, deleted, id, ...content }: SchemaRecord, timestampMs: number): void {

@@ -6,7 +6,7 @@ import { isSameContract, withContract } from './data-contract.ts';
 import { contextOf, inContext } from './qualified-subject.ts';
 import type { SchemaContent } from './registry-record.ts';
 import type { RegistryState, SubjectVersion } from './registry-state.ts';
-import { invalidVersion, subjectNotFound, unparsableSchema, versionNotFound } from './rest-error.ts';
+import { invalidVersion, RestError, subjectNotFound, unparsableSchema, versionNotFound } from './rest-error.ts';
 import type { SchemaParser } from './schema-parser.ts';
 
 const MAX_VERSION = 0x7fffffff;
@@ -50,12 +50,15 @@ export interface ClusterIds {
 }
 
 export interface LookupOptions {
-  /** Compares schemas without regard to the order of attributes and the like. */
+  /** Normalizes the schema of the request, which then finds those that were registered normalized. */
   readonly normalize: boolean;
   readonly withDeleted: boolean;
 }
 
-/** Returns the versions with this schema, whatever their metadata and rules are. Errors: RestError 42201 if the schema is invalid. */
+/**
+ * Returns the versions with this schema, whatever their metadata and rules are. The best come last: those with the same text, and among them the newest.
+ * Errors: RestError 42201 if the schema is invalid.
+ */
 export function* versionsWithSchema(
   { state, parser }: RegistryParts,
   subject: string,
@@ -63,11 +66,35 @@ export function* versionsWithSchema(
   { normalize, withDeleted }: LookupOptions,
 ): Turns<SubjectVersion[]> {
   const context = contextOf(subject);
-  const wanted = yield* parser.identify(context, content, normalize);
-  const found: SubjectVersion[] = [];
-  for (const version of state.versionsOf(subject).filter(({ isDeleted }) => withDeleted || !isDeleted))
-    if ((yield* parser.identifyStored(context, version.stored, normalize)) === wanted) found.push(version);
-  return found;
+  const versions = state.versionsOf(subject).filter(({ isDeleted }) => withDeleted || !isDeleted);
+  const references = referencesKey(content);
+  const withText = (text: string): SubjectVersion[] =>
+    versions.filter(
+      ({ stored }) =>
+        stored.schema === text && stored.schemaType === content.schemaType && referencesKey(stored) === references,
+    );
+  let same: SubjectVersion[];
+  let wanted: string;
+  try {
+    same = withText(yield* parser.text(context, content, normalize));
+    wanted = yield* parser.identify(context, content, normalize);
+  } catch (error) {
+    // A schema that only another registry can parse is still found by its stored text.
+    same = withText(content.schema);
+    if (same.length === 0 || !(error instanceof RestError)) throw error;
+    return same;
+  }
+  // Classes that Avro generates send their schema with all types written out.
+  const mayBeWrittenOut = content.schemaType === 'AVRO' && content.references.length === 0;
+  const equal: SubjectVersion[] = [];
+  for (const version of new Set(versions).difference(new Set(same)))
+    if (mayBeWrittenOut || referencesKey(version.stored) === references)
+      if ((yield* parser.identifyStored(context, version.stored)) === wanted) equal.push(version);
+  return [...equal, ...same];
+}
+
+function referencesKey({ references }: SchemaContent): string {
+  return JSON.stringify(references.map(({ name, subject, version }) => [name, subject, version]));
 }
 
 /**

@@ -38,7 +38,7 @@ export class SchemaParser {
   #keptLength = 0;
   /** Of the state when the schemas were parsed. */
   #removals = 0;
-  readonly #identities = new WeakMap<StoredSchema, Map<boolean, string | undefined>>();
+  readonly #identities = new WeakMap<StoredSchema, string | undefined>();
 
   constructor(state: RegistryState) {
     this.#state = state;
@@ -93,33 +93,38 @@ export class SchemaParser {
     return text;
   }
 
-  /** Returns a text that equal schemas have in common, without regard to metadata and rules. Errors: RestError 42201. */
+  /**
+   * Returns a text that equal schemas have in common, without regard to the names and versions of their references. Avro schemas are also equal if one writes
+   * out a type that the other references, or has its attributes in another order. Errors: RestError 42201.
+   */
   *identify(context: string, content: SchemaContent, normalize: boolean): Turns<string> {
-    const { schemaType, references } = content;
-    return digestOf({ schemaType, references, schema: yield* this.text(context, content, normalize) });
+    const schema = this.parse(context, content);
+    const identities = identitiesBySchema.get(schema) ?? new Map<boolean, string>();
+    let identity = identities.get(normalize);
+    if (identity !== undefined) return identity;
+    let text = yield* this.text(context, content, normalize);
+    if (schema instanceof AvroSchema) text = asRestError(content, () => schema.comparableText(normalize));
+    identity = digestOf({ schemaType: content.schemaType, references: [], schema: text });
+    identitiesBySchema.set(schema, identities.set(normalize, identity));
+    return identity;
   }
 
   /**
-   * Like `identify`, once for each schema of the registry. Undefined if only the registry that wrote it can parse it. Yields after parsing, because the
-   * first lookup after a start parses all versions of its subject.
+   * Like `identify`, once for each schema of the registry. As in Confluent's registry, a stored schema is never normalized. Undefined if only the registry
+   * that wrote it can parse it. Yields after parsing, because the first lookup after a start parses all versions of its subject.
    */
-  *identifyStored(context: string, stored: StoredSchema, normalize: boolean): Turns<string | undefined> {
-    const identities = this.#identities.get(stored) ?? new Map<boolean, string | undefined>();
-    if (!identities.has(normalize)) {
-      identities.set(normalize, yield* this.#identityOf(context, stored, normalize));
-      this.#identities.set(stored, identities);
+  *identifyStored(context: string, stored: StoredSchema): Turns<string | undefined> {
+    if (!this.#identities.has(stored)) {
+      let identity: string | undefined;
+      try {
+        identity = yield* this.identify(context, stored, false);
+      } catch (error) {
+        if (!(error instanceof RestError)) throw error;
+      }
+      this.#identities.set(stored, identity);
       yield;
     }
-    return identities.get(normalize);
-  }
-
-  *#identityOf(context: string, stored: StoredSchema, normalize: boolean): Turns<string | undefined> {
-    try {
-      return yield* this.identify(context, stored, normalize);
-    } catch (error) {
-      if (error instanceof RestError) return undefined;
-      throw error;
-    }
+    return this.#identities.get(stored);
   }
 
   #keep(key: string, parsed: KeptSchema): void {
@@ -200,6 +205,7 @@ function restErrorOf({ schemaType }: SchemaContent, error: unknown): unknown {
 
 /** Clients register the same schemas whenever they start. By whether the text is normalized. */
 const textsBySchema = new WeakMap<Schema, Map<boolean, string>>();
+const identitiesBySchema = new WeakMap<Schema, Map<boolean, string>>();
 
 function* textOf(schema: Schema, normalize: boolean): Turns<string> {
   if (schema instanceof ProtobufSchema && longSchemas.has(schema)) {

@@ -19,6 +19,7 @@ export interface RegistryNodeOptions {
   readonly groupId: string;
   readonly identity: NodeIdentity;
   readonly compatibilityLevel: CompatibilityLevel | undefined;
+  readonly failOnWarnings?: boolean | undefined;
   readonly logger: Logger;
 }
 
@@ -31,8 +32,8 @@ export class RegistryNode {
 
   /** Resolves when the node has read all schemas. It assigns no ID that `former` knows. Errors: ClientError, StateError. */
   static async open(options: RegistryNodeOptions, former?: RegistryNode): Promise<RegistryNode> {
-    const { kafka, topic, logger, compatibilityLevel } = options;
-    const state = new RegistryState(compatibilityLevel);
+    const { kafka, topic, logger, compatibilityLevel, failOnWarnings } = options;
+    const state = new RegistryState(compatibilityLevel, failOnWarnings);
     if (former !== undefined) state.skipIdsOf(former.parts.state);
     const log = await SchemaLog.open({ kafka, topic, state, clock: systemClock, logger });
     return new RegistryNode(options, state, log);

@@ -28,6 +28,8 @@ import { RestError } from '../core/rest-error.ts';
 import type { RegistryParts } from '../core/schema-lookup.ts';
 import type { AccessRules } from './access-rules.ts';
 import { forward, isForwarded, isLeaderLost, isUnsent } from './forwarding.ts';
+import { optionsRoutes } from './options-routes.ts';
+import { forPythonClient } from './python-client.ts';
 import { RegistryNode, type RegistryNodeOptions } from './registry-node.ts';
 import { LostRecordsError, type SchemaLog } from './schema-log.ts';
 
@@ -46,6 +48,8 @@ export interface SchemaRegistryOptions {
   readonly groupId?: string | undefined;
   /** For subjects and contexts without a level of their own. Default: BACKWARD. */
   readonly compatibilityLevel?: CompatibilityLevel | undefined;
+  /** For subjects without this setting: refuses changes that Confluent's registry accepts although records may become unreadable. Default: false. */
+  readonly failOnWarnings?: boolean | undefined;
   /** Whether this node may become the leader, which one must. Default: true. */
   readonly isEligible?: boolean | undefined;
   /** TLS, authentication, and the limits of callers. Default: every client may do everything, in cleartext. */
@@ -103,6 +107,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
         ...endpoints.map((endpoint): Route => {
           return { ...endpoint, handle: (request) => server.#handle(endpoint, request) };
         }),
+        ...optionsRoutes(endpoints),
       ],
     });
     await http.start();
@@ -134,7 +139,8 @@ export class SchemaRegistryServer implements AsyncDisposable {
     this.url = `${scheme}://${localHost.includes(':') ? `[${localHost}]` : localHost}:${http.port}`;
     const advertisedHost = options.advertisedHost ?? (isWildcard ? hostname() : host);
     const identity = { scheme, host: advertisedHost, port: http.port, isEligible };
-    this.#nodeOptions = { kafka, topic, groupId, identity, compatibilityLevel: options.compatibilityLevel, logger };
+    const { compatibilityLevel, failOnWarnings } = options;
+    this.#nodeOptions = { kafka, topic, groupId, identity, compatibilityLevel, failOnWarnings, logger };
     this.#node = RegistryNode.open(this.#nodeOptions);
     this.failed = this.#run();
     this.failed.catch((error: Error) => {
@@ -170,9 +176,9 @@ export class SchemaRegistryServer implements AsyncDisposable {
     const hasBody = request.method === 'POST' || request.method === 'PUT';
     if (acceptedType(request.headers.accept) === undefined) throw new HttpError(406, '');
     if (hasBody && !hasAcceptedType(request)) throw new HttpError(415, '');
-    const body = hasBody ? await request.json() : undefined;
+    const body = hasBody && !isEmpty(request) ? await request.json() : undefined;
     try {
-      return await this.#respond(await this.#node, endpoint, request, body);
+      return forPythonClient(endpoint, request, await this.#respond(await this.#node, endpoint, request, body));
     } catch (error) {
       const { status, errorCode, message } = this.#restError(error);
       return respond(request, status, { error_code: errorCode, message });
@@ -262,6 +268,14 @@ const isMissing = ({ status, errorCode }: RestError): boolean => status === 404 
 function unlessRestError(error: unknown): undefined {
   if (error instanceof RestError) return undefined;
   throw error;
+}
+
+/** HTTP/2 needs neither header, so an empty body without a length is invalid JSON there. */
+function isEmpty({ headers }: HttpRequest): boolean {
+  const length = headers['content-length'];
+  return length === undefined
+    ? headers['transfer-encoding'] === undefined && headers[':method'] === undefined
+    : length === '0';
 }
 
 /** Web pages of others can make a browser send requests here, but only with other types, or with none. Browsers name the origin of such requests. */

@@ -28,9 +28,7 @@ function theirs([request, status, body]: RecordedResponse): unknown {
     assert.ok(String(body['error_code']).startsWith(String(status)), request);
     return `${body['error_code']} ${body['message']}`;
   }
-  // Ours responds to a registration without the schema.
-  const isRegistration = /^POST (\/contexts\/[^/]+)?\/subjects\/[^/]+\/versions(\?|$)/.test(request);
-  return isRegistration ? { id: body['id'], version: body['version'], guid: body['guid'] } : body;
+  return body;
 }
 
 function ours(registry: MemoryRegistry, [request, body]: RegistryRequest): unknown {

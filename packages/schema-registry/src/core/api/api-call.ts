@@ -108,10 +108,11 @@ export class ApiCall {
     return items.slice(start, limit > 0 ? start + limit : undefined);
   }
 
-  /** The fields of the body. Errors: RestError 400 unless it is an object. */
+  /** The fields of the body. Errors: RestError 422 if there is none, 400 unless it is an object. */
   get fields(): Fields {
     const body = this.#body;
-    if (typeof body === 'object' && body !== null && !Array.isArray(body)) return body as Fields;
+    if (body === undefined || body === null) throw new RestError(422, 'The request has no body');
+    if (typeof body === 'object' && !Array.isArray(body)) return body as Fields;
     throw new RestError(400, 'The request body must be a JSON object');
   }
 

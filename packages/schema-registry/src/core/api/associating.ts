@@ -8,10 +8,9 @@ import {
   type Resource,
 } from '../association-change.ts';
 import type { Association } from '../association-table.ts';
-import { contextOf } from '../qualified-subject.ts';
 import { findRegistered, type NewSchema, register } from '../registration.ts';
 import type { RegistryDecision } from '../registry-decision.ts';
-import type { RegistryRecord, SchemaRecord } from '../registry-record.ts';
+import type { RegistryRecord } from '../registry-record.ts';
 import { invalidAssociation, RestError } from '../rest-error.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
@@ -113,6 +112,6 @@ function* addSchema(parts: RegistryParts, change: Change, records: RegistryRecor
   const { subject } = change.association;
   const { records: own, result } = yield* register(parts, subject, change.schema, change.normalize, records);
   for (const record of own) records.push(record);
-  const stored = parts.state.schema(contextOf(subject), result.id) ?? (own.at(-1) as SchemaRecord);
-  return { subject, ...result, ...contentView(stored) };
+  const { id, version, guid, content } = result;
+  return { subject, id, version, guid, ...contentView(content) };
 }

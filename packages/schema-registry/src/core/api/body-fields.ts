@@ -3,6 +3,7 @@ import type { SchemaReference, SchemaTags } from '@skarab/schemas';
 import { LIFECYCLES, type Lifecycle } from '../association-table.ts';
 import { canonicalMetadata, canonicalRules, type Metadata, RULE_LISTS, type RuleSet } from '../data-contract.ts';
 import { RestError } from '../rest-error.ts';
+import { checkRules } from '../rule-checks.ts';
 
 export type FieldReader<Value> = (name: string, value: unknown) => Value | undefined;
 
@@ -28,6 +29,13 @@ export const ruleSetIn: FieldReader<RuleSet> = reader(
     hasFields(value, { ...all(RULE_LISTS, (rules) => isList(rules) && rules.every(isRule)), enableAt: isString }),
   canonicalRules,
 );
+
+/** Like `ruleSetIn`, for rules that are to be stored. Errors: also RestError 42210. */
+export const newRuleSetIn: FieldReader<RuleSet> = (name, value) => {
+  const ruleSet = ruleSetIn(name, value);
+  checkRules(ruleSet);
+  return ruleSet;
+};
 
 export const referencesIn: FieldReader<SchemaReference[]> = reader(
   'a list of objects with name, subject and version',

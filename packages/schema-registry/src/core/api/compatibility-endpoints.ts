@@ -1,6 +1,6 @@
 /** `/compatibility`: tries a schema without registering it. */
 import type { Turns } from '@skarab/base';
-import { findIncompatibilities, versionsToCheck } from '../compatibility.ts';
+import { type Findings, findIncompatibilities, versionsToCheck } from '../compatibility.ts';
 import { inheriting, withContract } from '../data-contract.ts';
 import type { SubjectVersion } from '../registry-state.ts';
 import { RestError, versionNotFound } from '../rest-error.ts';
@@ -38,8 +38,10 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
 function* check(parts: RegistryParts, call: ApiCall, versions?: readonly SubjectVersion[]): Turns<object> {
   const isVerbose = call.flag('verbose');
   try {
-    const messages = yield* reasons(parts, call, versions);
-    return { is_compatible: messages.length === 0, ...(isVerbose && { messages }) };
+    const { messages, warnings } = yield* reasons(parts, call, versions);
+    // Confluent's client for Java takes any message for a refusal, so warnings have a field of their own.
+    const details = warnings.length === 0 ? { messages } : { messages, warnings };
+    return { is_compatible: messages.length === 0, ...(isVerbose && details) };
   } catch (error) {
     if (!isVerbose || !(error instanceof RestError) || error.errorCode !== 42201) throw error;
     return { is_compatible: false, messages: [error.message] };
@@ -50,7 +52,7 @@ function reasons(
   { state, parser }: RegistryParts,
   call: ApiCall,
   versions?: readonly SubjectVersion[],
-): Turns<string[]> {
+): Turns<Findings> {
   const { subject } = call;
   const config = state.config(subject);
   const content = withContract(config, inheriting(state.latestSchema(subject), schemaIn(state, call)));

@@ -4,8 +4,9 @@
 import type { Turns } from '@skarab/base';
 import { AvroSchema, ProtobufSchema, tagsOf } from '@skarab/schemas';
 import { contextOf, inContext } from '../qualified-subject.ts';
+import type { RegisteredSchema } from '../registration.ts';
 import type { SchemaContent } from '../registry-record.ts';
-import type { StoredSchema, SubjectVersion } from '../registry-state.ts';
+import type { SubjectVersion } from '../registry-state.ts';
 import { guidOf } from '../schema-guid.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import { asRestError } from '../schema-parser.ts';
@@ -15,12 +16,14 @@ import type { ApiCall } from './api-call.ts';
  * `format` is the parameter of this name. Schemas of a type that does not have the format are returned as they are, because clients request one format for
  * schemas of all types.
  */
-export function schemaText({ parser }: RegistryParts, context: string, stored: StoredSchema, format = ''): string {
+export function schemaText({ parser }: RegistryParts, context: string, stored: SchemaContent, format = ''): string {
   if (FORMATS.get(format.trim()) !== stored.schemaType) return stored.schema;
   const schema = parser.parse(context, stored);
-  if (schema instanceof AvroSchema) return schema.completeText();
-  if (!(schema instanceof ProtobufSchema)) return stored.schema;
-  return format.trim() === 'serialized' ? schema.serializedText() : schema.textWithoutExtensions();
+  return asRestError(stored, () => {
+    if (schema instanceof AvroSchema) return schema.completeText();
+    if (!(schema instanceof ProtobufSchema)) return stored.schema;
+    return format.trim() === 'serialized' ? schema.serializedText() : schema.textWithoutExtensions();
+  });
 }
 
 /** Returns the version, after parsing its schema in steps if the parameter `format` needs that. */
@@ -61,6 +64,17 @@ export function tagsView({ parser }: RegistryParts, { subject, stored }: Subject
   const all = asRestError(stored, () => tagsOf(parser.parse(contextOf(subject), stored), { withReferences: true }));
   const schemaTags = all.filter(({ tags }) => wanted.has('*') || tags.some((tag) => wanted.has(tag)));
   return schemaTags.length === 0 ? {} : { schemaTags };
+}
+
+/** The response to a registration. The content may come from earlier versions, so only a caller who may read the subject gets it. */
+export function registeredView(
+  parts: RegistryParts,
+  { content, found, ...identity }: RegisteredSchema,
+  call: ApiCall,
+): object {
+  if (!call.access('Read', call.subject)) return identity;
+  const schema = schemaText(parts, contextOf(call.subject), content, call.parameter('format'));
+  return { ...identity, ...contentView({ ...content, schema }), ...(found && historyView(found)) };
 }
 
 /** The response to a lookup by schema. */

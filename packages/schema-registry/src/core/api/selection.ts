@@ -3,6 +3,7 @@ import { contextOf, DEFAULT_CONTEXT, inContext, nameOf } from '../qualified-subj
 import type { NewSchema } from '../registration.ts';
 import type { SchemaContent } from '../registry-record.ts';
 import type { RegistryState, SubjectVersion } from '../registry-state.ts';
+import { checkRules } from '../rule-checks.ts';
 import { withReferencedVersions } from '../schema-lookup.ts';
 import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
 import { checkOperation } from './subject-access.ts';
@@ -24,10 +25,11 @@ export function checkReferencedSubjects({ access }: ApiCall, subject: string, { 
 
 /**
  * Returns the schema to register. Metadata and rules without a schema are for the latest one.
- * Errors: as of `schemaIn`; RestError 40301 for an ID unless the caller may write to the whole context.
+ * Errors: as of `schemaIn`; RestError 42210 for invalid rules, 40301 for an ID unless the caller may write to the whole context.
  */
 export function schemaToRegister(state: RegistryState, call: ApiCall): NewSchema {
   const given = schemaIn(state, call);
+  checkRules(given.ruleSet);
   // It may be that of a deleted schema in the records of others, or the last one that the context has.
   if (given.id !== undefined) checkOperation(call.access, 'Write', inContext(contextOf(call.subject), ''));
   const latest = state.latestSchema(call.subject);

@@ -21,7 +21,7 @@ import {
   subjectNotFound,
 } from '../rest-error.ts';
 import type { ApiCall } from './api-call.ts';
-import { booleanIn, type FieldReader, metadataIn, ruleSetIn, stringIn } from './body-fields.ts';
+import { booleanIn, type FieldReader, metadataIn, newRuleSetIn, stringIn } from './body-fields.ts';
 import type { Endpoint } from './endpoint.ts';
 import { checkOperation } from './subject-access.ts';
 
@@ -29,6 +29,7 @@ const SETTINGS: Readonly<Record<string, FieldReader<unknown>>> = {
   // Responses and requests have different names for it, and clients send both.
   compatibility: levelIn,
   compatibilityLevel: levelIn,
+  failOnWarnings: booleanIn,
   normalize: booleanIn,
   validateFields: booleanIn,
   validateNewSchemas: booleanIn,
@@ -38,8 +39,8 @@ const SETTINGS: Readonly<Record<string, FieldReader<unknown>>> = {
   compatibilityGroup: stringIn,
   defaultMetadata: metadataIn,
   overrideMetadata: metadataIn,
-  defaultRuleSet: ruleSetIn,
-  overrideRuleSet: ruleSetIn,
+  defaultRuleSet: newRuleSetIn,
+  overrideRuleSet: newRuleSetIn,
 };
 
 const configEndpoints: readonly Endpoint[] = [

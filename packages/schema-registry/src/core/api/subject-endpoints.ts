@@ -4,14 +4,14 @@ import type { Turns } from '@skarab/base';
 import type { Metadata } from '../data-contract.ts';
 import { deleteSubject, deleteVersion } from '../deletion.ts';
 import { contextOf } from '../qualified-subject.ts';
-import { findRegistered, register } from '../registration.ts';
-import type { SchemaRecord } from '../registry-record.ts';
+import { findRegistered, type NewSchema, register } from '../registration.ts';
+import type { RegistryDecision } from '../registry-decision.ts';
 import type { RegistryState, SubjectVersion } from '../registry-state.ts';
 import { RestError, schemaNotFound, subjectNotFound } from '../rest-error.ts';
 import { existingVersions, findSchema, findVersion, parseVersion, type RegistryParts } from '../schema-lookup.ts';
 import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
 import { type Endpoint, RawText } from './endpoint.ts';
-import { contentView, foundView, parsedForView, schemaText, tagsView, versionView } from './schema-view.ts';
+import { foundView, parsedForView, registeredView, schemaText, tagsView, versionView } from './schema-view.ts';
 import { schemaIn, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
 import { checkOperation } from './subject-access.ts';
 import { retaggedSchema, taggedSchemaToRegister } from './tagging.ts';
@@ -53,22 +53,26 @@ export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'POST',
     path: '/subjects/:subject/versions',
-    known: (parts, call) =>
-      findRegistered(parts, call.subject, taggedSchemaToRegister(parts, call), isNormalizing(parts.state, call)),
-    write: (parts, call) =>
-      register(parts, call.subject, taggedSchemaToRegister(parts, call), isNormalizing(parts.state, call)),
+    *known(parts, call) {
+      const found = yield* findRegistered(
+        parts,
+        call.subject,
+        taggedSchemaToRegister(parts, call),
+        isNormalizing(parts.state, call),
+      );
+      return found && registeredView(parts, found, call);
+    },
+    write: (parts, call) => registration(parts, call, taggedSchemaToRegister(parts, call)),
   },
   {
     method: 'POST',
     path: '/subjects/:subject/versions/:version/tags',
     isUnrepeatable: () => true,
-    *write(parts, call) {
+    write(parts, call) {
       // The response shows the schema.
       checkOperation(call.access, 'Read', call.subject);
       const schema = retaggedSchema(parts, call, foundVersion(parts.state, call, false).stored);
-      const { records, result } = yield* register(parts, call.subject, schema, isNormalizing(parts.state, call));
-      const stored = parts.state.schema(contextOf(call.subject), result.id) ?? (records.at(-1) as SchemaRecord);
-      return { records, result: { ...result, ...contentView(stored) } };
+      return registration(parts, call, schema);
     },
   },
   {
@@ -109,11 +113,16 @@ export const subjectEndpoints: readonly Endpoint[] = [
     path: '/subjects/:subject/versions/:version/referencedby',
     read: ({ state }, call) => {
       const { subject, version } = foundVersion(state, call, true);
-      const ids = new Set(state.referencesTo(subject, version).map(({ stored }) => stored.id));
+      const ids = new Set(state.referencesTo(subject, version, call.flag('deleted')).map(({ stored }) => stored.id));
       return call.page([...ids].sort((a, b) => a - b));
     },
   },
 ];
+
+function* registration(parts: RegistryParts, call: ApiCall, schema: NewSchema): Turns<RegistryDecision> {
+  const { records, result } = yield* register(parts, call.subject, schema, isNormalizing(parts.state, call));
+  return { records, result: registeredView(parts, result, call) };
+}
 
 /** Errors: RestError 42202; 40401 or 40402 about the subject of the request if no context has the version. */
 function foundVersion(state: RegistryState, call: ApiCall, withDeleted = call.flag('deleted')): SubjectVersion {

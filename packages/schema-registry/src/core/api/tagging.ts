@@ -7,7 +7,7 @@ import type { SchemaContent } from '../registry-record.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import { asRestError } from '../schema-parser.ts';
 import type { ApiCall } from './api-call.ts';
-import { booleanIn, integerIn, metadataIn, ruleSetIn, schemaTagsIn, stringsIn } from './body-fields.ts';
+import { booleanIn, integerIn, metadataIn, newRuleSetIn, schemaTagsIn, stringsIn } from './body-fields.ts';
 import { checkReferencedSubjects, schemaToRegister } from './selection.ts';
 
 /**
@@ -38,9 +38,9 @@ export function retaggedSchema(parts: RegistryParts, call: ApiCall, source: Sche
   const schema = textAfter(changesIn(call, 'tagsToAdd', 'tagsToRemove'), parts, subject, source);
   const version = versionOr(integerIn('newVersion', fields['newVersion']), state.nextVersion(subject));
   const metadata = metadataIn('metadata', fields['metadata']) ?? source.metadata;
-  const merged = ruleSetIn('rulesToMerge', fields['rulesToMerge']);
+  const merged = newRuleSetIn('rulesToMerge', fields['rulesToMerge']);
   const removed = stringsIn('rulesToRemove', fields['rulesToRemove']);
-  const rules = ruleSetIn('ruleSet', fields['ruleSet']) ?? state.latestSchema(subject)?.ruleSet;
+  const rules = newRuleSetIn('ruleSet', fields['ruleSet']) ?? state.latestSchema(subject)?.ruleSet;
   const ruleSet = merged === undefined && rules === undefined ? undefined : changedRules(rules, merged, removed);
   const content = withVersionProperty({ schemaType, schema, references, metadata, ruleSet }, version);
   return { ...content, id: undefined, version };

@@ -20,7 +20,7 @@ export const differences: readonly RegistryRequest[] = [
     why.defaultContext,
   ],
   ['POST /subjects/:.other:/versions', int, why.invalid],
-  ['POST /subjects/import/versions', proto('import "other.proto"; message M {}'), why.invalid],
+  ['POST /subjects/import/versions', proto('import "other.proto"; message M {}'), why.laterId],
   ['POST /subjects/twice/versions', proto('message M { int32 a = 1; bool b = 1; }'), why.invalid],
   ['PUT /config/a', { compatibilityLevel: 'NONE' }, why.level],
   ['PUT /config/b', { speed: 1 }, why.unsupported],

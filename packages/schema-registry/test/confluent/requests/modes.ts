@@ -63,7 +63,7 @@ export const modes: readonly RegistryRequest[] = [
   ['PUT /mode', { mode: 'READONLY_OVERRIDE' }],
   ['GET /mode'],
   ['GET /mode/s'],
-  ['GET /mode/s?defaultToGlobal=true', undefined, why.override],
+  ['GET /mode/s?defaultToGlobal=true'],
   ['DELETE /subjects/u'],
   ['POST /subjects/:.other:s/versions', int],
   ['PUT /mode/s', { mode: 'READWRITE' }],

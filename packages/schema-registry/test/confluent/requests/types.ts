@@ -94,7 +94,7 @@ export const types: readonly RegistryRequest[] = [
   ['POST /subjects/name/versions', record('R', { ...a, name: 'a-b' })],
   ['POST /subjects/union/versions', record('R', { name: 'a', type: ['int', 'null'], default: null })],
   ['POST /subjects/space/versions', record('a-b.R', a)],
-  ['POST /subjects/avro?normalize=true', avro, why.normalized],
+  ['POST /subjects/avro?normalize=true', avro],
   ...[
     ['string', null],
     ['double', 'NaN'],
