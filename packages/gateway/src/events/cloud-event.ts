@@ -8,14 +8,14 @@
  *
  * Source: CloudEvents 1.0.2, HTTP Protocol Binding, Kafka Protocol Binding, JSON Event Format.
  */
-import { type Buffer, isUtf8 } from 'node:buffer';
+import { Buffer, isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders } from 'node:http';
 import type { ConsumerRecord } from '@skarab/client';
 import { HttpError } from '@skarab/http';
 import { jsonIn } from '../server/json-body.ts';
 import { fieldsOf, listIn } from '../server/json-fields.ts';
 import { mapInTurns } from '../server/map-in-turns.ts';
-import { isJson, onOneLine } from './record-json.ts';
+import { type DecodedFields, isJson, keyTextOf, onOneLine } from './record-json.ts';
 import type { RecordToWrite } from './record-to-write.ts';
 
 export const EVENT_TYPE = 'application/cloudevents+json';
@@ -79,15 +79,17 @@ function decode(value: string): string {
 }
 
 /** Returns a record as a structured CloudEvent. One that is not a CloudEvent becomes the data of a new one, whose source is `source`. */
-export function recordToEvent(record: ConsumerRecord, source: string): string {
-  const type = record.header('content-type')?.toString();
-  const value = record.valueBytes;
-  if (type?.startsWith(EVENT_TYPE) && value !== null && isUtf8(value) && isJson(value.toString()))
+export function recordToEvent(record: ConsumerRecord, source: string, decoded: DecodedFields = {}): string {
+  const givenType = record.header('content-type')?.toString();
+  const value = decoded.value === undefined ? record.valueBytes : Buffer.from(decoded.value);
+  const key = decoded.key === undefined ? record.keyBytes : Buffer.from(keyTextOf(decoded.key));
+  const type = decoded.value === undefined ? givenType : 'application/json';
+  if (givenType?.startsWith(EVENT_TYPE) && value !== null && isUtf8(value) && isJson(value.toString()))
     return onOneLine(value.toString());
   const attributes = attributesOf(record) ?? {
     ...{ specversion: '1.0', id: `${record.partition}-${record.offset}`, source, type: 'kafka.record' },
     time: new Date(record.timestamp).toISOString(),
-    ...(record.key !== null && isUtf8(record.key) && { partitionkey: record.key.toString() }),
+    ...(key !== null && isUtf8(key) && { partitionkey: key.toString() }),
   };
   const head = JSON.stringify({ ...attributes, ...(type !== undefined && { datacontenttype: type }) }).slice(0, -1);
   return `${head}${value === null ? '' : `,${dataOf(value, type)}`}}`;

@@ -1,4 +1,6 @@
+import { json } from '@skarab/http';
 import type { Feature, FeatureContext } from '../server/gateway-context.ts';
+import { kafkaRoute } from '../server/kafka-route.ts';
 import { webhooks } from '../webhooks/webhooks.ts';
 import { produceRoutes } from './produce-routes.ts';
 import { streamRoutes } from './streams/stream-routes.ts';
@@ -7,8 +9,13 @@ import { streamRoutes } from './streams/stream-routes.ts';
 export function events(context: FeatureContext): Feature {
   const { keyedWrites, streams } = context;
   const parts = [streamRoutes(context, streams), webhooks(context, keyedWrites)];
+  const topics = kafkaRoute('GET', '/v1/topics', 'Lists the topics that the caller may see', async ({ caller }) => {
+    return json(200, {
+      topics: (await context.clients.of(caller).admin().listTopics()).map(({ name }) => name).sort(),
+    });
+  });
   return {
-    routes: [...produceRoutes(context, keyedWrites), ...parts.flatMap(({ routes = [] }) => routes)],
+    routes: [topics, ...produceRoutes(context, keyedWrites), ...parts.flatMap(({ routes = [] }) => routes)],
     sockets: parts.flatMap(({ sockets = [] }) => sockets),
     close: async () => {
       await Promise.all(parts.map((part) => part.close?.()));

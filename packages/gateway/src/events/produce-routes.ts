@@ -6,29 +6,42 @@
  * POST /v1/topics/TOPIC/batch               the body is a list of records
  * ```
  */
+import { finishInTurns } from '@skarab/base';
+import { AdminError } from '@skarab/client';
 import { HttpError, type HttpRequest, type HttpResponse, json, type Route } from '@skarab/http';
 import { restErrorOf } from '../rest-proxy/kafka-failure.ts';
 import { PartitionCheck } from '../rest-proxy/partition-check.ts';
+import { WritePermission } from '../rest-proxy/write-permission.ts';
 import type { GatewayContext } from '../server/gateway-context.ts';
 import { jsonIn } from '../server/json-body.ts';
 import { kafkaRoute } from '../server/kafka-route.ts';
 import { mapInTurns } from '../server/map-in-turns.ts';
 import { cloudEventsIn } from './cloud-event.ts';
 import type { KeyedWrites } from './idempotency/keyed-writes.ts';
+import { requestHash } from './idempotency/request-hash.ts';
 import { recordsFromJson } from './record-json.ts';
 import type { RecordToWrite, WrittenRecord } from './record-to-write.ts';
 
 const HEADER_PREFIX = 'header.';
+/** How long a write waits for the cluster to create its topic. A producer alone would wait a minute for one that never comes. */
+const CREATION_MS = 5000;
 const JSON_TYPE = /^application\/([\w.-]+\+)?json\s*(;|$)/i;
 
 export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites): Route[] {
   /** Writes all records, and responds with the first place or with all. */
-  const respond = async (request: HttpRequest, records: readonly RecordToWrite[], isList: boolean) => {
+  const respond = async (request: HttpRequest, given: readonly RecordToWrite[], isList: boolean) => {
     const topic = request.params['topic']!;
+    const checkRight = () => new WritePermission(() => context.clients.of(request.caller).admin(), topic).checkTopic();
+    const records = (await context.topicSchemas?.encode(topic, given, checkRight)) ?? given;
     const idempotencyKey = request.headers['idempotency-key'];
     if (idempotencyKey === undefined) return writeEach(context, request, records, isList);
     const { records: written, isRepeated } = await keyedWrites.write({
-      ...{ caller: request.caller, idempotencyKey: String(idempotencyKey), topic, records },
+      caller: request.caller,
+      idempotencyKey: String(idempotencyKey),
+      topic,
+      records,
+      // A repeated request is the same one, even if the topic has a new schema by then.
+      request: records === given ? undefined : await finishInTurns(requestHash(given), context.clock),
     });
     const response = json(200, isList ? { records: written } : written[0]);
     return isRepeated ? { ...response, headers: { ...response.headers, 'idempotent-replayed': 'true' } } : response;
@@ -53,8 +66,8 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
 
 /** The status is 207 if only some records were written; the others have an error. */
 async function writeEach(
-  { clients }: GatewayContext,
-  { caller, params, signal }: HttpRequest,
+  { clients, clock }: GatewayContext,
+  { caller, params, signal: leaving }: HttpRequest,
   records: readonly RecordToWrite[],
   isList: boolean,
 ): Promise<HttpResponse> {
@@ -62,11 +75,21 @@ async function writeEach(
   const client = clients.of(caller);
   await new PartitionCheck(client.admin(), topic).check(records);
   const producer = client.producer();
-  // With the signal, records that still wait are dropped when their client leaves. They could fill the memory.
+  // Records that still wait are dropped when their client leaves, or they could fill the memory.
+  const dropping = new AbortController();
+  const { signal } = dropping;
+  if (leaving.aborted) dropping.abort(leaving.reason);
+  else leaving.addEventListener('abort', () => dropping.abort(leaving.reason), { once: true });
   const sent = await mapInTurns(records, (record) => settled(producer.send({ ...record, topic }, { signal })));
+  const onMissing = (error: unknown): void => {
+    if (error instanceof AdminError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION') dropping.abort(error);
+  };
+  const timer = clock.after(CREATION_MS, () => void client.admin().describeTopics(topic).catch(onMissing));
   const results = await Promise.all(sent);
+  timer.cancel();
   const failed = results.find((result) => result.status === 'rejected');
-  if (failed !== undefined && results.every(({ status }) => status === 'rejected')) throw failed.reason;
+  if (failed !== undefined && results.every(({ status }) => status === 'rejected'))
+    throw signal.reason instanceof AdminError ? signal.reason : failed.reason;
   const written = results.map((result) => (result.status === 'fulfilled' ? placeOf(result.value) : failureOf(result)));
   return json(failed === undefined ? 200 : 207, isList ? { records: written } : written[0]);
 }

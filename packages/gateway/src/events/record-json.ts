@@ -17,15 +17,22 @@ import type { RecordToWrite } from './record-to-write.ts';
 const JSON_START = /^\s*[[{"\d\-tfn]/;
 const FIELDS = new Set(['key', 'value', 'text', 'base64', 'headers', 'partition', 'timestamp']);
 
-/** `value` replaces the record's own, if it was decoded with a schema. */
-export function recordToJson(record: ConsumerRecord, value = valueFields(record.valueBytes)): string {
-  const { partition, offset, timestamp } = record;
-  const headers = headersToJson(record);
-  return `{"partition":${partition},"offset":${offset},"timestamp":${timestamp},"key":${keyToJson(record.keyBytes)},${value}${headers}}`;
+/** The key and the value of a record as JSON, where they were read with a schema. */
+export interface DecodedFields {
+  readonly key?: string | undefined;
+  readonly value?: string | undefined;
 }
 
-function keyToJson(key: Buffer | null): string {
-  return JSON.stringify(textOrBytes(key));
+export function recordToJson(record: ConsumerRecord, decoded: DecodedFields = {}): string {
+  const { partition, offset, timestamp } = record;
+  const key = decoded.key ?? JSON.stringify(textOrBytes(record.keyBytes));
+  const value = decoded.value === undefined ? valueFields(record.valueBytes) : `"value":${decoded.value}`;
+  return `{"partition":${partition},"offset":${offset},"timestamp":${timestamp},"key":${key},${value}${headersToJson(record)}}`;
+}
+
+/** Returns a key that was read with a schema as a caller gives it: a string without its quotes, and anything else as JSON. */
+export function keyTextOf(json: string): string {
+  return json.startsWith('"') ? (JSON.parse(json) as string) : json;
 }
 
 function valueFields(value: Buffer | null): string {

@@ -27,7 +27,7 @@ const RECORD_FIELDS = {
   partition: COUNT,
   offset: COUNT,
   timestamp: describe('Milliseconds since the epoch', { type: 'integer' }),
-  key: ref('TextOrBytes'),
+  key: describe('Text or bytes, or any JSON if the key was read with a schema', ANYTHING),
   'value?': describe('If the value is JSON', ANYTHING),
   'text?': describe('If the value is other text', TEXT),
   'base64?': describe('If the value is not text', BASE64),
@@ -64,6 +64,13 @@ const settle: Operation = {
 };
 
 export const v1Operations: Operations = {
+  'GET /v1': returns(
+    object({
+      calls: listOf(object({ method: TEXT, path: TEXT, summary: TEXT, parameters: listOf(TEXT) })),
+      openapi: TEXT,
+    }),
+  ),
+  'GET /v1/topics': returns(object({ topics: listOf(TEXT) })),
   'POST /v1/topics/{topic}/records': {
     query: {
       key: TEXT,
@@ -78,6 +85,7 @@ export const v1Operations: Operations = {
   'GET /v1/topics/{topic}/records': {
     query: {
       from: describe('`earliest`, `latest`, a time, or the ID of the last event. Default: latest', TEXT),
+      limit: describe('Ends the stream after this many records. Default: it has no end', COUNT),
       format: oneOfTexts('json', 'cloudevents'),
       key: describe('Selects the records with this key', TEXT),
       'header.NAME': describe('Selects the records with this value of the header NAME', TEXT),
@@ -104,3 +112,13 @@ export const v1Operations: Operations = {
   'POST /v1/receipts/reject': settle,
   'POST /v1/receipts/renew': settle,
 };
+
+/** Returns `/v1/topics/{topic}` for `/v1/topics/:topic`. */
+export function templateOf(path: string): string {
+  return path.replace(/(?<=\/):(\w+)/g, '{$1}');
+}
+
+/** Returns the names of the parameters that the URL of a call may have. */
+export function parametersOf(method: string, path: string): string[] {
+  return Object.keys(v1Operations[`${method} ${templateOf(path)}`]?.query ?? {});
+}

@@ -25,7 +25,7 @@ const ACTIONS: readonly (readonly [name: string, action: LeaseAction, summary: s
 
 export function queues(context: FeatureContext): Feature {
   const all = context.queues;
-  const records = new StreamRecords(context.schemas);
+  const records = new StreamRecords(context.topicSchemas);
   const acquire = kafkaRoute(
     'POST',
     '/v1/topics/:topic/queues/:group/acquire',

@@ -51,11 +51,11 @@ export class RecordFormats {
     };
   }
 
-  /** `header` is that of the record with its schema. Errors: any, if the bytes have another format. */
-  decode(format: Format, bytes: Buffer | null, header: Uint8Array | null | undefined): unknown {
+  /** `header` is that of the record with its schema. `subject` decides in which context an ID is looked up. Errors: any, if the bytes have another format. */
+  decode(format: Format, bytes: Buffer | null, header: Uint8Array | null | undefined, subject: string): unknown {
     if (bytes === null) return null;
     if (format === 'binary') return bytes.toString('base64');
-    return format === 'json' ? parseExactJson(bytes.toString()) : this.#registryCodec.read(bytes, header);
+    return format === 'json' ? parseExactJson(bytes.toString()) : this.#registryCodec.read(bytes, header, subject);
   }
 
   get #registryCodec(): JsonCodec {

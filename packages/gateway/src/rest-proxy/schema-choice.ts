@@ -29,8 +29,12 @@ export async function findSchema(
 ): Promise<ChosenSchema> {
   const { id, definition, version, subjectOf } = choice;
   await permission.checkTopic();
+  // The subject decides in which context the ID is looked up, unless it is named after the schema.
+  const likelySubject = id === undefined ? '' : await subjectOf(async () => '');
   const byId =
-    id === undefined ? undefined : await schemas.schema(id).catch(failed(`fetching schema by id. schemaId = ${id}`));
+    id === undefined
+      ? undefined
+      : await schemas.schema(id, likelySubject || undefined).catch(failed(`fetching schema by id. schemaId = ${id}`));
   const subject = await subjectOf(() => recordNameOf(schemas, byId ?? definition));
   await permission.checkSubject(subject, byId === undefined ? definition?.schema : undefined);
   if (byId !== undefined) {

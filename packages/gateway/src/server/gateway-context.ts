@@ -3,6 +3,7 @@ import type { HttpRequest, NodeRoute, Route, SocketRoute } from '@skarab/http';
 import type { SchemaRegistry } from '@skarab/serde';
 import type { KeyedWrites } from '../events/idempotency/keyed-writes.ts';
 import type { TopicStreams } from '../events/streams/topic-streams.ts';
+import type { TopicSchemas } from '../events/topic-schemas.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { RestProxySettings } from '../rest-proxy/rest-proxy-settings.ts';
 import type { WebhookOptions } from '../webhooks/webhook-options.ts';
@@ -15,6 +16,8 @@ export interface GatewayContext {
   readonly nodes: GatewayNodes;
   /** Undefined without a schema registry. */
   readonly schemas: SchemaRegistry | undefined;
+  /** Undefined without a schema registry. */
+  readonly topicSchemas: TopicSchemas | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly restProxy: RestProxySettings;

@@ -8,7 +8,9 @@ import { SchemaRegistry, type SchemaRegistryOptions } from '@skarab/serde';
 import { MetricsRegistry } from '@skarab/telemetry';
 import { KeyedWrites } from '../events/idempotency/keyed-writes.ts';
 import { TopicStreams } from '../events/streams/topic-streams.ts';
+import { TopicSchemas } from '../events/topic-schemas.ts';
 import { FEATURES } from '../features.ts';
+import { indexRoute } from '../openapi/index-route.ts';
 import { openApiRoute } from '../openapi/openapi-document.ts';
 import { Queues } from '../queues/queues.ts';
 import { renderError } from '../rest-proxy/rest-error.ts';
@@ -106,6 +108,7 @@ export class GatewayServer implements AsyncDisposable {
     this.#nodes = new GatewayNodes({ kafka, clock, logger });
     const context: GatewayContext = {
       ...{ clients: this.#clients, nodes: this.#nodes, schemas, clock, logger },
+      topicSchemas: schemas && new TopicSchemas(schemas, clock),
       restProxy: { ...restProxyDefaults, ...options.restProxy },
       webhooks: options.webhooks ?? {},
       baseUrl: ({ headers }) => {
@@ -120,9 +123,11 @@ export class GatewayServer implements AsyncDisposable {
     };
     this.#features = [...FEATURES.map((feature) => feature({ ...context, ...shared })), ...Object.values(shared)];
     const health = new KafkaHealth({ admin: () => this.#clients.of(ANONYMOUS_CALLER).admin(), clock, logger });
+    const featureRoutes = this.#features.flatMap((feature) => feature.routes ?? []);
     const routes = [
       ...healthRoutes(metrics, () => (this.#isStopping ? 'the gateway is stopping' : health.reasonNotReady())),
-      ...this.#features.flatMap((feature) => feature.routes ?? []),
+      ...featureRoutes,
+      indexRoute(featureRoutes),
     ];
     this.#http = new HttpServer({
       ...{ host, port, keepsProcessAlive, logger, renderError },

@@ -1,8 +1,11 @@
 /**
- * Routes that turn errors of Kafka into HTTP errors, and are protected from pages of other origins.
+ * The routes below /v1. They refuse unknown parameters, turn errors of Kafka into HTTP errors, and are protected from pages of other origins.
  */
+import { KafkaError, nearest } from '@skarab/base';
 import { HttpError, type HttpRequest, type HttpResponse, type Route } from '@skarab/http';
+import { parametersOf } from '../openapi/v1-operations.ts';
 import { restErrorOf } from '../rest-proxy/kafka-failure.ts';
+import { RestError } from '../rest-proxy/rest-error.ts';
 
 /** Types that a browser sends for pages of other origins without asking this server first. Source: Fetch Standard, CORS-safelisted request-header. */
 const PAGE_TYPES = /^\s*(text\/plain|application\/x-www-form-urlencoded|multipart\/form-data)\s*(;|$)/i;
@@ -19,13 +22,40 @@ export function kafkaRoute(
     summary,
     handle: async (request) => {
       if (method !== 'GET') checkSender(request);
+      // The sender of a webhook chooses its URL.
+      if (!path.startsWith('/v1/webhooks/')) checkParameters(method, path, request.query);
       try {
         return await handle(request);
       } catch (error) {
-        throw restErrorOf(error) ?? error;
+        throw v1ErrorOf(error, request) ?? error;
       }
     },
   };
+}
+
+/** Like `restErrorOf`, but names a topic that does not exist. */
+export function v1ErrorOf(error: unknown, { params: { topic } }: HttpRequest): HttpError | undefined {
+  const isUnknown = error instanceof KafkaError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION' && topic !== undefined;
+  return isUnknown
+    ? new RestError(40403, `unknown topic: ${topic} does not exist; GET /v1/topics lists those that do`)
+    : restErrorOf(error);
+}
+
+/** Errors: HttpError 400 for a parameter that the call does not have, which would otherwise be without effect. */
+export function checkParameters(method: string, path: string, query: URLSearchParams): void {
+  if (query.size === 0) return;
+  const known = parametersOf(method, path);
+  const unknown = query
+    .keys()
+    .find((name) => !known.includes(name.replace(/^header\..+/s, 'header.NAME')))
+    ?.slice(0, 100);
+  if (unknown === undefined) return;
+  const similar = nearest(unknown.toLowerCase().replace(/\..+/s, '.NAME'), known);
+  const suggestion = similar === undefined ? '' : `did you mean ${similar}? `;
+  throw new HttpError(
+    400,
+    `unknown parameter ${unknown}; ${suggestion}This call has ${known.join(', ') || 'no parameters'}`,
+  );
 }
 
 /** Refuses requests that a page of another origin could send with the permissions of its visitor. Errors: HttpError 415. */

@@ -110,8 +110,8 @@ export class OutgoingWebhookSender {
   }
 
   async #render(record: ConsumerRecord, format: 'json' | 'cloudevents'): Promise<string> {
-    if (format === 'cloudevents') return recordToEvent(record, `/topics/${record.topic}`);
-    return (await this.#options.records.read(record)).json;
+    const { json, decoded } = await this.#options.records.read(record);
+    return format === 'json' ? json : recordToEvent(record, `/topics/${record.topic}`, decoded);
   }
 
   /** Waits for `delayMs`, or until the partition goes to another node. */

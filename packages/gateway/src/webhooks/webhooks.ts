@@ -13,9 +13,9 @@ import { checkSignature, checkSignatureHeaders } from './webhook-signatures.ts';
 const KEPT_HEADERS = ['content-type', 'x-github-event'];
 
 export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites): Feature {
-  const { clients, clock, logger, schemas, webhooks: options } = context;
+  const { clients, clock, logger, topicSchemas, webhooks: options } = context;
   const incoming = new Map(Object.entries(options.incoming ?? {}));
-  const records = new StreamRecords(schemas);
+  const records = new StreamRecords(topicSchemas);
   const { kafka } = clients.of(ANONYMOUS_CALLER);
   const senders = Object.entries(options.outgoing ?? {}).map(
     ([name, webhook]) => new OutgoingWebhookSender({ name, webhook, kafka, records, clock, logger }),
@@ -33,10 +33,12 @@ export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites): Fea
       const value = await request.bytes();
       const id = checkSignature(signature, { headers, body: value, secret, nowMs: clock.nowMs() });
       const kept = KEPT_HEADERS.flatMap((name) => (headers[name] === undefined ? [] : [[name, String(headers[name])]]));
+      // The signature has proved the right. The key is the ID of the message, whatever schema the keys of the topic have.
+      const [encoded] = (await topicSchemas?.encode(topic, [{ value }], async () => {})) ?? [];
       const { records: written } = await keyedWrites.write({
         ...{ caller: ANONYMOUS_CALLER, topic, idempotencyKey: `webhook ${params['name']} ${id}` },
         // Senders may change details of a message when they repeat it.
-        ...{ request: id, records: [{ key: id, value, headers: kept as [string, string][] }] },
+        ...{ request: id, records: [{ key: id, value: encoded?.value ?? value, headers: kept as [string, string][] }] },
       });
       return json(200, written[0]);
     },

@@ -1,9 +1,10 @@
 /**
  * Selects records by their key and headers: `?key=customer-7&header.region=eu`.
  */
-import type { ConsumerRecord } from '@skarab/client';
+import { keyTextOf } from '../record-json.ts';
+import type { StreamRecord } from './stream-record.ts';
 
-export type RecordFilter = (record: ConsumerRecord) => boolean;
+export type RecordFilter = (record: StreamRecord) => boolean;
 
 const HEADER_PREFIX = 'header.';
 
@@ -12,7 +13,11 @@ export function recordFilter(query: URLSearchParams): RecordFilter {
   const headers = [...query]
     .filter(([name]) => name.startsWith(HEADER_PREFIX))
     .map(([name, value]) => [name.slice(HEADER_PREFIX.length), Buffer.from(value)] as const);
-  return (record) =>
-    (keys.length === 0 || keys.some((key) => record.keyBytes?.equals(key) === true)) &&
-    headers.every(([name, value]) => record.header(name)?.equals(value) === true);
+  const hasKey = ({ record, decoded }: StreamRecord): boolean => {
+    const own = decoded?.key === undefined ? record.keyBytes : Buffer.from(keyTextOf(decoded.key));
+    return keys.some((key) => own?.equals(key) === true);
+  };
+  return (found) =>
+    (keys.length === 0 || hasKey(found)) &&
+    headers.every(([name, value]) => found.record.header(name)?.equals(value) === true);
 }

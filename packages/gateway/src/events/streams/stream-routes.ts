@@ -9,7 +9,7 @@
 import { HttpError, type HttpRequest, type HttpResponse, type SocketRoute, type WebSocketChannel } from '@skarab/http';
 import { restErrorOf } from '../../rest-proxy/kafka-failure.ts';
 import type { Feature, GatewayContext } from '../../server/gateway-context.ts';
-import { kafkaRoute } from '../../server/kafka-route.ts';
+import { checkParameters, kafkaRoute, v1ErrorOf } from '../../server/kafka-route.ts';
 import { untilExpired } from '../../server/stream-ends.ts';
 import { recordToEvent } from '../cloud-event.ts';
 import { recordFilter } from './record-filter.ts';
@@ -43,10 +43,10 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
     const { query, params } = request;
     const isWanted = recordFilter(query);
     const format = query.get('format') ?? 'json';
-    if (format === 'json') return ({ record, json }) => (isWanted(record) ? json : undefined);
+    if (format === 'json') return (found) => (isWanted(found) ? found.json : undefined);
     if (format !== 'cloudevents') throw new HttpError(400, `format=${format} must be json or cloudevents`);
     const source = `${context.baseUrl(request)}/v1/topics/${encodeURIComponent(params['topic']!)}`;
-    return ({ record }) => (isWanted(record) ? recordToEvent(record, source) : undefined);
+    return (found) => (isWanted(found) ? recordToEvent(found.record, source, found.decoded) : undefined);
   };
   const events = kafkaRoute(
     'GET',
@@ -54,19 +54,22 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
     'Streams records as server-sent events, or over a WebSocket',
     async (request): Promise<HttpResponse> => {
       const render = renderer(request);
+      const limit = limitIn(request.query);
       if (request.method === 'HEAD') return { status: 200, headers: HEADERS, body: '' };
-      return { status: 200, headers: HEADERS, body: eventsOf(await open(request), render) };
+      return { status: 200, headers: HEADERS, body: eventsOf(await open(request), render, limit) };
     },
   );
   const socket: SocketRoute = {
     path: PATH,
     connect: async (request, channel) => {
+      checkParameters('GET', PATH, request.query);
       const render = renderer(request);
+      const limit = limitIn(request.query);
       const stream = await open(request).catch((error: unknown) => {
-        throw restErrorOf(error) ?? error;
+        throw v1ErrorOf(error, request) ?? error;
       });
       void ignoreMessages(channel);
-      await sendAll(stream, render, request.signal, channel);
+      await sendAll(stream, render, limit, request.signal, channel);
     },
   };
   return { routes: [events], sockets: [socket] };
@@ -74,9 +77,18 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
 
 type Render = (record: StreamRecord) => string | undefined;
 
+/** Returns after how many records the stream ends. Errors: HttpError 400. */
+function limitIn(query: URLSearchParams): number {
+  const text = query.get('limit');
+  if (text === null) return Number.POSITIVE_INFINITY;
+  if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
+  throw new HttpError(400, `limit=${text} must be a whole number from 1`);
+}
+
 /** Yields text for as many records as there are at once. */
-async function* eventsOf(stream: CallerStream, render: Render): AsyncGenerator<string> {
+async function* eventsOf(stream: CallerStream, render: Render, limit: number): AsyncGenerator<string> {
   const { cursor } = stream;
+  let count = 0;
   try {
     // An event without data is not dispatched, but its ID is remembered. Source: HTML Standard, 9.2.6.
     yield `retry: ${RETRY_MS}\nid: ${cursor.id}\n\n`;
@@ -85,10 +97,13 @@ async function* eventsOf(stream: CallerStream, render: Render): AsyncGenerator<s
       for (const record of records) {
         cursor.pass(record);
         const data = render(record);
-        if (data !== undefined) text += `id: ${cursor.id}\ndata: ${data}\n\n`;
+        if (data === undefined) continue;
+        text += `id: ${cursor.id}\ndata: ${data}\n\n`;
+        if (++count === limit) break;
       }
       // Also keeps proxies from closing the connection.
       yield text === '' ? `id: ${cursor.id}\n\n` : text;
+      if (count === limit) return;
     }
   } catch (error) {
     yield `event: failure\ndata: ${JSON.stringify(failureOf(error))}\n\n`;
@@ -100,17 +115,19 @@ async function* eventsOf(stream: CallerStream, render: Render): AsyncGenerator<s
 async function sendAll(
   stream: CallerStream,
   render: Render,
+  limit: number,
   signal: AbortSignal,
   channel: WebSocketChannel,
 ): Promise<void> {
   const { cursor } = stream;
+  let count = 0;
   try {
     for await (const records of stream.batches)
       for (const record of records) {
         cursor.pass(record);
         const data = render(record);
         if (data !== undefined) await channel.send(`{"id":"${cursor.id}","record":${data}}`);
-        if (signal.aborted) return;
+        if (signal.aborted || (data !== undefined && ++count === limit)) return;
       }
   } catch (error) {
     throw restErrorOf(error) ?? error;

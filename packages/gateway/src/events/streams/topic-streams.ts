@@ -34,7 +34,7 @@ export class TopicStreams {
 
   constructor(context: GatewayContext) {
     this.#context = context;
-    this.#records = new StreamRecords(context.schemas);
+    this.#records = new StreamRecords(context.topicSchemas);
     this.#reader = new LogReader(this.#records, context.clock);
   }
 

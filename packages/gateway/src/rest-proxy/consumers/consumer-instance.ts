@@ -188,8 +188,13 @@ export class ConsumerInstance {
     const { topic, partition, offset, keyBytes, valueBytes } = record;
     const { format } = this.settings;
     try {
-      const key = await this.#formats.decode(format, keyBytes, record.header('__key_schema_id'));
-      const value = await this.#formats.decode(format, valueBytes, record.header('__value_schema_id'));
+      const key = await this.#formats.decode(format, keyBytes, record.header('__key_schema_id'), `${topic}-key`);
+      const value = await this.#formats.decode(
+        format,
+        valueBytes,
+        record.header('__value_schema_id'),
+        `${topic}-value`,
+      );
       return { topic, key, value, partition, offset };
     } catch (error) {
       const where = `${topic}-${partition} at offset ${offset}`;

@@ -1,0 +1,192 @@
+/**
+ * The schemas of topics: the latest versions of the subjects TOPIC-key and TOPIC-value. The calls below /v1 write and read JSON with them.
+ */
+import { Buffer, isUtf8 } from 'node:buffer';
+import type { Clock } from '@skarab/base';
+import type { ConsumerRecord } from '@skarab/client';
+import { HttpError } from '@skarab/http';
+import {
+  JsonCodec,
+  type JsonWriter,
+  parseExactJson,
+  type RegisteredSchema,
+  RegistryError,
+  type SchemaRegistry,
+  schemaHeader,
+} from '@skarab/serde';
+import { MAX_JSON_BYTES } from '../server/json-body.ts';
+import { withinJsonLimits } from '../server/json-limits.ts';
+import { mapInTurns } from '../server/map-in-turns.ts';
+import { packRecord } from './packed-record.ts';
+import { isJson } from './record-json.ts';
+import type { RecordToWrite } from './record-to-write.ts';
+
+type Part = 'key' | 'value';
+type Field = string | Uint8Array | null | undefined;
+
+interface Lookup {
+  /** Undefined if the subject does not exist. */
+  readonly schema: Promise<RegisteredSchema | undefined>;
+  /** When the subject is looked up again; infinite while the request is in flight. */
+  untilMs: number;
+}
+
+/** A topic that gets its first schema is written to without a check for at most this long. */
+const LOOKUP_MS = 1000;
+/** How long writes wait for the registry if an earlier result is known. */
+const PATIENCE_MS = 500;
+const MAX_LOOKUPS = 10_000;
+/** The magic byte and the ID of a schema. */
+const PREFIX_SIZE = 5;
+/** Kafka's serializer writes a long in 8 bytes, of which the first is usually 0, like the magic byte. */
+const LONG_SIZE = 8;
+
+export class TopicSchemas {
+  readonly #registry: SchemaRegistry;
+  readonly #codec: JsonCodec;
+  readonly #clock: Clock;
+  /** By subject, the oldest first. */
+  readonly #lookups = new Map<string, Lookup>();
+  /** By subject, those in flight. One may outlast the lookup that has sent it. */
+  readonly #requests = new Map<string, Promise<RegisteredSchema | undefined>>();
+
+  constructor(registry: SchemaRegistry, clock: Clock) {
+    this.#registry = registry;
+    this.#codec = new JsonCodec(registry, { isReadable: true });
+    this.#clock = clock;
+  }
+
+  /**
+   * Returns the records with their JSON in the format of the topic's schemas; the same list if the topic has none. `checkRight` is awaited before the registry
+   * or a schema is used. Errors: HttpError 422 for a key or value that does not fit, 503 if it is unknown whether the topic has a schema.
+   */
+  async encode(
+    topic: string,
+    records: readonly RecordToWrite[],
+    checkRight: () => Promise<void>,
+  ): Promise<readonly RecordToWrite[]> {
+    const hasKeys = records.some(({ key }) => key != null);
+    const subjects = [hasKeys ? `${topic}-key` : undefined, `${topic}-value`];
+    const isKnown = subjects.every((subject) => subject === undefined || this.#recent(subject) !== undefined);
+    if (!isKnown) await checkRight();
+    const schemas = await Promise.all(
+      subjects.map((subject) => (subject === undefined ? undefined : this.#latest(subject))),
+    );
+    if (schemas.every((schema) => schema === undefined)) return records;
+    if (isKnown) await checkRight();
+    const [writeKey, writeValue] = await Promise.all(schemas.map((schema) => schema && this.#codec.writer(schema)));
+    return mapInTurns(records, (record, index) => {
+      const encoded = (part: Part, write: JsonWriter | undefined): Field => {
+        try {
+          return write === undefined ? record[part] : encodeField(record, part, write);
+        } catch (error) {
+          const which = records.length === 1 ? `the ${part}` : `the ${part} of record ${index}`;
+          const { message } = ((error as Error).cause ?? error) as Error;
+          throw new HttpError(422, `${which} does not fit the schema of the subject ${topic}-${part}: ${message}`);
+        }
+      };
+      return { ...record, key: encoded('key', writeKey), value: encoded('value', writeValue) ?? null };
+    });
+  }
+
+  /** Returns the key or value as JSON; undefined if it names no schema, or cannot be read with the one that it names. */
+  async decode(record: ConsumerRecord, part: Part): Promise<string | undefined> {
+    const bytes = part === 'key' ? record.keyBytes : record.valueBytes;
+    const header = record.header(schemaHeader(part === 'key'));
+    if (bytes === null || (header == null && !hasPrefix(bytes))) return undefined;
+    const subject = `${record.topic}-${part}`;
+    try {
+      const mayBeLong = header == null && bytes.length === LONG_SIZE;
+      if (mayBeLong && (await this.#latest(subject)) === undefined) return undefined;
+      return JSON.stringify(await this.#codec.read(bytes, header, subject));
+    } catch {
+      return undefined;
+    }
+  }
+
+  #recent(subject: string): Lookup | undefined {
+    const last = this.#lookups.get(subject);
+    return last !== undefined && this.#clock.monotonicMs() < last.untilMs ? last : undefined;
+  }
+
+  #latest(subject: string): Promise<RegisteredSchema | undefined> {
+    const recent = this.#recent(subject);
+    if (recent !== undefined) return recent.schema;
+    const last = this.#lookups.get(subject);
+    const lookup: Lookup = { schema: this.#lookUp(subject, last), untilMs: Number.POSITIVE_INFINITY };
+    const onEnd = (): void => {
+      lookup.untilMs = this.#clock.monotonicMs() + LOOKUP_MS;
+    };
+    lookup.schema.then(onEnd, onEnd);
+    this.#lookups.delete(subject);
+    this.#lookups.set(subject, lookup);
+    if (this.#lookups.size > MAX_LOOKUPS) this.#lookups.delete(this.#lookups.keys().next().value!);
+    return lookup.schema;
+  }
+
+  /** While the registry fails or is slow, the last result stays valid. */
+  async #lookUp(subject: string, last: Lookup | undefined): Promise<RegisteredSchema | undefined> {
+    const known = await last?.schema.then(
+      (schema) => ({ schema }),
+      () => undefined,
+    );
+    const request = this.#requests.get(subject) ?? this.#request(subject);
+    if (known === undefined) return request;
+    const { promise, resolve } = Promise.withResolvers<RegisteredSchema | undefined>();
+    const timer = this.#clock.after(PATIENCE_MS, () => resolve(known.schema));
+    const onResult = (schema: RegisteredSchema | undefined): void => {
+      resolve(schema);
+      // A late result must count too, or a slow registry would never be heeded.
+      if (this.#lookups.has(subject))
+        this.#lookups.set(subject, { schema: Promise.resolve(schema), untilMs: this.#clock.monotonicMs() + LOOKUP_MS });
+    };
+    request.then(onResult, () => resolve(known.schema));
+    return promise.finally(() => timer.cancel());
+  }
+
+  #request(subject: string): Promise<RegisteredSchema | undefined> {
+    const request = this.#registry
+      .call('GET', `/subjects/${encodeURIComponent(subject)}/versions/latest`)
+      .then(
+        (found) => found as RegisteredSchema,
+        (error: Error) => {
+          if (error instanceof RegistryError && error.status === 404) return undefined;
+          throw new HttpError(503, `cannot find out whether the topic has a schema: ${error.message}`, {
+            'retry-after': '1',
+          });
+        },
+      )
+      .finally(() => this.#requests.delete(subject));
+    this.#requests.set(subject, request);
+    return request;
+  }
+}
+
+function hasPrefix(bytes: Uint8Array): boolean {
+  return bytes.length >= PREFIX_SIZE && bytes[0] === 0 && bytes.subarray(1, PREFIX_SIZE).some((byte) => byte !== 0);
+}
+
+/** Bytes that a serializer has written already stay as they are, and so do tombstones. Errors: any. */
+function encodeField(record: RecordToWrite, part: Part, write: JsonWriter): Field {
+  const field = record[part];
+  if (field == null) return field;
+  const bytes =
+    typeof field === 'string' ? Buffer.from(field) : Buffer.from(field.buffer, field.byteOffset, field.length);
+  const hasHeader = (): boolean =>
+    packRecord({ value: null, headers: record.headers }).headers.some(
+      ([name]) => name === schemaHeader(part === 'key'),
+    );
+  if (hasPrefix(bytes) || hasHeader()) return field;
+  if (bytes.length > MAX_JSON_BYTES) throw new TypeError(`JSON may have at most ${MAX_JSON_BYTES} bytes`);
+  if (!isUtf8(bytes)) throw new TypeError('it is neither JSON nor bytes that name a schema');
+  const text = withinJsonLimits(bytes.toString());
+  // A key is given as text: `customer-7` for a schema of strings, and `7` or `{"id":7}` for others.
+  if (part === 'key' && !/^\s*[[{]/.test(text))
+    try {
+      return write(text);
+    } catch (error) {
+      if (!isJson(text)) throw error;
+    }
+  if (!isJson(text)) throw new TypeError('it is not JSON');
+  return write(parseExactJson(text));
+}
