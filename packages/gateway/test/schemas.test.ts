@@ -91,6 +91,26 @@ test('a Protobuf record is not read as another message of its file', async () =>
   await assert.rejects(roundTrip(refunded!, paid!, { cents: 1 }, 'money'), /is a Refunded, not a Paid/);
 });
 
+test('a Protobuf value that the type of the reader would change is an error', async () => {
+  await registry.setCompatibilityLevel('NONE', 'sizes-value');
+  const serdeOf = (type: string) =>
+    protobuf({ registry, schema: `syntax = "proto3"; message M { N n = 1; } message N { ${type} a = 1; }` });
+  const resolve = (written: string, own: string, a: unknown) =>
+    roundTrip(serdeOf(written), serdeOf(own), { n: { a } }, 'sizes');
+  assert.partialDeepStrictEqual(await resolve('int64', 'int32', 5n), { n: { a: 5 } });
+  assert.partialDeepStrictEqual(await resolve('int32', 'repeated int64', 5), { n: { a: [5n] } });
+  assert.partialDeepStrictEqual(await resolve('string', 'repeated string', ''), { n: { a: [] } });
+  assert.partialDeepStrictEqual(await resolve('bytes', 'string', Buffer.from('é')), { n: { a: 'é' } });
+  const changes = [
+    ['int64', 'int32', 2n ** 40n],
+    ['int32', 'uint32', -1],
+    ['int32', 'bool', 2],
+    ['repeated string', 'string', ['a', 'b']],
+  ] as const;
+  for (const [written, own, value] of changes)
+    await assert.rejects(resolve(written, own, value), /the value of n\.a does not fit/);
+});
+
 test('streams decode keys, schemas in headers and the data of CloudEvents, and select by the decoded key', async () => {
   await using producer = kafka.producer({
     key: avro({ registry, schema: '"string"' }),

@@ -1,6 +1,7 @@
 import type { DescFile, DescMessage, Message, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
 import type { Deserializer, Serializer } from '@skarab/client';
 import { type ParsedSchema, ProtobufSchema, protobufRuntime, type SchemaReference } from '@skarab/schemas';
+import { changedPart, hasChangedFields } from './core/protobuf-resolution.ts';
 import { invalidPart } from './core/protobuf-value.ts';
 import type { RegisteredSchema, SchemaDefinition } from './registry/schema-registry.ts';
 import type { PayloadReader, SchemaFormat } from './schema-format.ts';
@@ -92,11 +93,12 @@ function fromText({ schema, references, message }: ProtoOptions): MessageFormat 
     reader(written, own, indexes) {
       const writer = protobufSchemaOf(written);
       const source = protobufSchemaOf(own ?? written);
-      const same = source.findMessage(writer.messageName(indexes));
-      if (same !== undefined && (own === undefined || message === undefined)) return readerOf(same);
+      const old = writer.message(writer.messageName(indexes));
+      const same = source.findMessage(old.typeName);
+      if (same !== undefined && (own === undefined || message === undefined)) return resolvingReader(old, same);
       const name = message ?? source.name ?? '';
       checkMessage(writer, indexes, name);
-      return readerOf(source.message(name));
+      return resolvingReader(old, source.message(name));
     },
   };
 }
@@ -110,6 +112,20 @@ function writerOf(message: DescMessage, indexes: readonly number[]) {
       if (invalid !== undefined) throw new TypeError(`the value${invalid}`);
       return Buffer.concat([prefix, toBinary(message, create(message, value))]);
     },
+  };
+}
+
+/** If the type of a field has changed, each record is read with both schemas, to find out whether its values have. */
+function resolvingReader(written: DescMessage, own: DescMessage): PayloadReader<Message> {
+  const read = readerOf(own);
+  if (!hasChangedFields(written, own)) return read;
+  const readWritten = readerOf(written);
+  return (bytes, at) => {
+    const found = read(bytes, at);
+    const changed = changedPart(written, own, readWritten(bytes, at), found);
+    if (changed !== undefined)
+      throw new TypeError(`the value of ${changed} does not fit the type that the field has in ${own.typeName}`);
+    return found;
   };
 }
 
