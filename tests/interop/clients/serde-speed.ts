@@ -92,7 +92,10 @@ function messagesOfConfluent(): Library {
   const { create, createMutableRegistry } = load('@bufbuild/protobuf');
   const { ProtobufDeserializer, ProtobufSerializer } = load('@confluentinc/schemaregistry/dist/serde/protobuf');
   const message = new ProtobufSchema(protobufText, []).message('Order');
-  const serializer = new ProtobufSerializer(confluent, 'VALUE', { registry: createMutableRegistry(message) });
+  const serializer = new ProtobufSerializer(confluent, 'VALUE', {
+    registry: createMutableRegistry(message),
+    autoRegisterSchemas: true,
+  });
   const deserializer = new ProtobufDeserializer(confluent, 'VALUE', {});
   return {
     write: (value) => serializer.serialize('protobuf', create(message, value)),
