@@ -104,3 +104,13 @@ test('onLost is called when an open connection breaks, not when connecting fails
   channel.close();
   assert.equal(lost, 1);
 });
+
+test('closing a channel fails the requests that wait for an address where nothing responds', async () => {
+  let closes = 0;
+  const { channel, send } = channelTo({ dialer: { dial: () => ({ write: () => {}, close: () => void closes++ }) } });
+  const failed = assert.rejects(send(), /the channel to node 2 is closed/);
+  await settle();
+  channel.close();
+  assert.equal(closes, 1);
+  await failed;
+});

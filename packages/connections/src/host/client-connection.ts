@@ -45,6 +45,8 @@ export interface ClientConnectionOptions {
   readonly sasl?: SaslClient;
   /** Provides the buffers for responses; by default new ones, left to the garbage collector. */
   readonly frameMemory?: FrameMemory;
+  /** Ends the opening of the connection with DISCONNECTED. Has no effect once `open` has resolved. */
+  readonly openingSignal?: AbortSignal;
   /** Called when the node has named its versions and features. */
   readonly onVersions?: (response: ApiVersionsResponse) => void;
   /** Called when the connection ends after `open` has resolved, unless `close` ended it. */
@@ -103,17 +105,21 @@ export class ClientConnection {
    */
   static async open(address: Address, options: ClientConnectionOptions): Promise<ClientConnection> {
     const connection = new ClientConnection(address, options);
-    const { clock, setupTimeoutMs } = options;
+    const { clock, setupTimeoutMs, openingSignal } = options;
+    const abort = (): void => connection.close();
+    openingSignal?.addEventListener('abort', abort);
     const setup = clock.after(setupTimeoutMs, () =>
       connection.#fail('CONNECT', `no connection after ${setupTimeoutMs} ms`),
     );
     try {
       await connection.#opened.promise;
+      setup.cancel();
+      await connection.#negotiateVersions();
+      await connection.#ended(connection.#session?.authenticate());
     } finally {
       setup.cancel();
+      openingSignal?.removeEventListener('abort', abort);
     }
-    await connection.#negotiateVersions();
-    await connection.#ended(connection.#session?.authenticate());
     connection.#isInUse = true;
     return connection;
   }

@@ -56,6 +56,8 @@ export class NodeChannel {
   readonly #options: NodeChannelOptions;
   readonly #setupTimeout: ExponentialBackoff;
   readonly #attempts: Attempts;
+  /** Ends an attempt to connect, which would otherwise last until its timeout if nothing responds at the address. */
+  readonly #closing = new AbortController();
   #connection: ClientConnection | undefined;
   #connecting: Promise<ClientConnection> | undefined;
   #connectedTo: Address | undefined;
@@ -107,10 +109,11 @@ export class NodeChannel {
     return (this.#usable() ?? (await this.#connect())).exchange(api, request, timeoutMs, use);
   }
 
-  /** Closes the connection. Requests in flight and all later ones fail. */
+  /** Closes the connection. Requests in flight, those that wait for the connection, and all later ones fail. */
   close(): void {
     this.#isClosed = true;
     this.#attempts.cancel();
+    this.#closing.abort();
     this.#connection?.close();
   }
 
@@ -154,6 +157,7 @@ export class NodeChannel {
       const connection = await ClientConnection.open(address, {
         ...this.#options,
         setupTimeoutMs,
+        openingSignal: this.#closing.signal,
         onResponse: observer && ((...response) => observer.onResponse(node, ...response)),
       });
       if (this.#isClosed) {
@@ -167,6 +171,7 @@ export class NodeChannel {
       observer?.onConnected(node);
       return connection;
     } catch (error) {
+      if (this.#isClosed) throw this.#closedError();
       this.#attempts.failed();
       if (error instanceof TransportError && error.code === 'AUTHENTICATION') this.#options.onRejected?.(node, error);
       throw error;
