@@ -7,6 +7,7 @@ export { BatchPerBroker, type BatchPerBrokerOptions, MAX_BATCH_ITEMS } from './h
 export { ClientConnection, type ClientConnectionOptions } from './host/client-connection.ts';
 export { ClusterClient, type ClusterClientOptions, type ClusterClientSettings } from './host/cluster-client.ts';
 export { CoordinatorChannel, CoordinatorType } from './host/coordinator-channel.ts';
+export { type AddressLookup, lookUpAddresses } from './host/moved-name.ts';
 export { type ChannelSettings, NodeChannel, type NodeChannelOptions } from './host/node-channel.ts';
 export { NodeChannels } from './host/node-channels.ts';
 export { type Presence, presenceAt } from './host/presence.ts';

@@ -2,10 +2,10 @@
  * The listeners of one role, with the connection limits of its configuration.
  */
 
-import { lookup } from 'node:dns/promises';
 import { hostname, totalmem } from 'node:os';
 import type { Clock, Logger, Random } from '@skarab/base';
 import type { BrokerConfig, Endpoint, SecurityProtocol } from '@skarab/config';
+import { lookUpAddresses } from '@skarab/connections';
 import type { MetadataImage, RegisteredEndpoint } from '@skarab/metadata';
 import {
   ConnectionRate,
@@ -24,7 +24,7 @@ import { type ApiFrameHandler, AuthenticationStep, type OnAuthenticated } from '
 import { FailedLogins } from '../dispatch/failed-logins.ts';
 import { countAuthentications } from '../metrics/authentication-metrics.ts';
 import { addConnectionMetrics } from '../metrics/connection-metrics.ts';
-import { type HostLookup, limitsByAddress } from '../quota/address-limits.ts';
+import { limitsByAddress } from '../quota/address-limits.ts';
 import { AddressRates } from '../quota/address-rates.ts';
 import { quotaWindowsOf } from '../quota/quota-windows.ts';
 import { listenerSasl } from '../security/listener-sasl.ts';
@@ -62,11 +62,6 @@ const PROTOCOL_IDS: Readonly<Record<SecurityProtocol, number>> = {
   SSL: 1,
   SASL_PLAINTEXT: 2,
   SASL_SSL: 3,
-};
-
-const lookUp: HostLookup = async (name) => {
-  const found = await lookup(name, { all: true });
-  return found.map(({ address }) => address);
 };
 
 export class NodeListeners {
@@ -109,7 +104,7 @@ export class NodeListeners {
         this.#connectionOverrides().get(address) ?? options.config().get('max.connections.per.ip'),
     });
     this.#rate = this.#connectionRate(() => options.config().get('max.connection.creation.rate'));
-    this.#addressRates = new AddressRates(quotaWindowsOf(config), lookUp);
+    this.#addressRates = new AddressRates(quotaWindowsOf(config), lookUpAddresses);
     // Host names are resolved before the first client connects.
     this.#connectionOverrides();
     this.#listeners = endpoints.map((endpoint) => this.#create(endpoint));
@@ -234,7 +229,7 @@ export class NodeListeners {
     const config = this.#options.config();
     const text = config.get('max.connections.per.ip.overrides');
     if (this.#overrides?.text !== text)
-      this.#overrides = { text, limits: limitsByAddress(config.maxConnectionsPerIpOverrides, lookUp) };
+      this.#overrides = { text, limits: limitsByAddress(config.maxConnectionsPerIpOverrides, lookUpAddresses) };
     return this.#overrides.limits;
   }
 

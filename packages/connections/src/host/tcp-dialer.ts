@@ -2,7 +2,9 @@
  * Opens TCP connections, with Nagle's algorithm off.
  */
 import { Socket } from 'node:net';
+import { systemClock } from '@skarab/base';
 import type { Dialer } from '../ports.ts';
+import { abandonWhenMoved } from './moved-name.ts';
 import { onreadOption, socketConversation } from './socket-conversation.ts';
 
 const dialer = (keepsProcessAlive: boolean): Dialer => ({
@@ -10,6 +12,7 @@ const dialer = (keepsProcessAlive: boolean): Dialer => ({
     const options = { allowHalfOpen: false, onread: onreadOption(events) };
     const socket = new Socket(options as ConstructorParameters<typeof Socket>[0]);
     const conversation = socketConversation(socket, 'connect', events);
+    abandonWhenMoved(socket, host, systemClock);
     socket.connect({ host, port });
     if (!keepsProcessAlive) socket.unref();
     return conversation;

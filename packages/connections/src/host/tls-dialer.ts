@@ -3,7 +3,9 @@
  */
 import { isIP, type OnReadOpts } from 'node:net';
 import type { ConnectionOptions, SecureContext } from 'node:tls';
+import { systemClock } from '@skarab/base';
 import type { Dialer } from '../ports.ts';
+import { abandonWhenMoved } from './moved-name.ts';
 import { onreadOption, socketConversation } from './socket-conversation.ts';
 
 export interface ClientTls {
@@ -30,7 +32,9 @@ export function tlsDialer(tls: () => ClientTls): Dialer {
         ...(isIP(host) === 0 && { servername: host }),
         ...(!isHostVerified && { checkServerIdentity: () => undefined }),
       };
-      return socketConversation(connect(options), 'secureConnect', events);
+      const socket = connect(options);
+      abandonWhenMoved(socket, host, systemClock);
+      return socketConversation(socket, 'secureConnect', events);
     },
   };
 }
