@@ -368,11 +368,12 @@ export class Controller implements ControllerApi {
     const task = (name: string, periodMs: number | null, makeDecision: () => Decision<boolean>): PeriodicTask[] =>
       periodMs === null || periodMs <= 0 ? [] : [{ name, periodMs, run: () => this.#runTask(makeDecision) }];
     const { elections, lifecycle } = this.#deciders;
+    const balancePeriodMs = times.leaderImbalanceCheckIntervalMs ?? 0;
     const fencePeriodMs = Math.max(1, times.brokerSessionTimeoutMs / 8);
     return [
       ...task('writeNoOpRecord', times.maxIdleIntervalMs, () => decide([noOp], false)),
       ...task(FENCING, fencePeriodMs, () => lifecycle.fenceOneStaleBroker(clock.monotonicMs())),
-      ...task('electPreferred', times.leaderImbalanceCheckIntervalMs, () => elections.balanceLeaders()),
+      ...task('electPreferred', balancePeriodMs, () => elections.balanceLeaders(clock.monotonicMs(), balancePeriodMs)),
       ...task('electUnclean', times.uncleanElectionCheckIntervalMs, () => elections.electUncleanly()),
       ...task('expireDelegationTokens', times.tokenExpiryCheckIntervalMs, () => this.#tokens.sweep(this.#nowMs())),
     ];

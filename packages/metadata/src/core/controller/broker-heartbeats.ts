@@ -25,6 +25,8 @@ export interface BrokerIdAndEpoch {
 }
 
 interface Session extends BrokerIdAndEpoch {
+  /** Undefined for sessions assumed at activation. */
+  readonly firstContactMs?: number;
   lastContactMs: number;
   /** Whether this controller has received a heartbeat. False for sessions assumed at activation, and for suspected ones until the next heartbeat. */
   isConfirmed: boolean;
@@ -46,7 +48,7 @@ export class BrokerHeartbeats {
     const key = `${broker.id}:${broker.epoch}`;
     const session = this.#sessions.get(key);
     if (session === undefined) {
-      this.#sessions.set(key, { ...broker, lastContactMs: nowMs, isConfirmed: true });
+      this.#sessions.set(key, { ...broker, firstContactMs: nowMs, lastContactMs: nowMs, isConfirmed: true });
       return;
     }
     session.lastContactMs = nowMs;
@@ -77,6 +79,12 @@ export class BrokerHeartbeats {
   /** Returns the time of the last heartbeat, or undefined without a session. */
   lastContactMs(broker: BrokerIdAndEpoch): number | undefined {
     return this.#sessions.get(`${broker.id}:${broker.epoch}`)?.lastContactMs;
+  }
+
+  /** Returns the IDs of the brokers whose session began after `timeMs`. */
+  joinedAfter(timeMs: number): Set<number> {
+    const sessions = [...this.#sessions.values()];
+    return new Set(sessions.filter(({ firstContactMs = timeMs }) => firstContactMs > timeMs).map(({ id }) => id));
   }
 
   /** Expires the session of an incarnation immediately. If the broker is still alive, its next heartbeat unfences it. */

@@ -25,6 +25,8 @@ export const ElectionType = { PREFERRED: 0, UNCLEAN: 1 } as const;
 
 /** Maximum number of elections per periodic run; the next run continues. */
 const MAX_ELECTIONS = 1000;
+/** For this long after a restart, DNS caches may keep clients and followers from finding a broker. */
+const NEWCOMER_MS = 60_000;
 
 /** Decider of leader elections. */
 export class Elections {
@@ -54,11 +56,16 @@ export class Elections {
     return decide(records, newElectLeadersResponse({ replicaElectionResults }));
   }
 
-  /** Moves leadership back to preferred leaders. The response is true if partitions remain. */
-  balanceLeaders(): Decision<boolean> {
-    return this.#electSome(this.#state.index.imbalanced, (topic, partition) =>
-      this.#leadership.change(topic, partition, { election: 'preferred' }),
-    );
+  /**
+   * Moves leadership back to preferred leaders. A broker that has just joined waits for the next run, which is `periodMs` later. The response is true
+   * if partitions remain.
+   */
+  balanceLeaders(nowMs: number, periodMs: number): Decision<boolean> {
+    const newcomers = this.#state.heartbeats.joinedAfter(nowMs - Math.min(periodMs, NEWCOMER_MS));
+    return this.#electSome(this.#state.index.imbalanced, (topic, partition) => {
+      if (newcomers.has(topic.partitions[partition]!.replicas[0]!)) return null;
+      return this.#leadership.change(topic, partition, { election: 'preferred' });
+    });
   }
 
   /** Elects leaders for leaderless partitions of topics that allow unclean elections. The response is true if partitions remain. */
