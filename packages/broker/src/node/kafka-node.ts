@@ -30,6 +30,7 @@ import { DiskStorage, type Storage, separateDisks } from '@skarab/storage';
 import { MetricsRegistry } from '@skarab/telemetry';
 import type { TraceSettings } from '@skarab/telemetry/export';
 import type { RequestInterceptor } from '../dispatch/dispatcher.ts';
+import type { NameService } from '../readiness/own-names.ts';
 import { LoginContexts } from '../security/login-contexts.ts';
 import { NodeTls } from '../security/node-tls.ts';
 import { BrokerServer } from './broker-server.ts';
@@ -37,6 +38,7 @@ import type { NodeEnvironment } from './node-environment.ts';
 import { identifyDirectories } from './node-identity.ts';
 import { NodeLifetime } from './node-lifetime.ts';
 import { joinQuorum, type NodeQuorum } from './node-quorum.ts';
+import { nodeReadiness } from './node-readiness.ts';
 
 export interface KafkaNodeOptions {
   readonly config: BrokerConfig;
@@ -53,6 +55,8 @@ export interface KafkaNodeOptions {
   readonly random?: Random;
   /** Connects to other nodes. Default: TCP. */
   readonly dialer?: Dialer;
+  /** Resolves the node's own names, for its readiness. Default: that of the machine. */
+  readonly nameService?: NameService;
   /** Creates the listeners. Default: TCP. */
   readonly listen?: (options: ListenerOptions) => ServerListener;
   /** The address of `/metrics`, `/healthz` and `/readyz`. Default: not served. */
@@ -155,7 +159,7 @@ export class KafkaNode {
     this.#tls.reload();
   }
 
-  /** Why the node does not serve now; undefined if it does. */
+  /** What `/readyz` reports: why the node does not serve, or cannot take over from another node yet. Undefined if it is ready. */
   get reasonNotReady(): string | undefined {
     return this.#lifetime.reasonNotReady();
   }
@@ -222,7 +226,9 @@ async function startParts(
     if (logDirs.includes(metadataLogDir)) releaseMetadata();
     broker = await startBroker(environment, quorum, lifetime, options);
   }
-  lifetime.reasonNotReady = () => broker?.reasonNotReady;
+  lifetime.reasonNotReady = nodeReadiness(environment, quorum.metadata, broker, options.nameService);
+  // This starts the lookups, so that the first probe finds their results.
+  if (options.observability !== undefined) lifetime.reasonNotReady();
   return { metadata: quorum.metadata, broker };
 }
 

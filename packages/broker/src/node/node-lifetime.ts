@@ -13,7 +13,7 @@ export interface StartLimits {
 export class NodeLifetime {
   /** Settles when the node has stopped; rejects after a fatal error. */
   readonly ended: Promise<void>;
-  /** Returns why the node does not serve now; undefined if it does. Replaced once the node has started. */
+  /** Returns why the node is not ready; undefined if it is. Replaced when the node has started, and when it stops. */
   reasonNotReady: () => string | undefined = () => 'the node is starting';
   readonly #end = Promise.withResolvers<void>();
   readonly #clock: Clock;
@@ -57,6 +57,7 @@ export class NodeLifetime {
 
   /** Stops the node; a second call waits for the first. */
   stop(): Promise<void> {
+    this.reasonNotReady = () => 'the node is stopping';
     this.#stopping ??= this.#keepingAlive(() => this.#unwind()).then(() => this.#end.resolve());
     return this.#stopping;
   }

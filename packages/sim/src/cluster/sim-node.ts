@@ -76,7 +76,7 @@ export class SimNode {
   }
 
   get isServing(): boolean {
-    return !this.#isPaused && this.kafka !== undefined && this.kafka.reasonNotReady === undefined;
+    return !this.#isPaused && this.kafka !== undefined && this.kafka.broker?.reasonNotReady === undefined;
   }
 
   /** Formats the log directories. */
@@ -109,6 +109,7 @@ export class SimNode {
     this.#process = process;
     this.#lives++;
     this.#trace('start');
+    network.dns.onStart(id);
     const fail = (error: unknown): void => {
       if (this.#process !== process) return;
       this.kill();
@@ -120,6 +121,7 @@ export class SimNode {
       clock,
       random: seededRandom(seed * 1009 + id * 101 + this.#lives),
       dialer: network.dialerOf(id),
+      nameService: network.dns.serviceOf(id),
       listen: network.listenerOf(id),
       logger: logger.child({ node: id }),
     }).then((kafka) => {
@@ -195,8 +197,9 @@ export class SimNode {
   }
 
   #config(): BrokerConfig {
-    const { id, controllers, properties } = this.#options;
-    const listeners = `PLAINTEXT://127.0.0.1:${portOf(id, 0)},CONTROLLER://127.0.0.1:${portOf(id, 1)}`;
+    const { id, controllers, properties, network } = this.#options;
+    const host = network.dns.hostOf(id);
+    const listeners = `PLAINTEXT://${host}:${portOf(id, 0)},CONTROLLER://${host}:${portOf(id, 1)}`;
     return BrokerConfig.fromProperties(
       new Map(
         Object.entries({

@@ -21,6 +21,8 @@ export interface SimulationOptions {
   readonly features?: Readonly<Record<string, number>>;
   /** Simulates long turns of the event loop: sometimes, further events happen before the callbacks of `soon`. */
   readonly hasLongTurns?: boolean;
+  /** Gives the nodes names, and a new address at each restart. DNS returns the old address for this long. Default: fixed addresses. */
+  readonly dnsCacheMs?: number;
   /** Prints the logs of the nodes. */
   readonly isVerbose?: boolean;
 }
@@ -78,13 +80,13 @@ export class Simulation {
     this.#turns = seededRandom(seed + 3);
     this.#longTurnShare = options.hasLongTurns === true ? LONG_TURN_SHARE : 0;
     this.random = seededRandom(seed);
-    this.network = new SimNetwork(this.clock, seededRandom(seed + 1), this.trace);
+    this.network = new SimNetwork(this.clock, seededRandom(seed + 1), this.trace, options.dnsCacheMs);
     const ids = seededRandom(seed + 2);
     const clusterId = randomUuid(ids.bytes);
     const controllers = Array.from({ length: voters }, (_, i) => ({
       id: i + 1,
       directoryId: randomUuid(ids.bytes),
-      host: '127.0.0.1',
+      host: this.network.dns.hostOf(i + 1),
       port: portOf(i + 1, 1),
     }));
     this.nodes = Array.from(

@@ -8,6 +8,7 @@ import { type Clock, type Random, TransportError } from '@skarab/base';
 import { type BoundPort, MemoryListener } from '@skarab/broker/testing';
 import type { Address, Conversation, ConversationEvents, Dialer } from '@skarab/connections';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
+import { SimDns } from './dns.ts';
 import type { NetworkConditions } from './lane.ts';
 import type { Trace } from './trace.ts';
 import { Wire } from './wire.ts';
@@ -19,13 +20,15 @@ export class SimNetwork {
   readonly clock: Clock;
   readonly random: Random;
   readonly trace: Trace;
+  readonly dns: SimDns;
   conditions: NetworkConditions = { maxLatencyMs: 3, lossShare: 0.005, retransmitMs: 200 };
   readonly #listeners = new Map<number, { readonly listener: MemoryListener; readonly process: number }>();
   readonly #wires = new Set<Wire>();
   readonly #blocked = new Set<string>();
   readonly #paused = new Set<number>();
 
-  constructor(clock: Clock, random: Random, trace: Trace) {
+  constructor(clock: Clock, random: Random, trace: Trace, dnsCacheMs?: number) {
+    this.dns = new SimDns(clock, dnsCacheMs);
     this.clock = clock;
     this.random = random;
     this.trace = trace;
@@ -110,7 +113,8 @@ export class SimNetwork {
     this.#wires.delete(wire);
   }
 
-  #dial(from: number, { port }: Address, events: ConversationEvents): Conversation {
+  #dial(from: number, { host, port }: Address, events: ConversationEvents): Conversation {
+    if (this.dns.isStale(host)) return this.dns.dialStale(host, events);
     const wire = new Wire(this, { from, to: Math.floor(port / 10) - 2000, port }, events);
     this.#wires.add(wire);
     return wire;

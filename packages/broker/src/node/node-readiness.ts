@@ -1,0 +1,36 @@
+/**
+ * Connects the conditions of readiness to the parts of a started node.
+ */
+import type { MetadataNode } from '@skarab/metadata';
+import { type NameService, OwnNames, systemNameService } from '../readiness/own-names.ts';
+import { rejoining } from '../readiness/rejoining.ts';
+import type { BrokerServer } from './broker-server.ts';
+import type { NodeEnvironment } from './node-environment.ts';
+
+/** Returns a function that says why the node is not ready, or undefined if it is. */
+export function nodeReadiness(
+  { config, storage, clock, logger }: NodeEnvironment,
+  metadata: MetadataNode,
+  broker: BrokerServer | undefined,
+  nameService: NameService = systemNameService,
+): () => string | undefined {
+  const { nodeId, metadataLogDir } = config.current;
+  const asVoter = metadata.voterAddresses.filter((voter) => voter.nodeId === nodeId);
+  const names = new OwnNames({
+    hosts: [...asVoter, ...(broker?.listeners.advertised() ?? [])].map(({ host }) => host),
+    isNewCluster: metadata.image.topics.byId.size === 0,
+    directory: metadataLogDir,
+    storage,
+    nameService,
+    clock,
+    logger,
+  });
+  const reasonToWait = rejoining({
+    nodeId,
+    isAlone: () => [...metadata.voterIds, ...metadata.image.cluster.brokers.keys()].every((id) => id === nodeId),
+    names,
+    replicas: () => broker?.replicas.all() ?? [],
+    clock,
+  });
+  return () => broker?.reasonNotReady ?? reasonToWait();
+}

@@ -1,0 +1,31 @@
+/**
+ * Keeps a started node from being ready until it can take over from another one. A rolling restart stops the next node as soon as this one is ready.
+ *
+ * Once the node has rejoined, it stays so: a later lag or a failure of DNS must not take a serving node from its clients.
+ */
+import type { Clock } from '@skarab/base';
+import { CatchUp, type LocalReplica } from './catch-up.ts';
+import type { OwnNames } from './own-names.ts';
+
+interface RejoiningOptions {
+  readonly nodeId: number;
+  /** Returns whether the cluster has no other node. */
+  readonly isAlone: () => boolean;
+  readonly names: Pick<OwnNames, 'reasonToWait'>;
+  readonly replicas: () => Iterable<LocalReplica>;
+  readonly clock: Clock;
+}
+
+/** Returns a function that says what the node still waits for, or undefined once it has rejoined. */
+export function rejoining({ nodeId, isAlone, names, replicas, clock }: RejoiningOptions): () => string | undefined {
+  const catchUp = new CatchUp(nodeId);
+  let hasRejoined = false;
+  return () => {
+    if (hasRejoined) return undefined;
+    const reason = isAlone()
+      ? undefined
+      : (names.reasonToWait() ?? catchUp.reasonToWait(replicas(), clock.monotonicMs()));
+    hasRejoined = reason === undefined;
+    return reason;
+  };
+}
