@@ -4,6 +4,7 @@ export { type BackoffSettings, ExponentialBackoff } from './core/exponential-bac
 export { type FetchPosition, FetchSessionHandler, type SessionRequest } from './core/fetch-session-handler.ts';
 export { Attempts } from './host/attempts.ts';
 export { BatchPerBroker, type BatchPerBrokerOptions, MAX_BATCH_ITEMS } from './host/batch-per-broker.ts';
+export type { Bootstrap, SeenBrokers } from './host/bootstrap-servers.ts';
 export { ClientConnection, type ClientConnectionOptions } from './host/client-connection.ts';
 export { ClusterClient, type ClusterClientOptions, type ClusterClientSettings } from './host/cluster-client.ts';
 export { CoordinatorChannel, CoordinatorType } from './host/coordinator-channel.ts';

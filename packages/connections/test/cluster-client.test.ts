@@ -249,3 +249,32 @@ test('asks the next bootstrap server after a retriable error, and stays after ot
   while (errorCodes.length > 0) await client.sendToAny(listGroupsApi, newListGroupsRequest());
   assert.deepEqual(network.requests, ['8 ListGroups', '9 ListGroups', '9 ListGroups', '9 ListGroups']);
 });
+
+test('goes on with the brokers that it, or another client, has seen when the bootstrap server has left', async () => {
+  const seen = { addresses: [] };
+  const { client, network } = new Fixture({ seen });
+  await client.lookForBrokers();
+  await client.lookForBrokers();
+  assert.deepEqual(network.requests, ['9 Metadata']);
+  const later = new Fixture({ seen });
+  later.network.down.add(9).add(1);
+  await later.client.sendToAny(metadataApi, newMetadataRequest({ topics: [] }));
+  assert.deepEqual(later.network.requests, ['2 Metadata']);
+});
+
+test('looks the bootstrap servers up again after none could be reached', async () => {
+  const results = [new Error('no discovery'), 8, 9];
+  const bootstrap = async () => {
+    const port = results.shift()!;
+    if (port instanceof Error) throw port;
+    return [{ host: 'bootstrap', port }];
+  };
+  const { client, network } = new Fixture({ bootstrap });
+  network.down.add(8);
+  const send = () => client.sendToAny(metadataApi, newMetadataRequest({ topics: [] }));
+  await assert.rejects(send(), { code: 'CONNECT', retriable: true, message: /no discovery/ });
+  await assert.rejects(send(), { code: 'REFUSED' });
+  await send();
+  await send();
+  assert.deepEqual(network.requests, ['9 Metadata', '9 Metadata']);
+});

@@ -7,7 +7,7 @@ export interface SaslClient {
   /** As in `sasl.mechanism`. */
   readonly mechanism: string;
   /** Begins the authentication of a connection to `host`. */
-  begin(host: string): SaslClientExchange;
+  begin(host: string, port?: number): SaslClientExchange;
 }
 
 export interface SaslClientExchange {

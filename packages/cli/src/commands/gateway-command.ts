@@ -70,12 +70,13 @@ export const gatewayCommand: Command = {
     for (const name of ignored) logger.warn({ name }, `${name} has no effect`);
     const address = values['listen-addr'];
     context.onHangup(() => fromFile.http?.certificates?.reload());
+    const kafka = Kafka.fromProperties(consumers, surroundings);
     const starting = GatewayServer.start({
       ...fromFile,
       ...(address !== undefined && parseAddress('listen-addr', address)),
-      kafka: Kafka.fromProperties(consumers, surroundings),
-      producers: Kafka.fromProperties(producers, surroundings),
-      admins: Kafka.fromProperties(admins, surroundings),
+      kafka,
+      producers: kafka.withProperties(producers),
+      admins: kafka.withProperties(admins),
       tracing: traces?.requests,
       ...(values.webhooks !== undefined && {
         webhooks: parseWebhooks(readFileSync(values.webhooks, 'utf8'), context.env),

@@ -8,6 +8,7 @@ import {
   type AnyApi,
   type Api,
   ApiError,
+  ApiKey,
   type DescribeClusterResponse,
   describeClusterApi,
   ErrorCode,
@@ -73,6 +74,7 @@ export class AdminCluster {
   ): Promise<Response> {
     this.checkEndpoint(api);
     return this.repeat(async () => {
+      if (!this.usesControllers && api.key !== ApiKey.METADATA) void this.cluster.lookForBrokers();
       const response =
         this.usesControllers || !this.#forwards
           ? await this.sendOnce((await this.#describeCluster()).controllerId, api, request)

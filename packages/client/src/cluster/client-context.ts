@@ -14,7 +14,7 @@ import {
   systemRandom,
   type Uuid,
 } from '@skarab/base';
-import { type Address, ClusterClient, type Dialer } from '@skarab/connections';
+import { type Address, type Bootstrap, ClusterClient, type Dialer, type SeenBrokers } from '@skarab/connections';
 import type { SaslClient } from '@skarab/security';
 import type { Attributes } from '@skarab/telemetry';
 import type { ConnectionSettings } from '../settings/connection-settings.ts';
@@ -26,7 +26,8 @@ import type { CallTime } from './call-limits.ts';
 
 /** Where the connections of clients lead, and how they are secured. */
 export interface Endpoint {
-  readonly bootstrap: readonly Address[];
+  readonly bootstrap: Bootstrap;
+  readonly seen: SeenBrokers;
   readonly dialer: Dialer;
   /** Undefined without authentication. */
   readonly sasl: SaslClient | undefined;
@@ -74,10 +75,11 @@ export function openContext(
   surroundings: Surroundings,
 ): ClientContext {
   const { clock = systemClock, random = systemRandom, logger = silentLogger, tracing } = surroundings;
-  const { bootstrap, dialer, sasl } = endpoint;
+  const { bootstrap, seen, dialer, sasl } = endpoint;
   const metrics = new ClientMetrics(kind, clock);
   const cluster = new ClusterClient({
     bootstrap,
+    seen,
     dialer,
     clientId: settings.clientId,
     clock,
@@ -114,7 +116,7 @@ const MAX_PORT = 65_535;
 
 /** Errors: `ConfigError` unless all servers have the form HOST:PORT. */
 export function parseBootstrapServers(servers: string | readonly string[] | undefined): Address[] {
-  if (servers === undefined) throw new ConfigError('bootstrapServers', null, '', 'bootstrapServers is missing');
+  if (servers == null) throw new ConfigError('bootstrapServers', null, '', 'bootstrapServers is missing');
   const list = typeof servers === 'string' ? servers.split(',') : servers;
   return list.map((server) => {
     // Without types, an element may be undefined, such as an environment variable that is not set.

@@ -1,6 +1,7 @@
 /**
  * A cluster and how to reach it. Connections are opened by the clients, on their first call.
  */
+import type { Address } from '@skarab/connections';
 import { clientSecurity } from '@skarab/connections/client-security';
 import type { Topic } from '../producer/producer-record.ts';
 import { type ConnectionOptions, connectionSettings } from '../settings/connection-settings.ts';
@@ -18,9 +19,14 @@ import {
 } from './client-context.ts';
 import { dialerOf, type SaslOptions, saslClientOf, type TlsOptions } from './client-security.ts';
 
+type Servers = string | readonly string[];
+
 export interface KafkaOptions extends ConnectionOptions, Surroundings {
-  /** Some brokers as HOST:PORT, in a list or separated by commas. The client finds the others. */
-  readonly bootstrapServers: string | readonly string[];
+  /**
+   * Some brokers as HOST:PORT, in a list or separated by commas. The client finds the others. A function is called before a client's first connection,
+   * and again whenever no broker can be reached.
+   */
+  readonly bootstrapServers: Servers | (() => Servers | Promise<Servers>);
   /** Encrypts connections. Default: no. */
   readonly tls?: TlsOptions | boolean | undefined;
   /** Authenticates connections. Default: no. */
@@ -43,7 +49,11 @@ export class Cluster {
     checkNames([...Object.keys(connectionSettings), ...OWN_OPTIONS], { ...options });
     const { bootstrapServers, tls, sasl, dialer = dialerOf(tls), clock, random, logger, tracing, ...common } = options;
     this.#endpoint = {
-      bootstrap: parseBootstrapServers(bootstrapServers),
+      bootstrap:
+        typeof bootstrapServers === 'function'
+          ? async () => parseBootstrapServers(await bootstrapServers())
+          : parseBootstrapServers(bootstrapServers),
+      seen: { addresses: [] },
       dialer,
       sasl: sasl && saslClientOf(sasl),
     };
@@ -79,6 +89,19 @@ export class Cluster {
     return cluster;
   }
 
+  /**
+   * As `fromProperties`, with the surroundings of this object. If the bootstrap servers are the same, clients of both objects go on with the brokers that
+   * any of them has seen. Errors: `ConfigError`.
+   */
+  withProperties(properties: JavaProperties): this {
+    const Self = this.constructor as new (options: KafkaOptions) => this;
+    const cluster = Cluster.fromProperties.call(Self, properties, this.#surroundings) as this;
+    const { bootstrap, seen } = this.#endpoint;
+    if (JSON.stringify(cluster.#endpoint.bootstrap) === JSON.stringify(bootstrap))
+      cluster.#endpoint = { ...cluster.#endpoint, seen };
+    return cluster;
+  }
+
   /** Returns a topic with the types of its keys and values, for `send` and `write` in place of its name. */
   topic<Key, Value>(name: string, serdes: Omit<Topic<Key, Value>, 'name'>): Topic<Key, Value> {
     return { name, ...serdes };
@@ -91,18 +114,22 @@ export class Cluster {
 
   /**
    * Opens the connections of a new client. `options` are its own, which come before those of this object. `createsTopics` allows brokers to create the
-   * topics that the client requests. `kind` is part of the names of its metrics.
+   * topics that the client requests. `kind` is part of the names of its metrics. `controllers` replace the bootstrap servers.
    * @internal
    */
   open(
     options: ConnectionOptions,
     createsTopics: boolean,
     kind: ClientKind = 'admin.client',
-    bootstrap = this.#endpoint.bootstrap,
+    controllers?: readonly Address[],
   ): ClientContext {
     const all = this.withDefaults(options);
     const settings = resolveSettings(connectionSettings, all);
     const description = { kind, createsTopics, resource: metricsResource(kind, all) };
-    return openContext({ ...this.#endpoint, bootstrap }, settings, description, this.#surroundings);
+    const endpoint =
+      controllers === undefined
+        ? this.#endpoint
+        : { ...this.#endpoint, bootstrap: controllers, seen: { addresses: [] } };
+    return openContext(endpoint, settings, description, this.#surroundings);
   }
 }

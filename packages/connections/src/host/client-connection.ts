@@ -133,7 +133,7 @@ export class ClientConnection {
     if (sasl !== undefined) {
       const send = <Request, Response>(api: Api<Request, Response>, request: Request): Promise<Response> =>
         this.#send(api, this.versionOf(api), request, requestTimeoutMs);
-      this.#session = new SaslSession(sasl, address.host, send, clock, requestTimeoutMs);
+      this.#session = new SaslSession(sasl, address, send, clock, requestTimeoutMs);
     }
     this.#frameMemory = options.frameMemory ?? UNPOOLED;
     this.#assembler = new FrameAssembler(options.maxResponseBytes, this.#frameMemory, (frame) => this.#onFrame(frame));

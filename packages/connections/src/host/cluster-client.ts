@@ -5,13 +5,14 @@
  * contain nothing new, the delay between requests increases.
  * Shape: host around `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (return to the bootstrap servers).
  */
-import { ConfigError, KafkaError, systemClock, systemRandom, TransportError } from '@skarab/base';
+import { ConfigError, KafkaError, StateError, systemClock, systemRandom, TransportError } from '@skarab/base';
 import {
   type Api,
   ApiError,
   type ApiVersionsResponse,
   ErrorCode,
   isRetriable,
+  type MetadataResponse,
   metadataApi,
   newMetadataRequest,
   newMetadataRequestTopic,
@@ -22,7 +23,8 @@ import type { BackoffSettings } from '../core/exponential-backoff.ts';
 import { FinalizedFeatures } from '../core/finalized-features.ts';
 import type { Address } from '../ports.ts';
 import { Attempts } from './attempts.ts';
-import { type ChannelSettings, NodeChannel } from './node-channel.ts';
+import { type Bootstrap, BootstrapServers, type SeenBrokers } from './bootstrap-servers.ts';
+import type { ChannelSettings, NodeChannel } from './node-channel.ts';
 import { NodeChannels } from './node-channels.ts';
 import { tcpDialer } from './tcp-dialer.ts';
 
@@ -42,9 +44,14 @@ export interface ClusterClientSettings extends ChannelSettings {
 
 /** Omitted settings have the defaults of Kafka's own clients. */
 export interface ClusterClientOptions extends Partial<ClusterClientSettings> {
-  readonly bootstrap: readonly Address[];
+  readonly bootstrap: Bootstrap;
+  /** Default: this client shares them with no other. */
+  readonly seen?: SeenBrokers;
   readonly clientId: string;
 }
+
+/** How long `lookForBrokers` relies on a response. A replacement of all brokers takes longer. */
+const SEEN_MAX_AGE_MS = 10_000;
 
 const DEFAULTS: Omit<ClusterClientSettings, 'clientId'> = {
   dialer: tcpDialer,
@@ -66,7 +73,10 @@ const DEFAULTS: Omit<ClusterClientSettings, 'clientId'> = {
 export class ClusterClient {
   readonly metadata: ClusterMetadata = new ClusterMetadata();
   readonly settings: ClusterClientSettings;
-  readonly #bootstrap: NodeChannel[];
+  readonly #bootstrap: BootstrapServers;
+  readonly #seen: SeenBrokers;
+  /** Until when `lookForBrokers` does nothing. */
+  #seenUntilMs = Number.NEGATIVE_INFINITY;
   readonly #brokers: NodeChannels;
   readonly #urgent: NodeChannels;
   readonly #patient: NodeChannels;
@@ -88,15 +98,14 @@ export class ClusterClient {
   #updatedAtMs: number;
 
   /** Errors: ConfigError without bootstrap servers. */
-  constructor({ bootstrap, ...settings }: ClusterClientOptions) {
-    if (bootstrap.length === 0) throw new ConfigError('bootstrap', '[]', 'at least one address is required');
+  constructor({ bootstrap, seen = { addresses: [] }, ...settings }: ClusterClientOptions) {
+    if (typeof bootstrap !== 'function' && bootstrap.length === 0)
+      throw new ConfigError('bootstrap', '[]', 'at least one address is required');
     const onVersions = (response: ApiVersionsResponse): void => this.features.apply(response);
     this.settings = { ...DEFAULTS, onVersions, ...settings };
     this.createsTopics = this.settings.createsTopics;
-    this.#bootstrap = bootstrap.map(
-      (address) =>
-        new NodeChannel({ ...this.settings, node: `${address.host}:${address.port}`, address: () => address }),
-    );
+    this.#seen = seen;
+    this.#bootstrap = new BootstrapServers(bootstrap, seen, this.settings);
     this.#updatedAtMs = this.settings.clock.monotonicMs();
     const addressOf = (nodeId: number): Address | undefined => this.metadata.addressOf(nodeId);
     // Instead of an error, a broker responds to Produce with acks=0 by closing the connection.
@@ -148,20 +157,38 @@ export class ClusterClient {
     request: Request,
     timeoutMs?: number,
   ): Promise<Response> {
+    const lookingUp = this.#bootstrap.lookUp();
+    if (lookingUp !== undefined) await lookingUp;
     let failure: unknown;
     for (const channel of this.#candidates()) {
       this.#used.add(channel);
       try {
         const response = await channel.send(api, request, timeoutMs);
-        if (this.#bootstrap.includes(channel) && hasErrorCode(api, response, isRetriable)) this.#passOver(channel);
+        if (this.#bootstrap.includes(channel) && hasErrorCode(api, response, isRetriable))
+          this.#bootstrap.passOver(channel);
+        if (api.key === metadataApi.key) this.#onBrokers(channel, response as MetadataResponse);
         return response;
       } catch (error) {
-        if (error instanceof TransportError && error.code === 'TIMEOUT') this.#passOver(channel);
+        if (error instanceof TransportError && error.code === 'TIMEOUT') this.#bootstrap.passOver(channel);
         if (!isUnreachable(error)) throw error;
         failure = error;
       }
     }
-    throw failure;
+    this.#bootstrap.onUnreachable();
+    throw failure ?? new StateError('the client is closed');
+  }
+
+  /**
+   * Requests the addresses of the brokers, unless they are recent. For callers that need no metadata, so that they go on when the bootstrap servers have
+   * left. Never rejects.
+   */
+  async lookForBrokers(): Promise<void> {
+    const { clock, requestTimeoutMs } = this.settings;
+    if (clock.monotonicMs() < this.#seenUntilMs) return;
+    this.#seenUntilMs = clock.monotonicMs() + requestTimeoutMs;
+    await this.sendToAny(metadataApi, newMetadataRequest({ topics: [] })).catch(() => {
+      this.#seenUntilMs = Number.NEGATIVE_INFINITY;
+    });
   }
 
   /**
@@ -174,7 +201,7 @@ export class ClusterClient {
     timeoutMs?: number,
   ): Promise<Response | undefined> {
     // A client that has only requested metadata has no other connection than that to a bootstrap server.
-    const bootstrap = this.#bootstrap.find(({ inFlight }) => inFlight !== undefined);
+    const bootstrap = this.#bootstrap.connected;
     return (this.#urgent.connected() ?? this.#brokers.connected() ?? bootstrap)?.send(api, request, timeoutMs);
   }
 
@@ -236,7 +263,7 @@ export class ClusterClient {
   /** Closes all connections. Requests in flight and all later ones fail. */
   close(): void {
     this.#refreshes.cancel();
-    for (const channel of this.#bootstrap) channel.close();
+    this.#bootstrap.close();
     this.#brokers.close();
     this.#urgent.close();
     this.#patient.close();
@@ -250,7 +277,6 @@ export class ClusterClient {
       const response = await this.sendToAny(metadataApi, newMetadataRequest({ topics, allowAutoTopicCreation }));
       if (response.errorCode !== ErrorCode.NONE) throw new ApiError(response.errorCode);
       this.#updatedAtMs = this.settings.clock.monotonicMs();
-      if (response.brokers.length === 0) this.#passOver(this.#bootstrap[0]!);
       // A response without changes counts as a failed attempt: the broker may receive newer metadata soon.
       if (this.metadata.apply(response)) {
         this.#refreshes.reset();
@@ -265,13 +291,13 @@ export class ClusterClient {
     }
   }
 
-  /**
-   * Puts a bootstrap server behind the others. One that is cut off from the cluster accepts connections, but may know no brokers, not respond, or
-   * respond with retriable errors.
-   */
-  #passOver(channel: NodeChannel): void {
-    const index = this.#bootstrap.indexOf(channel);
-    if (index >= 0) this.#bootstrap.push(...this.#bootstrap.splice(index, 1));
+  #onBrokers(channel: NodeChannel, { brokers }: MetadataResponse): void {
+    if (brokers.length === 0) {
+      this.#bootstrap.passOver(channel);
+      return;
+    }
+    this.#seen.addresses = brokers.map(({ host, port }) => ({ host, port }));
+    this.#seenUntilMs = this.settings.clock.monotonicMs() + SEEN_MAX_AGE_MS;
   }
 
   /** Forgets idle topics, because a metadata request that names a deleted topic can create it again. */
@@ -328,9 +354,7 @@ export class ClusterClient {
     const first = random.int(brokers.length);
     const ranked = [...brokers.slice(first), ...brokers.slice(0, first)].sort((a, b) => rankOf(a) - rankOf(b));
     const isBound = this.settings.rebootstrapAfterMs === undefined && ranked.length > 0;
-    // One that accepts connections but never responds would otherwise be tried again and again.
-    const bootstrap = this.#bootstrap.toSorted((a, b) => a.failures - b.failures);
-    const all = isBound ? ranked : [...ranked, ...bootstrap];
+    const all = isBound ? ranked : [...ranked, ...this.#bootstrap.channels()];
     const ready = all.filter(({ reconnectDelayMs }) => reconnectDelayMs === 0);
     return ready.length > 0 ? ready : all.sort((a, b) => a.reconnectDelayMs - b.reconnectDelayMs).slice(0, 1);
   }

@@ -14,7 +14,13 @@ function sessionOf(exchange: SaslClientExchange, errorCode: ErrorCode = ErrorCod
     (api === saslHandshakeApi
       ? newSaslHandshakeResponse()
       : newSaslAuthenticateResponse({ errorCode, errorMessage: 'wrong password' })) as never;
-  const session = new SaslSession({ mechanism: 'X', begin: () => exchange }, 'host', send, clock, TIMEOUT_MS);
+  const session = new SaslSession(
+    { mechanism: 'X', begin: () => exchange },
+    { host: 'host', port: 9092 },
+    send,
+    clock,
+    TIMEOUT_MS,
+  );
   return { clock, session };
 }
 

@@ -16,6 +16,7 @@ import {
   saslHandshakeApi,
 } from '@skarab/protocol';
 import type { SaslClient } from '@skarab/security';
+import type { Address } from '../ports.ts';
 
 type Send = <Request, Response>(api: Api<Request, Response>, request: Request) => Promise<Response>;
 
@@ -24,7 +25,7 @@ const RENEWAL_FRACTION = 0.9;
 
 export class SaslSession {
   readonly #client: SaslClient;
-  readonly #host: string;
+  readonly #address: Address;
   readonly #send: Send;
   readonly #clock: Clock;
   readonly #timeoutMs: number;
@@ -32,9 +33,9 @@ export class SaslSession {
   #running: Promise<void> | undefined;
 
   /** Each authentication must end within `timeoutMs`. */
-  constructor(client: SaslClient, host: string, send: Send, clock: Clock, timeoutMs: number) {
+  constructor(client: SaslClient, address: Address, send: Send, clock: Clock, timeoutMs: number) {
     this.#client = client;
-    this.#host = host;
+    this.#address = address;
     this.#send = send;
     this.#clock = clock;
     this.#timeoutMs = timeoutMs;
@@ -70,7 +71,7 @@ export class SaslSession {
     const startMs = this.#clock.monotonicMs();
     const handshake = await this.#send(saslHandshakeApi, newSaslHandshakeRequest({ mechanism }));
     if (handshake.errorCode !== ErrorCode.NONE) throw rejection(handshakeFailure(mechanism, handshake));
-    const exchange = this.#client.begin(this.#host);
+    const exchange = this.#client.begin(this.#address.host, this.#address.port);
     let lifetimeMs = 0;
     let challenge: Uint8Array = Buffer.alloc(0);
     for (;;) {

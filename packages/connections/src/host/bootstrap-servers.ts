@@ -1,0 +1,113 @@
+/**
+ * The addresses at which a client enters a cluster: those of its settings first, and then the brokers that it has seen since.
+ *
+ * Source: org.apache.kafka.clients.admin.internals.AdminMetadataManager, KIP-899.
+ */
+import { TransportError } from '@skarab/base';
+import type { Address } from '../ports.ts';
+import { type ChannelSettings, NodeChannel } from './node-channel.ts';
+
+/** Addresses, or a function that looks them up. It is called before the first connection, and again after a connection has failed. */
+export type Bootstrap = readonly Address[] | (() => Promise<readonly Address[]>);
+
+/** The brokers of the last Metadata response. Clients of one cluster share this, so that a new one finds the cluster after the bootstrap servers have left. */
+export interface SeenBrokers {
+  addresses: readonly Address[];
+}
+
+export class BootstrapServers {
+  readonly #bootstrap: Bootstrap;
+  readonly #seen: SeenBrokers;
+  readonly #settings: ChannelSettings;
+  /** By HOST:PORT, in the order in which they are tried. */
+  readonly #channels = new Map<string, NodeChannel>();
+  #configured: readonly Address[];
+  #needsLookUp: boolean;
+  #lookingUp: Promise<void> | undefined;
+  #isClosed = false;
+
+  constructor(bootstrap: Bootstrap, seen: SeenBrokers, settings: ChannelSettings) {
+    this.#bootstrap = bootstrap;
+    this.#seen = seen;
+    this.#settings = settings;
+    this.#needsLookUp = typeof bootstrap === 'function';
+    this.#configured = typeof bootstrap === 'function' ? [] : bootstrap;
+  }
+
+  /** A channel with a connection; undefined if there is none. */
+  get connected(): NodeChannel | undefined {
+    return [...this.#channels.values()].find(({ inFlight }) => inFlight !== undefined);
+  }
+
+  /** Returns the channels in the order in which to try them. One that accepts connections but never responds falls behind the others. */
+  channels(): NodeChannel[] {
+    const wanted = new Map([...this.#configured, ...this.#seen.addresses].map((one) => [nameOf(one), one]));
+    for (const [node, address] of wanted) {
+      if (this.#channels.has(node)) continue;
+      const channel = new NodeChannel({ ...this.#settings, node, address: () => address });
+      if (this.#isClosed) channel.close();
+      this.#channels.set(node, channel);
+    }
+    for (const [node, channel] of this.#channels) {
+      if (wanted.has(node) || (channel.inFlight ?? 0) > 0) continue;
+      channel.close();
+      this.#channels.delete(node);
+    }
+    return [...this.#channels.values()].sort((a, b) => a.failures - b.failures);
+  }
+
+  includes(channel: NodeChannel): boolean {
+    return [...this.#channels.values()].includes(channel);
+  }
+
+  /**
+   * Puts a server behind the others. One that is cut off from the cluster accepts connections, but may know no brokers, not respond, or respond with
+   * retriable errors.
+   */
+  passOver(channel: NodeChannel): void {
+    const [node] = [...this.#channels].find(([, one]) => one === channel) ?? [];
+    if (node === undefined) return;
+    this.#channels.delete(node);
+    this.#channels.set(node, channel);
+  }
+
+  /** Call this when no server could be reached. */
+  onUnreachable(): void {
+    this.#needsLookUp = typeof this.#bootstrap === 'function';
+  }
+
+  /** Looks the addresses up; returns undefined if that is not needed. Errors: TransportError if the function fails and no address is known. */
+  lookUp(): Promise<void> | undefined {
+    const bootstrap = this.#bootstrap;
+    if (!this.#needsLookUp || this.#isClosed || typeof bootstrap !== 'function') return undefined;
+    this.#lookingUp ??= this.#call(bootstrap).finally(() => {
+      this.#lookingUp = undefined;
+    });
+    return this.#lookingUp;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const channel of this.#channels.values()) channel.close();
+  }
+
+  async #call(find: () => Promise<readonly Address[]>): Promise<void> {
+    try {
+      const addresses = await find();
+      if (addresses.length === 0) throw new Error('the list is empty');
+      this.#configured = addresses;
+      this.#needsLookUp = false;
+    } catch (cause) {
+      if (this.channels().length > 0) return;
+      const reason = cause instanceof Error ? cause.message : String(cause);
+      throw new TransportError('CONNECT', `cannot look up the bootstrap servers: ${reason}`, {
+        retriable: true,
+        cause,
+      });
+    }
+  }
+}
+
+function nameOf({ host, port }: Address): string {
+  return `${host}:${port}`;
+}
