@@ -6,6 +6,7 @@
  */
 import { type CallLimits, limited } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
+import { ClientLife } from '../cluster/client-life.ts';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { OffsetToCommit } from '../producer/transaction.ts';
 import type { ApplicationMetric, ClientMetric } from '../telemetry/client-metrics.ts';
@@ -71,6 +72,7 @@ export interface AdminConfig {
 
 export class Admin implements AsyncDisposable {
   readonly #context: ClientContext;
+  readonly #life: ClientLife;
   readonly #cluster: AdminCluster;
   readonly #timeoutMs: number;
 
@@ -78,6 +80,7 @@ export class Admin implements AsyncDisposable {
   constructor(context: ClientContext, config: AdminConfig) {
     const { cluster, settings } = context;
     this.#context = context;
+    this.#life = new ClientLife('admin client', context.clock);
     // Otherwise, metadata requests would include every topic that was ever named.
     cluster.topicMaxIdleMs = settings.metadataMaxAgeMs;
     this.#cluster = new AdminCluster({ cluster, ...config });
@@ -546,8 +549,9 @@ export class Admin implements AsyncDisposable {
   /**
    * Returns the ID by which the brokers know the metrics of this client. It never changes. Errors: ClientError; StateError without `metricsPush`.
    */
-  clientInstanceId({ timeoutMs = this.#timeoutMs, signal }: CallLimits = {}): Promise<string> {
-    return this.#context.clientInstanceId({ timeoutMs, signal });
+  async clientInstanceId({ timeoutMs = this.#timeoutMs, signal }: CallLimits = {}): Promise<string> {
+    this.#life.checkOpen();
+    return await this.#context.clientInstanceId({ timeoutMs, signal });
   }
 
   /** The current metrics of this client, with the names of Java's clients. */
@@ -557,6 +561,7 @@ export class Admin implements AsyncDisposable {
 
   /** Pushes a metric of the application to brokers that request it (KIP-1076). */
   registerMetricForSubscription(metric: ApplicationMetric): void {
+    this.#life.checkOpen();
     this.#context.metrics.register(metric);
   }
 
@@ -565,9 +570,9 @@ export class Admin implements AsyncDisposable {
     this.#context.metrics.unregister(metric);
   }
 
-  /** Closes the connections. Calls in progress fail. */
+  /** Closes the connections. Calls in progress fail, and later ones throw a StateError. */
   close(): Promise<void> {
-    return this.#context.close();
+    return this.#life.close(0, { finish: async () => {}, end: () => this.#context.close() });
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -595,6 +600,7 @@ export class Admin implements AsyncDisposable {
     limits: CallLimits,
     request: (requests: Requests, cluster: AdminCluster) => Promise<Result>,
   ): Promise<Result> {
+    this.#life.checkOpen();
     const cluster = this.#cluster.limited(limits);
     const timeoutMs = Math.ceil(cluster.remainingMs);
     const call = { what, timeoutMs, signal: limits.signal, clock: this.#context.clock };

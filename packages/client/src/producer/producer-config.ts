@@ -25,7 +25,7 @@ export interface ProducerOptions<Key = string | Uint8Array, Value = string | Uin
   readonly value?: Serializer<Value> | undefined;
   /** Called for records of `write` that were not written. Without it, `flush` and `close` reject. */
   readonly onError?: ((failed: FailedWrites) => void) | undefined;
-  /** Closes the producer when aborted, without waiting for records that have no outcome. */
+  /** Closes the producer when aborted, without waiting for records that have no outcome. Those of `write` go to `onError`, or come out of `close`. */
   readonly signal?: AbortSignal | undefined;
 }
 

@@ -1,7 +1,9 @@
 /**
  * Records as applications pass them to a producer.
  */
+import { nearest } from '@skarab/base';
 import type { FieldValue, TextRecord } from '@skarab/records';
+import { ClientError } from '../client-error.ts';
 import type { Deserializer, Serializer } from '../serde/serde.ts';
 
 export type HeaderValue = string | Uint8Array | null;
@@ -55,14 +57,68 @@ export interface RecordMetadata {
   readonly timestamp: number;
 }
 
+/**
+ * Where the records of one call were written in one partition. Offsets and times are -1 if the broker has not returned them.
+ * @internal
+ */
+export interface WrittenRecords {
+  readonly topic: string;
+  readonly partition: number;
+  readonly baseOffset: number;
+  readonly logStartOffset: number;
+  readonly logAppendTimeMs: number;
+}
+
 export type HeaderList = NonNullable<TextRecord['headers']>;
 
 const NO_HEADERS: HeaderList = [];
 
 export function headersOf(headers: RecordHeaders | undefined): HeaderList {
-  if (headers === undefined) return NO_HEADERS;
+  if (headers == null) return NO_HEADERS;
   const pairs = Array.isArray(headers)
     ? (headers as readonly (readonly [string, FieldValue])[])
     : Object.entries(headers);
   return pairs.map(([key, value]) => ({ key, value }));
+}
+
+const FIELDS = ['topic', 'key', 'value', 'headers', 'partition', 'timestamp'];
+
+/** Checks what types cannot check in plain JavaScript. A record without a value would otherwise delete its key. Errors: ClientError INVALID_RECORD. */
+export function checkRecord(record: AnyRecord): void {
+  if (typeof record !== 'object' || record === null || Array.isArray(record))
+    throw invalid('pass one object with a topic and a value');
+  for (const name in record) if (!isField(name)) throw invalid(`it has the unknown field ${name}${adviceFor(name)}`);
+  const { topic, value, headers } = record;
+  if (typeof topic !== 'string' && typeof topic?.name !== 'string') throw invalid('it has no topic');
+  if (value === undefined) throw invalid('it has no value; to delete its key, pass value: null');
+  if (headers != null && !areHeaders(headers))
+    throw invalid('headers must be a plain object, or an array of pairs [name, value]');
+}
+
+/** Faster than a search in `FIELDS`. */
+function isField(name: string): boolean {
+  return (
+    name === 'topic' ||
+    name === 'value' ||
+    name === 'key' ||
+    name === 'headers' ||
+    name === 'partition' ||
+    name === 'timestamp'
+  );
+}
+
+/** A `Map` has no properties, and would be written as no headers. */
+function areHeaders(headers: unknown): boolean {
+  if (Array.isArray(headers)) return headers.every((pair) => Array.isArray(pair));
+  return typeof headers === 'object' && !(Symbol.iterator in headers!);
+}
+
+function adviceFor(name: string): string {
+  if (name === 'messages') return '; pass each message in a call of its own, as { topic, key, value }';
+  const similar = nearest(name, FIELDS);
+  return similar === undefined ? `; the fields are ${FIELDS.join(', ')}` : `; did you mean ${similar}?`;
+}
+
+function invalid(reason: string): ClientError {
+  return new ClientError('INVALID_RECORD', `cannot write a record: ${reason}`);
 }

@@ -8,6 +8,7 @@ import { type KafkaError, StateError } from '@skarab/base';
 import { ClientError } from '../client-error.ts';
 import type { CallLimits } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
+import { ClientLife } from '../cluster/client-life.ts';
 import { Sender, type SettledBatch } from '../core/producer/sender.ts';
 import type { ClientMetric } from '../telemetry/client-metrics.ts';
 import { ProducerTelemetry } from '../telemetry/producer-telemetry.ts';
@@ -15,12 +16,23 @@ import { AbortableSends } from './abortable-sends.ts';
 import { ProduceLoop } from './produce-loop.ts';
 import type { ProducerConfig } from './producer-config.ts';
 import { requestProducerId } from './producer-id.ts';
-import type { AnyRecord, ProducerRecord, RecordMetadata, SendOptions, TopicRecord } from './producer-record.ts';
+import {
+  type AnyRecord,
+  checkRecord,
+  type ProducerRecord,
+  type RecordMetadata,
+  type SendOptions,
+  type TopicRecord,
+  type WrittenRecords,
+} from './producer-record.ts';
 import { RecordIntake, type Serializers, type Turn } from './record-intake.ts';
 import { SendDelivery } from './send-delivery.ts';
+import { tiedDeliveries } from './tied-deliveries.ts';
 import type { OpenTransaction, Transaction } from './transaction.ts';
+import { handleOfCurrent, type TransactionHandle } from './transaction-handle.ts';
 import { Transactions } from './transactions.ts';
-import { FailedWrites, WriteError } from './write-error.ts';
+import { FailedWrites } from './write-error.ts';
+import { WriteFailures } from './write-failures.ts';
 
 interface Flush {
   /** Records that wait in line, and batches, up to these numbers must have their outcome. */
@@ -32,8 +44,6 @@ interface Flush {
 
 /** `write` returns false after this much in one turn of the event loop, so that it can be sent. */
 const BYTES_PER_TURN = 256 * 1024;
-/** Failures that `flush` reports in detail. */
-const MAX_FAILURES = 100;
 
 export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> implements AsyncDisposable {
   readonly #context: ClientContext;
@@ -48,16 +58,19 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   #fullAtBytes: number;
   #drains: (() => void)[] = [];
   #flushes: Flush[] = [];
-  #failures: FailedWrites[] = [];
-  #unlistedFailures = 0;
+  readonly #failures: WriteFailures;
+  readonly #life: ClientLife;
+  /** What the calls of `close` that are waiting get. */
+  #closeOutcome: Promise<void> | undefined;
   #isIdentifying = false;
-  #isClosed = false;
-  readonly #onAbort = (): void => void this.close({ timeoutMs: 0 }).catch(() => {});
+  readonly #onAbort = (): void => void this.#close(0);
 
   /** @internal Use `Kafka.producer()` instead. */
   constructor(context: ClientContext, config: ProducerConfig) {
     this.#context = context;
     this.#config = config;
+    this.#life = new ClientLife('producer', context.clock);
+    this.#failures = new WriteFailures(config.onError, context.logger);
     this.#sender = new Sender(config.sender, context.cluster.metadata, context.random);
     this.#intake = new RecordIntake(config.intake, context, this.#sender, () => this.#loop.schedule());
     const telemetry = new ProducerTelemetry(context, config.intake.bufferMemory, () => this.#buffered());
@@ -78,6 +91,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
         settled: () => this.#settled(),
         dropUnsent: (error) => this.#dropUnsent(error),
         schedule: () => this.#loop.schedule(),
+        checkOpen: () => this.#life.checkOpen(),
       });
     if (config.signal?.aborted === true) this.#onAbort();
   }
@@ -91,8 +105,28 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   ): Promise<RecordMetadata> {
     const { tracing } = this.#context;
     const signal = options?.signal;
-    if (tracing === undefined) return this.#send(record, signal);
-    return tracing.send(record, (traced) => this.#send(traced, signal));
+    try {
+      checkRecord(record);
+      if (tracing === undefined) return this.#send(record, signal);
+      return tracing.send(record, (traced) => this.#send(traced, signal));
+    } catch (error) {
+      return Promise.reject(this.#refused(error));
+    }
+  }
+
+  /**
+   * Writes records whose partitions are set, and whose serializers are synchronous. Each partition stores all of its records or none. `timeoutMs` is how
+   * long brokers may wait for replicas. Errors: the first ClientError, once all records have their outcome.
+   * @internal
+   */
+  async sendTogether(records: readonly ProducerRecord<Key, Value>[], timeoutMs?: number): Promise<WrittenRecords[]> {
+    const { parts, written } = tiedDeliveries(records, timeoutMs);
+    try {
+      this.#intake.addAll(parts, this.#config.serializers, this.#beginRecord());
+    } catch (error) {
+      throw this.#refused(error);
+    }
+    return await written();
   }
 
   /**
@@ -102,25 +136,32 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   write(record: ProducerRecord<Key, Value>): boolean;
   write<K, V>(record: TopicRecord<K, V>): boolean;
   write(record: ProducerRecord<Key, Value> | TopicRecord<unknown, unknown>): boolean {
-    if (this.#buffered() >= this.#config.intake.bufferMemory)
-      throw new ClientError('BUFFER_FULL', 'bufferMemory is full: await drained() when write() returns false');
-    this.#add(this.#context.tracing?.write(record) ?? record, undefined);
+    try {
+      checkRecord(record);
+      if (this.#buffered() >= this.#config.intake.bufferMemory)
+        throw new ClientError('BUFFER_FULL', 'bufferMemory is full: await drained() when write() returns false');
+      this.#add(this.#context.tracing?.write(record) ?? record, undefined);
+    } catch (error) {
+      throw this.#refused(error);
+    }
     return this.#buffered() < this.#fullAtBytes;
   }
 
   /** Resolves when there is room for more records, or the producer is closed. */
   drained(): Promise<void> {
-    if (this.#buffered() < this.#fullAtBytes || this.#isClosed) return Promise.resolve();
+    if (this.#buffered() < this.#fullAtBytes || this.#life.isClosed) return Promise.resolve();
     return new Promise((resolve) => this.#drains.push(resolve));
   }
 
   /**
    * Sends all incomplete batches, and resolves when all records so far have their outcome.
    * Errors: WriteError if records of `write` have failed since the last call, unless there is an `onError`; StateError if the producer is closed before.
+   * Failed records of a transaction come out of its commit.
    */
   async flush(): Promise<void> {
+    if (this.#life.isClosed) this.#failures.report();
     await this.#settled();
-    this.#throwFailures();
+    this.#failures.report();
   }
 
   /**
@@ -129,9 +170,10 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
    * transaction was aborted (`abortable`) or the producer cannot be used any more (`fatal`).
    */
   async transaction<Result>(work: (transaction: Transaction<Key, Value>) => Promise<Result>): Promise<Result> {
-    const transaction = await this.beginTransaction();
+    const { transaction, check } = await this.#begin();
     try {
       const result = await work(transaction);
+      check();
       await this.#transactions!.commitForCertain();
       return result;
     } catch (error) {
@@ -143,53 +185,20 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
 
   /** Begins a transaction that the caller ends. Records of `send` and `write` belong to it too. Errors: StateError unless the last one has ended. */
   async beginTransaction(): Promise<OpenTransaction<Key, Value>> {
-    const transactions = this.#transactions;
-    if (transactions === undefined) throw new StateError('transactions require the option transactionalId');
-    await transactions.begin();
-    return {
-      send: this.send.bind(this),
-      write: this.write.bind(this),
-      drained: () => this.drained(),
-      consumed: ({ next, group }) => {
-        if (group === undefined) return Promise.reject(new StateError('the consumer has no group'));
-        return transactions.sendOffsets([next], group);
-      },
-      sendOffsets: (offsets, group) => transactions.sendOffsets(offsets, group),
-      commit: () => transactions.commit(),
-      abort: () => transactions.abort(),
-    };
+    return (await this.#begin()).transaction;
   }
 
   /**
-   * Writes all records, aborts an open transaction, and closes the connections. After `timeoutMs`, the remaining records fail. Errors: as of `flush`.
+   * Writes all records, aborts an open transaction, and closes the connections. After `timeoutMs`, the remaining records fail. Further calls wait for
+   * the first one. Errors: WriteError if records of `write` have failed and no call has reported them, unless there is an `onError`.
    */
-  async close({
-    timeoutMs = this.#config.sender.deliveryTimeoutMs,
-  }: {
-    readonly timeoutMs?: number;
-  } = {}): Promise<void> {
-    if (this.#isClosed) return;
-    const { clock } = this.#context;
-    const timeout = Promise.withResolvers<void>();
-    const timer = clock.after(timeoutMs, timeout.resolve);
-    if (timeoutMs > 0) {
-      const settled = this.#transactions?.close() ?? this.#settled();
-      // Rejects only if another call has closed the producer.
-      await Promise.race([settled, timeout.promise]).catch(() => {});
-    }
-    timer.cancel();
-    if (this.#isClosed) return;
-    this.#isClosed = true;
-    const error = new StateError('the producer was closed before the record was written');
-    this.#intake.failWaiting(error, clock.monotonicMs());
-    this.#sender.failAll(error);
-    this.#loop.close();
-    for (const resolve of this.#drains.splice(0)) resolve();
-    for (const { reject } of this.#flushes.splice(0))
-      reject(new StateError('the producer was closed before all records were written'));
-    this.#config.signal?.removeEventListener('abort', this.#onAbort);
-    await this.#context.close();
-    this.#throwFailures();
+  close({ timeoutMs = this.#config.sender.deliveryTimeoutMs }: { readonly timeoutMs?: number } = {}): Promise<void> {
+    const closed = this.#close(timeoutMs);
+    this.#closeOutcome ??= closed.then(() => {
+      this.#closeOutcome = undefined;
+      this.#failures.report();
+    });
+    return this.#closeOutcome;
   }
 
   /** The current metrics of this producer, with the names of Java's clients. */
@@ -212,32 +221,66 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     return this.#intake.bufferedBytes + this.#intake.waitingBytes;
   }
 
+  async #begin(): Promise<TransactionHandle<Key, Value>> {
+    const transactions = this.#transactions;
+    if (transactions === undefined) throw new StateError('transactions require the option transactionalId');
+    this.#life.checkOpen();
+    await transactions.begin();
+    return handleOfCurrent<Key, Value>(transactions, this);
+  }
+
+  /** Never rejects. */
+  #close(timeoutMs: number): Promise<void> {
+    const finish = (): Promise<void> => this.#transactions?.close() ?? this.#settled();
+    return this.#life.close(timeoutMs, { finish, end: () => this.#end() });
+  }
+
+  #end(): Promise<void> {
+    const error = new StateError('the producer was closed before the record was written');
+    this.#intake.failWaiting(error, this.#context.clock.monotonicMs());
+    this.#sender.failAll(error);
+    this.#loop.close();
+    for (const resolve of this.#drains.splice(0)) resolve();
+    for (const { reject } of this.#flushes.splice(0))
+      reject(new StateError('the producer was closed before all records were written'));
+    this.#config.signal?.removeEventListener('abort', this.#onAbort);
+    return this.#context.close();
+  }
+
   #send(record: AnyRecord, signal: AbortSignal | undefined): Promise<RecordMetadata> {
-    if (signal?.aborted === true) return Promise.reject(signal.reason);
     const delivery = new SendDelivery();
     try {
+      signal?.throwIfAborted();
       this.#add(record, delivery);
     } catch (error) {
-      return Promise.reject(error);
+      return Promise.reject(this.#refused(error));
     }
     return signal === undefined ? delivery.promise : this.#abortable.wait(delivery, signal);
   }
 
+  /** Fails the open transaction, which lacks a record now. Returns the error. */
+  #refused(error: unknown): unknown {
+    this.#transactions?.onRefused(error);
+    return error;
+  }
+
   #add(record: AnyRecord, delivery: SendDelivery | undefined): void {
-    if (this.#isClosed) this.#checkOpen();
+    const turn = this.#beginRecord();
+    const { topic } = record;
+    if (typeof topic === 'string')
+      this.#intake.add(record as ProducerRecord<unknown, unknown>, this.#config.serializers, delivery, turn);
+    else this.#intake.add({ ...record, topic: topic.name }, topic as Serializers, delivery, turn);
+  }
+
+  /** Returns the time for new records. Errors: StateError if the producer takes none now; the error that has failed the transaction. */
+  #beginRecord(): Turn {
+    this.#life.checkOpen();
     this.#transactions?.checkOpen();
     const { clock } = this.#context;
     this.#turn ??= { timestamp: clock.nowMs(), nowMs: clock.monotonicMs() };
     // The step ends the turn, even if the record is refused.
     this.#loop.schedule();
-    const { topic } = record;
-    if (typeof topic === 'string')
-      this.#intake.add(record as ProducerRecord<unknown, unknown>, this.#config.serializers, delivery, this.#turn);
-    else this.#intake.add({ ...record, topic: topic.name }, topic as Serializers, delivery, this.#turn);
-  }
-
-  #checkOpen(): void {
-    if (this.#isClosed) throw new StateError('the producer is closed');
+    return this.#turn;
   }
 
   #roomAfter(bytes: number): number {
@@ -254,19 +297,11 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   /** Resolves when all records so far have their outcome. Errors: StateError if the producer is closed before. */
   #settled(): Promise<void> {
     return new Promise((resolve, reject) => {
-      this.#checkOpen();
+      this.#life.checkNotClosed();
       this.#flushes.push({ ticket: this.#intake.lastTicket, order: undefined, resolve, reject });
       this.#sender.isFlushing = true;
       this.#loop.schedule();
     });
-  }
-
-  #throwFailures(): void {
-    const failures = this.#failures;
-    const unlisted = this.#unlistedFailures;
-    this.#failures = [];
-    this.#unlistedFailures = 0;
-    if (failures.length > 0) throw new WriteError(failures, unlisted);
   }
 
   #onStepped(): void {
@@ -296,7 +331,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     this.#intake.release(batch, settled.error === undefined);
     if (settled.error === undefined) {
       for (const delivery of batch.deliveries)
-        delivery.onWritten(baseOffset < 0 ? -1 : baseOffset + delivery.index, logAppendTimeMs);
+        delivery.onWritten(baseOffset < 0 ? -1 : baseOffset + delivery.index, logAppendTimeMs, settled.logStartOffset);
       return;
     }
     const error = this.#transactions?.onBatchFailed(settled.error) ?? settled.error;
@@ -306,14 +341,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     }
     // Failures of a transaction come out of its commit.
     if (this.#transactions === undefined && batch.deliveries.length < batch.recordCount)
-      this.#onWriteFailed(settled, error);
-  }
-
-  #onWriteFailed(settled: SettledBatch, error: ClientError): void {
-    const failed = new FailedWrites(settled, error);
-    if (this.#config.onError !== undefined) this.#config.onError(failed);
-    else if (this.#failures.length < MAX_FAILURES) this.#failures.push(failed);
-    else this.#unlistedFailures += failed.count;
+      this.#failures.add(new FailedWrites(settled, error));
   }
 
   async #identify(): Promise<void> {

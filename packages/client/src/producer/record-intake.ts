@@ -14,9 +14,22 @@ import { PartitionQueue } from '../core/producer/partition-queue.ts';
 import { type BatchLimits, ProducerBatch, SINGLE } from '../core/producer/producer-batch.ts';
 import type { Sender } from '../core/producer/sender.ts';
 import { type PartitionerSettings, TopicQueues } from '../core/producer/topic-queues.ts';
-import type { SerdeContext, Serialized, SerializedWithHeaders, Serializer } from '../serde/serde.ts';
-import { type HeaderList, headersOf, type ProducerRecord } from './producer-record.ts';
-import type { SendDelivery } from './send-delivery.ts';
+import type { SerdeContext, Serializer } from '../serde/serde.ts';
+import { headersOf, type ProducerRecord } from './producer-record.ts';
+import {
+  checkNumbers,
+  copyOf,
+  type Entry,
+  type PendingRecord,
+  plainField,
+  RECORD_OVERHEAD,
+  type RecordDelivery,
+  type SerializedField,
+  sizeOf,
+  sizeOfHeaders,
+  withCopies,
+  withHeadersOf,
+} from './record-entry.ts';
 
 export interface IntakeSettings extends PartitionerSettings {
   /** Batches may grow to this size until they are sent. */
@@ -32,20 +45,6 @@ export interface IntakeSettings extends PartitionerSettings {
 export interface Serializers {
   readonly key: Serializer<unknown>;
   readonly value: Serializer<unknown>;
-}
-
-/** A record with its serialized fields, which have been checked: appending it to a batch cannot fail. */
-interface Entry {
-  /** Undefined if the producer selects it. */
-  readonly partition: number | undefined;
-  readonly key: Serialized;
-  readonly value: Serialized;
-  readonly headers: HeaderList;
-  /** An estimate, because strings are not encoded yet. */
-  readonly size: number;
-  readonly timestamp: number;
-  /** Undefined if no caller waits for the outcome. */
-  readonly delivery: SendDelivery | undefined;
 }
 
 /** The current time, read once per turn of the event loop. */
@@ -76,10 +75,6 @@ interface TopicIntake {
 /** An estimate of the memory of a record whose serializer has not finished. */
 const UNSERIALIZED_BYTES = 1024;
 
-type SerializedField = Serialized | SerializedWithHeaders;
-
-/** The most that a record adds to its fields: sizes, deltas and attributes. */
-const RECORD_OVERHEAD = 24;
 /** Source: org.apache.kafka.common.internals.Topic. */
 const MAX_TOPIC_LENGTH = 249;
 
@@ -142,10 +137,31 @@ export class RecordIntake {
   add(
     record: ProducerRecord<unknown, unknown>,
     serializers: Serializers,
-    delivery: SendDelivery | undefined,
+    delivery: RecordDelivery | undefined,
     turn: Turn,
   ): void {
     const topic = this.#topics.get(record.topic) ?? this.#open(record.topic);
+    const entry = this.#serialized(topic, record, serializers, delivery, turn);
+    if (entry !== undefined) this.#place(topic, entry, turn.nowMs);
+  }
+
+  /** As `add`, but takes no record if one is invalid. The serializers must be synchronous. */
+  addAll(records: readonly PendingRecord[], serializers: Serializers, turn: Turn): void {
+    const entries = records.map(({ record, delivery }) => {
+      const topic = this.#topics.get(record.topic) ?? this.#open(record.topic);
+      return { topic, entry: this.#serialized(topic, record, serializers, delivery, turn)! };
+    });
+    for (const { topic, entry } of entries) this.#place(topic, entry, turn.nowMs);
+  }
+
+  /** Returns undefined if the record waits in line for a serializer. */
+  #serialized(
+    topic: TopicIntake,
+    record: ProducerRecord<unknown, unknown>,
+    serializers: Serializers,
+    delivery: RecordDelivery | undefined,
+    turn: Turn,
+  ): Entry | undefined {
     const { nowMs } = turn;
     const { partition } = record;
     const timestamp = record.timestamp ?? turn.timestamp;
@@ -166,18 +182,19 @@ export class RecordIntake {
       const unserialized = { partition, key: null, value: null, headers, size, timestamp, delivery };
       const waiting = this.#wait(topic, unserialized, false, nowMs);
       void this.#serialize(record.topic, waiting, copyOf(keyField), copyOf(valueField));
-      return;
+      return undefined;
     }
     const key = plainField(keyField);
     const value = plainField(valueField);
     const allHeaders = withHeadersOf(valueField, withHeadersOf(keyField, headers));
     const size = this.#checkedSize(record.topic, sizeOf(key, value, allHeaders));
-    const entry = { partition, key, value, headers: allHeaders, size, timestamp, delivery };
-    if (topic.waiting.length === 0 && hasPartition(topic.queues, entry) && !this.#isFull()) {
-      this.#append(topic, entry, nowMs);
-      return;
-    }
-    this.#wait(topic, entry, true, nowMs);
+    return { partition, key, value, headers: allHeaders, size, timestamp, delivery };
+  }
+
+  #place(topic: TopicIntake, entry: Entry, nowMs: number): void {
+    const canAppend = topic.waiting.length === 0 && hasPartition(topic.queues, entry) && this.#hasMemoryFor(entry);
+    if (canAppend) this.#append(topic, entry, nowMs);
+    else this.#wait(topic, entry, true, nowMs);
   }
 
   /** Appends the waiting records that can be appended now. Returns the deadline of the next one. */
@@ -190,7 +207,7 @@ export class RecordIntake {
       let taken = 0;
       for (const next of waiting) {
         next.error ??= this.#obstacleOf(queues, next, nowMs);
-        const canAppend = next.isSerialized && hasPartition(queues, next.entry) && !this.#isFull();
+        const canAppend = next.isSerialized && hasPartition(queues, next.entry) && this.#hasMemoryFor(next.entry);
         const mustWait = next.error === undefined && !canAppend;
         if (mustWait && (queues.partitions.length === 0 || hasPartition(queues, next.entry))) break;
         taken++;
@@ -235,8 +252,9 @@ export class RecordIntake {
     this.waitingBytes = 0;
   }
 
-  #isFull(): boolean {
-    return this.bufferedBytes >= this.#settings.bufferMemory;
+  /** A tied record follows the one before it, whose batch could be sent while it waits. */
+  #hasMemoryFor({ delivery }: Entry): boolean {
+    return this.bufferedBytes < this.#settings.bufferMemory || delivery?.isTied === true;
   }
 
   #open(name: string): TopicIntake {
@@ -268,7 +286,7 @@ export class RecordIntake {
     const partition = entry.partition ?? queues.select(key, size, isAvailable);
     const queue = queues.partitions[partition]!;
     let batch = queue.last;
-    if (batch === undefined || !batch.hasRoomFor(size)) {
+    if (batch === undefined || !(delivery?.isTied === true || batch.hasRoomFor(size))) {
       const memory = this.#memory.acquire(batch?.sizeInBytes ?? queue.usualBytes);
       const limits = queue.hasSplit ? this.#smallLimits : this.#limits;
       batch = new ProducerBatch(this.#settings.batchOptions, limits, memory, nowMs, ++this.lastOrder);
@@ -279,7 +297,7 @@ export class RecordIntake {
     this.bufferedBytes -= batch.countedBytes;
     batch.append(entry, delivery);
     this.bufferedBytes += batch.countedBytes;
-    delivery?.assign(queues.name, partition, timestamp);
+    delivery?.assign?.(queues.name, partition, timestamp);
   }
 
   /** Returns `size`. Errors: ClientError if it is NaN because a field has the wrong type, or if the record is too large. */
@@ -355,53 +373,4 @@ export class RecordIntake {
 
 function hasPartition({ partitions }: TopicQueues, { partition }: Entry): boolean {
   return partitions.length > (partition ?? 0);
-}
-
-/** Errors: ClientError. */
-function checkNumbers(topic: string, partition: number, timestamp: number): void {
-  if (Number.isInteger(partition) && partition >= 0 && Number.isSafeInteger(timestamp) && timestamp >= 0) return;
-  throw new ClientError(
-    'INVALID_RECORD',
-    `cannot write to ${topic}: partitions and timestamps must be non-negative integers`,
-  );
-}
-
-function addsHeaders(field: SerializedField): field is SerializedWithHeaders {
-  return typeof field === 'object' && field !== null && !(field instanceof Uint8Array) && Array.isArray(field.headers);
-}
-
-function plainField(field: SerializedField): Serialized {
-  return addsHeaders(field) ? field.field : field;
-}
-
-function withHeadersOf(field: SerializedField, headers: HeaderList): HeaderList {
-  return addsHeaders(field) ? [...headers, ...field.headers] : headers;
-}
-
-/** Returns NaN if a field has the wrong type. */
-function sizeOf(key: Serialized, value: Serialized, headers: HeaderList): number {
-  return RECORD_OVERHEAD + sizeOfHeaders(headers) + lengthOf(key) + lengthOf(value);
-}
-
-/** Returns NaN if a name or a value has the wrong type. */
-function sizeOfHeaders(headers: HeaderList): number {
-  let size = 0;
-  for (const { key, value } of headers) size += (typeof key === 'string' ? key.length : Number.NaN) + lengthOf(value);
-  return size;
-}
-
-/** Returns NaN if the field has the wrong type. */
-function lengthOf(field: Serialized): number {
-  if (field === null) return 0;
-  return typeof field === 'string' || field instanceof Uint8Array ? field.length : Number.NaN;
-}
-
-/** The application may reuse its buffers while a record waits. */
-function withCopies(entry: Entry): Entry {
-  const headers = entry.headers.map(({ key, value }) => ({ key, value: copyOf(value) }));
-  return { ...entry, key: copyOf(entry.key), value: copyOf(entry.value), headers };
-}
-
-function copyOf<Field>(field: Field): Field | Uint8Array {
-  return field instanceof Uint8Array ? new Uint8Array(field) : field;
 }

@@ -2,10 +2,10 @@
  * The promise that `Producer.send` returns.
  */
 import type { KafkaError } from '@skarab/base';
-import type { Delivery } from '../core/producer/producer-batch.ts';
 import type { RecordMetadata } from './producer-record.ts';
+import type { RecordDelivery } from './record-entry.ts';
 
-export class SendDelivery implements Delivery {
+export class SendDelivery implements RecordDelivery {
   index = 0;
   readonly promise: Promise<RecordMetadata>;
   /** The caller does not wait any longer. */

@@ -1,7 +1,7 @@
 /**
  * One transaction of a producer, as applications see it.
  */
-import type { ProducerRecord, RecordMetadata, SendOptions, TopicRecord } from './producer-record.ts';
+import type { ProducerRecord, RecordMetadata, SendOptions, TopicRecord, WrittenRecords } from './producer-record.ts';
 
 /** The member of a consumer group that has read the input of a transaction. Brokers refuse the offsets of members that were replaced. */
 export interface GroupMetadata {
@@ -28,7 +28,7 @@ export interface ConsumedBatch {
   readonly group: GroupMetadata | undefined;
 }
 
-/** Ends with `commit` or `abort`. */
+/** Ends with `commit` or `abort`. After that, every call fails with a StateError. */
 export interface OpenTransaction<Key, Value> extends Transaction<Key, Value> {
   /** Errors: ClientError, which is `abortable` or `fatal`; with TIMEOUT, the outcome is unknown, and the call may be repeated. */
   commit(): Promise<void>;
@@ -40,6 +40,8 @@ export interface Transaction<Key, Value> {
   send<K, V>(record: TopicRecord<K, V>, options?: SendOptions): Promise<RecordMetadata>;
   write(record: ProducerRecord<Key, Value>): boolean;
   write<K, V>(record: TopicRecord<K, V>): boolean;
+  /** @internal See `Producer.sendTogether`. */
+  sendTogether(records: readonly ProducerRecord<Key, Value>[], timeoutMs?: number): Promise<WrittenRecords[]>;
   drained(): Promise<void>;
   /** Commits the position after a batch of a consumer with the transaction, so that its records are processed exactly once. */
   consumed(batch: ConsumedBatch): Promise<void>;

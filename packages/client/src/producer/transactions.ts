@@ -6,7 +6,7 @@
  */
 import { type KafkaError, StateError } from '@skarab/base';
 import { ApiError, ErrorCode } from '@skarab/protocol';
-import { type ClientError, clientError } from '../client-error.ts';
+import { ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import type { ProducerIdentity } from '../core/producer/producer-identity.ts';
 import type { Sender } from '../core/producer/sender.ts';
@@ -26,6 +26,8 @@ export interface RecordFlow {
   /** Fails the records that were never sent. */
   dropUnsent(error: KafkaError): void;
   schedule(): void;
+  /** Errors: StateError once the producer is closing. */
+  checkOpen(): void;
 }
 
 export class Transactions {
@@ -41,6 +43,8 @@ export class Transactions {
   /** Requests that belong to the open transaction. */
   readonly #running = new Set<Promise<void>>();
   #isAdding = false;
+  /** How many transactions have ended. */
+  endedCount = 0;
 
   constructor(context: ClientContext, settings: TransactionSettings, sender: Sender, flow: RecordFlow) {
     this.#context = context;
@@ -64,6 +68,7 @@ export class Transactions {
     if (phase === 'committing' || phase === 'aborting') await this.#finish(phase === 'committing');
     this.#state.check('none');
     await this.#initialize();
+    this.#flow.checkOpen();
     this.#state.begin();
   }
 
@@ -99,7 +104,7 @@ export class Transactions {
 
   async sendOffsets(offsets: readonly OffsetToCommit[], group: GroupMetadata): Promise<void> {
     this.checkOpen();
-    if (offsets.length === 0) return;
+    if (this.failingOnError(() => offsets.length === 0)) return;
     await this.#runWithin('cannot commit offsets in the transaction', async () => {
       const { usesV2 } = this.#state;
       this.#state.onOffsetsAdded();
@@ -116,6 +121,24 @@ export class Transactions {
     const failure = this.#state.fail(error, isFatal);
     this.#flow.dropUnsent(failure);
     return failure;
+  }
+
+  /** Call this when a record or an offset was refused before it joined a batch. The rest of its transaction must not be committed. */
+  onRefused(cause: unknown): void {
+    if (this.#state.phase !== 'open') return;
+    const { code, message } = clientError('a call has failed', cause);
+    const error = new ClientError(code, `the transaction is incomplete, and must be aborted: ${message}`, { cause });
+    this.#flow.dropUnsent(this.#state.fail(error, false));
+  }
+
+  /** Returns the result of `call`. Errors: those of `call`, which fail the transaction too. */
+  failingOnError<Result>(call: () => Result): Result {
+    try {
+      return call();
+    } catch (error) {
+      this.onRefused(error);
+      throw error;
+    }
   }
 
   /** Adds the partitions that records wait for; only with transactions of version 1. */
@@ -195,6 +218,7 @@ export class Transactions {
       const mustRaise = next === undefined && (needsNewEpoch || isUpgrade || this.#requests.hasUnanswered);
       this.#sender.identity = mustRaise ? await this.#raiseEpoch(identity) : (next ?? identity);
       this.#state.onEnded();
+      this.endedCount++;
     } catch (cause) {
       const error = clientError(`cannot ${isCommit ? 'commit' : 'abort'} the transaction`, withFencing(cause));
       const fault = faultOf(cause);

@@ -138,7 +138,7 @@ export class PartitionQueue {
 
   /** Replaces a batch that was refused by its parts, which get its sequence numbers. */
   replace(batch: ProducerBatch, parts: readonly ProducerBatch[]): void {
-    this.hasSplit = true;
+    this.hasSplit ||= parts.length > 1;
     let sequence = batch.baseSequence;
     const identity = { ...this.#identity, producerEpoch: this.#epoch };
     for (const part of parts) {

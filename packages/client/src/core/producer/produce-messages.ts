@@ -36,6 +36,7 @@ export function buildProduceRequest(
 ): ProduceMessage {
   const topics = new Map<string, TopicProduceData>();
   let hasIds = true;
+  let timeoutMs = 0;
   for (const { queue, batch, leader } of batches) {
     let topic = topics.get(queue.topic);
     if (topic === undefined) {
@@ -43,10 +44,11 @@ export function buildProduceRequest(
       topics.set(queue.topic, topic);
       hasIds &&= leader.topicId !== ZERO_UUID;
     }
+    timeoutMs = Math.max(timeoutMs, batch.timeoutMs ?? requestTimeoutMs);
     topic.partitionData.push({ index: queue.partition, records: batch.bytes });
   }
   const topicData = [...topics.values()];
-  const request = { transactionalId: transactionalId ?? null, acks, timeoutMs: requestTimeoutMs, topicData };
+  const request = { transactionalId: transactionalId ?? null, acks, timeoutMs, topicData };
   if (transactionalId !== undefined && !usesTransactionV2) return { api: beforeTransactionV2, request };
   return { api: hasIds ? produceApi : withNames, request };
 }

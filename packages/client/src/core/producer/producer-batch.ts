@@ -14,8 +14,12 @@ import { NO_IDENTITY, type ProducerIdentity } from './producer-identity.ts';
 export interface Delivery {
   /** The position of the record in its batch. */
   index: number;
-  /** `offset` is -1 if the broker has not returned it; `logAppendTimeMs` is -1 unless the topic has LogAppendTime. */
-  onWritten(offset: number, logAppendTimeMs: number): void;
+  /** The record must stay in one batch with the record before it, so that both are written or neither. */
+  readonly isTied?: boolean;
+  /** How long the broker may wait for replicas. Default: `requestTimeoutMs`. */
+  readonly timeoutMs?: number | undefined;
+  /** Offsets are -1 if the broker has not returned them; `logAppendTimeMs` is -1 unless the topic has LogAppendTime. */
+  onWritten(offset: number, logAppendTimeMs: number, logStartOffset: number): void;
   onFailed(error: KafkaError): void;
 }
 
@@ -50,6 +54,8 @@ export class ProducerBatch {
   sizeInBytes = 0;
   /** How much of `bufferMemory` the batch takes. The parts of a batch that was split take as much as the whole. */
   countedBytes = 0;
+  /** The longest `timeoutMs` of its deliveries; undefined if none has one. */
+  timeoutMs: number | undefined;
   attempts = 0;
   isInFlight = false;
   /** False if its record was rejected before the serializers had finished. Its fields are then null. */
@@ -97,6 +103,7 @@ export class ProducerBatch {
     if (delivery !== undefined) {
       delivery.index = this.#recordCount;
       this.deliveries.push(delivery);
+      if (delivery.timeoutMs !== undefined) this.timeoutMs = Math.max(this.timeoutMs ?? 0, delivery.timeoutMs);
     }
     this.#recordCount++;
   }
@@ -122,29 +129,48 @@ export class ProducerBatch {
     return this.#bytes;
   }
 
-  /** Divides a batch that is too large for the broker into two halves, which still need sequence numbers. */
-  split(): ProducerBatch[] {
-    const records = [...new RecordBatch(this.bytes).records()];
-    const middle = Math.ceil(records.length / 2);
-    const parts = [records.slice(0, middle), records.slice(middle)].map((half, position) => {
-      const part = new ProducerBatch(
-        this.#options,
-        SINGLE,
-        Buffer.alloc(this.sizeInBytes),
-        this.createdAtMs,
-        this.order,
-      );
-      const start = position * middle;
-      const deliveries = this.deliveries.filter(({ index }) => index >= start && index < start + half.length);
-      for (const [index, { timestamp, key, value, headers }] of half.entries()) {
-        const delivery = deliveries.find((candidate) => candidate.index === start + index);
-        part.append({ timestamp, key, value, headers }, delivery);
-      }
-      return part;
-    });
-    const [first, second] = parts as [ProducerBatch, ProducerBatch];
+  /**
+   * Divides a batch that is too large for the broker into two halves, which still need sequence numbers. Returns undefined if it has a single record, or
+   * if all are tied.
+   */
+  split(): BatchParts | undefined {
+    const middle = this.#recordCount / 2;
+    const [, ...starts] = new Set(this.#firstOfTied());
+    if (starts.length === 0) return undefined;
+    const cut = starts.find((start) => start >= middle) ?? starts.at(-1)!;
+    return this.#divide((index) => index < cut);
+  }
+
+  /**
+   * Divides a batch into the records that may be written and those that the broker has refused, together with the records that are tied to them. `refused`
+   * are positions in this batch. Returns undefined if a part would be empty.
+   */
+  without(refused: readonly number[]): BatchParts | undefined {
+    const firsts = this.#firstOfTied();
+    const failed = new Set(refused.map((index) => firsts[index]));
+    const isKept = firsts.map((first) => !failed.has(first));
+    return isKept.includes(true) && isKept.includes(false) ? this.#divide((index) => isKept[index]!) : undefined;
+  }
+
+  /** Returns for each record the position of the first one that it is tied to; its own if there is none. */
+  #firstOfTied(): number[] {
+    const firsts = Array.from({ length: this.#recordCount }, (_, index) => index);
+    for (const { index, isTied } of this.deliveries)
+      if (isTied === true && index > 0) firsts[index] = firsts[index - 1]!;
+    return firsts;
+  }
+
+  #divide(isInFirst: (index: number) => boolean): BatchParts {
+    const newPart = (): ProducerBatch =>
+      new ProducerBatch(this.#options, SINGLE, Buffer.alloc(this.sizeInBytes), this.createdAtMs, this.order);
+    const [first, second] = [newPart(), newPart()];
+    const deliveries = new Map(this.deliveries.map((delivery) => [delivery.index, delivery]));
+    for (const [index, { timestamp, key, value, headers }] of [...new RecordBatch(this.bytes).records()].entries())
+      (isInFirst(index) ? first : second).append({ timestamp, key, value, headers }, deliveries.get(index));
     second.countedBytes = Math.min(second.sizeInBytes, this.countedBytes);
     first.countedBytes = this.countedBytes - second.countedBytes;
-    return parts;
+    return [first, second];
   }
 }
+
+export type BatchParts = readonly [ProducerBatch, ProducerBatch];

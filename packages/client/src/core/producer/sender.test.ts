@@ -302,10 +302,10 @@ test('the parts of a batch count as much memory as the whole', () => {
   const bench = new Bench();
   bench.write('a', 0, 7);
   const { batch } = bench.step()[0]!.batches[0]!;
-  const parts = batch.split();
+  const parts = batch.split()!;
   const [first] = parts;
   first!.number({ producerId: 7, producerEpoch: 0 }, 0);
-  const sizes = [...first!.split(), parts[1]!].map(({ countedBytes }) => countedBytes);
+  const sizes = [...first!.split()!, parts[1]!].map(({ countedBytes }) => countedBytes);
   assert.equal(sizes[0]! + sizes[1]! + sizes[2]!, batch.countedBytes);
 });
 

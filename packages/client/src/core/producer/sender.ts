@@ -58,6 +58,7 @@ export interface SettledBatch extends PartitionBatch {
   readonly recordErrors: ReadonlyMap<number, string>;
   readonly baseOffset: number;
   readonly logAppendTimeMs: number;
+  readonly logStartOffset: number;
 }
 
 export interface Step {
@@ -305,13 +306,35 @@ export class Sender {
     }
     const error = new ApiError(errorCode, errorMessage);
     if (outcome === 'failed') {
-      this.#fail(sent, error, recordErrors);
+      this.#onRefused(sent, error, recordErrors);
     } else if (outcome === 'split' && !batch.isSettled) {
-      queue.replace(batch, batch.split());
+      const halves = batch.split();
+      if (halves === undefined) this.#fail(sent, error);
+      else queue.replace(batch, halves);
     } else {
       if (outcome === 'restart') queue.restart();
       this.#retry(sent, error, nowMs);
     }
+  }
+
+  /** If the broker names the records that it refuses, the others are sent again: they belong to other callers. */
+  #onRefused(sent: SentBatch, error: KafkaError, recordErrors: PartitionProduceResponse['recordErrors']): void {
+    const { queue, batch } = sent;
+    // An earlier attempt may have been written, and a transaction fails as a whole.
+    const isDivisible = batch.attempts === 1 && !batch.isSettled && this.#settings.transactionalId === undefined;
+    const texts = new Map(recordErrors.map((one) => [one.batchIndex, one.batchIndexErrorMessage ?? error.message]));
+    const reasons = new Map(batch.deliveries.map((delivery) => [delivery, texts.get(delivery.index)]));
+    const parts = isDivisible && texts.size > 0 ? batch.without([...texts.keys()]) : undefined;
+    if (parts === undefined) {
+      this.#fail(sent, error, texts);
+      return;
+    }
+    const [kept, refused] = parts;
+    queue.replace(batch, [kept]);
+    const moved = refused.deliveries.map(
+      (delivery) => [delivery.index, reasons.get(delivery) ?? error.message] as const,
+    );
+    this.#notify({ queue, batch: refused }, error, new Map(moved));
   }
 
   #retry(sent: SentBatch, error: KafkaError, nowMs: number): void {
@@ -338,10 +361,9 @@ export class Sender {
     else this.#fail(sent, error);
   }
 
-  #fail(sent: PartitionBatch, error: KafkaError, recordErrors: PartitionProduceResponse['recordErrors'] = []): void {
-    const texts = recordErrors.map((one) => [one.batchIndex, one.batchIndexErrorMessage ?? error.message] as const);
+  #fail(sent: PartitionBatch, error: KafkaError, recordErrors = NO_ERRORS): void {
     sent.queue.remove(sent.batch);
-    this.#notify(sent, error, new Map(texts));
+    this.#notify(sent, error, recordErrors);
   }
 
   #settle(sent: SentBatch, result?: PartitionProduceResponse): void {
@@ -349,20 +371,27 @@ export class Sender {
     queue.remove(batch);
     const baseOffset = result === undefined ? -1 : Number(result.baseOffset);
     if (baseOffset >= 0) queue.lastOffset = baseOffset + batch.recordCount - 1;
-    this.#notify(sent, undefined, NO_ERRORS, baseOffset, result === undefined ? -1 : Number(result.logAppendTimeMs));
+    this.#notify(sent, undefined, NO_ERRORS, result);
   }
 
   #notify(
     { queue, batch }: PartitionBatch,
     cause: KafkaError | undefined,
     recordErrors: ReadonlyMap<number, string> = NO_ERRORS,
-    baseOffset = -1,
-    logAppendTimeMs = -1,
+    result?: PartitionProduceResponse,
   ): void {
     if (batch.isSettled) return;
     batch.isSettled = true;
     const error = cause && clientError(`cannot write to ${placeOf(queue)}`, cause);
-    this.settled.push({ queue, batch, error, recordErrors, baseOffset, logAppendTimeMs });
+    this.settled.push({
+      queue,
+      batch,
+      error,
+      recordErrors,
+      baseOffset: Number(result?.baseOffset ?? -1),
+      logAppendTimeMs: Number(result?.logAppendTimeMs ?? -1),
+      logStartOffset: Number(result?.logStartOffset ?? -1),
+    });
   }
 }
 

@@ -1,0 +1,87 @@
+/**
+ * Records between their serializers and their batch: their fields, sizes and copies.
+ */
+import { ClientError } from '../client-error.ts';
+import type { Delivery } from '../core/producer/producer-batch.ts';
+import type { Serialized, SerializedWithHeaders } from '../serde/serde.ts';
+import type { HeaderList, ProducerRecord } from './producer-record.ts';
+
+export interface RecordDelivery extends Delivery {
+  /** The caller does not wait any longer. */
+  readonly isAbandoned?: boolean;
+  /** Called when the record has joined a batch. */
+  assign?(topic: string, partition: number, timestamp: number): void;
+}
+
+export interface PendingRecord {
+  readonly record: ProducerRecord<unknown, unknown>;
+  readonly delivery: RecordDelivery;
+}
+
+export type SerializedField = Serialized | SerializedWithHeaders;
+
+/** The most that a record adds to its fields: sizes, deltas and attributes. */
+export const RECORD_OVERHEAD = 24;
+
+/** A record with its serialized fields, which have been checked: appending it to a batch cannot fail. */
+export interface Entry {
+  /** Undefined if the producer selects it. */
+  readonly partition: number | undefined;
+  readonly key: Serialized;
+  readonly value: Serialized;
+  readonly headers: HeaderList;
+  /** An estimate, because strings are not encoded yet. */
+  readonly size: number;
+  readonly timestamp: number;
+  /** Undefined if no caller waits for the outcome. */
+  readonly delivery: RecordDelivery | undefined;
+}
+
+/** Errors: ClientError. */
+export function checkNumbers(topic: string, partition: number, timestamp: number): void {
+  if (Number.isInteger(partition) && partition >= 0 && Number.isSafeInteger(timestamp) && timestamp >= 0) return;
+  throw new ClientError(
+    'INVALID_RECORD',
+    `cannot write to ${topic}: partitions and timestamps must be non-negative integers`,
+  );
+}
+
+function addsHeaders(field: SerializedField): field is SerializedWithHeaders {
+  return typeof field === 'object' && field !== null && !(field instanceof Uint8Array) && Array.isArray(field.headers);
+}
+
+export function plainField(field: SerializedField): Serialized {
+  return addsHeaders(field) ? field.field : field;
+}
+
+export function withHeadersOf(field: SerializedField, headers: HeaderList): HeaderList {
+  return addsHeaders(field) ? [...headers, ...field.headers] : headers;
+}
+
+/** Returns NaN if a field has the wrong type. */
+export function sizeOf(key: Serialized, value: Serialized, headers: HeaderList): number {
+  return RECORD_OVERHEAD + sizeOfHeaders(headers) + lengthOf(key) + lengthOf(value);
+}
+
+/** Returns NaN if a name or a value has the wrong type. */
+export function sizeOfHeaders(headers: HeaderList): number {
+  let size = 0;
+  for (const { key, value } of headers) size += (typeof key === 'string' ? key.length : Number.NaN) + lengthOf(value);
+  return size;
+}
+
+/** Returns NaN if the field has the wrong type. */
+function lengthOf(field: Serialized): number {
+  if (field === null) return 0;
+  return typeof field === 'string' || field instanceof Uint8Array ? field.length : Number.NaN;
+}
+
+/** The application may reuse its buffers while a record waits. */
+export function withCopies(entry: Entry): Entry {
+  const headers = entry.headers.map(({ key, value }) => ({ key, value: copyOf(value) }));
+  return { ...entry, key: copyOf(entry.key), value: copyOf(entry.value), headers };
+}
+
+export function copyOf<Field>(field: Field): Field | Uint8Array {
+  return field instanceof Uint8Array ? new Uint8Array(field) : field;
+}

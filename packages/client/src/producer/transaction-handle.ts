@@ -1,0 +1,53 @@
+/**
+ * What the application holds of one transaction. Once that has ended, every call fails: a slow task must not write into the next transaction.
+ */
+import { StateError } from '@skarab/base';
+import type { AnyRecord, SendOptions } from './producer-record.ts';
+import type { OpenTransaction, Transaction } from './transaction.ts';
+import type { Transactions } from './transactions.ts';
+
+export type RecordCalls<Key, Value> = Pick<Transaction<Key, Value>, 'send' | 'write' | 'drained' | 'sendTogether'>;
+
+export interface TransactionHandle<Key, Value> {
+  readonly transaction: OpenTransaction<Key, Value>;
+  /** Errors: StateError once the transaction has ended. */
+  readonly check: () => void;
+}
+
+/** Returns the handle of the transaction that has just begun. Its functions need no `this`. */
+export function handleOfCurrent<Key, Value>(
+  transactions: Transactions,
+  producer: RecordCalls<Key, Value>,
+): TransactionHandle<Key, Value> {
+  const { endedCount } = transactions;
+  const check = (): void => {
+    if (transactions.endedCount !== endedCount)
+      throw new StateError('this transaction has ended: await all its work before it ends, or begin another one');
+  };
+  const checked =
+    <Args extends unknown[], Result>(call: (...args: Args) => Promise<Result>) =>
+    async (...args: Args): Promise<Result> => {
+      check();
+      return await call(...args);
+    };
+  const transaction: OpenTransaction<Key, Value> = {
+    send: checked((record: AnyRecord, options?: SendOptions) => producer.send(record as never, options)),
+    write: (record: AnyRecord) => {
+      check();
+      return producer.write(record as never);
+    },
+    sendTogether: checked((records, timeoutMs) => producer.sendTogether(records, timeoutMs)),
+    drained: checked(() => producer.drained()),
+    consumed: checked(async (batch) => {
+      const { next, group } = transactions.failingOnError(() => {
+        if (batch.group === undefined) throw new StateError('the consumer has no groupId');
+        return { next: batch.next, group: batch.group };
+      });
+      await transactions.sendOffsets([next], group);
+    }),
+    sendOffsets: checked((offsets, group) => transactions.sendOffsets(offsets, group)),
+    commit: checked(() => transactions.commit()),
+    abort: checked(() => transactions.abort()),
+  };
+  return { transaction, check };
+}

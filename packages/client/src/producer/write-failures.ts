@@ -1,0 +1,48 @@
+/**
+ * Reports records of `Producer.write` that were not written: to `onError`, or else to the next call of `flush` or `close`.
+ */
+import type { Logger } from '@skarab/base';
+import { type FailedWrites, WriteError } from './write-error.ts';
+
+/** Failures that a `WriteError` contains in detail. */
+const MAX_FAILURES = 100;
+
+export class WriteFailures {
+  readonly #onError: ((failed: FailedWrites) => void) | undefined;
+  readonly #logger: Logger;
+  #failures: FailedWrites[] = [];
+  #unlisted = 0;
+
+  constructor(onError: ((failed: FailedWrites) => void) | undefined, logger: Logger) {
+    this.#onError = onError;
+    this.#logger = logger;
+  }
+
+  add(failed: FailedWrites): void {
+    if (this.#notify(failed)) return;
+    const { topic, count, error } = failed;
+    this.#logger.error({ topic, count, error: error.message }, 'records were not written');
+    if (this.#failures.length < MAX_FAILURES) this.#failures.push(failed);
+    else this.#unlisted += count;
+  }
+
+  /** Errors: WriteError with the failures since the last call. */
+  report(): void {
+    const failures = this.#failures;
+    const unlisted = this.#unlisted;
+    this.#failures = [];
+    this.#unlisted = 0;
+    if (failures.length > 0) throw new WriteError(failures, unlisted);
+  }
+
+  /** Returns whether `onError` has taken care of the records. */
+  #notify(failed: FailedWrites): boolean {
+    try {
+      this.#onError?.(failed);
+    } catch (error) {
+      this.#logger.error({ error: String(error) }, 'onError has failed');
+      return false;
+    }
+    return this.#onError !== undefined;
+  }
+}
