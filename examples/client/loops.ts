@@ -1,3 +1,5 @@
+import type { Writable } from 'node:stream';
+import { promisify } from 'node:util';
 import type { Consumer, ConsumerRecord, openTelemetry } from '@skarab/client';
 
 type Orders = Consumer<Buffer, string>;
@@ -16,6 +18,13 @@ interface Database {
 export async function inBatches(consumer: Orders, database: Database): Promise<void> {
   // #region batches
   for await (const batch of consumer.batches()) await database.insert(batch.records.map(({ value }) => value));
+  // #endregion
+}
+
+export async function intoStream(consumer: Orders, stream: Writable): Promise<void> {
+  // #region stream
+  const write = promisify<unknown, void>(stream.write).bind(stream);
+  for await (const record of consumer) await write(record);
   // #endregion
 }
 

@@ -131,13 +131,13 @@ export type {
 } from './serde/serde.ts';
 export { boolean, bytes, float32, float64, int16, int32, int64, json, text } from './serde/serdes.ts';
 export { createShareConsumer } from './share/create-share-consumer.ts';
+export type { AcknowledgedRecords } from './share/held-records.ts';
 export {
   type AcquireOptions,
   ShareConsumer,
   type ShareConsumerOptions,
   type ShareOutcome,
 } from './share/share-consumer.ts';
-export type { AcknowledgedRecords } from './share/share-supply.ts';
 export type { ClientEvents } from './telemetry/client-events.ts';
 export type { ApplicationMetric, ClientMetric } from './telemetry/client-metrics.ts';
 export { type OpenTelemetryApi, openTelemetry } from './telemetry/open-telemetry.ts';

@@ -9,6 +9,8 @@ import type { ClientContext } from '../cluster/client-context.ts';
 import type { BrokerCall, Call } from '../core/call.ts';
 import type { MemberCall } from '../core/consumer/group-member.ts';
 
+const MAX_TIMER_MS = 0x7fffffff;
+
 export class ConsumeLoop {
   readonly #context: ClientContext;
   readonly #contactTimeoutMs: number;
@@ -54,9 +56,9 @@ export class ConsumeLoop {
 
   /** Sends a request to a broker, and steps again after the response. */
   fetch(call: BrokerCall): Promise<void> {
-    return this.send(call, (api, request, timeoutMs) =>
-      this.#context.cluster.send(call.nodeId, api, request, timeoutMs),
-    );
+    const { cluster, settings } = this.#context;
+    const { nodeId, waitMs = 0, timeoutMs = Math.min(settings.requestTimeoutMs + waitMs, MAX_TIMER_MS) } = call;
+    return this.send(call, (api, request) => cluster.send(nodeId, api, request, timeoutMs));
   }
 
   /** Sends a request with `transport`, and steps again after the response. */

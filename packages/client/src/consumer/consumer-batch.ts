@@ -13,21 +13,24 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   readonly #delivery: Delivery;
   readonly #group: GroupMetadata | undefined;
   #wasInterrupted = false;
+  #hasEnded = false;
 
   /** @internal Use `Consumer.batches()` instead. */
   constructor(supply: RecordSupply, delivery: Delivery) {
     this.records = delivery.records as readonly ConsumerRecord<Key, Value>[];
     this.#supply = supply;
     this.#delivery = delivery;
-    this.#group = supply.groupMetadata;
+    this.#group = supply.subscription.groupMetadata;
   }
 
   /**
    * Marks the records up to this offset as done before the whole batch is. They can then be committed, and if the loop ends with `break` or an error,
-   * only the others are returned again.
+   * only the others are returned again. Errors: StateError if the loop has given these records back already.
    */
   markDone(offset: number): void {
     const delivery = this.#delivery;
+    if (this.#hasEnded && !this.isDone && this.records[delivery.done]!.offset <= offset)
+      throw new StateError('the loop has left this batch, whose records come again: call markDone before that');
     while ((this.records[delivery.done]?.offset ?? Number.POSITIVE_INFINITY) <= offset) delivery.done++;
   }
 
@@ -65,6 +68,31 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
    */
   complete(): void {
     if (!this.#wasInterrupted) this.#delivery.done = this.records.length;
+  }
+
+  /**
+   * True once the group wants the partition back, or has given it to another member.
+   * @internal
+   */
+  get isRevoked(): boolean {
+    const { isSuspended, lifetime } = this.#delivery.partition;
+    return isSuspended || lifetime.isOver;
+  }
+
+  /**
+   * The offset after the records, and after the markers and aborted records that follow them.
+   * @internal
+   */
+  get nextOffset(): number {
+    return this.#delivery.nextOffset;
+  }
+
+  /**
+   * Call this when the loop leaves the batch.
+   * @internal
+   */
+  end(): void {
+    this.#hasEnded = true;
   }
 
   /** The membership that has read the batch, for a transaction that commits `next`. Errors: StateError without a `groupId`. */

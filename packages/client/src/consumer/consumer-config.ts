@@ -3,6 +3,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import { ConfigError } from '@skarab/base';
+import type { SkippedOffsets } from '../core/consumer/assigned-partition.ts';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { FetcherSettings } from '../core/consumer/fetcher.ts';
 import type { Stall } from '../core/consumer/stall-watch.ts';
@@ -31,6 +32,11 @@ export interface ConsumerEvents {
   readonly onLost?: PartitionsListener | undefined;
   /** Something has stopped: the application, the heartbeats or the fetches. Called once for each time. */
   readonly onStalled?: ((stall: Stall) => void) | undefined;
+  /**
+   * The consumer has passed offsets without handing out a record. The callback must not call the consumer, except to read its state.
+   * @internal
+   */
+  readonly onSkipped?: ((skipped: SkippedOffsets) => void) | undefined;
 }
 
 export interface ConsumerOptions<Key = Buffer, Value = Buffer>
@@ -48,8 +54,15 @@ export interface ConsumerOptions<Key = Buffer, Value = Buffer>
 }
 
 export const CONSUMER_OPTIONS = [
-  ...['topics', 'key', 'value', 'signal'],
-  ...['onAssigned', 'onRevoked', 'onLost', 'onStalled'],
+  'topics',
+  'key',
+  'value',
+  'signal',
+  'onAssigned',
+  'onRevoked',
+  'onLost',
+  'onStalled',
+  'onSkipped',
 ];
 
 export type Topics = readonly string[] | RegExp;

@@ -5,7 +5,7 @@
  * committed. Heartbeats, fetches, commits and rebalances run beside the loop.
  */
 import type { Buffer } from 'node:buffer';
-import { ConfigError } from '@skarab/base';
+import { ConfigError, StateError } from '@skarab/base';
 import type { CallLimits, CallTime } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
@@ -16,11 +16,12 @@ import type { ClassicGeneration } from '../core/consumer/group-member.ts';
 import type { Stall } from '../core/consumer/stall-watch.ts';
 import type { GroupMetadata, OffsetToCommit } from '../producer/transaction.ts';
 import type { ClientMetric } from '../telemetry/client-metrics.ts';
+import { callersOf, readerOf } from './callers.ts';
 import { checkInteger } from './check-integer.ts';
 import { ConsumerBatch } from './consumer-batch.ts';
 import { type ConsumerConfig, EARLIEST, LATEST, type Topics, topicsOf } from './consumer-config.ts';
 import { type AnyHandler, type HandlerOptions, HandlerPool } from './handler-pool.ts';
-import { RecordIterator } from './record-iterator.ts';
+import { BatchIterator, RecordIterator } from './record-iterator.ts';
 import { RecordSupply } from './record-supply.ts';
 
 /** An offset, the first record from a time on, or one end of the log. */
@@ -53,29 +54,21 @@ export class Consumer<Key = Buffer, Value = Buffer>
     signal?.addEventListener('abort', this.#onAbort, { once: true });
   }
 
-  /** Iterates over the records, one at a time. `break` and errors leave the current record undone: it is returned again by the next loop. */
+  /**
+   * Iterates over the records, one at a time. `break` and errors leave the current record undone: it is returned again by the next loop.
+   * Errors: StateError for a stream of Node, unless `autoCommit` is false.
+   */
   [Symbol.asyncIterator](): AsyncIterableIterator<ConsumerRecord<Key, Value>> {
-    return new RecordIterator(this.#supply, this.#config.settings.maxPollRecords);
+    const callers = readerOf(Consumer.prototype[Symbol.asyncIterator], this.#supply.streamAdvice);
+    return new RecordIterator(this.#supply, this.#config.settings.maxPollRecords, callers);
   }
 
   /**
    * Iterates over batches of up to `maxPollRecords` records. Asking for the next batch marks all records of the last one as done, unless its `isCurrent`
    * was false.
    */
-  async *batches(): AsyncGenerator<ConsumerBatch<Key, Value>, void, undefined> {
-    const { slice } = this.#supply;
-    for (;;) {
-      if (slice.isOver) await slice.renew();
-      const delivery = await this.#supply.take(this.#config.settings.maxPollRecords);
-      if (delivery === undefined) return;
-      try {
-        const batch = new ConsumerBatch<Key, Value>(this.#supply, delivery);
-        yield batch;
-        batch.complete();
-      } finally {
-        this.#supply.finish(delivery);
-      }
-    }
+  batches(): AsyncGenerator<ConsumerBatch<Key, Value>, void, undefined> {
+    return new BatchIterator(this.#supply, this.#config.settings.maxPollRecords, readerOf(Consumer.prototype.batches));
   }
 
   /**
@@ -118,24 +111,33 @@ export class Consumer<Key = Buffer, Value = Buffer>
 
   /**
    * Continues elsewhere, in the given partitions or in all. No record of the old position follows the call. Errors: ClientError if the offset is not found
-   * in time; the consumer then goes on looking for it.
+   * in time; the consumer then goes on looking for it. StateError if the consumer does not have the partitions, such as a member before its first loop.
    */
   async seek(place: Place, partitions?: readonly TopicPartition[], limits?: CallLimits): Promise<void> {
+    if (typeof place === 'number') checkInteger('offset', place);
+    else timestampOf(place);
     const chosen = this.#chosen(partitions);
+    // A rebalance may leave a member without partitions.
+    if (partitions === undefined && chosen.length === 0 && !this.#supply.listeners.isCaller)
+      throw new StateError('the consumer has no partitions to seek in: call seek() in onAssigned, or after assign()');
     if (typeof place === 'number') {
-      checkInteger('offset', place);
       for (const partition of chosen) partition.seek({ offset: place, epoch: -1 });
     } else await this.#seekTime(timestampOf(place), chosen, limits);
     this.#supply.onChanged();
   }
 
-  /** Stops returning records of these partitions, or of all. The consumer stays a member of its group. */
+  /**
+   * Stops returning records of these partitions, until they are resumed or revoked. Without an argument, this applies to all partitions, also to those that
+   * are assigned before the next `resume`. The consumer stays a member of its group.
+   */
   pause(partitions?: readonly TopicPartition[]): void {
     for (const partition of this.#chosen(partitions)) partition.isPaused = true;
+    if (partitions === undefined) this.#supply.pausesNewPartitions = true;
   }
 
   resume(partitions?: readonly TopicPartition[]): void {
     for (const partition of this.#chosen(partitions)) partition.isPaused = false;
+    this.#supply.pausesNewPartitions = false;
     this.#supply.onChanged();
   }
 
@@ -154,14 +156,16 @@ export class Consumer<Key = Buffer, Value = Buffer>
     partitions?: readonly TopicPartition[],
     limits?: CallLimits,
   ): Promise<OffsetToCommit[]> {
+    this.#supply.life.checkNotClosed();
     const chosen = partitions ?? this.assignment;
     return offsetsOf(chosen, await this.#supply.lookup.find(chosen, timestampOf(place), limits));
   }
 
   /** Returns the committed offsets of the group, without partitions that have none. Errors: ClientError. */
   async committed(partitions?: readonly TopicPartition[], limits?: CallLimits): Promise<OffsetToCommit[]> {
+    this.#supply.life.checkNotClosed();
     const chosen = partitions ?? this.assignment;
-    const found = await this.#supply.groupOffsets.fetch(chosen, this.#timeOf(limits));
+    const found = await this.#supply.commits.groupOffsets.fetch(chosen, this.#timeOf(limits));
     return offsetsOf(chosen, found);
   }
 
@@ -173,20 +177,19 @@ export class Consumer<Key = Buffer, Value = Buffer>
     what?: ConsumerRecord<Key, Value> | ConsumerBatch<Key, Value> | readonly OffsetToCommit[],
     limits?: CallLimits,
   ): Promise<void> {
+    const { commits, assignment, life } = this.#supply;
+    life.checkNotClosed();
     const time = this.#timeOf(limits);
-    if (what === undefined) await this.#supply.commit(this.#supply.assignment, time);
-    else {
-      const record = what instanceof ConsumerBatch ? what.records[0] : what;
-      if (record instanceof ConsumerRecord) {
-        const { next } = what as ConsumerRecord<Key, Value> | ConsumerBatch<Key, Value>;
-        await this.#supply.commitOffsets([next], time, false, record.lifetime);
-      } else await this.#supply.commitOffsets(what as readonly OffsetToCommit[], time);
-    }
+    if (what === undefined) return await commits.commitDone(assignment, time);
+    if (what instanceof ConsumerRecord) return await commits.commit([what.next], time, false, what.lifetime);
+    if (what instanceof ConsumerBatch) return await commits.commit([what.next], time, false, what.records[0]!.lifetime);
+    checkOffsets(what);
+    await commits.commit(what, time);
   }
 
   /** The current membership, for offsets that a transaction commits. Prefer `group` of a batch, which is that of the time when it was read. */
   get groupMetadata(): GroupMetadata | undefined {
-    return this.#supply.groupMetadata;
+    return this.#supply.subscription.groupMetadata;
   }
 
   /**
@@ -194,7 +197,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
    * @internal
    */
   get classicGeneration(): ClassicGeneration | undefined {
-    return this.#supply.classicGeneration;
+    return this.#supply.subscription.classicGeneration;
   }
 
   /** Returns what has stalled; nothing if the consumer works. */
@@ -214,10 +217,13 @@ export class Consumer<Key = Buffer, Value = Buffer>
     return this.#context.clientInstanceId(this.#timeOf(limits));
   }
 
-  /** Commits what is done, leaves the group and closes the connections. Loops end. */
-  async close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
+  /**
+   * Ends the loops, waits for their records in hand, commits what is done, leaves the group and closes the connections. A loop or handler that calls this
+   * is not waited for, and its record comes again. Further calls wait for the first one. Default of `timeoutMs`: 30 seconds.
+   */
+  close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#config.signal?.removeEventListener('abort', this.#onAbort);
-    await this.#supply.close(timeoutMs);
+    return this.#supply.close(timeoutMs, callersOf(Consumer.prototype.close));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -240,9 +246,20 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   #chosen(partitions: readonly TopicPartition[] | undefined): AssignedPartition[] {
-    const { assignment } = this.#supply;
+    const { assignment, life } = this.#supply;
+    life.checkNotClosed();
     if (partitions === undefined) return [...assignment];
     return partitions.map((partition) => assignment.require(partition));
+  }
+}
+
+/** One wrong offset would fail the commits that share its request. Errors: ConfigError. */
+function checkOffsets(offsets: readonly OffsetToCommit[]): void {
+  if (!Array.isArray(offsets))
+    throw new ConfigError('offsets', null, '', 'commit() takes a record, a batch, or an array of offsets');
+  for (const { partition, offset } of offsets) {
+    checkInteger('partition', partition, 0);
+    checkInteger('offset', offset);
   }
 }
 

@@ -6,6 +6,7 @@ import { runInNewContext } from 'node:vm';
 import type { Delivery } from '../core/consumer/assigned-partition.ts';
 import { HandlerPool } from './handler-pool.ts';
 import type { RecordSupply } from './record-supply.ts';
+import { WorkInHand } from './work-in-hand.ts';
 
 setFlagsFromString('--expose-gc');
 const collectGarbage = runInNewContext('gc') as () => void;
@@ -21,6 +22,8 @@ test('needs no memory for the records that it has handled', async () => {
     mayContinue: ({ records, done }: Delivery) => done < records.length,
     finish: () => ++finished === count && handled.resolve(),
     slice: {},
+    inHand: new WorkInHand(),
+    checkReadable: () => {},
   };
   collectGarbage();
   const before = process.memoryUsage().heapUsed;
@@ -36,7 +39,14 @@ test('needs no memory for the records that it has handled', async () => {
 /** A supply with one delivery of `count` records. */
 function supplyOf(count: number): RecordSupply {
   const deliveries = [{ records: Array.from({ length: count }, () => ({})), done: 0, finished: [] }];
-  const supply = { take: async () => deliveries.pop(), mayContinue: () => true, finish: () => {}, slice: {} };
+  const supply = {
+    take: async () => deliveries.pop(),
+    mayContinue: () => true,
+    finish: () => {},
+    slice: {},
+    inHand: new WorkInHand(),
+    checkReadable: () => {},
+  };
   return supply as unknown as RecordSupply;
 }
 
@@ -50,4 +60,18 @@ test('handles many records without an order, and no more at a time than allowed'
   };
   await new HandlerPool(supplyOf(30_000), handler, { order: 'none', concurrency: 4 }).run(30_000);
   assert.deepEqual(counts, { running: 0, most: 4, handled: 30_000 });
+});
+
+test('every finished record counts as progress, also while an earlier one waits for a free call', async () => {
+  const records = [...'abab'].map((key) => ({ keyBytes: Buffer.from(key) }));
+  const delivery = { records, done: 0, finished: [], checkedDone: 0 };
+  const deliveries = [delivery];
+  const supply = { ...supplyOf(0), take: async () => deliveries.pop() } as unknown as RecordSupply;
+  const progress: boolean[] = [];
+  const handler = (): void => {
+    progress.push(delivery.checkedDone !== delivery.done);
+    delivery.checkedDone = delivery.done;
+  };
+  await new HandlerPool(supply, handler, { order: 'key', concurrency: 1 }).run(4);
+  assert.deepEqual(progress, [false, true, true, true]);
 });

@@ -3,10 +3,12 @@
  *
  * The offset of a partition moves up to its first unfinished record.
  */
+import { ConfigError } from '@skarab/base';
 import type { Delivery } from '../core/consumer/assigned-partition.ts';
 import type { ConsumerRecord } from '../core/consumer/consumer-record.ts';
 import { checkInteger } from './check-integer.ts';
 import type { RecordSupply } from './record-supply.ts';
+import { runAs, type Worker } from './work-in-hand.ts';
 
 export interface HandlerOptions {
   /** How many calls of the handler may be in progress. Default: 16. */
@@ -24,8 +26,8 @@ export class HandlerPool {
   readonly #order: 'partition' | 'key' | 'none';
   #running = 0;
   #error: { readonly cause: unknown } | undefined;
-  /** Called when a call of the handler has failed. */
-  #onFailed: () => void = () => {};
+  /** Takes the deliveries, until a call of the handler has failed. */
+  readonly #taker: Worker = { isOver: false };
   /** Called when a lane has ended. */
   #onFree: () => void = () => {};
 
@@ -39,15 +41,19 @@ export class HandlerPool {
   /** `max` is the largest number of records in a delivery. */
   async run(max: number): Promise<void> {
     if (this.#concurrency !== Number.POSITIVE_INFINITY) checkInteger('concurrency', this.#concurrency, 1);
+    if (!['partition', 'key', 'none'].includes(this.#order))
+      throw new ConfigError('order', String(this.#order), 'must be partition, key or none');
+    this.#supply.checkReadable();
     const works = new Set<Promise<void>>();
     try {
       while (this.#error === undefined) {
-        const delivery = await this.#take(max);
+        const delivery = await this.#supply.take(max, this.#taker);
         if (delivery === undefined) break;
         const lanes: Promise<void>[] = [];
         for (const lane of this.#lanesOf(delivery).values()) {
           if (this.#running >= this.#concurrency) await this.#freed();
-          lanes.push(this.#runLane(delivery, lane));
+          const worker = { isOver: false };
+          lanes.push(runAs(worker, () => this.#runLane(delivery, lane, worker)));
         }
         const work = Promise.all(lanes).then(() => {
           works.delete(work);
@@ -60,21 +66,6 @@ export class HandlerPool {
       await Promise.all(works);
     }
     if (this.#error !== undefined) throw this.#error.cause;
-  }
-
-  /**
-   * Resolves with the next delivery; undefined once the consumer stops or the handler has failed. Not a `Promise.race` with a promise for the failure:
-   * that promise would keep every delivery in memory.
-   */
-  #take(max: number): Promise<Delivery | undefined> {
-    return new Promise((resolve, reject) => {
-      this.#onFailed = () => resolve(undefined);
-      this.#supply.take(max).then((delivery) => {
-        // Records that arrive after a failure are handed out again.
-        if (delivery !== undefined && this.#error !== undefined) this.#supply.finish(delivery);
-        else resolve(delivery);
-      }, reject);
-    });
   }
 
   /** Returns the positions of the records that must wait for each other, by key. */
@@ -96,10 +87,11 @@ export class HandlerPool {
   }
 
   /** Handles records one after the other. This counts as one call of the handler. */
-  async #runLane(delivery: Delivery, lane: readonly number[]): Promise<void> {
+  async #runLane(delivery: Delivery, lane: readonly number[], worker: Worker): Promise<void> {
     const { finished } = delivery;
-    const { slice } = this.#supply;
+    const { slice, inHand } = this.#supply;
     this.#running++;
+    inHand.begin(worker);
     for (const index of lane) {
       if (slice.isOver) await slice.renew();
       if (this.#error !== undefined || !this.#supply.mayContinue(delivery)) break;
@@ -107,16 +99,20 @@ export class HandlerPool {
         await this.#handler(delivery.records[index]!);
         finished[index] = true;
         while (finished[delivery.done] === true) delivery.done++;
+        // This is progress even if an earlier record still waits for a free call.
+        delivery.checkedDone = -1;
       } catch (cause) {
         // A handler that `record.signal` has ended is no failure: another member gets the record.
         const isAborted = (cause as Error | undefined)?.name === 'AbortError' && delivery.partition.lifetime.isOver;
         if (!isAborted) {
           this.#error ??= { cause };
-          this.#onFailed();
+          this.#taker.isOver = true;
+          this.#supply.wake();
         }
       }
     }
     this.#running--;
+    inHand.end(worker);
     this.#onFree();
   }
 

@@ -6,6 +6,7 @@ import { AssignedPartition } from '../core/consumer/assigned-partition.ts';
 import { Assignment } from '../core/consumer/assignment.ts';
 import type { GroupMember, Rebalance } from '../core/consumer/group-member.ts';
 import { Membership, type MembershipParts } from './membership.ts';
+import { PartitionListeners } from './partition-listeners.ts';
 
 /** Closes a consumer, which the group removes while `slow` waits. Returns the events and what is left of the assignment. */
 async function loseWhileClosing(slow: 'commit' | 'onRevoked'): Promise<[events: string[], assigned: number]> {
@@ -18,17 +19,19 @@ async function loseWhileClosing(slow: 'commit' | 'onRevoked'): Promise<[events: 
     loop: { schedule: () => {} },
     assignment,
     coordinator: { nodeId: 1 },
-    events: {
-      onRevoked: async () => {
-        if (slow === 'onRevoked') await ended.promise;
-        events.push('revoked');
+    listeners: new PartitionListeners(
+      {
+        onRevoked: async () => {
+          if (slow === 'onRevoked') await ended.promise;
+          events.push('revoked');
+        },
+        onLost: () => void events.push('lost'),
       },
-      onLost: () => void events.push('lost'),
-    },
+      (error) => assert.fail(String(error)),
+    ),
     telemetry: { onPartitionsChanged: () => {}, onRebalanced: () => {} },
     commit: async () => (slow === 'commit' ? ended.promise : undefined),
     newPartition: () => assert.fail('nothing is assigned'),
-    onError: assert.fail,
   } as unknown as MembershipParts;
   let rebalance: Rebalance | undefined;
   const member = {

@@ -4,7 +4,6 @@
  * A revoked partition is first read no further. Once the application has finished its current records, their offsets are committed, then `onRevoked`
  * runs, and then the group is notified.
  */
-import { AsyncLocalStorage } from 'node:async_hooks';
 import type { CoordinatorChannel } from '@skarab/connections';
 import type { ClientContext } from '../cluster/client-context.ts';
 import type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
@@ -13,20 +12,18 @@ import type { GroupMember, MemberCall, Rebalance } from '../core/consumer/group-
 import type { PartitionChange } from '../telemetry/client-events.ts';
 import type { ConsumerTelemetry } from '../telemetry/consumer-telemetry.ts';
 import type { ConsumeLoop } from './consume-loop.ts';
-import type { ConsumerEvents } from './consumer-config.ts';
+import type { PartitionListeners } from './partition-listeners.ts';
 
 export interface MembershipParts {
   readonly context: ClientContext;
   readonly loop: ConsumeLoop;
   readonly assignment: Assignment;
   readonly coordinator: CoordinatorChannel;
-  readonly events: ConsumerEvents;
+  readonly listeners: PartitionListeners;
   readonly telemetry: ConsumerTelemetry;
   readonly newPartition: (partition: TopicPartition) => AssignedPartition;
   /** Commits the finished records of partitions that are about to be revoked. Never rejects. */
   readonly commit: (partitions: readonly AssignedPartition[]) => Promise<void>;
-  /** An error of a listener. */
-  readonly onError: (error: unknown) => void;
 }
 
 const LEAVE_TIMEOUT_MS = 5000;
@@ -38,10 +35,6 @@ export class Membership {
   #current: Rebalance | undefined;
   /** Partitions whose `onRevoked` is running. */
   readonly #returning = new Set<AssignedPartition>();
-  /** Resolves when all calls of `onRevoked` have ended. */
-  #returned: Promise<unknown> = Promise.resolve();
-  /** True in the listeners of the application, and in what they call. */
-  readonly #isListener = new AsyncLocalStorage<boolean>();
   /** Set as soon as the consumer starts to leave: it takes no new partitions, but the group still waits for its requests. */
   #isLeaving = false;
   #hasLeft = false;
@@ -81,8 +74,7 @@ export class Membership {
   async leave(isLost: boolean): Promise<void> {
     this.#isLeaving = true;
     await this.#revoke([...this.#parts.assignment], isLost);
-    // A listener that closes the consumer would wait for itself.
-    if (this.#isListener.getStore() !== true) await this.#returned;
+    await this.#parts.listeners.finished();
     this.#hasLeft = true;
     const hasCoordinator = this.#parts.coordinator.nodeId !== undefined;
     const { memberId, instanceId } = this.member.identity;
@@ -169,24 +161,16 @@ export class Membership {
     const kept = partitions.filter((partition) => assignment.has(partition) && !this.#returning.has(partition));
     if (kept.length === 0) return;
     for (const partition of kept) this.#returning.add(partition);
-    const notified = this.#notify('revoked', kept);
-    this.#returned = Promise.all([this.#returned, notified]);
-    await notified;
+    await this.#notify('revoked', kept);
     for (const partition of kept) {
       this.#returning.delete(partition);
       assignment.remove(partition);
     }
   }
 
-  async #notify(change: PartitionChange, changed: readonly TopicPartition[]): Promise<void> {
-    const { events, telemetry } = this.#parts;
+  #notify(change: PartitionChange, changed: readonly TopicPartition[]): Promise<void> {
     const partitions = changed.map(({ topic, partition }) => ({ topic, partition }));
-    telemetry.onPartitionsChanged(change, partitions);
-    const listener = { assigned: events.onAssigned, revoked: events.onRevoked, lost: events.onLost }[change];
-    try {
-      await this.#isListener.run(true, () => listener?.(partitions));
-    } catch (error) {
-      this.#parts.onError(error);
-    }
+    this.#parts.telemetry.onPartitionsChanged(change, partitions);
+    return this.#parts.listeners.notify(change, partitions);
   }
 }

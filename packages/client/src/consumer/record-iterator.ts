@@ -1,58 +1,86 @@
 /**
- * Iterates over records: asking for the next one marks the last one as done. `break` and errors leave it undone, so that it is handed out again.
+ * The iterators of a consumer, over records and over batches.
  */
 import type { Delivery } from '../core/consumer/assigned-partition.ts';
 import type { ConsumerRecord } from '../core/consumer/consumer-record.ts';
+import { ConsumerBatch } from './consumer-batch.ts';
+import { LoopIterator } from './loop-iterator.ts';
 import type { RecordSupply } from './record-supply.ts';
 
 /** How many records are handed out before the clock is read. */
 const RECORDS_PER_CHECK = 16;
 
-export class RecordIterator<Key, Value> implements AsyncIterableIterator<ConsumerRecord<Key, Value>> {
-  readonly #supply: RecordSupply;
+abstract class DeliveryIterator<Item> extends LoopIterator<Item> {
+  protected readonly supply: RecordSupply;
+  protected delivery: Delivery | undefined;
   readonly #max: number;
-  #delivery: Delivery | undefined;
 
   /** `max` is the largest number of records in a delivery. */
-  constructor(supply: RecordSupply, max: number) {
-    this.#supply = supply;
+  constructor(supply: RecordSupply, max: number, callers: readonly string[]) {
+    super(supply.streamAdvice, callers);
+    this.supply = supply;
     this.#max = max;
   }
 
-  [Symbol.asyncIterator](): this {
-    return this;
+  protected begin(): void {
+    this.supply.checkReadable();
   }
 
-  next(): Promise<IteratorResult<ConsumerRecord<Key, Value>, undefined>> {
-    const delivery = this.#delivery;
-    if (delivery !== undefined) {
-      const index = ++delivery.done;
-      if (index % RECORDS_PER_CHECK !== 0 && this.#supply.mayContinue(delivery))
-        return Promise.resolve({ done: false, value: delivery.records[index] as ConsumerRecord<Key, Value> });
-    }
-    return this.#continue();
+  protected release(): void {
+    this.finish();
+    this.supply.wake();
   }
 
-  return(): Promise<IteratorResult<ConsumerRecord<Key, Value>, undefined>> {
-    this.#finish();
-    return Promise.resolve({ done: true, value: undefined });
+  /** Ends the delivery in hand, and resolves with the next one. */
+  protected async nextDelivery(): Promise<Delivery | undefined> {
+    const { supply, worker } = this;
+    this.finish();
+    if (supply.slice.isOver) await supply.slice.renew();
+    this.delivery = await supply.take(this.#max, worker);
+    if (this.delivery !== undefined) supply.inHand.begin(worker);
+    return this.delivery;
   }
 
-  async #continue(): Promise<IteratorResult<ConsumerRecord<Key, Value>, undefined>> {
-    const { slice } = this.#supply;
-    if (slice.isOver) await slice.renew();
-    let delivery = this.#delivery;
-    if (delivery === undefined || !this.#supply.mayContinue(delivery)) {
-      this.#finish();
-      delivery = await this.#supply.take(this.#max);
-      this.#delivery = delivery;
-    }
-    if (delivery === undefined) return { done: true, value: undefined };
-    return { done: false, value: delivery.records[delivery.done] as ConsumerRecord<Key, Value> };
+  protected finish(): void {
+    if (this.delivery !== undefined) this.supply.finish(this.delivery);
+    this.delivery = undefined;
+    this.supply.inHand.end(this.worker);
+  }
+}
+
+export class RecordIterator<Key, Value> extends DeliveryIterator<ConsumerRecord<Key, Value>> {
+  protected advance(): ConsumerRecord<Key, Value> | undefined {
+    const delivery = this.delivery!;
+    const index = ++delivery.done;
+    if (index % RECORDS_PER_CHECK === 0 || !this.supply.mayContinue(delivery)) return undefined;
+    return delivery.records[index] as ConsumerRecord<Key, Value>;
   }
 
-  #finish(): void {
-    if (this.#delivery !== undefined) this.#supply.finish(this.#delivery);
-    this.#delivery = undefined;
+  protected async take(): Promise<ConsumerRecord<Key, Value> | undefined> {
+    const { supply } = this;
+    if (this.delivery !== undefined && supply.slice.isOver) await supply.slice.renew();
+    const current = this.delivery;
+    const delivery = current !== undefined && supply.mayContinue(current) ? current : await this.nextDelivery();
+    return delivery?.records[delivery.done] as ConsumerRecord<Key, Value> | undefined;
+  }
+}
+
+export class BatchIterator<Key, Value> extends DeliveryIterator<ConsumerBatch<Key, Value>> {
+  #batch: ConsumerBatch<Key, Value> | undefined;
+
+  protected advance(): undefined {
+    this.#batch!.complete();
+  }
+
+  protected async take(): Promise<ConsumerBatch<Key, Value> | undefined> {
+    const delivery = await this.nextDelivery();
+    this.#batch = delivery && new ConsumerBatch(this.supply, delivery);
+    return this.#batch;
+  }
+
+  protected override finish(): void {
+    this.#batch?.end();
+    this.#batch = undefined;
+    super.finish();
   }
 }

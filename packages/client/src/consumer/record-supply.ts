@@ -1,169 +1,136 @@
 /**
- * Provides a consumer with records: joins the group, finds positions, fetches ahead and commits.
- *
- * The application's loops take deliveries and finish them; everything else runs beside them.
+ * Provides the loops of a consumer with records, and runs its parts beside them: `Subscription` joins, `StartingPositions` and `Fetcher` read ahead,
+ * `Commits` commits, and `ConsumerWatch` notices stalls.
  */
-import { StateError, ZERO_UUID } from '@skarab/base';
-import { CoordinatorChannel, CoordinatorType, ExponentialBackoff } from '@skarab/connections';
-import { ApiError, ErrorCode, errorName, isRetriable } from '@skarab/protocol';
-import { ClientError, clientError } from '../client-error.ts';
-import type { CallTime } from '../cluster/call-limits.ts';
+import { StateError } from '@skarab/base';
+import { CoordinatorChannel, CoordinatorType } from '@skarab/connections';
+import { type ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
+import { ClientLife } from '../cluster/client-life.ts';
 import { KeepAlive } from '../cluster/keep-alive.ts';
 import { AssignedPartition, type Delivery } from '../core/consumer/assigned-partition.ts';
 import { Assignment, nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
-import { ClassicMember } from '../core/consumer/classic-member.ts';
-import { ConsumerGroupMember } from '../core/consumer/consumer-group-member.ts';
-import type { Position } from '../core/consumer/fetched-records.ts';
+import { ConsumerWatch } from '../core/consumer/consumer-watch.ts';
 import { Fetcher } from '../core/consumer/fetcher.ts';
-import type { ClassicGeneration, GroupMember, MemberIdentity } from '../core/consumer/group-member.ts';
-import type { Lifetime } from '../core/consumer/lifetime.ts';
-import { type Stall, StallWatch } from '../core/consumer/stall-watch.ts';
-import type { GroupMetadata, OffsetToCommit } from '../producer/transaction.ts';
+import type { Stall } from '../core/consumer/stall-watch.ts';
 import { ConsumerTelemetry } from '../telemetry/consumer-telemetry.ts';
+import { Commits } from './commits.ts';
 import { ConsumeLoop } from './consume-loop.ts';
-import { type ConsumerConfig, EARLIEST, resetTimestamp, type Topics } from './consumer-config.ts';
+import { type ConsumerConfig, resetTimestamp, type Topics } from './consumer-config.ts';
 import { GroupOffsets, type OwnedOffset } from './group-offsets.ts';
-import { Membership } from './membership.ts';
 import { OffsetLookup } from './offset-lookup.ts';
+import { PartitionListeners } from './partition-listeners.ts';
+import { positionResets } from './position-resets.ts';
 import { prepare } from './record-preparation.ts';
 import { StartingPositions } from './starting-positions.ts';
+import { Subscription } from './subscription.ts';
 import { TimeSlice } from './time-slice.ts';
-
-/** Commits without a membership. */
-const NO_IDENTITY: MemberIdentity = { memberId: '', epoch: -1, instanceId: null };
-
-/** The broker or the group does not support the protocol `consumer`. */
-const NO_CONSUMER_PROTOCOL: ReadonlySet<string> = new Set([
-  ...['UNSUPPORTED_VERSION', 'GROUP_ID_NOT_FOUND', 'INCONSISTENT_GROUP_PROTOCOL'],
-]);
+import { type Worker, WorkInHand } from './work-in-hand.ts';
 
 export class RecordSupply {
   readonly assignment: Assignment = new Assignment();
+  readonly inHand: WorkInHand = new WorkInHand();
+  readonly life: ClientLife;
+  readonly listeners: PartitionListeners;
+  readonly subscription: Subscription;
+  readonly commits: Commits;
   readonly lookup: OffsetLookup;
   readonly slice: TimeSlice;
-  /** Undefined without a `groupId`. */
-  readonly #offsets: GroupOffsets | undefined;
+  /** Whether partitions that are assigned from now on are paused. */
+  pausesNewPartitions = false;
   readonly #context: ClientContext;
   readonly #config: ConsumerConfig;
   readonly #loop: ConsumeLoop;
   readonly #fetcher: Fetcher;
   readonly #positions: StartingPositions;
-  readonly #coordinator: CoordinatorChannel | undefined;
   readonly #keepAlive: KeepAlive;
-  readonly #stalls: StallWatch;
+  readonly #watch: ConsumerWatch;
   readonly #telemetry: ConsumerTelemetry;
-  #membership: Membership | undefined;
-  #topics: Topics;
-  #protocol: 'consumer' | 'classic';
-  #errors: ClientError[] = [];
-  #waiting: (() => void)[] = [];
+  readonly #errors: ClientError[] = [];
+  readonly #waiting: (() => void)[] = [];
   #isStopped = false;
-  #isClosed = false;
-  #commitAtMs = Number.POSITIVE_INFINITY;
-  /** Since when the application has neither worked on records nor waited for them. */
-  #idleSinceMs: number | undefined;
 
   constructor(context: ClientContext, config: ConsumerConfig) {
     const { settings } = config;
     const { cluster, clock, random } = context;
     const { groupId, isolationLevel, defaultApiTimeoutMs: timeoutMs } = settings;
+    const { assignment } = this;
+    const telemetry = new ConsumerTelemetry(context, groupId, assignment);
+    const loop = new ConsumeLoop(context, timeoutMs, (nowMs) => this.#step(nowMs));
+    const coordinator =
+      groupId === undefined ? undefined : new CoordinatorChannel(cluster, CoordinatorType.GROUP, groupId);
+    const identity = () => this.subscription.identity;
+    const offsets = coordinator && new GroupOffsets(context, coordinator, identity, (offset) => this.#owns(offset));
     this.#context = context;
     this.#config = config;
-    this.#topics = config.topics;
-    cluster.createsTopics = this.#mayCreateTopics;
-    this.#protocol = config.firstProtocol;
-    this.#telemetry = new ConsumerTelemetry(context, groupId, this.assignment);
-    this.#loop = new ConsumeLoop(context, timeoutMs, (nowMs) => this.#step(nowMs));
+    this.#telemetry = telemetry;
+    this.#loop = loop;
     this.#keepAlive = new KeepAlive(clock);
+    this.life = new ClientLife('consumer', clock);
     this.slice = new TimeSlice(clock);
     this.lookup = new OffsetLookup(context, { isolationLevel, timeoutMs });
-    if (groupId !== undefined) {
-      this.#coordinator = new CoordinatorChannel(cluster, CoordinatorType.GROUP, groupId);
-      const owns = ({ lifetime }: OwnedOffset): boolean =>
-        lifetime === undefined ? this.#membership === undefined : !lifetime.isOver || !this.#isSubscribed;
-      this.#offsets = new GroupOffsets(context, this.#coordinator, () => this.identity, owns);
-    }
-    const onError = (partition: AssignedPartition, error: ClientError): void => {
-      partition.hasFailed = true;
-      this.#fail(error);
-    };
+    this.commits = new Commits(settings, { context, assignment, telemetry, offsets });
+    this.listeners = new PartitionListeners(config.events, (error) =>
+      this.#fail(clientError('a listener has failed', error)),
+    );
+    this.subscription = new Subscription(config, {
+      context,
+      loop,
+      assignment,
+      coordinator,
+      telemetry,
+      listeners: this.listeners,
+      newPartition: (partition) => this.#newPartition(partition),
+      commit: (partitions) => this.commits.commitAutomatically(partitions),
+      onError: (error) => this.#fail(error),
+    });
     this.#positions = new StartingPositions({
-      offsets: this.#offsets,
+      offsets,
       lookup: this.lookup,
       resetTimestamp: () => resetTimestamp(settings, clock.nowMs()),
       timeoutMs,
-      onError: (partition, error) => {
-        const isOutage = error.retriable && this.#loop.hasContact;
-        if (!isOutage) onError(partition, error);
-        else
-          context.logger.warn({ partition: nameOf(partition), error: error.message }, 'looking for the position again');
-      },
-      onFound: () => this.#loop.schedule(),
+      onError: (partition, error) => this.#onPositionError(partition, error),
+      onFound: () => loop.schedule(),
+      // Otherwise a consumer that crashes before its first commit would skip the records that have arrived meanwhile.
+      onReset: () => this.commits.hasten(),
     });
-    this.#fetcher = new Fetcher(config.fetcher, cluster.metadata, this.assignment, random, {
-      onError,
-      onOutOfRange: (partition) => this.#reset(partition),
-      onRecreated: (partition) => this.#onRecreated(partition),
-      onTruncated: (partition, to) => this.#onTruncated(partition, to),
-    });
-    this.#stalls = new StallWatch({
+    const resets = positionResets(settings, context, (partition, error) => this.#fail(error, partition));
+    this.#fetcher = new Fetcher(config.fetcher, cluster.metadata, assignment, random, resets);
+    this.#watch = new ConsumerWatch(assignment, {
       handlerMs: settings.maxPollIntervalMs,
       heartbeatMs: settings.sessionTimeoutMs,
-      fetchMs: 2 * context.settings.requestTimeoutMs,
+      fetchMs: 2 * context.settings.requestTimeoutMs + settings.fetchMaxWaitMs,
     });
   }
 
-  /** Metadata requests for the matches of a regular expression must not create topics again that were deleted. */
-  get #mayCreateTopics(): boolean {
-    return this.#config.settings.allowAutoTopicCreation && !(this.#topics instanceof RegExp);
+  /** What to do instead of reading with a stream; undefined if the consumer commits nothing on its own. */
+  get streamAdvice(): string | undefined {
+    if (!this.commits.isAutomatic) return undefined;
+    return 'use forEach(), or a loop that awaits each write to the stream';
   }
 
-  get #isSubscribed(): boolean {
-    return this.#topics instanceof RegExp || this.#topics.length > 0;
+  /** Call this when a loop begins. After the signal has aborted, loops are empty instead. Errors: StateError once `close` was called. */
+  checkReadable(): void {
+    if (this.#config.signal?.aborted !== true) this.life.checkOpen();
   }
 
-  get identity(): MemberIdentity {
-    return this.#membership?.member.identity ?? NO_IDENTITY;
-  }
-
-  get groupMetadata(): GroupMetadata | undefined {
-    if (this.#coordinator === undefined) return undefined;
-    const { memberId, epoch: generationId, instanceId: groupInstanceId } = this.identity;
-    return { groupId: this.#coordinator.key, memberId, generationId, groupInstanceId };
-  }
-
-  get classicGeneration(): ClassicGeneration | undefined {
-    return this.#membership?.member.generation;
-  }
-
-  /** Errors: StateError without a `groupId`. */
-  get groupOffsets(): GroupOffsets {
-    if (this.#offsets === undefined) throw new StateError('committed offsets require a groupId');
-    return this.#offsets;
-  }
-
-  /** Starts reading. Joins the group if the consumer has topics. */
-  start(): void {
-    if (this.#isClosed) throw new StateError('the consumer is closed');
-    this.#keepAlive.start();
-    if (this.#isSubscribed && this.#membership === undefined) this.#join();
-    const { autoCommit, autoCommitIntervalMs } = this.#config.settings;
-    if (this.#commitAtMs === Number.POSITIVE_INFINITY && autoCommit && this.#offsets !== undefined)
-      this.#commitAtMs = this.#context.clock.monotonicMs() + autoCommitIntervalMs;
-    this.#loop.schedule();
-  }
-
+  /** Errors: StateError without a `groupId`, and while partitions are assigned by hand. */
   subscribe(topics: Topics): void {
-    this.#topics = topics;
-    this.#context.cluster.createsTopics = this.#mayCreateTopics;
-    this.#membership?.member.subscribe(topics);
-    this.start();
+    const { subscription } = this;
+    this.life.checkOpen();
+    if (subscription.groupMetadata === undefined)
+      throw new StateError('subscribe() requires a groupId; use assign() to read without a group');
+    if (!subscription.isMember && this.assignment.size > 0)
+      throw new StateError('this consumer reads the partitions of assign(): call assign([]) first');
+    subscription.setTopics(topics);
+    this.#start();
   }
 
-  /** Reads exactly these partitions, without the group's assignment. */
+  /** Reads exactly these partitions, without the group's assignment. Errors: StateError if the consumer has topics. */
   assign(partitions: readonly TopicPartition[]): AssignedPartition[] {
-    if (this.#membership !== undefined) throw new StateError('the group assigns the partitions of this consumer');
+    this.life.checkOpen();
+    if (this.subscription.isMember || this.subscription.hasTopics)
+      throw new StateError('the group assigns the partitions of this consumer: create one without topics for assign()');
     const wanted = new Set(partitions.map(nameOf));
     for (const partition of [...this.assignment]) if (!wanted.has(nameOf(partition))) this.assignment.remove(partition);
     const assigned = partitions.map((partition) => {
@@ -171,18 +138,19 @@ export class RecordSupply {
       this.assignment.add(known);
       return known;
     });
-    this.start();
+    this.#start();
     return assigned;
   }
 
-  /** Resolves with the next records; undefined once the consumer stops. Errors: ClientError. */
-  async take(max: number): Promise<Delivery | undefined> {
-    if (!this.#isStopped) this.start();
-    if (!this.#isSubscribed && this.assignment.size === 0 && !this.#isStopped)
+  /** Resolves with the next records; undefined once the consumer stops or the worker is over. Errors: ClientError. */
+  async take(max: number, worker: Worker): Promise<Delivery | undefined> {
+    const isOver = (): boolean => this.#isStopped || worker.isOver;
+    if (isOver()) return undefined;
+    if (!this.subscription.hasTopics && this.assignment.size === 0)
       throw new StateError('the consumer has nothing to read: set topics, or call assign()');
+    this.#start();
     let idleSinceMs: number | undefined;
-    for (;;) {
-      if (this.#isStopped) return undefined;
+    while (!isOver()) {
       this.#throwError();
       this.#loop.checkContact();
       const delivery = this.assignment.take(max);
@@ -194,10 +162,13 @@ export class RecordSupply {
       this.#loop.schedule();
       const preparation = prepare(delivery.records, delivery.partition.source);
       if (preparation !== undefined) await this.#prepared(delivery, preparation);
-      if (delivery.partition.delivery !== delivery) continue;
-      this.#telemetry.onDelivered(delivery, idleSinceMs);
-      return delivery;
+      if (!isOver() && this.mayContinue(delivery)) {
+        this.#telemetry.onDelivered(delivery, idleSinceMs);
+        return delivery;
+      }
+      this.finish(delivery);
     }
+    return undefined;
   }
 
   /** Whether the next record of a delivery can be handed out now. */
@@ -211,85 +182,63 @@ export class RecordSupply {
   finish(delivery: Delivery): void {
     this.assignment.finish(delivery);
     // The consumer may have left its group because of this delivery, while another loop already waited for records.
-    if (this.#membership === undefined && this.#waiting.length > 0 && !this.#isStopped) this.start();
-    // A revocation or another loop may wait for this.
-    if (delivery.partition.isSuspended) this.#loop.schedule();
-    if (delivery.partition.hasRecords) this.#wake();
+    if (this.#waiting.length > 0 && !this.#isStopped) this.subscription.join();
+    // A revocation, a fetch or another loop may wait for this.
+    this.#loop.schedule();
+    if (delivery.partition.hasRecords) this.wake();
   }
 
   /** Call this after a change of positions or pauses. */
   onChanged(): void {
     this.#loop.schedule();
-    this.#wake();
+    this.wake();
   }
 
-  /** Commits the finished records of these partitions, unless they have been committed. Errors: ClientError. */
-  async commit(partitions: Iterable<AssignedPartition>, limits: CallTime, isAutomatic = false): Promise<void> {
-    const commits: OffsetToCommit[] = [];
-    for (const partition of partitions) {
-      const { topic, uncommitted } = partition;
-      if (uncommitted === undefined) continue;
-      const { offset, epoch: leaderEpoch } = uncommitted;
-      commits.push({ topic, partition: partition.partition, offset, leaderEpoch });
-    }
-    await this.commitOffsets(commits, limits, isAutomatic);
-  }
-
-  /** `reader` is the lifetime of the record or batch with these offsets. Errors: ClientError. */
-  async commitOffsets(
-    offsets: readonly OffsetToCommit[],
-    limits: CallTime,
-    isAutomatic = false,
-    reader?: Lifetime,
-  ): Promise<void> {
-    const { groupOffsets } = this;
-    const owned = offsets.map((one) => {
-      const partition = this.assignment.get(one);
-      const topicId = (isAutomatic ? partition?.topicId : undefined) ?? ZERO_UUID;
-      return { ...one, lifetime: reader ?? partition?.lifetime, topicId };
-    });
-    if (offsets.length === 0) return;
-    const onSettled = offsets.map((one) => {
-      return this.assignment.get(one)?.committing({ offset: one.offset, epoch: one.leaderEpoch ?? -1 });
-    });
-    let isStored = false;
-    try {
-      await this.#telemetry.committing(offsets, groupOffsets.commit(owned, limits, isAutomatic));
-      isStored = true;
-    } finally {
-      for (const callback of onSettled) callback?.(isStored);
-    }
+  /** Has the calls of `take` that wait look again. */
+  wake(): void {
+    for (const resolve of this.#waiting.splice(0)) resolve();
   }
 
   /** Ends all loops after their current record. */
   stop(): void {
     this.#isStopped = true;
-    this.#wake();
+    this.wake();
   }
 
-  /** Commits, leaves the group and closes the connections. */
-  async close(timeoutMs: number): Promise<void> {
-    if (this.#isClosed) return;
-    this.#isClosed = true;
+  /** Waits for the records in hand, commits, leaves the group and closes the connections. `callers` are the functions that wait for this. */
+  close(timeoutMs: number, callers: readonly string[]): Promise<void> {
     this.stop();
-    const { clock } = this.#context;
-    const timeout = Promise.withResolvers<void>();
-    const timer = clock.after(timeoutMs, timeout.resolve);
-    const leaving = this.#membership?.leave(false) ?? this.#commitQuietly(this.assignment);
-    try {
-      await Promise.race([leaving, timeout.promise]);
-    } finally {
-      timer.cancel();
-      this.#keepAlive.stop();
-    }
-    this.#loop.close();
-    for (const { lifetime } of this.assignment) lifetime.end();
-    await this.#context.close();
+    this.inHand.exempt(callers);
+    this.listeners.exemptCaller();
+    return this.life.close(timeoutMs, { finish: () => this.#leave(timeoutMs), end: () => this.#end() });
   }
 
   /** What has stopped; nothing if all is well. */
   stalls(): Stall[] {
-    return this.#stalls.current(this.#context.clock.monotonicMs());
+    return this.life.isClosed ? [] : this.#watch.stalls.current(this.#context.clock.monotonicMs());
+  }
+
+  /** Starts reading. Joins the group if the consumer has topics. */
+  #start(): void {
+    this.#keepAlive.start();
+    this.subscription.join();
+    this.commits.start();
+    this.#loop.schedule();
+  }
+
+  async #leave(timeoutMs: number): Promise<void> {
+    await this.inHand.finished(this.#context.clock, timeoutMs);
+    if (this.life.isClosed) return;
+    // A member commits when it gives its partitions back.
+    if (!this.subscription.isMember) await this.commits.commitAutomatically(this.assignment);
+    await this.subscription.leave();
+  }
+
+  #end(): Promise<void> {
+    this.#keepAlive.stop();
+    this.#loop.close();
+    for (const { lifetime } of this.assignment) lifetime.end();
+    return this.#context.close();
   }
 
   #step(nowMs: number): number {
@@ -297,128 +246,58 @@ export class RecordSupply {
     for (const call of calls) void this.#loop.fetch(call);
     if (needsMetadata || this.#context.cluster.isMetadataOld) this.#loop.refreshMetadata();
     this.#positions.step(this.assignment, nowMs);
-    const memberAtMs = this.#stepMember(nowMs);
-    if (nowMs >= this.#commitAtMs) {
-      this.#commitAtMs = nowMs + this.#config.settings.autoCommitIntervalMs;
-      void this.#commitQuietly(this.assignment);
-    }
-    this.#watch(nowMs);
-    this.#wake();
-    return Math.min(wakeAtMs, memberAtMs, this.#commitAtMs, this.#stalls.nextMs);
+    const memberAtMs = this.subscription.step(nowMs);
+    const commitAtMs = this.commits.step(nowMs);
+    this.#reportStalls(nowMs);
+    this.wake();
+    return Math.min(wakeAtMs, memberAtMs, commitAtMs, this.#watch.stalls.nextMs);
   }
 
-  #stepMember(nowMs: number): number {
-    if (this.#membership === undefined) return Number.POSITIVE_INFINITY;
-    const wakeAtMs = this.#membership.step(nowMs);
-    const { error } = this.#membership.member;
-    if (error !== undefined && !this.#isClosed) {
-      this.#leaveForNow();
-      const { groupProtocol } = this.#config.settings;
-      if (groupProtocol === 'auto' && this.#protocol === 'consumer' && NO_CONSUMER_PROTOCOL.has(error.code)) {
-        this.#protocol = 'classic';
-        this.#join();
-        this.#loop.schedule();
-      } else this.#fail(error);
+  #reportStalls(nowMs: number): void {
+    const { subscription } = this;
+    const progress = {
+      isUnattended: subscription.isMember && this.#waiting.length === 0,
+      lastHeartbeatMs: subscription.lastHeartbeatMs,
+      fetchingSinceMs: this.#positions.waitingSinceMs ?? this.#fetcher.waitingSinceMs,
+    };
+    for (const stall of this.#watch.step(progress, nowMs)) {
+      this.#telemetry.stalls.report(stall);
+      this.#config.events.onStalled?.(stall);
+      if (stall.what === 'handler') subscription.leaveForNow();
     }
-    return wakeAtMs;
   }
 
-  #join(): void {
-    const { random, cluster } = this.#context;
-    const coordinator = this.#coordinator!;
-    const backoff = new ExponentialBackoff(cluster.settings.retry, random);
-    const settings = { ...this.#config.settings, groupId: coordinator.key };
-    const ports = { random, backoff, forgetCoordinator: () => coordinator.forget() };
-    const member: GroupMember =
-      this.#protocol === 'consumer'
-        ? new ConsumerGroupMember(settings, this.#topics, ports)
-        : new ClassicMember({ ...settings, ...this.#context.settings }, this.#topics, {
-            ...ports,
-            wake: () => this.#loop.schedule(),
-          });
-    this.#membership = new Membership(member, {
-      ...{ context: this.#context, loop: this.#loop, assignment: this.assignment, coordinator },
-      ...{ events: this.#config.events, telemetry: this.#telemetry },
-      newPartition: (partition) => this.#newPartition(partition),
-      commit: (partitions) => (this.#config.settings.autoCommit ? this.#commitQuietly(partitions) : Promise.resolve()),
-      onError: (error) => this.#fail(clientError('a listener has failed', error)),
-    });
-    if (!(this.#topics instanceof RegExp)) void this.#checkTopics(this.#topics);
-  }
-
-  /** Looks for the topics, which creates them if brokers may do that. */
-  async #checkTopics(topics: readonly string[]): Promise<void> {
-    const { cluster, logger } = this.#context;
-    for (const topic of topics) cluster.useTopic(topic);
-    await cluster.refreshMetadata();
-    for (const topic of topics) {
-      const errorCode = cluster.metadata.errorOf(topic);
-      if (errorCode === ErrorCode.NONE) continue;
-      logger.warn({ topic, error: errorName(errorCode) }, 'cannot read a topic of the subscription');
-      if (!isRetriable(errorCode)) this.#fail(clientError(`cannot read ${topic}`, new ApiError(errorCode)));
-    }
+  /** Whether this consumer may still commit an offset. */
+  #owns({ lifetime }: OwnedOffset): boolean {
+    const { isMember, hasTopics } = this.subscription;
+    return lifetime === undefined ? !isMember : !lifetime.isOver || !hasTopics;
   }
 
   #newPartition({ topic, partition }: TopicPartition): AssignedPartition {
     const { key, value } = this.#config;
     this.#context.cluster.useTopic(topic);
-    return new AssignedPartition({
-      ...{ topic, partition, key, value },
-      keyContext: { topic, isKey: true },
-      valueContext: { topic, isKey: false },
-    });
-  }
-
-  #reset(partition: AssignedPartition): void {
-    const { clock, logger } = this.#context;
-    const timestamp = resetTimestamp(this.#config.settings, clock.nowMs());
-    const { offset } = partition.fetchPosition;
-    logger.warn({ partition: nameOf(partition), offset }, 'the position is not in the log');
-    if (timestamp === undefined) {
-      partition.hasFailed = true;
-      const text = `offset ${offset} of ${nameOf(partition)} is not in the log, and autoOffsetReset is none`;
-      this.#fail(clientError(text, new StateError('seek to another offset first')));
-    } else partition.restart(timestamp);
-  }
-
-  #onRecreated(partition: AssignedPartition): void {
-    if (this.#config.settings.autoOffsetReset === 'none') {
-      this.#reset(partition);
-      return;
-    }
-    this.#context.logger.warn(
-      { partition: nameOf(partition) },
-      'the topic was created again: reading it from the start',
+    const keyContext = { topic, isKey: true };
+    const valueContext = { topic, isKey: false };
+    const assigned = new AssignedPartition(
+      { topic, partition, key, value, keyContext, valueContext },
+      this.#config.events.onSkipped,
     );
-    partition.restart(EARLIEST);
+    assigned.isPaused = this.pausesNewPartitions;
+    return assigned;
   }
 
-  /** Source: org.apache.kafka.clients.consumer.LogTruncationException, and SubscriptionState.maybeCompleteValidation for the effect of the policy. */
-  #onTruncated(partition: AssignedPartition, to: Position): void {
-    const { offset } = partition.fetchPosition;
-    const fields = { partition: nameOf(partition), offset, truncatedTo: to.offset };
-    this.#context.logger.warn(fields, 'records were lost in an unclean election');
-    if (this.#config.settings.autoOffsetReset !== 'none') {
-      partition.seek(to);
-      return;
-    }
-    partition.hasFailed = true;
-    const text = `${nameOf(partition)} has lost the records from offset ${to.offset} to ${offset}, which this consumer has passed: seek to continue`;
-    this.#fail(new ClientError('LOG_TRUNCATION', text));
+  #onPositionError(partition: AssignedPartition, error: ClientError): void {
+    const isOutage = error.retriable && this.#loop.hasContact;
+    const fields = { partition: nameOf(partition), error: error.message };
+    if (isOutage) this.#context.logger.warn(fields, 'looking for the position again');
+    else this.#fail(error, partition);
   }
 
-  async #commitQuietly(partitions: Iterable<AssignedPartition>): Promise<void> {
-    if (this.#offsets === undefined || !this.#config.settings.autoCommit) return;
-    try {
-      await this.commit(partitions, { timeoutMs: this.#config.settings.defaultApiTimeoutMs }, true);
-    } catch (error) {
-      this.#context.logger.warn({ error: String(error) }, 'cannot commit offsets');
-    }
-  }
-
-  #fail(error: ClientError): void {
+  /** Passes an error to the next loop. `partition` is not read until then. */
+  #fail(error: ClientError, partition?: AssignedPartition): void {
+    if (partition !== undefined) partition.hasFailed = true;
     this.#errors.push(error);
-    this.#wake();
+    this.wake();
   }
 
   #throwError(): void {
@@ -428,10 +307,6 @@ export class RecordSupply {
     throw error;
   }
 
-  #wake(): void {
-    for (const resolve of this.#waiting.splice(0)) resolve();
-  }
-
   async #prepared(delivery: Delivery, preparation: Promise<unknown>): Promise<void> {
     try {
       await preparation;
@@ -439,40 +314,5 @@ export class RecordSupply {
       this.finish(delivery);
       throw clientError(`cannot read ${nameOf(delivery.partition)}`, error);
     }
-  }
-
-  #watch(nowMs: number): void {
-    const stalls = this.#stalls;
-    stalls.set('handler', this.#handlerSince(nowMs));
-    stalls.set('heartbeat', this.#membership?.lastHeartbeatMs);
-    stalls.set('fetch', this.#positions.waitingSinceMs ?? this.#fetcher.waitingSinceMs);
-    for (const stall of stalls.report(nowMs)) {
-      this.#telemetry.stalls.report(stall);
-      this.#config.events.onStalled?.(stall);
-      if (stall.what === 'handler') this.#leaveForNow();
-    }
-  }
-
-  /** Since when the application has not finished a record; undefined while it waits for one. */
-  #handlerSince(nowMs: number): number | undefined {
-    let since: number | undefined;
-    for (const { delivery } of this.assignment) {
-      if (delivery === undefined) continue;
-      if (delivery.done !== delivery.checkedDone) {
-        delivery.checkedDone = delivery.done;
-        delivery.sinceMs = nowMs;
-      }
-      since = Math.min(since ?? nowMs, delivery.sinceMs);
-    }
-    const isIdle = since === undefined && this.#waiting.length === 0 && this.#membership !== undefined;
-    this.#idleSinceMs = isIdle ? (this.#idleSinceMs ?? nowMs) : undefined;
-    return since ?? this.#idleSinceMs;
-  }
-
-  /** Leaves the group, so that other members can process the partitions. `take` joins it again. */
-  #leaveForNow(): void {
-    const membership = this.#membership;
-    this.#membership = undefined;
-    void membership?.leave(true);
   }
 }

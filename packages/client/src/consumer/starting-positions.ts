@@ -7,6 +7,7 @@ import { ClientError, clientError } from '../client-error.ts';
 import type { AssignedPartition, Start } from '../core/consumer/assigned-partition.ts';
 import { type Assignment, nameOf } from '../core/consumer/assignment.ts';
 import type { Position } from '../core/consumer/fetched-records.ts';
+import { EARLIEST } from './consumer-config.ts';
 import type { GroupOffsets } from './group-offsets.ts';
 import type { OffsetLookup } from './offset-lookup.ts';
 
@@ -20,6 +21,8 @@ export interface PositionSources {
   /** Unless this makes the partition fail, its position is looked up again. */
   readonly onError: (partition: AssignedPartition, error: ClientError) => void;
   readonly onFound: () => void;
+  /** Called when a partition has got its position from the log, because it has no committed offset or was moved. */
+  readonly onReset: () => void;
 }
 
 interface Wanted {
@@ -67,13 +70,15 @@ export class StartingPositions {
   }
 
   async #lookUp(from: Start['from'], wanted: readonly Wanted[]): Promise<ReadonlyMap<string, Position>> {
-    const { offsets, lookup, timeoutMs, onFound } = this.#sources;
+    const { offsets, lookup, timeoutMs, onFound, onReset } = this.#sources;
     const partitions = wanted.map(({ partition }) => partition);
     if (from !== 'committed') {
       const starts = new Map(wanted.map(({ partition, start }) => [partition, start]));
       return lookup.find(partitions, from, {}, (partition, position) => {
         if (partition.start !== starts.get(partition)) return;
         partition.seek(position);
+        // A later start would find the same beginning, but another end.
+        if (from !== EARLIEST) onReset();
         onFound();
       });
     }

@@ -16,4 +16,6 @@ export interface Call<Request = object, Response = object> {
 /** A call of a given broker. */
 export interface BrokerCall<Request = object, Response = object> extends Call<Request, Response> {
   readonly nodeId: number;
+  /** How long the broker may park the request. This adds to `requestTimeoutMs`. Default: 0. */
+  readonly waitMs?: number;
 }

@@ -5,23 +5,20 @@
  * is extended while the application works on it.
  */
 import type { Buffer } from 'node:buffer';
+import { ConfigError } from '@skarab/base';
 import type { CallLimits } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
+import { callersOf, readerOf } from '../consumer/callers.ts';
 import { checkInteger } from '../consumer/check-integer.ts';
-import { TimeSlice } from '../consumer/time-slice.ts';
 import type { Stall } from '../core/consumer/stall-watch.ts';
 import { AcknowledgeType, type ShareRecord } from '../core/share/share-record.ts';
 import type { Deserializer } from '../serde/serde.ts';
 import type { ConnectionOptions } from '../settings/connection-settings.ts';
 import type { ShareConsumerOptions as SettingOptions } from '../settings/share-consumer-settings.ts';
 import type { ClientMetric } from '../telemetry/client-metrics.ts';
-import {
-  type AcknowledgedRecords,
-  DEFAULT_API_TIMEOUT_MS,
-  type Loops,
-  type ShareConfig,
-  ShareSupply,
-} from './share-supply.ts';
+import type { AcknowledgedRecords } from './held-records.ts';
+import { ShareIterator, STREAM_ADVICE } from './share-iterator.ts';
+import { DEFAULT_API_TIMEOUT_MS, type ShareConfig, ShareSupply } from './share-supply.ts';
 
 export interface ShareConsumerOptions<Key = Buffer, Value = Buffer> extends SettingOptions, ConnectionOptions {
   readonly groupId: string;
@@ -66,21 +63,20 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   readonly #supply: ShareSupply;
   readonly #signal: AbortSignal | undefined;
   readonly #onAbort = (): void => this.#supply.stop();
-  readonly #slice: TimeSlice;
 
   /** Use `Kafka.shareConsumer()` instead. */
   constructor(context: ClientContext, config: ShareConfig, signal: AbortSignal | undefined) {
     this.#context = context;
     this.#groupId = config.groupId;
-    this.#supply = new ShareSupply(context, config);
-    this.#slice = new TimeSlice(context.clock);
+    this.#supply = new ShareSupply(context, config, signal);
     this.#signal = signal;
     if (signal?.aborted === true) this.#supply.stop();
     signal?.addEventListener('abort', this.#onAbort, { once: true });
   }
 
+  /** Errors: StateError for a stream of Node. */
   [Symbol.asyncIterator](): AsyncGenerator<ShareRecord<Key, Value>, void, undefined> {
-    return this.#records({ isOver: false });
+    return new ShareIterator(this.#supply, readerOf(ShareConsumer.prototype[Symbol.asyncIterator], STREAM_ADVICE));
   }
 
   /**
@@ -92,29 +88,24 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
     { concurrency = 16 }: { readonly concurrency?: number } = {},
   ): Promise<void> {
     checkInteger('concurrency', concurrency, 1);
-    const loops: Loops = { isOver: false };
     const { tracing } = this.#context;
-    const work = async (): Promise<void> => {
-      try {
-        for await (const record of this.#records(loops))
-          await (tracing === undefined
-            ? handler(record)
-            : tracing.process(record, () => handler(record), this.#groupId));
-      } finally {
-        loops.isOver = true;
-        this.#supply.wake();
-      }
+    const handle = (record: ShareRecord<Key, Value>): unknown =>
+      tracing === undefined ? handler(record) : tracing.process(record, () => handler(record), this.#groupId);
+    const loops = Array.from({ length: concurrency }, () => new ShareIterator<Key, Value>(this.#supply, []));
+    const stopAll = (): void => {
+      for (const loop of loops) loop.stop();
     };
-    const results = await Promise.allSettled(Array.from({ length: concurrency }, work));
+    const results = await Promise.allSettled(loops.map((loop) => loop.handleAll(handle).finally(stopAll)));
     for (const result of results) if (result.status === 'rejected') throw result.reason;
   }
 
   /**
    * Resolves with up to `max` records; with none if nothing arrives for `timeoutMs`. Call `settle` for each of them. Unlike loops, this has nothing
-   * fetched ahead. Don't use both with the same consumer. Errors: ClientError.
+   * fetched ahead. Errors: ClientError; StateError once `close` was called.
    */
   async acquire(options: AcquireOptions = {}): Promise<ShareRecord<Key, Value>[]> {
     const { max = 1, timeoutMs = ACQUIRE_TIMEOUT_MS, signal } = options;
+    checkInteger('max', max, 1);
     return (await this.#supply.acquire(max, timeoutMs, signal)) as ShareRecord<Key, Value>[];
   }
 
@@ -122,13 +113,15 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
    * Ends the work on a record of `acquire`. Resolves with true once the broker has stored the outcome, and with false if the record will be delivered
    * again, or if that is unknown.
    */
-  settle(record: ShareRecord<Key, Value>, outcome: ShareOutcome): Promise<boolean> {
-    return this.#supply.settle(record as ShareRecord<unknown, unknown>, OUTCOMES[outcome]);
+  async settle(record: ShareRecord<Key, Value>, outcome: ShareOutcome): Promise<boolean> {
+    if (!Object.hasOwn(OUTCOMES, outcome))
+      throw new ConfigError('outcome', outcome, 'must be accept, release or reject');
+    return await this.#supply.settle(record as ShareRecord<unknown, unknown>, OUTCOMES[outcome]);
   }
 
   /** Returns what has stalled; nothing if the consumer works. */
   stalls(): Stall[] {
-    return this.#supply.stalls.current();
+    return this.#supply.life.isClosed ? [] : this.#supply.stalls.current();
   }
 
   /** The current metrics of this consumer, with the names of Java's clients. */
@@ -143,38 +136,16 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
     return this.#context.clientInstanceId({ timeoutMs, signal });
   }
 
-  /** Acknowledges what is finished, releases all other records, leaves the group and closes the connections. Loops end. */
+  /**
+   * Ends the loops, waits for their records in hand, acknowledges what is finished, releases all other records, leaves the group and closes the
+   * connections. A loop or handler that calls this is not waited for. Further calls wait for the first one. Default of `timeoutMs`: 30 seconds.
+   */
   close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#signal?.removeEventListener('abort', this.#onAbort);
-    return this.#supply.close(timeoutMs);
+    return this.#supply.close(timeoutMs, callersOf(ShareConsumer.prototype.close));
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
-  }
-
-  async *#records(loops: Loops): AsyncGenerator<ShareRecord<Key, Value>, void, undefined> {
-    this.#supply.beginLoop();
-    try {
-      yield* this.#untilOver(loops);
-    } finally {
-      this.#supply.endLoop();
-    }
-  }
-
-  async *#untilOver(loops: Loops): AsyncGenerator<ShareRecord<Key, Value>, void, undefined> {
-    for (;;) {
-      if (this.#slice.isOver) await this.#slice.renew();
-      const record = await this.#supply.take(loops);
-      if (record === undefined) return;
-      let isDone = false;
-      try {
-        yield record as ShareRecord<Key, Value>;
-        isDone = true;
-      } finally {
-        const isDecided = isDone || record.outcome !== AcknowledgeType.ACCEPT;
-        this.#supply.finish(record, isDecided ? record.outcome : AcknowledgeType.RELEASE);
-      }
-    }
   }
 }

@@ -12,6 +12,7 @@ const SESSION_TIMEOUT_MS = 45_000;
 export interface ShareStallConfig {
   readonly groupId: string;
   readonly maxPollIntervalMs: number;
+  readonly fetchMaxWaitMs: number;
   readonly onStalled?: ((stall: Stall) => void) | undefined;
 }
 
@@ -44,7 +45,7 @@ export class ShareStalls {
     this.#watch = new StallWatch({
       handlerMs: config.maxPollIntervalMs,
       heartbeatMs: SESSION_TIMEOUT_MS,
-      fetchMs: 2 * context.settings.requestTimeoutMs,
+      fetchMs: 2 * context.settings.requestTimeoutMs + config.fetchMaxWaitMs,
     });
   }
 

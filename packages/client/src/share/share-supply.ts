@@ -1,14 +1,15 @@
 /**
  * Provides a share consumer with records: joins the group, acquires records, extends their locks and acknowledges them.
  */
-import { StateError } from '@skarab/base';
 import { CoordinatorChannel, CoordinatorType, ExponentialBackoff } from '@skarab/connections';
-import { ErrorCode, errorName } from '@skarab/protocol';
 import { type ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
+import { ClientLife } from '../cluster/client-life.ts';
 import { KeepAlive } from '../cluster/keep-alive.ts';
 import { ConsumeLoop } from '../consumer/consume-loop.ts';
 import { prepare } from '../consumer/record-preparation.ts';
+import { TimeSlice } from '../consumer/time-slice.ts';
+import { type Worker, WorkInHand } from '../consumer/work-in-hand.ts';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { RecordSource } from '../core/consumer/consumer-record.ts';
 import type { MemberCall } from '../core/consumer/group-member.ts';
@@ -22,6 +23,7 @@ import {
 } from '../core/share/share-session.ts';
 import type { Deserializer } from '../serde/serde.ts';
 import type { ShareConsumerSettings } from '../settings/share-consumer-settings.ts';
+import { type AcknowledgedRecords, HeldRecords } from './held-records.ts';
 import { type ShareStallConfig, ShareStalls } from './share-stalls.ts';
 
 export interface ShareConfig extends ShareConsumerSettings, ShareStallConfig {
@@ -32,41 +34,14 @@ export interface ShareConfig extends ShareConsumerSettings, ShareStallConfig {
   readonly onAcknowledged?: ((acknowledged: AcknowledgedRecords) => void) | undefined;
 }
 
-/** Records of a partition whose outcome a broker has received. */
-export interface AcknowledgedRecords extends TopicPartition {
-  readonly offsets: readonly number[];
-  /** The code of the error if the outcome was refused, and the records will be delivered again. */
-  readonly error: string | undefined;
-}
-
-/** An outcome that the broker has not confirmed yet. */
-interface SentOutcome {
-  readonly session: ShareSession;
-  readonly onConfirmed: (isConfirmed: boolean) => void;
-}
-
-/** A record that is locked for this consumer. */
-interface Held {
-  readonly session: ShareSession;
-  lockedAtMs: number;
-}
-
-/** Loops that end together. */
-export interface Loops {
-  isOver: boolean;
-}
-
 const LEAVE_TIMEOUT_MS = 5000;
 /** The default of the setting `defaultApiTimeoutMs`, which share consumers lack. */
 export const DEFAULT_API_TIMEOUT_MS = 60_000;
-/** What the application decides; the other types are the client's own. */
-const OUTCOMES: ReadonlySet<AcknowledgeType> = new Set([
-  AcknowledgeType.ACCEPT,
-  AcknowledgeType.RELEASE,
-  AcknowledgeType.REJECT,
-]);
 
 export class ShareSupply {
+  readonly inHand: WorkInHand = new WorkInHand();
+  readonly life: ClientLife;
+  readonly slice: TimeSlice;
   readonly stalls: ShareStalls;
   readonly #context: ClientContext;
   readonly #config: ShareConfig;
@@ -78,12 +53,11 @@ export class ShareSupply {
   readonly #sources = new Map<string, RecordSource>();
   /** By node ID. */
   readonly #sessions = new Map<number, ShareSession>();
-  readonly #held = new Map<AnyShareRecord, Held>();
-  /** By `placeOf`. */
-  readonly #sent = new Map<string, SentOutcome>();
+  readonly #held: HeldRecords;
+  readonly #signal: AbortSignal | undefined;
   #unread: AnyShareRecord[] = [];
-  /** How many records calls of `acquire` wait for. Undefined before the first call; loops have records fetched ahead. */
-  #demand: number | undefined;
+  /** How many records calls of `acquire` wait for. Loops have records fetched ahead instead. */
+  #demand = 0;
   /** How many loops take records. */
   #readers = 0;
   /** Requests in flight that may acquire records. */
@@ -93,9 +67,15 @@ export class ShareSupply {
   #refusal: ClientError | undefined;
   #isStarted = false;
   #isStopped = false;
+  /** Set once no record is in hand any more. Until then, heartbeats go on and locks are extended. */
+  #isLeaving = false;
 
-  constructor(context: ClientContext, config: ShareConfig) {
-    const { cluster, random, clock } = context;
+  constructor(context: ClientContext, config: ShareConfig, signal: AbortSignal | undefined) {
+    const { cluster, random, clock, logger } = context;
+    this.life = new ClientLife('consumer', clock);
+    this.slice = new TimeSlice(clock);
+    this.#signal = signal;
+    this.#held = new HeldRecords(logger, config.onAcknowledged);
     this.#context = context;
     this.#config = config;
     this.#coordinator = new CoordinatorChannel(cluster, CoordinatorType.GROUP, config.groupId);
@@ -109,6 +89,7 @@ export class ShareSupply {
 
   /** Call this when a loop starts. Between `endLoop` and the next one, no further records are acquired: other members get them. */
   beginLoop(): void {
+    this.#checkReadable();
     this.#readers++;
     this.#loop.schedule();
   }
@@ -117,11 +98,11 @@ export class ShareSupply {
     this.#readers--;
   }
 
-  /** Resolves with the next record; undefined once the consumer stops, or `loops` are over. Errors: ClientError. */
-  async take(loops: Loops): Promise<AnyShareRecord | undefined> {
+  /** Resolves with the next record; undefined once the consumer stops, or the worker is over. Errors: ClientError. */
+  async take(worker: Worker): Promise<AnyShareRecord | undefined> {
     this.#start();
     for (;;) {
-      if (this.#isStopped || loops.isOver) return undefined;
+      if (this.#isStopped || worker.isOver) return undefined;
       this.#throwError();
       const record = this.#unread.shift();
       if (record !== undefined) {
@@ -139,17 +120,18 @@ export class ShareSupply {
    * Errors: ClientError.
    */
   async acquire(max: number, timeoutMs: number, signal: AbortSignal | undefined): Promise<AnyShareRecord[]> {
+    this.#checkReadable();
     this.#start();
     if (signal?.aborted) return [];
     let wanted = max;
     const end = (): void => {
-      this.#demand! -= wanted;
+      this.#demand -= wanted;
       wanted = 0;
       this.wake();
     };
     const timer = this.#context.clock.after(timeoutMs, end);
     signal?.addEventListener('abort', end, { once: true });
-    this.#demand = (this.#demand ?? 0) + max;
+    this.#demand += max;
     this.#loop.schedule();
     try {
       for (;;) {
@@ -161,7 +143,10 @@ export class ShareSupply {
         await new Promise<void>((resolve) => this.#waiting.push(resolve));
       }
       const records = this.#unread.splice(0, max);
-      for (const record of records) this.stalls.onTaken(record);
+      for (const record of records) {
+        record.enter('acquired');
+        this.stalls.onTaken(record);
+      }
       await this.#prepareAll(records);
       return records;
     } finally {
@@ -173,12 +158,9 @@ export class ShareSupply {
 
   /** Like `finish`. Resolves with true once the broker has the outcome, and with false if the record is delivered again, or that is unknown. */
   settle(record: AnyShareRecord, type: AcknowledgeType): Promise<boolean> {
-    const session = this.#held.get(record)?.session;
-    if (session === undefined) return Promise.resolve(false);
-    const { promise, resolve: onConfirmed } = Promise.withResolvers<boolean>();
-    this.#sent.set(placeOf(record, record.offset), { session, onConfirmed });
+    const confirmation = this.#held.confirmation(record);
     this.finish(record, type);
-    return promise;
+    return confirmation;
   }
 
   /** Releases all records if one cannot be read. */
@@ -206,11 +188,8 @@ export class ShareSupply {
   /** Acknowledges a record that `take` has returned. */
   finish(record: AnyShareRecord, type: AcknowledgeType): void {
     this.stalls.onFinished(record);
-    const held = this.#held.get(record);
-    // The broker has released the record if the session has started again.
-    if (held === undefined) return;
-    this.#held.delete(record);
-    held.session.acknowledge(record, type);
+    record.enter('finished');
+    this.#held.acknowledge(record, type);
     this.#loop.schedule();
   }
 
@@ -224,21 +203,23 @@ export class ShareSupply {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
 
-  /** Acknowledges what is finished, releases all other records, leaves the group and closes the connections. */
-  async close(timeoutMs: number): Promise<void> {
+  /** Waits for the records in hand, releases all others, leaves the group and closes the connections. `callers` are the functions that wait for this. */
+  close(timeoutMs: number, callers: readonly string[]): Promise<void> {
     this.stop();
-    const { clock } = this.#context;
-    const timeout = Promise.withResolvers<void>();
-    const timer = clock.after(timeoutMs, timeout.resolve);
-    try {
-      await Promise.race([this.#leave(), timeout.promise]);
-    } finally {
-      timer.cancel();
-      this.#keepAlive.stop();
-    }
+    this.inHand.exempt(callers);
+    return this.life.close(timeoutMs, { finish: () => this.#leave(timeoutMs), end: () => this.#end() });
+  }
+
+  #end(): Promise<void> {
+    this.#keepAlive.stop();
     this.#loop.close();
-    for (const place of [...this.#sent.keys()]) this.#confirm(place, false);
-    await this.#context.close();
+    for (const session of this.#sessions.values()) this.#held.lose(session);
+    return this.#context.close();
+  }
+
+  /** After the signal has aborted, there are no records instead. Errors: StateError once `close` was called. */
+  #checkReadable(): void {
+    if (this.#signal?.aborted !== true) this.life.checkOpen();
   }
 
   #throwError(): void {
@@ -249,8 +230,7 @@ export class ShareSupply {
   }
 
   #start(): void {
-    if (this.#isStarted) return;
-    if (this.#isStopped) throw new StateError('the consumer is closed');
+    if (this.#isStarted || this.#isStopped) return;
     this.#isStarted = true;
     this.#keepAlive.start();
     for (const topic of this.#config.topics) this.#context.cluster.useTopic(topic);
@@ -259,7 +239,7 @@ export class ShareSupply {
   }
 
   #step(nowMs: number): number {
-    if (this.#isStopped) {
+    if (this.#isLeaving || !this.#isStarted) {
       this.wake();
       return Number.POSITIVE_INFINITY;
     }
@@ -276,7 +256,7 @@ export class ShareSupply {
         nextMs = Math.min(nextMs, session.readyAtMs);
         continue;
       }
-      const due = this.#dueLocks(session, nowMs);
+      const due = this.#held.takeDue(session, nowMs);
       const renewal = due.length > 0 || partitions === undefined ? session.flush(due) : undefined;
       if (renewal !== undefined) void this.#loop.fetch(renewal);
       else if (partitions !== undefined) this.#fetch(session, partitions, limit!);
@@ -296,8 +276,9 @@ export class ShareSupply {
   /** Returns what the next request may acquire; undefined if no more records are needed. */
   #limitOf(brokers: number): AcquireLimit | undefined {
     const { maxPollRecords, fetchMaxWaitMs } = this.#config;
-    if (this.#demand === undefined)
-      return this.#readers > 0 && this.#unread.length * 2 < maxPollRecords
+    if (this.#isStopped) return undefined;
+    if (this.#readers > 0)
+      return this.#unread.length * 2 < maxPollRecords
         ? { maxRecords: maxPollRecords, maxWaitMs: fetchMaxWaitMs, isStrict: false }
         : undefined;
     const maxRecords = Math.min(this.#demand - this.#unread.length, maxPollRecords);
@@ -340,26 +321,13 @@ export class ShareSupply {
     return Map.groupBy(shared, ({ leader }) => leader.nodeId);
   }
 
-  /** The records of a session whose locks must be extended now. */
-  #dueLocks(session: ShareSession, nowMs: number): AnyShareRecord[] {
-    const due: AnyShareRecord[] = [];
-    if (session.lockTimeoutMs === 0) return due;
-    for (const [record, held] of this.#held) {
-      if (held.session !== session || nowMs - held.lockedAtMs < session.lockTimeoutMs / 2) continue;
-      held.lockedAtMs = nowMs;
-      due.push(record);
-    }
-    return due;
-  }
-
   #openSession(nodeId: number): void {
     if (this.#sessions.has(nodeId)) return;
-    const { cluster, clock, logger } = this.#context;
+    const { cluster, clock } = this.#context;
     const settings = { ...this.#config, memberId: this.#member.memberId };
     const session: ShareSession = new ShareSession(nodeId, settings, cluster.metadata, this.#backoff, {
       onRecords: (records) => {
-        const lockedAtMs = clock.monotonicMs();
-        for (const record of records) this.#held.set(record, { session, lockedAtMs });
+        this.#held.add(records, session, clock.monotonicMs());
         this.#unread.push(...records);
         this.wake();
       },
@@ -367,35 +335,14 @@ export class ShareSupply {
         this.#refusal = clientError(`cannot read the records of the share group ${this.#config.groupId}`, error);
       },
       onReset: () => {
-        for (const [record, held] of this.#held) {
-          if (held.session !== session) continue;
-          this.#held.delete(record);
-          // Unlike loops, callers of `acquire` need not finish a lost record.
-          if (this.#demand !== undefined) this.stalls.onFinished(record);
-          record.lose();
-        }
-        for (const [place, sent] of this.#sent) if (sent.session === session) this.#confirm(place, false);
+        const lost = this.#held.lose(session);
+        // Unlike loops, callers of `acquire` need not finish a lost record.
+        if (this.#readers === 0) for (const record of lost) this.stalls.onFinished(record);
         this.#unread = this.#unread.filter((record) => this.#held.has(record));
       },
-      onAcknowledged: ({ topic, partition }, types, errorCode) => {
-        const error = errorCode === ErrorCode.NONE ? undefined : errorName(errorCode);
-        if (error !== undefined)
-          logger.warn({ topic, partition, error }, 'records were not acknowledged and will be delivered again');
-        if (this.#sent.size > 0)
-          for (const [offset, type] of types)
-            if (OUTCOMES.has(type)) this.#confirm(placeOf({ topic, partition }, offset), error === undefined);
-        const { onAcknowledged } = this.#config;
-        if (onAcknowledged === undefined) return;
-        const offsets = [...types].flatMap(([offset, type]) => (OUTCOMES.has(type) ? [offset] : []));
-        if (offsets.length > 0) onAcknowledged({ topic, partition, offsets, error });
-      },
+      onAcknowledged: (partition, types, errorCode) => this.#held.onAcknowledged(partition, types, errorCode),
     });
     this.#sessions.set(nodeId, session);
-  }
-
-  #confirm(place: string, isConfirmed: boolean): void {
-    this.#sent.get(place)?.onConfirmed(isConfirmed);
-    this.#sent.delete(place);
   }
 
   #sourceOf({ topic, partition }: TopicPartition): RecordSource {
@@ -409,20 +356,18 @@ export class ShareSupply {
     return source;
   }
 
-  async #leave(): Promise<void> {
-    await Promise.all([...this.#sessions.values()].map((session) => this.#end(session)));
+  async #leave(timeoutMs: number): Promise<void> {
+    await this.inHand.finished(this.#context.clock, timeoutMs);
+    this.#isLeaving = true;
+    await Promise.all([...this.#sessions.values()].map((session) => this.#endSession(session)));
     const call = this.#member.leave(this.#coordinator.nodeId !== undefined);
     if (call !== undefined) await this.#send({ ...call, timeoutMs: LEAVE_TIMEOUT_MS });
   }
 
-  async #end(session: ShareSession): Promise<void> {
+  async #endSession(session: ShareSession): Promise<void> {
     for (const record of this.#unread) this.finish(record, AcknowledgeType.RELEASE);
     while (session.isBusy) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     const last = session.flush([], true);
     if (last !== undefined) await this.#loop.fetch(last);
   }
-}
-
-function placeOf(partition: TopicPartition, offset: number): string {
-  return `${nameOf(partition)}@${offset}`;
 }

@@ -88,7 +88,7 @@ export const consumerCases: Readonly<Record<string, Case>> = {
       assert.deepEqual(await committed(), [batch.lastOffset + 1]);
       if (batch.lastOffset === 1199) break;
     }
-    assert.deepEqual(sizes, [499, 500, 200]);
+    assert.deepEqual(sizes, [500, 500, 199]);
     await consumer.commit([{ topic: 'by-hand', partition: 0, offset: 7 }]);
     assert.deepEqual(await committed(), [7]);
   },

@@ -20,12 +20,22 @@ export interface Start {
 export interface Delivery {
   readonly partition: AssignedPartition;
   readonly records: readonly AnyRecord[];
+  /** The offset after the records, and after the markers and aborted records that follow them. */
+  readonly nextOffset: number;
   done: number;
   /** Which records are finished, by position, if the application works on several at a time. */
   readonly finished: boolean[];
-  /** For `StallWatch`: the value of `done` when it was last checked, and since when it has not changed. */
+  /** For `ConsumerWatch`: the value of `done` when it was last checked, or -1 after other progress; and since when there has been none. */
   checkedDone: number;
   sinceMs: number;
+}
+
+/** Offsets that contain only markers of transactions and aborted records. */
+export interface SkippedOffsets {
+  readonly topic: string;
+  readonly partition: number;
+  readonly firstOffset: number;
+  readonly lastOffset: number;
 }
 
 export class AssignedPartition {
@@ -56,15 +66,19 @@ export class AssignedPartition {
   committedOffset = -1;
   /** The position of the last commit in flight. */
   #committing: Position | undefined;
+  readonly #onSkipped: ((skipped: SkippedOffsets) => void) | undefined;
   #seeks = 0;
   #position: Position = { offset: -1, epoch: -1 };
   /** The leader epoch of the last record that is done, unless `delivery` has a later one. */
   #doneEpoch = -1;
-  /** Records that were handed out and came back. */
-  #returned: readonly AnyRecord[] = [];
+  /** The response that contains the records of `delivery`. */
+  #delivered: FetchedRecords | undefined;
+  /** Offsets after the position that are finished, because the application has worked on several records at a time. */
+  readonly #finishedAhead = new Set<number>();
   readonly #fetched: FetchedRecords[] = [];
 
-  constructor(source: RecordSource) {
+  constructor(source: RecordSource, onSkipped?: (skipped: SkippedOffsets) => void) {
+    this.#onSkipped = onSkipped;
     this.source = { ...source, lifetime: this.lifetime };
   }
 
@@ -89,7 +103,7 @@ export class AssignedPartition {
   get done(): Position | undefined {
     if (this.start !== undefined) return undefined;
     const { delivery } = this;
-    const next = delivery?.records[delivery.done] ?? this.#returned[0];
+    const next = delivery?.records[delivery.done];
     if (next === undefined) return this.#position;
     return { offset: next.offset, epoch: delivery?.records[delivery.done - 1]?.leaderEpoch ?? this.#doneEpoch };
   }
@@ -106,7 +120,7 @@ export class AssignedPartition {
   }
 
   get hasRecords(): boolean {
-    return this.#fetched.length > 0 || this.#returned.length > 0;
+    return this.#fetched.length > 0;
   }
 
   /** True if the application has finished all records that were fetched. */
@@ -155,39 +169,64 @@ export class AssignedPartition {
 
   /** Hands out up to `max` records; undefined if there are none. Errors: CorruptDataError. */
   take(max: number): Delivery | undefined {
-    if (this.#returned.length > 0) {
-      const records = this.#returned.slice(0, max);
-      this.#returned = this.#returned.slice(max);
-      return this.#deliver(records);
-    }
-    const records: AnyRecord[] = [];
-    while (records.length === 0 && this.#fetched.length > 0) {
+    while (this.#fetched.length > 0) {
       const fetched = this.#fetched[0]!;
+      const firstOffset = this.#position.offset;
+      let records: AnyRecord[] = [];
       fetched.take(max, records);
       this.#position = fetched.next;
-      if (fetched.isDone) this.#fetched.shift();
+      // The records from the position on are fetched again.
+      if (fetched.isChanged) this.#fetched.length = 0;
+      else if (fetched.isDone) this.#fetched.shift();
+      const { topic, partition } = this;
+      const lastOffset = this.#position.offset - 1;
+      if (records.length === 0 && lastOffset >= firstOffset)
+        this.#onSkipped?.({ topic, partition, firstOffset, lastOffset });
+      if (this.#finishedAhead.size > 0) records = records.filter(({ offset }) => !this.#finishedAhead.has(offset));
+      if (records.length === 0) continue;
+      this.#delivered = fetched;
+      return this.#deliver(records);
     }
-    return records.length === 0 ? undefined : this.#deliver(records);
+    return undefined;
   }
 
-  /** Ends a delivery. Its records that are not finished are handed out again. */
+  /** Ends a delivery. Its records that are not finished are handed out again, as they are in the log. */
   finish(delivery: Delivery): void {
     if (this.delivery !== delivery) return;
-    this.delivery = undefined;
-    this.#doneEpoch = delivery.records[delivery.done - 1]?.leaderEpoch ?? this.#doneEpoch;
     const { records, done, finished } = delivery;
-    const unfinished = records.filter((_, index) => index >= done && finished[index] !== true);
-    if (unfinished.length > 0) this.#returned = [...unfinished, ...this.#returned];
+    const position = this.done!;
+    const fetched = this.#delivered!;
+    this.delivery = undefined;
+    this.#delivered = undefined;
+    this.#doneEpoch = records[done - 1]?.leaderEpoch ?? this.#doneEpoch;
+    for (const offset of this.#finishedAhead) if (offset < position.offset) this.#finishedAhead.delete(offset);
+    if (done >= records.length) return;
+    for (let index = done; index < finished.length; index++)
+      if (finished[index] === true) this.#finishedAhead.add(records[index]!.offset);
+    fetched.rewind(position);
+    this.#position = position;
+    // After changed bytes, later responses may have been requested from the old position.
+    if (fetched.isChanged) this.#fetched.length = 0;
+    else if (this.#fetched[0] !== fetched) this.#fetched.unshift(fetched);
   }
 
   #deliver(records: readonly AnyRecord[]): Delivery {
-    this.delivery = { partition: this, records, done: 0, finished: [], checkedDone: -1, sinceMs: 0 };
+    this.delivery = {
+      partition: this,
+      records,
+      nextOffset: this.#position.offset,
+      done: 0,
+      finished: [],
+      checkedDone: -1,
+      sinceMs: 0,
+    };
     return this.delivery;
   }
 
   #drop(): void {
     this.delivery = undefined;
-    this.#returned = [];
+    this.#delivered = undefined;
+    this.#finishedAhead.clear();
     this.#fetched.length = 0;
     this.fullSinceMs = undefined;
     this.topicId = undefined;

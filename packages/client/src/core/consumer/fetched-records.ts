@@ -19,6 +19,13 @@ export interface AbortedProducer {
   readonly firstOffset: bigint;
 }
 
+/** Where a call of `take` began. */
+interface Checkpoint {
+  readonly at: number;
+  readonly abortedCount: number;
+  readonly abortedProducers: readonly number[];
+}
+
 const MAGIC_POSITION = 16;
 
 export class FetchedRecords {
@@ -31,7 +38,14 @@ export class FetchedRecords {
   /** Transactions that are aborted in this part of the log, in the order of their first offsets. */
   readonly #aborted: AbortedProducer[];
   /** Producers whose records are skipped at the current batch. */
-  readonly #abortedProducers = new Set<number>();
+  #abortedProducers = new Set<number>();
+  /** How many of `#aborted` have begun. */
+  #abortedCount = 0;
+  #checkpoint: Checkpoint = { at: 0, abortedCount: 0, abortedProducers: [] };
+  /** The end of the batches whose bytes the application may have seen. */
+  #seenAt = 0;
+  /** The application has changed bytes that would be decoded again. No further records can be taken. */
+  isChanged = false;
   #next: Position;
   /** The end of the batches that have been opened. */
   #at = 0;
@@ -68,15 +82,31 @@ export class FetchedRecords {
 
   /** Adds up to `max` records to `target`, which is empty. Errors: CorruptDataError at damaged records, once those before them have been taken. */
   take(max: number, target: ConsumerRecord<unknown, unknown>[]): void {
+    this.#checkpoint = {
+      at: this.#at,
+      abortedCount: this.#abortedCount,
+      abortedProducers: [...this.#abortedProducers],
+    };
     try {
       this.#read(max, target);
     } catch (error) {
-      // The next call opens the damaged batch again.
+      // The next call opens the damaged batch again, and fails in the same way.
+      this.#seenAt = Math.min(this.#seenAt, this.#at);
       this.#reader = undefined;
       const last = target.at(-1);
       if (last === undefined) throw error;
       if (last.offset >= this.#next.offset) this.#next = { offset: last.offset + 1, epoch: last.leaderEpoch };
     }
+  }
+
+  /** Goes back to a record of the last `take`. The records from there on are decoded again, because the application may have changed their objects. */
+  rewind(position: Position): void {
+    const { at, abortedCount, abortedProducers } = this.#checkpoint;
+    this.#at = at;
+    this.#abortedCount = abortedCount;
+    this.#abortedProducers = new Set(abortedProducers);
+    this.#reader = undefined;
+    this.#next = position;
   }
 
   #read(max: number, target: ConsumerRecord<unknown, unknown>[]): void {
@@ -115,10 +145,17 @@ export class FetchedRecords {
   #open(): RecordReader | undefined {
     while (this.#at < this.#endAt) {
       const batch = new RecordBatch(this.#bytes, this.#at);
-      if (this.#checksCrcs) batch.ensureValid();
+      const isPassed = batch.nextOffset <= this.#next.offset;
+      if (this.#at >= this.#seenAt) {
+        if (this.#checksCrcs) batch.ensureValid();
+      } else if (!isPassed && !batch.isValidCrc()) {
+        this.isChanged = true;
+        return undefined;
+      }
       this.#batch = batch;
-      if (!this.#isSkipped(batch)) {
+      if (!this.#isSkipped(batch) && !isPassed) {
         this.#reader = new RecordReader(batch);
+        this.#seenAt = Math.max(this.#seenAt, this.#at + batch.sizeInBytes);
         return this.#reader;
       }
       this.#finishBatch();
@@ -137,8 +174,8 @@ export class FetchedRecords {
   #isSkipped(batch: RecordBatch): boolean {
     if (!batch.isTransactional) return batch.isControlBatch;
     const { producerId, lastOffset } = batch;
-    while (this.#aborted.length > 0 && this.#aborted[0]!.firstOffset <= lastOffset)
-      this.#abortedProducers.add(Number(this.#aborted.shift()!.producerId));
+    while (this.#abortedCount < this.#aborted.length && this.#aborted[this.#abortedCount]!.firstOffset <= lastOffset)
+      this.#abortedProducers.add(Number(this.#aborted[this.#abortedCount++]!.producerId));
     if (!batch.isControlBatch) return this.#abortedProducers.has(producerId);
     for (const { key } of batch.records())
       if (parseControlRecordType(key) === ControlRecordType.ABORT) this.#abortedProducers.delete(producerId);

@@ -210,6 +210,7 @@ export class Fetcher {
       nodeId: broker.nodeId,
       api: hasIds ? fetchApi : withNames,
       request,
+      waitMs: request.maxWaitMs,
       onResponse: (response, nowMs) => this.#onResponse(broker, requested, response, nowMs),
       onFailure: (error, nowMs) => this.#onFailure(broker, ready, error, nowMs),
     };

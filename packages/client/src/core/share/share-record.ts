@@ -1,4 +1,5 @@
 import type { Buffer } from 'node:buffer';
+import { StateError } from '@skarab/base';
 import type { RecordPositions } from '@skarab/records';
 import { ConsumerRecord, type RecordSource } from '../consumer/consumer-record.ts';
 import { Lifetime } from '../consumer/lifetime.ts';
@@ -14,6 +15,7 @@ export class ShareRecord<Key = Buffer, Value = Buffer> extends ConsumerRecord<Ke
   #outcome: AcknowledgeType = AcknowledgeType.ACCEPT;
   /** Created when it is first used. */
   #lifetime: Lifetime | undefined;
+  #state: 'inLoop' | 'acquired' | 'finished' = 'inLoop';
 
   constructor(source: RecordSource, positions: RecordPositions, leaderEpoch: number, deliveryCount: number) {
     super(source, positions, leaderEpoch);
@@ -40,13 +42,28 @@ export class ShareRecord<Key = Buffer, Value = Buffer> extends ConsumerRecord<Ke
     this.#lifetime.end();
   }
 
-  /** Has the record delivered again, to any member, once this one has finished it. */
+  /** Has the record delivered again, to any member, once this one has finished it. Errors: StateError unless a loop has the record in hand. */
   release(): void {
-    this.#outcome = AcknowledgeType.RELEASE;
+    this.#decide(AcknowledgeType.RELEASE);
   }
 
-  /** Has the record never delivered again, because it cannot be processed. */
+  /** Has the record never delivered again, because it cannot be processed. Errors: as of `release`. */
   reject(): void {
-    this.#outcome = AcknowledgeType.REJECT;
+    this.#decide(AcknowledgeType.REJECT);
+  }
+
+  /**
+   * Call this when `acquire` returns the record, and when its outcome is sent.
+   * @internal
+   */
+  enter(state: 'acquired' | 'finished'): void {
+    this.#state = state;
+  }
+
+  #decide(outcome: AcknowledgeType): void {
+    if (this.#state === 'acquired') throw new StateError('a record of acquire() gets its outcome from settle()');
+    if (this.#state === 'finished')
+      throw new StateError('the record has its outcome already: decide before the loop or the handler moves on');
+    this.#outcome = outcome;
   }
 }

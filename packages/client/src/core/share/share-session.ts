@@ -159,7 +159,10 @@ export class ShareSession {
     for (const [name, partition] of wanted) this.#known.set(name, partition);
     this.#isBusy = true;
     return {
-      ...{ nodeId: this.nodeId, api: shareFetchApi, request },
+      nodeId: this.nodeId,
+      api: shareFetchApi,
+      request,
+      waitMs: maxWaitMs,
       onResponse: (response, nowMs) => this.#onFetched(response, sent, nowMs),
       onFailure: (error, nowMs) => this.#onFailure(error, nowMs),
     } satisfies BrokerCall<ShareFetchRequest, ShareFetchResponse>;

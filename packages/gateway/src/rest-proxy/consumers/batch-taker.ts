@@ -3,7 +3,7 @@
  *
  * The consumer is asked once until a batch arrives. If no request waits for it by then, the batch goes back, so that it delays no rebalance.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, StateError } from '@skarab/base';
 import type { Consumer, ConsumerBatch } from '@skarab/client';
 
 export class TakenBatch {
@@ -76,6 +76,8 @@ export class BatchTaker {
       await batches.return();
     } catch (error) {
       this.#taking = undefined;
+      // Another request has closed the consumer.
+      if (error instanceof StateError) return undefined;
       if (this.#isWanted) throw error;
       this.#error = error;
     }

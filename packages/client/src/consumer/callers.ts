@@ -1,0 +1,44 @@
+/**
+ * Finds out who is calling. The protocol of iterators does not say so, but two mistakes can only be recognized by it: a stream that reads ahead, and a loop
+ * that waits for its own end.
+ */
+import { StateError } from '@skarab/base';
+
+/** How many calls and awaits may lie between a loop and its call of `close`. */
+const MAX_DEPTH = 16;
+
+/** The code of Node that turns an iterable into a stream. */
+const STREAMS = /^node:internal\/(?:streams\/(?:from|pipeline)|webstreams\/)/;
+
+type AnyFunction = (...args: never[]) => unknown;
+
+/**
+ * Returns the functions that have called `callee` or await its caller, the nearest first, each as the place in its file where it begins. Empty in runtimes
+ * without V8's stack traces.
+ */
+export function callersOf(callee: AnyFunction, depth: number = MAX_DEPTH): string[] {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  try {
+    Error.prepareStackTrace = (_, sites) =>
+      sites.map((site) => `${site.getFileName()}:${site.getEnclosingLineNumber()}:${site.getEnclosingColumnNumber()}`);
+    Error.stackTraceLimit = depth;
+    const holder: { stack?: unknown } = {};
+    Error.captureStackTrace(holder, callee);
+    return Array.isArray(holder.stack) ? holder.stack : [];
+  } catch {
+    return [];
+  } finally {
+    // Unlike an assignment, this does not throw if `Error` is frozen.
+    Reflect.set(Error, 'prepareStackTrace', prepareStackTrace);
+    Reflect.set(Error, 'stackTraceLimit', stackTraceLimit);
+  }
+}
+
+/** Returns the function that has called `callee`, as of `callersOf`. Errors: StateError with `streamAdvice` if there is one and a stream of Node has called. */
+export function readerOf(callee: AnyFunction, streamAdvice?: string): string[] {
+  const callers = callersOf(callee, 1);
+  if (streamAdvice === undefined || !STREAMS.test(callers[0] ?? '')) return callers;
+  throw new StateError(
+    `a stream reads ahead, so that records would count as done before they are handled: ${streamAdvice}`,
+  );
+}

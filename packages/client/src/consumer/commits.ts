@@ -1,0 +1,108 @@
+/**
+ * Decides which offsets of a consumer are committed, and when that happens without a call of the application.
+ */
+import { StateError, ZERO_UUID } from '@skarab/base';
+import type { CallTime } from '../cluster/call-limits.ts';
+import type { ClientContext } from '../cluster/client-context.ts';
+import type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
+import type { Assignment } from '../core/consumer/assignment.ts';
+import type { Lifetime } from '../core/consumer/lifetime.ts';
+import type { OffsetToCommit } from '../producer/transaction.ts';
+import type { ConsumerSettings } from '../settings/consumer-settings.ts';
+import type { ConsumerTelemetry } from '../telemetry/consumer-telemetry.ts';
+import type { GroupOffsets } from './group-offsets.ts';
+
+export interface CommitParts {
+  readonly context: ClientContext;
+  readonly assignment: Assignment;
+  readonly telemetry: ConsumerTelemetry;
+  /** Undefined without a `groupId`. */
+  readonly offsets: GroupOffsets | undefined;
+}
+
+export class Commits {
+  readonly #settings: ConsumerSettings;
+  readonly #parts: CommitParts;
+  #dueAtMs = Number.POSITIVE_INFINITY;
+
+  constructor(settings: ConsumerSettings, parts: CommitParts) {
+    this.#settings = settings;
+    this.#parts = parts;
+  }
+
+  get isAutomatic(): boolean {
+    return this.#settings.autoCommit && this.#parts.offsets !== undefined;
+  }
+
+  /** Errors: StateError without a `groupId`. */
+  get groupOffsets(): GroupOffsets {
+    if (this.#parts.offsets === undefined) throw new StateError('committed offsets require a groupId');
+    return this.#parts.offsets;
+  }
+
+  /** Starts the automatic commits, unless they run already. */
+  start(): void {
+    if (this.#dueAtMs === Number.POSITIVE_INFINITY && this.isAutomatic)
+      this.#dueAtMs = this.#parts.context.clock.monotonicMs() + this.#settings.autoCommitIntervalMs;
+  }
+
+  /** Has the next step commit automatically. */
+  hasten(): void {
+    if (this.isAutomatic) this.#dueAtMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Returns when to call it again. */
+  step(nowMs: number): number {
+    if (nowMs >= this.#dueAtMs) {
+      this.#dueAtMs = nowMs + this.#settings.autoCommitIntervalMs;
+      void this.commitAutomatically(this.#parts.assignment);
+    }
+    return this.#dueAtMs;
+  }
+
+  /** As `commitDone`, if the consumer has `autoCommit`. Never rejects. */
+  async commitAutomatically(partitions: Iterable<AssignedPartition>): Promise<void> {
+    if (!this.isAutomatic) return;
+    try {
+      await this.commitDone(partitions, { timeoutMs: this.#settings.defaultApiTimeoutMs }, true);
+    } catch (error) {
+      this.#parts.context.logger.warn({ error: String(error) }, 'cannot commit offsets');
+    }
+  }
+
+  /** Commits the finished records of these partitions, unless they have been committed. Errors: ClientError. */
+  async commitDone(partitions: Iterable<AssignedPartition>, limits: CallTime, isAutomatic = false): Promise<void> {
+    const commits: OffsetToCommit[] = [];
+    for (const { topic, partition, uncommitted } of partitions)
+      if (uncommitted !== undefined)
+        commits.push({ topic, partition, offset: uncommitted.offset, leaderEpoch: uncommitted.epoch });
+    await this.commit(commits, limits, isAutomatic);
+  }
+
+  /** `reader` is the lifetime of the record or batch with these offsets. Errors: ClientError. */
+  async commit(
+    offsets: readonly OffsetToCommit[],
+    limits: CallTime,
+    isAutomatic = false,
+    reader?: Lifetime,
+  ): Promise<void> {
+    const { groupOffsets } = this;
+    const { assignment, telemetry } = this.#parts;
+    if (offsets.length === 0) return;
+    const owned = offsets.map((one) => {
+      const partition = assignment.get(one);
+      const topicId = (isAutomatic ? partition?.topicId : undefined) ?? ZERO_UUID;
+      return { ...one, lifetime: reader ?? partition?.lifetime, topicId };
+    });
+    const onSettled = offsets.map((one) =>
+      assignment.get(one)?.committing({ offset: one.offset, epoch: one.leaderEpoch ?? -1 }),
+    );
+    let isStored = false;
+    try {
+      await telemetry.committing(offsets, groupOffsets.commit(owned, limits, isAutomatic));
+      isStored = true;
+    } finally {
+      for (const callback of onSettled) callback?.(isStored);
+    }
+  }
+}

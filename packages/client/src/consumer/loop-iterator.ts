@@ -1,0 +1,93 @@
+/**
+ * The life of an iterator: `new`, then `waiting` for an item or `holding` one, and at last `ended`. Asking for the next item marks the last one as done.
+ * `break` and errors leave it undone, so that it is handed out again.
+ *
+ * Not a generator, whose `return` would wait behind a `next` that waits for records.
+ */
+import { StateError } from '@skarab/base';
+import { readerOf } from './callers.ts';
+import type { Worker } from './work-in-hand.ts';
+
+const END: IteratorReturnResult<undefined> = Object.freeze({ done: true, value: undefined });
+
+export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefined, undefined> {
+  protected readonly worker: Worker;
+  readonly #streamAdvice: string | undefined;
+  #state: 'new' | 'waiting' | 'holding' | 'ended' = 'new';
+
+  /** `streamAdvice` says what to do instead of reading with a stream; undefined if that is safe. `callers` have created the iterator. */
+  constructor(streamAdvice: string | undefined, callers: readonly string[]) {
+    this.worker = { isOver: false, callers };
+    this.#streamAdvice = streamAdvice;
+  }
+
+  [Symbol.asyncIterator](): this {
+    // The loop may run in another function than the one that has created the iterator.
+    this.worker.callers = readerOf(this[Symbol.asyncIterator], this.#streamAdvice);
+    return this;
+  }
+
+  /** Errors: ClientError; StateError while the last call has not settled, and if the consumer was closed before the first call. */
+  next(): Promise<IteratorResult<Item, undefined>> {
+    if (this.#state === 'holding') {
+      const value = this.advance();
+      if (value !== undefined) return Promise.resolve({ done: false, value });
+    } else if (this.#state === 'ended') return Promise.resolve(END);
+    else if (this.#state === 'waiting') {
+      const text = 'next() was called before its last call has settled, which would mark an unhandled record as done';
+      return Promise.reject(new StateError(`${text}: give each worker a loop of its own, or use forEach()`));
+    } else this.worker.callers = [...this.worker.callers!, ...readerOf(this.next)];
+    return this.#wait();
+  }
+
+  /** Ends the loop, also while it waits. */
+  return(): Promise<IteratorReturnResult<undefined>> {
+    this.#end();
+    return Promise.resolve(END);
+  }
+
+  throw(error: unknown): Promise<IteratorReturnResult<undefined>> {
+    this.#end();
+    return Promise.reject(error);
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#end();
+  }
+
+  /** Called before the first `take`. Errors: StateError. */
+  protected abstract begin(): void;
+
+  /** Marks the item in hand as done. Returns the next one if it can be handed out at once. */
+  protected abstract advance(): Item | undefined;
+
+  /** Resolves with the next item; undefined if there will be none, or `worker.isOver`. */
+  protected abstract take(): Promise<Item | undefined>;
+
+  /** Gives back what is not done, and wakes up a `take` that waits. It may be called again. */
+  protected abstract release(): void;
+
+  async #wait(): Promise<IteratorResult<Item, undefined>> {
+    const isNew = this.#state === 'new';
+    this.#state = 'waiting';
+    try {
+      if (isNew) this.begin();
+      const value = await this.take();
+      if (value !== undefined && !this.worker.isOver) {
+        this.#state = 'holding';
+        return { done: false, value };
+      }
+    } catch (error) {
+      this.#end();
+      throw error;
+    }
+    this.#end();
+    return END;
+  }
+
+  #end(): void {
+    this.#state = 'ended';
+    this.worker.isOver = true;
+    this.release();
+  }
+}

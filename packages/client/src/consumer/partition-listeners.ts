@@ -1,0 +1,58 @@
+/**
+ * Calls `onAssigned`, `onRevoked` and `onLost` of the application, and knows which calls are running.
+ */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import type { TopicPartition } from '../core/consumer/assignment.ts';
+import type { PartitionChange } from '../telemetry/client-events.ts';
+import type { ConsumerEvents } from './consumer-config.ts';
+
+/** A call of a listener, which the consumer waits for until `resolve` is called. */
+type ListenerCall = PromiseWithResolvers<void>;
+
+const current = new AsyncLocalStorage<ListenerCall>();
+
+export class PartitionListeners {
+  readonly #events: ConsumerEvents;
+  readonly #onError: (error: unknown) => void;
+  readonly #running = new Map<ListenerCall, PartitionChange>();
+
+  constructor(events: ConsumerEvents, onError: (error: unknown) => void) {
+    this.#events = events;
+    this.#onError = onError;
+  }
+
+  /** True in a listener that is running, and in what it calls. */
+  get isCaller(): boolean {
+    const call = current.getStore();
+    return call !== undefined && this.#running.has(call);
+  }
+
+  /** Resolves when the listener has ended or is exempt. Never rejects. */
+  notify(change: PartitionChange, partitions: readonly TopicPartition[]): Promise<void> {
+    const { onAssigned, onRevoked, onLost } = this.#events;
+    const listener = { assigned: onAssigned, revoked: onRevoked, lost: onLost }[change];
+    if (listener === undefined) return Promise.resolve();
+    const call: ListenerCall = Promise.withResolvers();
+    this.#running.set(call, change);
+    void current.run(call, async () => {
+      try {
+        await listener(partitions);
+      } catch (error) {
+        this.#onError(error);
+      }
+      this.#running.delete(call);
+      call.resolve();
+    });
+    return call.promise;
+  }
+
+  /** Call this in `close`. A listener that closes its consumer would wait for itself. */
+  exemptCaller(): void {
+    if (this.isCaller) current.getStore()!.resolve();
+  }
+
+  /** Resolves when the running calls of `onRevoked` have ended. */
+  async finished(): Promise<void> {
+    for (const [{ promise }, change] of [...this.#running]) if (change === 'revoked') await promise;
+  }
+}

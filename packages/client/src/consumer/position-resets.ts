@@ -1,0 +1,49 @@
+/**
+ * Applies `autoOffsetReset` when the position of a partition is no longer in its log.
+ *
+ * Source: org.apache.kafka.clients.consumer.LogTruncationException, SubscriptionState.maybeCompleteValidation.
+ */
+import { StateError } from '@skarab/base';
+import { ClientError, clientError } from '../client-error.ts';
+import type { ClientContext } from '../cluster/client-context.ts';
+import type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
+import { nameOf } from '../core/consumer/assignment.ts';
+import type { FetchEvents } from '../core/consumer/fetcher.ts';
+import type { ConsumerSettings } from '../settings/consumer-settings.ts';
+import { EARLIEST, resetTimestamp } from './consumer-config.ts';
+
+/** `onError` is called for partitions that cannot be read until the application has moved them. */
+export function positionResets(
+  settings: ConsumerSettings,
+  { clock, logger }: ClientContext,
+  onError: FetchEvents['onError'],
+): FetchEvents {
+  const mayReset = settings.autoOffsetReset !== 'none';
+  const onOutOfRange = (partition: AssignedPartition): void => {
+    const timestamp = resetTimestamp(settings, clock.nowMs());
+    const { offset } = partition.fetchPosition;
+    logger.warn({ partition: nameOf(partition), offset }, 'the position is not in the log');
+    if (timestamp === undefined) {
+      const text = `offset ${offset} of ${nameOf(partition)} is not in the log, and autoOffsetReset is none`;
+      onError(partition, clientError(text, new StateError('seek to another offset first')));
+    } else partition.restart(timestamp);
+  };
+  return {
+    onError,
+    onOutOfRange,
+    onRecreated: (partition) => {
+      if (mayReset) {
+        logger.warn({ partition: nameOf(partition) }, 'the topic was created again: reading it from the start');
+        partition.restart(EARLIEST);
+      } else onOutOfRange(partition);
+    },
+    onTruncated: (partition, to) => {
+      const { offset } = partition.fetchPosition;
+      const fields = { partition: nameOf(partition), offset, truncatedTo: to.offset };
+      logger.warn(fields, 'records were lost in an unclean election');
+      const text = `${nameOf(partition)} has lost the records from offset ${to.offset} to ${offset}, which this consumer has passed: seek to continue`;
+      if (mayReset) partition.seek(to);
+      else onError(partition, new ClientError('LOG_TRUNCATION', text));
+    },
+  };
+}

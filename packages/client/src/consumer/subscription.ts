@@ -1,0 +1,143 @@
+/**
+ * The topics of a consumer and its membership in the group: joins, falls back to the classic protocol, leaves, and joins again.
+ */
+import { type CoordinatorChannel, ExponentialBackoff } from '@skarab/connections';
+import { ApiError, ErrorCode, errorName, isRetriable } from '@skarab/protocol';
+import { type ClientError, clientError } from '../client-error.ts';
+import { ClassicMember } from '../core/consumer/classic-member.ts';
+import { ConsumerGroupMember } from '../core/consumer/consumer-group-member.ts';
+import type { ClassicGeneration, GroupMember, MemberIdentity } from '../core/consumer/group-member.ts';
+import type { GroupMetadata } from '../producer/transaction.ts';
+import type { ConsumerConfig, Topics } from './consumer-config.ts';
+import { Membership, type MembershipParts } from './membership.ts';
+
+export interface SubscriptionParts extends Omit<MembershipParts, 'coordinator'> {
+  /** Undefined without a `groupId`. */
+  readonly coordinator: CoordinatorChannel | undefined;
+  /** An error that the application must see. */
+  readonly onError: (error: ClientError) => void;
+}
+
+/** Commits without a membership. */
+const NO_IDENTITY: MemberIdentity = { memberId: '', epoch: -1, instanceId: null };
+
+/** The broker or the group does not support the protocol `consumer`. */
+const NO_CONSUMER_PROTOCOL = new Set(['UNSUPPORTED_VERSION', 'GROUP_ID_NOT_FOUND', 'INCONSISTENT_GROUP_PROTOCOL']);
+
+export class Subscription {
+  readonly #config: ConsumerConfig;
+  readonly #parts: SubscriptionParts;
+  #membership: Membership | undefined;
+  #topics: Topics = [];
+  #protocol: 'consumer' | 'classic';
+  #isLeaving = false;
+  /** Resolves when the group knows of the last `leaveForNow`. */
+  #left: Promise<void> | undefined;
+
+  constructor(config: ConsumerConfig, parts: SubscriptionParts) {
+    this.#config = config;
+    this.#parts = parts;
+    this.#protocol = config.firstProtocol;
+    this.setTopics(config.topics);
+  }
+
+  get hasTopics(): boolean {
+    return this.#topics instanceof RegExp || this.#topics.length > 0;
+  }
+
+  /** True from `join` until the consumer leaves, also while the group has not responded. */
+  get isMember(): boolean {
+    return this.#membership !== undefined;
+  }
+
+  get identity(): MemberIdentity {
+    return this.#membership?.member.identity ?? NO_IDENTITY;
+  }
+
+  get groupMetadata(): GroupMetadata | undefined {
+    const { coordinator } = this.#parts;
+    if (coordinator === undefined) return undefined;
+    const { memberId, epoch: generationId, instanceId: groupInstanceId } = this.identity;
+    return { groupId: coordinator.key, memberId, generationId, groupInstanceId };
+  }
+
+  get classicGeneration(): ClassicGeneration | undefined {
+    return this.#membership?.member.generation;
+  }
+
+  /** Undefined without a membership. */
+  get lastHeartbeatMs(): number | undefined {
+    return this.#membership?.lastHeartbeatMs;
+  }
+
+  setTopics(topics: Topics): void {
+    this.#topics = topics;
+    // Metadata requests for the matches of a regular expression must not create topics again that were deleted.
+    const mayCreate = this.#config.settings.allowAutoTopicCreation && !(topics instanceof RegExp);
+    this.#parts.context.cluster.createsTopics = mayCreate;
+    this.#membership?.member.subscribe(topics);
+  }
+
+  /** Joins the group, unless the consumer is a member or has no topics. */
+  join(): void {
+    if (this.#membership !== undefined || !this.hasTopics) return;
+    const { context, loop } = this.#parts;
+    const { random, cluster } = context;
+    const coordinator = this.#parts.coordinator!;
+    const backoff = new ExponentialBackoff(cluster.settings.retry, random);
+    const settings = { ...this.#config.settings, groupId: coordinator.key };
+    const ports = { random, backoff, forgetCoordinator: () => coordinator.forget() };
+    const member: GroupMember =
+      this.#protocol === 'consumer'
+        ? new ConsumerGroupMember(settings, this.#topics, ports)
+        : new ClassicMember({ ...settings, ...context.settings }, this.#topics, {
+            ...ports,
+            wake: () => loop.schedule(),
+          });
+    this.#membership = new Membership(member, { ...this.#parts, coordinator });
+    if (!(this.#topics instanceof RegExp)) void this.#checkTopics(this.#topics);
+  }
+
+  /** Returns when to call it again. */
+  step(nowMs: number): number {
+    if (this.#membership === undefined) return Number.POSITIVE_INFINITY;
+    const wakeAtMs = this.#membership.step(nowMs);
+    const { error } = this.#membership.member;
+    if (error !== undefined && !this.#isLeaving) {
+      this.leaveForNow();
+      const { groupProtocol } = this.#config.settings;
+      if (groupProtocol === 'auto' && this.#protocol === 'consumer' && NO_CONSUMER_PROTOCOL.has(error.code)) {
+        this.#protocol = 'classic';
+        this.join();
+        this.#parts.loop.schedule();
+      } else this.#parts.onError(error);
+    }
+    return wakeAtMs;
+  }
+
+  /** Leaves the group without a commit, so that other members can process the partitions. `join` may follow. */
+  leaveForNow(): void {
+    const membership = this.#membership;
+    this.#membership = undefined;
+    this.#left = membership?.leave(true) ?? this.#left;
+  }
+
+  /** Gives the partitions back, and leaves the group for good. */
+  async leave(): Promise<void> {
+    this.#isLeaving = true;
+    await Promise.all([this.#left, this.#membership?.leave(false)]);
+  }
+
+  /** Looks for the topics, which creates them if brokers may do that. */
+  async #checkTopics(topics: readonly string[]): Promise<void> {
+    const { cluster, logger } = this.#parts.context;
+    for (const topic of topics) cluster.useTopic(topic);
+    await cluster.refreshMetadata();
+    for (const topic of topics) {
+      const errorCode = cluster.metadata.errorOf(topic);
+      if (errorCode === ErrorCode.NONE) continue;
+      logger.warn({ topic, error: errorName(errorCode) }, 'cannot read a topic of the subscription');
+      if (!isRetriable(errorCode)) this.#parts.onError(clientError(`cannot read ${topic}`, new ApiError(errorCode)));
+    }
+  }
+}

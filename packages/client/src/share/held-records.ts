@@ -1,0 +1,114 @@
+/**
+ * The records that are locked for a share consumer, and the outcomes that brokers have not confirmed yet.
+ */
+import type { Logger } from '@skarab/base';
+import { ErrorCode, errorName } from '@skarab/protocol';
+import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
+import { AcknowledgeType } from '../core/share/share-record.ts';
+import type { AnyShareRecord, ShareSession } from '../core/share/share-session.ts';
+
+/** Records of a partition whose outcome a broker has received. */
+export interface AcknowledgedRecords extends TopicPartition {
+  readonly offsets: readonly number[];
+  /** The code of the error if the outcome was refused, and the records will be delivered again. */
+  readonly error: string | undefined;
+}
+
+/** An outcome that the broker has not confirmed yet. */
+interface SentOutcome {
+  readonly session: ShareSession;
+  readonly onConfirmed: (isConfirmed: boolean) => void;
+}
+
+/** A record that is locked for this consumer. */
+interface Held {
+  readonly session: ShareSession;
+  lockedAtMs: number;
+}
+
+/** What the application decides; the other types are the client's own. */
+const OUTCOMES: ReadonlySet<AcknowledgeType> = new Set([
+  AcknowledgeType.ACCEPT,
+  AcknowledgeType.RELEASE,
+  AcknowledgeType.REJECT,
+]);
+
+export class HeldRecords {
+  readonly #logger: Logger;
+  readonly #onAcknowledged: ((acknowledged: AcknowledgedRecords) => void) | undefined;
+  readonly #held = new Map<AnyShareRecord, Held>();
+  /** By `placeOf`. */
+  readonly #sent = new Map<string, SentOutcome>();
+
+  constructor(logger: Logger, onAcknowledged: ((acknowledged: AcknowledgedRecords) => void) | undefined) {
+    this.#logger = logger;
+    this.#onAcknowledged = onAcknowledged;
+  }
+
+  add(records: readonly AnyShareRecord[], session: ShareSession, lockedAtMs: number): void {
+    for (const record of records) this.#held.set(record, { session, lockedAtMs });
+  }
+
+  has(record: AnyShareRecord): boolean {
+    return this.#held.has(record);
+  }
+
+  /** Has the outcome sent with the next request. Does nothing for a record that the broker has taken back. */
+  acknowledge(record: AnyShareRecord, type: AcknowledgeType): void {
+    this.#held.get(record)?.session.acknowledge(record, type);
+    this.#held.delete(record);
+  }
+
+  /** Call this before `acknowledge`. Resolves with true once the broker has the outcome, and with false if it has not, or that is unknown. */
+  confirmation(record: AnyShareRecord): Promise<boolean> {
+    const session = this.#held.get(record)?.session;
+    if (session === undefined) return Promise.resolve(false);
+    return new Promise((onConfirmed) => this.#sent.set(placeOf(record, record.offset), { session, onConfirmed }));
+  }
+
+  /** Returns the records of a session whose locks must be extended now. */
+  takeDue(session: ShareSession, nowMs: number): AnyShareRecord[] {
+    const due: AnyShareRecord[] = [];
+    if (session.lockTimeoutMs === 0) return due;
+    for (const [record, held] of this.#held) {
+      if (held.session !== session || nowMs - held.lockedAtMs < session.lockTimeoutMs / 2) continue;
+      held.lockedAtMs = nowMs;
+      due.push(record);
+    }
+    return due;
+  }
+
+  /** Call this when a session has ended, so that its broker releases its records. Returns these records. */
+  lose(session: ShareSession): AnyShareRecord[] {
+    const lost = [...this.#held].flatMap(([record, held]) => (held.session === session ? [record] : []));
+    for (const record of lost) {
+      this.#held.delete(record);
+      record.lose();
+    }
+    for (const [place, sent] of this.#sent) if (sent.session === session) this.#confirm(place, false);
+    return lost;
+  }
+
+  onAcknowledged(
+    { topic, partition }: TopicPartition,
+    types: ReadonlyMap<number, AcknowledgeType>,
+    errorCode: ErrorCode,
+  ): void {
+    const error = errorCode === ErrorCode.NONE ? undefined : errorName(errorCode);
+    if (error !== undefined)
+      this.#logger.warn({ topic, partition, error }, 'records were not acknowledged and will be delivered again');
+    if (this.#sent.size === 0 && this.#onAcknowledged === undefined) return;
+    const offsets = [...types].flatMap(([offset, type]) => (OUTCOMES.has(type) ? [offset] : []));
+    for (const offset of offsets) this.#confirm(placeOf({ topic, partition }, offset), error === undefined);
+    if (offsets.length > 0) this.#onAcknowledged?.({ topic, partition, offsets, error });
+  }
+
+  #confirm(place: string, isConfirmed: boolean): void {
+    this.#sent.get(place)?.onConfirmed(isConfirmed);
+    this.#sent.delete(place);
+  }
+}
+
+function placeOf(partition: TopicPartition, offset: number): string {
+  return `${nameOf(partition)}@${offset}`;
+}
