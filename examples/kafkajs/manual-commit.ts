@@ -6,7 +6,7 @@ export async function commitEveryFifth(kafka: Kafka, topic: string): Promise<str
   const finished = Promise.withResolvers<void>();
   const consumer = kafka.consumer({ groupId: `${topic}-manual` });
   consumer.on(consumer.events.COMMIT_OFFSETS, ({ payload }) => {
-    committed.push(String(payload.topics[0].partitions[0].offset));
+    committed.push(String(payload.topics[0]?.partitions[0]?.offset));
     if (committed.length === 2) finished.resolve();
   });
   await consumer.connect();

@@ -13,6 +13,7 @@ import {
   newMetadataRequest,
   newMetadataRequestTopic,
 } from '@skarab/protocol';
+import type { AssignerCluster } from './consumer/assigners.ts';
 import { KafkaJSProtocolError, KafkaJSSASLAuthenticationError } from './errors.ts';
 import type { NetworkObserver } from './observed-requests.ts';
 import { type RetryOptions, retrying } from './retry.ts';
@@ -28,7 +29,9 @@ export interface PartitionMetadata {
 }
 
 export interface ClusterOptions {
-  readonly openKafka: (observe: NetworkObserver) => Promise<Kafka>;
+  readonly openKafka: (observe: NetworkObserver) => Kafka;
+  /** That of the login, for errors. */
+  readonly mechanism?: string | undefined;
   readonly retry: RetryOptions | undefined;
   readonly allowAutoTopicCreation?: boolean | undefined;
   /** Milliseconds. */
@@ -42,7 +45,7 @@ interface KnownTopic {
 
 const METADATA_MAX_AGE_MS = 300_000;
 
-export class Cluster {
+export class Cluster implements AssignerCluster {
   /** What tracing libraries read. */
   readonly brokerPool: {
     metadata: { clusterId: string | null } | undefined;
@@ -55,8 +58,9 @@ export class Cluster {
   readonly #partitions = new Map<string, PartitionMetadata[]>();
   /** Topics whose partitions are being requested by `refresh`. */
   readonly #refreshed = new Set<string>();
-  #kafka: Promise<Kafka> | undefined;
-  #client: Promise<ClusterClient> | undefined;
+  #nodeIds: number[] = [];
+  #kafka: Kafka | undefined;
+  #client: ClusterClient | undefined;
 
   constructor(options: ClusterOptions) {
     this.#options = options;
@@ -70,13 +74,9 @@ export class Cluster {
     return this.#options.allowAutoTopicCreation ?? true;
   }
 
-  get kafka(): Promise<Kafka> {
-    this.#kafka ??= this.#options
-      .openKafka((event, payload) => this.observe(event, payload))
-      .catch((error: unknown) => {
-        this.#kafka = undefined;
-        throw error;
-      });
+  /** It outlives `disconnect`, and with it the addresses of the brokers. Errors: as of `openKafka`. */
+  get kafka(): Kafka {
+    this.#kafka ??= this.#options.openKafka((event, payload) => this.observe(event, payload));
     return this.#kafka;
   }
 
@@ -87,15 +87,18 @@ export class Cluster {
     } catch (error) {
       const { cause } = error as Error;
       // Like kafkajs, so that applications recognize it by its name.
-      throw cause instanceof KafkaJSSASLAuthenticationError ? cause : error;
+      if (!(cause instanceof KafkaJSSASLAuthenticationError)) throw error;
+      if (cause.message.startsWith('SASL ')) throw cause;
+      const name = String(this.#options.mechanism).toUpperCase().replace('SCRAM-SHA-', 'SCRAM SHA');
+      const text = this.#options.mechanism ? `SASL ${name} authentication failed: ${cause.message}` : cause.message;
+      throw new KafkaJSSASLAuthenticationError(text);
     }
   }
 
-  async disconnect(): Promise<void> {
-    const client = this.#client;
+  disconnect(): void {
+    this.#client?.close();
     this.#client = undefined;
     this.#topics.clear();
-    (await client)?.close();
   }
 
   /** Sends a request to a broker, or to any. Errors: those of kafkajs. */
@@ -105,8 +108,8 @@ export class Cluster {
     nodeId?: number,
     timeoutMs?: number,
   ): Promise<Response> {
-    const client = await this.client;
     try {
+      const { client } = this;
       return await keepingAlive(() =>
         nodeId === undefined ? client.sendToAny(api, request, timeoutMs) : client.send(nodeId, api, request, timeoutMs),
       );
@@ -115,10 +118,10 @@ export class Cluster {
     }
   }
 
-  get client(): Promise<ClusterClient> {
+  get client(): ClusterClient {
     // `disconnect` closes the connections only, and would leave a reporter of metrics running.
     const options = { metricsPush: false };
-    this.#client ??= this.kafka.then((kafka) => kafka.open(options, this.allowAutoTopicCreation).cluster);
+    this.#client ??= this.kafka.open(options, this.allowAutoTopicCreation).cluster;
     return this.#client;
   }
 
@@ -128,6 +131,7 @@ export class Cluster {
     const allowAutoTopicCreation = this.allowAutoTopicCreation;
     const response = await this.send(metadataApi, newMetadataRequest({ topics, allowAutoTopicCreation }));
     this.brokerPool.metadata = { clusterId: response.clusterId };
+    this.#nodeIds = response.brokers.map(({ nodeId }) => nodeId);
     for (const topic of response.topics)
       if (topic.errorCode === ErrorCode.NONE) this.#partitions.set(topic.name!, partitionsOf(topic));
     return response;
@@ -174,6 +178,28 @@ export class Cluster {
   /** Returns what the last metadata response said about a topic. Assigners call this. */
   findTopicPartitionMetadata(name: string): PartitionMetadata[] {
     return this.#partitions.get(name) ?? [];
+  }
+
+  findLeaderForPartitions(topic: string, partitions: number[]): { [leader: string]: number[] } {
+    const led = this.findTopicPartitionMetadata(topic).filter(({ partitionId }) => partitions.includes(partitionId));
+    const byLeader = [...Map.groupBy(led, ({ leader }) => leader)];
+    return Object.fromEntries(byLeader.map(([leader, those]) => [leader, those.map(({ partitionId }) => partitionId)]));
+  }
+
+  getNodeIds(): number[] {
+    return [...this.#nodeIds];
+  }
+
+  async addTargetTopic(topic: string): Promise<void> {
+    await this.partitionsOf(topic);
+  }
+
+  async addMultipleTargetTopics(topics: string[]): Promise<void> {
+    await Promise.all(topics.map((topic) => this.partitionsOf(topic)));
+  }
+
+  async refreshMetadata(): Promise<void> {
+    await Promise.all([this.metadata([]), ...[...this.#topics.keys()].map((topic) => this.refresh(topic))]);
   }
 
   async refreshMetadataIfNecessary(): Promise<void> {

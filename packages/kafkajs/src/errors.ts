@@ -1,9 +1,16 @@
 /**
  * The errors of kafkajs. Applications recognize them by `name`, `type`, `code` and `retriable`.
  */
+import type { PartitionMetadata } from './cluster.ts';
 
-interface ErrorOptions {
-  readonly retriable?: boolean | undefined;
+export interface KafkaJSErrorMetadata {
+  retriable?: boolean | undefined;
+  topic?: string;
+  partitionId?: number;
+  metadata?: PartitionMetadata;
+}
+
+interface ErrorOptions extends KafkaJSErrorMetadata {
   readonly cause?: unknown;
 }
 
@@ -13,8 +20,9 @@ export class KafkaJSError extends Error {
   override name = 'KafkaJSError';
   readonly retriable: boolean;
   readonly helpUrl: string | undefined;
+  declare readonly cause?: Error;
 
-  constructor(reason: Reason, { retriable = true, cause }: ErrorOptions = {}) {
+  constructor(reason: Reason = '', { retriable = true, cause }: ErrorOptions = {}) {
     super(typeof reason === 'string' ? reason : reason.message, { cause });
     this.retriable = retriable;
     this.helpUrl = typeof reason === 'string' ? undefined : reason.helpUrl;
@@ -24,7 +32,7 @@ export class KafkaJSError extends Error {
 export class KafkaJSNonRetriableError extends KafkaJSError {
   override name = 'KafkaJSNonRetriableError';
 
-  constructor(reason: Reason, { cause }: ErrorOptions = {}) {
+  constructor(reason?: Reason, { cause }: ErrorOptions = {}) {
     super(reason, { retriable: false, cause });
   }
 }
@@ -36,6 +44,7 @@ export interface ProtocolFailure {
   readonly type: string;
   readonly code: number;
   readonly retriable: boolean;
+  readonly cause?: Error | undefined;
 }
 
 export class KafkaJSProtocolError extends KafkaJSError {
@@ -43,11 +52,21 @@ export class KafkaJSProtocolError extends KafkaJSError {
   readonly type: string;
   readonly code: number;
 
-  constructor(failure: ProtocolFailure, { retriable = failure.retriable, cause }: ErrorOptions = {}) {
-    super(failure.message, { retriable, cause });
+  /** Tests of applications pass a text or an error. */
+  constructor(reason: ProtocolFailure | Error | string, options: ErrorOptions = {}) {
+    const failure = (typeof reason === 'string' ? { message: reason } : reason) as ProtocolFailure;
+    super(failure.message, {
+      retriable: options.retriable ?? failure.retriable,
+      cause: options.cause ?? failure.cause,
+    });
     this.type = failure.type;
     this.code = failure.code;
   }
+}
+
+export interface KafkaJSOffsetOutOfRangeMetadata {
+  topic: string;
+  partition: number;
 }
 
 export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
@@ -55,7 +74,10 @@ export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   readonly topic: string;
   readonly partition: number;
 
-  constructor(failure: ProtocolFailure, { topic, partition }: { readonly topic: string; readonly partition: number }) {
+  constructor(
+    failure: ProtocolFailure | Error | string,
+    { topic, partition }: KafkaJSOffsetOutOfRangeMetadata = { topic: '', partition: -1 },
+  ) {
     super(failure);
     this.topic = topic;
     this.partition = partition;
@@ -72,17 +94,30 @@ export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
   }
 }
 
+export interface KafkaJSNumberOfRetriesExceededMetadata {
+  retryCount: number;
+  retryTime: number;
+}
+
 export class KafkaJSNumberOfRetriesExceeded extends KafkaJSNonRetriableError {
   override name = 'KafkaJSNumberOfRetriesExceeded';
   readonly retryCount: number;
   readonly retryTime: number;
 
-  constructor(error: Error, { retryCount, retryTime }: { readonly retryCount: number; readonly retryTime: number }) {
+  constructor(
+    error: Error | string,
+    { retryCount, retryTime }: KafkaJSNumberOfRetriesExceededMetadata = { retryCount: 0, retryTime: 0 },
+  ) {
     super(error, { cause: error });
-    this.stack = `KafkaJSNumberOfRetriesExceeded\n  Caused by: ${error.stack}`;
+    this.stack = `KafkaJSNumberOfRetriesExceeded\n  Caused by: ${(error as Error).stack ?? error}`;
     this.retryCount = retryCount;
     this.retryTime = retryTime;
   }
+}
+
+export interface KafkaJSConnectionErrorMetadata {
+  broker?: string;
+  code?: string;
 }
 
 export class KafkaJSConnectionError extends KafkaJSError {
@@ -90,7 +125,7 @@ export class KafkaJSConnectionError extends KafkaJSError {
   readonly broker: string | undefined;
   readonly code: string | undefined;
 
-  constructor(reason: Reason, { broker, code }: { readonly broker?: string; readonly code?: string } = {}) {
+  constructor(reason: Reason, { broker, code }: KafkaJSConnectionErrorMetadata = {}) {
     super(reason);
     this.broker = broker;
     this.code = code;
@@ -109,46 +144,84 @@ export class KafkaJSConnectionClosedError extends KafkaJSConnectionError {
   }
 }
 
+export interface KafkaJSRequestTimeoutErrorMetadata {
+  broker: string;
+  clientId: string;
+  correlationId: number;
+  createdAt: number;
+  sentAt: number;
+  pendingDuration: number;
+}
+
 export class KafkaJSRequestTimeoutError extends KafkaJSError {
   override name = 'KafkaJSRequestTimeoutError';
+
+  constructor(reason: Reason, metadata?: KafkaJSRequestTimeoutErrorMetadata) {
+    super(reason);
+    Object.assign(this, metadata);
+  }
 }
 
 export class KafkaJSMetadataNotLoaded extends KafkaJSError {
   override name = 'KafkaJSMetadataNotLoaded';
 }
 
+export interface KafkaJSTopicMetadataNotLoadedMetadata {
+  topic: string;
+}
+
 export class KafkaJSTopicMetadataNotLoaded extends KafkaJSMetadataNotLoaded {
   override name = 'KafkaJSTopicMetadataNotLoaded';
   readonly topic: string | undefined;
 
-  constructor(reason: Reason, { topic }: { readonly topic?: string } = {}) {
+  constructor(reason: Reason, { topic }: Partial<KafkaJSTopicMetadataNotLoadedMetadata> = {}) {
     super(reason);
     this.topic = topic;
   }
 }
 
-export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
-  override name = 'KafkaJSStaleTopicMetadataAssignment';
+export interface KafkaJSStaleTopicMetadataAssignmentMetadata {
+  topic: string;
+  unknownPartitions: PartitionMetadata[];
 }
 
-export interface GroupFailure {
+export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
+  override name = 'KafkaJSStaleTopicMetadataAssignment';
+
+  constructor(reason: Reason, metadata?: KafkaJSStaleTopicMetadataAssignmentMetadata) {
+    super(reason);
+    Object.assign(this, metadata);
+  }
+}
+
+export interface KafkaJSDeleteGroupsErrorGroups {
   readonly groupId: string;
   readonly errorCode: number;
-  readonly error: Error;
+  readonly error: KafkaJSError;
 }
 
 export class KafkaJSDeleteGroupsError extends KafkaJSError {
   override name = 'KafkaJSDeleteGroupsError';
-  readonly groups: readonly GroupFailure[];
+  readonly groups: readonly KafkaJSDeleteGroupsErrorGroups[];
 
-  constructor(reason: Reason, groups: readonly GroupFailure[] = []) {
+  constructor(reason: Reason, groups: readonly KafkaJSDeleteGroupsErrorGroups[] = []) {
     super(reason);
     this.groups = groups;
   }
 }
 
+export interface KafkaJSServerDoesNotSupportApiKeyMetadata {
+  apiKey: number;
+  apiName: string;
+}
+
 export class KafkaJSServerDoesNotSupportApiKey extends KafkaJSNonRetriableError {
   override name = 'KafkaJSServerDoesNotSupportApiKey';
+
+  constructor(reason: Reason, metadata?: KafkaJSServerDoesNotSupportApiKeyMetadata) {
+    super(reason);
+    Object.assign(this, metadata);
+  }
 }
 
 export class KafkaJSBrokerNotFound extends KafkaJSError {
@@ -183,17 +256,22 @@ export class KafkaJSUnsupportedMagicByteInMessageSet extends KafkaJSNonRetriable
   override name = 'KafkaJSUnsupportedMagicByteInMessageSet';
 }
 
-export interface DeleteRecordsFailure {
+export interface KafkaJSDeleteTopicRecordsErrorPartition {
   readonly partition: number;
   readonly offset: string;
   readonly error: KafkaJSError;
 }
 
+export interface KafkaJSDeleteTopicRecordsErrorTopic {
+  topic: string;
+  partitions: KafkaJSDeleteTopicRecordsErrorPartition[];
+}
+
 export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
   override name = 'KafkaJSDeleteTopicRecordsError';
-  readonly partitions: readonly DeleteRecordsFailure[];
+  readonly partitions: readonly KafkaJSDeleteTopicRecordsErrorPartition[];
 
-  constructor({ partitions }: { readonly partitions: readonly DeleteRecordsFailure[] }) {
+  constructor({ partitions }: Pick<KafkaJSDeleteTopicRecordsErrorTopic, 'partitions'> & { topic?: string }) {
     super('Error while deleting records', { retriable: partitions.every(({ error }) => error.retriable) });
     this.partitions = partitions;
   }

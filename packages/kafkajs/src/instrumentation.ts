@@ -3,21 +3,35 @@
  */
 import { EventEmitter } from 'node:events';
 import { KafkaJSNonRetriableError } from './errors.ts';
+import type { EventsByKey } from './events.ts';
 import type { Logger } from './logger.ts';
 import type { NetworkObserver } from './observed-requests.ts';
 
 export interface InstrumentationEvent<Payload> {
-  id: number;
+  /** As in kafkajs, this is declared as text and contains a number. */
+  id: string;
   type: string;
   timestamp: number;
   payload: Payload;
 }
 
-export type RemoveInstrumentationEventListener = () => void;
+export type RemoveInstrumentationEventListener<_EventName = unknown> = () => void;
 
 /** The payload depends on the event, as in kafkajs. */
 // biome-ignore lint/suspicious/noExplicitAny: applications declare the payload that they expect
 export type InstrumentationListener = (event: InstrumentationEvent<any>) => void;
+
+/** The method `on` of a client with these events. */
+export interface On<Events> {
+  <Name extends Events[keyof Events]>(
+    eventName: Name,
+    listener: (event: EventsByKey[KeyOf<Events, Name>]) => void,
+  ): RemoveInstrumentationEventListener;
+  (eventName: Events[keyof Events], listener: InstrumentationListener): RemoveInstrumentationEventListener;
+}
+
+type KeyOf<Events, Name> = { [Key in keyof Events]: Events[Key] extends Name ? Key : never }[keyof Events] &
+  keyof EventsByKey;
 
 let nextId = 0;
 

@@ -4,6 +4,8 @@
 import type { ConnectionOptions } from 'node:tls';
 import { Kafka, type KafkaOptions, type SaslOptions } from '@skarab/client';
 import { tcpDialer } from '@skarab/connections';
+import { ensure } from './checks.ts';
+import { KafkaJSSASLAuthenticationError } from './errors.ts';
 import { clientLogger, type Logger, type logCreator, type logLevel } from './logger.ts';
 import { observedDialer } from './observed-dialer.ts';
 import type { NetworkObserver } from './observed-requests.ts';
@@ -21,6 +23,8 @@ export type SASLOptions =
   | { mechanism: 'plain' | 'scram-sha-256' | 'scram-sha-512'; username: string; password: string }
   | { mechanism: 'oauthbearer'; oauthBearerProvider: () => Promise<OauthbearerProviderResponse> }
   | ({ mechanism: 'aws' } & AwsCredentials);
+
+export type SASLMechanism = SASLOptions['mechanism'];
 
 export interface KafkaConfig {
   brokers: string[] | BrokersFunction;
@@ -43,26 +47,51 @@ export interface KafkaConfig {
   logCreator?: logCreator | undefined;
 }
 
-/** Creates the client. `observe` is called with the events of its connections. Errors: ConfigError; those of the function `brokers`. */
-export async function openKafka(config: KafkaConfig, logger: Logger, observe: NetworkObserver): Promise<Kafka> {
+/** Creates the client. `observe` is called with the events of its connections. Errors: ConfigError, KafkaJSNonRetriableError. */
+export function openKafka(config: KafkaConfig, logger: Logger, observe: NetworkObserver): Kafka {
   const { brokers, ssl, sasl, clientId = 'kafkajs', connectionTimeout = 1000, requestTimeout, socketFactory } = config;
   const dialer = ssl || socketFactory ? socketDialer(ssl || undefined, socketFactory) : tcpDialer;
   const options: KafkaOptions = {
-    bootstrapServers: typeof brokers === 'function' ? await brokers() : brokers,
-    clientId,
+    bootstrapServers:
+      typeof brokers === 'function' ? async () => checkedBrokers(await brokers()) : checkedBrokers(brokers),
+    clientId: String(clientId),
     connectionSetupTimeoutMs: connectionTimeout,
     requestTimeoutMs: requestTimeout,
-    sasl: sasl && saslOptions(sasl, logger),
+    sasl: sasl ? saslOptions(sasl, logger) : undefined,
     logger: clientLogger(logger.namespace('Client')),
     dialer: observedDialer(dialer, clientId, observe),
   };
   return new Kafka(options);
 }
 
+function checkedBrokers(brokers: string[]): string[] {
+  ensure(brokers, 'Failed to connect: brokers should not be null');
+  ensure(brokers.length > 0, 'Failed to connect: brokers array is empty');
+  for (const [index, broker] of [brokers].flat().entries())
+    ensure(
+      broker && typeof broker === 'string',
+      `Failed to connect: broker at index ${index} is invalid "${typeof broker}"`,
+    );
+  return brokers;
+}
+
+/** Applications leave the fields of other mechanisms in the object, so its `mechanism` decides. */
 function saslOptions(sasl: SASLOptions | Mechanism, logger: Logger): SaslOptions {
-  if ('authenticationProvider' in sasl) return providedSasl(sasl, logger);
-  if ('oauthBearerProvider' in sasl)
-    return { mechanism: 'OAUTHBEARER', token: async () => (await sasl.oauthBearerProvider()).value };
-  if ('accessKeyId' in sasl) return awsSasl(sasl);
-  return { ...sasl, mechanism: sasl.mechanism.toUpperCase() as 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512' };
+  const given = sasl as Partial<Mechanism & AwsCredentials & Record<'username' | 'password', string>> & {
+    oauthBearerProvider?: () => Promise<OauthbearerProviderResponse>;
+  };
+  if (given.authenticationProvider) return providedSasl(sasl as Mechanism, logger);
+  const mechanism = String(sasl.mechanism).toUpperCase();
+  const { username, password, oauthBearerProvider } = given;
+  if (mechanism === 'AWS') return awsSasl(sasl as AwsCredentials);
+  if (mechanism === 'OAUTHBEARER') {
+    if (!oauthBearerProvider)
+      throw new KafkaJSSASLAuthenticationError('SASL OAUTHBEARER: Missing OAuth bearer token provider');
+    return { mechanism, token: async () => (await oauthBearerProvider.call(sasl)).value };
+  }
+  if (mechanism !== 'PLAIN' && mechanism !== 'SCRAM-SHA-256' && mechanism !== 'SCRAM-SHA-512')
+    throw new KafkaJSSASLAuthenticationError(`SASL ${mechanism} mechanism is not supported by the client`);
+  if (username == null || password == null)
+    throw new KafkaJSSASLAuthenticationError(`SASL ${mechanism}: Invalid username or password`);
+  return { mechanism, username: String(username), password: String(password) };
 }

@@ -1,16 +1,15 @@
 /**
  * The entry point of kafkajs. Tracing libraries recognize the class by its name.
  */
-import type { GroupMetadata } from '@skarab/client';
 import { type Admin, type AdminConfig, createAdmin } from './admin/admin.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import { type Consumer, createConsumer } from './consumer/consumer.ts';
 import type { ConsumerConfig } from './consumer/consumer-config.ts';
 import { type KafkaConfig, openKafka } from './kafka-config.ts';
+import { lenient } from './lenient-options.ts';
+import { LocalMembers } from './local-members.ts';
 import { consoleLogCreator, createLogger, type Logger, logLevel } from './logger.ts';
 import { createProducer, type Producer, type ProducerConfig } from './producer/producer.ts';
-
-type Membership = () => GroupMetadata | undefined;
 
 export class Client {
   /**
@@ -20,37 +19,29 @@ export class Client {
   static readonly factories = { createProducer, createConsumer };
   readonly #config: KafkaConfig;
   readonly #logger: Logger;
-  /** The memberships of running consumers, by group. */
-  readonly #memberships = new Map<string, Set<Membership>>();
+  readonly #members = new LocalMembers();
 
   constructor(config: KafkaConfig) {
-    this.#config = config;
-    this.#logger = createLogger(config.logLevel ?? logLevel.INFO, config.logCreator ?? consoleLogCreator);
+    this.#config = lenient(config);
+    this.#logger = createLogger(this.#config.logLevel ?? logLevel.INFO, this.#config.logCreator ?? consoleLogCreator);
   }
 
-  producer(config: ProducerConfig = {}): Producer {
+  producer(options?: ProducerConfig): Producer {
+    const config = lenient(options);
     const retry = { ...this.#config.retry, ...config.retry };
     const cluster = this.#cluster({ ...config, retry });
-    const membershipOf = (groupId: string): GroupMetadata => this.#membershipOf(groupId);
-    return Client.factories.createProducer({ ...config, retry, cluster, logger: this.#logger, membershipOf });
+    return Client.factories.createProducer({ ...config, retry, cluster, logger: this.#logger, members: this.#members });
   }
 
-  consumer(config: ConsumerConfig): Consumer {
+  consumer(options: ConsumerConfig): Consumer {
+    const config = lenient(options);
     const retry = { ...this.#config.retry, ...(config.retry ?? { retries: 5 }) };
-    let known: Membership | undefined;
-    const onMembership = (membership: Membership | undefined): void => {
-      const memberships = this.#memberships.get(config.groupId) ?? new Set();
-      this.#memberships.set(config.groupId, memberships);
-      if (known !== undefined) memberships.delete(known);
-      if (membership !== undefined) memberships.add(membership);
-      known = membership;
-    };
     const cluster = this.#cluster({ ...config, retry });
-    return Client.factories.createConsumer({ ...config, retry, cluster, logger: this.#logger, onMembership });
+    return Client.factories.createConsumer({ ...config, retry, cluster, logger: this.#logger, members: this.#members });
   }
 
-  admin(config: AdminConfig = {}): Admin {
-    const retry = { ...this.#config.retry, ...config.retry };
+  admin(options?: AdminConfig): Admin {
+    const retry = { ...this.#config.retry, ...lenient(options).retry };
     return createAdmin({
       retry,
       cluster: this.#cluster({ retry, allowAutoTopicCreation: false }),
@@ -65,15 +56,10 @@ export class Client {
   #cluster({ retry, allowAutoTopicCreation, metadataMaxAge }: Omit<ClusterOptions, 'openKafka'>): Cluster {
     return new Cluster({
       openKafka: (observe) => openKafka(this.#config, this.#logger, observe),
+      mechanism: this.#config.sasl?.mechanism,
       retry,
       allowAutoTopicCreation,
       metadataMaxAge,
     });
-  }
-
-  /** With several members of one group, it is unknown which of them has read the input of a transaction. */
-  #membershipOf(groupId: string): GroupMetadata {
-    const memberships = [...(this.#memberships.get(groupId) ?? [])];
-    return (memberships.length === 1 ? memberships[0]!() : undefined) ?? { groupId };
   }
 }

@@ -9,7 +9,8 @@ export type logLevel = (typeof logLevel)[keyof typeof logLevel];
 export interface LoggerEntryContent {
   readonly timestamp: string;
   readonly message: string;
-  readonly [key: string]: unknown;
+  // biome-ignore lint/suspicious/noExplicitAny: as in kafkajs, so that log creators of applications compile
+  [key: string]: any;
 }
 
 export interface LogEntry {

@@ -20,12 +20,12 @@ interface SentRequest {
 export class ObservedRequests {
   readonly #inFlight = new Map<number, SentRequest>();
   readonly #connection: { readonly broker: string; readonly clientId: string };
-  readonly #nodeId: number | undefined;
+  readonly #nodeId: string | undefined;
   readonly #observe: NetworkObserver;
 
   constructor({ host, port, nodeId }: Address, clientId: string, observe: NetworkObserver) {
     this.#connection = { broker: `${host}:${port}`, clientId };
-    this.#nodeId = nodeId;
+    this.#nodeId = nodeId?.toString();
     this.#observe = observe;
   }
 

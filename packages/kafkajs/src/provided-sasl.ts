@@ -6,6 +6,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { SaslClient, SaslClientExchange } from '@skarab/client';
+import type { Address } from '@skarab/connections';
 import type { Logger } from './logger.ts';
 import { translatedError } from './translated-error.ts';
 
@@ -16,6 +17,7 @@ export interface SaslAuthenticateArgs<Result> {
 
 export interface AuthenticationProviderArgs {
   host: string;
+  port: number;
   logger: Logger;
   saslAuthenticate: <Result>(args: SaslAuthenticateArgs<Result>) => Promise<Result | undefined>;
 }
@@ -43,7 +45,8 @@ export function providedSasl({ mechanism, authenticationProvider }: Mechanism, l
   const name = mechanism.toUpperCase();
   return {
     mechanism: name,
-    begin: (host) => new ProvidedExchange(authenticationProvider, host, logger.namespace(`SaslAuthenticator-${name}`)),
+    begin: (host, port = -1) =>
+      new ProvidedExchange(authenticationProvider, { host, port }, logger.namespace(`SaslAuthenticator-${name}`)),
   };
 }
 
@@ -62,7 +65,7 @@ export function awsSasl(credentials: AwsCredentials): SaslClient {
 
 class ProvidedExchange implements SaslClientExchange {
   readonly #provider: Mechanism['authenticationProvider'];
-  readonly #host: string;
+  readonly #address: Address;
   readonly #logger: Logger;
   /** The next message of the provider. */
   #next = Promise.withResolvers<Buffer>();
@@ -71,9 +74,9 @@ class ProvidedExchange implements SaslClientExchange {
   /** Settles with the provider, which may give up while the broker still has to respond. Undefined before it starts. */
   #ended: Promise<undefined> | undefined;
 
-  constructor(provider: Mechanism['authenticationProvider'], host: string, logger: Logger) {
+  constructor(provider: Mechanism['authenticationProvider'], address: Address, logger: Logger) {
     this.#provider = provider;
-    this.#host = host;
+    this.#address = address;
     this.#logger = logger;
   }
 
@@ -100,6 +103,6 @@ class ProvidedExchange implements SaslClientExchange {
       const bytes = await received.promise;
       return response?.parse(await response.decode(bytes));
     };
-    await this.#provider({ host: this.#host, logger: this.#logger, saslAuthenticate }).authenticate();
+    await this.#provider({ ...this.#address, logger: this.#logger, saslAuthenticate }).authenticate();
   }
 }

@@ -24,13 +24,29 @@ const OLD_NAMES: Readonly<Record<number, string>> = {
   16: 'NOT_COORDINATOR_FOR_GROUP',
 };
 
-export function protocolFailure(errorCode: ErrorCode, message?: string | null): ProtocolFailure {
+/** Texts that Kafka has changed since, by error code. Applications match them. */
+const OLD_TEXTS: Readonly<Record<number, string>> = {
+  6: 'This server is not the leader for that topic-partition',
+  14: "The coordinator is loading and hence can't process requests for this group",
+  15: 'The group coordinator is not available',
+  16: 'This is not the correct coordinator for this group',
+  24: 'The configured groupId is invalid',
+  29: 'Not authorized to access topics: [Topic authorization failed]',
+  30: 'Not authorized to access group: Group authorization failed',
+  37: 'Number of partitions is invalid',
+  38: 'Replication-factor is invalid',
+  69: 'The group id was not found',
+};
+
+/** As in kafkajs, the message depends only on the code. `details` is what the broker or the client has said, and becomes the `cause`. */
+export function protocolFailure(errorCode: ErrorCode, details?: Error | string | null): ProtocolFailure {
   const type = OLD_NAMES[errorCode] ?? errorName(errorCode);
   return {
     type,
     code: errorCode,
     retriable: isRetriable(errorCode),
-    message: message || (defaultErrorMessage(errorCode) ?? type),
+    message: OLD_TEXTS[errorCode] ?? defaultErrorMessage(errorCode)?.replace(/\.$/, '') ?? type,
+    cause: details instanceof Error ? details : details ? new ApiError(errorCode, details) : undefined,
   };
 }
 
@@ -38,8 +54,7 @@ export function translatedError(error: unknown): Error {
   if (!(error instanceof KafkaError)) return error instanceof Error ? error : new KafkaJSError(String(error));
   const { message, retriable } = error;
   const cause = causeOf(error);
-  if (cause instanceof ApiError)
-    return new KafkaJSProtocolError(protocolFailure(cause.errorCode, message), { cause: error });
+  if (cause instanceof ApiError) return new KafkaJSProtocolError(protocolFailure(cause.errorCode, error));
   switch (cause.code) {
     case 'REFUSED':
       return new KafkaJSConnectionError(message, { code: 'ECONNREFUSED' });

@@ -1,11 +1,12 @@
 /** What needs no broker: partitioners, errors and exports. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { test } from 'node:test';
 import { ErrorCode } from '@skarab/protocol';
 import { KafkaJSProtocolError } from '../src/errors.ts';
 import { protocolFailure } from '../src/translated-error.ts';
-import { kafkajs, ours } from './libraries.ts';
+import { kafkajs, type Library, openLibrary, ours } from './libraries.ts';
 
 const { createErrorFromCode } = createRequire(import.meta.url)('kafkajs/src/protocol/error') as {
   createErrorFromCode(code: number): KafkaJSProtocolError;
@@ -39,4 +40,71 @@ test('protocol errors have the names, codes and retriable flags of kafkajs', () 
     const error = new KafkaJSProtocolError(protocolFailure(errorCode));
     assert.deepEqual([error.name, error.type, error.code, error.retriable], [name, type, code, retriable]);
   }
+});
+
+test('exports every name that kafkajs declares', () => {
+  const read = (url: string): string => readFileSync(new URL(url, import.meta.url), 'utf8');
+  const namesIn = (code: string) =>
+    [...code.matchAll(/^export (?:type|interface|class|const|enum) (\w+)/gm)].map(([, name]) => name!);
+  const index = read('../src/index.ts');
+  const wholeFiles = [...index.matchAll(/\* from '(.+)'/g)].flatMap(([, path]) => namesIn(read(`../src/${path}`)));
+  const exported = new Set([...wholeFiles, ...index.split(/\W+/)]);
+  const declared = namesIn(read(import.meta.resolve('kafkajs/types/index.d.ts')));
+  assert.deepEqual(
+    declared.filter((name) => !exported.has(name)),
+    [],
+  );
+});
+
+test('refuses wrong arguments with the texts of kafkajs', async () => {
+  const acl = {
+    resourceType: 2,
+    resourceName: 't',
+    resourcePatternType: 3,
+    principal: 'User:a',
+    host: '*',
+    operation: 2,
+    permissionType: 3,
+  };
+  const fields = Object.keys(acl).map((name) => ({ ...acl, [name]: 123 }));
+  const calls: [string, unknown][] = [
+    ...fields.flatMap((one): [string, unknown][] => [
+      ['createAcls', { acl: [one] }],
+      ['deleteAcls', { filters: [one] }],
+      ['describeAcls', one],
+    ]),
+    ...[7, ['a'], [{ name: 'a' }]].map((configEntries): [string, unknown] => [
+      'createTopics',
+      { topics: [{ topic: 't', configEntries }] },
+    ]),
+    ...[{ type: 99 }, { type: 2 }, { type: 2, name: 't', configNames: 7 }].map((one): [string, unknown] => [
+      'describeConfigs',
+      { resources: [one] },
+    ]),
+    ...[7, [{}]].map((configEntries): [string, unknown] => [
+      'alterConfigs',
+      { resources: [{ type: 2, name: 't', configEntries }] },
+    ]),
+    ...[null, [{}], [{ partition: 0 }], [{ partition: 0, replicas: [-1] }]].map(
+      (partitionAssignment): [string, unknown] => [
+        'alterPartitionReassignments',
+        { topics: [{ topic: 't', partitionAssignment }] },
+      ],
+    ),
+    ...[null, ['a']].map((partitions): [string, unknown] => [
+      'listPartitionReassignments',
+      { topics: [{ topic: 't', partitions }] },
+    ]),
+    ['deleteGroups', [7]],
+    ['deleteTopicRecords', { topic: null }],
+    ['fetchTopicMetadata', { topics: [undefined] }],
+  ];
+  const errorsOf = (library: Library) => {
+    const admin = openLibrary(library, { bootstrapServers: '127.0.0.1:1' }).admin() as never as Record<
+      string,
+      (argument: unknown) => Promise<void>
+    >;
+    return Promise.all(calls.map(([name, argument]) => admin[name]!(argument).catch(String)));
+  };
+  assert.deepEqual(await errorsOf(ours), await errorsOf(kafkajs));
 });

@@ -92,17 +92,18 @@ testOnBoth('sends to the partitions that a topic has after it was created again'
   const kafka = new Kafka({
     brokers: [broker.bootstrapServers],
     retry: { initialRetryTime: 10, retries: 2 },
+    requestTimeout: limitMs(500),
     logLevel: logLevel.NOTHING,
   });
   const producer = kafka.producer();
   await producer.connect();
   const messages = Array.from({ length: 20 }, (_, i) => ({ key: `${i}`, value: 'a' }));
-  await producer.send({ topic, messages, timeout: limitMs(200) });
+  await producer.send({ topic, messages });
   await deleteTopic(broker, topic);
   await broker.createTopic({ topic, partitions: 1 });
   // Only the error of a request shows that partitions are missing.
-  await assert.rejects(producer.send({ topic, messages, timeout: limitMs(200) }));
-  const written = await producer.send({ topic, messages, timeout: limitMs(200) });
+  await assert.rejects(producer.send({ topic, messages }));
+  const written = await producer.send({ topic, messages });
   assert.deepEqual(
     written.map(({ partition }) => partition),
     [0],
@@ -214,7 +215,11 @@ testOnBoth('commits and aborts transactions with the offsets of a group', (broke
 testOnBoth('only the first messages wait for partitions that a topic has lost', async (broker) => {
   const topic = 'narrowed';
   const messages = ['a', 'b', 'c', 'd'].map((key) => ({ key, value: key }));
-  const kafka = openLibrary(ours, broker);
+  const kafka = new ours.Kafka({
+    brokers: [broker.bootstrapServers],
+    requestTimeout: 3000,
+    logLevel: ours.logLevel.NOTHING,
+  });
   const [admin, producer] = [kafka.admin(), kafka.producer({ retry: { retries: 2 } })];
   await Promise.all([admin.connect(), producer.connect()]);
   await broker.createTopic({ topic, partitions: 10 });
@@ -222,7 +227,7 @@ testOnBoth('only the first messages wait for partitions that a topic has lost', 
   await deleteTopic(broker, topic);
   await admin.createTopics({ topics: [{ topic, numPartitions: 1 }] });
   await untilPartitions(broker, topic, 1);
-  const first = producer.send({ topic, messages, timeout: 3000 });
+  const first = producer.send({ topic, messages });
   const isLate = sleep(2000).then(() => producer.send({ topic, messages }));
   assert.deepEqual(
     (await isLate).map(({ partition }) => partition),

@@ -9,9 +9,9 @@ import {
   newDeleteAclsRequest,
   newDescribeAclsRequest,
 } from '@skarab/protocol';
-import { KafkaJSNonRetriableError } from '../errors.ts';
+import { ensure } from '../checks.ts';
 import type { AdminAccess } from './admin-access.ts';
-import type { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from './constants.ts';
+import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from './constants.ts';
 import { throwFirst } from './topics.ts';
 
 export interface Acl {
@@ -29,16 +29,68 @@ export interface AclResource {
 
 export type AclEntry = Acl & AclResource;
 export type DescribeAclResource = AclResource & { acls: Acl[] };
-export type MatchingAcl = AclEntry & { errorCode: number; errorMessage: string | null };
+export type MatchingAcl = AclEntry & { errorCode: number; errorMessage?: string };
 
 /** Fields that are missing match everything. */
 export type AclFilter = Partial<Pick<AclEntry, 'resourceName' | 'principal' | 'host'>> &
   Omit<AclEntry, 'resourceName' | 'principal' | 'host'>;
 
-export interface DeleteAclFilterResponse {
+export interface DeleteAclFilterResponses {
   errorCode: number;
-  errorMessage: string | null;
+  errorMessage?: string;
   matchingAcls: MatchingAcl[];
+}
+
+export interface DescribeAclResponse {
+  throttleTime?: number;
+  errorCode?: number;
+  errorMessage?: string;
+  resources: DescribeAclResource[];
+}
+
+export interface DeleteAclResponse {
+  throttleTime?: number;
+  filterResponses: DeleteAclFilterResponses[];
+}
+
+const TEXT_FIELDS = ['principal', 'host', 'resourceName'] as const;
+
+/** The fields that are numbers, with their names in errors and their values. */
+const TYPE_FIELDS = [
+  ['operation', 'operation', AclOperationTypes],
+  ['resourcePatternType', 'resource pattern', ResourcePatternTypes],
+  ['permissionType', 'permission', AclPermissionTypes],
+  ['resourceType', 'resource', AclResourceTypes],
+] as const;
+
+const isText = (value: unknown, isOptional: boolean): boolean =>
+  typeof value === 'string' || (isOptional && value === undefined);
+
+/** Errors: KafkaJSNonRetriableError. */
+function checkList(list: readonly AclFilter[], name: 'ACL' | 'ACL Filter'): void {
+  ensure(Array.isArray(list), `Invalid ${name} array ${list}`);
+  ensure(list.length > 0, `Empty ${name} array`);
+  for (const field of TEXT_FIELDS)
+    ensure(
+      list.every((one) => isText(one?.[field], name !== 'ACL')),
+      `Invalid ${name} array, the ${field}s have to be a valid string`,
+    );
+  for (const [field, label, values] of TYPE_FIELDS)
+    for (const one of list)
+      ensure(
+        Object.values(values).includes(one?.[field]),
+        `Invalid ${label} type ${one?.[field]}: ${JSON.stringify(one)}`,
+      );
+}
+
+/** Errors: KafkaJSNonRetriableError. */
+function checkFilter(filter: AclFilter): void {
+  for (const field of TEXT_FIELDS)
+    ensure(isText(filter[field], true), `Invalid ${field}, the ${field} have to be a valid string`);
+  for (const [field, label, values] of TYPE_FIELDS) {
+    const name = field === 'resourcePatternType' ? `${label} filter` : label;
+    ensure(Object.values(values).includes(filter[field]), `Invalid ${name} type ${filter[field]}`);
+  }
 }
 
 function filterOf({ resourceType, resourceName, resourcePatternType, principal, host, ...rest }: AclFilter) {
@@ -57,17 +109,14 @@ function typed<Fields extends object>(
 }
 
 export async function createAcls(access: AdminAccess, { acl }: { readonly acl: AclEntry[] }): Promise<boolean> {
-  if (!Array.isArray(acl)) throw new KafkaJSNonRetriableError(`Invalid ACL array ${acl}`);
-  if (acl.length === 0) throw new KafkaJSNonRetriableError('Empty ACL array');
+  checkList(acl, 'ACL');
   const { results } = await (await access.open()).send(createAclsApi, newCreateAclsRequest({ creations: acl }));
   throwFirst(results);
   return true;
 }
 
-export async function describeAcls(
-  access: AdminAccess,
-  filter: AclFilter,
-): Promise<{ resources: DescribeAclResource[] }> {
+export async function describeAcls(access: AdminAccess, filter: AclFilter): Promise<DescribeAclResponse> {
+  checkFilter({ ...filter });
   const response = await (await access.open()).send(describeAclsApi, newDescribeAclsRequest(filterOf(filter)));
   throwFirst([response]);
   return {
@@ -84,18 +133,18 @@ export async function describeAcls(
 export async function deleteAcls(
   access: AdminAccess,
   { filters }: { readonly filters: AclFilter[] },
-): Promise<{ filterResponses: DeleteAclFilterResponse[] }> {
-  if (!Array.isArray(filters)) throw new KafkaJSNonRetriableError(`Invalid ACL Filter array ${filters}`);
-  if (filters.length === 0) throw new KafkaJSNonRetriableError('Empty ACL Filter array');
+): Promise<DeleteAclResponse> {
+  checkList(filters, 'ACL Filter');
   const request = newDeleteAclsRequest({ filters: filters.map(filterOf) });
   const { filterResults } = await (await access.open()).send(deleteAclsApi, request);
   throwFirst(filterResults);
   return {
     filterResponses: filterResults.map(({ errorCode, errorMessage, matchingAcls }) => ({
-      ...{ errorCode, errorMessage },
+      errorCode,
+      errorMessage,
       matchingAcls: matchingAcls.map(({ patternType, ...acl }) =>
         typed({ ...acl, resourcePatternType: patternType as ResourcePatternTypes }),
       ),
     })),
-  };
+  } as DeleteAclResponse;
 }

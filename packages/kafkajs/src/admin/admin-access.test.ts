@@ -6,7 +6,7 @@ import { AdminAccess } from './admin-access.ts';
 
 test('a call without retries has time for one request', async () => {
   const settings = { clock: new ManualClock(0), requestTimeoutMs: 30_000 };
-  const cluster = { client: Promise.resolve({ settings }) } as unknown as Cluster;
+  const cluster = { client: { settings } } as unknown as Cluster;
   const client = await new AdminAccess(cluster, { retries: 0 }).open();
   assert.equal(client.requestTimeoutMs, 30_000);
 });

@@ -3,26 +3,34 @@
  */
 import { KafkaError } from '@skarab/base';
 import { AdminCluster, type Outcomes } from '@skarab/client/admin';
-import { ApiError } from '@skarab/protocol';
+import { ApiError, type MetadataResponse } from '@skarab/protocol';
 import type { Cluster } from '../cluster.ts';
 import { KafkaJSProtocolError, type ProtocolFailure } from '../errors.ts';
-import { Retries, type RetryOptions, retryBudgetMs } from '../retry.ts';
+import type { Logger } from '../logger.ts';
+import { Retries, type RetryOptions, retryBudgetMs, retrying } from '../retry.ts';
 import { protocolFailure } from '../translated-error.ts';
 
 export class AdminAccess {
   readonly cluster: Cluster;
+  readonly logger: Logger | undefined;
   readonly #retry: RetryOptions | undefined;
 
-  constructor(cluster: Cluster, retry: RetryOptions | undefined) {
+  constructor(cluster: Cluster, retry: RetryOptions | undefined, logger?: Logger) {
+    this.logger = logger;
     this.cluster = cluster;
     this.#retry = retry;
   }
 
   /** Returns the client for one call. By default, the pauses between all retries and one request fit into its time. */
   async open(timeoutMs?: number): Promise<AdminCluster> {
-    const cluster = await this.cluster.client;
+    const cluster = this.cluster.client;
     const limitMs = timeoutMs ?? retryBudgetMs(this.#retry) + cluster.settings.requestTimeoutMs;
     return new AdminCluster({ cluster, timeoutMs: limitMs }).limited({});
+  }
+
+  /** As `Cluster.metadata`, but repeats the request, since its broker may be leaving. */
+  metadata(names: readonly string[] | null): Promise<MetadataResponse> {
+    return retrying(this.#retry, () => this.cluster.metadata(names));
   }
 
   /** Repeats `attempt` after errors of this type. Errors: the first other one, as it is. */
@@ -44,7 +52,7 @@ export function failuresIn(outcomes: Outcomes<unknown>): [string, ProtocolFailur
   return [...outcomes].flatMap(([name, outcome]) => {
     if (!(outcome instanceof KafkaError)) return [];
     if (!(outcome instanceof ApiError)) throw outcome;
-    return [[name, protocolFailure(outcome.errorCode, outcome.message)]];
+    return [[name, protocolFailure(outcome.errorCode, outcome)]];
   });
 }
 

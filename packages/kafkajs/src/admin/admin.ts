@@ -3,14 +3,15 @@
  */
 import { keepingAlive } from '@skarab/base';
 import type { Cluster } from '../cluster.ts';
-import { Instrumentation, networkEvents } from '../instrumentation.ts';
+import { Instrumentation, networkEvents, type On } from '../instrumentation.ts';
+import { lenient } from '../lenient-options.ts';
 import type { Logger } from '../logger.ts';
 import type { RetryOptions } from '../retry.ts';
 import { translatedError } from '../translated-error.ts';
 import { createAcls, deleteAcls, describeAcls } from './acls.ts';
 import { AdminAccess } from './admin-access.ts';
 import { alterConfigs, describeConfigs } from './configs.ts';
-import { deleteGroups, describeGroups, type GroupDescription, type GroupOverview, listGroups } from './groups.ts';
+import { deleteGroups, describeGroups, type GroupDescriptions, type GroupOverview, listGroups } from './groups.ts';
 import {
   deleteTopicRecords,
   fetchOffsets,
@@ -27,6 +28,8 @@ export interface AdminConfig {
 }
 
 const EVENTS = { CONNECT: 'admin.connect', DISCONNECT: 'admin.disconnect', ...networkEvents('admin') } as const;
+
+export type AdminEvents = typeof EVENTS;
 
 const CALLS = {
   createTopics,
@@ -59,7 +62,7 @@ export interface ClusterDescription {
   brokers: { nodeId: number; host: string; port: number }[];
   /** Null if there is none. */
   controller: number | null;
-  clusterId: string | null;
+  clusterId: string;
 }
 
 export interface Admin extends Calls {
@@ -69,9 +72,9 @@ export interface Admin extends Calls {
   fetchTopicMetadata(options?: { topics?: string[] }): Promise<{ topics: ITopicMetadata[] }>;
   describeCluster(): Promise<ClusterDescription>;
   listGroups(): Promise<{ groups: GroupOverview[] }>;
-  describeGroups(groupIds: string[]): Promise<{ groups: GroupDescription[] }>;
-  readonly events: typeof EVENTS;
-  on: Instrumentation<typeof EVENTS>['on'];
+  describeGroups(groupIds: string[]): Promise<GroupDescriptions>;
+  readonly events: AdminEvents;
+  on: On<AdminEvents>;
   logger(): Logger;
 }
 
@@ -84,12 +87,12 @@ export function createAdmin({ cluster, retry, logger: rootLogger }: AdminParts):
   const logger = rootLogger.namespace('Admin');
   const instrumentation = new Instrumentation('admin', EVENTS, logger);
   cluster.observe = instrumentation.observe;
-  const access = new AdminAccess(cluster, retry);
+  const access = new AdminAccess(cluster, retry, logger);
   const run = <Result>(call: () => Promise<Result>): Promise<Result> =>
     keepingAlive(call).catch((error: unknown) => Promise.reject(translatedError(error)));
   const bound = Object.entries(CALLS).map(([name, call]) => [
     name,
-    (...args: unknown[]) => run(() => (call as (...args: unknown[]) => Promise<unknown>)(access, ...args)),
+    (...args: unknown[]) => run(() => (call as (...args: unknown[]) => Promise<unknown>)(access, ...args.map(loosely))),
   ]);
   return {
     ...(Object.fromEntries(bound) as Calls),
@@ -98,15 +101,15 @@ export function createAdmin({ cluster, retry, logger: rootLogger }: AdminParts):
       instrumentation.emit('CONNECT');
     },
     disconnect: async () => {
-      await cluster.disconnect();
+      cluster.disconnect();
       instrumentation.emit('DISCONNECT');
     },
-    listTopics: async () => (await cluster.metadata(null)).topics.map(({ name }) => name!),
-    fetchTopicMetadata: async ({ topics = [] } = {}) => ({ topics: await fetchTopicMetadata(access, topics) }),
+    listTopics: async () => (await access.metadata(null)).topics.map(({ name }) => name!),
+    fetchTopicMetadata: async (options) => ({ topics: await fetchTopicMetadata(access, options?.topics ?? []) }),
     describeCluster: async () => {
-      const { brokers, controllerId, clusterId } = await cluster.metadata([]);
+      const { brokers, controllerId, clusterId } = await access.metadata([]);
       const nodes = brokers.map(({ nodeId, host, port }) => ({ nodeId, host, port }));
-      return { brokers: nodes, controller: controllerId < 0 ? null : controllerId, clusterId };
+      return { brokers: nodes, controller: controllerId < 0 ? null : controllerId, clusterId: clusterId ?? '' };
     },
     listGroups: async () => ({ groups: await run(() => listGroups(access)) }),
     describeGroups: async (groupIds) => ({ groups: await run(() => describeGroups(access, groupIds)) }),
@@ -114,4 +117,10 @@ export function createAdmin({ cluster, retry, logger: rootLogger }: AdminParts):
     on: instrumentation.on,
     logger: () => logger,
   };
+}
+
+/** Errors about a list that is null quote it, so only `timeout` is changed. */
+function loosely(argument: unknown): unknown {
+  if (typeof argument !== 'object' || argument === null || !('timeout' in argument)) return argument;
+  return { ...argument, timeout: lenient({ timeout: argument.timeout }).timeout || undefined };
 }

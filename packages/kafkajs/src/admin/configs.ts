@@ -11,7 +11,7 @@ import {
   resourceName,
 } from '@skarab/client/admin';
 import { alterConfigsApi, newAlterConfigsRequest } from '@skarab/protocol';
-import { KafkaJSNonRetriableError } from '../errors.ts';
+import { ensure } from '../checks.ts';
 import { type AdminAccess, resultsOf } from './admin-access.ts';
 import { ConfigResourceTypes, type ConfigSource } from './constants.ts';
 import type { IResourceConfigEntry } from './topics.ts';
@@ -32,13 +32,15 @@ export interface IResourceConfig extends Resource {
 
 export interface ConfigSynonyms {
   configName: string;
-  configValue: string | null;
+  /** Null without a value, although kafkajs does not declare that. */
+  configValue: string;
   configSource: ConfigSource;
 }
 
 export interface ConfigEntries {
   configName: string;
-  configValue: string | null;
+  /** Null without a value, although kafkajs does not declare that. */
+  configValue: string;
   isDefault: boolean;
   configSource: ConfigSource;
   isSensitive: boolean;
@@ -50,27 +52,28 @@ export interface DescribeConfigResponse {
   resources: {
     configEntries: ConfigEntries[];
     errorCode: number;
-    errorMessage: string | null;
+    errorMessage: string;
     resourceName: string;
     resourceType: ConfigResourceTypes;
   }[];
+  throttleTime?: number;
 }
 
 type ResourceType = Exclude<keyof typeof ConfigResourceTypes, 'UNKNOWN'>;
 
 /** Returns the resources with the names of their types. */
 function checked<Some extends Resource>(resources: readonly Some[]): (Omit<Some, 'type'> & { type: ResourceType })[] {
-  if (!Array.isArray(resources)) throw new KafkaJSNonRetriableError(`Invalid resources array ${resources}`);
-  if (resources.length === 0) throw new KafkaJSNonRetriableError('Resources array cannot be empty');
-  const invalid = resources.find(({ name }) => !name || typeof name !== 'string');
-  if (invalid !== undefined)
-    throw new KafkaJSNonRetriableError(`Invalid resource name ${invalid.name}: ${JSON.stringify(invalid)}`);
+  ensure(Array.isArray(resources), `Invalid resources array ${resources}`);
+  ensure(resources.length > 0, 'Resources array cannot be empty');
   const types = Object.keys(ConfigResourceTypes) as ResourceType[];
-  return resources.map((resource) => {
-    const type = types.find((name) => ConfigResourceTypes[name] === resource.type);
-    if (type !== undefined) return { ...resource, type };
-    throw new KafkaJSNonRetriableError(`Invalid resource type ${resource.type}: ${JSON.stringify(resource)}`);
+  const named = resources.map((resource: Some) => {
+    const type = types.find((name) => ConfigResourceTypes[name] === resource?.type);
+    ensure(type, `Invalid resource type ${resource?.type}: ${JSON.stringify(resource)}`);
+    return { ...resource, type };
   });
+  for (const one of resources)
+    ensure(one.name && typeof one.name === 'string', `Invalid resource name ${one.name}: ${JSON.stringify(one)}`);
+  return named;
 }
 
 export async function describeConfigs(
@@ -83,15 +86,20 @@ export async function describeConfigs(
   const queries = checked(resources).map(({ type, name, configNames }) => {
     return { type, name, configs: configNames?.length ? configNames : undefined };
   });
+  for (const one of resources)
+    ensure(
+      Array.isArray(one.configNames ?? []),
+      `Invalid resource configNames ${one.configNames}: ${JSON.stringify(one)}`,
+    );
   const described = resultsOf(await describeThem(await access.open(), queries, { includeSynonyms }));
   return {
     resources: described.map(({ type, name: resourceName, configs }) => ({
       ...{ errorCode: 0, errorMessage: '', resourceName, resourceType: ConfigResourceTypes[type as ResourceType] },
       configEntries: configs.map(({ name, value, isReadOnly: readOnly, source, isSensitive, synonyms = [] }) => ({
-        ...{ configName: name, configValue: value, readOnly, isSensitive, configSource: sourceOf(source) },
+        ...{ configName: name, configValue: value!, readOnly, isSensitive, configSource: sourceOf(source) },
         isDefault: source === 'DEFAULT_CONFIG',
         configSynonyms: synonyms.map((synonym) => {
-          return { configName: synonym.name, configValue: synonym.value, configSource: sourceOf(synonym.source) };
+          return { configName: synonym.name, configValue: synonym.value!, configSource: sourceOf(synonym.source) };
         }),
       })),
     })),
@@ -106,6 +114,17 @@ export async function alterConfigs(
   { resources, validateOnly = false }: { readonly resources: IResourceConfig[]; readonly validateOnly?: boolean },
 ): Promise<object> {
   const changes = checked(resources);
+  for (const one of resources)
+    ensure(
+      Array.isArray(one.configEntries),
+      `Invalid resource configEntries ${one.configEntries}: ${JSON.stringify(one)}`,
+    );
+  for (const one of resources) {
+    const areTexts = one.configEntries.every(
+      (entry) => typeof entry?.name === 'string' && typeof entry.value === 'string',
+    );
+    ensure(areTexts, `Invalid resource config value: ${JSON.stringify(one)}`);
+  }
   const outcomes: Outcomes<true> = await requestFromOwners(await access.open(), changes, async (send, those) => {
     const wanted = those.map(({ type, name, configEntries }) => {
       return { resourceType: ConfigResourceTypes[type], resourceName: name, configs: configEntries };

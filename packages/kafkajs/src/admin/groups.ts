@@ -4,7 +4,8 @@
 import { Buffer } from 'node:buffer';
 import type { ClassicGroupDescription } from '@skarab/client';
 import { deleteGroups as deleteThem, describeClassicGroups, listGroups as listThem } from '@skarab/client/admin';
-import { KafkaJSDeleteGroupsError, KafkaJSNonRetriableError, KafkaJSProtocolError } from '../errors.ts';
+import { ensure } from '../checks.ts';
+import { KafkaJSDeleteGroupsError, KafkaJSProtocolError } from '../errors.ts';
 import { type AdminAccess, failuresIn, resultsOf } from './admin-access.ts';
 
 export interface MemberDescription {
@@ -15,24 +16,35 @@ export interface MemberDescription {
   memberMetadata: Buffer;
 }
 
+export type ConsumerGroupState = 'Unknown' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead' | 'Empty';
+
+export interface GroupDescriptions {
+  groups: GroupDescription[];
+}
+
 export interface GroupDescription {
-  errorCode: number;
+  errorCode?: number;
   groupId: string;
   members: MemberDescription[];
   protocol: string;
   protocolType: string;
-  state: string;
+  state: ConsumerGroupState;
 }
 
 /** Newer brokers return this for groups that never existed; older ones call them dead. */
 const NOT_FOUND = 'GROUP_ID_NOT_FOUND';
 
 export async function describeGroups(access: AdminAccess, groupIds: readonly string[]): Promise<GroupDescription[]> {
+  ensure(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`);
   const outcomes = await describeClassicGroups(await access.open(), groupIds);
   for (const [groupId, { type }] of failuresIn(outcomes))
     if (type === NOT_FOUND) outcomes.set(groupId, deadGroup(groupId));
   return resultsOf(outcomes).map(({ groupId, state, protocolType, protocol, members }) => ({
-    ...{ errorCode: 0, groupId, state, protocolType, protocol },
+    errorCode: 0,
+    groupId,
+    state: state as ConsumerGroupState,
+    protocolType,
+    protocol,
     members: members.map(({ memberId, clientId, host: clientHost, metadata, assignment }) => ({
       ...{ memberId, clientId, clientHost },
       memberMetadata: Buffer.from(metadata),
@@ -58,12 +70,18 @@ export async function listGroups(access: AdminAccess): Promise<GroupOverview[]> 
 
 export interface DeleteGroupsResult {
   groupId: string;
-  errorCode: number;
+  errorCode?: number;
+  error?: KafkaJSProtocolError;
 }
 
 /** Errors: KafkaJSDeleteGroupsError with the groups that still exist. */
 export async function deleteGroups(access: AdminAccess, groupIds: string[]): Promise<DeleteGroupsResult[]> {
-  if (!Array.isArray(groupIds)) throw new KafkaJSNonRetriableError(`Invalid groupIds array ${groupIds}`);
+  ensure(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`);
+  // kafkajs prints whether there is an invalid name, instead of the name.
+  ensure(
+    groupIds.every((groupId) => typeof groupId === 'string'),
+    'Invalid groupId name: true',
+  );
   const failed = failuresIn(await deleteThem(await access.open(), groupIds));
   if (failed.length === 0) return groupIds.map((groupId) => ({ groupId, errorCode: 0 }));
   throw new KafkaJSDeleteGroupsError(

@@ -4,24 +4,27 @@
 import type { OffsetSpec } from '@skarab/client';
 import { alterGroupOffsets, deleteRecords, listOffsets, sendToGroup } from '@skarab/client/admin';
 import { newOffsetFetchRequest, offsetFetchApi, withVersions } from '@skarab/protocol';
+import { ensure } from '../checks.ts';
 import {
   KafkaJSBrokerNotFound,
   KafkaJSDeleteTopicRecordsError,
   KafkaJSNonRetriableError,
   KafkaJSProtocolError,
 } from '../errors.ts';
-import type { PartitionOffset } from '../producer/producer.ts';
+import type { PartitionOffset } from '../producer/transaction.ts';
 import { type AdminAccess, failuresIn, resultsOf } from './admin-access.ts';
 import { describeGroups } from './groups.ts';
 import { throwFirst } from './topics.ts';
 
-export interface GroupOffset extends PartitionOffset {
+export type SeekEntry = PartitionOffset;
+
+export interface FetchOffsetsPartition extends PartitionOffset {
   metadata: string | null;
 }
 
 export interface TopicGroupOffsets {
   topic: string;
-  partitions: GroupOffset[];
+  partitions: FetchOffsetsPartition[];
 }
 
 export interface PartitionRange extends PartitionOffset {
@@ -39,8 +42,8 @@ function required(value: unknown, name: string): void {
   if (!value || typeof value !== 'string') throw new KafkaJSNonRetriableError(`Invalid ${name} ${value}`);
 }
 
-async function partitionIds({ cluster }: AdminAccess, topic: string): Promise<number[]> {
-  const { topics } = await cluster.metadata([topic]);
+async function partitionIds(access: AdminAccess, topic: string): Promise<number[]> {
+  const { topics } = await access.metadata([topic]);
   throwFirst(topics);
   return topics[0]!.partitions.map(({ partitionIndex }) => partitionIndex).sort((a, b) => a - b);
 }
@@ -65,13 +68,16 @@ export async function fetchTopicOffsets(access: AdminAccess, topic: string): Pro
 export async function fetchTopicOffsetsByTimestamp(
   access: AdminAccess,
   topic: string,
-  timestamp: number = LATEST,
+  timestamp?: number,
 ): Promise<PartitionOffset[]> {
   required(topic, 'topic');
+  // The timestamps of messages are digits.
+  const timestampMs = Number(timestamp ?? LATEST);
+  ensure(Number.isInteger(timestampMs), `Invalid timestamp ${timestamp}`);
   return access.repeat('UNKNOWN_TOPIC_OR_PARTITION', async () => {
     // In this order, so that no message lies between the two results.
     const high = await lookUp(access, topic, LATEST);
-    const found = await lookUp(access, topic, timestamp);
+    const found = await lookUp(access, topic, timestampMs);
     return [...found].map(([partition, offset]) => ({
       partition,
       offset: Number(offset) >= 0 ? offset : high.get(partition)!,
@@ -88,7 +94,8 @@ export interface FetchOffsetsOptions {
 }
 
 export async function fetchOffsets(access: AdminAccess, options: FetchOffsetsOptions): Promise<TopicGroupOffsets[]> {
-  const { groupId, topics = [], resolveOffsets = false } = options;
+  const { groupId, resolveOffsets = false } = options;
+  const topics = options.topics ?? [];
   required(groupId, 'groupId');
   if (!Array.isArray(topics)) throw new KafkaJSNonRetriableError('Expected topics array to be set');
   const wanted = await Promise.all(
@@ -135,11 +142,17 @@ export async function setOffsets(
 ): Promise<void> {
   required(groupId, 'groupId');
   required(topic, 'topic');
-  if (!partitions || partitions.length === 0) throw new KafkaJSNonRetriableError('Invalid partitions');
+  ensure(Array.isArray(partitions) && partitions.length > 0, 'Invalid partitions');
   const { state } = (await describeGroups(access, [groupId]))[0]!;
   if (state !== 'Empty' && state !== 'Dead')
     throw new KafkaJSNonRetriableError(`The consumer group must have no running instances, current state: ${state}`);
-  const offsets = partitions.map(({ partition, offset }) => ({ topic, partition, offset: Number(offset) }));
+  const offsets = partitions.map(({ partition, offset }) => ({
+    topic,
+    partition: Number(partition),
+    offset: Number(offset),
+  }));
+  for (const [i, { offset }] of offsets.entries())
+    ensure(Number.isInteger(offset), `Invalid offset, expected a long received ${partitions[i]!.offset}`);
   resultsOf(await alterGroupOffsets(await access.open(), groupId, offsets));
 }
 
@@ -164,13 +177,20 @@ export async function deleteTopicRecords(
   access: AdminAccess,
   { topic, partitions }: { readonly topic: string; readonly partitions: PartitionOffset[] },
 ): Promise<void> {
-  required(topic, 'topic');
-  if (!partitions || partitions.length === 0) throw new KafkaJSNonRetriableError('Invalid partitions');
-  const known = await access.repeat('UNKNOWN_TOPIC_OR_PARTITION', () => partitionIds(access, topic));
-  const missing = partitions.filter(({ partition }) => !known.includes(partition));
+  ensure(topic && typeof topic === 'string', `Invalid topic "${topic}"`);
+  ensure(Array.isArray(partitions) && partitions.length > 0, 'Invalid partitions');
+  const lows = await access.repeat('UNKNOWN_TOPIC_OR_PARTITION', () => lookUp(access, topic, EARLIEST));
+  const missing = partitions.filter(({ partition }) => !lows.has(partition));
   if (missing.length > 0) {
     const error = new KafkaJSBrokerNotFound('Could not find the leader for the partition', { retriable: false });
     throw new KafkaJSDeleteTopicRecordsError({ partitions: missing.map((one) => ({ ...one, error })) });
+  }
+  for (const { partition, offset } of partitions) {
+    if (Number(offset) === LATEST || Number(offset) >= Number(lows.get(partition))) continue;
+    access.logger?.warn(
+      'The requested offset is before the earliest offset maintained on the partition - no records will be deleted from this partition',
+      { topic, partition, offset },
+    );
   }
   const points = partitions.map(({ partition, offset }) => ({ topic, partition, before: Number(offset) }));
   const offsets = new Map(partitions.map(({ partition, offset }) => [`${topic}-${partition}`, { partition, offset }]));

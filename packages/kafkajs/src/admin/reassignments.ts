@@ -2,19 +2,35 @@
  * Moves partitions between brokers.
  */
 import { alterReassignments, listReassignments } from '@skarab/client/admin';
+import { ensure, isIndex } from '../checks.ts';
 import type { TopicPartitions } from '../consumer/paused-partitions.ts';
 import { KafkaJSAggregateError, KafkaJSAlterPartitionReassignmentsError } from '../errors.ts';
 import { type AdminAccess, failuresIn } from './admin-access.ts';
-import { checkTopics } from './topics.ts';
+import { checkTopics, type ReplicaAssignment } from './topics.ts';
 
 export interface PartitionReassignment {
   topic: string;
-  partitionAssignment: { partition: number; replicas: number[] }[];
+  partitionAssignment: ReplicaAssignment[];
 }
 
+/** kafkajs returns `partition`, and declares `partitionIndex`. */
+export interface OngoingPartitionReassignment {
+  partition?: number;
+  partitionIndex: number;
+  replicas: number[];
+  addingReplicas?: number[];
+  removingReplicas?: number[];
+}
+
+/** kafkajs returns `name`, and declares `topic`. */
 export interface OngoingTopicReassignment {
-  name: string;
-  partitions: { partition: number; replicas: number[]; addingReplicas: number[]; removingReplicas: number[] }[];
+  name?: string;
+  topic: string;
+  partitions: OngoingPartitionReassignment[];
+}
+
+export interface ListPartitionReassignmentsResponse {
+  topics: OngoingTopicReassignment[];
 }
 
 const TIMEOUT_MS = 5000;
@@ -24,6 +40,7 @@ export async function alterPartitionReassignments(
   { topics, timeout = TIMEOUT_MS }: { readonly topics: PartitionReassignment[]; readonly timeout?: number },
 ): Promise<void> {
   checkTopics(topics, 'topics array');
+  for (const one of topics) checkReassignment(one);
   const wanted = topics.flatMap(({ topic, partitionAssignment }) =>
     partitionAssignment.map(({ partition, replicas }) => ({ topic, partition, replicas })),
   );
@@ -34,20 +51,37 @@ export async function alterPartitionReassignments(
   if (errors.length > 0) throw new KafkaJSAggregateError('Errors altering partition reassignments', errors);
 }
 
+function checkReassignment({ topic, partitionAssignment }: PartitionReassignment): void {
+  ensure(Array.isArray(partitionAssignment), `Invalid partitions array: ${partitionAssignment} for topic: ${topic}`);
+  for (const { partition, replicas } of partitionAssignment) {
+    ensure(isIndex(partition), `Invalid partitions index: ${partition} for topic: ${topic}`);
+    const text = `Invalid replica assignment: ${replicas} for topic: ${topic} on partition: ${partition}`;
+    ensure(Array.isArray(replicas), text);
+    ensure(replicas.every(isIndex), `${text}. Replicas must be a non negative number`);
+  }
+}
+
 /** Without `topics`, returns the reassignments of all. */
 export async function listPartitionReassignments(
   access: AdminAccess,
   { topics, timeout = TIMEOUT_MS }: { readonly topics?: TopicPartitions[] | null; readonly timeout?: number },
-): Promise<{ topics: OngoingTopicReassignment[] }> {
+): Promise<ListPartitionReassignmentsResponse> {
   if (topics) checkTopics(topics, 'topics array');
+  for (const { topic, partitions } of topics ?? []) {
+    const text = `Invalid partition array: ${partitions} for topic: ${topic}`;
+    ensure(Array.isArray(partitions), text);
+    ensure(partitions.every(isIndex), `${text}. The partition indices have to be a valid number greater than 0.`);
+  }
   const wanted = topics?.flatMap(({ topic, partitions }) => partitions.map((partition) => ({ topic, partition })));
   const ongoing = await listReassignments(await access.open(timeout), wanted);
   return {
     topics: [...Map.groupBy(ongoing, ({ topic }) => topic)].map(([name, those]) => ({
       name,
+      topic: name,
       partitions: those.map(({ partition, replicas, addingReplicas, removingReplicas }) => {
         return {
           partition,
+          partitionIndex: partition,
           replicas: [...replicas],
           addingReplicas: [...addingReplicas],
           removingReplicas: [...removingReplicas],

@@ -8,6 +8,7 @@ import {
   deleteTopics as deleteThem,
 } from '@skarab/client/admin';
 import { ErrorCode } from '@skarab/protocol';
+import { ensure } from '../checks.ts';
 import { type PartitionMetadata, partitionsOf } from '../cluster.ts';
 import {
   KafkaJSAggregateError,
@@ -16,6 +17,7 @@ import {
   KafkaJSProtocolError,
   KafkaJSTimeout,
 } from '../errors.ts';
+import { lenient } from '../lenient-options.ts';
 import { protocolFailure } from '../translated-error.ts';
 import { type AdminAccess, failuresIn, resultsOf } from './admin-access.ts';
 
@@ -24,13 +26,18 @@ export interface IResourceConfigEntry {
   value: string;
 }
 
+export interface ReplicaAssignment {
+  partition: number;
+  replicas: number[];
+}
+
 export interface ITopicConfig {
   topic: string;
   /** Default: that of the broker. */
   numPartitions?: number;
   /** Default: that of the broker. */
   replicationFactor?: number;
-  replicaAssignment?: { partition: number; replicas: number[] }[];
+  replicaAssignment?: ReplicaAssignment[];
   configEntries?: IResourceConfigEntry[];
 }
 
@@ -69,11 +76,18 @@ const LEADER_POLL_MS = 100;
 export async function createTopics(access: AdminAccess, options: CreateTopicsOptions): Promise<boolean> {
   const { topics, validateOnly = false, waitForLeaders = true, timeout = TIMEOUT_MS } = options;
   checkTopics(topics, 'topics array');
-  const wanted = topics.map(({ topic: name, numPartitions, replicationFactor, replicaAssignment, configEntries }) => ({
-    ...{ name, partitions: numPartitions, replicationFactor },
-    assignment: replicaAssignment && [...replicaAssignment].sort(byPartition).map(({ replicas }) => replicas),
-    configs: Object.fromEntries((configEntries ?? []).map((entry) => [entry.name, entry.value])),
-  }));
+  for (const one of topics) checkConfigEntries(one);
+  const wanted = topics
+    .map(lenient)
+    .map(({ topic: name, numPartitions, replicationFactor, replicaAssignment, configEntries }) => ({
+      name,
+      partitions: numPartitions,
+      replicationFactor,
+      assignment: replicaAssignment?.length
+        ? replicaAssignment.toSorted(byPartition).map(({ replicas }) => replicas)
+        : undefined,
+      configs: Object.fromEntries((configEntries ?? []).map((entry) => [entry.name, entry.value])),
+    }));
   const failed = failuresIn(await createThem(await access.open(timeout), wanted, { validateOnly }));
   if (failed.length > 0 && failed.every(([, { type }]) => type === 'TOPIC_ALREADY_EXISTS')) return false;
   if (failed.length > 0)
@@ -83,6 +97,16 @@ export async function createTopics(access: AdminAccess, options: CreateTopicsOpt
     );
   if (waitForLeaders && !validateOnly) await untilLed(access, topics, timeout);
   return true;
+}
+
+function checkConfigEntries({ topic, configEntries }: ITopicConfig): void {
+  const text = `Invalid configEntries for topic "${topic}"`;
+  ensure(Array.isArray(configEntries ?? []), `${text}, must be an array`);
+  for (const [index, entry] of (configEntries ?? []).entries()) {
+    ensure(typeof entry === 'object' && entry !== null, `${text}. Entry ${index} must be an object`);
+    for (const field of ['name', 'value'] as const)
+      ensure(typeof entry[field] === 'string', `${text}. Entry ${index} must have a valid "${field}" property`);
+  }
 }
 
 const byPartition = (a: { readonly partition: number }, b: { readonly partition: number }): number =>
@@ -126,13 +150,10 @@ export async function deleteTopics(
 }
 
 /** Without `topics`, returns all. */
-export async function fetchTopicMetadata(
-  { cluster }: AdminAccess,
-  names: readonly string[],
-): Promise<ITopicMetadata[]> {
-  const invalid = names.find((topic) => !topic || typeof topic !== 'string');
-  if (invalid !== undefined) throw new KafkaJSNonRetriableError(`Invalid topic ${invalid}`);
-  const { topics } = await cluster.metadata(names.length === 0 ? null : names);
+export async function fetchTopicMetadata(access: AdminAccess, names: readonly string[]): Promise<ITopicMetadata[]> {
+  ensure(Array.isArray(names), `Invalid topics array ${names}`);
+  for (const name of names) ensure(name && typeof name === 'string', `Invalid topic ${name}`);
+  const { topics } = await access.metadata(names.length === 0 ? null : names);
   throwFirst(topics);
   return topics.map((topic) => ({ name: topic.name!, partitions: partitionsOf(topic) }));
 }
@@ -151,7 +172,7 @@ export function throwFirst(results: readonly PossibleFailure[]): void {
 /** Errors: KafkaJSNonRetriableError. */
 export function checkTopics(topics: readonly { readonly topic: string }[], what: string): void {
   if (!Array.isArray(topics)) throw new KafkaJSNonRetriableError(`Invalid ${what} ${topics}`);
-  if (topics.some(({ topic }) => typeof topic !== 'string'))
+  if (topics.some((one) => typeof one?.topic !== 'string'))
     throw new KafkaJSNonRetriableError(`Invalid ${what}, the topic names have to be a valid string`);
   if (new Set(topics.map(({ topic }) => topic)).size < topics.length)
     throw new KafkaJSNonRetriableError(`Invalid ${what}, it cannot have multiple entries for the same topic`);

@@ -21,10 +21,17 @@ export interface MemberMetadata {
   userData: Buffer;
 }
 
+/** Partitions by topic. */
+export type Assignment = { [topic: string]: number[] };
+
+export interface ISerializer<Value> {
+  encode(value: Value): Buffer;
+  decode(buffer: Buffer): Value | null;
+}
+
 export interface MemberAssignment {
   version: number;
-  /** Partitions by topic. */
-  assignment: { [topic: string]: number[] };
+  assignment: Assignment;
   userData: Buffer;
 }
 

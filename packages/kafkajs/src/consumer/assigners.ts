@@ -3,7 +3,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { CustomAssignor, EncodedAssignment, EncodedSubscription } from '@skarab/client';
-import type { Cluster } from '../cluster.ts';
+import type { Cluster, PartitionMetadata } from '../cluster.ts';
 import type { Logger } from '../logger.ts';
 import { AssignerProtocol } from './assigner-protocol.ts';
 
@@ -29,7 +29,19 @@ export interface Assigner {
   protocol(subscription: { topics: string[] }): GroupState;
 }
 
-export type PartitionAssigner = (config: { cluster: Cluster; groupId: string; logger: Logger }) => Assigner;
+/** What assigners can learn about the cluster. kafkajs calls this type `Cluster`, and also has its connections in it. */
+export interface AssignerCluster {
+  findTopicPartitionMetadata(topic: string): PartitionMetadata[];
+  /** Returns the partitions by the ID of their leader. */
+  findLeaderForPartitions(topic: string, partitions: number[]): { [leader: string]: number[] };
+  getNodeIds(): number[];
+  addTargetTopic(topic: string): Promise<void>;
+  addMultipleTargetTopics(topics: string[]): Promise<void>;
+  refreshMetadata(): Promise<void>;
+  refreshMetadataIfNecessary(): Promise<void>;
+}
+
+export type PartitionAssigner = (config: { cluster: AssignerCluster; groupId: string; logger: Logger }) => Assigner;
 
 const VERSION = 0;
 

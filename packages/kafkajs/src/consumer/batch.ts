@@ -2,23 +2,48 @@
  * Fetched messages in the form of kafkajs.
  */
 import type { Buffer } from 'node:buffer';
-import type { ConsumerBatch, ConsumerRecord } from '@skarab/client';
+import type { ConsumerRecord } from '@skarab/client';
 
 export interface ReceivedHeaders {
   [name: string]: Buffer | string | (Buffer | string)[] | undefined;
 }
 
-export interface KafkaMessage {
+interface MessageFields {
   key: Buffer | null;
   value: Buffer | null;
   /** Milliseconds since the epoch. */
   timestamp: string;
   attributes: number;
   offset: string;
-  headers: ReceivedHeaders;
 }
 
-export class Batch {
+/** Messages always have `headers`. kafkajs also declares those of old formats, which test doubles of applications may imitate. */
+export type KafkaMessage = MessageFields &
+  ({ headers: ReceivedHeaders; size?: never } | { size: number; headers?: never });
+
+export interface Batch {
+  topic: string;
+  partition: number;
+  highWatermark: string;
+  messages: KafkaMessage[];
+  isEmpty(): boolean;
+  firstOffset(): string | null;
+  /** Includes the markers of transactions and the aborted records after the last message. */
+  lastOffset(): string;
+  /** How many offsets follow the last one. */
+  offsetLag(): string;
+  /** How many offsets follow the first one. */
+  offsetLagLow(): string;
+}
+
+export interface OffsetRange {
+  readonly topic: string;
+  readonly partition: number;
+  readonly firstOffset: number;
+  readonly lastOffset: number;
+}
+
+export class FetchedBatch implements Batch {
   readonly topic: string;
   readonly partition: number;
   readonly highWatermark: string;
@@ -28,18 +53,18 @@ export class Batch {
   readonly #end: number;
 
   /** `endOffset` is the end of the partition, as far as this consumer may read it. */
-  constructor(batch: ConsumerBatch, endOffset: number) {
+  constructor(batch: OffsetRange, records: readonly ConsumerRecord[], endOffset: number) {
     this.topic = batch.topic;
     this.partition = batch.partition;
     this.highWatermark = String(endOffset);
-    this.messages = batch.records.map(messageOf);
+    this.messages = records.map(messageOf);
     this.#first = batch.firstOffset;
     this.#last = batch.lastOffset;
     this.#end = endOffset;
   }
 
   isEmpty(): boolean {
-    return false;
+    return this.messages.length === 0;
   }
 
   firstOffset(): string | null {
@@ -50,18 +75,16 @@ export class Batch {
     return String(this.#last);
   }
 
-  /** How many offsets follow the last message. */
   offsetLag(): string {
     return String(this.#end - 1 - this.#last);
   }
 
-  /** How many offsets follow the first message. */
   offsetLagLow(): string {
     return String(this.#end - 1 - this.#first);
   }
 }
 
-function messageOf(record: ConsumerRecord): KafkaMessage {
+function messageOf(record: ConsumerRecord): KafkaMessage & { magicByte: 2; isControlRecord: false } {
   const headers: ReceivedHeaders = {};
   for (const { key, value } of record.headers) {
     const bytes = value as Buffer;
@@ -75,5 +98,7 @@ function messageOf(record: ConsumerRecord): KafkaMessage {
     attributes: 0,
     offset: String(record.offset),
     headers,
+    magicByte: 2,
+    isControlRecord: false,
   };
 }

@@ -2,7 +2,7 @@
  * The options of consumers, and the handlers that receive messages.
  */
 
-import type { TopicOffsets } from '../producer/producer.ts';
+import type { Offsets, TopicOffsets } from '../producer/transaction.ts';
 import type { RetryOptions } from '../retry.ts';
 import type { ClientAssigner, PartitionAssigner } from './assigners.ts';
 import type { Batch, KafkaMessage } from './batch.ts';
@@ -56,12 +56,16 @@ export interface EachBatchPayload {
   resolveOffset(offset: string): void;
   heartbeat(): Promise<void>;
   pause(): () => void;
-  commitOffsetsIfNecessary(offsets?: OffsetsByTopicPartition): Promise<void>;
+  commitOffsetsIfNecessary(offsets?: Offsets): Promise<void>;
   uncommittedOffsets(): OffsetsByTopicPartition;
   isRunning(): boolean;
   /** True after a seek. */
   isStale(): boolean;
 }
+
+/** The names that @types/kafkajs had. */
+export type ConsumerEachMessagePayload = EachMessagePayload;
+export type ConsumerEachBatchPayload = EachBatchPayload;
 
 export type EachMessageHandler = (payload: EachMessagePayload) => Promise<void>;
 export type EachBatchHandler = (payload: EachBatchPayload) => Promise<void>;

@@ -1,20 +1,24 @@
 /**
  * The consumer of kafkajs: joins a group when it runs, and starts again after errors that outlast its retries.
  */
-import type { GroupMetadata, TopicPartition } from '@skarab/client';
+import type { OffsetToCommit, TopicPartition } from '@skarab/client';
 import { AdminAccess } from '../admin/admin-access.ts';
 import { describeGroups, type GroupDescription } from '../admin/groups.ts';
+import { ensure } from '../checks.ts';
 import type { Cluster } from '../cluster.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
-import { Instrumentation } from '../instrumentation.ts';
+import { Instrumentation, type On } from '../instrumentation.ts';
+import { lenient } from '../lenient-options.ts';
+import type { LocalMembers } from '../local-members.ts';
 import type { Logger } from '../logger.ts';
-import { resolvedRetry } from '../retry.ts';
 import { translatedError } from '../translated-error.ts';
 import { roundRobin } from './assigners.ts';
 import type { ConsumerConfig, ConsumerRunConfig } from './consumer-config.ts';
-import { type ConsumerEvents, consumerEvents } from './consumer-events.ts';
-import { GroupRun, HEARTBEAT_INTERVAL_MS, SESSION_TIMEOUT_MS, type TopicPartitionOffset } from './group-run.ts';
-import { byTopic, PausedPartitions, type TopicPartitions, type TopicSelection } from './paused-partitions.ts';
+import { type ConsumerEvents, consumerEvents, type EmitConsumerEvent } from './consumer-events.ts';
+import { FirstOffsets } from './first-offsets.ts';
+import { type GroupRun, HEARTBEAT_INTERVAL_MS, SESSION_TIMEOUT_MS, type TopicPartitionOffset } from './group-run.ts';
+import type { TopicPartitions, TopicSelection } from './paused-partitions.ts';
+import { RunSupervisor } from './run-supervisor.ts';
 import { type ConsumerSubscribeTopic, type ConsumerSubscribeTopics, Subscriptions } from './subscriptions.ts';
 
 export interface TopicPartitionOffsetAndMetadata extends TopicPartitionOffset {
@@ -36,19 +40,18 @@ export interface Consumer {
   paused(): TopicPartitions[];
   resume(topics: TopicSelection[]): void;
   readonly events: ConsumerEvents;
-  on: Instrumentation<ConsumerEvents>['on'];
+  on: On<ConsumerEvents>;
   logger(): Logger;
 }
 
 export interface ConsumerParts extends ConsumerConfig {
   readonly cluster: Cluster;
   readonly logger: Logger;
-  /** Called with the function that returns the membership while the consumer runs, then with undefined. */
-  readonly onMembership: (membership: (() => GroupMetadata | undefined) | undefined) => void;
+  readonly members: LocalMembers;
 }
 
 export function createConsumer(parts: ConsumerParts): Consumer {
-  const { cluster, logger: rootLogger, groupId, retry, onMembership } = parts;
+  const { cluster, logger: rootLogger, groupId, retry, members } = parts;
   checkConfig(parts);
   const logger = rootLogger.namespace('Consumer');
   const instrumentation = new Instrumentation('consumer', consumerEvents, logger);
@@ -57,109 +60,49 @@ export function createConsumer(parts: ConsumerParts): Consumer {
     typeof assigner === 'string' ? assigner : assigner({ groupId, logger, cluster }),
   );
   const subscriptions = new Subscriptions();
-  const paused = new PausedPartitions();
-  /** From `run` to `stop`, also while the consumer waits to start again. */
-  let isStarted = false;
-  let stops = 0;
-  let running: GroupRun | undefined;
-  let restart: NodeJS.Timeout | undefined;
-
-  const start = async (config: ConsumerRunConfig): Promise<void> => {
-    logger.info('Starting', { groupId });
-    instrumentation.emit('CONNECT');
-    try {
-      const stopsBefore = stops;
-      const kafka = await cluster.kafka;
-      if (stops !== stopsBefore) return;
-      const run = new GroupRun(kafka, {
-        ...{ consumer: parts, config, cluster, assigners, subscriptions, paused, logger },
-        emit: (event, payload) => instrumentation.emit(event, payload),
-        onCrash: (error) => void crash(error, config),
-      });
-      running = run;
-      onMembership(() => run.membership);
-      await run.joined;
-    } catch (error) {
-      await crash(translatedError(error), config);
-    }
-  };
-
-  const end = async (): Promise<void> => {
-    const ending = running;
-    await ending?.end();
-    if (running === ending) running = undefined;
-    onMembership(undefined);
-  };
-
-  const crash = async (error: Error, config: ConsumerRunConfig): Promise<void> => {
-    const { retryCount, retryTime = resolvedRetry(retry).initialRetryTime } = error as {
-      readonly retryCount?: number;
-      readonly retryTime?: number;
-    };
-    logger.error(`Crash: ${error.name}: ${error.message}`, { groupId, retryCount, stack: error.stack });
-    await end().catch((cause: Error) => logger.error(`Caught error when stopping the consumer: ${cause.message}`));
-    instrumentation.emit('STOP');
-    instrumentation.emit('DISCONNECT');
-    const mayRestart = isStarted && (error.name === 'KafkaJSNumberOfRetriesExceeded' || isRetriable(error));
-    const shouldRestart = mayRestart && ((await retry?.restartOnFailure?.(error).catch(() => true)) ?? true);
-    instrumentation.emit('CRASH', { error, groupId, restart: shouldRestart });
-    if (shouldRestart && isStarted) {
-      logger.error(`Restarting the consumer in ${retryTime}ms`, { retryCount, retryTime, groupId });
-      restart = setTimeout(() => void start(config), retryTime);
-    } else {
-      isStarted = false;
-      logger.error('The consumer has stopped: listen to consumer.events.CRASH to run it again', { groupId });
-    }
-  };
-
-  const stop = async (): Promise<void> => {
-    isStarted = false;
-    stops++;
-    clearTimeout(restart);
-    const wasRunning = running !== undefined;
-    await end();
-    if (wasRunning) instrumentation.emit('STOP');
-    logger.info('Stopped', { groupId });
-  };
+  const firstOffsets = new FirstOffsets(subscriptions);
+  const emit: EmitConsumerEvent = (event, payload) => instrumentation.emit(event, payload);
+  const runs = new RunSupervisor(
+    { consumer: parts, cluster, assigners, subscriptions, firstOffsets, logger, emit },
+    members,
+  );
 
   /** Errors: KafkaJSNonRetriableError unless the consumer runs. */
   const current = (): GroupRun => {
-    if (running !== undefined) return running;
-    throw new KafkaJSNonRetriableError('Consumer group was not initialized, consumer#run must be called first');
+    const run = runs.current;
+    ensure(run, 'Consumer group was not initialized, consumer#run must be called first');
+    return run;
   };
 
   return {
     connect: async () => {
       await cluster.connect();
-      instrumentation.emit('CONNECT');
+      emit('CONNECT');
     },
     disconnect: async () => {
-      await stop();
-      await cluster.disconnect();
-      instrumentation.emit('DISCONNECT');
+      const stopped = runs.stop();
+      const disconnected = (runs.ending ?? stopped).then(() => {
+        // The application may have called `run` again meanwhile.
+        if (!runs.isStarted) cluster.disconnect();
+        emit('DISCONNECT');
+      });
+      if (runs.current?.isCaller !== true) await disconnected;
     },
-    stop,
+    stop: () => runs.stop(),
     subscribe: async (subscription) => {
-      if (isStarted) throw new KafkaJSNonRetriableError('Cannot subscribe to topic while consumer is running');
-      subscriptions.add(subscription);
+      ensure(!runs.isStarted, 'Cannot subscribe to topic while consumer is running');
+      subscriptions.add({ ...subscription });
     },
-    run: async (config = {}) => {
-      if (isStarted) {
-        logger.warn('consumer#run was called, but the consumer is already running', { groupId });
-        return;
-      }
-      isStarted = true;
-      await start(config);
+    run: async (config) => {
+      if (runs.isStarted) logger.warn('consumer#run was called, but the consumer is already running', { groupId });
+      else await runs.run(lenient(config));
     },
     commitOffsets: async (offsets = []) => {
-      const checked = offsets.map((position) => ({
-        ...checkedPosition(position, 0),
-        offset: Number(position.offset),
-        ...(position.metadata && { metadata: position.metadata }),
-      }));
-      await current()
-        .commits.commitOffsets(checked)
-        .catch((error: unknown) => Promise.reject(translatedError(error)));
+      ensure(Array.isArray(offsets), 'Invalid offsets: pass an array of { topic, partition, offset }');
+      const checked = offsets.map(checkedCommit);
+      const run = current();
+      await run.joined;
+      await run.commits.commitOffsets(checked).catch((error: unknown) => Promise.reject(translatedError(error)));
     },
     seek: (position) => {
       const { topic, partition } = checkedPosition(position, -2);
@@ -175,8 +118,7 @@ export function createConsumer(parts: ConsumerParts): Consumer {
       checkSelection(selection, 'pause');
       current().setPaused(selection, true);
     },
-    paused: () =>
-      byTopic((running?.client.assignment ?? []).filter(({ topic, partition }) => paused.has(topic, partition))),
+    paused: () => runs.current?.paused ?? [],
     resume: (selection = []) => {
       checkSelection(selection, 'resume');
       current().setPaused(selection, false);
@@ -185,11 +127,6 @@ export function createConsumer(parts: ConsumerParts): Consumer {
     on: instrumentation.on,
     logger: () => logger,
   };
-}
-
-function isRetriable(error: Error): boolean {
-  if (error.cause instanceof Error) return isRetriable(error.cause);
-  return (error as { readonly retriable?: boolean }).retriable === true;
 }
 
 /** Options that the protocol `consumer` leaves to the broker. */
@@ -211,21 +148,33 @@ function checkConfig(config: ConsumerConfig): void {
 }
 
 function checkSelection(selection: readonly TopicSelection[], what: 'pause' | 'resume'): void {
+  ensure(Array.isArray(selection), `Invalid topics to ${what}: pass an array of { topic, partitions }`);
   for (const one of selection) {
     if (!one?.topic) throw new KafkaJSNonRetriableError(`Invalid topic ${one?.topic || one}`);
     const { partitions } = one;
-    if (partitions === undefined || (Array.isArray(partitions) && !partitions.some(Number.isNaN))) continue;
+    if (partitions === undefined || (Array.isArray(partitions) && !partitions.map(Number).some(Number.isNaN))) continue;
     throw new KafkaJSNonRetriableError(
       `Array of valid partitions required to ${what} specific partitions instead of ${partitions}`,
     );
   }
 }
 
-function checkedPosition({ topic, partition, offset }: TopicPartitionOffset, least: number): TopicPartition {
+function checkedCommit(position: TopicPartitionOffsetAndMetadata): OffsetToCommit {
+  const partition = checkedPosition(position, 0);
+  const { offset, metadata = null } = position;
+  ensure(
+    metadata === null || typeof metadata === 'string',
+    `Invalid offset metadata, expected string or null, received ${metadata}`,
+  );
+  return { ...partition, offset: Number(offset), ...(metadata && { metadata }) };
+}
+
+function checkedPosition(position: TopicPartitionOffset, least: number): TopicPartition {
+  const { topic, partition, offset } = { ...position };
   if (!topic) throw new KafkaJSNonRetriableError(`Invalid topic ${topic}`);
   if (Number.isNaN(Number(partition)))
     throw new KafkaJSNonRetriableError(`Invalid partition, expected a number received ${partition}`);
-  if (!Number.isInteger(Number(offset)))
+  if (offset === null || offset === '' || !Number.isInteger(Number(offset)))
     throw new KafkaJSNonRetriableError(`Invalid offset, expected a long received ${offset}`);
   if (Number(offset) < least) throw new KafkaJSNonRetriableError('Offset must not be a negative number');
   return { topic, partition: Number(partition) };

@@ -1,19 +1,23 @@
 /**
- * One run of a consumer, from joining the group until it stops or crashes: the client, its handlers and commits.
+ * One run of a consumer, from joining the group until it stops or crashes: the client, its handlers, commits and pauses.
  */
-import type { Consumer, ConsumerOptions, GroupMetadata, Kafka, TopicPartition } from '@skarab/client';
+import type { Consumer, ConsumerOptions, GroupMetadata, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { Cluster } from '../cluster.ts';
+import type { LocalMember } from '../local-members.ts';
 import type { Logger } from '../logger.ts';
 import { backoffOptions } from '../retry.ts';
 import { type Assigner, type ClientAssigner, customAssignorOf } from './assigners.ts';
 import type { ConsumerConfig, ConsumerRunConfig } from './consumer-config.ts';
 import type { EmitConsumerEvent } from './consumer-events.ts';
+import type { FirstOffsets } from './first-offsets.ts';
 import { OffsetCommits } from './offset-commits.ts';
-import { byTopic, type PausedPartitions, type TopicPartitions, type TopicSelection } from './paused-partitions.ts';
+import { byTopic, PausedPartitions, type TopicPartitions, type TopicSelection } from './paused-partitions.ts';
 import { Runner } from './runner.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
-export interface TopicPartitionOffset extends TopicPartition {
+export interface TopicPartitionOffset {
+  topic: string;
+  partition: number;
   offset: string;
 }
 
@@ -23,7 +27,7 @@ export interface GroupRunParts {
   readonly cluster: Cluster;
   readonly assigners: readonly (Assigner | ClientAssigner)[];
   readonly subscriptions: Subscriptions;
-  readonly paused: PausedPartitions;
+  readonly firstOffsets: FirstOffsets;
   readonly logger: Logger;
   readonly emit: EmitConsumerEvent;
   /** Called once, with the error that has outlasted its retries. */
@@ -41,31 +45,42 @@ const MAX_INT = 0x7fffffff;
 
 const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
-export class GroupRun {
+export class GroupRun implements LocalMember {
   readonly client: Consumer;
   readonly commits: OffsetCommits;
   readonly #parts: GroupRunParts;
   readonly #runner: Runner;
   readonly #heartbeats: NodeJS.Timeout;
+  readonly #paused = new PausedPartitions();
+  #ending: Promise<void> | undefined;
+  #isClosed = false;
   readonly #startMs = Date.now();
   readonly #stopping = new AbortController();
   readonly #joined = Promise.withResolvers<void>();
   /** Positions that the application has set before the group assigned their partitions. */
   readonly #seeks = new Map<string, TopicPartitionOffset>();
+  /** New partitions whose first offsets are being looked up. That would replace a seek. */
+  readonly #positioning = new Set<string>();
 
-  constructor(kafka: Kafka, parts: GroupRunParts) {
-    const { consumer, config, emit, logger, onCrash } = parts;
+  /** Errors: those of the options. */
+  constructor(parts: GroupRunParts) {
+    const { cluster, consumer, config, emit, logger, onCrash } = parts;
     this.#parts = parts;
-    this.client = kafka.consumer(this.#options());
+    this.client = cluster.kafka.consumer(this.#options());
     this.commits = new OffsetCommits(this.client, config, ({ topics }) =>
       emit('COMMIT_OFFSETS', { ...this.#member(), topics }),
     );
-    this.#heartbeats = setInterval(() => {
-      const hasStalled = this.client.stalls().some(({ what }) => what === 'heartbeat');
-      if (this.membership?.memberId !== '' && !hasStalled) emit('HEARTBEAT', this.#member());
-    }, consumer.heartbeatInterval ?? HEARTBEAT_INTERVAL_MS);
+    // Timers may fire a millisecond early.
+    this.#heartbeats = setInterval(
+      () => this.#onHeartbeat(),
+      (consumer.heartbeatInterval ?? HEARTBEAT_INTERVAL_MS) + 1,
+    );
     this.#runner = new Runner({
-      ...{ client: this.client, config, retry: consumer.retry, commits: this.commits, logger },
+      client: this.client,
+      config,
+      retry: consumer.retry,
+      commits: this.commits,
+      logger,
       signal: this.#stopping.signal,
       pause: ({ topic, partition }) => {
         const selection = [{ topic, partitions: [partition] }];
@@ -89,36 +104,89 @@ export class GroupRun {
     return this.#joined.promise;
   }
 
-  /** Waits for the handlers, and leaves the group. */
-  async end(): Promise<void> {
-    this.#stopping.abort();
-    this.#joined.resolve();
-    clearInterval(this.#heartbeats);
-    await this.#runner.settled();
-    await this.client.close();
+  /** True in a handler of this run, and in what it calls. */
+  get isCaller(): boolean {
+    return this.#runner.isCaller;
   }
 
+  /** The paused partitions among those that are assigned. */
+  get paused(): TopicPartitions[] {
+    return byTopic(this.client.assignment.filter(({ topic, partition }) => this.#paused.has(topic, partition)));
+  }
+
+  /** Waits for the handlers, and leaves the group. Further calls wait for the first one. */
+  end(): Promise<void> {
+    this.#ending ??= this.#end();
+    return this.#ending;
+  }
+
+  onCommitted(offsets: readonly OffsetToCommit[]): void {
+    this.commits.onStored(offsets);
+  }
+
+  /** Pauses end with their run, so that a timer that resumes a partition afterwards has nothing to do. */
   setPaused(selection: readonly TopicSelection[], isPaused: boolean): void {
-    const { paused, subscriptions } = this.#parts;
-    paused.set(selection, isPaused);
+    if (this.#isClosed) return;
+    this.#paused.set(selection, isPaused);
     for (const partition of this.client.assignment) {
       const isSelected = selection.some(({ topic }) => topic === partition.topic);
-      if (!isSelected || subscriptions.startOf(partition.topic) === undefined) continue;
-      if (paused.has(partition.topic, partition.partition)) this.client.pause([partition]);
+      if (!isSelected || this.#parts.subscriptions.startOf(partition.topic) === undefined) continue;
+      if (this.#paused.has(partition.topic, partition.partition)) this.client.pause([partition]);
       else this.client.resume([partition]);
     }
   }
 
   /** Moves at once, or when the group assigns the partition, and commits the new position. */
   async seek(position: TopicPartitionOffset): Promise<void> {
-    if (!this.client.assignment.some((assigned) => nameOf(assigned) === nameOf(position))) {
-      this.#seeks.set(nameOf(position), position);
+    const name = nameOf(position);
+    if (this.#positioning.has(name) || !this.client.assignment.some((assigned) => nameOf(assigned) === name)) {
+      this.#seeks.set(name, position);
       return;
     }
     this.#runner.onSeek(position);
     await this.#moveTo(position);
     this.commits.onResolved(position, 0);
     if (this.#parts.config.autoCommit !== false) await this.commits.commit();
+  }
+
+  async #end(): Promise<void> {
+    this.#stopping.abort();
+    this.#joined.resolve();
+    clearInterval(this.#heartbeats);
+    await this.#runner.settled();
+    this.#isClosed = true;
+    await this.client.close();
+  }
+
+  #onHeartbeat(): void {
+    const { emit, cluster } = this.#parts;
+    const hasStalled = this.client.stalls().some(({ what }) => what === 'heartbeat');
+    if (this.membership?.memberId === '' || hasStalled) return;
+    emit('HEARTBEAT', this.#member());
+    // kafkajs emits these events even without a partition to fetch, and applications take them as a sign of life.
+    if (!this.client.assignment.every(({ topic, partition }) => this.#paused.has(topic, partition))) return;
+    for (const nodeId of cluster.getNodeIds().map(String)) {
+      emit('FETCH_START', { nodeId });
+      emit('FETCH', { numberOfBatches: 0, duration: 0, nodeId });
+    }
+  }
+
+  /** Moves new partitions to their first offsets, or to where the application has asked for. */
+  async #position(partitions: readonly TopicPartition[]): Promise<void> {
+    const { firstOffsets, config, logger } = this.#parts;
+    const warn = ({ message }: Error): void => logger.warn(`Cannot commit the first offsets: ${message}`);
+    for (const partition of partitions) this.#positioning.add(nameOf(partition));
+    try {
+      const ends = await firstOffsets.apply(this.client, partitions);
+      if (config.autoCommit !== false) await this.client.commit(ends).catch(warn);
+    } finally {
+      for (const name of partitions.map(nameOf)) {
+        const seek = this.#seeks.get(name);
+        this.#positioning.delete(name);
+        this.#seeks.delete(name);
+        if (seek !== undefined) this.seek(seek).catch(warn);
+      }
+    }
   }
 
   async #moveTo({ topic, partition, offset }: TopicPartitionOffset): Promise<void> {
@@ -156,6 +224,7 @@ export class GroupRun {
       allowAutoTopicCreation: cluster.allowAutoTopicCreation,
       metadataMaxAgeMs: cluster.metadataMaxAgeMs,
       ...backoffOptions(consumer.retry),
+      onSkipped: (range) => this.#runner.onSkipped(range),
       onAssigned: (partitions) => this.#onAssigned(partitions),
       onRevoked: (partitions) => this.#onRebalancing(partitions),
       onLost: (partitions) => this.#onRebalancing(partitions),
@@ -163,15 +232,13 @@ export class GroupRun {
   }
 
   async #onAssigned(partitions: readonly TopicPartition[]): Promise<void> {
-    const { subscriptions, paused, logger, emit } = this.#parts;
-    if (subscriptions.fromBeginning === undefined) await this.#startEarly(partitions);
+    const { subscriptions, logger, emit } = this.#parts;
     for (const partition of partitions) {
       const isUnwanted = subscriptions.startOf(partition.topic) === undefined;
-      if (isUnwanted || paused.has(partition.topic, partition.partition)) this.client.pause([partition]);
-      const seek = this.#seeks.get(nameOf(partition));
-      this.#seeks.delete(nameOf(partition));
-      if (seek !== undefined) await this.#moveTo(seek);
+      if (isUnwanted || this.#paused.has(partition.topic, partition.partition)) this.client.pause([partition]);
     }
+    await this.#position(partitions);
+    if (this.#stopping.signal.aborted) return;
     const assigned = byTopic(this.client.assignment);
     const wanted = assigned.filter(({ topic }) => subscriptions.startOf(topic) !== undefined);
     if (wanted.length < assigned.length) this.#onUnwanted(assigned);
@@ -197,22 +264,15 @@ export class GroupRun {
     const { groupId, memberId, generationId } = this.membership!;
     const assignedTopics = assigned.map(({ topic }) => topic);
     const payload = {
-      ...{ groupId, memberId, generationId },
+      groupId,
+      memberId,
+      generationId,
       assignedTopics,
       topicsSubscribed: subscriptions.names,
       topicsNotSubscribed: assignedTopics.filter((topic) => subscriptions.startOf(topic) === undefined),
     };
     emit('RECEIVED_UNSUBSCRIBED_TOPICS', payload);
     logger.warn('Consumer group received unsubscribed topics', payload);
-  }
-
-  /** Moves partitions without a committed offset to their beginning, if their subscription says so and others differ. */
-  async #startEarly(partitions: readonly TopicPartition[]): Promise<void> {
-    const early = partitions.filter(({ topic }) => this.#parts.subscriptions.startOf(topic));
-    if (early.length === 0) return;
-    const committed = new Set((await this.client.committed(early)).map(nameOf));
-    const fresh = early.filter((partition) => !committed.has(nameOf(partition)));
-    if (fresh.length > 0) await this.client.seek('earliest', fresh);
   }
 
   #onRebalancing(partitions: readonly TopicPartition[]): void {

@@ -2,7 +2,7 @@
  * Commits the offsets of messages that a handler has processed.
  */
 import type { Consumer, OffsetToCommit, TopicPartition } from '@skarab/client';
-import type { TopicOffsets } from '../producer/producer.ts';
+import type { TopicOffsets } from '../producer/transaction.ts';
 import type { ConsumerRunConfig, OffsetsByTopicPartition } from './consumer-config.ts';
 
 export interface CommitNotice {
@@ -69,21 +69,26 @@ export class OffsetCommits {
     if (pending.length === 0) return;
     const notice = this.uncommitted();
     await this.#consumer.commit(pending);
-    for (const offset of pending) this.#committed.set(nameOf(offset), offset.offset);
+    this.onStored(pending);
     this.#onCommitted(notice);
   }
 
   /** Commits the given offsets. */
   async commitOffsets(offsets: readonly OffsetToCommit[]): Promise<void> {
     await this.#consumer.commit(offsets);
-    for (const offset of offsets)
-      if (this.#committed.has(nameOf(offset))) this.#committed.set(nameOf(offset), offset.offset);
+    this.onStored(offsets);
     const groups = Map.groupBy(offsets, ({ topic }) => topic);
     const topics = [...groups].map(([topic, those]) => ({
       topic,
       partitions: those.map(({ partition, offset }) => ({ partition, offset: String(offset) })),
     }));
     this.#onCommitted({ topics });
+  }
+
+  /** Call this when the group has these offsets, such as after a transaction. */
+  onStored(offsets: readonly OffsetToCommit[]): void {
+    for (const offset of offsets)
+      if (this.#committed.has(nameOf(offset))) this.#committed.set(nameOf(offset), offset.offset);
   }
 
   #pending(): OffsetToCommit[] {

@@ -1,6 +1,11 @@
 /**
- * The partitions that the application has paused. They stay paused when the group assigns them again.
+ * The partitions that the application has paused. They stay paused when the group assigns them again, until the run ends.
  */
+export interface TopicPartition {
+  topic: string;
+  partition: number;
+}
+
 export interface TopicPartitions {
   topic: string;
   partitions: number[];
@@ -27,7 +32,7 @@ export class PausedPartitions {
       else {
         const known = this.#topics.get(topic) ?? { isWhole: false, exceptions: new Set() };
         this.#topics.set(topic, known);
-        for (const partition of partitions)
+        for (const partition of partitions.map(Number))
           if (known.isWhole === isPaused) known.exceptions.delete(partition);
           else known.exceptions.add(partition);
       }

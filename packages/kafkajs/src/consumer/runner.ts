@@ -1,13 +1,15 @@
 /**
  * Passes batches to the handler of the application: takes them from the client, marks messages as done, commits, and repeats after errors.
  */
+import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Consumer, ConsumerBatch, TopicPartition } from '@skarab/client';
 import { ErrorCode } from '@skarab/protocol';
 import { KafkaJSError, KafkaJSProtocolError } from '../errors.ts';
 import type { Logger } from '../logger.ts';
+import { offsetsOf } from '../producer/transaction.ts';
 import { Retries, type RetryOptions } from '../retry.ts';
 import { protocolFailure, translatedError } from '../translated-error.ts';
-import { Batch } from './batch.ts';
+import { type Batch, FetchedBatch, type OffsetRange } from './batch.ts';
 import type { ConsumerRunConfig, EachMessagePayload } from './consumer-config.ts';
 import type { OffsetCommits } from './offset-commits.ts';
 
@@ -28,14 +30,28 @@ export interface RunnerParts {
 
 /** Errors of a member that the group has moved on without. */
 const REBALANCE_ERRORS: ReadonlySet<string> = new Set([
-  ...['REBALANCE_IN_PROGRESS', 'ILLEGAL_GENERATION', 'NOT_COORDINATOR_FOR_GROUP', 'UNKNOWN_MEMBER_ID'],
+  'REBALANCE_IN_PROGRESS',
+  'ILLEGAL_GENERATION',
+  'NOT_COORDINATOR_FOR_GROUP',
+  'UNKNOWN_MEMBER_ID',
 ]);
+
+/** A batch in the hands of a handler. */
+interface BatchState {
+  /** The application has moved its partition to another offset. */
+  isStale: boolean;
+  hasEnded: boolean;
+}
+
+const handled = new AsyncLocalStorage<BatchState>();
 
 export class Runner {
   readonly #parts: RunnerParts;
   readonly #workers: Promise<void>[];
-  /** Batches whose partition the application has moved to another offset. */
-  readonly #current = new Map<string, { isStale: boolean }>();
+  /** By partition. */
+  readonly #current = new Map<string, BatchState>();
+  /** The failures of each partition since its last successful batch; under '' those of the client. */
+  readonly #retries = new Map<string, Retries>();
   #hasCrashed = false;
 
   constructor(parts: RunnerParts) {
@@ -46,6 +62,11 @@ export class Runner {
 
   get isRunning(): boolean {
     return !this.#parts.signal.aborted && !this.#hasCrashed;
+  }
+
+  /** True in a handler that is running, and in what it calls. */
+  get isCaller(): boolean {
+    return [...this.#current.values()].includes(handled.getStore()!);
   }
 
   /** Resolves when all handlers have ended. */
@@ -59,22 +80,38 @@ export class Runner {
     if (current !== undefined) current.isStale = true;
   }
 
+  /** Emits the events of a batch without messages, by which applications see that they have reached the end. */
+  onSkipped(range: OffsetRange): void {
+    const { commits, onBatch } = this.#parts;
+    const payload = progressOf(new FetchedBatch(range, [], this.#endOf(range)));
+    commits.onResolved(range, 0);
+    // The client is in the middle of a step, which a listener must not disturb.
+    queueMicrotask(() => {
+      onBatch('START_BATCH_PROCESS', payload);
+      onBatch('END_BATCH_PROCESS', { ...payload, duration: 0 });
+    });
+  }
+
   async #work(): Promise<void> {
     const { client, retry, signal, logger, onCrash } = this.#parts;
-    const retries = new Retries(retry);
     while (this.isRunning) {
       const batches = client.batches();
+      let name = '';
       try {
         const next = await batches.next();
         if (next.done === true) return;
-        await this.#process(next.value);
-        retries.reset();
+        this.#retries.delete(name);
+        name = `${next.value.topic}-${next.value.partition}`;
+        await this.#process(next.value, name);
+        this.#retries.delete(name);
       } catch (cause) {
         const error = translatedError(cause);
         if (REBALANCE_ERRORS.has((error as Partial<KafkaJSProtocolError>).type ?? '')) {
           logger.warn('The group is rebalancing', { error: error.message });
           continue;
         }
+        const retries = this.#retries.get(name) ?? new Retries(retry);
+        this.#retries.set(name, retries);
         try {
           await retries.next(error, signal);
         } catch (final) {
@@ -88,38 +125,37 @@ export class Runner {
     }
   }
 
-  async #process(received: ConsumerBatch): Promise<void> {
-    const { client, config, commits, onBatch } = this.#parts;
-    const { topic, partition } = received;
-    const name = `${topic}-${partition}`;
-    const position = client.positions().find((one) => one.topic === topic && one.partition === partition);
-    const end = position?.lag === undefined ? received.lastOffset + 1 : position.offset + position.lag;
-    const batch = new Batch(received, end);
+  async #process(received: ConsumerBatch, name: string): Promise<void> {
+    const { config, commits, onBatch } = this.#parts;
+    const { topic, partition, firstOffset, nextOffset, records } = received;
+    const range = { topic, partition, firstOffset, lastOffset: nextOffset - 1 };
+    const batch = new FetchedBatch(range, records, this.#endOf(range));
     const startMs = Date.now();
-    const payload = {
-      ...{ topic, partition, highWatermark: batch.highWatermark },
-      ...{ offsetLag: batch.offsetLag(), offsetLagLow: batch.offsetLagLow(), batchSize: batch.messages.length },
-      ...{ firstOffset: batch.firstOffset(), lastOffset: batch.lastOffset() },
-    };
-    const state = { isStale: false };
+    const payload = progressOf(batch);
+    const state = { isStale: false, hasEnded: false };
     this.#current.set(name, state);
     onBatch('START_BATCH_PROCESS', payload);
     try {
-      if (config.eachMessage !== undefined) await this.#processMessages(received, batch, state);
-      else if (config.eachBatch !== undefined) await this.#processBatch(received, batch, state);
+      if (config.eachMessage !== undefined)
+        await handled.run(state, () => this.#processMessages(received, batch, state));
+      else if (config.eachBatch !== undefined)
+        await handled.run(state, () => this.#processBatch(received, batch, state));
+      // Without a handler, the same batch would come again and again.
+      else this.#parts.pause(received);
     } catch (error) {
       this.#logFailure(error, batch);
       // The error of the handler says more than one of the commit.
       if (config.autoCommit !== false) await commits.commit().catch(() => {});
       throw error;
     } finally {
-      this.#current.delete(name);
+      state.hasEnded = true;
+      if (this.#current.get(name) === state) this.#current.delete(name);
     }
     onBatch('END_BATCH_PROCESS', { ...payload, duration: Date.now() - startMs });
     if (config.autoCommit !== false) await commits.commit();
   }
 
-  async #processMessages(received: ConsumerBatch, batch: Batch, state: { isStale: boolean }): Promise<void> {
+  async #processMessages(received: ConsumerBatch, batch: Batch, state: BatchState): Promise<void> {
     const { config, commits } = this.#parts;
     const { topic, partition } = batch;
     const controls = this.#controlsOf(received, state);
@@ -134,11 +170,16 @@ export class Runner {
     }
   }
 
-  async #processBatch(received: ConsumerBatch, batch: Batch, state: { isStale: boolean }): Promise<void> {
-    const { config, commits } = this.#parts;
+  async #processBatch(received: ConsumerBatch, batch: Batch, state: BatchState): Promise<void> {
+    const { config, commits, logger } = this.#parts;
     let resolved = received.firstOffset - 1;
     const resolveOffset = (offset: string): void => {
       if (state.isStale) return;
+      if (state.hasEnded) {
+        if (!received.isDone)
+          logger.warn('resolveOffset was called after eachBatch has ended: the message comes again');
+        return;
+      }
       received.markDone(Number(offset));
       commits.onResolved(batch, Math.max(0, Number(offset) - resolved));
       resolved = Math.max(resolved, Number(offset));
@@ -147,17 +188,12 @@ export class Runner {
       batch,
       resolveOffset,
       ...this.#controlsOf(received, state),
-      commitOffsetsIfNecessary: (offsets) => {
-        if (offsets === undefined) return commits.commitIfDue();
-        return commits.commitOffsets(
-          offsets.topics.flatMap(({ topic, partitions }) =>
-            partitions.map(({ partition, offset }) => ({
-              topic,
-              partition: Number(partition),
-              offset: Number(offset),
-            })),
-          ),
-        );
+      commitOffsetsIfNecessary: async (offsets) => {
+        try {
+          await (offsets ? commits.commitOffsets(offsetsOf(offsets)) : commits.commitIfDue());
+        } catch (error) {
+          throw translatedError(error);
+        }
       },
       uncommittedOffsets: () => commits.uncommitted(),
       isRunning: () => this.isRunning,
@@ -166,20 +202,22 @@ export class Runner {
     if (config.eachBatchAutoResolve !== false) resolveOffset(batch.lastOffset());
   }
 
-  #controlsOf(received: ConsumerBatch, state: { isStale: boolean }): Pick<EachMessagePayload, 'heartbeat' | 'pause'> {
-    let isPaused = false;
+  #controlsOf(received: ConsumerBatch, state: BatchState): Pick<EachMessagePayload, 'heartbeat' | 'pause'> {
     return {
       heartbeat: async () => {
         received.keepAlive();
         if (received.slice.isOver) await received.slice.renew();
-        if (received.isCurrent || received.isDone || isPaused || state.isStale || !this.isRunning) return;
+        if (!received.isRevoked || received.isDone || state.isStale || !this.isRunning) return;
         throw new KafkaJSProtocolError(protocolFailure(ErrorCode.REBALANCE_IN_PROGRESS));
       },
-      pause: () => {
-        isPaused = true;
-        return this.#parts.pause(received);
-      },
+      pause: () => this.#parts.pause(received),
     };
+  }
+
+  /** Returns the end of a partition, as far as this consumer may read it. */
+  #endOf({ topic, partition, lastOffset }: OffsetRange): number {
+    const position = this.#parts.client.positions().find((one) => one.topic === topic && one.partition === partition);
+    return position?.lag === undefined ? lastOffset + 1 : position.offset + position.lag;
   }
 
   /** Handlers may throw anything. */
@@ -190,4 +228,18 @@ export class Runner {
     const stack = error instanceof Error ? error.stack : undefined;
     logger.error(`Error when calling ${handler}`, { topic, partition, stack, error });
   }
+}
+
+function progressOf(batch: Batch): object {
+  const { topic, partition, highWatermark, messages } = batch;
+  return {
+    topic,
+    partition,
+    highWatermark,
+    offsetLag: batch.offsetLag(),
+    offsetLagLow: batch.offsetLagLow(),
+    batchSize: messages.length,
+    firstOffset: batch.firstOffset(),
+    lastOffset: batch.lastOffset(),
+  };
 }

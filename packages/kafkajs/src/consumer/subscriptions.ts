@@ -24,15 +24,20 @@ export class Subscriptions {
     if (topics !== undefined && topics !== null && !Array.isArray(topics))
       throw new KafkaJSNonRetriableError('Argument "topics" must be an array');
     const added: readonly unknown[] = topics ?? [topic];
-    const invalid = added.find((one) => typeof one !== 'string' && !(one instanceof RegExp));
-    if (invalid !== undefined)
+    const index = added.findIndex((one) => typeof one !== 'string' && !(one instanceof RegExp));
+    const invalid = added[index];
+    if (index >= 0)
       throw new KafkaJSNonRetriableError(
         `Invalid topic ${invalid} (${typeof invalid}), the topic name has to be a String or a RegExp`,
       );
     for (const one of added as readonly (string | RegExp)[])
-      if (typeof one === 'string') this.#names.set(one, fromBeginning);
+      if (typeof one === 'string') this.#names.set(one, Boolean(fromBeginning));
       // Without the flags that make a pattern remember its last match.
-      else this.#patterns.push({ pattern: new RegExp(one.source, one.flags.replace(/[gy]/g, '')), fromBeginning });
+      else
+        this.#patterns.push({
+          pattern: new RegExp(one.source, one.flags.replace(/[gy]/g, '')),
+          fromBeginning: Boolean(fromBeginning),
+        });
   }
 
   /** The names, or one pattern for all subscriptions if there is a pattern among them. Without subscriptions, it matches nothing. */

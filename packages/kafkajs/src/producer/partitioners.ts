@@ -1,5 +1,5 @@
 /**
- * Select the partitions of messages: by key, or by turns without one.
+ * Select the partitions of messages: by key, or in rotation without one.
  */
 import { Buffer } from 'node:buffer';
 import { murmur2 } from '@skarab/records';
@@ -14,29 +14,36 @@ export interface PartitionerArgs {
 
 export type ICustomPartitioner = () => (args: PartitionerArgs) => number;
 
+export type DefaultPartitioner = ICustomPartitioner;
+export type LegacyPartitioner = ICustomPartitioner;
+
 type KeyHash = (key: Buffer) => number;
 
 function partitionerWith(hash: KeyHash): ICustomPartitioner {
   return () => {
-    const turns = new Map<string, number>();
+    const counts = new Map<string, number>();
     return ({ topic, partitionMetadata, message: { partition, key } }) => {
       if (partition !== undefined && partition !== null) return partition;
       const { length } = partitionMetadata;
       if (key !== undefined && key !== null) return positive(hash(bytesOf(key))) % length;
-      const turn = (turns.get(topic) ?? Math.floor(Math.random() * length)) + 1;
-      turns.set(topic, turn);
+      const count = (counts.get(topic) ?? Math.floor(Math.random() * length)) + 1;
+      counts.set(topic, count);
       const available = partitionMetadata.filter(({ leader }) => leader >= 0);
-      return available.length > 0 ? available[turn % available.length]!.partitionId : turn % length;
+      return available.length > 0 ? available[count % available.length]!.partitionId : count % length;
     };
   };
 }
 
 /** As the Java client. */
-const DefaultPartitioner = partitionerWith((key) => murmur2(key));
+const javaPartitioner = partitionerWith((key) => murmur2(key));
 /** As kafkajs before 2.0. */
-const LegacyPartitioner = partitionerWith(legacyHash);
+const legacyPartitioner = partitionerWith(legacyHash);
 
-export const Partitioners = { DefaultPartitioner, LegacyPartitioner, JavaCompatiblePartitioner: DefaultPartitioner };
+export const Partitioners = {
+  DefaultPartitioner: javaPartitioner,
+  LegacyPartitioner: legacyPartitioner,
+  JavaCompatiblePartitioner: javaPartitioner,
+};
 
 function positive(hash: number): number {
   return hash & 0x7fffffff;

@@ -1,0 +1,14 @@
+/**
+ * Checks of arguments from plain JavaScript. Their texts are those of kafkajs, because applications match them.
+ */
+import { KafkaJSNonRetriableError } from './errors.ts';
+
+/** Errors: KafkaJSNonRetriableError with `message` unless the condition is true. */
+export function ensure(condition: unknown, message: string | (() => string)): asserts condition {
+  if (!condition) throw new KafkaJSNonRetriableError(typeof message === 'string' ? message : message());
+}
+
+/** Returns whether a value can be a partition or the ID of a broker. */
+export function isIndex(value: unknown): boolean {
+  return Number.isInteger(value) && (value as number) >= 0;
+}

@@ -1,0 +1,142 @@
+/**
+ * Starts, stops and restarts the runs of a consumer. It is `idle`, `running`, `restarting` after a crash, or `stopping` while a run waits for its handlers.
+ */
+import type { LocalMembers } from '../local-members.ts';
+import { resolvedRetry } from '../retry.ts';
+import { translatedError } from '../translated-error.ts';
+import type { ConsumerRunConfig } from './consumer-config.ts';
+import { GroupRun, type GroupRunParts } from './group-run.ts';
+
+/** One call of `run`, with its restarts. */
+interface Order {
+  readonly config: ConsumerRunConfig;
+}
+
+export class RunSupervisor {
+  readonly #parts: Omit<GroupRunParts, 'config' | 'onCrash'>;
+  readonly #members: LocalMembers;
+  /** From `run` to `stop`, or to a crash without a restart. */
+  #order: Order | undefined;
+  /** Also while it ends, so that its handlers can commit. */
+  #run: GroupRun | undefined;
+  #ending: Promise<void> | undefined;
+  /** `run` was called while the last run was ending. */
+  #isQueued = false;
+  #restart: NodeJS.Timeout | undefined;
+
+  constructor(parts: Omit<GroupRunParts, 'config' | 'onCrash'>, members: LocalMembers) {
+    this.#parts = parts;
+    this.#members = members;
+  }
+
+  get isStarted(): boolean {
+    return this.#order !== undefined;
+  }
+
+  /** Undefined between runs. A run that is ending only counts for its own handlers once the next one was requested. */
+  get current(): GroupRun | undefined {
+    return this.#isQueued && this.#run?.isCaller !== true ? undefined : this.#run;
+  }
+
+  /** Creates the run before it returns, unless the last one is still ending. Resolves when the consumer has joined its group, or has stopped. */
+  async run(config: ConsumerRunConfig): Promise<void> {
+    const order = { config };
+    const isCaller = this.#run?.isCaller === true;
+    this.#order = order;
+    if (this.#ending === undefined) return await this.#start(order);
+    this.#isQueued = true;
+    const started = this.#ending.then(() => this.#start(order));
+    if (!isCaller) await started;
+  }
+
+  /** Resolves when the run has ended. A handler cannot wait for that: its call resolves at once, and the run ends after the handler. */
+  async stop(): Promise<void> {
+    const isCaller = this.#run?.isCaller === true;
+    this.#order = undefined;
+    this.#isQueued = false;
+    clearTimeout(this.#restart);
+    const ended = this.#end();
+    if (!isCaller) await ended;
+  }
+
+  /** Resolves when the run that is ending has ended; undefined if there is none. */
+  get ending(): Promise<void> | undefined {
+    return this.#ending;
+  }
+
+  async #start(order: Order): Promise<void> {
+    const { logger, emit, consumer } = this.#parts;
+    if (this.#order !== order) return;
+    this.#isQueued = false;
+    logger.info('Starting', { groupId: consumer.groupId });
+    try {
+      const run: GroupRun = new GroupRun({
+        ...this.#parts,
+        config: order.config,
+        onCrash: (error) => void this.#crash(error, order),
+      });
+      this.#run = run;
+      this.#members.add(run);
+      emit('CONNECT');
+      await run.joined;
+    } catch (error) {
+      await this.#crash(translatedError(error), order);
+    }
+  }
+
+  /** Never rejects. */
+  #end(): Promise<void> | undefined {
+    const run = this.#run;
+    if (run === undefined) return undefined;
+    const { logger, emit, consumer } = this.#parts;
+    this.#ending ??= run
+      .end()
+      .catch(({ message }: Error) => logger.error(`Caught error when stopping the consumer: ${message}`))
+      .then(() => {
+        this.#members.delete(run);
+        this.#run = undefined;
+        this.#ending = undefined;
+        emit('STOP');
+        logger.info('Stopped', { groupId: consumer.groupId });
+      });
+    return this.#ending;
+  }
+
+  async #crash(error: Error, order: Order): Promise<void> {
+    const { logger, emit, consumer } = this.#parts;
+    const { groupId, retry } = consumer;
+    const { retryCount, retryTime = resolvedRetry(retry).initialRetryTime } = error as {
+      readonly retryCount?: number;
+      readonly retryTime?: number;
+    };
+    logger.error(`Crash: ${error.name}: ${error.message}`, { groupId, retryCount, stack: error.stack });
+    await this.#end();
+    emit('DISCONNECT');
+    const mayRestart = this.#order === order && (error.name === 'KafkaJSNumberOfRetriesExceeded' || isRetriable(error));
+    const restart = mayRestart && (await this.#wantsRestart(error)) && this.#order === order;
+    if (restart) {
+      logger.error(`Restarting the consumer in ${retryTime}ms`, { retryCount, retryTime, groupId });
+      this.#restart = setTimeout(() => void this.#start(order), retryTime);
+    } else if (this.#order === order) {
+      // Before the event, whose listeners may call `run`.
+      this.#order = undefined;
+      logger.error('The consumer has stopped: listen to consumer.events.CRASH to run it again', { groupId });
+    }
+    emit('CRASH', { error, groupId, restart });
+  }
+
+  async #wantsRestart(error: Error): Promise<boolean> {
+    const { logger, consumer } = this.#parts;
+    try {
+      return consumer.retry?.restartOnFailure === undefined || Boolean(await consumer.retry.restartOnFailure(error));
+    } catch (cause) {
+      logger.error('restartOnFailure has failed, so the consumer restarts', { error: String(cause) });
+      return true;
+    }
+  }
+}
+
+function isRetriable(error: Error): boolean {
+  if (error.cause instanceof Error) return isRetriable(error.cause);
+  return (error as { readonly retriable?: boolean }).retriable === true;
+}

@@ -1,0 +1,52 @@
+/**
+ * Takes options as loosely as kafkajs does, before they reach the strict settings of the client.
+ */
+const MAX_INT = 0x7fffffff;
+
+/** The options that are whole numbers, with their lowest values. */
+const INTEGERS: Readonly<Record<string, number>> = {
+  acks: -1,
+  autoCommitInterval: 0,
+  autoCommitThreshold: 0,
+  compression: 0,
+  connectionTimeout: 1,
+  heartbeatInterval: 1,
+  initialRetryTime: 0,
+  maxBytes: 0,
+  maxBytesPerPartition: 0,
+  maxInFlightRequests: 1,
+  maxRetryTime: 0,
+  maxWaitTimeInMs: 0,
+  metadataMaxAge: 0,
+  minBytes: 0,
+  numPartitions: -1,
+  partitionsConsumedConcurrently: 1,
+  rebalanceTimeout: 0,
+  replicationFactor: -1,
+  requestTimeout: 1,
+  retries: 0,
+  sessionTimeout: 1,
+  timeout: 0,
+  transactionTimeout: 1,
+};
+
+/** kafkajs reads 0 as "no limit" or as the default here. */
+const UNSET_IF_ZERO = new Set(['connectionTimeout', 'maxInFlightRequests', 'requestTimeout']);
+
+/** Returns the options without those that are null or not a number, and with digits and fractions as whole numbers. */
+export function lenient<Options extends object>(options: Options | null | undefined): Options {
+  const result: Record<string, unknown> = {};
+  for (const [name, given] of Object.entries(options ?? {})) {
+    const value =
+      name === 'retry' ? lenient(given as object) : Object.hasOwn(INTEGERS, name) ? integerOf(name, given) : given;
+    if (given != null && value !== undefined) result[name] = value;
+  }
+  return result as Options;
+}
+
+function integerOf(name: string, given: unknown): number | undefined {
+  // kafkajs writes what is not a number as 0, which for `acks: 'all'` would lose messages.
+  const value = given === '' ? Number.NaN : Math.round(Number(given));
+  if (Number.isNaN(value) || (value === 0 && UNSET_IF_ZERO.has(name))) return undefined;
+  return Math.min(Math.max(value, INTEGERS[name]!), MAX_INT);
+}

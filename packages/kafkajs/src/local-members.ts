@@ -1,0 +1,36 @@
+/**
+ * The running consumers of one `Kafka`, for the transactions of its producers that commit their offsets.
+ */
+import type { GroupMetadata, OffsetToCommit } from '@skarab/client';
+
+export interface LocalMember {
+  readonly membership: GroupMetadata | undefined;
+  /** Called when a transaction has committed offsets of the group. */
+  onCommitted(offsets: readonly OffsetToCommit[]): void;
+}
+
+export class LocalMembers {
+  readonly #members = new Set<LocalMember>();
+
+  add(member: LocalMember): void {
+    this.#members.add(member);
+  }
+
+  delete(member: LocalMember): void {
+    this.#members.delete(member);
+  }
+
+  /** Lets the coordinator reject the offsets of a former member. With several members, it is unknown which of them has read the input of a transaction. */
+  membershipOf(groupId: string): GroupMetadata {
+    const members = this.#of(groupId);
+    return (members.length === 1 ? members[0]!.membership : undefined) ?? { groupId };
+  }
+
+  onCommitted(groupId: string, offsets: readonly OffsetToCommit[]): void {
+    for (const member of this.#of(groupId)) member.onCommitted(offsets);
+  }
+
+  #of(groupId: string): LocalMember[] {
+    return [...this.#members].filter(({ membership }) => membership?.groupId === groupId);
+  }
+}
