@@ -5,6 +5,7 @@
  * them, there are the modules in `module/`, from which they drop what an application does not use.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
+import { isBuiltin } from 'node:module';
 import { join } from 'node:path';
 import { type Plugin, rolldown } from 'rolldown';
 import { dts } from 'rolldown-plugin-dts';
@@ -30,6 +31,10 @@ export interface Library {
   readonly external: readonly string[];
   /** Whether to write `module/`. */
   readonly hasModules: boolean;
+  /** Whether variables get short names. That halves the time to parse the bundle, but the names appear in the texts of TypeErrors. */
+  readonly hasShortNames: boolean;
+  /** Whether the bundle must work without `require` for Node's modules, because bundlers turn it into an ECMAScript module. */
+  readonly avoidsRequire: boolean;
 }
 
 /**
@@ -48,25 +53,25 @@ export async function bundleLibrary(library: Library, target: string): Promise<r
 
 /** Returns the names of the exports. */
 async function bundleCode(library: Library, target: string): Promise<readonly string[]> {
-  const { name, engines, packages, workspace, external, hasModules } = library;
+  const { name, engines, packages, workspace, external, hasModules, hasShortNames, avoidsRequire } = library;
   const bundle = await rolldown({
     input: join(packages, workspace, 'src/index.ts'),
     platform: 'node',
     external: withSubpaths(external),
     transform: { target: SYNTAX },
   });
-  // Names of functions and classes are kept, so that stacks stay readable. Short names of variables halve the time to parse the file.
+  // Names of functions and classes are kept, so that stacks stay readable.
   const keepNames = { function: true, class: true };
   // For an error that nobody catches, Node prints the line that has thrown it. Without white space, that would be hundreds of kilobytes.
   const codegen = { removeWhitespace: false };
   const { output } = await bundle.generate({
     format: 'cjs',
     codeSplitting: false,
-    minify: { compress: { keepNames }, mangle: { keepNames }, codegen },
+    minify: { compress: { keepNames }, mangle: hasShortNames && { keepNames }, codegen },
     comments: false,
   });
   const [{ code, exports }] = output;
-  writeFileSync(join(target, 'bundle.js'), `${BUNDLE_MARK}\n${inAscii(code)}`);
+  writeFileSync(join(target, 'bundle.js'), `${BUNDLE_MARK}\n${inAscii(avoidsRequire ? withoutRequire(code) : code)}`);
   if (hasModules)
     await bundle.write({
       dir: join(target, 'module'),
@@ -78,6 +83,13 @@ async function bundleCode(library: Library, target: string): Promise<readonly st
   const loader = readFileSync(join(import.meta.dirname, 'load-bundle.cjs'), 'utf8');
   writeFileSync(join(target, 'index.js'), `"use strict";\n${nodeGuard(name, engines)}\n\n${loader}`);
   return exports;
+}
+
+/** Returns the code with `process.getBuiltinModule` in place of `require` for the modules of Node. */
+function withoutRequire(code: string): string {
+  return code.replaceAll(/\brequire\((["`])([\w:/]+)\1\)/g, (call, _quote, name: string) =>
+    isBuiltin(name) ? `process.getBuiltinModule("${name}")` : call,
+  );
 }
 
 /** Escapes all other characters: V8 needs twice the memory for a source file that contains one beyond Latin-1. */

@@ -4,14 +4,16 @@
  * This halves the processor time of the import and of the first broker. Node's own compile cache would also contain the modules of the application,
  * which makes measurements of test coverage less precise. Compiled code is only kept beside the bundle, where nobody else can replace it.
  */
-const { readFileSync, renameSync, writeFileSync } = require('node:fs');
-const { join } = require('node:path');
-const { cachedDataVersionTag } = require('node:v8');
-const vm = require('node:vm');
+// Not `require`, which is missing once a bundler has turned this file into an ECMAScript module. The same holds for `__dirname`.
+const { readFileSync, renameSync, writeFileSync } = process.getBuiltinModule('node:fs');
+const { join } = process.getBuiltinModule('node:path');
+const { cachedDataVersionTag } = process.getBuiltinModule('node:v8');
+const vm = process.getBuiltinModule('node:vm');
 
-const bundle = join(__dirname, 'bundle.js');
+const directory = typeof __dirname === 'string' ? __dirname : undefined;
+const bundle = join(directory ?? '', 'bundle.js');
 /** The tag depends on the versions and flags with which V8 can use the code. */
-const cache = join(__dirname, `bundle-${cachedDataVersionTag()}.cache`);
+const cache = join(directory ?? '', `bundle-${cachedDataVersionTag()}.cache`);
 
 function readCache() {
   try {
@@ -52,11 +54,12 @@ function load(source) {
   });
   if (cachedData === undefined || script.cachedDataRejected) process.once('exit', () => writeCache(script));
   const loaded = { exports: {} };
-  script.runInThisContext()(loaded.exports, require, loaded, bundle, __dirname);
+  script.runInThisContext()(loaded.exports, require, loaded, bundle, directory);
   return loaded.exports;
 }
 
 // Jest and Vitest's vmThreads run tests in a context of their own, and load the bundle into it.
 const isMainContext = vm.runInThisContext('Object') === Object;
-const source = isMainContext && !process.env.NODE_DISABLE_COMPILE_CACHE ? readBundle() : undefined;
+const source =
+  isMainContext && directory !== undefined && !process.env.NODE_DISABLE_COMPILE_CACHE ? readBundle() : undefined;
 module.exports = source === undefined ? require('./bundle.js') : load(source);

@@ -22,12 +22,14 @@ const bundle = resolve(process.argv[3] ?? join(root, 'dist'));
 const directory = resolve(process.argv[2] ?? join(root, 'dist', 'npm'));
 const PROGRAM = 'skarab';
 const KAFKAJS = '@skarab/kafkajs';
+/** It contains a whole broker, and every test file loads it. */
+const TESTING = '@skarab/testing';
 /** Published as one file each, for ECMAScript modules and CommonJS, with the directories that their READMEs link to. */
 const LIBRARIES: Readonly<Record<string, readonly string[]>> = {
   '@skarab/client': ['docs/client', 'examples/client', 'examples/kafkajs'],
   [KAFKAJS]: ['docs/client', 'examples/kafkajs'],
   '@skarab/serde': ['docs/client', 'examples/schemas'],
-  '@skarab/testing': ['docs/testing', 'docs/client', 'examples'],
+  [TESTING]: ['docs/testing', 'docs/client', 'examples'],
 };
 /** Applications that use these are often bundled. @skarab/kafkajs has the layout of kafkajs instead. */
 const WITH_MODULES = ['@skarab/client', '@skarab/serde'];
@@ -90,7 +92,17 @@ async function addCode(manifest: Manifest, workspace: string, compiled: string, 
     const { name, engines } = manifest;
     const hasModules = WITH_MODULES.includes(name);
     const names = await bundleLibrary(
-      { name, engines: engines.node, packages: join(root, 'packages'), compiled, workspace, external, hasModules },
+      {
+        name,
+        engines: engines.node,
+        packages: join(root, 'packages'),
+        compiled,
+        workspace,
+        external,
+        hasModules,
+        hasShortNames: name === TESTING,
+        avoidsRequire: name === KAFKAJS,
+      },
       target,
     );
     const published = libraryManifest(manifest, dependencies, hasModules);

@@ -2,7 +2,7 @@
  * Tests the package @skarab/client as users install it: with both kinds of modules, on the oldest supported Node, and with its types.
  */
 import assert from 'node:assert/strict';
-import { stat, writeFile } from 'node:fs/promises';
+import { readFile, stat, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { startBroker } from '@skarab/testing';
@@ -36,6 +36,7 @@ const BUNDLED = {
   'imported.mjs': 'orders\n',
   'kafkajs.cjs': '[{"topicName":"orders","partition":0,"errorCode":0}]\n',
   'producer.mjs': 'orders\n',
+  'kafkajs.mjs': '[{"topicName":"orders","partition":0,"errorCode":0}]\n',
 };
 const KAFKAJS = `
   const producer = new Kafka({ brokers: [process.argv[2]] }).producer();
@@ -80,6 +81,43 @@ export async function testClientPackage(t: TestContext, tarballs: Tarballs): Pro
     const { code, stdout } = await runProgram(tsc, [...strict, join(project, 'typed.mts')], { cwd: project });
     assert.equal(code, 0, stdout);
   });
+  await t.test(
+    'the first pages work as printed after npm init -y, and errors have the names of the sources',
+    async (t) => {
+      await using broker = await startBroker();
+      const project = await scratchDirectory(t);
+      const env = {
+        ...process.env,
+        PATH: `${dirname(process.execPath)}:${process.env['PATH']}`,
+        KAFKA_BOOTSTRAP_SERVERS: broker.bootstrapServers,
+      };
+      const run = async (command: string): Promise<string> => {
+        const { code, stdout, stderr } = await runProgram('bash', ['-ec', command], {
+          cwd: project,
+          env,
+          timeoutMs: 120_000,
+        });
+        assert.equal(code, 0, stderr);
+        return stdout;
+      };
+      await run(`npm init -y; npm install ${tarballs['@skarab/client']} ${tarballs['@skarab/kafkajs']}`);
+      for (const page of [
+        new URL('../../../docs/client/README.md', import.meta.url),
+        join(project, 'node_modules/@skarab/client/README.md'),
+      ]) {
+        const text = await readFile(page, 'utf8');
+        const [, name, code] = /`([\w.]+)`:\n\n```ts\n(.*?)```/s.exec(text)!;
+        await writeFile(join(project, name!), code!);
+        const commands = [...text.matchAll(/^(?:npm pkg|node) .*/gm)].join('\n');
+        assert.match(await run(`npm pkg set type=commonjs\n${commands}`), /written to partition 0/);
+      }
+      const misuse = "new (require('@skarab/kafkajs').Kafka)({}).consumer({ groupId: 'g', partitionAssigners: [7] })";
+      assert.match(
+        await run(`node --input-type=commonjs -e "try { ${misuse} } catch (e) { console.log(e.message) }"`),
+        /^assigner is not/,
+      );
+    },
+  );
   await t.test('applications can be bundled, without the clients that they do not use', async (t) => {
     await using broker = await startBroker();
     const packages = { '@skarab/client': tarballs['@skarab/client']!, '@skarab/kafkajs': tarballs['@skarab/kafkajs']! };
@@ -90,6 +128,7 @@ export async function testClientPackage(t: TestContext, tarballs: Tarballs): Pro
         'required.cjs': `const { Kafka } = require('@skarab/client');${PRODUCES}`,
         'imported.mjs': `import { Kafka } from '@skarab/client';${PRODUCES}`,
         'kafkajs.cjs': `const { Kafka } = require('@skarab/kafkajs');${KAFKAJS}`,
+        'kafkajs.mjs': `import { Kafka } from '@skarab/kafkajs';${KAFKAJS}`,
         'producer.mjs': `import { Cluster, createProducer } from '@skarab/client';
           const producer = createProducer(new Cluster({ bootstrapServers: process.argv[2] }));
           console.log((await producer.send({ topic: 'orders', value: 'x' })).topic);
@@ -101,7 +140,7 @@ export async function testClientPackage(t: TestContext, tarballs: Tarballs): Pro
     for (const [file, expected] of Object.entries(BUNDLED)) {
       // Far away from the packages, under a name that one of them uses, too.
       const bundle = join(await scratchDirectory(t), 'bundle.js');
-      const format = file === 'producer.mjs' ? 'esm' : 'cjs';
+      const format = file === 'producer.mjs' || file === 'kafkajs.mjs' ? 'esm' : 'cjs';
       await writeFile(
         join(dirname(bundle), 'package.json'),
         JSON.stringify({ type: format === 'esm' ? 'module' : 'commonjs' }),
