@@ -8,7 +8,14 @@ const SCHEMAS = { AVRO: AvroSchema, JSON: JsonSchema, PROTOBUF: ProtobufSchema }
   unknown
 >;
 
-/** `references` come after those that they use, as `collectReferences` returns them. Errors: SchemaError. */
+/**
+ * Parses the text of a schema. Each of `references` must come after the schemas that it uses, which is the order that `collectReferences` returns.
+ * Errors: SchemaError if a text cannot be parsed. Call `validate` on the result for the stricter checks that new schemas must pass.
+ *
+ * @example
+ * const schema = parseSchema('AVRO', '{"type": "enum", "name": "acme.Color", "symbols": ["RED"]}');
+ * schema.name; // 'acme.Color'
+ */
 export function parseSchema(
   type: SchemaType,
   text: string,
@@ -18,7 +25,7 @@ export function parseSchema(
   try {
     return new Schema(text, references);
   } catch (error) {
-    // That of the stack, or of a call with too many arguments.
+    // A RangeError means that the stack overflowed, or that a call had too many arguments.
     if (error instanceof RangeError) throw new SchemaError('The schema is too complex', { cause: error });
     throw error;
   }

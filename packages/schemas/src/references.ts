@@ -1,7 +1,7 @@
 /**
- * Collects the schemas that a schema uses, directly or through others.
+ * Collects the schemas that a schema references, directly or indirectly.
  *
- * The caller loads them, waiting or not: drive the generator with `next(schema)` for each reference that it yields.
+ * The search is a generator, so that the caller can load schemas synchronously or asynchronously.
  */
 import { type NamedSchema, SchemaError, type SchemaReference } from './schema.ts';
 
@@ -12,20 +12,23 @@ export interface StoredText {
 }
 
 const MAX_REFERENCED_SCHEMAS = 1000;
-/** Of a name in the references of a schema. */
+/** The longest name that a reference may have, in characters. */
 const MAX_NAME_LENGTH = 2000;
 
-/** Returns every referenced schema once, after those that it uses itself. Errors: SchemaError if there are too many. */
+/**
+ * Yields each reference that the caller must load; the caller passes the loaded schema to `next`. Returns every referenced schema once, after the schemas that
+ * it uses. Errors: SchemaError if there are more than 1000 references, or if a name in `references` is too long.
+ */
 export function* collectReferences(
   references: readonly SchemaReference[] = [],
 ): Generator<SchemaReference, NamedSchema[], StoredText> {
-  // Those with the same name count too, since all are read.
+  // References that repeat a name count toward the limit too, because the loop visits them all.
   if (references.length > MAX_REFERENCED_SCHEMAS) throw tooMany();
   if (references.some(({ name }) => name.length > MAX_NAME_LENGTH))
     throw new SchemaError(`The name of a reference is longer than ${MAX_NAME_LENGTH} characters`);
   const collected: NamedSchema[] = [];
   const seen = new Set<string>();
-  /** Schemas whose references are being collected. */
+  /** The stack of schemas whose references are still being collected. */
   const open: { readonly schema: NamedSchema | undefined; readonly rest: SchemaReference[] }[] = [
     { schema: undefined, rest: [...references] },
   ];

@@ -3,35 +3,36 @@
  */
 import { KafkaError } from '@skarab/base';
 
-/** As Confluent's Schema Registry names them. */
+/** The schema language, as Confluent's Schema Registry names it. */
 export type SchemaType = 'AVRO' | 'JSON' | 'PROTOBUF';
 
-/** Names a schema in a registry that another one uses: an Avro type, the URI in a `$ref`, or the path of an import. */
+/** A reference to another schema in a registry. `name` is how the referring schema names it: an Avro type, the URI in a `$ref`, or the path of an import. */
 export interface SchemaReference {
   readonly name: string;
   readonly subject: string;
   readonly version: number;
 }
 
-/** The text of a schema that another one uses under this name. */
+/** The text of a referenced schema, with the name of the reference. */
 export interface NamedSchema {
   readonly name: string;
   readonly text: string;
 }
 
+/** The operations that parsed schemas of all three languages offer. */
 export interface ParsedSchema {
   readonly type: SchemaType;
-  /** The full name of the record or of the first message, or the title; undefined if there is none. Subjects may be named after it. */
+  /** The full name of the Avro type or first Protobuf message, or the title of a JSON Schema, if there is one. Subjects may be named after it. */
   readonly name: string | undefined;
-  /** The text without comments and insignificant space. Schemas with the same canonical text are the same schema. */
+  /** Returns the text without comments and insignificant white space. Schemas with the same canonical text are the same schema. */
   canonicalText(): string;
-  /** Like the canonical text, and independent of the order of attributes, of imports and of relative names. */
+  /** Returns a canonical text that also does not depend on the order of attributes and imports, or on whether names are relative. */
   normalizedText(): string;
-  /** Checks what parsing lets pass, so that old schemas stay readable. Errors: SchemaError. */
+  /** Applies the checks for new schemas. Parsing skips them, so that old schemas stay readable. Errors: SchemaError. */
   validate(): void;
 }
 
-/** Of the full name of a type. Its members repeat it, so a small schema with a long one could take gigabytes. */
+/** The longest full name of a type. The names of its members repeat it, so a small schema with a long name could take gigabytes. */
 const MAX_NAME_LENGTH = 500;
 
 /** Returns the name. Errors: SchemaError if it is too long. */
@@ -40,7 +41,7 @@ export function boundedName(fullName: string): string {
   throw new SchemaError(`The name ${fullName.slice(0, 50)}… is longer than ${MAX_NAME_LENGTH} characters`);
 }
 
-/** The text is not a valid schema. */
+/** The error for a schema that is invalid or exceeds a limit. Its Kafka error is INVALID_SCHEMA. */
 export class SchemaError extends KafkaError {
   override readonly name = 'SchemaError';
 

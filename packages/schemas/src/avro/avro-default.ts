@@ -1,6 +1,4 @@
-/**
- * Checks the defaults of fields as Avro for Java does. It accepts any text for an enum or a fixed, and a value of any branch for a union.
- */
+/** Checks the defaults of fields as Avro for Java does: any string fits an enum or a fixed, and a value of any branch fits a union. */
 import { isJsonArray, isJsonObject, type JsonNode, JsonNumber } from '../json/json-text.ts';
 import { SchemaError } from '../schema.ts';
 import type { AvroNamedType, AvroType } from './avro-type.ts';
@@ -8,7 +6,7 @@ import type { AvroNamedType, AvroType } from './avro-type.ts';
 /** Nested unions of records have exponentially many combinations. */
 const MAX_STEPS = 1_000_000;
 
-/** Errors: SchemaError. */
+/** Errors: SchemaError if a default does not fit the type of its field, or if the check takes too many steps. */
 export function checkDefaults(types: Iterable<AvroNamedType>): void {
   let steps = 0;
 
@@ -35,7 +33,7 @@ export function checkDefaults(types: Iterable<AvroNamedType>): void {
         return type.branches.some((branch) => fits(branch, node));
       case 'record':
         steps += type.fields.length;
-        // The default of a missing field is checked with its own record.
+        // If the value omits a field, that field's default applies. The loop below checks that default separately.
         return (
           isJsonObject(node) &&
           type.fields.every((field) =>

@@ -4,7 +4,7 @@
 import { type JsonNode, JsonNumber } from '../json/json-text.ts';
 import type { AvroType } from './avro-type.ts';
 
-/** A value is written with at least as many digits as its scale. */
+/** Limits the scale of decimals, because the text of a value has at least as many digits as the scale. */
 const MAX_SCALE = 10_000;
 
 /** The Avro types that each logical type of the specification refines. */
@@ -40,7 +40,7 @@ export function standardLogicalNameOf(type: AvroType): string | undefined {
   return name !== undefined && REFINED.has(name) ? name : undefined;
 }
 
-/** Returns the digits of a decimal after the point and in all. An attribute that is not a whole number gives NaN. */
+/** Returns a decimal's scale (digits after the point, default 0) and precision (all digits, default Infinity). An invalid attribute gives NaN. */
 export function decimalDigitsOf(type: AvroType): { readonly scale: number; readonly precision: number } {
   const properties = type.type === 'union' ? undefined : type.properties;
   return {

@@ -1,8 +1,8 @@
 /**
- * Turns the JSON of an Avro schema into types. As in Avro 1.12 for Java, a name may be used before its definition, and a type may be defined
- * again in the same way. The characters of names are not checked here, because registries hold old schemas with any names.
+ * Parses the JSON of an Avro schema into types. As in Avro 1.12 for Java, a name may be used before its definition, and an identical definition may be
+ * repeated. The characters of names are not checked here, because registries hold old schemas with invalid names.
  *
- * Source: the Avro specification 1.12, and org.apache.avro.Schema.Parser where it says nothing.
+ * Source: the Avro specification 1.12, and org.apache.avro.Schema.Parser where the specification is silent.
  */
 import {
   formatJson,
@@ -32,20 +32,20 @@ const RESERVED = ['type', 'name', 'namespace', 'doc', 'aliases', 'fields', 'item
 const ENUM_RESERVED = ['type', 'name', 'namespace', 'doc', 'aliases', 'symbols', 'default'];
 const FIELD_RESERVED = ['type', 'name', 'doc', 'aliases', 'default', 'order'];
 
-/** The JSON of a named type, and the namespace around it. */
+/** The JSON of a named type, and its enclosing namespace. */
 type Definition = readonly [node: JsonObject, enclosing: string];
 
 export class AvroParser {
   readonly #names: Map<string, AvroNamedType>;
-  /** Lets a definition that was parsed early, for a use of its name, have the same type at its own place. */
+  /** The definitions parsed so far. A forward reference parses a definition early, and the parser must reuse that type when it reaches the definition. */
   readonly #parsed = new Map<JsonObject, AvroNamedType>();
   readonly #repeated: AvroNamedType[] = [];
   #document: JsonNode = null;
-  /** Of the document, by full name. They are collected when a name is first unknown. */
+  /** The definitions in the current document, by full name. The parser collects them when it first meets an unknown name. */
   #definitions: ReadonlyMap<string, Definition> | undefined;
   #depth = 0;
 
-  /** Adds the named types of the schema to `names`. */
+  /** The parser adds every named type that it parses to `names`. */
   constructor(names: Map<string, AvroNamedType>) {
     this.#names = names;
   }
@@ -183,7 +183,7 @@ export class AvroParser {
     });
   }
 
-  /** Returns the first definition of the name. */
+  /** Registers a named type and returns the first definition of its name. `parse` later checks that repeated definitions are identical. */
   #define(node: JsonObject, type: AvroNamedType): AvroNamedType {
     const first = this.#names.get(type.fullName) ?? type;
     if (first !== type) this.#repeated.push(type);

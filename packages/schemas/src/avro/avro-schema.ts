@@ -6,6 +6,7 @@ import { AvroParser } from './avro-parser.ts';
 import { formatAvro } from './avro-text.ts';
 import { AVRO_PRIMITIVES, type AvroNamedType, type AvroType, isNamed } from './avro-type.ts';
 
+/** A parsed Avro schema. Its types form a graph that starts at `root`. */
 export class AvroSchema implements ParsedSchema {
   readonly type = 'AVRO';
   readonly root: AvroType;
@@ -13,7 +14,7 @@ export class AvroSchema implements ParsedSchema {
   readonly types: ReadonlyMap<string, AvroNamedType>;
   readonly #referenced: readonly string[];
 
-  /** References come after those that they use. Errors: SchemaError. */
+  /** Each of `references` must come after the schemas that it uses. Errors: SchemaError. */
   constructor(text: string, references: readonly NamedSchema[] = []) {
     const types = new Map<string, AvroNamedType>();
     const parser = new AvroParser(types);
@@ -34,7 +35,7 @@ export class AvroSchema implements ParsedSchema {
     return formatAvro(this.root, { known: this.#referenced, isNormalized: false });
   }
 
-  /** The canonical text with the types of the references written out, so that their versions count. */
+  /** Returns the canonical text with the referenced types written out, so that the text changes when a referenced type does. */
   completeText(): string {
     return formatAvro(this.root, { known: [], isNormalized: false });
   }

@@ -89,7 +89,7 @@ function withFraction(type: AvroType, value: JsonNode | undefined): JsonNode | u
   return isFloat && value instanceof JsonNumber && value.isInteger ? new JsonNumber(`${value.text}.0`) : value;
 }
 
-/** The attributes of logical types come first. */
+/** Sorting puts the attributes of logical types first, in the reverse order of this list. */
 const LOGICAL = ['scale', 'precision', 'logicalType'];
 
 function rank(property: string): number {

@@ -3,7 +3,9 @@
  */
 import type { JsonNode } from '../json/json-text.ts';
 
+/** Any Avro type. The property `type` identifies the kind. */
 export type AvroType = AvroPrimitive | AvroArray | AvroMap | AvroUnion | AvroNamedType;
+/** A type that has a name, by which other types can refer to it. */
 export type AvroNamedType = AvroRecord | AvroEnum | AvroFixed;
 
 export type AvroPrimitiveName = 'null' | 'boolean' | 'int' | 'long' | 'float' | 'double' | 'bytes' | 'string';
@@ -12,7 +14,7 @@ export const AVRO_PRIMITIVES: ReadonlySet<string> = new Set<AvroPrimitiveName>([
   ...(['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'] as const),
 ]);
 
-/** Attributes that Avro does not define, and those of logical types. */
+/** The attributes that Avro itself does not define, and the attributes of logical types, by name. */
 export type AvroProperties = ReadonlyMap<string, JsonNode>;
 
 export interface AvroPrimitive {
@@ -38,14 +40,15 @@ export interface AvroUnion {
 }
 
 interface Named {
-  /** With the namespace: `com.acme.Order`. */
+  /** The name including the namespace: `com.acme.Order`. */
   readonly fullName: string;
-  /** Full names. */
+  /** The aliases, as full names. */
   readonly aliases: readonly string[];
   readonly doc: string | undefined;
   readonly properties: AvroProperties;
 }
 
+/** A record. `isError` is true if the schema declares it with the type `error`. */
 export interface AvroRecord extends Named {
   readonly type: 'record';
   readonly isError: boolean;
@@ -56,7 +59,7 @@ export interface AvroField {
   readonly name: string;
   readonly type: AvroType;
   readonly doc: string | undefined;
-  /** Undefined if there is none, unlike the default null. */
+  /** The default value, or undefined if the field has none. Null is a real default. */
   readonly default: JsonNode | undefined;
   readonly order: 'ascending' | 'descending' | 'ignore';
   readonly aliases: readonly string[];
@@ -66,21 +69,22 @@ export interface AvroField {
 export interface AvroEnum extends Named {
   readonly type: 'enum';
   readonly symbols: readonly string[];
-  /** Replaces symbols that a reader does not know. */
+  /** The symbol that a reader uses in place of a symbol that it does not know. */
   readonly default: string | undefined;
 }
 
 export interface AvroFixed extends Named {
   readonly type: 'fixed';
-  /** Units: bytes. */
+  /** The size of each value, in bytes. */
   readonly size: number;
 }
 
+/** Returns whether the type is a record, an enum or a fixed. */
 export function isNamed(type: AvroType): type is AvroNamedType {
   return type.type === 'record' || type.type === 'enum' || type.type === 'fixed';
 }
 
-/** The name that distinguishes a type within a union: its full name, or the kind. */
+/** Returns the name that identifies a type within a union: the full name of a named type, or else the kind, such as `int` or `array`. */
 export function avroTypeName(type: AvroType): string {
   return isNamed(type) ? type.fullName : type.type;
 }

@@ -18,7 +18,7 @@ import {
 import { Comparisons } from './comparisons.ts';
 import type { Incompatibility, SideNames } from './incompatibility.ts';
 
-/** Types that a reader converts to its own. */
+/** For each type of a reader, the types of a writer that Avro promotes to it. */
 const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {
   long: ['int'],
   float: ['int', 'long'],
@@ -148,12 +148,12 @@ function meaningOf(type: AvroType): string | undefined {
   return name === 'decimal' ? `decimal with scale ${decimalDigitsOf(type).scale}` : name;
 }
 
-/** Returns whether the types are worth a closer look. Large unions would take long without it. */
+/** Returns whether the types have the same kind and name. This cheap filter avoids comparing every pair of branches of large unions. */
 function isSameType(reader: AvroType, writer: AvroNamedType): boolean {
   return isNamed(reader) && reader.type === writer.type && isSameName(reader, writer);
 }
 
-/** Types may move to another namespace. */
+/** Ignores namespaces, as Avro's resolution does. An alias of the reader may match too. */
 function isSameName(reader: AvroNamedType, writer: AvroNamedType): boolean {
   return simpleName(reader.fullName) === simpleName(writer.fullName) || reader.aliases.includes(writer.fullName);
 }

@@ -1,14 +1,14 @@
 /**
- * Remembers which schemas were compared, so that recursive and shared ones are compared once.
+ * Caches the results of comparisons, so that recursive and shared schemas are compared only once.
  *
- * A schema that contains itself is compatible unless something else in it is not.
+ * A comparison that reaches itself again assumes that the recursive part is compatible, so only the other parts decide the result.
  */
 import type { Incompatibility } from './incompatibility.ts';
 
-/** Comparisons within others. Deeper ones start from an empty stack. */
+/** The deepest nesting of comparisons on the call stack. A deeper comparison restarts from an empty stack (see `TooDeep`). */
 const MAX_DEPTH = 300;
 const MAX_COMPARISONS = 50_000;
-/** Of searches for the counterpart of a type or property. */
+/** The most steps that all searches for matching types and properties may take together. */
 const MAX_STEPS = 1_000_000;
 const MAX_REPORTED = 100;
 
@@ -17,7 +17,7 @@ export class TooComplexError extends Error {
   override readonly name = 'TooComplexError';
 }
 
-/** A RangeError is that of the stack, or of a call with too many arguments. */
+/** Returns whether a comparison gave up. A RangeError means that the stack overflowed, or that a call had too many arguments. */
 export function isTooComplex(error: unknown): boolean {
   return error instanceof TooComplexError || error instanceof RangeError;
 }
@@ -25,13 +25,13 @@ export function isTooComplex(error: unknown): boolean {
 interface Comparison {
   readonly key: string;
   readonly compare: () => readonly Incompatibility[];
-  /** Undefined until the comparison has ended. */
+  /** The result, or undefined while the comparison is running. */
   found: readonly Incompatibility[] | undefined;
-  /** Another result relies on this one being compatible. */
+  /** True if a recursive comparison has assumed that this comparison finds no incompatibility. */
   isAssumed: boolean;
 }
 
-/** Thrown to end all comparisons around one that is too deep. They are repeated once its result is known. */
+/** Thrown to unwind the stack when a comparison is nested too deeply. The enclosing comparisons run again once its result is known. */
 class TooDeep {
   readonly comparison: Comparison;
 
@@ -42,7 +42,7 @@ class TooDeep {
 
 export class Comparisons {
   readonly #ids = new Map<unknown, number>();
-  /** In the order in which they began. */
+  /** All comparisons, in the order in which they began. */
   readonly #comparisons = new Map<string, Comparison>();
   #depth = 0;
   #count = 0;
@@ -94,7 +94,7 @@ export class Comparisons {
     try {
       const found = [...new Set(comparison.compare())].slice(0, MAX_REPORTED);
       comparison.found = found;
-      // Results that rely on the wrong assumption must not be used for another branch of a union.
+      // The assumption was wrong. Drop the results that may rely on it, so that another branch of a union does not reuse them.
       if (comparison.isAssumed && found.length > 0) this.#forgetAfter(comparison.key);
       return found;
     } finally {

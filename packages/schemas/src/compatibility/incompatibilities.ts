@@ -9,8 +9,12 @@ import { JsonCompatibility } from './json-compatibility.ts';
 import { ProtobufCompatibility } from './protobuf-compatibility.ts';
 
 /**
- * Returns why a reader with one schema may fail to read what a writer with the other wrote; nothing if it never does.
- * With `isLenient`, writers of JSON write only the properties that their schema describes, and readers ignore the others.
+ * Returns the reasons why a reader with the schema `reader` may fail to read data written with the schema `writer`. An empty list means compatible.
+ * `isLenient` affects only JSON Schema: it assumes that writers write only the properties that they describe, and that readers ignore unknown properties.
+ * Errors: SchemaError if a Protobuf schema uses an undefined type.
+ *
+ * @example
+ * const isBackwardCompatible = incompatibilities(newer, older).length === 0;
  */
 export function incompatibilities(
   reader: ParsedSchema,

@@ -1,11 +1,11 @@
 /** A reason why a reader may fail to read what a writer wrote. */
 export interface Incompatibility {
-  /** `TYPE_MISMATCH`, as Confluent's Schema Registry names it where its documentation does. */
+  /** The kind of incompatibility, such as `TYPE_MISMATCH`. Kinds that Confluent's Schema Registry documents have the same names here. */
   readonly type: string;
   readonly message: string;
   /** The place in the reader's schema, or in the writer's if the reader has no counterpart. */
   readonly path: string;
-  /** What each side has there, if the message does not say it. */
+  /** Details that the message omits, such as the expected and the actual type. */
   readonly detail?: string;
 }
 

@@ -1,8 +1,10 @@
 /**
- * Decides whether each document that is valid by a writer's JSON Schema is valid by a reader's.
+ * Decides whether every document that is valid under a writer's JSON Schema is also valid under a reader's.
  *
- * A keyword of the reader is compatible if the writer's keywords imply it. Annotations such as `format` and `default` imply nothing and need nothing.
- * Where a document could satisfy several schemas of the reader's `oneOf`, one is enough, as in Confluent's Schema Registry.
+ * A keyword of the reader is compatible if the writer's keywords imply it. Annotations such as `format` and `default` are ignored on both sides.
+ * As in Confluent's Schema Registry, the reader's `oneOf` counts as `anyOf`: a document may satisfy several of its schemas.
+ *
+ * In this directory, `parts` are the writer's schemas as `JsonWriter.flatten` returns them. A written value satisfies all of them.
  */
 import { JsonReferences } from '../json/json-references.ts';
 import type { JsonSchema } from '../json/json-schema.ts';
@@ -17,7 +19,7 @@ import { allowedTypes, declaredTypes, keyOfValue, valuesOf } from './json-values
 import { JsonWriter, schemasIn } from './json-writer.ts';
 import { matchesPattern } from './property-pattern.ts';
 
-/** Further cases are not told apart, so that the time stays bounded. */
+/** After this many cases, the comparison stops splitting the writer's schemas into cases, so that its time stays bounded. */
 const MAX_CASES = 10_000;
 
 export class JsonCompatibility {
@@ -38,7 +40,7 @@ export class JsonCompatibility {
     });
   }
 
-  /** Paths are those of keywords in the reader's schema: `#/properties/id`. */
+  /** The paths in the result point to keywords in the reader's schema: `#/properties/id`. */
   compare(reader: JsonSchema, writer: JsonSchema): readonly Incompatibility[] {
     if (isSameDocuments(reader, writer)) return [];
     this.#references.add(reader);
@@ -47,7 +49,7 @@ export class JsonCompatibility {
     return [...new Map(found.map((one) => [`${one.type} ${one.path}`, one])).values()];
   }
 
-  /** The writer's schemas apply together. */
+  /** A written value satisfies all schemas in `writer`. */
   #compare(reader: JsonNode, writer: readonly JsonNode[], path: string): readonly Incompatibility[] {
     if (reader === true || writer.some((schema) => this.#identity.isSame(reader, schema))) return [];
     return this.#comparisons.compare([reader, ...new Set(writer)], () => {
@@ -55,7 +57,7 @@ export class JsonCompatibility {
       if (parts === undefined) return [];
       this.#comparisons.search(parts.length);
       if (!isJsonObject(reader)) return [jsonReason('TYPE_CHANGED', path, this.#names)];
-      // One schema of a sum rarely covers all cases of the writer, so they are told apart before.
+      // A single branch of `anyOf` or `oneOf` rarely covers everything that the writer allows, so split the writer into cases first.
       const isSum = reader.has('anyOf') || reader.has('oneOf');
       const found = isSum ? undefined : this.#compareKeywords(reader, parts, path);
       if (found?.length === 0) return found;
@@ -63,7 +65,7 @@ export class JsonCompatibility {
     });
   }
 
-  /** The reader may allow each case for another reason. Returns undefined if there are no cases to tell apart. */
+  /** Compares each case of the writer separately, because the reader may allow each for a different reason. Returns undefined if it compared no cases. */
   #compareCases(
     reader: JsonObject,
     parts: readonly JsonObject[],
@@ -145,7 +147,7 @@ export class JsonCompatibility {
 
   #compareSum(schemas: JsonNode | undefined, parts: readonly JsonObject[], path: string): readonly Incompatibility[] {
     const results: (readonly Incompatibility[])[] = [];
-    // Finds the same schema among many without comparing it with the others.
+    // A lookup finds an identical branch without comparing the writer with every branch.
     if (isJsonArray(schemas) && this.#identity.hasCommon(schemas, parts)) return [];
     for (const [index, schema] of schemasIn(schemas).entries()) {
       const found = this.#compare(schema, parts, `${path}/${index}`);
@@ -156,7 +158,7 @@ export class JsonCompatibility {
     return [jsonReason('SUM_TYPE_NARROWED', path, this.#names)];
   }
 
-  /** Returns whether no written value is valid by the schema. */
+  /** Returns true if it can prove that no written value is valid under `schema`. */
   #isExcluded(schema: JsonNode, parts: readonly JsonObject[]): boolean {
     if (this.#writer.flatten([...parts, schema]) === undefined) return true;
     const values = writtenValues(parts);
@@ -184,12 +186,12 @@ export class JsonCompatibility {
   }
 }
 
-/** Returns the text of the schema and of all documents that it refers to. */
+/** Returns whether both schemas have equal documents, including all referenced documents. */
 function isSameDocuments(one: JsonSchema, other: JsonSchema): boolean {
   return isSameJson(one.root, other.root) && isSameJson(one.references, other.references);
 }
 
-/** Returns the values that the schemas list; undefined if there are too many to list. */
+/** Returns every value that the schemas allow, or undefined if they are not limited to `enum`, `const`, booleans and null. */
 function writtenValues(parts: readonly JsonObject[]): readonly JsonNode[] | undefined {
   const lists = parts.map(valuesOf).filter((values) => values !== undefined);
   if (lists.length > 0)

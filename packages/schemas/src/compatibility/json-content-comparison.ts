@@ -11,7 +11,7 @@ import type { JsonWriter } from './json-writer.ts';
 import { canBothMatch } from './property-pattern.ts';
 
 interface Comparer {
-  /** Whether properties count only if both sides have a schema for them. */
+  /** If true, a property is compared only if both sides have a schema for it. */
   readonly isLenient: boolean;
   readonly compare: (reader: JsonNode, writer: readonly JsonNode[], path: string) => readonly Incompatibility[];
   /** Counts the steps of a search. Errors: TooComplexError. */
@@ -33,7 +33,7 @@ export class JsonContentComparison {
     this.#search = search;
   }
 
-  /** The writer's schemas apply together. */
+  /** A written value satisfies all schemas in `parts`. */
   compareProperties(reader: JsonObject, parts: readonly JsonObject[], path: string): readonly Incompatibility[] {
     const all = [reader, ...parts];
     const names = new Set(all.flatMap((schema) => [...membersOf(schema, 'properties').keys()]));
@@ -89,7 +89,7 @@ export class JsonContentComparison {
       readonly rules: readonly ContentRule[];
       readonly given: readonly ContentRule[];
       readonly path: string;
-      /** Names the member if the reader does not declare it. */
+      /** The path to report if the reader does not declare the property or element. */
       readonly writerPath: string;
       readonly isRequired?: boolean;
     },
@@ -116,7 +116,7 @@ export class JsonContentComparison {
     });
   }
 
-  /** Compares properties that neither side names. */
+  /** Compares `additionalProperties` and `patternProperties`, which govern the properties that neither side names. */
   #compareUndeclared(reader: JsonObject, parts: readonly JsonObject[], path: string): readonly Incompatibility[] {
     const rest = reader.get('additionalProperties') ?? true;
     const writtenRest = parts.flatMap((part) => part.get('additionalProperties') ?? []);
@@ -236,7 +236,7 @@ function schemasOf(rules: readonly ContentRule[]): readonly JsonNode[] {
 
 const isAny = (schema: JsonNode): boolean => schema === true || (isJsonObject(schema) && schema.size === 0);
 
-/** True if the reader is closed to a property, or if the writer says nothing about it. */
+/** Returns whether the reader's closed content model excludes the property, or the writer says nothing about it. Lenient comparisons skip such properties. */
 function isOneSided(rule: ContentRule, given: readonly ContentRule[]): boolean {
   const isUnread = !rule.isDeclared && rule.schema === false;
   return isUnread || given.every(({ isDeclared, schema }) => !isDeclared && isAny(schema));
@@ -246,7 +246,7 @@ function requiredBy(parts: readonly JsonObject[]): ReadonlySet<string> {
   return new Set(parts.flatMap((part) => namesIn(part.get('required'))));
 }
 
-/** Returns whether no array has an element at the index. */
+/** Returns whether the schema forbids an element at `index`. */
 function isBeyondEnd(schema: JsonObject, index: number): boolean {
   return (
     (numberOf(schema.get('maxItems')) ?? Number.POSITIVE_INFINITY) <= index ||

@@ -8,12 +8,12 @@ import { matchesPattern } from './property-pattern.ts';
 
 export interface ContentRule {
   readonly schema: JsonNode;
-  /** Below the schema: `properties/id`. */
+  /** The path of the rule, relative to the enclosing schema: `properties/id`. */
   readonly path: string;
   readonly isDeclared: boolean;
 }
 
-/** Returns the rules for the property. If it is unknown whether a pattern matches, `isStrict` decides whether its rule is returned. */
+/** Returns the rules that apply to a property. If a pattern is too costly to evaluate, its rule is included only if `isStrict` is true. */
 export function rulesOfProperty(schema: JsonObject, name: string, isStrict: boolean): readonly ContentRule[] {
   const rules: ContentRule[] = [];
   const declared = membersOf(schema, 'properties').get(name);
@@ -29,7 +29,7 @@ export function rulesOfProperty(schema: JsonObject, name: string, isStrict: bool
   return rules;
 }
 
-/** Returns the rules for the element at the index; beyond the tuple, that of all other elements. */
+/** Returns the rule for the element at `index`. Beyond the tuple, this is the rule for all remaining elements, if the schema has one. */
 export function ruleOfElement(schema: JsonObject, index: number): ContentRule | undefined {
   const { keyword, elements, restKeyword } = tupleOf(schema);
   const declared = elements[index];
@@ -44,7 +44,7 @@ export function tupleLength(schema: JsonObject): number {
   return tupleOf(schema).elements.length;
 }
 
-/** `items` and `additionalItems` until 2019-09, `prefixItems` and `items` since 2020-12. */
+/** Drafts up to 2019-09 describe a tuple with `items` and `additionalItems`. Draft 2020-12 uses `prefixItems` and `items`. */
 function tupleOf(schema: JsonObject): {
   readonly keyword: string;
   readonly elements: readonly JsonNode[];

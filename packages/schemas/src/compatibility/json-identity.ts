@@ -5,26 +5,26 @@ import type { JsonReferences } from '../json/json-references.ts';
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../json/json-text.ts';
 import { keyOfValue } from './json-values.ts';
 
-/** Deeper schemas get no ID in common with others. */
+/** A schema that is nested deeper than this gets a unique, uncertain ID. */
 const MAX_DEPTH = 100;
-/** Of all walks through recursive schemas together. After that, these only equal themselves. */
+/** The most steps that all walks through recursive schemas may take together. After that, only schemas with the same ID count as equal. */
 const MAX_STEPS = 200_000;
 
 type Pair = readonly [JsonNode | undefined, JsonNode | undefined];
 
 export class JsonIdentity {
   readonly #references: JsonReferences;
-  /** By the names and IDs of members. */
+  /** IDs by a key that describes a schema's content. Equal schemas have the same key, and so share an ID. */
   readonly #ids = new Map<string, number>();
   readonly #known = new Map<JsonNode, number>();
-  /** Schemas around the current one. */
+  /** The schemas whose IDs are being computed. Meeting one of them again reveals a cycle. */
   readonly #open = new Set<JsonNode>();
   readonly #lists = new Map<readonly JsonNode[], ReadonlySet<number>>();
-  /** IDs of schemas that contain themselves or are too deep, and of those around them. Equal ones may have different IDs. */
+  /** The IDs of schemas that are recursive or too deep, and of the schemas that contain them. Equal schemas of this kind may have different IDs. */
   readonly #uncertain = new Set<number>();
-  /** Whether two such schemas are equal, by their IDs. */
+  /** Caches whether two schemas with uncertain IDs are equal. The key is the pair of IDs. */
   readonly #verdicts = new Map<string, boolean>();
-  /** How often an uncertain ID was used. */
+  /** Counts the uses of uncertain IDs. If the count grows while an ID is computed, that ID is uncertain too. */
   #doubts = 0;
   #steps = 0;
   #last = 0;
@@ -33,7 +33,7 @@ export class JsonIdentity {
     this.#references = references;
   }
 
-  /** Returns whether the schemas are equal, with all that they refer to. */
+  /** Returns whether the schemas are equal, including everything that they refer to. */
   isSame(one: JsonNode, other: JsonNode): boolean {
     if (one === other) return true;
     const [id, otherId] = [this.#idOf(one), this.#idOf(other)];
@@ -83,7 +83,7 @@ export class JsonIdentity {
     return new Map<string | number, JsonNode>(isJsonArray(schema) ? schema.entries() : [[-1, schema]]);
   }
 
-  /** Returns whether one of the schemas in the list equals one of the others. */
+  /** Returns whether a schema in `list` has the same ID as a schema in `others`. */
   hasCommon(list: readonly JsonNode[], others: readonly JsonNode[]): boolean {
     const ids = this.#lists.get(list) ?? new Set(list.map((schema) => this.#idOf(schema)));
     this.#lists.set(list, ids);
@@ -123,7 +123,7 @@ export class JsonIdentity {
     return this.#intern(`{${members.join()}}`);
   }
 
-  /** Plain values within a schema need no ID, which a long `enum` would pay for with each. */
+  /** Scalars go into the key directly. Giving each an ID would make a long `enum` slow. */
   #keyOf(node: JsonNode): string | number {
     return isJsonArray(node) || isJsonObject(node) ? this.#idOf(node) : `=${keyOfValue(node)}`;
   }

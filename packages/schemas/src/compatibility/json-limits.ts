@@ -6,7 +6,7 @@ import { type JsonType, valuesOf } from './json-values.ts';
 
 interface Limit {
   readonly value: number;
-  /** The value itself is not allowed. */
+  /** True if `value` itself is not allowed. */
   readonly isExclusive: boolean;
 }
 
@@ -14,7 +14,7 @@ interface LimitKeyword {
   readonly keyword: string;
   readonly type: 'string' | 'array' | 'object' | 'number';
   readonly isUpper: boolean;
-  /** The older form is the boolean `exclusiveMaximum` beside `maximum`. */
+  /** The keyword for an exclusive limit. It holds a number, or in older drafts a boolean that modifies `keyword`. */
   readonly exclusive?: string;
 }
 
@@ -34,7 +34,7 @@ export interface StricterLimit {
   readonly keyword: string;
 }
 
-/** Returns the limits of a reader that the writer's schemas do not imply. `types` are those that the writer allows. */
+/** Returns the reader's limits that the writer's schemas do not imply. `types` are the JSON types that the writer allows. */
 export function compareLimits(
   reader: JsonObject,
   parts: readonly JsonObject[],
@@ -54,7 +54,7 @@ export function compareLimits(
   return found;
 }
 
-/** No length is below zero. */
+/** A lower limit of zero on a length restricts nothing. */
 function isTrivial({ value }: Limit, { type, isUpper }: LimitKeyword): boolean {
   return value <= 0 && !isUpper && type !== 'number';
 }
@@ -83,7 +83,7 @@ function compareMultiples(
   return [{ type: written.length === 0 ? 'MULTIPLE_OF_ADDED' : 'MULTIPLE_OF_CHANGED', keyword: 'multipleOf' }];
 }
 
-/** Returns the same limit for integers, without an exclusive one. */
+/** Returns the inclusive limit that allows the same integers. */
 function nextInteger({ value, isExclusive }: Limit, isUpper: boolean): Limit {
   const rounded = isUpper ? Math.floor(value) : Math.ceil(value);
   const beyond = isExclusive && rounded === value ? (isUpper ? -1 : 1) : 0;
@@ -118,7 +118,7 @@ function declaredLimits(schema: JsonObject, { keyword, exclusive = '' }: LimitKe
   return limits;
 }
 
-/** Limits that follow from listed values, from required properties, and from tuples and objects that allow no more. */
+/** Returns the limits that follow from `enum` and `const`, from required properties, and from objects that forbid additional properties. */
 function impliedLimits(schema: JsonObject, { keyword, isUpper }: LimitKeyword): readonly Limit[] {
   const sizes = valuesOf(schema)
     ?.map((value) => measure(value, keyword))

@@ -5,7 +5,7 @@ import type { Incompatibility, SideNames } from './incompatibility.ts';
 
 type Sentence = (at: string, own: string, other: string) => string;
 
-/** The first pattern that matches the type counts. */
+/** The first pattern that matches the type of the incompatibility selects the sentence. */
 const SENTENCES: readonly (readonly [type: RegExp, sentence: Sentence])[] = [
   [/^TYPE_/, (at, own, other) => `A type ${at} is different between the ${own} schema and the ${other} schema`],
   [/_CHANGED$/, (at, own, other) => `The value ${at} is different between the ${own} and ${other} schema`],

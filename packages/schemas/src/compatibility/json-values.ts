@@ -1,6 +1,4 @@
-/**
- * Types and values of JSON as JSON Schema tells them apart.
- */
+/** The types and values of JSON, as JSON Schema distinguishes them. */
 import {
   formatJson,
   isJsonArray,
@@ -15,7 +13,7 @@ export type JsonType = 'null' | 'boolean' | 'object' | 'array' | 'string' | 'int
 
 const ALL_TYPES: readonly JsonType[] = ['null', 'boolean', 'object', 'array', 'string', 'integer', 'fraction'];
 
-/** Returns the types that a list of schemas allows together. */
+/** Returns the types that all of the schemas allow. */
 export function allowedTypes(schemas: readonly JsonObject[]): ReadonlySet<JsonType> {
   let types = new Set(ALL_TYPES);
   for (const schema of schemas) {
@@ -30,7 +28,7 @@ export function allowedTypes(schemas: readonly JsonObject[]): ReadonlySet<JsonTy
   return types;
 }
 
-/** Returns the names that `type` would have, each covering at least one of the types. */
+/** Returns the values of the keyword `type` that cover `types`. `fraction` becomes `number`, which includes `integer`. */
 export function typeNames(types: ReadonlySet<JsonType>): readonly string[] {
   if (!types.has('fraction')) return [...types];
   return [...types].filter((type) => type !== 'integer').map((type) => (type === 'fraction' ? 'number' : type));
@@ -44,7 +42,7 @@ export function valuesOf(schema: JsonObject): readonly JsonNode[] | undefined {
   return only === undefined ? values : values.filter((value) => keyOfValue(value) === keyOfValue(only));
 }
 
-/** Equal values have equal keys, also if numbers are written differently. */
+/** Returns a key that is the same for equal values. The numbers `1` and `1.0` have the same key. */
 export function keyOfValue(value: JsonNode): string {
   return value instanceof JsonNumber ? String(Number(value.text)) : formatJson(value, { isSorted: true });
 }

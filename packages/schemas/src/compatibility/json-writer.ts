@@ -1,6 +1,4 @@
-/**
- * What a writer's JSON Schema guarantees: a list of schemas that apply together, without `$ref` and `allOf`, or one list for each case.
- */
+/** Works out what a writer's JSON Schema guarantees. It flattens the schema into parts that all apply, and splits alternatives into cases. */
 import type { JsonReferences } from '../json/json-references.ts';
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../json/json-text.ts';
 import { membersOf } from './json-content.ts';
@@ -8,23 +6,23 @@ import { allowedTypes, keyOfValue, typeNames, valuesOf } from './json-values.ts'
 
 const MAX_VALUES = 100;
 
-/** Keywords with schemas for the same value. */
+/** Keywords whose subschemas apply to the value itself, not to its properties or elements. */
 const APPLICATORS = ['allOf', 'anyOf', 'oneOf', 'if', 'then', 'else', 'dependentSchemas'];
 
 /** Keywords that evaluate properties without naming them. */
 const OPENING = ['additionalProperties', 'unevaluatedProperties', 'patternProperties'];
 
-/** With more, the keywords of `SUMS` are looked at one at a time. */
+/** If the keywords in `SUMS` give more combinations than this, `casesOf` splits by each keyword alone instead of combining them. */
 const MAX_COMBINATIONS = 64;
 
-/** Keywords of which one schema applies. */
+/** Keywords that offer alternatives, of which at least one applies to each value. */
 const SUMS = ['anyOf', 'oneOf', 'if'];
 
 type Cases = readonly (readonly JsonNode[])[];
 
 export class JsonWriter {
   readonly #references: JsonReferences;
-  /** Schemas made of parts of others. The same parts give the same object, so that comparisons are recognized. */
+  /** Caches the schemas derived from other schemas. `Comparisons` recognizes schemas by identity, so the same derivation must return the same object. */
   readonly #made = new Map<JsonObject, Map<string, JsonObject>>();
   readonly #single = new Map<string, JsonObject>();
 
@@ -32,7 +30,7 @@ export class JsonWriter {
     this.#references = references;
   }
 
-  /** Returns undefined if the schemas allow no value. */
+  /** Expands `$ref` and `allOf` into a list of schemas that all apply. Returns undefined if the schemas allow no value. */
   flatten(schemas: readonly JsonNode[]): readonly JsonObject[] | undefined {
     const parts = new Set<JsonObject>();
     const seen = new Set<JsonNode>();
@@ -44,12 +42,12 @@ export class JsonWriter {
       const reference = this.#references.targetOf(schema);
       if (reference?.target !== undefined) pending.push(reference.target);
       if (reference !== undefined && !reference.hasSiblings) {
-        // A missing schema is only compatible with itself.
+        // Keep a `$ref` whose target is missing: it can still match a reader's `$ref` to the same URI.
         if (reference.target === undefined) parts.add(schema);
         continue;
       }
       const own = this.#without(this.withEvaluated(schema, APPLICATORS), 'allOf');
-      // Other schemas may evaluate elements, which then are allowed.
+      // `unevaluatedItems` guarantees nothing if other keywords may evaluate the elements, so it is dropped then.
       const canEvaluate = [...APPLICATORS, '$ref', 'contains'].some((keyword) => schema.has(keyword));
       const known = canEvaluate ? this.#without(own, 'unevaluatedItems') : own;
       parts.add(reference?.target === undefined ? known : this.#without(known, '$ref'));
@@ -59,8 +57,8 @@ export class JsonWriter {
   }
 
   /**
-   * Returns ways to tell apart the values that the schemas allow. Each way is a list of cases, of which one applies to each value, and a case is a list of
-   * schemas that apply together.
+   * Returns the ways to split the allowed values into cases. Each way is a list of cases that together cover every value.
+   * Each case is a list of schemas that all apply. With `canListTypes`, schemas without alternatives are split by value or by type.
    */
   casesOf(parts: readonly JsonObject[], canListTypes: boolean): readonly Cases[] {
     const sums = parts.flatMap((part) =>
@@ -93,8 +91,8 @@ export class JsonWriter {
   }
 
   /**
-   * Returns the schema with `additionalProperties` in place of `unevaluatedProperties`, which also knows the properties of schemas in `applicators` and of
-   * the `$ref`.
+   * Rewrites `unevaluatedProperties` as `additionalProperties`. To keep the meaning, the result also declares the properties that the target of the `$ref` and
+   * the subschemas under `applicators` evaluate.
    */
   withEvaluated(schema: JsonObject, applicators: readonly string[]): JsonObject {
     const rest = schema.get('unevaluatedProperties');
@@ -115,7 +113,7 @@ export class JsonWriter {
     const names = new Set<string>();
     const applied = new Set<JsonNode | undefined>([schema]);
     let isOpen = false;
-    // Grows while schemas apply others.
+    // The loop also visits the subschemas that it adds to the set.
     for (const part of applied) {
       if (!isJsonObject(part)) continue;
       for (const name of membersOf(part, 'properties').keys()) names.add(name);
@@ -154,7 +152,7 @@ function appliedBy(schema: JsonObject, keyword: string): readonly JsonNode[] {
   return keyword === 'dependentSchemas' ? [...membersOf(schema, keyword).values()] : schemasIn(schema.get(keyword));
 }
 
-/** Returns the schemas of `allOf` and the like, or that of `then`. */
+/** Returns the value of a keyword as a list, whether it holds several schemas (`allOf`), one (`then`) or none. */
 export function schemasIn(node: JsonNode | undefined): readonly JsonNode[] {
   if (isJsonArray(node)) return node;
   return node === undefined ? [] : [node];

@@ -4,7 +4,7 @@ import { compilePattern } from '../json/json-pattern.ts';
 const MAX_PATTERN_LENGTH = 200;
 const MAX_TEXT_LENGTH = 100;
 
-/** A quantifier after a group, or a reference to one, can take exponential time; each further quantifier multiplies the time by the length. */
+/** Detects costly patterns. A quantified group or a backreference can take exponential time, and each quantifier multiplies the time by the text's length. */
 const IS_COSTLY = /\)[*+?{]|\\[1-9k]|(?:[*+}].*){3}/;
 
 /** Returns whether the text matches the regular expression; undefined if finding out could take too long. */

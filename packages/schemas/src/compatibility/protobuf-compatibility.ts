@@ -1,11 +1,11 @@
 /**
- * Decides whether a reader's Protobuf schema reads every message of a writer's.
+ * Decides whether a reader's Protobuf schema can read every message that a writer's schema allows.
  *
- * Fields are compared by number, since names are not written. Reserved numbers make no difference: to find out whether an older writer used one,
- * compare with that writer.
+ * Fields are compared by number, because the wire format has no names. Reserved numbers are ignored: to find out whether an older writer used a number, compare
+ * with that writer.
  *
- * Source: "Updating A Message Type" in the Protobuf language guide. Changing the package, or removing a message, a required field or a part of a oneof is incompatible as in
- * Confluent's Schema Registry.
+ * Source: "Updating A Message Type" in the Protobuf language guide. As in Confluent's Schema Registry, it is also incompatible to change the package, or to
+ * remove a message, a required field or a field of a oneof.
  */
 import type { DescEnum, DescMessage } from '@bufbuild/protobuf';
 import type { DescriptorProto } from '@bufbuild/protobuf/wkt';
@@ -39,7 +39,7 @@ export class ProtobufCompatibility {
     return this.#found;
   }
 
-  /** A record may have the type of any message in the file. */
+  /** Pairs every message that the writer declares with the reader's counterpart, because a record may use any message in the file. */
   #pairDeclared(reader: ProtobufSchema, writer: ProtobufSchema, declared: readonly DescriptorProto[], scope: string) {
     for (const { name, options, nestedType } of declared) {
       if (options?.mapEntry) continue;

@@ -8,12 +8,12 @@ export interface ProtobufField {
   readonly number: number;
   /** A scalar such as `int32`, or `enum`, `message` or `group`. */
   readonly kind: string;
-  /** Undefined for scalars and maps. */
+  /** The message or enum type of the field, or undefined for scalars and maps. */
   readonly type: DescMessage | DescEnum | undefined;
   /** The key and the value of a map. */
   readonly entry: readonly ProtobufField[] | undefined;
   readonly isRepeated: boolean;
-  /** The values of a repeated number are written as one. */
+  /** True if the field uses packed encoding, which writes all its values as one length-delimited field. */
   readonly isPacked: boolean;
   readonly isRequired: boolean;
 }
@@ -21,7 +21,7 @@ export interface ProtobufField {
 /** LEGACY_REQUIRED of google.protobuf.FeatureSet.FieldPresence. */
 const REQUIRED = 3;
 
-/** Kinds of the same group are written alike. */
+/** The kinds within each group have compatible encodings. */
 const WIRE_GROUPS: readonly (readonly string[])[] = [
   ['int32', 'int64', 'uint32', 'uint64', 'bool', 'enum'],
   ['sint32', 'sint64'],
@@ -30,12 +30,12 @@ const WIRE_GROUPS: readonly (readonly string[])[] = [
   ['string', 'bytes'],
 ];
 
-/** Returns the same name for kinds that are written alike. */
+/** Returns the name of the kind's group in `WIRE_GROUPS`, or the kind itself if it is in no group. */
 export function wireGroupOf(kind: string): string {
   return WIRE_GROUPS.find((group) => group.includes(kind))?.[0] ?? kind;
 }
 
-/** Packages are not written, so the types of fields may move to another one. */
+/** Returns the name of a type without its package. The wire format has no packages, so a field's type may move to another package. */
 export function localNameOf({ typeName, file }: DescMessage | DescEnum): string {
   const { package: scope } = file.proto;
   return scope === '' ? typeName : typeName.slice(scope.length + 1);
@@ -73,7 +73,7 @@ function typeOf({ message, enum: type, scalar }: DescField, isGroup: boolean) {
   return { kind: scalarName(scalar!), type: undefined, entry: undefined };
 }
 
-/** The numbers of ScalarType are those of FieldDescriptorProto.Type. */
+/** ScalarType uses the same numbers as FieldDescriptorProto.Type. */
 function scalarName(type: ScalarType): string {
   return scalarNameOf(type as number);
 }

@@ -9,16 +9,17 @@ import { ConfluentProtobufRules } from './confluent/protobuf-rules.ts';
 import { incompatibilities, unlessTooComplex } from './incompatibilities.ts';
 import type { Incompatibility, SideNames } from './incompatibility.ts';
 
+/** The result of `verdictOn`. A registry accepts the change if `errors` is empty. */
 export interface Verdict {
-  /** Why the reader may fail, if Confluent's registry refuses the change too. */
+  /** The reasons why the reader may fail. The list is empty if Confluent's registry accepts the change. */
   readonly errors: readonly Incompatibility[];
-  /** Why the reader may fail or get other values, although Confluent's registry accepts the change. */
+  /** The reasons why the reader may fail or see different values, although Confluent's registry does not refuse the change for them. */
   readonly warnings: readonly Incompatibility[];
 }
 
 /**
- * Like `incompatibilities`, for a registry that must accept every change that Confluent's does. `isLenient` is its policy LENIENT.
- * Errors: SchemaError if a Protobuf schema lacks a type.
+ * Like `incompatibilities`, but reports only warnings for a change that Confluent's registry accepts. `isLenient` selects Confluent's policy LENIENT.
+ * Errors: SchemaError if a Protobuf schema uses an undefined type.
  */
 export function verdictOn(
   reader: ParsedSchema,
@@ -38,7 +39,7 @@ export function verdictOn(
   return isAccepted ? { errors: [], warnings: found } : { errors: found, warnings: [] };
 }
 
-/** For JSON Schema and Protobuf. Returns false if the schemas are too large to find out. */
+/** Applies Confluent's rules for JSON Schema and Protobuf. Returns false for Avro, and for schemas that are too complex to compare. */
 export function isAcceptedByConfluent(reader: ParsedSchema, writer: ParsedSchema, isLenient = false): boolean {
   try {
     if (reader instanceof JsonSchema && writer instanceof JsonSchema) {

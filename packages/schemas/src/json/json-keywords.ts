@@ -1,6 +1,6 @@
 /**
- * Finds mistakes in a JSON Schema with which no validator would load it: unknown types, keywords of a wrong form, invalid patterns, and a `$ref` to a missing part of
- * the document or to a missing reference. Definitions count only if they are used. Documents with an absolute URI may be missing, because nothing is downloaded.
+ * Finds the mistakes that would keep any validator from loading a JSON Schema: unknown types, malformed keywords, invalid patterns, and a `$ref` without a
+ * target. Unused definitions are not checked. A `$ref` to an absolute URI may lack its target, because nothing is downloaded.
  */
 import { SchemaError } from '../schema.ts';
 import { compilePattern } from './json-pattern.ts';
@@ -8,12 +8,12 @@ import { type JsonDocuments, JsonReferences, ROOT } from './json-references.ts';
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from './json-text.ts';
 
 const TYPES: readonly JsonNode[] = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'];
-/** Keywords with schemas by name. */
+/** Keywords whose value maps names to schemas. */
 const MAPS = ['properties', 'patternProperties'];
 const SCHEMA_LISTS = ['allOf', 'anyOf', 'oneOf', 'prefixItems'];
 /** Keywords with one schema. `items` may also have a list. */
 const SINGLES = ['items', 'additionalItems', 'additionalProperties', 'not'];
-/** Keywords with one schema that older drafts do not have, so that other values mean nothing. */
+/** Keywords with one schema that older drafts lack. An old schema may use them for something else, so values other than objects are ignored. */
 const NEWER_SINGLES = ['contains', 'propertyNames', 'if', 'then', 'else', 'unevaluatedItems', 'unevaluatedProperties'];
 const DEPENDENCIES = ['dependencies', 'dependentSchemas'];
 
@@ -21,7 +21,7 @@ const DEPENDENCIES = ['dependencies', 'dependentSchemas'];
 export function checkKeywords(documents: JsonDocuments): void {
   const references = new JsonReferences();
   references.add(documents);
-  // Iterating a set includes what is added meanwhile.
+  // The loop also visits the subschemas that it adds to the set.
   const schemas = new Set([documents.root]);
   for (const schema of schemas) {
     if (typeof schema === 'boolean') continue;
@@ -35,7 +35,7 @@ export function checkKeywords(documents: JsonDocuments): void {
   }
 }
 
-/** Returns the schemas in a schema. A keyword with null counts as missing. */
+/** Checks the keywords of one schema and returns its subschemas. A keyword whose value is null counts as missing. */
 function checkedParts(schema: JsonObject): JsonNode[] {
   for (const keyword of [...SCHEMA_LISTS, 'required', 'enum'])
     if (!isJsonArray(schema.get(keyword) ?? [])) throw new SchemaError(`${keyword} must be an array`);

@@ -1,11 +1,11 @@
 /**
- * Compiles the regular expressions of JSON Schemas. Registries hold patterns in the dialects of JavaScript and of Java, whose validators run most of them.
+ * Compiles the regular expressions of JSON Schemas. Registries hold patterns in both JavaScript's and Java's dialect.
  *
  * Source: java.util.regex.Pattern.
  */
 import { SchemaError } from '../schema.ts';
 
-/** Java's names for classes of ASCII characters. JavaScript lacks them, or means all of Unicode by them. */
+/** Java's names for classes of ASCII characters. In JavaScript, these names are unknown or cover all of Unicode. */
 const ASCII_CLASSES: ReadonlyMap<string, string> = new Map([
   ['Lower', 'a-z'],
   ['Upper', 'A-Z'],
@@ -35,7 +35,10 @@ const TOKEN = /\\Q.*?(?:\\E|$)|\\[pPxu]\{[\w=]{1,50}\}|\\[pP][A-Z]|\\.|\{\d+(?:,
 const CLASS_ESCAPE = /^\\[dDwWsSpPh]/;
 const QUANTIFIER = /^([*+?]|\{\d.*)$/;
 
-/** Returns an expression that works on code points. Errors: SchemaError if the pattern is valid in neither dialect, or needs more of Java's than we translate. */
+/**
+ * Compiles a pattern in JavaScript's or Java's dialect into a Unicode-aware RegExp.
+ * Errors: SchemaError if the pattern is invalid in both dialects, or uses a feature of Java that is not translated.
+ */
 export function compilePattern(pattern: string): RegExp {
   const [flagGroup = '', letters = ''] = /^\^?\(\?([imsu]+)\)/.exec(pattern) ?? [];
   const rest = (flagGroup.startsWith('^') ? '^' : '') + pattern.slice(flagGroup.length);
@@ -49,9 +52,9 @@ export function compilePattern(pattern: string): RegExp {
 function translate(pattern: string): string {
   const tokens = pattern.match(TOKEN) ?? [];
   let source = '';
-  /** Java unites classes within classes. */
+  /** The nesting depth of character classes. In Java, a nested class adds its characters to the outer class. */
   let classDepth = 0;
-  /** For each open group, how many groups were opened in it for flags such as `(?i)`, which last until its end. */
+  /** For each open group, the number of extra groups opened for inline flags such as `(?i)`. The flags last until the enclosing group ends. */
   const flagGroups = [0];
   for (const [index, token] of tokens.entries()) {
     const [previous = '', next = ''] = [tokens[index - 1], tokens[index + 1]];
@@ -79,7 +82,7 @@ function translate(pattern: string): string {
   return source + ')'.repeat(flagGroups[0] ?? 0);
 }
 
-/** In JavaScript, `[` within a class is a character. It opens a class only if the outer one is closed too. */
+/** In JavaScript, `[` within a class is a literal. It counts as the start of one of Java's nested classes only if enough `]` follow to close both classes. */
 function isNestedClass(tokens: readonly string[], start: number): boolean {
   let depth = 2;
   for (const token of tokens.slice(start + 1, start + 200)) {
@@ -101,11 +104,11 @@ function escapeOf(token: string, isInClass: boolean): string {
     if (members !== undefined && !isInClass) return `[^${members}]`;
     return `${token.slice(0, 2)}{${propertyOf(name.replace(/^Is/, ''))}}`;
   }
-  // Java lets a backslash stand before any character that is no letter or digit.
+  // Java allows a backslash before any character that is not a letter or digit.
   return ESCAPES.get(token) ?? (/^\\[a-zA-Z\d]/.test(token) ? token : literal(token.slice(1)));
 }
 
-/** Java also knows scripts by their name alone. */
+/** Java accepts the bare name of a script, where JavaScript needs `Script=NAME`. */
 function propertyOf(name: string): string {
   try {
     new RegExp(`\\p{${name}}`, 'u').test('');

@@ -1,12 +1,10 @@
-/**
- * Finds what a `$ref` refers to: a part of the same document, of a referenced one, or of one embedded with an `$id`. Nothing is downloaded.
- */
+/** Finds the target of a `$ref`: in the same document, in a referenced document, or in an embedded schema with an `$id`. Nothing is downloaded. */
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from './json-text.ts';
 
-/** Relative URIs of documents without an `$id` are relative to this. */
+/** The base URI of documents that have no `$id`. */
 export const ROOT = 'schema://documents/';
 
-/** In these drafts, a `$ref` is a keyword like others. In older ones, it replaces the schema that it is in. */
+/** In these drafts, the keywords beside a `$ref` apply too. In older drafts, the `$ref` replaces the schema that contains it. */
 const DRAFTS_WITH_SIBLINGS = /\/draft\/(?:2019-09|2020-12)\//;
 
 const REFERRING = ['$ref', '$dynamicRef', '$recursiveRef'] as const;
@@ -23,7 +21,7 @@ export interface JsonDocuments {
 
 interface Place {
   readonly base: string;
-  /** The nearest schema with a URI of its own, and the document around it. */
+  /** The nearest enclosing schema that has its own URI. */
   readonly resource: JsonNode;
   readonly document: JsonNode;
   readonly targets: ReadonlyMap<string, JsonNode>;
@@ -31,17 +29,19 @@ interface Place {
 }
 
 export interface JsonReferenceTarget {
-  /** Undefined if the document or the part is missing. */
+  /** The schema referred to, or undefined if it does not exist. */
   readonly target: JsonNode | undefined;
   readonly uri: string;
-  /** The other keywords beside `$ref` apply too. */
+  /** True if the keywords beside the `$ref` apply too. */
   readonly hasSiblings: boolean;
 }
 
+/** Resolves `$ref`, `$dynamicRef` and `$recursiveRef`. Pass each schema to `add` before you call `targetOf` for its parts. */
 export class JsonReferences {
-  /** The places of schemas with a `$ref`. */
+  /** For each schema with a reference keyword, the context in which the reference is resolved. */
   readonly #places = new Map<JsonObject, Place>();
 
+  /** Indexes the IDs, anchors and references of a schema and of its referenced documents. */
   add({ root, references, draft }: JsonDocuments): void {
     const targets = new Map<string, JsonNode>();
     const hasSiblings = DRAFTS_WITH_SIBLINGS.test(draft ?? '');
@@ -52,7 +52,7 @@ export class JsonReferences {
       let base = outer;
       if (uri !== undefined) {
         const key = uri.replace(/#$/, '');
-        // Parts are often copied with their ID.
+        // Authors often copy a subschema together with its ID, so the first subschema with an ID wins.
         if (node === document || !targets.has(key)) targets.set(key, node);
         base = uri.replace(/#.*/, '');
       }
@@ -72,7 +72,7 @@ export class JsonReferences {
     }
     targets.set(ROOT, root);
     index(root, ROOT);
-    // References are also found by their names relative to the document that uses them.
+    // A referenced document can also be found by its name resolved against the `$id` of the root schema.
     const own = isJsonObject(root) ? idOf(root, ROOT) : undefined;
     if (own === undefined) return;
     for (const [name, document] of references) {
@@ -81,14 +81,14 @@ export class JsonReferences {
     }
   }
 
-  /** Returns undefined if the schema lacks the keyword. A dynamic reference gives the target at which its search starts. */
+  /** Resolves a reference. Returns undefined if the schema lacks `keyword`. For a dynamic reference, it returns the target at which the search starts. */
   targetOf(schema: JsonObject, keyword: (typeof REFERRING)[number] = '$ref'): JsonReferenceTarget | undefined {
     const place = this.#places.get(schema);
     const text = schema.get(keyword);
     if (place === undefined || typeof text !== 'string') return undefined;
     const { base, resource, document, targets, hasSiblings } = place;
     const uri = resolveUri(text, base);
-    // Authors who give a part an ID often still mean the whole document, or the name of a reference as it is written.
+    // Authors often ignore that an `$id` changes the base URI. So fall back on the whole document, or on the reference's name as written.
     const target = /^(#|#\/.*|)$/s.test(text)
       ? (partOf(resource, text.slice(1)) ?? partOf(document, text.slice(1)))
       : (find(uri, targets) ?? find(resolveUri(text, ROOT), targets));

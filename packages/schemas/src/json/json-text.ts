@@ -6,9 +6,12 @@
 import { doubleToText } from '@skarab/base';
 import { SchemaError } from '../schema.ts';
 
+/** A JSON value that keeps the order of members and the spelling of numbers. */
 export type JsonNode = null | boolean | string | JsonNumber | readonly JsonNode[] | JsonObject;
+/** A JSON object, with its members in the order of the text. */
 export type JsonObject = ReadonlyMap<string, JsonNode>;
 
+/** A JSON number that keeps its original spelling in `text`. */
 export class JsonNumber {
   readonly text: string;
 
@@ -16,11 +19,12 @@ export class JsonNumber {
     this.text = text;
   }
 
+  /** True if the text has neither a fraction nor an exponent: `1`, but not `1.0`. */
   get isInteger(): boolean {
     return /^-?\d+$/.test(this.text);
   }
 
-  /** A bigint if a number would lose digits. */
+  /** The numeric value. It is a bigint for integers outside the safe range of a number. */
   get value(): number | bigint {
     const value = Number(this.text);
     return this.isInteger && !Number.isSafeInteger(value) ? BigInt(this.text) : value;
@@ -35,7 +39,7 @@ export function isJsonArray(node: JsonNode | undefined): node is readonly JsonNo
   return Array.isArray(node);
 }
 
-/** As in Jackson. */
+/** These are the limits of Jackson, the JSON parser of Confluent's registry. */
 const MAX_DEPTH = 1000;
 const MAX_DIGITS = 1000;
 
@@ -45,7 +49,7 @@ const TEXT = /"[^"\\]*(?:\\.[^"\\]*)*"/y;
 const NUMBER = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 const WORD = /true|false|null/y;
 
-/** Errors: SchemaError. */
+/** Parses JSON and keeps the order of members and the spelling of numbers. Errors: SchemaError if the text is invalid or exceeds a limit. */
 export function parseJson(text: string, { allowComments = false } = {}): JsonNode {
   const parser = new JsonParser(text, allowComments ? SPACE_AND_COMMENTS : SPACE);
   return parser.document();
@@ -144,7 +148,10 @@ class JsonParser {
   }
 }
 
-/** Writes JSON without spaces, with the numbers of Jackson: doubles, or else decimals that keep all their digits. */
+/**
+ * Writes JSON without white space. `isSorted` sorts the members of objects by name.
+ * Numbers other than integers are written as Jackson writes doubles, or with `isExact` as it writes decimals, which keep all their digits.
+ */
 export function formatJson(
   node: JsonNode,
   options: { readonly isSorted?: boolean; readonly isExact?: boolean } = {},
@@ -160,7 +167,7 @@ export function formatJson(
   return `{${members.join(',')}}`;
 }
 
-/** As Java's BigDecimal.toString. */
+/** Formats a number as Java's BigDecimal.toString does. */
 function decimalText(text: string): string {
   const [, minus = '', whole = '', fraction = '', power = '0'] = /^(-?)(\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(text)!;
   const digits = String(BigInt(whole + fraction));
@@ -174,7 +181,7 @@ function decimalText(text: string): string {
   return places === 0 ? sign + digits : `${sign}${padded.slice(0, -places)}.${padded.slice(-places)}`;
 }
 
-/** Returns whether `formatJson` would write both alike if it sorted their members. Stops at the first difference. */
+/** Returns whether `formatJson` with `isSorted` would write the same text for both values. Stops at the first difference. */
 export function isSameJson(one: JsonNode, other: JsonNode | undefined): boolean {
   if (one instanceof JsonNumber)
     return other instanceof JsonNumber && (one.text === other.text || formatJson(one) === formatJson(other));
@@ -186,7 +193,7 @@ export function isSameJson(one: JsonNode, other: JsonNode | undefined): boolean 
   return one.size === other.size && one.entries().every(([name, member]) => isSameJson(member, other.get(name)));
 }
 
-/** Returns the value as `JSON.parse` does. */
+/** Converts a node to the plain value that `JSON.parse` would return. */
 export function jsonValueOf(node: JsonNode): unknown {
   if (node instanceof JsonNumber) return Number(node.text);
   if (isJsonArray(node)) return node.map(jsonValueOf);

@@ -1,11 +1,11 @@
-/** Copies of descriptors. `clone` of @bufbuild/protobuf works by reflection, which takes longer than parsing their text. */
+/** Copies descriptors. `clone` of @bufbuild/protobuf uses reflection, and is slower than parsing the text again. */
 
-/** The copy shares its parts with the original. The prototype has the defaults of fields that are not set. */
+/** The copy shares its children with the original. It keeps the prototype, which holds the defaults of unset fields. */
 export function shallowCopy<Message extends object>(message: Message): Message {
   return Object.assign(Object.create(Object.getPrototypeOf(message)), message);
 }
 
-/** The copy shares only bytes with the original. */
+/** The copy shares only byte arrays with the original. */
 export function deepCopy<Value>(value: Value): Value {
   if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return value;
   if (Array.isArray(value)) return value.map(deepCopy) as Value;

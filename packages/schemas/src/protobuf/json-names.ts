@@ -1,6 +1,4 @@
-/**
- * The names that fields have in JSON. @bufbuild/protobuf expects all of them in descriptors; protoc writes only those that differ from the usual one.
- */
+/** The JSON names of fields. @bufbuild/protobuf expects a descriptor to have them all; protoc writes only the names that differ from the default. */
 import type { DescriptorProto, FieldDescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wkt';
 import { shallowCopy } from './descriptor-copy.ts';
 import { camelCase } from './proto-parser.ts';

@@ -1,6 +1,4 @@
-/**
- * Options of a descriptor as texts such as `(acme.label).text = "x"`, whether they were looked up or not.
- */
+/** Formats the options of a descriptor as texts such as `(acme.label).text = "x"`, whether or not the linker has interpreted them. */
 import type { Message, Registry } from '@bufbuild/protobuf';
 import type { UninterpretedOption } from '@bufbuild/protobuf/wkt';
 import { SchemaError } from '../schema.ts';
@@ -20,20 +18,20 @@ import { protobufRuntime } from './runtime.ts';
 export type Options = Message & { uninterpretedOption: UninterpretedOption[] };
 
 export interface OptionStyle {
-  /** Has the definitions of custom options, if they were looked up. */
+  /** The definitions of custom options, if the linker has interpreted the options. */
   readonly registry?: Registry | undefined;
   readonly layout?: ProtoLayout | undefined;
   readonly isNormalized?: boolean | undefined;
 }
 
-/** The options that have tags. Confluent's registry knows them without an import. */
+/** Matches the options that carry tags. Confluent's registry knows them without an import. */
 const META = /^\.?(confluent\.(?:file|message|field|enum|enum_value)_meta)$/;
 
 export class OptionTexts {
   readonly #style: OptionStyle;
-  /** Names of extensions that could mean another one within some scope, unless they start with a dot. */
+  /** Extension names that could resolve to a different extension in some scope. They are written with a leading dot. */
   readonly #ambiguous = new Set<string>();
-  /** protoc looks for a name that starts with one of these only within the package. */
+  /** The parts of the package name after the first. protoc resolves a name that starts with such a part only within the package. */
   readonly #packageParts: readonly string[];
 
   readonly #prepared = new Map<Options, string[]>();
@@ -80,7 +78,7 @@ export class OptionTexts {
     }
   }
 
-  /** The keys of extensions are in brackets. */
+  /** Returns one assignment for each value of an option. `key` is in brackets if the option is an extension. */
   #assignments(key: string, values: OptionValue): string[] {
     const extension = key.startsWith('[') ? key.slice(1, -1) : undefined;
     const name = extension === undefined ? key : `(${this.#isAmbiguous(extension) ? '.' : ''}${extension})`;
@@ -95,18 +93,18 @@ export class OptionTexts {
   }
 }
 
-/** Returns the name of Confluent's extension that the option sets, or a part of which it sets. */
+/** Returns the name of the `confluent.*_meta` extension that the option sets in whole or in part, or undefined for any other option. */
 export function metaNameOf({ name: [first] }: UninterpretedOption): string | undefined {
   return first?.isExtension ? META.exec(first.namePart)?.[1] : undefined;
 }
 
-/** Adds an option that has a `metaNameOf` to others. */
+/** Merges `option`, which must set a `confluent.*_meta` extension, into `options`. */
 export function assignMeta(options: OptionMessage, option: UninterpretedOption): void {
   const parts = option.name.slice(1).map(({ namePart }) => namePart);
   assign(options, [`[${metaNameOf(option)}]`, ...parts], valueIn(option));
 }
 
-/** Sorts assignments by the option that they set. Those of one option keep their order, which is that of its values. */
+/** Sorts assignments by option name. Assignments to the same option keep their order, because it is the order of the option's values. */
 export function sortedOptions(texts: readonly string[]): string[] {
   const byName = Map.groupBy(texts, (text) => /^\(\.?([^)]*)|^\w*/.exec(text)!.findLast(Boolean) ?? '');
   return [...byName.keys()].sort().flatMap((name) => byName.get(name)!);
@@ -124,7 +122,7 @@ function normalized(value: OptionValue): OptionValue {
   return new Map([...value.keys()].sort().map((name) => [name, normalized(value.get(name)!)]));
 }
 
-/** All fields of `confluent.Meta` but `doc` are repeated. */
+/** Wraps single values in lists, because every field of `confluent.Meta` except `doc` is repeated. */
 function withLists(meta: OptionValue): OptionValue {
   if (!(meta instanceof Map)) return meta;
   return new Map([...meta].map(([name, value]) => [name, name === 'doc' ? value : valuesOf(value)]));

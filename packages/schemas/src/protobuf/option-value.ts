@@ -2,9 +2,9 @@
 import { SchemaError } from '../schema.ts';
 import { ProtoTokens, quote } from './proto-tokens.ts';
 
-/** A text is a scalar as it is written: a number, a word, or a string with its quotes. */
+/** A string holds a scalar as it is spelled: a number, an identifier, or a string literal with its quotes. */
 export type OptionValue = string | OptionValue[] | OptionMessage;
-/** The names of extensions are in brackets. */
+/** The fields of a message, by name. The names of extensions are in brackets. */
 export type OptionMessage = Map<string, OptionValue>;
 
 const MAX_DEPTH = 20;
@@ -47,7 +47,7 @@ function takeMessage(tokens: ProtoTokens, end: string, depth: number): OptionMes
   return message;
 }
 
-/** Also takes the URL of a type in an `Any`. */
+/** Reads the name of an extension, or the type URL of an `Any`, up to the closing bracket. */
 function extensionName(tokens: ProtoTokens): string {
   const parts = [tokens.path()];
   while (tokens.skip('/')) parts.push(tokens.path());
@@ -75,7 +75,7 @@ export function assign(message: OptionMessage, path: readonly string[], value: O
 
 export const valuesOf = (value: OptionValue = []): OptionValue[] => (Array.isArray(value) ? value : [value]);
 
-/** Writes a line for each field and element. */
+/** Formats a value with one line for each field and element. */
 export function formatOptionValue(value: OptionValue, indent = ''): string {
   if (typeof value === 'string') return value;
   const inner = `${indent}  `;

@@ -1,4 +1,4 @@
-/** What the text of a .proto file says and its descriptor does not. Confluent's registry keeps it, and so it counts for the GUID. */
+/** Details of a .proto text that its descriptor loses. Confluent's registry keeps them in the canonical text, so they affect the GUID. */
 import type {
   DescriptorProto,
   DescriptorProto_ExtensionRange,
@@ -9,7 +9,7 @@ import type {
 
 export interface Range {
   readonly start: number;
-  /** Exclusive. */
+  /** The first number after the range. */
   readonly end: number;
 }
 

@@ -1,4 +1,4 @@
-/** Limits of a descriptor, however it was made. Looking up a name takes time for each scope around it. */
+/** Limits that apply to parsed and serialized descriptors alike. Depth is limited because looking up a name searches every enclosing scope. */
 import type { DescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wkt';
 import { boundedName, SchemaError } from '../schema.ts';
 

@@ -1,8 +1,8 @@
 /**
- * Looks up the names in a parsed .proto file: types of fields and methods, and options. The result is what protoc returns.
+ * Resolves the names in a parsed .proto file: the types of fields and methods, and options. The result is the descriptor that protoc returns.
  *
- * It also links what Confluent's registry stores and protoc refuses, as long as records can be read with it. Unknown options and those with a wrong value
- * stay uninterpreted, a missing import is left out, and a type may come from a file that is available but not imported.
+ * The linker also accepts files that Confluent's registry stores and protoc refuses, as long as they can be used to read records. Unknown or invalid options
+ * stay uninterpreted, a missing import is dropped, and a type may come from a file that is available but not imported.
  */
 import type { DescFile, DescMessage, FileRegistry, Message } from '@bufbuild/protobuf';
 import type {
@@ -23,20 +23,20 @@ import { protobufRuntime, type Runtime } from './runtime.ts';
 type SymbolKind = 'message' | 'enum' | 'extension';
 type Options = Message & { uninterpretedOption: UninterpretedOption[] };
 
-/** Setting an option takes time for each other one of the declaration. */
+/** The most options that one declaration may have. The cost of setting an option grows with the number of the others. */
 const MAX_OPTIONS = 200;
 export const OPTIONS_PER_TURN = 1000;
 
-/** Returns the file that an import statement names, which is linked itself. */
+/** Returns the linked file that an import statement names, or undefined if it is missing. */
 export type Imports = (path: string) => DescFile | undefined;
 
 export interface LinkedProto {
   readonly file: FileDescriptorProto;
-  /** The same with the imports that it really has. */
+  /** `file` with corrected imports: missing files are dropped, and files whose types are used without an import are added. */
   readonly usable: FileDescriptorProto;
-  /** The types of the file and of those that it imports. */
+  /** The types of the file and of its imports. */
   readonly registry: FileRegistry;
-  /** Of each declaration that has some. */
+  /** The options of each declaration that has any. */
   readonly options: readonly Options[];
 }
 
@@ -77,12 +77,12 @@ class ProtoLinker {
   readonly #available: () => readonly string[];
   /** Paths of files whose types are used without an import. */
   readonly #implied = new Set<string>();
-  /** The paths of the available files by the full names of their types, once a type was missing. */
+  /** Maps the full name of each type in the available files to the path of its file. It is built when a type is first missing. */
   #elsewhere: Map<string, string> | undefined;
   readonly #symbols = new Map<string, SymbolKind>();
-  /** The options of each declaration that has some. */
+  /** The options of each declaration that has any, with the scope in which their names are resolved. */
   readonly #declared: [options: Options, scope: string][] = [];
-  /** The types of this file and of those that it imports, if an option needs them. */
+  /** The types of this file and of its imports. It is built when an option first needs it. */
   #registry: FileRegistry | undefined;
 
   constructor(file: FileDescriptorProto, imports: Imports, available: () => readonly string[]) {
@@ -102,7 +102,7 @@ class ProtoLinker {
     for (const index of file.publicDependency) this.#addImport(file.dependency[index]!, seen);
   }
 
-  /** Returns the file without missing imports, and with those that its types imply. */
+  /** Returns the file without its missing imports, and with the files in `#implied` as additional imports. */
   usableFile(): FileDescriptorProto {
     const { dependency, publicDependency, weakDependency } = this.#file;
     const present = dependency.filter((path) => this.#imports(path) !== undefined);
@@ -142,7 +142,7 @@ class ProtoLinker {
     if (field.type !== Type.GROUP) field.type = kind === 'enum' ? Type.ENUM : Type.MESSAGE;
   }
 
-  /** Returns the full name with a dot in front. */
+  /** Resolves the name of a message or enum to its full name with a leading dot. Errors: SchemaError if the type is not defined. */
   #resolve(name: string, scope: string): { typeName: string; kind: SymbolKind } {
     const found = this.#lookUp(name, scope) ?? this.#lookUpElsewhere(name, scope);
     if (found !== undefined && found.kind !== 'extension') return found;
@@ -171,7 +171,7 @@ class ProtoLinker {
     return this.#lookUp(name, scope);
   }
 
-  /** Returns the options of all declarations. */
+  /** Interprets the options of all declarations, and returns them. */
   *interpretOptions(): Turns<Options[]> {
     this.#collectOptions();
     let count = OPTIONS_PER_TURN;
@@ -203,7 +203,7 @@ class ProtoLinker {
   #collectMessage(message: DescriptorProto, outer: string): void {
     const scope = within(outer, message.name);
     const { options, field, extension, oneofDecl, extensionRange, enumType, nestedType } = message;
-    // That of a map is not written.
+    // The text never shows the option `map_entry` of a map's message, so that option alone is not collected.
     if (!options?.mapEntry || options.uninterpretedOption.length > 0) this.#collect(options, scope);
     for (const part of [...field, ...extension, ...oneofDecl, ...extensionRange]) this.#collect(part.options, scope);
     for (const type of enumType) this.#collectEnum(type, scope);
@@ -235,7 +235,7 @@ class ProtoLinker {
       } else options.uninterpretedOption.push(option);
     }
     if (values.size > MAX_OPTIONS) throw new SchemaError(`A declaration has more than ${MAX_OPTIONS} options`);
-    // Each is set once, because that decodes and encodes all that an extension has so far.
+    // Set each option only once, with all its values: setting an extension decodes and encodes everything that it already holds.
     const failed = new Set<string>();
     for (const [name, value] of values)
       if (!this.#set(options, name, value) && !this.#set(options, name, withoutQuotes(value))) failed.add(name);
@@ -262,7 +262,7 @@ class ProtoLinker {
   }
 }
 
-/** Confluent's registry takes `"true"` for `true`. */
+/** Confluent's registry accepts a quoted scalar, such as `"true"` for `true`. */
 function withoutQuotes(value: OptionValue): OptionValue {
   return typeof value === 'string' ? value.replace(/^"([\w.+-]+)"$/, '$1') : value;
 }
@@ -294,7 +294,7 @@ function findName(known: ReadonlyMap<string, unknown>, name: string, scope: stri
   }
 }
 
-/** Returns the full name. */
+/** Returns the full name of `name` in `scope`. */
 export function within(scope: string, name: string): string {
   return scope === '' ? name : `${scope}.${name}`;
 }

@@ -1,6 +1,4 @@
-/**
- * Options of a .proto file, as protoc's parser leaves them: a name and a value that nobody has looked up yet.
- */
+/** Parses the options of a .proto file into the form that protoc's parser produces: an uninterpreted name and value. */
 import type { UninterpretedOption } from '@bufbuild/protobuf/wkt';
 import type { ProtoLayout } from './proto-layout.ts';
 import { integerOf, type ProtoTokens, quote } from './proto-tokens.ts';
@@ -42,7 +40,7 @@ function parseValue(tokens: ProtoTokens, isNegative: boolean): OptionValue {
   return { doubleValue: Number(token) * (isNegative ? -1 : 1) };
 }
 
-/** Takes a message in text format. Returns what is between its braces. */
+/** Consumes a message in text format, and returns the text between its braces. */
 function aggregate(tokens: ProtoTokens): string {
   tokens.expect('{');
   const parts: string[] = [];

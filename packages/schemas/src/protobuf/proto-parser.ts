@@ -1,8 +1,6 @@
 /**
- * Parses the text of a .proto file into a descriptor, as protoc's parser does: names of types and options are as written, and not looked up.
- *
- * The messages of map fields come after the nested messages that the text declares. Positions in `nestedType` thus are those in the text, which
- * message indexes count.
+ * Parses the text of a .proto file into a descriptor, as protoc's parser does: the names of types and options stay unresolved.
+ * The messages of map fields come after the declared nested messages, so that positions in `nestedType` equal the message indexes in records.
  */
 import type {
   DescriptorProto,
@@ -21,18 +19,18 @@ import { escapeBytes, ProtoTokens } from './proto-tokens.ts';
 import { protobufRuntime, type Runtime } from './runtime.ts';
 import { fieldTypeOf, MAP_KEYS } from './scalar-types.ts';
 
-/** Of the options that are copied to each range of an `extensions` statement. */
+/** An `extensions` statement copies its options to each of its ranges. This limits the characters that a file copies in total. */
 const MAX_COPIED_LENGTH = 100_000;
 /** One more than the largest field number. */
 const END_OF_FIELDS = 2 ** 29;
 const MAX_ENUM_NUMBER = 2 ** 31 - 1;
 
-/** Fields, and extensions, which have an extendee. */
+/** The place in which a field is declared. `extendee` is set within an `extend` block, and `oneofIndex` within a oneof. */
 interface FieldScope {
   readonly fields: FieldDescriptorProto[];
   /** Receives the messages of groups. */
   readonly messages: DescriptorProto[];
-  /** Receives the messages of map fields; undefined where there must not be any. */
+  /** Receives the messages of map fields. It is undefined where map fields are not allowed. */
   readonly mapEntries?: DescriptorProto[];
   readonly extendee?: string;
   readonly oneofIndex?: number;
@@ -259,11 +257,11 @@ class ProtoParser {
     if (number !== undefined) this.#layout.numbers.set(field, number);
     if (field.type === Type.STRING) return new TextDecoder().decode(option.stringValue);
     if (field.type === Type.BYTES) return escapeBytes(option.stringValue);
-    // Confluent's registry also takes a number or a flag in quotes.
+    // Confluent's registry also accepts a number or a boolean in quotes.
     return optionValueText(option).replace(/^"([\w.+-]+)"$/, '$1');
   }
 
-  /** Takes `[name = value, …]` if it is next. */
+  /** Consumes `[name = value, …]` if it comes next. */
   #compactOptions(): UninterpretedOption[] {
     const options: UninterpretedOption[] = [];
     if (!this.#tokens.skip('[')) return options;
@@ -297,7 +295,7 @@ class ProtoParser {
     return type;
   }
 
-  /** Takes `2, 4 to 6, 100 to max` without the semicolon. `beyond` is added to the last number of each range. */
+  /** Consumes `2, 4 to 6, 100 to max` without the semicolon. `beyond` is added to the last number of each range. */
   #ranges(max: number, beyond: 0 | 1): Range[] {
     const tokens = this.#tokens;
     const ranges: Range[] = [];
@@ -390,7 +388,7 @@ class ProtoParser {
     return method;
   }
 
-  /** Takes the semicolon after `parsed`. */
+  /** Consumes the semicolon that ends a statement, and returns `parsed`. */
   #end<T>(parsed: T): T {
     this.#tokens.expect(';');
     return parsed;

@@ -5,8 +5,8 @@
  *  syntax ─ package ─ imports ─ options ─ messages ─ enums ─ extensions ─ services
  *  message: reserved ─ options ─ fields ─ oneofs ─ ranges ─ extensions ─ messages ─ enums
  * ```
- * Invariant: the text declares messages in the order of the descriptor, since records refer to them by position. That is why groups stand where their messages
- * are, with the oneof around them, and why the message of a map field is written out if other messages follow it: the parser puts those of `map<…>` last.
+ * Invariant: the text declares messages in the order of the descriptor, because records refer to them by position. So a group is written at the position of its
+ * message, together with its oneof. And a map's message is written out if ordinary messages follow it, because the parser puts the messages of `map<…>` last.
  */
 import type {
   DescriptorProto,
@@ -26,38 +26,38 @@ import { quote } from './proto-tokens.ts';
 import { protobufRuntime, type Runtime } from './runtime.ts';
 import { scalarNameOf } from './scalar-types.ts';
 
-/** `isNormalized` sorts what may stand in any order: imports, options, fields and ranges. */
+/** `isNormalized` sorts everything whose order has no meaning: imports, options, fields and ranges. */
 export interface ProtoTextOptions extends OptionStyle {
   /** Omits custom options and declarations of extensions. */
   readonly withoutExtensions?: boolean;
 }
 
-/** The fields and messages that one message declares, or a file. */
+/** The fields and messages that a message or a file declares. */
 interface Members {
   readonly fields: readonly FieldDescriptorProto[];
   readonly extensions: readonly FieldDescriptorProto[];
   readonly messages: readonly DescriptorProto[];
   readonly oneofs: readonly OneofDescriptorProto[];
-  /** Fields by the position of their oneof. */
+  /** The fields, grouped by the index of their oneof. Fields outside a oneof have the key undefined. */
   readonly byOneof: ReadonlyMap<number | undefined, readonly FieldDescriptorProto[]>;
-  /** With a dot at the end: `.com.acme.Order.` */
+  /** The prefix of the members' full names, which ends with a dot: `.com.acme.Order.` */
   readonly scope: string;
   /** The messages of fields that are written as `map<…>`. */
   readonly mapEntries: ReadonlyMap<FieldDescriptorProto, DescriptorProto>;
   readonly groups: ReadonlyMap<FieldDescriptorProto, DescriptorProto>;
 }
 
-/** One more than the largest number of a field, and of an enum. */
+/** The exclusive upper limits of field numbers and of enum numbers. */
 const FIELDS_END = 2 ** 29;
 const ENUM_END = 2 ** 31;
-/** Indentation can make a text fifty times as long. */
+/** Limits the output, because indentation can make a text fifty times as long. */
 const MAX_BLOCK_LENGTH = 5_000_000;
 
 export function formatProto(file: FileDescriptorProto, options: ProtoTextOptions = {}): string {
   return new ProtoWriter(file, options).text();
 }
 
-/** Yields while it writes options, because each that was looked up has to be decoded. */
+/** Returns the normalized text. It yields while it formats options, because decoding each interpreted option is slow. */
 export function* formatNormalized({ file, registry, options }: LinkedProto): Turns<string> {
   const writer = new ProtoWriter(file, { registry, isNormalized: true });
   yield* writer.prepare(options);
@@ -169,7 +169,7 @@ class ProtoWriter {
     );
   }
 
-  /** Only the last messages can be written as `map<…>`, because the parser puts them there. */
+  /** Only messages at the end of the list can be written as `map<…>`, because the parser puts the messages of maps there. */
   #mapEntriesOf(
     fields: readonly FieldDescriptorProto[],
     messages: readonly DescriptorProto[],
@@ -192,7 +192,7 @@ class ProtoWriter {
     return entries;
   }
 
-  /** Returns the declarations that create the messages. */
+  /** Returns the declaration of each message. The declaration of a group's message is the group, within its oneof or `extend` block. */
   #messages(members: Members): string[][] {
     const { messages, scope, mapEntries } = members;
     const groups = new Map([...members.groups].map(([field, message]) => [message, field]));
@@ -224,13 +224,13 @@ class ProtoWriter {
     );
   }
 
-  /** Groups are left to `#messages`. */
+  /** Skips groups, which `#messages` writes. */
   #fields(members: Members): string[] {
     const fields = (members.byOneof.get(undefined) ?? []).filter((field) => !this.#isGroup(field));
     return this.#byNumber(fields).flatMap((field) => this.#field(field, members));
   }
 
-  /** Those that contain a group are left to `#messages`. */
+  /** Skips oneofs that contain a group, which `#messages` writes. */
   #oneofs(members: Members): string[] {
     const written = new Set([undefined, ...[...members.groups.keys()].map((group) => this.#oneofOf(group))]);
     const indexes = new Set(this.#byNumber(members.fields).map((field) => this.#oneofOf(field)));
@@ -250,7 +250,7 @@ class ProtoWriter {
     return this.#isNormalized ? fields.toSorted((a, b) => a.number - b.number) : fields;
   }
 
-  /** An `optional` field of proto3 is stored as a oneof with one field, which is none in the text. */
+  /** Returns the index of the field's oneof. An `optional` field of proto3 has none in the text, although the descriptor gives it a oneof. */
   #oneofOf(field: FieldDescriptorProto): number | undefined {
     const { isFieldSet, FieldDescriptorProtoSchema } = this.#runtime;
     const isMember = !field.proto3Optional && isFieldSet(field, FieldDescriptorProtoSchema.field.oneofIndex);
@@ -286,7 +286,7 @@ class ProtoWriter {
     const { type, defaultValue, jsonName, options } = field;
     const texts = this.#optionTexts(options);
     if (isFieldSet(field, FieldDescriptorProtoSchema.field.defaultValue)) {
-      // Those of bytes are stored escaped.
+      // The descriptor already stores the default of a bytes field escaped.
       const quoted = type === Type.STRING ? quote(defaultValue) : `"${defaultValue}"`;
       const isQuoted = type === Type.STRING || type === Type.BYTES;
       // protoc writes 1e-07 for 1e-7. Infinite numbers are words.
@@ -305,9 +305,9 @@ class ProtoWriter {
 
   #enum(type: EnumDescriptorProto): string[] {
     const { name, options, value, reservedRange } = type;
-    // Unlike those of messages, these ranges include their end.
+    // The reserved ranges of an enum include their end, unlike the ranges of a message.
     const ranges = reservedRange.map(({ start, end }) => ({ start, end: end + 1 }));
-    // Without a default of its own, a field of proto2 has the first value.
+    // The first value is the implicit default of a field, so it must stay first. Only the enums of proto3 are sorted.
     const isSorted = this.#isNormalized && this.#file.syntax === 'proto3' && value[0]?.number === 0;
     const symbols = isSorted ? [value[0]!, ...value.slice(1).toSorted((a, b) => a.number - b.number)] : value;
     return block(`enum ${name}`, [
@@ -341,7 +341,7 @@ class ProtoWriter {
     return this.#isNormalized ? ranges.toSorted((a, b) => a.start - b.start) : ranges;
   }
 
-  /** Groups are left to `#messages`. */
+  /** Skips groups, which `#messages` writes. */
   #extensions(members: Members): string[][] {
     if (this.#withoutExtensions) return [];
     const fields = members.extensions.filter((field) => !this.#isGroup(field));
@@ -370,13 +370,13 @@ function block(head: string, lines: readonly string[]): string[] {
   return lines.length === 0 ? [`${head} {}`] : [[`${head} {`, ...lines.map(indented), '}'].join('\n')];
 }
 
-/** Only the empty lines within inner blocks are indented too. */
+/** Indents every line, including the empty lines within a block. An empty string stays empty. */
 function indented(text: string): string {
   if (text.length > MAX_BLOCK_LENGTH) throw new SchemaError(`The text is longer than ${MAX_BLOCK_LENGTH} characters`);
   return text && `  ${text.replaceAll('\n', '\n  ')}`;
 }
 
-/** Separates those that have lines by empty lines. */
+/** Joins the sections that are not empty, with an empty line between them. */
 function paragraphs(...sections: readonly string[][]): string[] {
   return sections.filter((lines) => lines.length > 0).flatMap((lines, index) => (index === 0 ? lines : ['', ...lines]));
 }

@@ -25,7 +25,7 @@ export class ProtoTokens {
     this.take();
   }
 
-  /** Of the next token in the text. */
+  /** The index in the text at which the next token starts. */
   get position(): number {
     return this.#previous;
   }
@@ -48,7 +48,7 @@ export class ProtoTokens {
     SPACE.test(this.#text);
     this.#at = SPACE.lastIndex;
     this.#previous = this.#at;
-    // Looking for its end once more for each `/*` in it would take quadratic time.
+    // Fail at the first unclosed comment. Searching for the end again at every later `/*` would take quadratic time.
     if (this.#text.startsWith('/*', this.#at)) {
       this.next = '';
       this.fail('the end of the comment');
@@ -60,7 +60,7 @@ export class ProtoTokens {
     return taken;
   }
 
-  /** Takes the token if it is the next one. */
+  /** Consumes the next token if it equals `token`, and returns whether it did. */
   skip(token: string): boolean {
     if (this.next !== token) return false;
     this.take();
@@ -75,7 +75,7 @@ export class ProtoTokens {
     return this.isWord ? this.take() : this.fail('a name');
   }
 
-  /** Takes a name with dots, such as `.com.acme.Order`. */
+  /** Consumes a name with dots, such as `.com.acme.Order`. */
   path(): string {
     let path = this.skip('.') ? '.' : '';
     path += this.word();
@@ -92,7 +92,7 @@ export class ProtoTokens {
     return value;
   }
 
-  /** Takes a string, or several that follow each other. */
+  /** Consumes one or more adjacent string literals, and returns their bytes. */
   string(): Buffer {
     if (!this.isString) this.fail('a string');
     const parts: Buffer[] = [];
@@ -108,7 +108,7 @@ export class ProtoTokens {
   }
 }
 
-/** Understands hexadecimal and octal numbers. Errors: SchemaError. */
+/** Parses a decimal, hexadecimal or octal integer. Errors: SchemaError. */
 export function integerOf(token: string): bigint {
   if (/^0\d*[89]/.test(token)) throw new SchemaError(`Invalid octal number: ${token}`);
   return BigInt(/^0\d/.test(token) ? `0o${token.slice(1)}` : token);

@@ -13,20 +13,20 @@ import { parseProto } from './proto-parser.ts';
 import { formatNormalized, formatProto, type ProtoTextOptions } from './proto-text.ts';
 import { protobufRuntime } from './runtime.ts';
 
-/** A base64 text contains none of the punctuation without which a .proto file is empty. */
+/** Recognizes a serialized descriptor. Every declaration in a .proto text has punctuation that base64 lacks. */
 const BASE64 = /^[A-Za-z\d+/=\s]+$/;
 
-/** A .proto file: its text, or a serialized FileDescriptorProto in base64, which most clients register. */
+/** A parsed .proto file. The source is either its text or a serialized FileDescriptorProto in base64, which is what most clients register. */
 export class ProtobufSchema implements ParsedSchema {
   readonly type = 'PROTOBUF';
-  /** As in the text: names are not looked up. */
+  /** The descriptor as it was given. The names in it are not resolved. */
   readonly file: FileDescriptorProto;
-  /** Undefined if the schema was serialized. */
+  /** The details of the original text, or undefined if the schema was serialized. */
   readonly #layout: ProtoLayout | undefined;
   readonly #references: readonly NamedSchema[];
   #linked: LinkedProto | SchemaError | undefined;
 
-  /** References come after those that they use. Errors: SchemaError. */
+  /** Each of `references` must come after the schemas that it uses. `name` is the path of the file. Errors: SchemaError. */
   constructor(text: string, references: readonly NamedSchema[] = [], name = 'schema.proto') {
     this.#layout = BASE64.test(text) ? undefined : new ProtoLayout();
     this.file = this.#layout === undefined ? decodeDescriptor(text, name) : parseProto(name, text, this.#layout);
@@ -34,7 +34,7 @@ export class ProtobufSchema implements ParsedSchema {
     this.#references = references;
   }
 
-  /** Returns the schema of a file whose code was generated: its descriptor in base64, as protoc writes it. */
+  /** Returns the schema text for a file of generated code: its descriptor in base64, as protoc writes it. */
   static textOf({ proto }: DescFile): string {
     return serialize(withoutJsonNames(proto));
   }
@@ -48,11 +48,12 @@ export class ProtobufSchema implements ParsedSchema {
     return this.file.messageType[0] && this.messageName([0]);
   }
 
+  /** True if the schema was given as a descriptor in base64. */
   get isSerialized(): boolean {
     return this.#layout === undefined;
   }
 
-  /** Looks up the names in steps, so that the methods that need them take less time. It is these that report a SchemaError. */
+  /** Links the schema in steps, so that later calls do not block the event loop for long. If linking fails, those calls throw the SchemaError. */
   *prepare(): Turns<void> {
     try {
       this.#linked ??= yield* this.#linkWithReferences();
@@ -83,12 +84,12 @@ export class ProtobufSchema implements ParsedSchema {
     checkDeclarations(this.#link().file);
   }
 
-  /** The types of the file and of those that it imports. Errors: SchemaError if a type is missing. */
+  /** The types of the file and of its imports. Errors: SchemaError if a type is missing. */
   get types(): Registry {
     return this.#link().registry;
   }
 
-  /** The canonical text without custom options and the extensions that define them. Errors: as of `canonicalText`. */
+  /** Returns the canonical text without custom options and declarations of extensions. Errors: the same as for `canonicalText`. */
   textWithoutExtensions(): string {
     return formatProto(this.file, { ...this.#style(), withoutExtensions: true });
   }
@@ -98,7 +99,7 @@ export class ProtobufSchema implements ParsedSchema {
     return serialize(this.#link().usable);
   }
 
-  /** Returns the name of the message at these positions, from the outside in. Errors: SchemaError if there is none. */
+  /** Returns the full name of the message with these message indexes, outermost first. Errors: SchemaError if there is no such message. */
   messageName(indexes: readonly number[]): string {
     const names: string[] = this.file.package === '' ? [] : [this.file.package];
     let messages: readonly DescriptorProto[] = this.file.messageType;
@@ -111,7 +112,7 @@ export class ProtobufSchema implements ParsedSchema {
     return names.join('.');
   }
 
-  /** Returns the positions that lead to a message. Errors: SchemaError if there is none with this full name. */
+  /** Returns the message indexes of the message with this full name, outermost first. Errors: SchemaError if there is no such message. */
   messageIndexes(name: string): number[] {
     const search = (messages: readonly DescriptorProto[], scope: string): number[] | undefined => {
       for (const [index, message] of messages.entries()) {
@@ -127,14 +128,14 @@ export class ProtobufSchema implements ParsedSchema {
     return indexes;
   }
 
-  /** Errors: SchemaError if there is no such message, or if the imports are incomplete. */
+  /** Returns the message with this full name. Errors: SchemaError if there is no such message, or if the imports are incomplete. */
   message(name: string): DescMessage {
     const message = this.findMessage(name);
     if (message === undefined) throw new SchemaError(`The schema has no message ${name}`);
     return message;
   }
 
-  /** Also finds messages of imported files. Errors: SchemaError if the imports are incomplete. */
+  /** Returns the message with this full name in this file or an import, if there is one. Errors: SchemaError if the imports are incomplete. */
   findMessage(name: string): DescMessage | undefined {
     return this.#link().registry.getMessage(name);
   }

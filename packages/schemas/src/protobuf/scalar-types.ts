@@ -2,7 +2,7 @@ import { protobufRuntime } from './runtime.ts';
 
 type FieldType = import('@bufbuild/protobuf/wkt').FieldDescriptorProto_Type;
 
-/** Types of map keys. */
+/** The types that the key of a map may have. */
 export const MAP_KEYS: ReadonlySet<string> = new Set([
   ...['int32', 'int64', 'uint32', 'uint64', 'sint32', 'sint64'],
   ...['fixed32', 'fixed64', 'sfixed32', 'sfixed64', 'bool', 'string'],

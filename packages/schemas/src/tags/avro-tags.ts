@@ -1,8 +1,8 @@
-/** Paths in Avro are the full name of a record, and that of its field: `com.acme.Order.id`. The namespace may be left out. */
+/** In Avro, a path is the full name of a record, followed by the name of a field if it names one: `com.acme.Order.id`. The namespace is optional. */
 import { formatJson, isJsonArray, isJsonObject, type JsonNode, parseJson } from '../json/json-text.ts';
 import { type TaggedDocument, type TagPlace, tagsInJson } from './tag-place.ts';
 
-/** `text` is canonical: names have no namespace in them. */
+/** `text` must be canonical, so that the attribute `name` never includes a namespace. */
 export function avroDocument(text: string): TaggedDocument {
   const root = parseJson(text);
   const places: TagPlace[] = [];

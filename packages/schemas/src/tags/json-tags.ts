@@ -1,11 +1,11 @@
 /**
- * Paths in JSON Schema name each schema on the way by its kind, and each property: `object.lines.array.object.price`, `oneof.1.object.id`,
+ * In JSON Schema, a path lists the kind of each enclosing schema and the name of each property: `object.lines.array.object.price`, `oneof.1.object.id`,
  * `object.definitions.Line.object.price`. A `$ref` is not followed.
  */
 import { formatJson, isJsonArray, isJsonObject, type JsonNode, type JsonObject, parseJson } from '../json/json-text.ts';
 import { type EntityType, type TaggedDocument, type TagPlace, tagsInJson } from './tag-place.ts';
 
-/** Confluent's registry sorts the branches of a schema before it counts them, and adds some of its own, such as for a list of types. */
+/** Removes steps such as `oneof.1` from a path. Confluent's registry numbers branches differently: it sorts them, and adds some for a list of types. */
 export const withoutBranches = (path: string): string => path.replaceAll(/(?<=^|\.)(?:all|any|one)of\.\d+\./g, '');
 
 export function jsonDocument(text: string): TaggedDocument {

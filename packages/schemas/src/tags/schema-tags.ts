@@ -1,6 +1,4 @@
-/**
- * Tags within a schema, such as `PII` on a field, by which rules select what they apply to. The paths are those of Confluent's registry.
- */
+/** Reads and changes the tags in a schema, such as `PII` on a field. Data contract rules select fields by their tags. Paths follow Confluent's registry. */
 import { AvroSchema } from '../avro/avro-schema.ts';
 import { type ParsedSchema, SchemaError } from '../schema.ts';
 import { avroDocument } from './avro-tags.ts';
@@ -13,18 +11,21 @@ export interface SchemaEntity {
   readonly entityType: EntityType;
 }
 
+/** The tags of one record or field. */
 export interface SchemaTags {
   readonly schemaEntity: SchemaEntity;
   readonly tags: readonly string[];
 }
 
-/** Each path repeats the names on its way, so all together could take gigabytes. */
+/** Each path repeats the names of all enclosing parts, so without limits the paths could take gigabytes. */
 const MAX_PATH_LENGTH = 2000;
 const MAX_TOTAL_LENGTH = 2_000_000;
 
 const DOCUMENTS = { AVRO: avroDocument, JSON: jsonDocument, PROTOBUF: protobufDocument };
 
-/** `withReferences` adds the tags in the referenced types of an Avro schema. Errors: SchemaError if the paths are too long. */
+/**
+ * Returns every record and field that has tags. `withReferences` includes the referenced types of an Avro schema. Errors: SchemaError if paths are too long.
+ */
 export function tagsOf(schema: ParsedSchema, { withReferences = false } = {}): SchemaTags[] {
   const text = withReferences && schema instanceof AvroSchema ? schema.completeText() : schema.canonicalText();
   let totalLength = 0;
@@ -40,11 +41,12 @@ export function tagsOf(schema: ParsedSchema, { withReferences = false } = {}): S
   });
 }
 
+/** Tags to add to a record or field, or with `isRemoval` to remove from it. */
 export interface TagChange extends SchemaTags {
   readonly isRemoval: boolean;
 }
 
-/** Returns the text of the schema after the changes, in their order. Errors: SchemaError if a path does not name exactly one record or field. */
+/** Applies the changes in order and returns the new text of the schema. Errors: SchemaError if a path does not name exactly one record or field. */
 export function withTags(schema: ParsedSchema, changes: readonly TagChange[]): string {
   const document = DOCUMENTS[schema.type](schema.canonicalText());
   const find = finderOf(document);

@@ -6,15 +6,15 @@ export type EntityType = 'sr_record' | 'sr_field';
 export interface TagPlace {
   readonly type: EntityType;
   readonly path: string;
-  /** Names the place too, unless another one has the same. */
+  /** A second path for this place. It is usable only if no other place has the same second path. */
   readonly otherPath?: string | undefined;
-  /** True if another place has the same list, and reports it. */
+  /** True if another place shares this list of tags. `tagsOf` reports only that other place. */
   readonly isAlias?: boolean;
   readonly list: TagList;
 }
 
 export interface TagList {
-  /** What has the tags. The same for places that share them. */
+  /** The object that holds the tags. Places that share their tags have the same owner. */
   readonly owner: object;
   readonly get: () => readonly string[];
   readonly set: (tags: readonly string[]) => void;

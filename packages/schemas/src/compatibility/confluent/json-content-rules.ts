@@ -7,7 +7,7 @@ import { matchesPattern } from '../property-pattern.ts';
 import type { JsonShape, JsonShapes } from './json-shape.ts';
 
 interface Judge {
-  /** The policy LENIENT, which lets properties come and go. */
+  /** True under the policy LENIENT, which allows adding and removing properties. */
   readonly isLenient: boolean;
   readonly knowsUnevaluated: boolean;
   readonly shapes: JsonShapes;

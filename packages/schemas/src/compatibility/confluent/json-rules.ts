@@ -36,10 +36,10 @@ export class ConfluentJsonRules {
   readonly #shapes = new JsonShapes(this.#references, new JsonIdentity(this.#references));
   readonly #comparisons = new Comparisons();
   readonly #content: JsonContentRules;
-  /** The writer's schemas around the current one. Confluent's registry does not enter one of them again. */
+  /** The writer's schemas that are being compared. Confluent's registry accepts a recursive use of such a schema without comparing it again. */
   readonly #open = new Set<JsonShape>();
 
-  /** Whether the registry sees `unevaluatedProperties` and `unevaluatedItems` depends on the release of its library for JSON Schema. */
+  /** `knowsUnevaluated` says whether to honour `unevaluatedProperties` and `unevaluatedItems`. In Confluent's registry, that depends on a library's version. */
   constructor(isLenient: boolean, knowsUnevaluated: boolean) {
     this.#content = new JsonContentRules({
       isLenient,
@@ -129,7 +129,7 @@ export class ConfluentJsonRules {
     return this.#countPairs(members, written) === Math.min(members.length, written.length);
   }
 
-  /** Returns how many of the writer's members can each have a member of the reader of their own: the size of a maximum matching. */
+  /** Returns how many of the writer's members can be paired with distinct members of the reader that accept them: the size of a maximum matching. */
   #countPairs(members: readonly JsonShape[], written: readonly JsonShape[]): number {
     const partners = new Map<number, number>();
     const pair = (index: number, tried: Set<number>): boolean => {
@@ -172,7 +172,7 @@ function limitOf({ keywords, isModern }: JsonShape, keyword: string): number | u
   return keyword === 'minContains' ? (limit ?? 1) : limit;
 }
 
-/** Only the whole parts of the factors count. */
+/** Compares `multipleOf` as Confluent's registry does: if the factors differ, it looks only at their integer parts. */
 function keepsFactor(readerFactor: JsonNode | undefined, writerFactor: JsonNode | undefined): boolean {
   const [factor, written] = [numberOf(readerFactor), numberOf(writerFactor)];
   if (factor === undefined || factor === written) return true;

@@ -1,6 +1,6 @@
 /**
- * A JSON Schema as Confluent's registry sees it when it compares two: each schema is of one kind, and a schema with keywords of several kinds is the
- * `allOf` of one part for each.
+ * A JSON Schema as Confluent's registry models it for comparisons. Each schema has exactly one kind. A schema with keywords of several kinds becomes an `allOf`
+ * with one member for each kind.
  */
 import type { JsonReferences } from '../../json/json-references.ts';
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../../json/json-text.ts';
@@ -14,14 +14,14 @@ export interface JsonShape {
   readonly keywords: JsonObject;
   /** The members of a combination. */
   readonly members?: readonly JsonShape[];
-  /** Whether its draft is 2019-09 or later. */
+  /** True if the schema's draft is 2019-09 or later. */
   readonly isModern: boolean;
 }
 
 const COMBINATIONS: readonly Combination[] = ['allOf', 'anyOf', 'oneOf'];
 const NO_KEYWORDS: JsonObject = new Map();
 
-/** Keywords that make a schema one of this kind, even without `type`. */
+/** For each kind, the keywords that give a schema that kind even without `type`. */
 const HINTS: Readonly<Record<string, readonly string[]>> = {
   array: ['items', 'additionalItems', 'minItems', 'maxItems', 'uniqueItems', 'contains'],
   object: [

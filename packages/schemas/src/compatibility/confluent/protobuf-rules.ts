@@ -1,6 +1,6 @@
 /**
- * Decides whether Confluent's registry accepts a change of a Protobuf schema. It takes all enums for numbers, compares labels only where both fields have one
- * in the text, compares the fields of oneofs only within a oneof of the same name, and skips groups.
+ * Decides whether Confluent's registry accepts a change of a Protobuf schema. That registry treats all enums as numbers and skips groups. It compares labels
+ * only if the text gives both fields a label, and compares the fields of a oneof only with a oneof of the same name.
  *
  * Source: the behaviour of Confluent's Schema Registry 8.3.1.
  */
@@ -75,7 +75,7 @@ export class ConfluentProtobufRules {
   }
 }
 
-/** A field may move into a oneof only if that has no other field of the writer. */
+/** An existing field may move into a oneof only if the oneof contains no other field that the writer knows. */
 function acceptsOneof({ fields }: DescOneof, written: ReadonlyMap<number, DescField>): boolean {
   const known = fields.flatMap(({ number }) => written.get(number) ?? []);
   return known.length < 2 || known.every(({ oneof }) => oneof !== undefined);
@@ -85,7 +85,7 @@ function byNumber(fields: readonly DescField[]): ReadonlyMap<number, DescField> 
   return new Map(fields.filter((field) => !isGroup(field)).map((field) => [field.number, field]));
 }
 
-/** Returns the nested messages without those of groups. */
+/** Returns the nested messages, except the messages that groups define. */
 function declaredIn({ fields, nestedMessages }: DescMessage): readonly DescMessage[] {
   const groups = new Set(fields.filter(isGroup).map(({ message }) => message));
   return nestedMessages.filter((message) => !groups.has(message));
@@ -99,7 +99,7 @@ function isRequired(field: DescField): boolean {
   return protobufFieldOf(field).isRequired;
 }
 
-/** Returns the label that the text has. */
+/** Returns the field's label as the .proto text spells it, or undefined if the text has none. */
 function labelOf(field: DescField): string | undefined {
   if (field.fieldKind === 'list') return 'repeated';
   const { syntax } = field.parent.file.proto;
