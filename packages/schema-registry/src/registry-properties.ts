@@ -1,6 +1,4 @@
-/**
- * Reads the property file of Confluent's registry, so that a node can replace one of theirs.
- */
+/** Reads the property file of Confluent's registry, so that a Skarab node can replace a Confluent node with the same configuration. */
 import { ConfigError } from '@skarab/base';
 import {
   booleanOf,
@@ -14,11 +12,12 @@ import { COMPATIBILITY_LEVELS } from './core/registry-record.ts';
 import { AccessRules } from './host/access-rules.ts';
 import type { SchemaRegistryOptions } from './host/registry-server.ts';
 
+/** The result of `parseRegistryProperties`. `options` are for `SchemaRegistryServer.start`. */
 export interface RegistryProperties {
   /** Properties of a Kafka client, for `Kafka.fromProperties`. */
   readonly client: ReadonlyMap<string, string>;
   readonly options: Omit<SchemaRegistryOptions, 'kafka' | 'logger'>;
-  /** Names of properties that have no effect here. */
+  /** The names of the given properties that this registry does not use. */
   readonly ignored: readonly string[];
 }
 
@@ -52,7 +51,7 @@ export function registryVariables(env: HttpEnvironment['env']): Map<string, stri
 
 const hasEffect = (name: string): boolean => CLIENT.test(name) || KNOWN.has(name) || isHttpProperty(name);
 
-/** Reads the files that the properties name. Errors: ConfigError for an invalid value. */
+/** Converts the properties of Confluent's registry into options, and reads the files that they name. Errors: ConfigError for an invalid value. */
 export function parseRegistryProperties(
   properties: ReadonlyMap<string, string>,
   environment: HttpEnvironment,

@@ -1,4 +1,4 @@
-/** Decides on new, changed and deleted associations. */
+/** The rules for creating, changing and deleting associations. */
 import { crypto } from '@skarab/base';
 import type { Association, Lifecycle } from './association-table.ts';
 import { subjectPurges } from './deletion.ts';
@@ -9,7 +9,7 @@ import { associationExists, invalidAssociation, notPermitted, RestError } from '
 
 export type Resource = Pick<Association, 'resourceName' | 'resourceNamespace' | 'resourceId' | 'resourceType'>;
 
-/** What a request says about the association of one type. */
+/** The settings that a request gives for one association, which is for either the keys or the values of a topic. */
 export interface AssociationWish {
   readonly associationType: string;
   readonly subject: string | undefined;
@@ -18,7 +18,7 @@ export interface AssociationWish {
   readonly hasSchema: boolean;
 }
 
-/** Returns a new association. With a schema it is strong, and frozen if `isCreate`. Errors: RestError 42212. */
+/** Returns a new association. If the request includes a schema, the association is strong, and with `isCreate` also frozen. Errors: RestError 42212. */
 export function newAssociation(resource: Resource, wish: AssociationWish, isCreate: boolean): Association {
   const { associationType, hasSchema } = wish;
   const lifecycle = wish.lifecycle ?? (hasSchema ? 'STRONG' : 'WEAK');
@@ -42,7 +42,7 @@ export function newAssociation(resource: Resource, wish: AssociationWish, isCrea
   return association;
 }
 
-/** Only the lifecycle can change. Errors: RestError 42212. */
+/** Returns the association after an update, which may change only the lifecycle. Errors: RestError 42212. */
 export function changedAssociation(old: Association, wish: AssociationWish): Association {
   const { subject = old.subject, lifecycle = old.lifecycle, frozen = old.frozen, hasSchema } = wish;
   if (subject !== old.subject)
@@ -56,7 +56,7 @@ export function changedAssociation(old: Association, wish: AssociationWish): Ass
   return association;
 }
 
-/** Errors: RestError 40904 or 40905 if a strong association would share its subject. `old` is the one that it replaces. */
+/** Errors: RestError 40904 or 40905 if a strong association would share its subject. `old` is the association being replaced, which is ignored. */
 export function checkOwnership(state: RegistryState, { subject, lifecycle }: Association, old?: Association): void {
   const others = state.associations.with('subject', subject).filter((other) => other !== old);
   if (lifecycle === 'STRONG' && others.length > 0) throw associationExists(subject);
@@ -64,22 +64,22 @@ export function checkOwnership(state: RegistryState, { subject, lifecycle }: Ass
     throw new RestError(40905, `A strong association already exists for subject '${subject}'`);
 }
 
-/** Errors: RestError 42205. */
+/** Errors: RestError 42205 if the subject is read-only. */
 export function checkChangeable(state: RegistryState, { subject }: Association): void {
   if (state.mode(subject).startsWith('READONLY'))
     throw notPermitted(`Subject ${subject} in context ${contextOf(subject)} is in read-only mode`);
 }
 
 /**
- * Returns the records that delete associations. With `isCascading`, the subjects of strong ones are deleted permanently, unless they are being imported.
- * Errors: RestError 40908 for a frozen one without its subject, 40904 or 42206 if a subject is still needed, 42205.
+ * Returns the records that delete associations. With `isCascading`, they also permanently delete the subjects of strong associations, except in mode IMPORT.
+ * Errors: RestError 40908 if an association is frozen and `isCascading` is false, 40904 or 42206 if a subject is still in use, 42205 if a subject is read-only.
  */
 export function deleteAssociations(
   state: RegistryState,
   deleted: readonly Association[],
   isCascading: boolean,
 ): RegistryRecord[] {
-  /** By subject, its last association. */
+  /** Maps each subject to delete to its last association in `deleted`. The subject's records follow the record of that association. */
   const owners = new Map<string, Association>();
   for (const association of deleted) {
     const { subject, associationType, lifecycle, frozen } = association;
@@ -98,7 +98,7 @@ export function deleteAssociations(
   ]);
 }
 
-/** The subject of an association that names none. */
+/** Returns the default subject, for an association whose request names no subject. */
 function ownSubject(of: Resource & Pick<Association, 'associationType'>): string {
   return `:.${of.resourceNamespace}:${of.resourceName}-${of.associationType}`;
 }

@@ -1,13 +1,13 @@
-/** Associations, which tell serializers the subject for the keys or values of a topic. */
+/** Stores associations. An association gives serializers the subject to use for the keys or values of a topic. */
 
-/** A weak association shares its subject with others. A strong one owns it, and can be deleted together with it. */
+/** A weak association may share its subject with other associations. A strong association owns its subject, and both can be deleted together. */
 export const LIFECYCLES = ['WEAK', 'STRONG'] as const;
 export type Lifecycle = (typeof LIFECYCLES)[number];
 
-/** What the key of a record has. */
+/** The fields in the key of an association's record in `_schemas`. */
 export interface AssociationKey {
   readonly resourceName: string;
-  /** Such as the ID of a Kafka cluster. */
+  /** The scope of the resource's name, such as the ID of a Kafka cluster. */
   readonly resourceNamespace: string;
   readonly resourceType: string;
   /** `key` or `value`. */
@@ -19,12 +19,12 @@ export interface Association extends AssociationKey {
   readonly guid: string;
   readonly resourceId: string;
   readonly lifecycle: Lifecycle;
-  /** It stays strong, and is deleted only together with its subject. */
+  /** A frozen association stays strong, and can only be deleted together with its subject. */
   readonly frozen: boolean;
 }
 
 export interface StoredAssociation extends Association {
-  /** Of its first and last record in the topic. */
+  /** The timestamp of the association's first record in the topic, in ms since the epoch. `updateTs` is the timestamp of its latest record. */
   readonly createTs: number;
   readonly updateTs: number;
 }
@@ -33,7 +33,7 @@ const KEY_FIELDS = ['resourceName', 'resourceNamespace', 'resourceType', 'associ
 const INDEXED_FIELDS = ['subject', 'resourceId', 'resourceName'] as const;
 type IndexedField = (typeof INDEXED_FIELDS)[number];
 
-/** Returns the fields of the key, in their order. */
+/** Returns only the fields of the key, in the order in which they are serialized. */
 export function keyOf(of: AssociationKey): AssociationKey {
   const { resourceName, resourceNamespace, resourceType, associationType, subject } = of;
   return { resourceName, resourceNamespace, resourceType, associationType, subject };
@@ -41,10 +41,10 @@ export function keyOf(of: AssociationKey): AssociationKey {
 
 export class AssociationTable {
   readonly #byKey = new Map<string, StoredAssociation>();
-  /** By the name of a field with its value. */
+  /** The associations by each indexed field. A key is the field's name, a space, and the field's value. */
   readonly #index = new Map<string, Set<StoredAssociation>>();
 
-  /** Replaces the association with this key, or removes it. */
+  /** Stores the association under `key`, or removes the stored one if `association` is undefined. */
   apply(key: AssociationKey, association: Association | undefined, timestampMs: number): void {
     const text = JSON.stringify(keyOf(key));
     const old = this.#byKey.get(text);
@@ -61,7 +61,7 @@ export class AssociationTable {
     for (const entry of entriesOf(stored)) this.#index.set(entry, (this.#index.get(entry) ?? new Set()).add(stored));
   }
 
-  /** In the order of their keys. */
+  /** Returns the associations whose `field` has this value, sorted by key. */
   with(field: IndexedField, value: string): StoredAssociation[] {
     return [...(this.#index.get(`${field} ${value}`) ?? [])].sort(byKey);
   }

@@ -23,22 +23,22 @@ export function versionsToCheck(
   return compatibilityLevel.endsWith('_TRANSITIVE') ? candidates : candidates.slice(0, 1);
 }
 
-/** Returns the value of a property of the metadata. */
+/** Returns the schema's compatibility group, which is the value of the metadata property named by `property`. */
 function groupOf({ metadata }: SchemaContent, property: string | undefined): string | undefined {
   return property === undefined ? undefined : metadata?.properties?.[property];
 }
 
-/** Texts in the form of Confluent's registry. */
+/** The result of a compatibility check, as texts in the format of Confluent's registry. */
 export interface Findings {
   /** Why the schema is refused; empty if it is accepted. */
   readonly messages: readonly string[];
-  /** Why records may become unreadable, although Confluent's registry accepts the schema. With `failOnWarnings`, these are messages. */
+  /** Why records may become unreadable, although Confluent's registry accepts the schema. With `failOnWarnings`, these go into `messages` instead. */
   readonly warnings: readonly string[];
 }
 
 /**
- * Returns what is wrong with the first of the versions that a schema is incompatible with, and the warnings about the first that has some. Yields between
- * versions, since comparing many large ones takes long.
+ * Compares a new schema with `versions` and stops at the first incompatible version. The warnings come from the first version that has any. Yields between
+ * versions, because comparing many large schemas would block the event loop.
  * Errors: RestError 42201 if the new schema is invalid.
  */
 export function* findIncompatibilities(
@@ -73,7 +73,7 @@ export function* findIncompatibilities(
   return { messages, warnings };
 }
 
-/** An old schema that only another registry can parse gives a warning. An error would keep the subject from ever getting a corrected version. */
+/** An old schema that this registry cannot parse gives only a warning. An error would keep the subject from ever getting a corrected version. */
 function* compare(config: SubjectConfig, schema: Schema, parsing: Turns<Schema>): Turns<Findings> {
   const { compatibilityLevel: level = 'NONE', compatibilityPolicy } = config;
   const options = { isLenient: compatibilityPolicy === 'LENIENT' };
@@ -96,7 +96,7 @@ function* compare(config: SubjectConfig, schema: Schema, parsing: Turns<Schema>)
   }
 }
 
-/** The quotes are those of Confluent's registry, also the unpaired one. */
+/** Formats an incompatibility exactly as Confluent's registry does, including its mismatched quote for JSON Schema. */
 function describe(schemaType: SchemaType, { type, message, detail }: Incompatibility): string {
   if (schemaType !== 'AVRO')
     return `{errorType:"${type}", description:"${message}${schemaType === 'JSON' ? "'" : '"'}}`;

@@ -9,10 +9,10 @@ type Lists = Readonly<Record<string, readonly string[]>>;
 type Texts = Readonly<Record<string, string>>;
 
 export interface Metadata {
-  /** By path in the schema. */
+  /** The tags for each path in the schema. */
   readonly tags?: Lists | undefined;
   readonly properties?: Texts | undefined;
-  /** Names of properties. */
+  /** The names of the properties that are sensitive. */
   readonly sensitive?: readonly string[] | undefined;
 }
 
@@ -33,11 +33,11 @@ export interface Rule {
 export const RULE_LISTS = ['migrationRules', 'domainRules', 'encodingRules'] as const;
 
 export type RuleSet = { readonly [List in (typeof RULE_LISTS)[number]]?: readonly Rule[] | undefined } & {
-  /** Where the rules are applied. */
+  /** Where the rules are enforced. The registry only stores this value. */
   readonly enableAt?: string | undefined;
 };
 
-/** Returns the schema with the contract that is registered: the defaults, then what the client has sent, then the overrides. */
+/** Returns the schema with the contract to register. The client's metadata and rules take precedence over the defaults, and the overrides over both. */
 export function withContract(config: SubjectConfig, content: SchemaContent): SchemaContent {
   const { defaultMetadata, overrideMetadata, defaultRuleSet, overrideRuleSet } = config;
   const metadata = merge([defaultMetadata, content.metadata, overrideMetadata], mergeMetadata);
@@ -50,14 +50,14 @@ export function withContract(config: SubjectConfig, content: SchemaContent): Sch
 }
 
 /**
- * Returns the schema with the metadata and the rules of the latest version, unless it has its own; empty ones remove them. Serializers register schemas
- * without either, which must not end the encryption of a field.
+ * Fills in missing metadata and rules from the latest version. A client sends empty metadata or rules to remove them. Serializers register schemas without
+ * either, and that must not switch off a rule such as the encryption of a field.
  */
 export function inheriting(latest: SchemaContent | undefined, content: SchemaContent): SchemaContent {
   return { ...content, metadata: content.metadata ?? latest?.metadata, ruleSet: content.ruleSet ?? latest?.ruleSet };
 }
 
-/** The property of the metadata that has the number of the version, so that the same schema can be registered again as a later one. */
+/** The metadata property that holds the version number. It makes the content unique, so that the same schema can be registered again as a later version. */
 const VERSION_PROPERTY = 'confluent:version';
 
 export const hasVersionProperty = ({ metadata }: SchemaContent): boolean =>
@@ -68,7 +68,7 @@ export function withVersionProperty(content: SchemaContent, version: number): Sc
   return { ...content, metadata: canonicalMetadata({ ...content.metadata, properties }) };
 }
 
-/** Later values come before earlier ones. */
+/** Merges the values that are defined. Later values take precedence. */
 function merge<Value>(
   values: readonly (Value | undefined)[],
   mergeTwo: (under: Value, over: Value) => Value,
@@ -94,7 +94,7 @@ function mergeRules(under: RuleSet, over: RuleSet): RuleSet {
   return { ...Object.fromEntries(lists), enableAt: over.enableAt ?? under.enableAt };
 }
 
-/** Returns the rules with those of `merged`, which replace others with their names, and without the removed ones. */
+/** Returns `ruleSet` with the rules of `merged` added, replacing rules of the same name, and without the rules named in `removed`. */
 export function changedRules(ruleSet: RuleSet = {}, merged: RuleSet = {}, removed: readonly string[] = []): RuleSet {
   const all = mergeRules(ruleSet, merged);
   const names = new Set(removed);
@@ -110,7 +110,7 @@ function contractText({ metadata, ruleSet }: SchemaContent): string {
   return JSON.stringify([metadata && canonicalMetadata(metadata), ruleSet && canonicalRules(ruleSet)]);
 }
 
-/** Returns the form in which equal metadata have the same JSON: sorted, with strings, and without empty parts. */
+/** Returns a form in which equal metadata serialize to the same JSON: keys are sorted, values are strings, and empty parts are dropped. */
 export function canonicalMetadata({ tags, properties, sensitive }: Metadata): Metadata {
   return {
     tags: sortedMap(tags, (names) => sortedSet(names) ?? []),
@@ -119,13 +119,13 @@ export function canonicalMetadata({ tags, properties, sensitive }: Metadata): Me
   };
 }
 
-/** Like `canonicalMetadata`, with the defaults of rules. */
+/** Like `canonicalMetadata`, for a rule set. It also fills in the default values of each rule. */
 export function canonicalRules(ruleSet: RuleSet): RuleSet {
   const lists = RULE_LISTS.flatMap((list) => (ruleSet[list]?.length ? [[list, ruleSet[list].map(canonicalRule)]] : []));
   return { ...Object.fromEntries(lists), enableAt: ruleSet.enableAt ?? undefined };
 }
 
-/** Clients may send null for what is missing. */
+/** Replaces null by undefined or by the default, because clients may send null for a missing field. */
 function canonicalRule(rule: Rule): Rule {
   return {
     name: rule.name,

@@ -1,6 +1,6 @@
 /**
- * Decides on the deletion of subjects and versions. A deletion is soft at first: clients still find the schemas by their IDs. A second, permanent one
- * removes them.
+ * Decides on the deletion of subjects and versions. The first deletion is soft: clients still find the schemas by their IDs. A second, permanent deletion
+ * removes the schemas.
  */
 import { lastIdRecord } from './last-id.ts';
 import { contextOf, inContext } from './qualified-subject.ts';
@@ -20,7 +20,7 @@ import {
 } from './rest-error.ts';
 import { existingVersions, findVersion } from './schema-lookup.ts';
 
-/** Returns the numbers of the deleted versions. With a permanent deletion, the settings of the subject go too. */
+/** The result lists the numbers of the deleted versions. A permanent deletion also removes the subject's config and mode. */
 export function deleteSubject(state: RegistryState, subject: string, isPermanent: boolean): RegistryDecision {
   const all = existingVersions(state, subject, true);
   checkWritable(state, subject);
@@ -36,7 +36,7 @@ export function deleteSubject(state: RegistryState, subject: string, isPermanent
   return { records, result: deleted.map(({ version }) => version) };
 }
 
-/** Returns the number of the deleted version. The settings of the subject go when it has no version any more, not even a soft-deleted one. */
+/** The result is the number of the deleted version. Permanently deleting a subject's only remaining version also removes its config and mode. */
 export function deleteVersion(
   state: RegistryState,
   subject: string,
@@ -60,7 +60,7 @@ export function deleteVersion(
   return { records: [{ keytype: 'SCHEMA', subject, version, ...content, deleted: true }], result: version };
 }
 
-/** Returns, by subject, the records that delete it softly and then permanently. They are written together, in this order. Errors: RestError 42206. */
+/** Returns, for each subject, the records that delete it softly and then permanently. Append them all, in this order. Errors: RestError 42206. */
 export function subjectPurges(state: RegistryState, subjects: readonly string[]): Map<string, RegistryRecord[]> {
   const all = subjects.flatMap((subject) => state.versionsOf(subject));
   checkUnused(state, all, true);
@@ -87,8 +87,9 @@ export function deleteContext(state: RegistryState, context: string): RegistryDe
 }
 
 /**
- * Returns the records that remove soft-deleted versions before an import, whose IDs could be theirs. `scope` is as in `RegistryState.versionsWithin`.
- * Errors: RestError 42205 if there are other versions, 42206 if schemas outside of the scope need them.
+ * Returns the records that remove soft-deleted versions before an import, because imported IDs could clash with their IDs.
+ * `scope` is as in `RegistryState.versionsWithin`.
+ * Errors: RestError 42205 if the scope has versions that are not deleted, 42206 if schemas outside the scope reference its versions.
  */
 export function clearForImport(state: RegistryState, scope: string): RegistryRecord[] {
   const versions = state.versionsWithin(scope);
@@ -97,7 +98,7 @@ export function clearForImport(state: RegistryState, scope: string): RegistryRec
   return [...removalOf(state, versions), { keytype: 'CLEAR_SUBJECT', subject: scope }];
 }
 
-/** Errors: RestError 40904. */
+/** Errors: RestError 40904 if the subject has an association. */
 function checkUnassociated(state: RegistryState, subject: string): void {
   if (state.associations.with('subject', subject).length > 0) throw associationExists(subject);
 }
@@ -109,7 +110,7 @@ function settingsRemoval(state: RegistryState, subject: string): RegistryRecord[
   ];
 }
 
-/** Returns the records of a permanent deletion. The highest ID comes first, so that it is never lost. */
+/** Returns the records of a permanent deletion. The record that preserves the highest ID comes first, so that a crash in between cannot lose the ID. */
 function removalOf(state: RegistryState, versions: readonly SubjectVersion[]): RegistryRecord[] {
   const removals = versions.map(({ subject, version }) => ({ keytype: 'SCHEMA', subject, version }) as const);
   return [...lastIdRecords(state, versions), ...removals];
@@ -125,8 +126,8 @@ function lastIdRecords(state: RegistryState, versions: readonly SubjectVersion[]
 }
 
 /**
- * Errors: RestError 42206 if another schema needs one of the versions. A permanent deletion also spares those that soft-deleted schemas need, because clients
- * still read records with these.
+ * Errors: RestError 42206 if another schema references one of the versions. For a permanent deletion, references from soft-deleted schemas count too, because
+ * clients still read records with those schemas.
  */
 function checkUnused(state: RegistryState, deleted: readonly SubjectVersion[], isPermanent: boolean): void {
   const gone = new Set(deleted);

@@ -1,6 +1,6 @@
 /**
- * How the nodes of a registry agree on their leader: they are members of a Kafka group, and the member that assigns in this group names the leader.
- * The texts are those of Confluent's nodes, which can belong to the same group.
+ * The protocol by which the nodes of a registry agree on their leader. The nodes are members of a Kafka group, and the group leader names the registry's leader
+ * in its assignment. The JSON is the same as that of Confluent's nodes, so both kinds of node can share a group.
  */
 
 export interface NodeIdentity {
@@ -42,7 +42,7 @@ export function encodeIdentity({ scheme, host, port, isEligible }: NodeIdentity)
   return encode({ version: VERSION, host, port, master_eligibility: isEligible, scheme } satisfies IdentityJson);
 }
 
-/** Chooses the eligible node with the lowest address, and returns the assignment that every member gets. */
+/** Chooses the eligible node whose URL sorts first, and returns the assignment that every member gets. */
 export function assignLeader(members: readonly GroupMember[]): Uint8Array {
   const candidates = members.flatMap(({ memberId, metadata }) => {
     const identity = decode<IdentityJson>(metadata);
@@ -69,7 +69,7 @@ function encode(value: unknown): Uint8Array {
   return new TextEncoder().encode(JSON.stringify(value));
 }
 
-/** Returns undefined for malformed JSON of another member. */
+/** Returns undefined if another member has sent malformed JSON. */
 function decode<Json>(bytes: Uint8Array): Json | undefined {
   try {
     return JSON.parse(new TextDecoder().decode(bytes)) as Json;

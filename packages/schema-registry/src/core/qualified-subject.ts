@@ -18,7 +18,7 @@ export function nameOf(subject: string): string {
   return QUALIFIED.exec(subject)?.[2] ?? subject;
 }
 
-/** Returns the subject with its context, unless that is the default one. A context that `subject` names itself comes first. */
+/** Returns the subject qualified with its context; the default context is omitted. If `subject` already names a context, that context wins. */
 export function inContext(context: string, subject: string): string {
   const [, ownContext = context, name = subject] = QUALIFIED.exec(subject) ?? [];
   return ownContext === DEFAULT_CONTEXT ? name : `:${ownContext}:${name}`;
@@ -29,10 +29,10 @@ export function withContextName(context: string, subject: string): string {
   return QUALIFIED.test(subject) ? subject : `:${context}:${subject}`;
 }
 
-/** True for the keys of the settings of a context. */
+/** Returns whether the subject's name is empty, so that it stands for a whole context. */
 export const isContext = (subject: string): boolean => nameOf(subject) === '';
 
-/** Returns a context as it is in paths, `.staging` or `:.staging:`, without colons. */
+/** Returns the name of the context in a path segment: `staging`, `.staging` and `:.staging:` all give `.staging`. */
 export function contextFromPath(segment: string): string {
   const name = segment.replace(/^:(.*):$/, '$1');
   return name.startsWith('.') ? name : `.${name}`;

@@ -1,8 +1,8 @@
 /**
- * Numbers the records of one leader, as an idempotent producer does. The broker accepts each number once.
+ * Assigns sequence numbers to the records of one leader, as an idempotent producer does. The broker accepts each number only once.
  *
- * After a failed write, the broker may have the records, or still receive them. Records without effect then get the same numbers:
- * the broker keeps those that arrive first, and regards the others as duplicates.
+ * After a failed append, the broker may have the records or may still receive them. The leader then sends NOOP records with the same numbers. The broker keeps
+ * whichever batch arrives first and drops the other as a duplicate, which settles the outcome.
  */
 import type { ProducerState } from '@skarab/records';
 import type { RegistryRecord } from './registry-record.ts';
@@ -13,19 +13,19 @@ const MAX_SEQUENCE = 0x7fffffff;
 export class RecordSequence {
   readonly writer: WriterEpoch;
   #next = 0;
-  /** How many numbers from `#next` on may be in use. The first one is for a record that makes the epoch known to the broker. */
+  /** How many numbers from `#next` on have an unknown outcome. It starts at 1, so that a first NOOP record makes the new epoch known to the broker. */
   #openCount = 1;
 
   constructor(writer: WriterEpoch) {
     this.writer = writer;
   }
 
-  /** Records to write before any others. None if the outcome of all earlier writes is known. */
+  /** The NOOP records to append before any other record. The list is empty if the outcome of every earlier append is known. */
   get substitutes(): RegistryRecord[] {
     return Array.from({ length: this.#openCount }, () => ({ keytype: 'NOOP' }));
   }
 
-  /** Returns what the batch with the next records says about their writer. Call `written` once the broker has them. */
+  /** Returns the producer state for a batch of the next `count` records. Call `written` once the broker has acknowledged the batch. */
   begin(count: number): ProducerState {
     this.#openCount = count;
     return { producerId: this.writer.producerId, producerEpoch: this.writer.epoch, baseSequence: this.#next };

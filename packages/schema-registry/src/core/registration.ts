@@ -21,15 +21,15 @@ import {
 import { guidOf, isSameContent } from './schema-guid.ts';
 import { type RegistryParts, versionsWithSchema } from './schema-lookup.ts';
 
-/** IDs have four bytes in records. */
+/** The highest ID and version. A serialized record has four bytes for the ID of its schema. */
 const MAX_INT = 0x7fffffff;
 
 const RESERVED_NAMES = ['', '__GLOBAL', '__EMPTY'];
 
 export interface NewSchema extends SchemaContent {
-  /** Given only while schemas are imported. */
+  /** The ID that the client demands, which is allowed only for imports. */
   readonly id: number | undefined;
-  /** Default: any that has the schema, or else the next one. -1 is the latest one if that has the schema, or else the next one. */
+  /** The version that the client demands. Undefined matches any version with this schema, and -1 only the latest; without a match, both mean the next. */
   readonly version: number | undefined;
 }
 
@@ -38,7 +38,7 @@ export interface RegisteredSchema {
   readonly version: number;
   readonly guid: string;
   readonly content: SchemaContent;
-  /** The version, if it was found by its number or in spite of its `confluent:version`. Confluent's registry then responds with its time. */
+  /** The existing version, if it was matched by its number or by ignoring its `confluent:version`. Confluent's registry then responds with its timestamp. */
   readonly found?: SubjectVersion | undefined;
 }
 
@@ -80,8 +80,9 @@ export function* findRegistered(
 }
 
 /**
- * Returns the ID of the schema, which is the old one if its context has the schema already. `earlier` are records for other subjects that are written with it.
- * Errors: RestError 40901 for an incompatible schema, 42201 for an invalid one, 42205 if the mode forbids it or another schema has the ID.
+ * Decides on a registration. If the context already has the schema, its ID is reused. `earlier` are the records for other subjects that will be appended
+ * together with this registration.
+ * Errors: RestError 40901 for an incompatible schema, 42201 for an invalid schema, 42205 if the mode forbids the change or another schema has the ID.
  */
 export function* register(
   parts: RegistryParts,
@@ -108,13 +109,13 @@ export function* register(
     stored = { ...withContract(config, inheriting(state.latestSchema(subject), given)), schema: text };
     if (version !== undefined || hasVersionProperty(stored)) stored = withVersionProperty(stored, number);
     checkReferences(state, context, given);
-    // The text of the request is checked, because the canonical one may hide a mistake, such as `required` in proto3.
+    // Check the text of the request, because the canonical text may hide a mistake, such as `required` in proto3.
     yield* checkCompatibility(parts, subject, { ...stored, schema: given.schema });
   } else {
     stored = { ...withContract(config, given), schema: text };
     const known = state.schema(context, id);
     if (known !== undefined && !isSameContent(known, stored)) throw idConflict(id, context);
-    // Clients may have written records with the schema that the version has now.
+    // An import must not replace an existing version, because clients may have produced records with its schema.
     if (state.versionsOf(subject).some((other) => other.version === number && other.stored.id !== id))
       throw notPermitted(`Overwrite version ${number} of subject ${subject} is not permitted.`);
   }
@@ -136,7 +137,7 @@ export function* register(
 const isSchemaRecord = (record: RegistryRecord): record is SchemaRecord =>
   record.keytype === 'SCHEMA' && record.id !== undefined;
 
-/** Returns the records that remove earlier soft-deleted versions with the same ID, unless other schemas need them. */
+/** Returns the records that remove earlier soft-deleted versions with the same ID, unless other schemas reference those versions. */
 function supersededVersions(state: RegistryState, subject: string, id: number, before: number): RegistryRecord[] {
   return state
     .versionsOf(subject)
@@ -145,21 +146,21 @@ function supersededVersions(state: RegistryState, subject: string, id: number, b
     .map(({ version }) => ({ keytype: 'SCHEMA', subject, version }));
 }
 
-/** Errors: RestError 42208 for a name that is reserved, that belongs to the settings of a context, or that has control characters. */
+/** Errors: RestError 42208 if the name is reserved, stands for a whole context, or has control characters. */
 function checkSubject(subject: string): void {
   const isReserved =
     RESERVED_NAMES.includes(nameOf(subject)) || contextOf(subject) === GLOBAL_CONTEXT || isLastId(subject);
   if (isReserved || /\p{Cc}/u.test(subject)) throw invalidSubject(subject);
 }
 
-/** Errors: RestError 42201 for a reference to a soft-deleted version, which clients do not find. */
+/** Errors: RestError 42201 for a reference to a soft-deleted version, because clients could not fetch that version. */
 function checkReferences(state: RegistryState, context: string, { schemaType, references }: SchemaContent): void {
   for (const { subject, version } of references)
     if (state.versionsOf(inContext(context, subject)).some((used) => used.version === version && used.isDeleted))
       throw unparsableSchema(schemaType, `No schema reference found for subject "${subject}" and version ${version}`);
 }
 
-/** Schemas have an ID if and only if they are imported. Errors: RestError 42205. */
+/** A request must have an ID in the modes IMPORT and FORWARD, and must not have an ID in READWRITE. Errors: RestError 42205. */
 function checkMode(state: RegistryState, subject: string, id: number | undefined): void {
   checkWritable(state, subject);
   const mode = state.mode(subject);
@@ -167,7 +168,7 @@ function checkMode(state: RegistryState, subject: string, id: number | undefined
   if (mode === 'READWRITE' && id !== undefined) throw wrongMode(subject, 'not in import mode');
 }
 
-/** Errors: RestError 42205. */
+/** Errors: RestError 42205 if the subject is read-only. */
 export function checkWritable(state: RegistryState, subject: string): void {
   if (state.mode(subject).startsWith('READONLY')) throw wrongMode(subject, 'in read-only mode');
 }

@@ -1,6 +1,4 @@
-/**
- * The outcome of a change: the records that make it, in their order, and the response once they are written. Without records, there is nothing to change.
- */
+/** A decision on a change: the records to append, in order, and the response to send afterwards. An empty list means that nothing changes. */
 import type { RegistryRecord } from './registry-record.ts';
 
 export interface RegistryDecision {

@@ -20,7 +20,7 @@ export type CompatibilityLevel = (typeof COMPATIBILITY_LEVELS)[number];
 export const COMPATIBILITY_POLICIES = ['STRICT', 'LENIENT'] as const;
 export type CompatibilityPolicy = (typeof COMPATIBILITY_POLICIES)[number];
 
-/** The settings of a subject or context. Fields that this registry does not know are kept, so that another one finds them. */
+/** The settings of a subject or context. Unknown fields from the topic are preserved, because another registry may need them. */
 export interface SubjectConfig {
   readonly compatibilityLevel?: CompatibilityLevel | undefined;
   /** LENIENT lets JSON Schemas gain and lose optional properties, whether they are open or closed. */
@@ -29,13 +29,13 @@ export interface SubjectConfig {
   readonly failOnWarnings?: boolean | undefined;
   /** Whether schemas are normalized even if the request does not say so. */
   readonly normalize?: boolean | undefined;
-  /** Whether schemas must respect the fields that their metadata reserve. */
+  /** Whether to refuse schemas that use a field name that their metadata reserve. */
   readonly validateFields?: boolean | undefined;
   /** False accepts Avro schemas with invalid names or defaults, as older registries do. */
   readonly validateNewSchemas?: boolean | undefined;
-  /** A property of the metadata: only versions that have the same value are compared. */
+  /** The name of a metadata property. A new schema is compared only with versions that have the same value for this property. */
   readonly compatibilityGroup?: string | undefined;
-  /** Another subject of the context, which requests for this one mean. */
+  /** Makes this subject an alias: requests for it go to the named subject. */
   readonly alias?: string | undefined;
   readonly defaultMetadata?: Metadata | undefined;
   readonly overrideMetadata?: Metadata | undefined;
@@ -43,11 +43,11 @@ export interface SubjectConfig {
   readonly overrideRuleSet?: RuleSet | undefined;
 }
 
-/** FORWARD is for a registry whose IDs another one assigns: like IMPORT, it accepts only schemas with an ID. */
+/** FORWARD is for a registry whose IDs are assigned by another registry. Like IMPORT, it accepts only schemas that come with an ID. */
 export const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'] as const;
 export type Mode = (typeof MODES)[number];
 
-/** A schema without its place in the registry. */
+/** A schema and its data contract, without subject, version and ID. */
 export interface SchemaContent {
   readonly schemaType: SchemaType;
   readonly schema: string;
@@ -64,11 +64,11 @@ export interface SchemaRecord extends SchemaContent {
   readonly deleted: boolean;
 }
 
-/** `subject` is '' for the default context in records of settings. */
+/** A decoded record of `_schemas`. In CONFIG and MODE records, the subject '' stands for the default context. */
 export type RegistryRecord =
   | SchemaRecord
   | { readonly keytype: 'SCHEMA'; readonly subject: string; readonly version: number; readonly id?: undefined }
-  /** Deletes all versions up to this one softly. */
+  /** Soft-deletes all versions up to and including `version`. */
   | { readonly keytype: 'DELETE_SUBJECT'; readonly subject: string; readonly version: number }
   /** Removes the soft-deleted versions of a subject, of a context, or of all subjects if `subject` is ''. */
   | { readonly keytype: 'CLEAR_SUBJECT'; readonly subject: string }
@@ -83,7 +83,7 @@ export interface EncodedRecord {
   readonly value: string | null;
 }
 
-/** Confluent's cloud has several. */
+/** The only tenant. Only Confluent Cloud uses others. */
 const TENANT = 'default';
 
 export function encodeRecord(record: RegistryRecord): EncodedRecord {
@@ -121,7 +121,7 @@ function subjectRecord(record: { keytype: string; subject: string }, fields: obj
   return { key, value: fields === undefined ? null : JSON.stringify({ subject, ...fields }) };
 }
 
-/** Jackson escapes the characters beyond U+FFFF. */
+/** Escapes the characters beyond U+FFFF as Jackson does, so that keys equal Confluent's byte for byte. */
 function keyText(fields: object): string {
   return JSON.stringify(fields).replace(
     /[\ud800-\udfff]/g,
@@ -145,7 +145,7 @@ function associationValue(association: Association): string {
 
 type Fields = Readonly<Record<string, unknown>>;
 
-/** Returns undefined for records of other kinds, which later releases may add. Errors: SyntaxError or TypeError if the record is malformed. */
+/** Returns undefined for unknown kinds of record, which later releases may add. Errors: SyntaxError or TypeError if the record is malformed. */
 export function decodeRecord(keyJson: string, valueText: string | null): RegistryRecord | undefined {
   const key = JSON.parse(keyJson) as Fields;
   const value = valueText === null || valueText === '' ? undefined : (JSON.parse(valueText) as Fields);

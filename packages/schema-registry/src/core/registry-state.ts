@@ -15,11 +15,11 @@ import type {
 import { guidOf, isSameContent } from './schema-guid.ts';
 
 export interface StoredSchema extends SchemaContent {
-  /** Unique in its context. */
+  /** The ID is unique only within its context. */
   readonly id: number;
-  /** The same in all contexts; derived from the content. */
+  /** The GUID is derived from the content, so it is the same in all contexts. */
   readonly guid: string;
-  /** Where the schema is registered, including soft-deleted versions. */
+  /** The versions that use this schema, including soft-deleted versions. */
   readonly versions: Set<SubjectVersion>;
 }
 
@@ -27,28 +27,28 @@ export interface SubjectVersion {
   readonly subject: string;
   readonly version: number;
   readonly stored: StoredSchema;
-  /** Softly: clients still find it by ID. */
+  /** True if the version is soft-deleted. Clients can still find its schema by ID. */
   readonly isDeleted: boolean;
-  /** Of its last record in the topic. */
+  /** The timestamp of the version's latest SCHEMA record in the topic, in ms since the epoch. */
   readonly timestampMs: number;
 }
 
 interface SchemaContext {
   readonly byId: Map<number, StoredSchema>;
-  /** Several after an import with other IDs, or if their contents differ in what a GUID leaves out. */
+  /** Schemas can share a GUID if one was imported with another ID, or if they differ only in something that the GUID ignores. */
   readonly byGuid: Map<string, readonly StoredSchema[]>;
-  /** The highest ID so far, also of deleted schemas. */
+  /** The highest ID assigned so far, including the IDs of deleted schemas. */
   lastId: number;
 }
 
 export class RegistryState {
   readonly #associations = new AssociationTable();
   readonly #contexts = new Map<string, SchemaContext>();
-  /** Without those that were deleted, whose highest IDs are kept. */
+  /** The contexts that exist. A deleted context is missing here, but stays in `#contexts`, which preserves its highest ID. */
   readonly #contextNames = new Set(['.']);
-  /** By subject, in ascending order of versions. */
+  /** The versions of each subject, in ascending order. */
   readonly #subjects = new Map<string, SubjectVersion[]>();
-  /** By the version that is referenced. */
+  /** For each referenced version (see `referenceKey`), the versions that reference it. */
   readonly #references = new Map<string, Set<SubjectVersion>>();
   readonly #configs = new Map<string, SubjectConfig>();
   readonly #modes = new Map<string, Mode>();
@@ -94,7 +94,7 @@ export class RegistryState {
     }
   }
 
-  /** Assigns no ID that another state knows. Clients may have written records with these. */
+  /** Makes this new state continue after the highest IDs of `other`, because clients may have produced records with those IDs. */
   skipIdsOf(other: RegistryState): void {
     for (const [name, { lastId }] of other.#contexts) this.#context(name).lastId = lastId;
   }
@@ -118,12 +118,12 @@ export class RegistryState {
     return [...this.#subjects.keys()].sort();
   }
 
-  /** In ascending order, including soft-deleted ones. */
+  /** Returns the versions of a subject in ascending order, including soft-deleted versions. */
   versionsOf(subject: string): readonly SubjectVersion[] {
     return this.#subjects.get(subject) ?? [];
   }
 
-  /** The versions of a subject, of a context such as `:.test:`, or of all subjects for '', by context and name. */
+  /** Returns the versions of a subject, of a context such as `:.test:`, or of all subjects if `scope` is ''. They are sorted by context and subject. */
   versionsWithin(scope: string): SubjectVersion[] {
     if (!isContext(scope)) return [...this.versionsOf(scope)];
     const byContext = Map.groupBy(this.subjects(), contextOf);
@@ -136,7 +136,7 @@ export class RegistryState {
     return (this.versionsOf(subject).at(-1)?.version ?? 0) + 1;
   }
 
-  /** Of the newest version that is not deleted. */
+  /** Returns the schema of the subject's newest version that is not deleted. */
   latestSchema(subject: string): StoredSchema | undefined {
     return this.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted)?.stored;
   }
@@ -154,13 +154,13 @@ export class RegistryState {
     return this.#contexts.get(context)?.lastId ?? 0;
   }
 
-  /** Versions that use the given one directly, without soft-deleted ones or with them. */
+  /** Returns the versions that directly reference the given version. Soft-deleted versions are included only with `withDeleted`. */
   referencesTo(subject: string, version: number, withDeleted = false): SubjectVersion[] {
     const users = this.#references.get(referenceKey(subject, version)) ?? [];
     return [...users].filter(({ isDeleted }) => withDeleted || !isDeleted);
   }
 
-  /** The own settings of a subject, or of a context if the name is empty. */
+  /** Returns the settings stored for exactly this subject or context, without inherited settings and defaults. */
   ownConfig(subject: string): SubjectConfig | undefined {
     return this.#configs.get(subject);
   }
@@ -181,7 +181,7 @@ export class RegistryState {
     return [...this.#modes.keys()];
   }
 
-  /** The settings that apply to a subject: its own, or else those of its context, or else those of all contexts. They are not merged. */
+  /** Returns the settings that apply to a subject: its own, or else its context's, or else the global settings. These three are not merged. */
   config(subject: string): SubjectConfig {
     const [ofAll, ofContext] = settingKeys(subject).map((key) => this.#configs.get(key));
     return this.withDefaults(this.#configs.get(subject) ?? ofContext ?? ofAll);
@@ -193,7 +193,7 @@ export class RegistryState {
 
   mode(subject: string): Mode {
     const [ofAll, ofContext] = settingKeys(subject).map((key) => this.#modes.get(key));
-    // As in Confluent's registry, READONLY_OVERRIDE yields to the mode of a subject, although its documentation says otherwise.
+    // As in Confluent's registry, a subject's mode takes precedence over READONLY_OVERRIDE, although Confluent's documentation says otherwise.
     return this.#modes.get(subject) ?? ofContext ?? ofAll ?? 'READWRITE';
   }
 
@@ -221,7 +221,7 @@ export class RegistryState {
     return context;
   }
 
-  /** Returns the schema with this ID. Versions with the same schema share it. */
+  /** Returns the stored schema with this ID and content, and creates it if needed. Versions with the same schema share one object. */
   #stored(contextName: string, id: number, content: SchemaContent): StoredSchema {
     const context = this.#context(contextName);
     const known = context.byId.get(id);
@@ -276,7 +276,7 @@ export class RegistryState {
   }
 }
 
-/** Returns the keys of the settings for all contexts and for the context of a subject. */
+/** Returns the keys of the global settings and of the settings of the subject's context. */
 const settingKeys = (subject: string): string[] => [inContext(GLOBAL_CONTEXT, ''), inContext(contextOf(subject), '')];
 
 function referenceKeys({ subject, stored }: SubjectVersion): string[] {

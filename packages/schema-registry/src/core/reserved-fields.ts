@@ -1,11 +1,12 @@
 /**
- * The setting `validateFields`: names in the property `confluent:reserved` of the metadata must not be those of top-level fields, and stay reserved.
+ * Implements the setting `validateFields`: no top-level field may have a name listed in the metadata property `confluent:reserved`, and a reserved name must
+ * stay reserved in the next version.
  */
 import { AvroSchema, isJsonObject, ProtobufSchema } from '@skarab/schemas';
 import type { SchemaContent } from './registry-record.ts';
 import type { Schema } from './schema-parser.ts';
 
-/** `latest` is the version before the new one. */
+/** Returns a message for each violation. `latest` is the version that precedes the new schema. */
 export function fieldConflicts(schema: Schema, content: SchemaContent, latest: SchemaContent | undefined): string[] {
   const reserved = reservedIn(content);
   const used = topLevelFields(schema).filter((name) => reserved.has(name));
@@ -24,7 +25,7 @@ function reservedIn({ metadata }: SchemaContent): Set<string> {
   return new Set(names.map((name) => name.trim()).filter((name) => name !== ''));
 }
 
-/** Those of the record, of the first message, or the properties. */
+/** Returns the field names of the Avro record or of the first Protobuf message, or the property names of the JSON Schema. */
 function topLevelFields(schema: Schema): string[] {
   if (schema instanceof AvroSchema)
     return schema.root.type === 'record' ? schema.root.fields.map(({ name }) => name) : [];

@@ -6,7 +6,7 @@ import { contextOf, inContext } from './qualified-subject.ts';
 
 export class RestError extends KafkaError {
   override readonly name = 'RestError';
-  /** Of the HTTP response. */
+  /** The status of the HTTP response. */
   readonly status: number;
   /** `error_code` in the body: the status, or the status with two more digits. */
   readonly errorCode: number;
@@ -73,7 +73,7 @@ export const invalidMode = (
 
 export const notPermitted = (text: string): RestError => new RestError(42205, text);
 
-/** `state` is such as `in read-only mode`. The default context has no name here. */
+/** `state` completes the message, such as `in read-only mode`. As in Confluent's message, the name of the default context is empty. */
 export const wrongMode = (subject: string, state: string): RestError =>
   notPermitted(`Subject ${subject || 'null'} in context ${inContext(contextOf(subject), '')} is ${state}`);
 

@@ -1,5 +1,5 @@
 /**
- * The GUID of a schema, which records may have in a header instead of its ID: an MD5 of the parts of its content, without anything between them.
+ * Computes the GUID of a schema, which a record may carry in a header instead of the ID. It is the MD5 of the content's parts, joined without separators.
  *
  * Source: the entities Schema, Metadata, Rule and RuleSet of Confluent's client for Java, which has the Apache licence.
  */
@@ -20,7 +20,7 @@ type Part = string | Uint8Array | undefined;
 
 const PRESENT = Uint8Array.of(1);
 
-/** Different contents may have the same GUID, such as one text with two types: see `isSameContent`. */
+/** Different contents can have the same GUID, such as the same text with two schema types. Use `isSameContent` to test for equality. */
 export function guidOf({ schema, references, metadata, ruleSet }: SchemaContent): string {
   const parts = [
     ...references.flatMap(({ name, subject, version }) => [name, subject, int32(version)]),
@@ -58,7 +58,7 @@ function ruleParts(rule: Rule): Part[] {
   return [name, doc, kind, mode, type, ...tags, ...entriesOf(params), ...ending];
 }
 
-/** Sorted again, because objects list keys that are numbers first. */
+/** Sorts the keys again, because a JavaScript object lists integer keys first, whatever their order of insertion. */
 function entriesOf(map: Readonly<Record<string, string | readonly string[]>> = {}): string[] {
   return Object.keys(map)
     .sort()

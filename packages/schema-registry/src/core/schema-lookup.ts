@@ -11,14 +11,14 @@ import type { SchemaParser } from './schema-parser.ts';
 
 const MAX_VERSION = 0x7fffffff;
 
-/** Returns the versions of a subject without deleted ones, or with them. Errors: RestError 40401 if there are none. */
+/** Returns the versions of a subject; soft-deleted versions only with `withDeleted`. Errors: RestError 40401 if there are none. */
 export function existingVersions(state: RegistryState, subject: string, withDeleted = false): SubjectVersion[] {
   const versions = state.versionsOf(subject).filter(({ isDeleted }) => withDeleted || !isDeleted);
   if (versions.length === 0) throw subjectNotFound(subject);
   return versions;
 }
 
-/** `text` is a number, or `latest` or -1, which is never a deleted version. Errors: RestError 42202, 40401, 40402. */
+/** `text` is a version number, or `latest` or `-1` for the newest version that is not deleted. Errors: RestError 42202, 40401, 40402. */
 export function findVersion(state: RegistryState, subject: string, text: string, withDeleted = false): SubjectVersion {
   const number = parseVersion(text);
   const versions = existingVersions(state, subject, withDeleted);
@@ -43,20 +43,21 @@ export interface RegistryParts {
 
 /** Identifies the registry among others. */
 export interface ClusterIds {
-  /** Of the Kafka cluster with the schemas. */
+  /** The ID of the Kafka cluster that stores the schemas. */
   readonly kafka: string;
   /** The group in which the nodes elect their leader. */
   readonly registry: string;
 }
 
 export interface LookupOptions {
-  /** Normalizes the schema of the request, which then finds those that were registered normalized. */
+  /** Normalizes the schema of the request, so that it matches schemas that were registered in normalized form. */
   readonly normalize: boolean;
   readonly withDeleted: boolean;
 }
 
 /**
- * Returns the versions with this schema, whatever their metadata and rules are. The best come last: those with the same text, and among them the newest.
+ * Returns the versions that have this schema, ignoring metadata and rules. The best match comes last: versions with identical text follow versions that are
+ * only equivalent, and newer versions follow older ones.
  * Errors: RestError 42201 if the schema is invalid.
  */
 export function* versionsWithSchema(
@@ -79,12 +80,12 @@ export function* versionsWithSchema(
     same = withText(yield* parser.text(context, content, normalize));
     wanted = yield* parser.identify(context, content, normalize);
   } catch (error) {
-    // A schema that only another registry can parse is still found by its stored text.
+    // A schema that this registry cannot parse can still be found by its exact stored text.
     same = withText(content.schema);
     if (same.length === 0 || !(error instanceof RestError)) throw error;
     return same;
   }
-  // Classes that Avro generates send their schema with all types written out.
+  // Generated Avro classes send their schema with the referenced types written out, and without references.
   const mayBeWrittenOut = content.schemaType === 'AVRO' && content.references.length === 0;
   const equal: SubjectVersion[] = [];
   for (const version of new Set(versions).difference(new Set(same)))
@@ -98,8 +99,9 @@ function referencesKey({ references }: SchemaContent): string {
 }
 
 /**
- * Returns the newest version with this schema and contract; undefined if there is none. Otherwise, any metadata will do for a schema without them, and so
- * for rules. Errors: RestError 42201 if the schema is invalid.
+ * Returns the newest version with this schema and exactly this contract. Failing that, it ignores the metadata if the request has none, and likewise the rules.
+ * Returns undefined if no version matches.
+ * Errors: RestError 42201 if the schema is invalid.
  */
 export function* findSchema(
   parts: RegistryParts,
@@ -118,7 +120,7 @@ export function* findSchema(
   );
 }
 
-/** Replaces -1 in references by the latest version. Errors: RestError 42201 for an unknown subject. */
+/** Replaces the version -1 in references by the subject's latest version. Errors: RestError 42201 for an unknown subject. */
 export function withReferencedVersions<Content extends SchemaContent>(
   state: RegistryState,
   context: string,

@@ -1,6 +1,4 @@
-/**
- * Parses the schemas of requests and of the registry, with those that they reference.
- */
+/** Parses and caches the schemas of requests and of the registry, together with the schemas that they reference. */
 import { crypto, type Turns } from '@skarab/base';
 import {
   AvroSchema,
@@ -17,11 +15,14 @@ import { invalidSchema, RestError, unparsableSchema } from './rest-error.ts';
 
 export type Schema = ReturnType<typeof parseSchema>;
 
-/** Of the texts whose schemas are kept: enough for the largest request, its stored text and the version before. A parsed schema takes up to 50 times as much memory. */
+/**
+ * The total length of the texts in the cache, in characters. It fits the largest request, its stored text and the previous version. A parsed schema takes up to
+ * 50 times as much memory as its text.
+ */
 const MAX_KEPT_LENGTH = 4_000_000;
-/** The work on a longer schema, with those that it references, yields between its phases. */
+/** If a schema and its references have more characters than this, the work on the schema yields to the event loop between phases. */
 const SHORT_LENGTH = 20_000;
-/** Of a schema with those that it references. More would block the event loop. */
+/** The most characters that a schema and its references may have together. Parsing more would block the event loop. */
 const MAX_LENGTH = 10_000_000;
 
 interface KeptSchema {
@@ -33,10 +34,10 @@ const longSchemas = new WeakSet<Schema>();
 
 export class SchemaParser {
   readonly #state: RegistryState;
-  /** The schemas that were used last, by context and content. */
+  /** An LRU cache of parsed schemas, keyed by context and content. */
   readonly #kept = new Map<string, KeptSchema>();
   #keptLength = 0;
-  /** Of the state when the schemas were parsed. */
+  /** The value of `RegistryState.removals` when the cache was last cleared. */
   #removals = 0;
   readonly #identities = new WeakMap<StoredSchema, string | undefined>();
 
@@ -44,7 +45,7 @@ export class SchemaParser {
     this.#state = state;
   }
 
-  /** References without a context are in `context`. Errors: RestError 42201. */
+  /** References that name no context are resolved in `context`. Errors: RestError 42201. */
   parse(context: string, content: SchemaContent): Schema {
     if (this.#removals !== this.#state.removals) this.#forget();
     const key = `${context} ${digestOf(content)}`;
@@ -60,7 +61,7 @@ export class SchemaParser {
     return parsed.schema;
   }
 
-  /** Like `parse`, for a schema that is compared or converted next. */
+  /** Like `parse`, but also links a long Protobuf schema in steps. Use it before you compare or convert a schema. */
   *parseWhole(context: string, content: SchemaContent): Turns<Schema> {
     const schema = this.parse(context, content);
     yield* pauseAfter(schema);
@@ -68,7 +69,9 @@ export class SchemaParser {
     return schema;
   }
 
-  /** Like `parseWhole`, with further checks. Those that other registries have accepted remain readable. Errors: RestError 42201. */
+  /**
+   * Like `parseWhole`, but also validates the schema. Stored schemas skip this, so that what other registries accepted stays readable. Errors: RestError 42201.
+   */
   *parseNew(context: string, content: SchemaContent, { validateNewSchemas = true }: SubjectConfig): Turns<Schema> {
     const schema = yield* this.parseWhole(context, content);
     if (validateNewSchemas || !(schema instanceof AvroSchema)) asRestError(content, () => schema.validate());
@@ -76,7 +79,7 @@ export class SchemaParser {
     return schema;
   }
 
-  /** Returns the text that is stored: the canonical one, or the normalized one if the client wants that. Errors: RestError 42201. */
+  /** Returns the text to store: the normalized text with `normalize`, or else the canonical text. Errors: RestError 42201. */
   *text(context: string, content: SchemaContent, normalize: boolean): Turns<string> {
     const schema = this.parse(context, content);
     const texts = textsBySchema.get(schema) ?? new Map<boolean, string>();
@@ -94,8 +97,8 @@ export class SchemaParser {
   }
 
   /**
-   * Returns a text that equal schemas have in common, without regard to the names and versions of their references. Avro schemas are also equal if one writes
-   * out a type that the other references, or has its attributes in another order. Errors: RestError 42201.
+   * Returns a digest that is the same for equal schemas, whatever the names and versions of their references. Two Avro schemas are also equal if one writes out
+   * a type that the other references, or if their attributes are in a different order. Errors: RestError 42201.
    */
   *identify(context: string, content: SchemaContent, normalize: boolean): Turns<string> {
     const schema = this.parse(context, content);
@@ -110,8 +113,8 @@ export class SchemaParser {
   }
 
   /**
-   * Like `identify`, once for each schema of the registry. As in Confluent's registry, a stored schema is never normalized. Undefined if only the registry
-   * that wrote it can parse it. Yields after parsing, because the first lookup after a start parses all versions of its subject.
+   * Like `identify`, but cached for each stored schema. As in Confluent's registry, a stored schema is never normalized. Returns undefined if this registry
+   * cannot parse the schema. Yields after parsing, because the first lookup after a start parses all versions of its subject.
    */
   *identifyStored(context: string, stored: StoredSchema): Turns<string | undefined> {
     if (!this.#identities.has(stored)) {
@@ -137,7 +140,7 @@ export class SchemaParser {
     }
   }
 
-  /** A version that was removed permanently may since have been registered again with another schema. */
+  /** Clears the cache after a permanent deletion, because a referenced version may then be registered again with a different schema. */
   #forget(): void {
     this.#removals = this.#state.removals;
     this.#kept.clear();
@@ -163,7 +166,7 @@ export class SchemaParser {
       const used = this.#state.versionsOf(inContext(context, subject)).find((other) => other.version === version);
       if (used === undefined)
         throw new SchemaError(`No schema reference found for subject "${subject}" and version ${version}`);
-      // Its own references are in its own context, which may be another one.
+      // The references of a referenced schema are relative to its own context, which may differ from `context`.
       const { schema, references: own } = used.stored;
       const named = own.map((one) => ({ ...one, subject: withContextName(contextOf(used.subject), one.subject) }));
       step = search.next({ schema, references: named });
@@ -172,25 +175,25 @@ export class SchemaParser {
   }
 }
 
-/** Ends a phase of the work on a schema. Yields if that is long. */
+/** Yields to the event loop if the schema is long. Call it between the phases of the work on a schema. */
 export function* pauseAfter(schema: Schema): Turns<void> {
   if (longSchemas.has(schema)) yield;
 }
 
-/** Looks up the names in a long Protobuf schema. A short one does so when it needs them. */
+/** Links a long Protobuf schema in steps. A short schema links itself on demand. */
 function* link(schema: Schema): Turns<void> {
   if (!(schema instanceof ProtobufSchema && longSchemas.has(schema))) return;
   yield* schema.prepare();
   yield;
 }
 
-/** Identifies a schema without its metadata and rules. */
+/** Returns a hash of the schema's type, text and references. It ignores metadata and rules. */
 function digestOf({ schemaType, schema, references }: SchemaContent): string {
   const uses = references.map(({ name, subject, version }) => [name, subject, version]);
   return crypto().hash('sha256', JSON.stringify([schemaType, schema, uses]), 'base64');
 }
 
-/** Errors: RestError 42201 about `content` for a SchemaError of `work`. */
+/** Runs `work`. Errors: RestError 42201, with the schema type of `content`, in place of a SchemaError. */
 export function asRestError<Result>(content: SchemaContent, work: () => Result): Result {
   try {
     return work();
@@ -203,7 +206,7 @@ function restErrorOf({ schemaType }: SchemaContent, error: unknown): unknown {
   return error instanceof SchemaError ? unparsableSchema(schemaType, error.message) : error;
 }
 
-/** Clients register the same schemas whenever they start. By whether the text is normalized. */
+/** Caches the texts of each schema, because clients register the same schemas whenever they start. The inner key is `normalize`. */
 const textsBySchema = new WeakMap<Schema, Map<boolean, string>>();
 const identitiesBySchema = new WeakMap<Schema, Map<boolean, string>>();
 

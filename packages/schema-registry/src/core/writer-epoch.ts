@@ -1,8 +1,8 @@
 /**
- * Fences former leaders. All leaders write with the same producer ID, each with a higher epoch than those before it. Once the partition has a record of
- * an epoch, its broker refuses all records of lower ones, however late they arrive.
+ * Fences former leaders. All leaders append with the same producer ID, each with a higher epoch than its predecessors. Once the partition has a record with an
+ * epoch, the broker refuses all records with lower epochs, however late they arrive.
  *
- * The nodes' group keeps the last epoch, in the metadata of a committed offset. Only the leader of the group's present generation can replace it.
+ * The nodes' group stores the latest epoch in the metadata of a committed offset. Only the leader of the group's current generation can replace it.
  */
 export interface WriterEpoch {
   readonly producerId: number;
@@ -14,7 +14,7 @@ const MAX_EPOCH = 0x7fff;
 
 export const encodeEpoch = ({ producerId, epoch }: WriterEpoch): string => JSON.stringify({ producerId, epoch });
 
-/** Returns the epoch after the encoded one; undefined if that needs a new producer ID: for the first leader, and after 32,768 others. */
+/** Returns the epoch that follows `encoded`. Returns undefined if a new producer ID is needed: for the first leader, and when the epochs are exhausted. */
 export function epochAfter(encoded: string | null): WriterEpoch | undefined {
   if (!encoded) return undefined;
   const { producerId, epoch } = JSON.parse(encoded) as WriterEpoch;

@@ -15,9 +15,9 @@ import { ReloadedFile } from '@skarab/security';
 import { SUBJECT_OPERATIONS, type SubjectAccess, type SubjectOperation } from '../core/api/subject-access.ts';
 
 interface Permission {
-  /** `*` for all. */
+  /** The permitted operation, or `*` for all operations. */
   readonly operation: SubjectOperation | '*';
-  /** With `*` at the end, a prefix. */
+  /** The name of a subject, or a prefix followed by `*`. */
   readonly pattern: string;
 }
 

@@ -1,18 +1,16 @@
-/**
- * Sends the changes that clients request from this node to the leader.
- */
+/** Forwards requests for changes from this node to the leader. */
 import { type HttpRequest, type HttpResponse, type HttpSecurity, text } from '@skarab/http';
 import { RestError } from '../core/rest-error.ts';
 import { requestNode } from './node-request.ts';
 
-/** Marks forwarded requests, so that none goes in circles while the nodes disagree. Confluent's nodes have the same header. */
+/** Marks a forwarded request, so that it is not forwarded in a loop while the nodes disagree about the leader. Confluent's nodes use the same header. */
 const FORWARDED = 'x-forward';
 const TIMEOUT_MS = 30_000;
 const COPIED_HEADERS = ['accept', 'authorization', 'content-type'];
 
 export const isForwarded = ({ headers }: HttpRequest): boolean => headers[FORWARDED] !== undefined;
 
-/** True if another leader may make the change. */
+/** Returns whether the leader was unreachable or no longer leads, so that a retry with the next leader may succeed. */
 export const isLeaderLost = ({ errorCode }: RestError): boolean => errorCode === 50003 || errorCode === 50004;
 
 /** True if the change was certainly not made: no connection to the leader was opened. */
@@ -20,8 +18,8 @@ export const isUnsent = ({ cause }: RestError): boolean =>
   (cause as NodeJS.ErrnoException | undefined)?.code === 'ECONNREFUSED';
 
 /**
- * Returns the response of the leader, which authenticates the same caller. Errors: RestError 50003 if it does not respond, or does not lead; 50005 if it
- * could not know the caller.
+ * Forwards a request with the caller's identity, and returns the leader's response.
+ * Errors: RestError 50003 if the leader does not respond or no longer leads; 50005 if the caller's identity cannot be forwarded.
  */
 export async function forward(
   leaderUrl: string,

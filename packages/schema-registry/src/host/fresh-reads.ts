@@ -1,6 +1,4 @@
-/**
- * Lets a read see all changes that any node has acknowledged before: a node that does not lead first reads up to the end of the topic.
- */
+/** Makes a read see every change that any node has already acknowledged. To that end, a follower first reads to the end of the topic. */
 import type { Logger } from '@skarab/base';
 import type { LeaderElection } from './leader-election.ts';
 import type { SchemaLog } from './schema-log.ts';
@@ -9,11 +7,11 @@ export class FreshReads {
   readonly #log: Pick<SchemaLog, 'refresh'>;
   readonly #election: Pick<LeaderElection, 'leader'>;
   readonly #logger: Logger;
-  /** Reads that wait for the next refresh. The one in flight may have begun before their change. */
+  /** The reads that wait for the next refresh. They cannot use the refresh in flight, which may have begun before a change that they must see. */
   readonly #waiting: (() => void)[] = [];
   #isRefreshing = false;
   #isFailing = false;
-  /** In which this node leads, and has read the changes of earlier leaders. */
+  /** The term in which this node, as the leader, has read all changes of earlier leaders. Reads need no refresh during that term. */
   #currentTerm: number | undefined;
 
   constructor(log: Pick<SchemaLog, 'refresh'>, election: Pick<LeaderElection, 'leader'>, logger: Logger) {
@@ -22,7 +20,7 @@ export class FreshReads {
     this.#logger = logger;
   }
 
-  /** Never rejects. While Kafka does not respond, it resolves at once, and clients read what the node knows. */
+  /** Resolves when the state is fresh, and never rejects. While Kafka is unreachable, it resolves at once, and the read may be stale. */
   async ready(): Promise<void> {
     if (this.#currentTerm !== undefined && this.#currentTerm === this.#ownTerm()) return;
     const { promise, resolve } = Promise.withResolvers<void>();

@@ -1,7 +1,8 @@
 /**
- * Takes part in the election of the node that writes, as a member of a Kafka group.
+ * Takes part in the election of the registry's leader, as a member of a Kafka group.
  *
- * A node leads only while its heartbeats arrive. It stops in time for its last write to end before the group can elect another leader.
+ * A node leads only while the coordinator acknowledges its heartbeats. It stops early enough that its last append ends before the group can elect another
+ * leader.
  */
 import { type Clock, type KafkaError, type Logger, ZERO_UUID } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
@@ -35,7 +36,7 @@ import { WRITE_TIMEOUT_MS } from './schema-log.ts';
 export interface LeaderElectionOptions {
   readonly kafka: Kafka;
   readonly groupId: string;
-  /** The topic of the schemas. */
+  /** The topic that stores the schemas. The leader's epoch is committed with an offset of this topic. */
   readonly topic: string;
   readonly identity: NodeIdentity;
   readonly logger: Logger;
@@ -44,10 +45,10 @@ export interface LeaderElectionOptions {
 }
 
 export interface ElectedLeader {
-  /** With which this node writes; undefined if it does not lead. */
+  /** The producer ID and epoch with which this node appends, or undefined if another node leads. */
   readonly writer: WriterEpoch | undefined;
   readonly url: string;
-  /** Differs from that of every earlier leader. */
+  /** Counts the elections that this node has seen. Each elected leader has a higher term than the previous leader. */
   readonly term: number;
 }
 
@@ -57,11 +58,11 @@ const SESSION_TIMEOUT_MS = 10_000;
 const HEARTBEAT_INTERVAL_MS = 2000;
 const REBALANCE_TIMEOUT_MS = 10_000;
 const LEAVE_TIMEOUT_MS = 2000;
-/** Later versions have topic IDs instead of names. */
+/** Later versions of these APIs identify topics by ID instead of by name. */
 const commitByName = withVersions(offsetCommitApi, { max: 9 });
 const fetchByName = withVersions(offsetFetchApi, { min: 8, max: 9 });
 const MAX_INT = 0x7fffffff;
-/** How long after its last proof of leadership the node may begin to write. */
+/** How long after its last proof of leadership the node may still begin an append. */
 const LEASE_MS = SESSION_TIMEOUT_MS - WRITE_TIMEOUT_MS;
 
 export class LeaderElection {
@@ -76,7 +77,7 @@ export class LeaderElection {
   #generationId = -1;
   #leader: ElectedLeader | undefined;
   #term = 0;
-  /** When the last request was sent that proves the membership, and the leadership of a leader. */
+  /** The monotonic time at which this node sent the last successful SyncGroup or Heartbeat request. A leader's lease runs from this time. */
   #contactMs = 0;
   #isClosed = false;
   #isLeaving = false;
@@ -93,16 +94,16 @@ export class LeaderElection {
     this.#ended = this.#run();
   }
 
-  /** Undefined during an election, and while this node leads but has lost contact to the group. */
+  /** The current leader. It is undefined during an election, and while this node is the leader but its lease has expired. */
   get leader(): ElectedLeader | undefined {
     const isSilent = this.#clock.monotonicMs() - this.#contactMs > LEASE_MS;
     return this.#leader?.writer && isSilent ? undefined : this.#leader;
   }
 
-  /** Waits for a leader with a later term than the given one; resolves with undefined after `timeoutMs`. */
+  /** Waits for a leader whose term is later than `afterTerm`. Resolves with undefined after `timeoutMs`. */
   async elected(timeoutMs: number, afterTerm = 0): Promise<ElectedLeader | undefined> {
     const endMs = this.#clock.monotonicMs() + timeoutMs;
-    // The next heartbeat tells whether the group elects again.
+    // Send the next heartbeat now, because its response shows whether the group is rebalancing.
     if (afterTerm > 0) this.#endPause();
     for (;;) {
       const { leader } = this;
@@ -152,7 +153,7 @@ export class LeaderElection {
   /** Joins the group, or joins again when members have come or gone. Errors: KafkaError. */
   async #join(): Promise<void> {
     await this.#resign();
-    // Whoever joins again gets a new epoch, so there is no need to leave first.
+    // Rejoining gives the leader a new epoch anyway, so a pending request to leave is no longer needed.
     this.#isLeaving = false;
     const { groupId, identity, logger } = this.#options;
     const joined = await this.#coordinator.send(
@@ -190,7 +191,7 @@ export class LeaderElection {
     this.#notify();
   }
 
-  /** Without it, the group notices when the session has timed out. */
+  /** Ignores failures, because the group also drops this member when its session times out. */
   async #leaveGroup(reason: string): Promise<void> {
     if (this.#memberId === '') return;
     const members = [newMemberIdentity({ memberId: this.#memberId, reason })];
@@ -198,7 +199,7 @@ export class LeaderElection {
     await this.#coordinator.send(leaveGroupApi, request, LEAVE_TIMEOUT_MS).catch(() => {});
   }
 
-  /** Sends heartbeats until the group elects again. Errors: KafkaError. */
+  /** Sends heartbeats until the group rebalances, or this node leaves or closes. Errors: KafkaError. */
   async #stay(): Promise<void> {
     const { groupId } = this.#options;
     for (;;) {
@@ -221,7 +222,7 @@ export class LeaderElection {
     }
   }
 
-  /** Returns the epoch after that of the last leader. Errors: KafkaError. */
+  /** Returns the epoch that follows the previous leader's epoch. Errors: KafkaError. */
   async #nextEpoch(): Promise<WriterEpoch> {
     const { groupId, topic: name } = this.#options;
     const topics = [{ name, topicId: ZERO_UUID, partitionIndexes: [0] }];
@@ -241,8 +242,9 @@ export class LeaderElection {
   }
 
   /**
-   * Commits an offset, which only the group's true coordinator can. A broker that is cut off from the others may still respond to heartbeats, while
-   * another one has taken over the group and elects another leader. The next leader finds the epoch there. Errors: KafkaError.
+   * Proves the leadership by committing an offset, which only the group's real coordinator can do. A heartbeat is not enough: a broker that is cut off from the
+   * cluster may still respond to it while another broker has taken over the group and elects another leader. The commit also stores the epoch for the next
+   * leader. Errors: KafkaError.
    */
   async #proveLeadership(writer: WriterEpoch): Promise<void> {
     const { groupId, topic: name } = this.#options;

@@ -1,15 +1,15 @@
-/** Sends a request to another node, over TLS with the trusted issuers of this node's own configuration. */
+/** Sends a request to another node. Over TLS, it trusts the certificate authorities in this node's own configuration. */
 import type { IncomingMessage } from 'node:http';
 import type { SecureContext } from 'node:tls';
 
 export interface NodeRequest {
   readonly method: string;
-  /** With the query. It is sent as it is: in a URL, the subjects `.` and `a\b` would name other resources. */
+  /** The path and query. They are sent verbatim, because parsing them as a URL would change subjects such as `.` and `a\b`. */
   readonly path: string;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: string | undefined;
   readonly timeoutMs: number;
-  /** For URLs with https. */
+  /** The TLS settings, which apply only to https URLs. */
   readonly secureContext: SecureContext | undefined;
 }
 
@@ -19,7 +19,7 @@ export interface NodeResponse {
   readonly body: string;
 }
 
-/** Errors: those of node:http; an AbortError after `timeoutMs`. */
+/** Errors: any error of node:http; an AbortError after `timeoutMs`. */
 export async function requestNode(url: string, options: NodeRequest): Promise<NodeResponse> {
   const { method, path, headers, body, timeoutMs, secureContext } = options;
   const { promise, resolve, reject } = Promise.withResolvers<IncomingMessage>();

@@ -1,6 +1,4 @@
-/**
- * What a node knows and does besides HTTP: the schemas that it has read from the topic, and its part in the election of the node that writes.
- */
+/** A registry node without its HTTP server: the state read from the topic, the leader election, and the writer. */
 import { type Logger, systemClock } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import type { NodeIdentity } from '../core/leader-assignment.ts';
@@ -30,7 +28,7 @@ export class RegistryNode {
   readonly writer: RegistryWriter;
   readonly reads: FreshReads;
 
-  /** Resolves when the node has read all schemas. It assigns no ID that `former` knows. Errors: ClientError, StateError. */
+  /** Resolves when the node has read all schemas. The new node never assigns an ID that `former` has seen. Errors: ClientError, StateError. */
   static async open(options: RegistryNodeOptions, former?: RegistryNode): Promise<RegistryNode> {
     const { kafka, topic, logger, compatibilityLevel, failOnWarnings } = options;
     const state = new RegistryState(compatibilityLevel, failOnWarnings);
@@ -51,7 +49,7 @@ export class RegistryNode {
     this.reads = new FreshReads(log, this.election, options.logger);
   }
 
-  /** Leaves the leadership to another node. */
+  /** Leaves the group, so that another node can lead, and stops reading the topic. */
   async close(): Promise<void> {
     await this.election.close();
     await this.log.close();

@@ -33,24 +33,25 @@ import { forPythonClient } from './python-client.ts';
 import { RegistryNode, type RegistryNodeOptions } from './registry-node.ts';
 import { LostRecordsError, type SchemaLog } from './schema-log.ts';
 
+/** The options of `SchemaRegistryServer.start`. */
 export interface SchemaRegistryOptions {
   /** The cluster that stores the schemas. */
   readonly kafka: Kafka;
-  /** Default: 127.0.0.1. */
+  /** The address to listen on. Default: 127.0.0.1. */
   readonly host?: string | undefined;
-  /** 0 for any free port. Default: 8081. */
+  /** The port to listen on, or 0 for any free port. Default: 8081. */
   readonly port?: number | undefined;
-  /** The host by which other nodes reach this one. Default: `host`, or the name of this machine if that stands for all addresses. */
+  /** The host name by which other nodes reach this node. Default: `host`, or this machine's name if `host` is a wildcard address. */
   readonly advertisedHost?: string | undefined;
-  /** Default: `_schemas`. */
+  /** The compacted topic that stores the schemas. It is created if it is missing. Default: `_schemas`. */
   readonly topic?: string | undefined;
   /** The group in which the nodes of a registry elect their leader. Default: `schema-registry`. */
   readonly groupId?: string | undefined;
-  /** For subjects and contexts without a level of their own. Default: BACKWARD. */
+  /** The compatibility level of subjects and contexts that have no level of their own. Default: BACKWARD. */
   readonly compatibilityLevel?: CompatibilityLevel | undefined;
-  /** For subjects without this setting: refuses changes that Confluent's registry accepts although records may become unreadable. Default: false. */
+  /** Refuses changes that may make records unreadable, even if Confluent's registry accepts them. A subject's own setting overrides this. Default: false. */
   readonly failOnWarnings?: boolean | undefined;
-  /** Whether this node may become the leader, which one must. Default: true. */
+  /** Whether this node may become the leader. At least one node must be eligible. Default: true. */
   readonly isEligible?: boolean | undefined;
   /** TLS, authentication, and the limits of callers. Default: every client may do everything, in cleartext. */
   readonly security?: HttpSecurity | undefined;
@@ -60,16 +61,16 @@ export interface SchemaRegistryOptions {
   readonly tracing?: RequestTracing | undefined;
   /** Whether the open server keeps the process from ending. Default: true. */
   readonly keepsProcessAlive?: boolean | undefined;
-  /** Default: no logs. */
+  /** Receives the node's log messages. Default: no logs. */
   readonly logger?: Logger | undefined;
 }
 
-/** How long a change waits for a leader, such as after the start or a crash. */
+/** How long a change waits for a leader to be elected, such as after a start or a crash. */
 const CHANGE_TIMEOUT_MS = 20_000;
 const RETRY_DELAY_MS = 500;
 const STOP_TIMEOUT_MS = 5000;
 const ITEMS_PER_PIECE = 500;
-/** Of errors that concern the whole request. */
+/** Confluent's messages for HTTP errors that occur before an endpoint runs, by status. */
 const TEXTS: Readonly<Record<number, string>> = {
   401: 'Unauthorized',
   404: 'HTTP 404 Not Found',
@@ -79,8 +80,15 @@ const TEXTS: Readonly<Record<number, string>> = {
 };
 const ACCEPTED_TYPES = /^application\/(json|octet-stream|vnd\.schemaregistry(\.v1)?\+json)\b/i;
 
+/**
+ * One node of a schema registry with Confluent's REST API. Nodes with the same `topic` and `groupId` form one registry.
+ *
+ * @example
+ * await using registry = await SchemaRegistryServer.start({ kafka: new Kafka({ bootstrapServers: 'localhost:9092' }) });
+ * console.log(registry.url); // http://127.0.0.1:8081
+ */
 export class SchemaRegistryServer implements AsyncDisposable {
-  /** `http://HOST:PORT`, for clients on this machine. */
+  /** The URL for clients on this machine: `http://HOST:PORT`, or `https://HOST:PORT` with TLS. */
   readonly url: string;
   /** Rejects when the node cannot continue, because it cannot read its topic any more. */
   readonly failed: Promise<never>;
@@ -89,16 +97,16 @@ export class SchemaRegistryServer implements AsyncDisposable {
   readonly #accessRules: AccessRules | undefined;
   readonly #logger: Logger;
   readonly #nodeOptions: RegistryNodeOptions;
-  /** Replaced if the topic has lost records. */
+  /** The current node. `#run` replaces it if the topic has lost records. */
   #node: Promise<RegistryNode>;
   #reasonNotReady: string | undefined = 'the schemas have not been read yet';
   #isClosed = false;
 
-  /** Resolves when the node serves all schemas. Errors: ClientError, StateError, TransportError LISTEN. */
+  /** Starts a node, and resolves when it has read all schemas and serves them. Errors: ClientError, StateError, TransportError LISTEN. */
   static async start(options: SchemaRegistryOptions): Promise<SchemaRegistryServer> {
     const { host = '127.0.0.1', port = 8081, keepsProcessAlive, logger = silentLogger, tracing } = options;
     const metrics = new MetricsRegistry();
-    // Handlers run only once there is a server.
+    // The handlers use `server`, which is assigned before the first request can arrive.
     let server: SchemaRegistryServer;
     const http = new HttpServer({
       ...{ host, port, keepsProcessAlive, logger, renderError, metrics, tracing, ...options.security },
@@ -148,7 +156,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
     });
   }
 
-  /** Finishes requests in flight and leaves the leadership to another node. */
+  /** Finishes pending requests, and leaves the group so that another node can lead. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#http.stop(STOP_TIMEOUT_MS);
@@ -190,12 +198,12 @@ export class SchemaRegistryServer implements AsyncDisposable {
     const { read, known, write } = endpoint;
     const access = this.#accessRules?.accessOf(request.caller) ?? fullAccess;
     const call = new ApiCall(request.params, request.query, body, parts.state, access);
-    // The subject may become an alias of another one while the request waits.
+    // Check access again before each action, because the subject may have become an alias while the request waited.
     const permitted = async <Result>(act: (parts: RegistryParts, call: ApiCall) => Result | Turns<Result>) => {
       checkAccess(endpoint, call);
       return finishInTurns(turnsOf(act(parts, call)), systemClock);
     };
-    // The leader knows all changes when it decides on one.
+    // A pure change needs no refresh here, because the leader catches up before it decides.
     if (known !== undefined || (read !== undefined && !endpoint.isLasting?.(parts, call))) await node.reads.ready();
     checkAccess(endpoint, call);
     const found = known && (await permitted(known).catch(unlessRestError));
@@ -221,11 +229,11 @@ export class SchemaRegistryServer implements AsyncDisposable {
         if (leader.writer !== undefined) return respond(request, 200, await writer.write(decide, request.signal));
         return await this.#forward(log, leader.url, request, body);
       } catch (error) {
-        // The node that has forwarded the request looks for the next leader itself.
+        // A forwarded request is not retried here: the node that forwarded it looks for the next leader.
         if (isForwarded(request) || !(error instanceof RestError) || !isLeaderLost(error)) throw error;
         if (isUnrepeatable && !isUnsent(error)) throw error;
         failure = error;
-        // The same leader may respond again, such as after late heartbeats.
+        // Wait only briefly for a new leader, because the same leader may recover, such as after late heartbeats.
         await election.elected(RETRY_DELAY_MS, leader.term);
       }
     }
@@ -233,7 +241,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
 
   async #forward(log: SchemaLog, leaderUrl: string, request: HttpRequest, body: unknown): Promise<HttpResponse> {
     const response = await forward(leaderUrl, request, body, this.#security);
-    // The client may read its change from this node next.
+    // Catch up before responding, because the client may read its change from this node next.
     if (response.status < 300)
       await log.refresh().catch((error: unknown) => this.#logger.warn({ error }, 'cannot read the change yet'));
     return response;
@@ -250,7 +258,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
   }
 }
 
-/** What is missing here may have been registered at another node a moment ago. */
+/** Retries a read that finds nothing after a refresh, because another node may have registered the missing item a moment ago. */
 async function readOrRefresh(log: SchemaLog, read: () => unknown): Promise<unknown> {
   try {
     return await read();
@@ -261,16 +269,16 @@ async function readOrRefresh(log: SchemaLog, read: () => unknown): Promise<unkno
   }
 }
 
-/** True for errors about a subject, version or schema. */
+/** Returns whether the error reports a missing subject, version, schema or setting, as opposed to a plain HTTP 404. */
 const isMissing = ({ status, errorCode }: RestError): boolean => status === 404 && errorCode !== 404;
 
-/** An error is for the leader to decide, because this node may be behind. */
+/** Swallows a RestError: this node may lag, so only the leader may refuse a change. */
 function unlessRestError(error: unknown): undefined {
   if (error instanceof RestError) return undefined;
   throw error;
 }
 
-/** HTTP/2 needs neither header, so an empty body without a length is invalid JSON there. */
+/** Returns whether the headers show that there is no body. HTTP/2 needs no header for a body, so there an empty body without a length is invalid JSON. */
 function isEmpty({ headers }: HttpRequest): boolean {
   const length = headers['content-length'];
   return length === undefined
@@ -278,7 +286,10 @@ function isEmpty({ headers }: HttpRequest): boolean {
     : length === '0';
 }
 
-/** Web pages of others can make a browser send requests here, but only with other types, or with none. Browsers name the origin of such requests. */
+/**
+ * Guards against cross-site requests. Without a CORS preflight, a web page can make a browser send only other content types, or no type. A request without a
+ * type is therefore refused if it has the `Origin` header that browsers add.
+ */
 function hasAcceptedType({ headers }: HttpRequest): boolean {
   const type = headers['content-type'];
   return type === undefined ? headers.origin === undefined : ACCEPTED_TYPES.test(type);
@@ -291,7 +302,7 @@ function respond({ headers }: HttpRequest, status: number, value: unknown): Http
   return text(status, content, acceptedType(headers.accept));
 }
 
-/** Returns a list as JSON in pieces, so that a registry with many schemas serves other requests between them. */
+/** Serializes a list as JSON in pieces, so that the node can serve other requests while it sends a long list. */
 function* listPieces(items: readonly unknown[]): Generator<string> {
   for (let start = 0; start < items.length; start += ITEMS_PER_PIECE) {
     const piece = JSON.stringify(items.slice(start, start + ITEMS_PER_PIECE));
@@ -300,7 +311,7 @@ function* listPieces(items: readonly unknown[]): Generator<string> {
   yield ']';
 }
 
-/** Errors that arise before an endpoint is called, such as that of an unknown path. */
+/** Renders an error that occurs before an endpoint is called, such as an unknown path. */
 function renderError({ status, message }: HttpError): HttpResponse {
   const content = { error_code: status, message: TEXTS[status] ?? message };
   return text(status, JSON.stringify(content), DEFAULT_CONTENT_TYPE);

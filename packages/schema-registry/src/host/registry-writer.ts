@@ -1,6 +1,4 @@
-/**
- * Makes changes on the node that leads, one after the other, so that each decision sees the changes before it.
- */
+/** Makes changes on the leader, one at a time, so that each decision sees all earlier changes. */
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import { RecordSequence } from '../core/record-sequence.ts';
 import type { RegistryDecision } from '../core/registry-decision.ts';
@@ -14,9 +12,9 @@ export class RegistryWriter {
   readonly #log: SchemaLog;
   readonly #election: Pick<LeaderElection, 'leader' | 'leave'>;
   #last: Promise<unknown> = Promise.resolve();
-  /** Of the present leadership. */
+  /** The sequence numbers for the current epoch. */
   #sequence: RecordSequence | undefined;
-  /** Of the last record that this leader has written. */
+  /** The offset of the last record that this leader has appended. */
   #lastOffset = -1;
 
   constructor(log: SchemaLog, election: Pick<LeaderElection, 'leader' | 'leave'>) {
@@ -25,12 +23,13 @@ export class RegistryWriter {
   }
 
   /**
-   * Writes the records of a decision and returns its result. Errors: those of `decide`; ClientError and StateError if writing has failed; RestError
-   * 50002 if `signal` has aborted before, 50004 if this node does not lead any more.
+   * Runs `decide`, appends the records of its decision, and returns the decision's result.
+   * Errors: any error of `decide`; ClientError or StateError if appending fails; RestError 50002 if `signal` aborted while the change was queued, 50004 if this
+   * node no longer leads.
    */
   write(decide: () => RegistryDecision | Promise<RegistryDecision>, signal: AbortSignal): Promise<unknown> {
     const done = this.#last.then(() => {
-      // While Kafka is down, each change fails after seconds, and clients that repeat theirs would add more and more.
+      // Drop abandoned requests. While Kafka is down, each change takes seconds to fail, so the retries of clients would pile up.
       if (signal.aborted) throw new RestError(50002, 'Write operation timed out');
       return this.#write(decide);
     });
@@ -51,10 +50,10 @@ export class RegistryWriter {
     }
     const sequence = this.#sequence;
     try {
-      // Afterwards, the state contains all records that this leader and earlier ones will ever have written.
+      // After this, the state contains every record that earlier appends, by this leader or its predecessors, can ever add to the topic.
       await this.#append(sequence.substitutes, sequence);
       const { records, result } = await decide();
-      // Reading and deciding may have taken long.
+      // Check the lease again, because reading and deciding may have taken a long time.
       this.#ownEpoch();
       await this.#append(records, sequence);
       return result;
@@ -66,8 +65,8 @@ export class RegistryWriter {
   }
 
   /**
-   * Errors: as of `SchemaLog.append`; ApiError INVALID_PRODUCER_EPOCH if the broker takes the records for duplicates of another leader's, because the
-   * group has lost an epoch, or if the topic has lost records.
+   * Errors: the same as for `SchemaLog.append`; ApiError INVALID_PRODUCER_EPOCH if the offset has not advanced. That happens if the topic has lost records, or
+   * if the group has lost an epoch and the broker mistakes the records for duplicates of another leader's records.
    */
   async #append(records: readonly RegistryRecord[], sequence: RecordSequence): Promise<void> {
     const offset = await this.#log.append(records, sequence);
@@ -83,7 +82,7 @@ export class RegistryWriter {
   }
 }
 
-/** True if the broker accepts no further records of this leader: there is another one, or an unclean election has lost records. */
+/** Returns whether the broker refuses further records from this leader, because there is a newer leader or an unclean election has lost records. */
 function isFenced(error: unknown): boolean {
   const { errorCode } = error as Partial<ApiError>;
   return errorCode === ErrorCode.INVALID_PRODUCER_EPOCH || errorCode === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;

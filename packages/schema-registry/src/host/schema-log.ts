@@ -1,7 +1,7 @@
 /**
- * The topic `_schemas`: appends records to it, and applies all of its records to the state, also those of other nodes.
+ * Appends records to the topic `_schemas`, and applies all records in the topic to the state, including the records of other nodes.
  *
- * A change is visible here once `append` has resolved.
+ * A change is visible in the state once `append` has resolved.
  */
 
 import { type Clock, type Logger, StateError, type Timer } from '@skarab/base';
@@ -25,7 +25,7 @@ interface Waiter {
   readonly reject: (error: Error) => void;
 }
 
-/** After an unclean election, or if somebody has created the topic again: the state has what is gone, and may lack what is new. */
+/** The topic has lost records, after an unclean election or because it was recreated. The state contains the lost records and may lack new records. */
 export class LostRecordsError extends StateError {
   constructor(topic: string) {
     super(`${topic} has lost records that this node has read`);
@@ -34,18 +34,18 @@ export class LostRecordsError extends StateError {
 
 /** How long a write may take. */
 export const WRITE_TIMEOUT_MS = 5000;
-/** The longest pause between records that arrive here, while one is expected. */
+/** The longest time without progress while the node waits to read a record that it has appended. */
 const READ_TIMEOUT_MS = 10_000;
-/** How long `refresh` waits for the last record before it writes one. */
+/** How long `refresh` waits for the topic's last record before it appends a NOOP record instead. */
 const ARRIVAL_TIMEOUT_MS = 200;
 const CLOSE_TIMEOUT_MS = 1000;
 /** Keeps the batch of a large deletion below `max.message.bytes`. */
 const BATCH_RECORDS = 1000;
 
 export class SchemaLog {
-  /** Rejects when the topic cannot be read any more, with a `LostRecordsError` if it can be read from the start. */
+  /** Rejects when this log stops reading the topic. A `LostRecordsError` means that a new log can recover by reading from the start. */
   readonly failed: Promise<never>;
-  /** Of the Kafka cluster. */
+  /** The ID of the Kafka cluster. */
   readonly clusterId: string;
   readonly #options: SchemaLogOptions;
   readonly #appender: TopicAppender;
@@ -55,7 +55,7 @@ export class SchemaLog {
   #appliedOffset = -1;
   /** The offset of the last record that `append` has written. */
   #writtenOffset = -1;
-  /** Why the topic is not read any more. */
+  /** The error that ended the reading of the topic. */
   #error: Error | undefined;
 
   /** Creates the topic if it is missing, and resolves when all of its records have been read. Errors: ClientError, StateError. */
@@ -86,9 +86,9 @@ export class SchemaLog {
     this.#options = options;
     this.#appender = new TopicAppender(kafka, options.topic);
     this.#consumer = kafka.consumer({
-      // The consumer fails if records are lost.
+      // Without an offset reset, the consumer fails when records are lost, so the loss is detected.
       ...{ key: text, value: text, autoOffsetReset: 'none' },
-      // Brokers would create it without compaction.
+      // A broker would create the topic without compaction.
       allowAutoTopicCreation: false,
     });
     this.#consumer.assign([{ topic: options.topic, partition: 0, offset: startOffset }]);
@@ -97,8 +97,8 @@ export class SchemaLog {
   }
 
   /**
-   * Writes records of a leader in their order, and resolves when the state contains them and all earlier ones. Errors: ApiError or TransportError if that failed or the outcome is unknown, StateError if they don't arrive
-   * here in time.
+   * Appends a leader's records in order. Resolves with the last appended offset once the state contains these and all earlier records.
+   * Errors: ApiError or TransportError if appending failed or its outcome is unknown; StateError if the records cannot be read back in time.
    */
   async append(records: readonly RegistryRecord[], sequence: RecordSequence): Promise<number> {
     for (let start = 0; start < records.length; start += BATCH_RECORDS) {
@@ -109,7 +109,7 @@ export class SchemaLog {
     return this.#writtenOffset;
   }
 
-  /** Resolves when the state contains all records that were written before the call. Errors: as of `append`. */
+  /** Appends a NOOP record, and resolves with its offset once the state contains all earlier records. Errors: the same as for `append`. */
   async catchUp(): Promise<number> {
     const appliedOffset = this.#appliedOffset;
     const offset = await this.#appender.append([{ keytype: 'NOOP' }], WRITE_TIMEOUT_MS);
@@ -118,7 +118,7 @@ export class SchemaLog {
     return offset;
   }
 
-  /** Like `catchUp`, but writes only if the last record does not arrive here. */
+  /** Like `catchUp`, but looks up the end offset, and appends a NOOP record only if the topic's last record does not arrive soon. */
   async refresh(): Promise<void> {
     const late = Promise.withResolvers<never>();
     const timer = this.#options.clock.after(WRITE_TIMEOUT_MS, () =>
@@ -140,7 +140,7 @@ export class SchemaLog {
     await Promise.all([this.#consumer.close({ timeoutMs: CLOSE_TIMEOUT_MS }), this.#appender.close()]);
   }
 
-  /** Compaction may have removed the record, so waiting for it could take for ever. */
+  /** Waits briefly for the record at `offset`, and then falls back on `catchUp`, because compaction may have removed that record. */
   async #reach(offset: number): Promise<void> {
     if (offset <= this.#appliedOffset) return;
     const { promise, resolve, reject } = Promise.withResolvers<void>();
@@ -199,7 +199,7 @@ export class SchemaLog {
     }
   }
 
-  /** Calls `onStalled` when no record has arrived for some time. A node that starts may read a large topic for longer. */
+  /** Calls `onStalled` if no record arrives for `READ_TIMEOUT_MS`. There is no limit on the total time, because a starting node may read a large topic. */
   #limitPauses(onStalled: (error: StateError) => void): Timer {
     const { clock, topic } = this.#options;
     const limit = (from: number): Timer =>
@@ -212,14 +212,14 @@ export class SchemaLog {
   }
 }
 
-/** True if the position of the consumer is not in the log any more, or was reached with other records than those that the log has now. */
+/** Returns whether the consumer's position is no longer in the log, or the log has diverged from the records that the consumer read. */
 const isLoss = (error: unknown): boolean =>
   error instanceof ClientError && (error.code === 'LOG_TRUNCATION' || error.code === 'STATE');
 
 async function prepareTopic(admin: Admin, topic: string): Promise<void> {
   const settings = { partitions: 1, configs: { 'cleanup.policy': 'compact' } };
   const { partitions } = await admin.ensureTopic({ name: topic, ...settings });
-  // The order of all records matters.
+  // The state depends on the order of all records, which only a single partition preserves.
   if (partitions.length > 1)
     throw new StateError(`the topic ${topic} has ${partitions.length} partitions, but schemas need a topic with one`);
   const { configs } = await admin.describeConfigs({ type: 'TOPIC', name: topic, configs: ['cleanup.policy'] });

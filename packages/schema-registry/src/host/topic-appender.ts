@@ -1,6 +1,4 @@
-/**
- * Appends records to the topic of the schemas, with the numbers that the caller gives them. Producers of @skarab/client choose their own.
- */
+/** Appends records to the schemas topic with the caller's producer ID, epoch and sequence numbers. A producer of @skarab/client would choose its own. */
 
 import { TransportError } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
@@ -19,7 +17,7 @@ import type { RecordSequence } from '../core/record-sequence.ts';
 import { encodeRecord, type RegistryRecord } from '../core/registry-record.ts';
 
 const ACKS_ALL = -1;
-/** Later versions have topic IDs instead of names. */
+/** Later versions of Produce identify topics by ID instead of by name. */
 const produceByName = withVersions(produceApi, { max: 12 });
 
 export class TopicAppender {
@@ -32,8 +30,8 @@ export class TopicAppender {
   }
 
   /**
-   * Writes records as one batch and returns the offset of the last one. Without a `sequence`, they may be written twice.
-   * Errors: ApiError or TransportError; after most of them, the broker may still write the records.
+   * Appends records as one batch and returns the offset of the last record. Without a `sequence`, a retry may append them twice.
+   * Errors: ApiError or TransportError. After most of these errors, the broker may still append the records.
    */
   async append(records: readonly RegistryRecord[], timeoutMs: number, sequence?: RecordSequence): Promise<number> {
     const { clock, random, cluster } = this.#context;
@@ -59,7 +57,7 @@ export class TopicAppender {
     const { clock, cluster } = this.#context;
     const topic = newTopicProduceData({ name: this.#topic, partitionData: [{ index: 0, records: batch }] });
     const leader = await cluster.leaderOf(this.#topic, 0, Math.max(1, endMs - clock.monotonicMs()));
-    // That may have taken longer, and another node may lead by now.
+    // Finding the partition's leader may have used up the time, and another registry node may lead by now.
     const timeoutMs = Math.ceil(endMs - clock.monotonicMs());
     if (timeoutMs <= 0)
       throw new TransportError('TIMEOUT', `cannot write to the topic ${this.#topic} in time`, { retriable: true });

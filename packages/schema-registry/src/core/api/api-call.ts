@@ -38,32 +38,32 @@ export class ApiCall {
     this.#state = state;
   }
 
-  /** The context of the path. */
+  /** The context that the path names, or else the default context. */
   get context(): string {
     return this.#contextOfPath ?? DEFAULT_CONTEXT;
   }
 
-  /** The subject, or the one that it is an alias of. */
+  /** The subject of the path. If that subject is an alias, this is the alias's target. */
   get subject(): string {
     return this.#resolved(this.givenSubject);
   }
 
-  /** Like `subject`, of the parameter with this name. */
+  /** Like `subject`, but read from the query parameter `subject`. */
   get subjectParameter(): string {
     return this.#resolved(inContext(this.context, this.#query.get('subject') ?? ''));
   }
 
-  /** The subject of the path. Empty for the context as a whole. */
+  /** The subject of the path, without resolving an alias. Its name is empty if the path names no subject. */
   get givenSubject(): string {
     return inContext(this.context, this.pathPart('subject'));
   }
 
-  /** The version as in the path. */
+  /** The version as the path spells it, such as `3` or `latest`. */
   get version(): string {
     return this.pathPart('version');
   }
 
-  /** Errors: RestError 404 unless it is an integer of 32 bits. */
+  /** The schema ID in the path. Errors: RestError 404 unless it is a 32-bit integer. */
   get id(): number {
     return integerOf(this.pathPart('id'));
   }
@@ -72,13 +72,13 @@ export class ApiCall {
     return this.pathPart('guid').toLowerCase();
   }
 
-  /** The start of the subjects to list, with their context or with `:*:` for all contexts. `whole` is the default for paths without a context. */
+  /** Returns the prefix of the subjects to list, which includes a context, or `:*:` for all contexts. `whole` is the default if the path has no context. */
   subjectPrefix(whole: string): string {
     const prefix = this.#query.get('subjectPrefix') ?? (this.#contextOfPath === undefined ? whole : '');
     return prefix.startsWith(ALL_CONTEXTS) ? prefix : inContext(this.context, prefix);
   }
 
-  /** Returns a call of the same caller about a subject that the body names, with its context. */
+  /** Returns a call by the same caller for another subject, such as a subject named in the body. `subject` must include its context. */
   about(subject: string, body?: object): ApiCall {
     return new ApiCall({ subject }, new URLSearchParams(), body, this.#state, this.access);
   }
@@ -151,7 +151,7 @@ function integerOf(text: string): number {
   throw new RestError(404, 'HTTP 404 Not Found');
 }
 
-/** Clients send -1 or 0 for a number that the registry chooses. */
+/** Returns undefined unless the number is positive. Clients send -1 or 0 to let the registry choose. */
 function positiveIn(name: string, value: unknown): number | undefined {
   const number = integerIn(name, value) ?? 0;
   return number > 0 ? number : undefined;

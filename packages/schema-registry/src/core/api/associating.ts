@@ -21,13 +21,13 @@ import { taggedSchemaToRegister } from './tagging.ts';
 
 interface Change {
   readonly association: Association;
-  /** False if the registry has the association like this. */
+  /** False if the registry already has an identical association. */
   readonly isNew: boolean;
   readonly schema: NewSchema | undefined;
   readonly normalize: boolean;
 }
 
-/** `isCreate` refuses to change an association. The response lists those that are new or changed. Errors: RestError. */
+/** With `isCreate`, changing an existing association is an error. The response lists the new and changed associations. Errors: RestError. */
 export function* associate(parts: RegistryParts, call: ApiCall, isCreate: boolean): Turns<RegistryDecision> {
   const resource = resourceIn(call);
   if (!isCreate && resource.resourceId !== call.pathPart('resourceId')) {
@@ -64,13 +64,13 @@ function* changeFor(
   const { state } = parts;
   const present = state.associations.with('resourceId', resource.resourceId);
   const old = present.find(({ associationType }) => associationType === wish.associationType);
-  // Errors about a change name the subject.
+  // Check access first, because the errors of `changedAssociation` reveal the name of the subject.
   if (old !== undefined && !isCreate) checkOperation(call.access, 'Write', old.subject);
   const association =
     old === undefined || isCreate ? newAssociation(resource, wish, isCreate) : changedAssociation(old, wish);
   const { subject, resourceName, associationType, lifecycle, frozen } = association;
   checkOperation(call.access, 'Write', subject);
-  // Otherwise, the owner of any subject could direct the serializers of all topics to it.
+  // A new association needs Write on the topic's default subject. Otherwise the owner of any subject could direct every topic's serializers to that subject.
   for (const named of old === undefined ? [resource, ...present] : [])
     checkOperation(call.access, 'Write', `${named.resourceName}-${associationType}`);
   checkChangeable(state, association);
@@ -99,14 +99,14 @@ function* changeFor(
 }
 
 function schemaFor(parts: RegistryParts, registration: ApiCall): NewSchema {
-  // The response shows the schema.
+  // The caller needs Read, because the response includes the schema.
   checkOperation(registration.access, 'Read', registration.subject);
   const schema = taggedSchemaToRegister(parts, registration);
   if (schema.id !== undefined) throw invalidAssociation('schema', 'cannot be imported with an association');
   return schema;
 }
 
-/** Adds the records that register the schema, and returns it for the response. */
+/** Adds the records that register the schema to `records`, and returns the schema as the response shows it. */
 function* addSchema(parts: RegistryParts, change: Change, records: RegistryRecord[]): Turns<object | undefined> {
   if (change.schema === undefined) return undefined;
   const { subject } = change.association;

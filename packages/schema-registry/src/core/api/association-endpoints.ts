@@ -1,4 +1,4 @@
-/** `/associations`: the subjects of topics. */
+/** The endpoints below `/associations`, which map topics to subjects. */
 import { deleteAssociations } from '../association-change.ts';
 import type { StoredAssociation } from '../association-table.ts';
 import { RestError } from '../rest-error.ts';

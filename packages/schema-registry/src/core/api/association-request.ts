@@ -1,4 +1,4 @@
-/** What requests say about associations. */
+/** Reads and checks the bodies and query parameters of requests for associations. */
 import type { AssociationWish, Resource } from '../association-change.ts';
 import { LIFECYCLES, type StoredAssociation } from '../association-table.ts';
 import { contextOf, inContext } from '../qualified-subject.ts';
@@ -9,12 +9,12 @@ import { booleanIn, lifecycleIn, objectIn, objectsIn, stringIn } from './body-fi
 const MAX_NAME_LENGTH = 256;
 
 export interface RequestedAssociation extends AssociationWish {
-  /** The body of a registration. */
+  /** A schema to register with the association, in the same form as the body of a registration. */
   readonly schema: object | undefined;
   readonly normalize: boolean;
 }
 
-/** Only a dry run may leave out the ID, which is then empty. Errors: RestError 400, 42212. */
+/** Returns the resource in the body. Only a dry run may omit the resource ID, which is then ''. Errors: RestError 400, 42212. */
 export function resourceIn(call: ApiCall): Resource {
   const [resourceName, resourceNamespace] = [nameIn(call, 'resourceName'), nameIn(call, 'resourceNamespace')];
   const resourceId = textIn(call, 'resourceId', call.flag('dryRun'));
@@ -23,7 +23,7 @@ export function resourceIn(call: ApiCall): Resource {
   return { resourceName, resourceNamespace, resourceId, resourceType };
 }
 
-/** Returns one or two. Errors: RestError 400, 42212. */
+/** Returns the associations in the body: one for keys, one for values, or both. Errors: RestError 400, 42212. */
 export function associationsIn(call: ApiCall): RequestedAssociation[] {
   const list = objectsIn('associations', call.fields['associations']) ?? [];
   if (list.length === 0) throw invalidAssociation('associations', 'cannot be null or empty');
@@ -50,7 +50,7 @@ export function associationsIn(call: ApiCall): RequestedAssociation[] {
   });
 }
 
-/** Returns those that the parameters `resourceType`, `associationType` and `lifecycle` select. Errors: RestError 404 for an unknown lifecycle. */
+/** Filters associations by the query parameters `resourceType`, `associationType` and `lifecycle`. Errors: RestError 404 for an unknown lifecycle. */
 export function selectedAssociations(call: ApiCall, all: readonly StoredAssociation[]): StoredAssociation[] {
   const [resourceType, lifecycle] = [call.parameter('resourceType'), call.parameter('lifecycle')];
   if (lifecycle && !LIFECYCLES.some((known) => known === lifecycle)) throw new RestError(404, 'HTTP 404 Not Found');

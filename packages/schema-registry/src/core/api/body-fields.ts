@@ -16,7 +16,7 @@ export const integerIn: FieldReader<number> = reader(
   (value) => Number.isInteger(value) && (value as number) <= 0x7fffffff,
 );
 
-/** Clients in typed languages could not read a response with other values. */
+/** The types are checked strictly, because clients in typed languages could not read a response that has other values. */
 export const metadataIn: FieldReader<Metadata> = reader(
   'an object with tags, properties and sensitive',
   (value) => hasFields(value, { tags: (tags) => isMapOf(tags, isTexts), properties: isTextMap, sensitive: isTexts }),
@@ -79,7 +79,7 @@ function reader<Value>(expected: string, isValid: Check, convert = (value: Value
 
 type Check = (value: unknown) => boolean;
 
-/** Fields may be missing. Those without a check are not stored. */
+/** Checks the listed fields, each of which may be missing. Other fields need no check, because they are not stored. */
 function hasFields(value: unknown, checks: Readonly<Record<string, Check>>): boolean {
   return (
     isObject(value) && Object.entries(checks).every(([name, check]) => isMissing(value[name]) || check(value[name]))
@@ -115,7 +115,7 @@ const isEntity: Check = (value) =>
   isString(value['entityPath']) &&
   ['sr_record', 'sr_field'].some((type) => type === value['entityType']);
 
-/** Numbers and flags become strings. */
+/** Accepts numbers and booleans too, because the canonical form converts them to strings. */
 const isText: Check = (value) => typeof value !== 'object';
 
 const isTexts: Check = (value) => isList(value) && value.every(isText);

@@ -1,4 +1,4 @@
-/** `/compatibility`: tries a schema without registering it. */
+/** The endpoints below `/compatibility`, which check a schema without registering it. */
 import type { Turns } from '@skarab/base';
 import { type Findings, findIncompatibilities, versionsToCheck } from '../compatibility.ts';
 import { inheriting, withContract } from '../data-contract.ts';
@@ -34,12 +34,12 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
   },
 ];
 
-/** `versions` are by default all of the subject. With `verbose`, an invalid schema is an incompatible one. */
+/** `versions` defaults to all versions of the subject. With the parameter `verbose`, an invalid schema is reported as incompatible instead of as an error. */
 function* check(parts: RegistryParts, call: ApiCall, versions?: readonly SubjectVersion[]): Turns<object> {
   const isVerbose = call.flag('verbose');
   try {
     const { messages, warnings } = yield* reasons(parts, call, versions);
-    // Confluent's client for Java takes any message for a refusal, so warnings have a field of their own.
+    // Confluent's client for Java treats any message as a refusal, so warnings have a separate field.
     const details = warnings.length === 0 ? { messages } : { messages, warnings };
     return { is_compatible: messages.length === 0, ...(isVerbose && details) };
   } catch (error) {

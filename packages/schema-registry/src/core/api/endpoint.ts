@@ -6,20 +6,20 @@ import type { RegistryDecision } from '../registry-decision.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
 
-/** The functions throw a `RestError` for the client. Those that parse many schemas return `Turns` with their result. */
+/** The functions throw a `RestError` to send the client an error. A function that may run long returns `Turns`, so that it can yield to the event loop. */
 export interface Endpoint {
   readonly method: string;
-  /** With parameters such as `:subject`. */
+  /** The path, with parameters such as `:subject`. */
   readonly path: string;
   /** Returns the body of the response: a value for JSON, or a `RawText`. */
   readonly read?: (parts: RegistryParts, call: ApiCall) => unknown;
-  /** True if no change replaces what `read` has found, so that a node need not know the latest ones. */
+  /** Returns true if later changes cannot alter a successful result of `read`. The node then responds without first reading to the end of the topic. */
   readonly isLasting?: (parts: RegistryParts, call: ApiCall) => boolean;
-  /** Returns the response to a change that was made before, which any node knows; undefined if there may be something to change. */
+  /** Returns the response if the requested change has already been made, so that any node can respond. Returns undefined if the leader must decide. */
   readonly known?: (parts: RegistryParts, call: ApiCall) => unknown;
-  /** True if the request changes something else each time, so that a node must not repeat it. */
+  /** Returns true if the request is not idempotent, so that a node must not retry it when its outcome is unknown. */
   readonly isUnrepeatable?: (call: ApiCall) => boolean;
-  /** Decides on a change, whose result is undefined for a response without a body. Only one node at a time makes changes. */
+  /** Decides on a change. It runs only on the leader. An undefined result gives a response without a body. */
   readonly write?: (parts: RegistryParts, call: ApiCall) => RegistryDecision | Turns<RegistryDecision>;
 }
 
@@ -32,7 +32,7 @@ export class RawText {
   }
 }
 
-/** Returns what a function of an endpoint has returned as a task, which yields only between schemas. */
+/** Wraps the return value of an endpoint's function as a task, whether it is a plain value or already a task. */
 export function* turnsOf<Result>(returned: Result | Turns<Result>): Turns<Result> {
   return returned instanceof Iterator ? yield* returned as Turns<Result> : (returned as Result);
 }

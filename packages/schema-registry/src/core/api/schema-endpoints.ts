@@ -39,7 +39,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
           aliases: names,
           associations: associationsOf(version.subject),
         });
-        // Each schema is parsed for it.
+        // A format may require parsing each schema, so yield between schemas.
         if (call.parameter('format')) yield;
       }
       return views;
@@ -111,7 +111,7 @@ export const schemaEndpoints: readonly Endpoint[] = [
   },
 ];
 
-/** Returns the default context, and those that the caller may read as a whole or in which it may read a subject. */
+/** Returns the default context, and every context in which the caller may read everything or at least one subject. */
 function readableContexts(state: RegistryParts['state'], { access }: ApiCall): string[] {
   const isOpen = (name: string): boolean => name === DEFAULT_CONTEXT || access('Read', inContext(name, ''));
   const all = state.contexts();
@@ -122,7 +122,10 @@ function readableContexts(state: RegistryParts['state'], { access }: ApiCall): s
   return all.filter((name) => isOpen(name) || withSubject.has(name));
 }
 
-/** A node that is behind may not know the subject's schema in another context yet, and would return that of the default context with the same ID. */
+/**
+ * Returns whether a lookup by ID is safe on a node that lags. It is not if the node has not seen the ID in the named subject: the schema may be in another
+ * context, and the node would return the default context's schema with the same ID.
+ */
 function isLastingId({ state }: RegistryParts, call: ApiCall): boolean {
   const { id, subjectParameter: subject } = call;
   if (call.flag('fetchMaxId')) return false;
@@ -134,8 +137,9 @@ function hasRule({ ruleSet = {} }: StoredSchema, ruleType: string): boolean {
 }
 
 /**
- * Returns a version with the ID of the request. Deserializers name the subject of a record, but not its context: those in which this subject has the ID
- * come first. Errors: RestError 40403 that names `shownId`, also if the caller may read none of the schema's subjects.
+ * Returns a version whose schema has the requested ID. Deserializers name a record's subject but not its context, so the search first tries that subject in
+ * every context.
+ * Errors: RestError 40403, with `shownId` in its message, if there is no such schema or the caller may read none of its subjects.
  */
 function foundUse(state: RegistryState, call: ApiCall, shownId?: number): SubjectVersion {
   const { id, subjectParameter: given } = call;
@@ -150,7 +154,7 @@ function foundUse(state: RegistryState, call: ApiCall, shownId?: number): Subjec
   return found;
 }
 
-/** Returns the first version that the caller may read, if possible one that is not deleted. */
+/** Returns the first version that the caller may read, preferring a version that is not deleted. */
 function anyUse(versions: Iterable<SubjectVersion>, call: ApiCall): SubjectVersion | undefined {
   let deleted: SubjectVersion | undefined;
   for (const version of versions) {
@@ -161,7 +165,7 @@ function anyUse(versions: Iterable<SubjectVersion>, call: ApiCall): SubjectVersi
   return deleted;
 }
 
-/** Returns the versions that share a schema, by subject. Errors: RestError 40403, without the ID. */
+/** Returns the versions that use the schema with the requested ID, sorted by subject. Errors: RestError 40403, whose message omits the ID. */
 function usesOf(state: RegistryState, call: ApiCall): SubjectVersion[] {
   return [...foundUse(state, call).stored.versions]
     .filter((version) => call.flag('deleted') || !version.isDeleted)
@@ -169,7 +173,7 @@ function usesOf(state: RegistryState, call: ApiCall): SubjectVersion[] {
     .sort((a, b) => (a.subject === b.subject ? a.version - b.version : a.subject < b.subject ? -1 : 1));
 }
 
-/** Returns a version of each context that has the schema. */
+/** Returns one readable version from each context that has a schema with the requested GUID. */
 function usesByGuid(state: RegistryState, call: ApiCall): SubjectVersion[] {
   return state.contexts().flatMap((context) => {
     const schemas = state.schemasByGuid(context, call.guid).values();

@@ -1,6 +1,4 @@
-/**
- * Schemas as responses contain them.
- */
+/** Builds the JSON by which responses represent schemas. */
 import type { Turns } from '@skarab/base';
 import { AvroSchema, ProtobufSchema, tagsOf } from '@skarab/schemas';
 import { contextOf, inContext } from '../qualified-subject.ts';
@@ -13,8 +11,8 @@ import { asRestError } from '../schema-parser.ts';
 import type { ApiCall } from './api-call.ts';
 
 /**
- * `format` is the parameter of this name. Schemas of a type that does not have the format are returned as they are, because clients request one format for
- * schemas of all types.
+ * Returns the schema's text in `format`, the value of the query parameter. If the schema's type lacks that format, it returns the stored text, because clients
+ * request the same format for schemas of all types.
  */
 export function schemaText({ parser }: RegistryParts, context: string, stored: SchemaContent, format = ''): string {
   if (FORMATS.get(format.trim()) !== stored.schemaType) return stored.schema;
@@ -26,7 +24,7 @@ export function schemaText({ parser }: RegistryParts, context: string, stored: S
   });
 }
 
-/** Returns the version, after parsing its schema in steps if the parameter `format` needs that. */
+/** Parses the version's schema in steps if the query parameter `format` will need it, and returns `found` unchanged. */
 export function* parsedForView({ parser }: RegistryParts, found: SubjectVersion, call: ApiCall): Turns<SubjectVersion> {
   const { subject, stored } = found;
   if (FORMATS.get(call.parameter('format')?.trim() ?? '') === stored.schemaType)
@@ -34,14 +32,14 @@ export function* parsedForView({ parser }: RegistryParts, found: SubjectVersion,
   return found;
 }
 
-/** The types of schemas that have each format. */
+/** The schema type to which each format applies. */
 const FORMATS: ReadonlyMap<string, string> = new Map([
   ['resolved', 'AVRO'],
   ['ignore_extensions', 'PROTOBUF'],
   ['serialized', 'PROTOBUF'],
 ]);
 
-/** Follows the parameters `format` and `referenceFormat`. */
+/** Returns the schema as a response shows it, according to the query parameters `format` and `referenceFormat`. */
 export function schemaView(parts: RegistryParts, { subject, stored }: SubjectVersion, call: ApiCall): object {
   const context = contextOf(subject);
   const isQualified = call.parameter('referenceFormat') === 'qualified';
@@ -57,7 +55,7 @@ export function contentView({ schemaType, references, metadata, ruleSet, schema 
   return { schemaType, ...(references.length > 0 && { references }), metadata, ruleSet, schema };
 }
 
-/** The records and fields with one of the tags in the parameter `findTags`, or with any for `*`. */
+/** Returns the records and fields that have a tag listed in the query parameter `findTags`. The value `*` matches every tag. */
 export function tagsView({ parser }: RegistryParts, { subject, stored }: SubjectVersion, call: ApiCall): object {
   const wanted = new Set(call.parameters('findTags'));
   if (wanted.size === 0) return {};

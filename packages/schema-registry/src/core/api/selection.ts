@@ -9,8 +9,9 @@ import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
 import { checkOperation } from './subject-access.ts';
 
 /**
- * Returns the schema in the body of a request. Errors: RestError 40301 unless the caller may read the subjects that it references, whose schemas would
- * otherwise be shown with it; 42201 for an unknown one.
+ * Returns the schema in the body of a request.
+ * Errors: RestError 40301 unless the caller may read every referenced subject, because a response could reveal their schemas; 42201 if a reference to the
+ * version -1 names an unknown subject.
  */
 export function schemaIn(state: RegistryState, call: ApiCall, subject = call.subject): NewSchema {
   const { newSchema } = call;
@@ -18,19 +19,19 @@ export function schemaIn(state: RegistryState, call: ApiCall, subject = call.sub
   return withReferencedVersions(state, contextOf(subject), newSchema);
 }
 
-/** Errors: RestError 40301. */
+/** Errors: RestError 40301 unless the caller may read every subject that the schema references directly. */
 export function checkReferencedSubjects({ access }: ApiCall, subject: string, { references }: SchemaContent): void {
   for (const used of references) checkOperation(access, 'Read', inContext(contextOf(subject), used.subject));
 }
 
 /**
- * Returns the schema to register. Metadata and rules without a schema are for the latest one.
- * Errors: as of `schemaIn`; RestError 42210 for invalid rules, 40301 for an ID unless the caller may write to the whole context.
+ * Returns the schema to register. If the request has no schema text, its metadata and rules apply to the subject's latest schema.
+ * Errors: the same as for `schemaIn`; RestError 42210 for invalid rules; 40301 if the request has an ID and the caller may not write to the whole context.
  */
 export function schemaToRegister(state: RegistryState, call: ApiCall): NewSchema {
   const given = schemaIn(state, call);
   checkRules(given.ruleSet);
-  // It may be that of a deleted schema in the records of others, or the last one that the context has.
+  // An import affects the whole context: its ID may belong to a deleted schema that others' records still use, or may exhaust the context's IDs.
   if (given.id !== undefined) checkOperation(call.access, 'Write', inContext(contextOf(call.subject), ''));
   const latest = state.latestSchema(call.subject);
   if (given.schema !== '' || latest === undefined) return given;
@@ -39,7 +40,7 @@ export function schemaToRegister(state: RegistryState, call: ApiCall): NewSchema
   return { ...given, schemaType, schema, references, ...contract };
 }
 
-/** Returns the subjects with a prefix that the caller may read, also those whose versions are all deleted. */
+/** Returns the subjects that have the prefix and that the caller may read, including subjects whose versions are all soft-deleted. */
 export function selectedSubjects(state: RegistryState, call: ApiCall, prefix: string): string[] {
   return state.subjects().filter((subject) => hasPrefix(subject, prefix) && call.access('Read', subject));
 }
@@ -51,8 +52,8 @@ export function hasPrefix(subject: string, prefix: string): boolean {
 }
 
 /**
- * Returns the subjects in which a lookup searches. Serializers name no context, so a subject of the default context is followed by those with its name in
- * other contexts, if the caller may read them.
+ * Returns the subjects that a lookup searches, in order. Serializers name no context, so a subject in the default context is followed by the subjects with the
+ * same name in other contexts, if the caller may read them.
  */
 export function searchedSubjects(state: RegistryState, call: ApiCall, subject: string): string[] {
   if (contextOf(subject) !== DEFAULT_CONTEXT) return [subject];
@@ -63,7 +64,7 @@ export function searchedSubjects(state: RegistryState, call: ApiCall, subject: s
   ];
 }
 
-/** `deleted` adds soft-deleted versions, `deletedOnly` returns no others. */
+/** Returns the versions of a subject. The query parameter `deleted` includes soft-deleted versions, and `deletedOnly` selects only those. */
 export function selectedVersions(state: RegistryState, subject: string, call: ApiCall): SubjectVersion[] {
   const isOnlyDeleted = call.flag('deletedOnly');
   const withDeleted = isOnlyDeleted || call.flag('deleted');

@@ -26,7 +26,7 @@ import type { Endpoint } from './endpoint.ts';
 import { checkOperation } from './subject-access.ts';
 
 const SETTINGS: Readonly<Record<string, FieldReader<unknown>>> = {
-  // Responses and requests have different names for it, and clients send both.
+  // Requests call the level `compatibility` and responses call it `compatibilityLevel`, but clients send both names.
   compatibility: levelIn,
   compatibilityLevel: levelIn,
   failOnWarnings: booleanIn,
@@ -121,7 +121,7 @@ const modeEndpoints: readonly Endpoint[] = [
   },
 ];
 
-/** Each path with and without a subject. */
+/** Each endpoint exists twice: for a whole context, and for one subject. */
 export const settingEndpoints: readonly Endpoint[] = [...configEndpoints, ...modeEndpoints].flatMap((endpoint) => [
   endpoint,
   { ...endpoint, path: `${endpoint.path}/:subject` },
@@ -129,18 +129,18 @@ export const settingEndpoints: readonly Endpoint[] = [...configEndpoints, ...mod
 
 const ALL_SETTINGS = inContext(GLOBAL_CONTEXT, '');
 
-/** True for the default context and for all contexts, whose settings always exist. */
+/** Returns whether the key is that of the default context or of the global settings. Their settings always exist. */
 const hasDefaults = (subject: string): boolean => subject === '' || subject === ALL_SETTINGS;
 
 /**
- * Returns the settings after a request, in which null removes one. Errors: RestError 42203 for an unknown level, 422 for an unsupported setting, 400 for a
- * value of a wrong type.
+ * Applies the fields of a request to the settings. A null removes a setting.
+ * Errors: RestError 42203 for an unknown level, 422 for an unsupported setting, 400 for a value of the wrong type.
  */
 function changedConfig(old: SubjectConfig | undefined, fields: ApiCall['fields']): SubjectConfig {
   const config: Record<string, unknown> = { ...old };
   for (const [name, value] of Object.entries(fields)) {
     const read = Object.hasOwn(SETTINGS, name) ? SETTINGS[name] : undefined;
-    // Some clients send all settings that they know.
+    // Some clients send every setting that they know, with null for the settings that they do not mean to change.
     if (value === null && (read === undefined || name === 'compatibilityLevel')) continue;
     if (read === undefined) throw new RestError(422, `The setting ${name} is not supported`);
     config[name === 'compatibility' ? 'compatibilityLevel' : name] = read(name, value);
@@ -148,7 +148,7 @@ function changedConfig(old: SubjectConfig | undefined, fields: ApiCall['fields']
   return config;
 }
 
-/** For a setting that asks for what this registry does not do. */
+/** Reads a setting whose feature this registry lacks, so that it can only be false. */
 function falseIn(name: string, value: unknown): false | undefined {
   if (value === null || value === false) return value ?? undefined;
   throw new RestError(422, `The setting ${name} can only be false`);

@@ -34,7 +34,7 @@ export function checkAccess({ method, path }: Pick<Endpoint, 'method' | 'path'>,
     /^(?:\/contexts\/:context)?\/(subjects|config|mode|compatibility)(.*)$/.exec(path) ?? [];
   const isSetting = area === 'config' || area === 'mode';
   if (area === '' || (area === 'subjects' && rest === '')) return;
-  // Settings are those of an alias itself, other calls are about the subject that it stands for.
+  // Requests for settings address an alias itself. All other requests address the alias's target.
   const subject = isSetting ? call.givenSubject : call.subject;
   const operation = isSetting || area === 'compatibility' ? settingOperation(method) : subjectOperation(method, rest);
   checkOperation(call.access, operation, subject);

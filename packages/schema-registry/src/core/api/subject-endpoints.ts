@@ -69,7 +69,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
     path: '/subjects/:subject/versions/:version/tags',
     isUnrepeatable: () => true,
     write(parts, call) {
-      // The response shows the schema.
+      // The caller needs Read, because the response includes the schema.
       checkOperation(call.access, 'Read', call.subject);
       const schema = retaggedSchema(parts, call, foundVersion(parts.state, call, false).stored);
       return registration(parts, call, schema);
@@ -124,7 +124,7 @@ function* registration(parts: RegistryParts, call: ApiCall, schema: NewSchema): 
   return { records, result: registeredView(parts, result, call) };
 }
 
-/** Errors: RestError 42202; 40401 or 40402 about the subject of the request if no context has the version. */
+/** Finds the requested version in any searched context. Errors: RestError 42202; 40401 or 40402 for the request's own subject if no context has it. */
 function foundVersion(state: RegistryState, call: ApiCall, withDeleted = call.flag('deleted')): SubjectVersion {
   let failure: unknown;
   for (const subject of searchedSubjects(state, call, call.subject))
@@ -143,12 +143,12 @@ function* foundSchema(parts: RegistryParts, call: ApiCall): Turns<SubjectVersion
   let invalid: RestError | undefined;
   for (const subject of call.newSchema.schema === '' ? [] : searchedSubjects(state, call, call.subject))
     try {
-      // The schema is parsed again for each context.
+      // The schema is parsed again for each context, so yield in between.
       if (subject !== call.subject) yield;
       const found = yield* findSchema(parts, subject, schemaIn(state, call, subject), options);
       if (found !== undefined) return found;
     } catch (error) {
-      // Its references may exist in only one of the contexts.
+      // The schema's references may exist in only some of the contexts, so continue with the next context.
       if (!(error instanceof RestError)) throw error;
       if (subject === call.subject) invalid = error;
     }
@@ -160,7 +160,7 @@ function isNormalizing(state: RegistryState, call: ApiCall): boolean {
   return call.flag('normalize') || state.config(call.subject).normalize === true;
 }
 
-/** Compares the properties in the metadata with the parameters `key` and `value`, which occur in pairs. */
+/** Returns whether the metadata have every property that the query names. The parameters `key` and `value` come in pairs. */
 function hasProperties({ properties = {} }: Metadata, call: ApiCall): boolean {
   const values = call.parameters('value');
   return call.parameters('key').every((key, i) => properties[key] === values[i]);

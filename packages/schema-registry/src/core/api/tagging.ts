@@ -1,4 +1,4 @@
-/** Registrations that change the tags within a schema. Each makes a new version, whose metadata has its number. */
+/** Registrations that change the tags in a schema. Each creates a new version, whose number is recorded in its metadata. */
 import { type TagChange, tagsOf, withTags } from '@skarab/schemas';
 import { changedRules, withVersionProperty } from '../data-contract.ts';
 import { contextOf } from '../qualified-subject.ts';
@@ -11,8 +11,8 @@ import { booleanIn, integerIn, metadataIn, newRuleSetIn, schemaTagsIn, stringsIn
 import { checkReferencedSubjects, schemaToRegister } from './selection.ts';
 
 /**
- * Returns the schema to register, after `schemaTagsToAdd` and `schemaTagsToRemove`. `propagateSchemaTags` then adds the tags of the latest version.
- * Errors: as of `schemaToRegister`; RestError 42201 for a path that the schema does not have.
+ * Returns the schema to register, with `schemaTagsToAdd` and `schemaTagsToRemove` applied. `propagateSchemaTags` then adds the tags of the latest version.
+ * Errors: the same as for `schemaToRegister`; RestError 42201 for a path that the schema does not have.
  */
 export function taggedSchemaToRegister(parts: RegistryParts, call: ApiCall): NewSchema {
   const { state, parser } = parts;
@@ -29,7 +29,7 @@ export function taggedSchemaToRegister(parts: RegistryParts, call: ApiCall): New
   return { ...given, schema: textAfter(changes, parts, subject, given), version };
 }
 
-/** Returns the schema that a request to `/tags` makes of a version. Errors: RestError 400, 40301, 42201. */
+/** Applies a request to `/tags` to `source`, and returns the schema to register. Errors: RestError 400, 40301, 42201. */
 export function retaggedSchema(parts: RegistryParts, call: ApiCall, source: SchemaContent): NewSchema {
   const { state } = parts;
   const { subject, fields } = call;
