@@ -1,19 +1,19 @@
 /**
- * Limits the memory for the bodies of all requests in progress that are read as a whole.
+ * Limits the total memory for the request bodies that handlers read as a whole.
  *
- * Any client may use all of it while no other needs it. When it runs out, the client that has the most loses an unfinished body, if that makes room for
- * a client or a body that needs much less.
+ * One client may use all of the memory while no other client needs it. When the memory runs out, the server aborts an unfinished body of the client that uses
+ * the most, but only in favour of a client or a body that needs much less.
  */
 import { HttpError } from './http-error.ts';
 
 export interface Body {
-  /** The caller or its network. */
+  /** The client to which the memory is charged: the caller's principal, or the network of an anonymous caller. */
   readonly owner: string;
-  /** As the request has announced it; 0 if it has not. */
+  /** The value of Content-Length, or 0 if the request has none. */
   readonly expectedBytes: number;
-  /** Whether its client has yet to send some of it. */
+  /** Returns whether the client has yet to send part of the body. */
   readonly isUnfinished: () => boolean;
-  /** Ends its request. */
+  /** Aborts the request. */
   readonly abort: () => void;
 }
 
@@ -22,19 +22,19 @@ interface Share {
   readonly bodies: Map<Body, number>;
 }
 
-/** Clients and bodies of a similar size don't displace each other, or none would be finished during an overload. */
+/** A client or body displaces another only if the other is this many times as large. Otherwise, no body would ever finish during an overload. */
 const DISPLACING_RATIO = 2;
 
 export class BodyMemory {
   #leftBytes: number;
-  /** By owner. */
+  /** The memory in use, by owner. */
   readonly #shares = new Map<string, Share>();
 
   constructor(maxBytes: number) {
     this.#leftBytes = maxBytes;
   }
 
-  /** Errors: HttpError 503. */
+  /** Reserves `bytes` more for a body, and may abort other bodies to make room. Errors: HttpError 503 if there is no room. */
   take(body: Body, bytes: number): void {
     while (bytes > this.#leftBytes) {
       const displaced = this.#displacedBy(body, bytes);

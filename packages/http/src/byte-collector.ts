@@ -1,13 +1,13 @@
 import { Buffer } from 'node:buffer';
 
-/** Smaller pieces are copied, because each object takes a few hundred bytes and may keep a larger buffer alive. */
+/** Pieces smaller than this are copied together, because each object costs a few hundred bytes and may keep a larger buffer alive. */
 const MIN_KEPT_BYTES = 4096;
 const MAX_LOOSE_PIECES = 64;
 
-/** Collects bytes in memory near their size, however small the pieces are in which they arrive. */
+/** Collects bytes with little memory overhead, however small the pieces in which they arrive. */
 export class ByteCollector {
   #pieces: Uint8Array[] = [];
-  /** Small pieces at the end, which have not been joined yet. */
+  /** The number of small pieces at the end of `#pieces` that may still be joined. */
   #looseCount = 0;
   #looseBytes = 0;
   #size = 0;
@@ -29,7 +29,7 @@ export class ByteCollector {
     if (isComplete) this.#endPiece();
   }
 
-  /** Returns all bytes, and begins again. */
+  /** Returns all collected bytes and empties the collector. */
   take(): Uint8Array {
     const pieces = this.#pieces;
     this.clear();

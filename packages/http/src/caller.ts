@@ -3,17 +3,18 @@ import { ANONYMOUS, type Principal } from '@skarab/security';
 /** The sender of a request. */
 export interface Caller {
   readonly principal: Principal;
-  /** With which a service can act at the broker on behalf of the caller. They are secret. */
+  /** The caller's password or token, with which a service can act at the broker on the caller's behalf. Keep them secret. */
   readonly credentials?: CallerCredentials;
-  /** Of its token or certificate. A service ends the streams of the caller at this time. */
+  /** The time at which the caller's token or certificate expires, in ms since the epoch. A service ends the caller's streams then. */
   readonly expiresAtMs?: number;
-  /** Returns true once its user was removed or got another password, or the key of its token was withdrawn. A service then ends its streams. */
+  /** Returns true once the user is removed or has a new password, or the token's signing key is withdrawn. A service then ends the caller's streams. */
   readonly isRevoked?: (() => boolean) | undefined;
 }
 
+/** The secret with which a caller has authenticated. */
 export type CallerCredentials =
   | { readonly kind: 'password'; readonly username: string; readonly password: string }
   | { readonly kind: 'token'; readonly token: string };
 
-/** Unless the server authenticates its clients. */
+/** The caller of every request that is not authenticated. */
 export const ANONYMOUS_CALLER: Caller = { principal: ANONYMOUS };

@@ -1,6 +1,4 @@
-/**
- * A request while it is served: what is known about it so far, and the work that ends with it.
- */
+/** The state of one request while it is served, and the resources to release when it ends. */
 
 import { canonicalAddress, formatPrincipal } from '@skarab/security';
 import type { Admission } from './admission/admission.ts';
@@ -10,31 +8,31 @@ import { ANONYMOUS_CALLER, type Caller } from './caller.ts';
 import { HttpError } from './http-error.ts';
 import type { Incoming } from './http-port.ts';
 
-/** Nobody receives it, so the log needs no details. The status is that of nginx. */
+/** The reason for aborting a request. No client receives this error, so one shared instance suffices. nginx logs the same status. */
 const CLIENT_GONE = new HttpError(499, 'the client has gone');
 
 export class Exchange {
   readonly incoming: Incoming;
-  /** Without parameters. */
+  /** The path of the URL, without the query. */
   readonly path: string;
-  /** Of the client. It is unknown once the connection is closed. */
+  /** The client's IP address. It is read early, because a closed socket no longer reports it. */
   readonly address: string | undefined;
-  /** The path of the route; '' until it is found. */
+  /** The path pattern of the matching route, or '' until a route is found. */
   route = '';
   caller: Caller = ANONYMOUS_CALLER;
-  /** True for streams and WebSockets, which end when one side wants that. */
+  /** True for streams and WebSockets, which last until one side ends them. */
   isEndless = false;
   #controller: AbortController | undefined;
   #isAborted = false;
   #leave: (() => void) | undefined;
   #isOver = false;
-  /** For a body that is read as a whole. Set it before the route is called. */
+  /** The pool that pays for a body that is read as a whole. Set it before the route's handler runs. */
   memory: BodyMemory | undefined;
   #body: Body | undefined;
 
   constructor(incoming: Incoming) {
     this.incoming = incoming;
-    // Clients of proxies send whole URLs, which may contain passwords. Source: RFC 9112, 3.2.2.
+    // A request meant for a proxy has an absolute URL, which may contain a password, so keep only path and query. Source: RFC 9112, 3.2.2.
     if (incoming.url?.startsWith('/') !== true)
       incoming.url = String(incoming.url).replace(/^https?:\/\/[^/?]*\/?/i, '/');
     const { url = '', socket } = incoming;
@@ -47,7 +45,7 @@ export class Exchange {
     return new URLSearchParams(this.incoming.url?.slice(this.path.length));
   }
 
-  /** Aborts with an HttpError when the response is no longer needed. Most requests have no work to abort, so it is created on demand. */
+  /** Aborts with an HttpError when the response is no longer needed. The signal is created on demand, because most requests have no work to abort. */
   get signal(): AbortSignal {
     this.#controller ??= new AbortController();
     if (this.#isAborted) this.#controller.abort(CLIENT_GONE);
@@ -59,7 +57,7 @@ export class Exchange {
     this.#controller?.abort(CLIENT_GONE);
   }
 
-  /** Errors: HttpError if the request must not be served. */
+  /** Authenticates the caller and applies the caller's limits. Errors: HttpError if the request must not be served. */
   async admit(admission: Admission): Promise<void> {
     const { caller, leave } = await admission.enter(this.incoming);
     this.caller = caller;

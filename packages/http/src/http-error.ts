@@ -1,10 +1,10 @@
 import { KafkaError } from '@skarab/base';
 
-/** Ends a request with `status`; handlers throw it. The client sees `message`. */
+/** A handler throws this error to respond with `status`. The client sees `message`. */
 export class HttpError extends KafkaError {
   override readonly name: string = 'HttpError';
   readonly status: number;
-  /** Added to the response. */
+  /** Headers to add to the response. */
   readonly headers: Readonly<Record<string, string>>;
 
   constructor(status: number, message: string, headers: Readonly<Record<string, string>> = {}) {

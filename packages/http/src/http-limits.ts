@@ -1,22 +1,28 @@
-/** What a server accepts from its clients. */
+/** The limits that a server imposes on its clients. */
 export interface HttpLimits {
-  /** Time limit for receiving the headers; the response is then 408. */
+  /** The time limit for receiving the headers of a request. A slower request gets 408. */
   readonly headersMs: number;
-  /** Time limit for receiving a body that is read as a whole; the response is then 408. */
+  /** The time limit for receiving a body that is read as a whole. A slower request gets 408. */
   readonly requestMs: number;
   /** The response to a request with larger headers is 431. */
   readonly maxHeaderBytes: number;
   /** The response to a request with a larger body is 413. */
   readonly maxBodyBytes: number;
-  /** Of a message on a WebSocket, which is closed after a larger one. Default: `maxBodyBytes`. */
+  /** The largest message on a WebSocket. A larger message closes the connection. Default: `maxBodyBytes`. */
   readonly maxMessageBytes?: number;
-  /** Of the bodies of all requests in progress, unless they are read as a stream. The response to more is 503. Public routes have a quarter of this for themselves. */
+  /**
+   * The total size of all pending request bodies, except bodies read as streams. A request that does not fit gets 503. Public routes have a separate pool of a
+   * quarter of this size.
+   */
   readonly maxTotalBodyBytes: number;
-  /** A further connection replaces one of a stranger or of an address with far more, or is closed immediately. */
+  /**
+   * At this limit, a new connection replaces one that has had no request admitted, or one from an address with far more connections. Failing that, it is
+   * closed.
+   */
   readonly maxConnections: number;
-  /** Further connections of an IPv4 address or an IPv6 network are closed immediately. */
+  /** The most connections from one IPv4 address or IPv6 network. Further connections are closed immediately. */
   readonly maxConnectionsPerAddress: number;
-  /** A connection is closed if its client takes nothing of a response for this time. */
+  /** A connection is closed if its client reads none of a response for this long. */
   readonly stallMs: number;
 }
 

@@ -1,5 +1,5 @@
 /**
- * One listening port that speaks HTTP/1.1 and HTTP/2, with TLS or in cleartext. The first bytes of a connection tell which.
+ * One listening port that speaks HTTP/1.1 and HTTP/2, with TLS or in cleartext. The first bytes of a connection decide the protocol.
  *
  * ```
  *  accepted ─► (TLS handshake) ─► first bytes ─┬─ `PRI`: HTTP/2 session
@@ -20,7 +20,9 @@ import { ConnectionTable } from './admission/connection-table.ts';
 import type { HttpLimits } from './http-limits.ts';
 import { joinSmallChunks } from './small-chunks.ts';
 
+/** Node's object for a request, over HTTP/1.1 or HTTP/2. */
 export type Incoming = IncomingMessage | Http2ServerRequest;
+/** Node's object for a response, over HTTP/1.1 or HTTP/2. */
 export type Outgoing = ServerResponse | Http2ServerResponse;
 
 /** Whether the response can no longer be sent. */
@@ -39,7 +41,7 @@ export interface HttpPortOptions {
   readonly logger: Logger;
 }
 
-/** How each HTTP/2 connection begins, as far as no method of HTTP/1.1 does. Source: RFC 9113, 3.4. */
+/** The start of HTTP/2's connection preface. No method of HTTP/1.1 begins like this. Source: RFC 9113, 3.4. */
 const HTTP2_PREFACE = 'PRI';
 const MAX_STREAMS = 250;
 /** HTTP/2 connections without requests are closed after this time. Browsers and clients reconnect. */
@@ -53,7 +55,7 @@ export class HttpPort {
   readonly #options: HttpPortOptions;
   readonly #server: Server;
   readonly #serveHttp1: SocketListener;
-  /** Created for the first HTTP/2 connection. */
+  /** The HTTP/2 server, which is created when the first HTTP/2 connection arrives. */
   #http2: Http2Server | undefined;
   readonly #sessions = new Set<ServerHttp2Session>();
   readonly #table: ConnectionTable;
@@ -73,11 +75,11 @@ export class HttpPort {
     };
     const settings = {
       headersTimeout: limits.headersMs,
-      // The time limit for bodies applies where they are read, because some are streams without an end.
+      // `HttpRequest.bytes` enforces the time limit for bodies, because some bodies are endless streams.
       requestTimeout: 0,
       connectionsCheckingInterval: limits.headersMs / 2,
       maxHeaderSize: limits.maxHeaderBytes,
-      // Java's client offers HTTP/2 with each request in cleartext. Without this, such requests would be treated as WebSockets.
+      // In cleartext, Java's client offers an upgrade to HTTP/2 with every request. Without this check, such requests would be treated as WebSockets.
       shouldUpgradeCallback: ({ headers }: IncomingMessage) => headers.upgrade?.toLowerCase() === 'websocket',
     };
     this.#server =
@@ -117,7 +119,7 @@ export class HttpPort {
     });
   }
 
-  /** Applies to new connections. Errors: throws if a key, certificate or cipher is invalid. */
+  /** Replaces the TLS options for new connections. Errors: throws if a key, certificate or cipher is invalid. */
   replaceTls(options: TlsOptions): void {
     (this.#server as HttpsServer).setSecureContext(options);
   }
@@ -153,7 +155,7 @@ export class HttpPort {
       this.#sockets.delete(socket);
       this.#table.delete(connection);
     });
-    // Node's own listener for TLS comes next, and needs an open socket.
+    // Close a refused connection a little later, because Node's own listener for TLS runs next and needs an open socket.
     if (!this.#table.add(connection)) queueMicrotask(connection.close);
   }
 
@@ -186,7 +188,7 @@ export class HttpPort {
   }
 
   #serveHttp2(socket: Socket): void {
-    // Servers for HTTP/1.1 allow clients to close their half early. An HTTP/2 session would then outlive its client.
+    // Node's HTTP/1.1 server allows half-open connections, with which an HTTP/2 session would outlive its client.
     socket.allowHalfOpen = false;
     this.#http2 ??= this.#newHttp2Server();
     this.#http2.emit('connection', socket);
@@ -197,7 +199,7 @@ export class HttpPort {
     const settings = { maxConcurrentStreams: MAX_STREAMS, maxHeaderListSize: limits.maxHeaderBytes };
     const server = process.getBuiltinModule('node:http2').createServer({ settings }, onRequest);
     server.on('session', (session) => this.#onSession(session));
-    // Errors of a session end its requests, which handle that.
+    // A session's error also ends its requests, and is handled there.
     server.on('sessionError', () => {});
     return server;
   }
@@ -211,7 +213,7 @@ export class HttpPort {
       if (!stream.endAfterHeaders) joinSmallChunks(stream);
       let deadline: Timer | undefined;
       stream.once('finish', () => {
-        // The rest of the request is no longer needed, but some clients send it before they read the response.
+        // The rest of the request is no longer needed, but some clients send all of it before they read the response. Give them limited time.
         if (!stream.destroyed) deadline = systemClock.after(this.#options.limits.requestMs, () => stream.close());
       });
       stream.once('close', () => {

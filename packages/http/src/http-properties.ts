@@ -23,6 +23,7 @@ import type { HttpServerOptions } from './http-server.ts';
 import { booleanOf, withoutEffect } from './restricting-properties.ts';
 import { ServerCertificates } from './tls/server-certificates.ts';
 
+/** What parsing the properties needs from the process. */
 export interface HttpEnvironment {
   /** Environment variables, which can name a JAAS file. */
   readonly env: Readonly<Record<string, string | undefined>>;
@@ -64,7 +65,7 @@ const KNOWN = new Set([
   'ssl.client.authentication',
   'ssl.principal.mapping.rules',
 ]);
-/** Properties that only one method reads, with the values that restrict nothing. */
+/** Properties that only one authentication method reads: the name, the method, and a pattern for the values that restrict nothing. */
 const OF_METHOD = [
   ['authentication.users.file', 'BASIC', /^$/],
   ['authentication.roles', 'BASIC', /^\**$/],
@@ -78,7 +79,7 @@ export function isHttpProperty(name: string): boolean {
   return KNOWN.has(name) || (/^(ssl|sasl\.oauthbearer)\./.test(name) && SECURITY_PROPERTIES.has(name));
 }
 
-/** Returns the options that the properties determine. Errors: ConfigError. */
+/** Converts the properties into options for `HttpServer`, and reads the files that they name. Errors: ConfigError. */
 export function parseHttpProperties(
   properties: Properties,
   environment: HttpEnvironment,
@@ -116,7 +117,7 @@ export function parseHttpProperties(
   };
 }
 
-/** Returns the key and the trusted issuers for connections to another service, from properties `ssl.*`. Errors: ConfigError. */
+/** Returns the TLS context for connections to another service, with the key and trusted issuers from the properties `ssl.*`. Errors: ConfigError. */
 export function parseClientTls(properties: Properties): SecureContext {
   return clientTlsContext(securityConfigs(properties), new StoreFiles().read, false);
 }
@@ -140,7 +141,7 @@ function methodsOf(properties: Properties): readonly (typeof METHODS)[number][] 
     });
 }
 
-/** `ssl.client.auth` is the former name, whose values are true and false. */
+/** Reads `ssl.client.authentication`, or its former name `ssl.client.auth`, whose values are true and false. */
 function clientAuthOf(properties: Properties, isNeeded: boolean): 'none' | 'requested' | 'required' {
   const name = 'ssl.client.authentication';
   const former = booleanOf(properties, 'ssl.client.auth', false) ? 'REQUIRED' : 'NONE';
@@ -152,7 +153,7 @@ function clientAuthOf(properties: Properties, isNeeded: boolean): 'none' | 'requ
   return clientAuth === 'none' && isNeeded ? 'requested' : clientAuth;
 }
 
-/** Certificates authenticate only if no other method is configured, or if they are one of the methods. */
+/** Client certificates identify callers only if CERTIFICATE is one of the methods, or if no method is configured. */
 function authenticationOf(
   properties: Properties,
   methods: readonly (typeof METHODS)[number][],
@@ -178,7 +179,7 @@ function authenticationOf(
   });
 }
 
-/** Confluent's services find the file through a JAAS configuration with the name of the realm. */
+/** Without `authentication.users.file`, this finds the file as Confluent's services do: in the JAAS entry that is named after the realm. */
 function usersOf(properties: Properties, realm: string, { env, clock, logger }: HttpEnvironment): UserFile {
   const { SCHEMA_REGISTRY_OPTS = '', KAFKAREST_OPTS = '', KAFKA_OPTS = '' } = env;
   const system = systemProperties({ KAFKA_OPTS: `${KAFKA_OPTS} ${KAFKAREST_OPTS} ${SCHEMA_REGISTRY_OPTS}` });
@@ -219,7 +220,7 @@ function callerLimitsOf(properties: Properties): CallerLimits | undefined {
 
 function connectionLimitsOf(properties: Properties): HttpSecurity['connectionLimits'] {
   const [total, ofAddress] = ['server.connection.limit', 'max.connections.per.ip'];
-  // 0 is Confluent's default.
+  // Confluent's default is 0, which here leaves the service's own limit in place.
   const hasTotal = (properties.get(total)?.trim() ?? '0') !== '0';
   if (!hasTotal && !properties.has(ofAddress)) return undefined;
   return {
@@ -240,7 +241,7 @@ function listOf(properties: Properties, name: string, fallback: string): string[
   return words.filter((word) => word !== '');
 }
 
-/** Confluent's `ssl.client.auth` has other values than Kafka's. */
+/** Omits `ssl.client.auth`, because its values in Confluent's services differ from Kafka's. */
 function securityConfigs(properties: Properties): ReturnType<typeof parseSecurityConfigs> {
   return parseSecurityConfigs(new Map([...properties].filter(([name]) => name !== 'ssl.client.auth')));
 }

@@ -10,9 +10,10 @@ import type { Exchange } from './exchange.ts';
 import { HttpError } from './http-error.ts';
 import type { HttpLimits } from './http-limits.ts';
 
+/** The request that a handler receives. Read its body at most once, with `bytes`, `json` or `chunks`. */
 export class HttpRequest {
   readonly method: string;
-  /** The path with its parameters, as sent. */
+  /** The path and query, as the client sent them. */
   readonly url: string;
   readonly headers: IncomingHttpHeaders;
   /** Values of the `:name` segments of the route's path, decoded. */
@@ -35,14 +36,17 @@ export class HttpRequest {
   }
 
   /**
-   * Aborts when the client has gone. When the server stops, it aborts at once for WebSockets and for responses with an `AsyncIterable` body, and at the
-   * end of the grace period for others.
+   * Aborts when the client has gone. When the server stops, the signal aborts at once for WebSockets and for responses with an `AsyncIterable` body, and at the
+   * end of the grace period for other requests.
    */
   get signal(): AbortSignal {
     return this.#exchange.signal;
   }
 
-  /** Reads the body; call it once. Errors: HttpError 413 above the limit, 503 if all bodies together take too much memory, 408, 400 when the client gives up. */
+  /**
+   * Reads the whole body. Call it only once.
+   * Errors: HttpError 413 if the body is too large, 503 if all bodies together take too much memory, 408 if it arrives too slowly, 400 if the client gives up.
+   */
   async bytes(): Promise<Uint8Array> {
     if (Number(this.headers['content-length'] ?? 0) > this.#limits.maxBodyBytes) throw this.#tooLarge();
     const { promise: late, reject } = Promise.withResolvers<never>();
@@ -56,7 +60,7 @@ export class HttpRequest {
     }
   }
 
-  /** Node's iterators take three times as long as events, but only they notice that an HTTP/2 client has left. */
+  /** Uses events for HTTP/1.1, because Node's iterators take three times as long. HTTP/2 needs an iterator to notice that the client has left. */
   #readAll(): Promise<Uint8Array> {
     return this.#exchange.incoming.httpVersionMajor === 1 ? this.#collect() : this.#iterate();
   }
@@ -75,7 +79,7 @@ export class HttpRequest {
       };
       let hasEnded = false;
       const onGone = (): void => {
-        // Every request ends with `close`, and an error is expensive.
+        // `close` also follows a complete request, and creating an error for each request would be expensive.
         if (!hasEnded) reject(incomplete());
       };
       if (incoming.destroyed) onGone();
@@ -105,7 +109,7 @@ export class HttpRequest {
           if (collected.size + chunk.length > this.#limits.maxBodyBytes) throw this.#tooLarge();
           this.#exchange.reserve(chunk.length);
         } catch (error) {
-          // The listeners keep the collector for as long as the request exists.
+          // Free the memory now, because the listeners keep the collector alive as long as the request exists.
           collected.clear();
           throw error;
         }
@@ -124,7 +128,7 @@ export class HttpRequest {
     }
   }
 
-  /** Reads the body as JSON. Errors: those of `bytes`; HttpError 400 for anything but JSON. */
+  /** Reads the body as JSON. Errors: the same as for `bytes`; HttpError 400 if the body is not valid JSON. */
   async json(): Promise<unknown> {
     const bytes = await this.bytes();
     try {
@@ -135,7 +139,7 @@ export class HttpRequest {
   }
 
   #tooLarge(): HttpError {
-    // Many clients read no response before they have sent the whole body, so the rest is read and dropped, until the request times out.
+    // Many clients read the response only after sending the whole body, so read and discard the rest until the request times out.
     this.#exchange.incoming.resume();
     return new HttpError(413, `the request body exceeds ${this.#limits.maxBodyBytes} bytes`);
   }

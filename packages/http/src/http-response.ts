@@ -1,9 +1,10 @@
+/** The response that a handler returns. `text` and `json` build the common kinds. */
 export interface HttpResponse {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
   /**
-   * The whole body, or pieces that are produced as the client takes them. An `Iterable` is compressed for clients that accept gzip. The pieces of an
-   * `AsyncIterable` are sent at once and uncompressed, and its `return` is called when the client leaves.
+   * The whole body, or pieces that are produced as fast as the client reads them. An `Iterable` is compressed for clients that accept gzip. Each piece of an
+   * `AsyncIterable` is sent immediately and uncompressed, and the iterator's `return` is called when the client leaves.
    */
   readonly body: string | Uint8Array | Iterable<string> | AsyncIterable<string | Uint8Array>;
 }

@@ -1,6 +1,4 @@
-/**
- * Serves routes over HTTP within limits, turns every error into a response, and stops gracefully.
- */
+/** Serves routes over HTTP within limits, converts every error into a response, and stops gracefully. */
 import { type Logger, stackOf, systemClock } from '@skarab/base';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import { Admission } from './admission/admission.ts';
@@ -30,38 +28,39 @@ export interface SocketRoute {
   readonly connect: (request: HttpRequest, socket: WebSocketChannel) => Promise<void>;
 }
 
+/** What the server passes to the handler of a `NodeRoute` besides Node's request and response. */
 export interface NodeRequestDetails {
   readonly caller: Caller;
-  /** Call this for each part of a body that is read as a whole. Errors: HttpError 503 if all bodies together take too much memory. */
+  /** Call this for each chunk of a body that the handler keeps in memory. Errors: HttpError 503 if all bodies together take too much memory. */
   readonly reserve: (bytes: number) => void;
 }
 
 /** Requests whose path begins with `prefix` are served by a handler for node:http and node:http2, such as that of a library. */
 export interface NodeRoute {
   readonly prefix: string;
-  /** Errors are for the time before the response begins. */
+  /** Serves the request. It may throw only before it begins the response; the server then sends an error response. */
   readonly handle: (incoming: Incoming, outgoing: Outgoing, details: NodeRequestDetails) => void | Promise<void>;
-  /** Called when the server stops. Ends streams, which would otherwise be cut off. */
+  /** Called when the server stops. It should end the handler's streams, which would otherwise be cut off after the grace period. */
   readonly onStop?: () => void;
 }
 
 export interface HttpServerOptions {
   readonly host: string;
-  /** 0 for any free port. */
+  /** The port to listen on, or 0 for any free port. */
   readonly port: number;
   readonly routes: readonly Route[];
   readonly sockets?: readonly SocketRoute[];
   readonly nodeRoutes?: readonly NodeRoute[];
   readonly limits?: Partial<HttpLimits>;
-  /** Set by the operator; they replace those in `limits`. */
+  /** The limits that the operator has configured. They override the same fields of `limits`. */
   readonly connectionLimits?: Partial<Pick<HttpLimits, 'maxConnections' | 'maxConnectionsPerAddress'>>;
-  /** For HTTPS. Default: cleartext. */
+  /** The certificates with which the server speaks HTTPS. Default: cleartext. */
   readonly certificates?: ServerCertificates;
-  /** Applies to everything but public routes. Default: all callers are anonymous. */
+  /** Authenticates all requests except those for public routes. Default: all callers are anonymous. */
   readonly authentication?: Authentication;
-  /** Default: no limits. */
+  /** Limits the rate and the concurrency of each caller's requests. Default: no limits. */
   readonly callerLimits?: CallerLimits;
-  /** Default: pages of other origins can read no responses. */
+  /** The web pages that may call the server. Default: pages of other origins cannot read responses. */
   readonly cors?: CorsRules;
   /** Receives the durations of requests. Default: they are not measured. */
   readonly metrics?: MetricsRegistry;
@@ -69,13 +68,21 @@ export interface HttpServerOptions {
   readonly tracing?: RequestTracing | undefined;
   /** False for servers that must not keep the process from ending. Default: true. */
   readonly keepsProcessAlive?: boolean | undefined;
-  /** Renders an error; plain text by default. */
+  /** Builds the response for an error. Default: the error's message as plain text. */
   readonly renderError?: (error: HttpError) => HttpResponse;
   readonly logger: Logger;
 }
 
 const NO_ORIGINS: CorsRules = { origins: [], methods: [], headers: [] };
 
+/**
+ * A server for HTTP/1.1, HTTP/2 and WebSockets on one port.
+ *
+ * @example
+ * const routes = [{ method: 'GET', path: '/hello', handle: () => text(200, 'hello') }];
+ * const server = new HttpServer({ host: '127.0.0.1', port: 8080, routes, logger });
+ * await server.start();
+ */
 export class HttpServer {
   readonly #options: HttpServerOptions;
   readonly #limits: HttpLimits;
@@ -86,9 +93,9 @@ export class HttpServer {
   readonly #log: RequestLog;
   readonly #port: HttpPort;
   readonly #memory: BodyMemory;
-  /** Strangers can send bodies to public routes, and must not use up the memory of callers. */
+  /** Public routes have their own pool, so that unauthenticated clients cannot use up the memory of authenticated callers. */
   readonly #publicMemory: BodyMemory;
-  /** Requests without a complete response. */
+  /** The requests whose response is not complete yet. */
   readonly #exchanges = new Set<Exchange>();
   #isStopping = false;
 
@@ -122,13 +129,13 @@ export class HttpServer {
     return this.#port.number;
   }
 
-  /** Errors: TransportError LISTEN. */
+  /** Starts listening, and watches the certificate files for changes. Errors: TransportError LISTEN. */
   async start(): Promise<void> {
     await this.#port.listen(this.#options.host, this.#options.port);
     this.#options.certificates?.watch((tls) => this.#port.replaceTls(tls));
   }
 
-  /** Stops accepting, lets requests in flight finish for up to `graceMs`, then closes all connections. */
+  /** Stops accepting connections, lets pending requests finish for up to `graceMs`, and then closes all connections. */
   async stop(graceMs: number): Promise<void> {
     this.#isStopping = true;
     this.#options.certificates?.stop();
@@ -166,10 +173,10 @@ export class HttpServer {
     let isSent = false;
     this.#exchanges.add(exchange);
     outgoing.once('finish', () => {
-      // Responses over HTTP/2 finish even if the client has left.
+      // Over HTTP/2, `finish` is emitted even if the client has left.
       isSent = !('stream' in outgoing) || (outgoing.stream.writableFinished && !outgoing.stream.aborted);
     });
-    // Errors of the connection close it.
+    // An error closes the connection, and the listener for `close` cleans up.
     outgoing.on('error', () => {});
     outgoing.once('close', () => {
       this.#exchanges.delete(exchange);
@@ -205,7 +212,7 @@ export class HttpServer {
     }
   }
 
-  /** Errors: HttpError. Callers who are not admitted cannot find out which paths exist. */
+  /** Finds the route and admits the caller. Admission comes before a 404 or 405, so that refused callers cannot learn which paths exist. Errors: HttpError. */
   async #admittedRoute(exchange: Exchange, method: string): Promise<RouteMatch<Route>> {
     let found: RouteMatch<Route>;
     try {
@@ -220,7 +227,7 @@ export class HttpServer {
     return found;
   }
 
-  /** The rest of a body that its handler did not need is received, so that the connection remains usable, but not for ever. */
+  /** Reads and discards the part of a body that the handler did not read, so that the connection stays usable. Gives up after `requestMs`. */
   #dropRest(incoming: Incoming): void {
     incoming.resume();
     const deadline = systemClock.after(this.#limits.requestMs, () => incoming.destroy());

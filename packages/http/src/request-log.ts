@@ -13,7 +13,7 @@ const DURATION = 'http_server_request_duration_seconds';
 export class RequestLog {
   readonly #logger: Logger;
   readonly #metrics: MetricsRegistry | undefined;
-  /** By status, method and route. */
+  /** The histograms of durations, by status, method and route. */
   readonly #durations = new Map<string, Histogram>();
 
   constructor(logger: Logger, metrics: MetricsRegistry | undefined) {
@@ -28,12 +28,12 @@ export class RequestLog {
       ...{ method, path, status, isSent, durationMs: Math.round(durationMs) },
       ...{ caller: formatPrincipal(caller.principal), address },
     };
-    // A 503 of the readiness probe is its normal response during a start or a stop.
+    // 503 is the readiness probe's normal response while the service starts or stops.
     if (status >= 500 && !(status === 503 && route === READINESS_PATH))
       this.#logger.warn(fields, 'HTTP request served');
     else this.#logger.debug(fields, 'HTTP request served');
     if (this.#metrics === undefined) return;
-    // Clients can invent any number of methods, but each would be a series.
+    // Record the method only if a route matched. Clients can invent any number of methods, and each would create a time series.
     const key = `${status} ${route === '' ? '' : method} ${route}`;
     let durations = this.#durations.get(key);
     if (durations === undefined) {

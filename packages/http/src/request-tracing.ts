@@ -30,7 +30,7 @@ export interface TracingApi<Context> {
 export interface RequestSpan {
   /** Runs the handler in the context of the span. */
   run<Result>(handle: () => Result): Result;
-  /** `route` is '' if none was found. */
+  /** Ends the span. `route` is the path pattern of the matching route, or '' if no route matched. */
   end(route: string, status: number): void;
 }
 

@@ -1,12 +1,10 @@
-/**
- * A property that is meant to restrict access takes effect, or the service does not start. Other properties without effect only cause a warning.
- */
+/** Makes sure that a property meant to restrict access takes effect, or else the service does not start. Other ignored properties only cause a warning. */
 import { ConfigError } from '@skarab/base';
 import { misspelledName } from '@skarab/config';
 
 type Properties = ReadonlyMap<string, string>;
 
-/** Those of all services that take effect. */
+/** The restricting properties that all services support. A misspelling of one of these names prevents the start. */
 const RESTRICTING = [
   'authentication.method',
   'authentication.roles',
@@ -28,7 +26,7 @@ const RESTRICTING = [
 
 const CLASSES = 'Java classes cannot be loaded';
 const MISSING = 'this service lacks that feature';
-/** Those of Confluent's services and their plugins that don't: their names, the values that restrict nothing, and the reason. */
+/** The restricting properties of Confluent's services and plugins that are not supported: the name, the values that restrict nothing, and the reason. */
 const UNSUPPORTED: readonly (readonly [name: RegExp, harmless: RegExp, reason: string])[] = [
   [/resource\.extension\.class(es)?$|servlet\.initiali[sz][eo]r\.class(es)?$/, /^$/, CLASSES],
   [/^ssl\.engine\.factory\.class$|^sasl\.server\.callback\.handler\.class$/, /^$/, CLASSES],
@@ -40,14 +38,14 @@ const UNSUPPORTED: readonly (readonly [name: RegExp, harmless: RegExp, reason: s
   [/^listener\.name\.[^.]+\.(ssl|authentication)\./, /^$/, 'there is one listener, whose properties need no prefix'],
 ];
 
-/** Whether `checkIgnoredProperties` refuses a property that has no effect. */
+/** Returns whether `checkIgnoredProperties` would refuse this ignored property. */
 export function isIgnoredRestriction(name: string, value: string, own: readonly string[]): boolean {
   return reasonRefused(name, value, own) !== undefined;
 }
 
 /**
- * `ignored` are the names of the properties that have no effect, and `own` those that restrict access only in this service. Errors: ConfigError if an
- * ignored one is meant to restrict access.
+ * Refuses ignored properties that are meant to restrict access. `ignored` names the properties that have no effect. `own` names the restricting properties that
+ * only this service has, so that their misspellings are caught too. Errors: ConfigError.
  */
 export function checkIgnoredProperties(
   properties: Properties,

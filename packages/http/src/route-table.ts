@@ -1,24 +1,25 @@
 /**
  * Finds the handler of a request by its method and path.
  *
- * A path is literal segments and `:name` segments, as in `/subjects/:subject/versions`. The first matching route wins.
- * GET routes also serve HEAD, and paths that end with a slash. Other requests with such a path may lack a name, as in `DELETE /config/`.
+ * A path consists of literal segments and `:name` segments, as in `/subjects/:subject/versions`. The first matching route wins.
+ * GET routes also serve HEAD, and ignore a trailing slash. Other methods do not by default, because the slash may mean a missing name, as in `DELETE /config/`.
  */
 import { TrieRouter } from 'hono/router/trie-router';
 import { HttpError } from './http-error.ts';
 import type { HttpRequest } from './http-request.ts';
 import type { HttpResponse } from './http-response.ts';
 
+/** A handler for the requests with one method and one path pattern, such as `/subjects/:subject`. */
 export interface Route {
   readonly method: string;
   readonly path: string;
   /** One line for descriptions of the API, such as `Lists topics`. */
   readonly summary?: string | undefined;
-  /** Responds, or throws: `HttpError` for the client, anything else is logged and becomes a 500. */
+  /** Returns the response. It may throw an `HttpError` for the client; any other error is logged and becomes a 500. */
   readonly handle: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;
-  /** Whether clients need not authenticate. Default: false. */
+  /** Whether the route is served without authentication. Default: false. */
   readonly isPublic?: boolean;
-  /** Whether the path may end with a slash for other methods than GET. Default: false. */
+  /** Whether a trailing slash is accepted even though the method is not GET. Default: false. */
   readonly acceptsEndSlash?: boolean;
 }
 
@@ -27,7 +28,7 @@ export interface RouteMatch<Found> {
   readonly params: Readonly<Record<string, string>>;
 }
 
-/** The router compares methods too, but it would not tell which others a path has. */
+/** All routes are registered under this method, so that a match lists every method of the path, which a 405 needs. */
 const ANY_METHOD = 'ALL';
 
 export class RouteTable<Found extends Pick<Route, 'method' | 'path' | 'acceptsEndSlash'> = Route> {
@@ -54,7 +55,7 @@ export class RouteTable<Found extends Pick<Route, 'method' | 'path' | 'acceptsEn
   }
 }
 
-/** Leaves encoded slashes, which belong to a segment, and encoded percent signs, so that `decodeSlashes` is exact. */
+/** Decodes a path except for encoded slashes, which must not split a segment, and encoded percent signs, which must not be decoded twice. */
 function decodeExceptSlashes(path: string): string {
   if (!path.includes('%')) return path;
   try {

@@ -1,6 +1,4 @@
-/**
- * Sends responses as fast as their clients take them, so that a slow client costs no more memory than one piece and the buffers of its connection.
- */
+/** Sends responses only as fast as clients read them, so that a slow client costs no more memory than one piece and the buffers of its connection. */
 import { Buffer } from 'node:buffer';
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream';
@@ -11,16 +9,16 @@ import type { HttpResponse } from './http-response.ts';
 
 export interface SendOptions {
   readonly acceptsGzip: boolean;
-  /** The connection is closed if the client takes nothing for this time. */
+  /** The connection is closed if the client reads nothing for this long. */
   readonly stallMs: number;
 }
 
-/** Longer bodies are sent in pieces, so that a client which takes nothing is noticed. */
+/** Longer bodies are sent in pieces, so that the server notices a client that has stopped reading. */
 const PIECE_BYTES = 256 << 10;
 
-/** Resolves once the response is sent or the client has gone. Errors: those of the body; the connection must be closed then. */
+/** Resolves once the response is sent or the client has gone. Errors: any error of the body's iterator; the caller must then close the connection. */
 export async function sendResponse(outgoing: Outgoing, response: HttpResponse, options: SendOptions): Promise<void> {
-  // Both have the same methods, but TypeScript cannot combine their overloads.
+  // The responses of HTTP/1.1 and HTTP/2 have the same methods, but TypeScript cannot combine their overloads.
   const target = outgoing as ServerResponse;
   const { status, headers, body } = response;
   if (typeof body === 'string' || body instanceof Uint8Array) {

@@ -1,18 +1,18 @@
 /**
- * Node passes each chunk of a body on as an object of its own, and limits only the bytes that wait to be read. Chunks of one byte would take hundreds of
- * times their size, and block the event loop.
+ * Protects against bodies that arrive in tiny chunks. Node creates an object for each chunk, but limits only the bytes that wait to be read. Chunks of one byte
+ * would take hundreds of times their size in memory, and block the event loop.
  */
 import type { Readable } from 'node:stream';
 import { realTimers } from '@skarab/base';
 import { ByteCollector } from './byte-collector.ts';
 
 const SMALL_BYTES = 512;
-/** So many small chunks are passed on at once, which is all of most bodies. */
+/** This many small chunks pass through unjoined, which covers most bodies entirely. */
 const FREE_CHUNKS = 16;
-/** After so many, the connection yields to the event loop. */
+/** After this many small chunks in one turn, the connection yields to the event loop. */
 const CHUNKS_PER_TURN = 2048;
 
-/** Lets a body pass on the small chunks of each turn as one. */
+/** Patches `body` so that the small chunks that arrive in one turn of the event loop are delivered as one chunk. */
 export function joinSmallChunks(body: Readable): void {
   const push = body.push.bind(body);
   const joined = new ByteCollector();

@@ -1,6 +1,4 @@
-/**
- * Turns requests into WebSockets, and serves each one by its route.
- */
+/** Upgrades requests to WebSockets, and passes each WebSocket to its route. */
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
@@ -23,7 +21,7 @@ interface SocketServerOptions {
   readonly cors: Cors;
   readonly limits: HttpLimits;
   readonly log: RequestLog;
-  /** Logs an unexpected error, and returns the response to any. */
+  /** Returns the response for an error, and logs the error if it is unexpected. */
   readonly onError: (exchange: Exchange, error: unknown) => HttpResponse;
 }
 
@@ -36,7 +34,7 @@ const UNEXPECTED_ERROR = 1011;
 export class SocketServer {
   readonly #options: SocketServerOptions;
   readonly #routes: RouteTable<SocketRoute & { readonly method: string }>;
-  /** Loaded for the first connection. */
+  /** The WebSocket library is loaded when the first WebSocket is opened. */
   #webSockets: WebSockets | undefined;
   readonly #exchanges = new Set<Exchange>();
   #isStopping = false;
@@ -53,7 +51,7 @@ export class SocketServer {
     const startMs = systemClock.monotonicMs();
     let status = SWITCHING_PROTOCOLS;
     this.#exchanges.add(exchange);
-    // Errors close the connection.
+    // An error closes the connection, and the listener for `close` cleans up.
     socket.on('error', () => {});
     socket.once('close', () => {
       this.#exchanges.delete(exchange);
@@ -67,7 +65,7 @@ export class SocketServer {
         status = response.status;
         return refuse(incoming, socket, response, this.#options.limits.stallMs);
       })
-      // The connection may still be in use for the response to an earlier request.
+      // Sending the refusal fails if the connection is still busy with the response to an earlier request.
       .catch(() => socket.destroy());
   };
 
@@ -77,11 +75,11 @@ export class SocketServer {
     this.#webSockets?.closeAll(GOING_AWAY);
   }
 
-  /** Errors: HttpError if the client gets no WebSocket. */
+  /** Errors: HttpError if the upgrade is refused. */
   async #accept(exchange: Exchange, incoming: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
     const { admission, cors, limits } = this.#options;
     await exchange.admit(admission);
-    // Browsers let any page open WebSockets, with the credentials that they have stored.
+    // Browsers let any page open a WebSocket with the user's stored credentials, so the server must check the origin.
     if (!cors.allows(incoming.headers))
       throw new HttpError(403, 'pages of this origin are not allowed: see access.control.allow.origin');
     const { route, params } = this.#routes.find('GET', exchange.path);
@@ -111,7 +109,7 @@ export class SocketServer {
   }
 }
 
-/** Responds on a connection that node:http has passed on. */
+/** Sends an error response on the raw socket that node:http has handed over for an upgrade. */
 async function refuse(
   incoming: IncomingMessage,
   socket: Duplex,

@@ -7,21 +7,22 @@ import type { Duplex } from 'node:stream';
 import { systemClock } from '@skarab/base';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
 
+/** One open WebSocket, as the handler of a `SocketRoute` uses it. */
 export interface WebSocketChannel {
-  /** Returns the client's messages, until it or the server closes the connection: text as strings, binary as bytes. Iterate once. */
+  /** Yields the client's messages until either side closes the connection: text as strings, and binary data as bytes. Iterate it only once. */
   messages(): AsyncIterable<string | Uint8Array>;
-  /** Never rejects. Resolves when there is room for the next message, or the connection is closed. */
+  /** Sends a message. Resolves when there is room for the next message or the connection is closed, and never rejects. */
   send(data: string | Uint8Array): Promise<void>;
-  /** `code`: see RFC 6455, 7.4. Default: 1000, a normal closure. */
+  /** Closes the connection with a status code from RFC 6455, 7.4. Default: 1000, a normal closure. */
   close(code?: number, reason?: string): void;
 }
 
 /** `send` waits while more than this is buffered. */
 const MAX_BUFFERED_BYTES = 256 << 10;
-/** Received messages wait here; more are not read from the connection. */
+/** Once this many received messages are queued, the server stops reading from the connection. */
 const MAX_QUEUED = 16;
 const PING_MS = 30_000;
-/** The connection is closed if `send` waits for longer. */
+/** The connection is closed if `send` has to wait longer than this. */
 const STALL_MS = 60_000;
 const NORMAL_CLOSURE = 1000;
 /** Source: RFC 6455, 5.5. */
@@ -35,7 +36,7 @@ export class WebSockets {
     this.#server = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: maxMessageBytes });
   }
 
-  /** Completes the handshake. Malformed ones are refused, and `onOpen` is not called. */
+  /** Completes the handshake. If the handshake is malformed, it is refused and `onOpen` is not called. */
   accept(incoming: IncomingMessage, socket: Duplex, head: Buffer, onOpen: (channel: WebSocketChannel) => void): void {
     this.#server.handleUpgrade(incoming, socket, head, (connection) => {
       const channel = new Channel(connection);

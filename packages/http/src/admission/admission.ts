@@ -1,6 +1,4 @@
-/**
- * Decides whether a request is served, before its route sees it: authentication, then the limits of its caller.
- */
+/** Decides whether a request is served, before its route sees it. It authenticates the caller, and then applies the caller's limits. */
 import type { Clock } from '@skarab/base';
 import { ANONYMOUS_CALLER, type Caller } from '../caller.ts';
 import type { Incoming } from '../http-port.ts';

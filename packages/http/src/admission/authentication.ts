@@ -1,6 +1,4 @@
-/**
- * Finds out who sends a request: by a password, a signed token, or the certificate of a TLS client.
- */
+/** Identifies the caller of a request by a password, a signed token, or a TLS client certificate. */
 import { Buffer } from 'node:buffer';
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
@@ -20,18 +18,18 @@ export interface AuthenticationOptions {
   readonly users?: UserFile | undefined;
   /** Checks the tokens of HTTP Bearer. */
   readonly tokens?: BearerCheck | undefined;
-  /** Names the clients with a trusted certificate, which need no other credentials. */
+  /** Maps a trusted client certificate to a principal. Such a client needs no other credentials. */
   readonly certificates?: CertificatePrincipal | undefined;
-  /** Vouches for the callers of requests that other nodes of this service forward. */
+  /** Signs and verifies the caller's name in the requests that the nodes of this service forward to each other. */
   readonly nodes?: NodeTrust | undefined;
   /** Whether requests without credentials are served, as ANONYMOUS. */
   readonly allowsAnonymous: boolean;
-  /** Shown by browsers that ask for a password. */
+  /** The realm in `WWW-Authenticate`, which browsers may show when they ask for a password. */
   readonly realm: string;
   readonly clock: Clock;
 }
 
-/** Tokens wait for their check only while the provider's keys are loaded. */
+/** Limits the pending checks of tokens. They pile up only while the identity provider's keys are being loaded. */
 const MAX_TOKEN_CHECKS = 10_000;
 
 type Checked = Parameters<Parameters<BearerCheck>[1]>[0];
@@ -39,7 +37,7 @@ type Checked = Parameters<Parameters<BearerCheck>[1]>[0];
 export class Authentication {
   readonly #options: AuthenticationOptions;
   #passwords: PasswordLogins | undefined;
-  /** Checks in flight, which requests with the same token share. */
+  /** The pending checks, by token. Requests with the same token share one check. */
   readonly #tokenChecks = new Map<string, Promise<Caller | undefined>>();
 
   constructor(options: AuthenticationOptions) {
@@ -61,7 +59,7 @@ export class Authentication {
     if (users !== undefined && /^basic$/i.test(scheme))
       return this.#passwordCaller(users, credentials, networkOf(incoming.socket.remoteAddress));
     if (tokens !== undefined && /^bearer$/i.test(scheme)) return this.#tokenCaller(tokens, credentials);
-    // The certificate is that of the node, whose secret or clock differs from ours.
+    // A forwarded request failed verification, perhaps because secrets or clocks differ. Do not fall back on the certificate, which is the forwarding node's.
     if (isOnBehalf(incoming)) throw this.#unauthorized();
     const caller = this.#certificateCaller(incoming);
     if (caller !== undefined) return caller;
@@ -70,8 +68,8 @@ export class Authentication {
   }
 
   /**
-   * Returns the headers that a forwarded request needs besides `authorization`, so that another node finds the same caller. Undefined if that is
-   * impossible: the other node would take the certificate of this one for the caller's.
+   * Returns the headers that a forwarded request needs besides `authorization`, so that another node identifies the same caller. Returns undefined if that is
+   * impossible, because the other node would mistake this node's certificate for the caller's.
    */
   forwardingHeaders({ caller, method, url }: HttpRequest): Readonly<Record<string, string>> | undefined {
     const { nodes, certificates } = this.#options;
@@ -82,7 +80,7 @@ export class Authentication {
   async #passwordCaller(users: UserFile, credentials: string, network: string): Promise<Caller> {
     const login = passwordLogin(credentials);
     if (login === undefined) throw this.#unauthorized();
-    // The file may change during the check.
+    // Take the snapshot for revocation first, because the user file may change during the check.
     const isRevoked = users.revocationOf(login.username);
     this.#passwords ??= new PasswordLogins(users, this.#options.clock);
     if (!(await this.#passwords.check(network, login))) throw this.#unauthorized();
@@ -90,7 +88,7 @@ export class Authentication {
     return { principal, credentials: { kind: 'password', ...login }, isRevoked };
   }
 
-  /** Wrong tokens are not counted: nobody can guess one, and a client with an expired token must not lock out the others behind the same proxy. */
+  /** Invalid tokens do not count as failed logins: tokens cannot be guessed, and an expired token must not lock out other clients behind the same proxy. */
   async #tokenCaller(tokens: BearerCheck, token: string): Promise<Caller> {
     let running = this.#tokenChecks.get(token);
     if (running === undefined) {
@@ -104,7 +102,7 @@ export class Authentication {
     return caller;
   }
 
-  /** Errors: HttpError 401 if the connection has outlasted its certificate. */
+  /** Errors: HttpError 401 if the certificate has expired since the connection was opened. */
   #certificateCaller(incoming: Incoming): Caller | undefined {
     const { certificates, clock } = this.#options;
     const socket = incoming.socket as TLSSocket;

@@ -1,26 +1,24 @@
-/**
- * Limits the requests of each caller, so that one cannot take all of a server's time.
- */
+/** Limits the requests of each caller, so that no single caller can monopolize the server. */
 import { formatPrincipal } from '@skarab/security';
 import { ANONYMOUS_CALLER, type Caller } from '../caller.ts';
 import { HttpError } from '../http-error.ts';
 import { networkOf } from './client-network.ts';
 
 export interface CallerLimits {
-  /** A caller that was idle may send this many at once. */
+  /** The sustained rate of requests. A caller that has been idle may also send this many in one burst. */
   readonly requestsPerSecond: number;
-  /** Including streams and WebSockets. */
+  /** The most concurrent requests, including open streams and WebSockets. */
   readonly requestsInFlight: number;
 }
 
 interface Usage {
   inFlight: number;
-  /** Requests that may still be sent at `atMs`. */
+  /** The token bucket: how many requests the caller could still send at the time `atMs`. */
   allowance: number;
   atMs: number;
 }
 
-/** The oldest callers without requests are forgotten first. */
+/** Beyond this many callers, the least recently active caller without pending requests is forgotten. */
 const MAX_CALLERS = 10_000;
 
 export class CallerUsage {

@@ -1,8 +1,8 @@
 /**
- * Limits the connections of a port so that no client can keep others out.
+ * Limits the connections of a port so that no client can lock others out.
  *
- * Any network may use all connections while no other needs one, because it may be a proxy. Once the port is full, a new connection replaces an old one:
- * one of a stranger, on which no request was admitted yet, or else one of the network that has far more than its own.
+ * One network may use all connections while no other network needs any, because it may be a proxy. A connection on which no request has been admitted yet is a
+ * "stranger". When the port is full, a new connection replaces a stranger, or else a connection of a network that has far more than the newcomer's network.
  */
 
 export interface Connection {
@@ -12,7 +12,7 @@ export interface Connection {
   readonly close: () => void;
 }
 
-/** With fewer strangers than this share of all connections, they are taken for clients that are about to log in. */
+/** While strangers make up at most this share of the limit, they count as clients that are about to log in, and are not singled out. */
 const STRANGERS_SHARE = 0.1;
 
 /** Connections by network, the oldest first. */
@@ -61,7 +61,7 @@ export class ConnectionTable {
     return this.#strangers.size > 0;
   }
 
-  /** Returns false if there is no room for the connection. May close another one. */
+  /** Adds a connection, and may close another connection to make room. Returns false if there is no room. */
   add(connection: Connection): boolean {
     if (this.#all.sizeOf(connection.network) >= this.#maxOfNetwork) return false;
     if (this.#all.size >= this.#max) {

@@ -1,10 +1,8 @@
-/**
- * Which web pages may read responses in a browser (CORS). Without this, browsers keep the responses from pages of other origins.
- */
+/** Decides which web pages may read responses in a browser (CORS). By default, browsers hide responses from pages of other origins. */
 import type { IncomingHttpHeaders } from 'node:http';
 
 export interface CorsRules {
-  /** Such as `https://console.example.com`; `*` stands for all. */
+  /** The allowed origins, such as `https://console.example.com`. `*` allows all. */
   readonly origins: readonly string[];
   readonly methods: readonly string[];
   readonly headers: readonly string[];
@@ -20,7 +18,7 @@ export class Cors {
     this.#rules = rules;
   }
 
-  /** True for requests that are sent by no page, or by one of this server or an allowed origin. */
+  /** Returns true if the request does not come from a web page, or comes from a page of this server or of an allowed origin. */
   allows({ origin, host }: IncomingHttpHeaders): boolean {
     const { origins } = this.#rules;
     return (
@@ -41,7 +39,7 @@ export class Cors {
     if (origin === undefined || !(origins.includes(origin) || origins.includes(ANY_ORIGIN))) return vary;
     if (origins.includes(origin))
       return { ...vary, 'access-control-allow-origin': origin, 'access-control-allow-credentials': 'true' };
-    // Pages of any origin must not act with the credentials that a browser has stored.
+    // An origin that only `*` allows must not act with the credentials that a browser has stored.
     return { 'access-control-allow-origin': ANY_ORIGIN };
   }
 

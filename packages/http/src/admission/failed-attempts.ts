@@ -1,10 +1,8 @@
-/**
- * Counts wrong passwords, so that they cannot be guessed and their checks don't occupy the processor.
- */
+/** Counts wrong passwords, so that guessing can be throttled and the slow checks do not monopolize the processor. */
 
 const MAX_ATTEMPTS = 10;
 const WINDOW_MS = 60_000;
-/** The oldest are forgotten first. */
+/** Beyond this many sources, the oldest source is forgotten. */
 const MAX_SOURCES = 10_000;
 
 interface Attempts {
@@ -13,7 +11,7 @@ interface Attempts {
 }
 
 export class FailedAttempts {
-  /** By source, in the order of their first attempts. */
+  /** The attempts of each source, in the order in which their windows began. */
   readonly #attempts = new Map<string, Attempts>();
 
   /** Returns 0, or the seconds after which the source may try again. */
@@ -23,7 +21,7 @@ export class FailedAttempts {
     return Math.max(0, Math.ceil((known.sinceMs + WINDOW_MS - nowMs) / 1000));
   }
 
-  /** Counts a failure. Returns a function that takes it back. */
+  /** Counts a failure. Returns a function that undoes the count. */
   add(source: string, nowMs: number): () => void {
     const known = this.#attempts.get(source);
     const attempts = known !== undefined && nowMs - known.sinceMs < WINDOW_MS ? known : this.#begin(source, nowMs);

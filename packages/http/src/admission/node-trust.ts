@@ -15,7 +15,7 @@ import type { Incoming } from '../http-port.ts';
 const HEADER = 'x-skarab-caller';
 const VALIDITY_MS = 60_000;
 
-/** Whether another node has sent the request on behalf of a caller, or says so. */
+/** Returns whether the request claims to come from another node on behalf of a caller. The claim is not verified here. */
 export const isOnBehalf = ({ headers }: Incoming): boolean => headers[HEADER] !== undefined;
 
 export class NodeTrust {
@@ -34,7 +34,7 @@ export class NodeTrust {
     return { [HEADER]: [expiryMs, signature, name].join('.') };
   }
 
-  /** Returns undefined unless a node has signed the request. */
+  /** Returns the caller named in the header, or undefined if the signature is missing, wrong or expired. */
   callerOf({ headers, method = '', url = '' }: Incoming): Caller | undefined {
     const [expiryMs = '', signature = '', name = ''] = String(headers[HEADER] ?? '').split('.');
     const [given, expected] = [Buffer.from(signature, 'base64url'), this.#sign(expiryMs, name, method, url)];

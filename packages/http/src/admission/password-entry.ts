@@ -8,24 +8,24 @@ import { ConfigError, crypto } from '@skarab/base';
 const SCRYPT = 'SCRYPT';
 const KEY_BYTES = 32;
 const SALT_BYTES = 16;
-/** Takes 16 MiB and about 0.2 s of processor time. */
+/** With these parameters, scrypt takes 16 MiB and about 0.2 s of processor time. */
 const COST = { N: 1 << 14, r: 8, p: 5 };
-/** Jetty's other forms are quickly reversed. */
+/** Jetty's forms of stored passwords, which are refused because they are easy to reverse. */
 const REFUSED = /^(MD5|CRYPT|OBF):/;
 
-/** Returns the salted form of a password for user files. */
+/** Hashes a password with a random salt, and returns it in the form `SCRYPT:SALT:KEY` for a user file. */
 export async function hashPassword(password: string): Promise<string> {
   const salt = crypto().randomBytes(SALT_BYTES);
   return [SCRYPT, salt.toString('base64'), (await derive(password, salt)).toString('base64')].join(':');
 }
 
 export class PasswordEntry {
-  /** Digests under a random key, so that comparing them takes the same time for all passwords. */
+  /** Passwords are compared as HMACs under this random key, so that a comparison takes the same time for all passwords. */
   readonly #digestKey = crypto().randomBytes(KEY_BYTES);
   readonly #salt: Buffer;
-  /** Undefined if the file has the plain text. */
+  /** The key that scrypt derives from the right password, or undefined if the file has the password in plain text. */
   readonly #key: Buffer | undefined;
-  /** Of the password; undefined until a client has sent the right one. */
+  /** The HMAC of the right password. For a hashed entry, it is undefined until a client has sent that password. */
   #digest: Buffer | undefined;
 
   /** Errors: ConfigError for a form that is not supported. */
@@ -44,12 +44,12 @@ export class PasswordEntry {
     if (this.#key.length !== KEY_BYTES) throw invalid(user, `that is malformed: expected ${SCRYPT}:SALT:KEY in Base64`);
   }
 
-  /** Whether the password is the right one, if that can be decided without a slow derivation. */
+  /** Returns true if the password is known to be right without running scrypt. False does not prove that it is wrong. */
   knows(password: string): boolean {
     return this.#digest !== undefined && crypto().timingSafeEqual(this.#digest, this.#digestOf(password));
   }
 
-  /** Takes the same time for all wrong passwords, outside of the event loop. */
+  /** Checks a password with scrypt, off the event loop. It takes the same time for all wrong passwords, even for an entry in plain text. */
   async matches(password: string): Promise<boolean> {
     const key = await derive(password, this.#salt);
     if (this.#key === undefined) return this.knows(password);

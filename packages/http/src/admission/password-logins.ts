@@ -1,8 +1,9 @@
 /**
- * Checks passwords so that they cannot be guessed, without refusing many users at once or all users behind the same proxy as a guesser.
+ * Checks passwords and throttles guessing, without mistaking a burst of logins, or many users behind one proxy, for an attack.
  *
- * The passwords of a network are checked one after the other, and none while it has to wait for its wrong ones. A user who has logged in from that
- * network before is exempt, and has a count of her own. No response depends on the password unless a wrong one would have been counted.
+ * The passwords from one network are checked one at a time, and not at all while the network is blocked for too many failures. A "familiar" user, who has
+ * logged in from that network before, is exempt and has a separate count of failures. A response reveals whether a password is right only if a wrong password
+ * would have been counted.
  */
 import type { Clock } from '@skarab/base';
 import { HttpError } from '../http-error.ts';
@@ -17,11 +18,11 @@ export interface PasswordLogin {
 
 type Passwords = Pick<UserFile, 'knows' | 'matches'>;
 
-/** Each takes a thread of the pool, which tokens and host names need too. */
+/** Each run of scrypt occupies a thread of Node's pool, which is also needed to verify tokens and resolve host names. */
 const MAX_SLOW_CHECKS = 2;
 const MAX_PENDING_OF_NETWORK = 1000;
 const MAX_PENDING = 10_000;
-/** The oldest are forgotten first. */
+/** Beyond this many familiar users, the oldest is forgotten. */
 const MAX_FAMILIAR = 100_000;
 
 export class PasswordLogins {
@@ -31,7 +32,7 @@ export class PasswordLogins {
   readonly #ofFamiliar = new FailedAttempts();
   /** Pairs of a network and a user who has logged in from it. */
   readonly #familiar = new Set<string>();
-  /** By network. */
+  /** The queue of checks for each network. */
   readonly #queues = new Map<string, TaskQueue>();
   readonly #slowChecks = new TaskQueue(MAX_SLOW_CHECKS);
   /** Requests with the same network and credentials share a check. */
@@ -42,7 +43,7 @@ export class PasswordLogins {
     this.#clock = clock;
   }
 
-  /** Returns whether the password is right. Errors: HttpError 429 after too many wrong ones, 503 if too many wait for their check. */
+  /** Returns whether the password is right. Errors: HttpError 429 after too many wrong passwords, 503 if too many checks are pending. */
   async check(network: string, login: PasswordLogin): Promise<boolean> {
     const source = `${network} ${login.username}`;
     const key = `${source}:${login.password}`;
@@ -60,7 +61,7 @@ export class PasswordLogins {
     return checking.finally(() => this.#pending.delete(key));
   }
 
-  /** The password may be a new one. It counts as wrong until that is known, or a client could send any number at once. */
+  /** Runs the slow check, because the password may have changed. The attempt counts as failed until it succeeds, which limits concurrent guesses. */
   async #checkFamiliar(network: string, source: string, login: PasswordLogin): Promise<boolean> {
     const takeBack = this.#ofFamiliar.add(source, this.#clock.monotonicMs());
     const isRight = await this.#matches(network, login);

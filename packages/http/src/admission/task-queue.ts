@@ -1,4 +1,4 @@
-/** Runs a limited number of tasks at once, and the others in the order of their arrival. */
+/** Runs a limited number of tasks concurrently. The other tasks wait, and start in the order of their arrival. */
 export class TaskQueue {
   readonly #maxRunning: number;
   readonly #waiting: (() => void)[] = [];

@@ -8,7 +8,7 @@ import { PasswordEntry } from './password-entry.ts';
 
 interface User {
   readonly password: PasswordEntry;
-  /** As the file has it. */
+  /** The password exactly as the file has it, by which a change is detected. */
   readonly passwordText: string;
   readonly roles: readonly string[];
 }
@@ -18,7 +18,7 @@ const ANY_ROLE = '*';
 export class UserFile {
   readonly #allowedRoles: readonly string[];
   readonly #users: ReloadedFile<ReadonlyMap<string, User>>;
-  /** The password of unknown users, so that they take as long as others. */
+  /** Checked in place of an unknown user's password, so that the time of the response does not reveal which users exist. */
   readonly #decoy = new PasswordEntry('', crypto().randomUUID());
 
   /** Only users with one of the roles may log in; `*` stands for all users. Errors: ConfigError. */
@@ -39,7 +39,7 @@ export class UserFile {
     return isCorrect && user !== undefined && this.#isAllowed(user);
   }
 
-  /** Returns a function that tells whether the user has since been removed, or has lost her password or her role. */
+  /** Returns a function that reports whether, since this call, the user has been removed, has a different password, or has lost the required role. */
   revocationOf(name: string): () => boolean {
     const passwordText = this.#users.current.get(name)?.passwordText;
     return () => {

@@ -14,7 +14,7 @@ import {
 
 interface CertificateOptions {
   readonly configs: SslConfigs;
-  /** Whether clients present a certificate. */
+  /** Whether clients may or must present a certificate. */
   readonly clientAuth: ClientAuth;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -27,9 +27,9 @@ export class ServerCertificates {
   readonly #files = new StoreFiles();
   #tls: TlsOptions;
   #clientContext: SecureContext | undefined;
-  /** State of the files that were loaded last. */
+  /** The state of the files when they were last loaded. */
   #loadedFiles: string;
-  /** State of changed files at the last check. They are loaded once they no longer change, because they may be written in several steps. */
+  /** The state of the files at the last check. Changed files are loaded only after two checks agree, because they may be written in several steps. */
   #changedFiles = '';
   #onReplaced: (options: TlsOptions) => void = () => {};
   #timer: Timer | undefined;
@@ -45,7 +45,7 @@ export class ServerCertificates {
     return this.#tls;
   }
 
-  /** Returns the context for connections to other nodes of the same service. They trust the same issuers and may require a certificate. */
+  /** The TLS context for connections to other nodes of the same service, which have the same trusted issuers and may require a client certificate. */
   get clientContext(): SecureContext {
     this.#clientContext ??= clientTlsContext(this.#options.configs, this.#files.read, false);
     return this.#clientContext;
