@@ -222,7 +222,7 @@ export class PartitionLog {
 
   /** For a future log: moves its start to that of the current log, so that deleted records do not reappear. Errors: `StorageError`. */
   followStart({ logStartOffset, highWatermark }: PartitionLog): void {
-    if (logStartOffset > this.logEndOffset) this.truncateFullyAndStartAt(logStartOffset);
+    if (logStartOffset > this.stagedEndOffset) this.truncateFullyAndStartAt(logStartOffset);
     this.updateHighWatermark(highWatermark);
     this.maybeIncrementLogStartOffset(Math.min(logStartOffset, this.highWatermark));
   }

@@ -26,6 +26,8 @@ export async function copyNext(host: LogHost, copy: LogCopy, maxBytes: number): 
   const bytes = await readUnlessTruncated(host, copy, records);
   if (versionOf(copy) === version) appendCopy(host, copy, bytes);
   await whenWritten(host, copy.future);
+  // The start offset can only follow over records that are visible.
+  if (versionOf(copy) !== -1) copy.future.followStart(copy.log);
   return bytes.length;
 }
 

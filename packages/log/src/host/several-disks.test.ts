@@ -108,3 +108,14 @@ test('a move that is cancelled during its pause lets the log go on', async () =>
   await fixture.settle();
   assert.deepEqual(readAll(healthy), ['0:x']);
 });
+
+test('a log whose start offset lies within its first batch moves, and keeps that offset', async () => {
+  const { fixture, manager, healthy } = await twoDisks();
+  healthy.appendAsLeader(batchOf(['a', 'b', 'c']), { leaderEpoch: 0 });
+  await fixture.settle();
+  healthy.updateHighWatermark(3);
+  healthy.maybeIncrementLogStartOffset(2);
+  const future = manager.createFuture(at('healthy'), '/b');
+  await manager.copyToFuture(at('healthy'), 1 << 20);
+  assert.deepEqual([future.logStartOffset, future.logEndOffset], [2, 3]);
+});
