@@ -208,14 +208,17 @@ test('honours an idempotency key for an hour, also after a restart', async (t) =
   assert.equal(await restarted('hour-2'), false);
 });
 
-test('has room for new idempotency keys as soon as old ones have expired', async () => {
+test('keeps room for the keys of others when one caller has used many, and frees it when they expire', async () => {
   let laterMs = 0;
   const clock: Clock = { ...systemClock, nowMs: () => systemClock.nowMs() + laterMs };
   const log = await KeyLog.open(await broker.client(), clock, logger);
-  const outcome = { request: '', records: [] };
-  for (let i = 0; !log.isFull; i++) for (let j = 0; j < 10_000; j++) log.add(i % 2, `${i} ${j}`, outcome);
+  const place = { partition: 1000, offset: 2 ** 50, timestamp: 2 ** 50 };
+  const outcome = { request: '', owner: 'greedy', records: new Array(10_000).fill(place) };
+  for (let i = 0; i < 1000 && log.hasRoomFor('greedy'); i++) log.add(i % 2, `key ${i}`, outcome);
+  assert.deepEqual([log.hasRoomFor('greedy'), log.hasRoomFor('modest')], [false, true]);
+  assert.deepEqual(log.find(0, 'key 0'), outcome);
   laterMs = 3_700_000;
-  assert.equal(log.isFull, false);
+  assert.equal(log.hasRoomFor('greedy'), true);
   await log.close();
 });
 

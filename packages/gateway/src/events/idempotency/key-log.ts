@@ -3,15 +3,20 @@
  */
 import { type Clock, type Logger, StateError } from '@skarab/base';
 import { type Consumer, type Kafka, type ProducerRecord, text } from '@skarab/client';
+import { hasPlace } from '../../server/reserved-places.ts';
 import type { WrittenRecord } from '../record-to-write.ts';
 
 export interface KeyOutcome {
   /** A hash of the request. */
   readonly request: string;
   readonly records: readonly WrittenRecord[];
+  /** Identifies the caller, whose share of the memory the outcome uses. Earlier versions of the gateway name none. */
+  readonly owner: string | undefined;
 }
 
-interface StoredOutcome extends KeyOutcome {
+interface StoredOutcome extends Omit<KeyOutcome, 'records'> {
+  /** `Place[]` in JSON, which takes a third of the memory of objects. */
+  readonly places: string;
   readonly expiresMs: number;
 }
 
@@ -19,7 +24,8 @@ export const KEY_TOPIC = '_skarab_idempotency_keys';
 const PARTITIONS = 8;
 /** For a new topic. Changes of the topic's configuration take effect when a node starts. */
 const DEFAULT_WINDOW_MS = 3_600_000;
-/** A million keys take about 300 MB. */
+/** About what a key with few records takes. One with many counts once more for each such size. */
+const KEY_BYTES = 300;
 const MAX_KEYS = 1_000_000;
 const READ_TIMEOUT_MS = 10_000;
 const CHECK_MS = 3;
@@ -33,6 +39,9 @@ export class KeyLog {
   readonly #outcomes: readonly Map<string, StoredOutcome>[];
   /** The node that has written the last outcome of each partition. */
   readonly #writers: string[] = [];
+  /** How many keys all outcomes count as, and those of each owner. */
+  #count = 0;
+  readonly #countByOwner = new Map<string | undefined, number>();
   #failure: unknown;
 
   /** Creates the topic if it is missing. Errors: AdminError. */
@@ -75,14 +84,17 @@ export class KeyLog {
   /** Includes the outcomes of other nodes, some milliseconds after they were written; see `catchUp`. */
   find(partition: number, key: string): KeyOutcome | undefined {
     const outcome = this.#outcomes[partition]!.get(key);
-    return outcome !== undefined && outcome.expiresMs > this.#clock.nowMs() ? outcome : undefined;
+    if (outcome === undefined || outcome.expiresMs <= this.#clock.nowMs()) return undefined;
+    return { request: outcome.request, records: recordsAt(JSON.parse(outcome.places)), owner: outcome.owner };
   }
 
-  get isFull(): boolean {
-    if (this.#size < MAX_KEYS) return false;
+  /** Whether a caller may use another key. The last ones are reserved for callers that have few. */
+  hasRoomFor(owner: string | undefined): boolean {
+    const hasRoom = (): boolean => hasPlace(MAX_KEYS, this.#count, () => this.#countByOwner.get(owner) ?? 0);
+    if (hasRoom()) return true;
     // Nothing else does this while new keys are refused.
     for (const outcomes of this.#outcomes) this.#forgetExpired(outcomes);
-    return this.#size >= MAX_KEYS;
+    return hasRoom();
   }
 
   /** The node that has written to a partition last, as far as this one knows. */
@@ -92,8 +104,8 @@ export class KeyLog {
 
   /** Returns the record to write in the same transaction as the records of the request. */
   recordOf(partition: number, key: string, outcome: KeyOutcome, nodeId: string): ProducerRecord<string, string> {
-    const records = outcome.records.map((record) => [record.partition, record.offset, record.timestamp]);
-    return { topic: KEY_TOPIC, partition, key, value: JSON.stringify([outcome.request, records, nodeId]) };
+    const stored: Stored = [outcome.request, placesOf(outcome.records), nodeId, outcome.owner];
+    return { topic: KEY_TOPIC, partition, key, value: JSON.stringify(stored) };
   }
 
   /** Call this once the record of `recordOf` is committed. */
@@ -101,7 +113,13 @@ export class KeyLog {
     const outcomes = this.#outcomes[partition]!;
     this.#forgetExpired(outcomes);
     const expiresMs = timestamp + this.#windowMs;
-    if (expiresMs > this.#clock.nowMs()) outcomes.set(key, { ...outcome, expiresMs });
+    if (expiresMs <= this.#clock.nowMs()) return;
+    const earlier = outcomes.get(key);
+    if (earlier !== undefined) this.#changeCount(earlier, -1);
+    const { request, records, owner } = outcome;
+    const stored = { request, owner, places: JSON.stringify(placesOf(records)), expiresMs };
+    outcomes.set(key, stored);
+    this.#changeCount(stored, 1);
   }
 
   /** Resolves when all outcomes of a partition that are committed now have been read. Errors: ClientError, StateError. */
@@ -119,14 +137,19 @@ export class KeyLog {
     await this.#consumer.close();
   }
 
-  get #size(): number {
-    return this.#outcomes.reduce((sum, { size }) => sum + size, 0);
+  #changeCount({ owner, places }: StoredOutcome, sign: 1 | -1): void {
+    const change = sign * Math.ceil(places.length / KEY_BYTES);
+    const own = (this.#countByOwner.get(owner) ?? 0) + change;
+    this.#count += change;
+    if (own === 0) this.#countByOwner.delete(owner);
+    else this.#countByOwner.set(owner, own);
   }
 
   #forgetExpired(outcomes: Map<string, StoredOutcome>): void {
     const nowMs = this.#clock.nowMs();
-    for (const [oldest, { expiresMs }] of outcomes) {
-      if (expiresMs > nowMs) return;
+    for (const [oldest, outcome] of outcomes) {
+      if (outcome.expiresMs > nowMs) return;
+      this.#changeCount(outcome, -1);
       outcomes.delete(oldest);
     }
   }
@@ -140,15 +163,23 @@ export class KeyLog {
       for (const { key, value, timestamp } of records) {
         const stored = parseStored(value);
         if (stored === undefined || key === null) continue;
-        const [request, written, nodeId] = stored;
+        const [request, places, nodeId, owner] = stored;
         this.#writers[partition] = nodeId;
-        const places = written.map(([to, offset, time]) => ({ partition: to, offset, timestamp: time }));
-        this.add(partition, key, { request, records: places }, timestamp);
+        this.add(partition, key, { request, records: recordsAt(places), owner: owner ?? undefined }, timestamp);
       }
   }
 }
 
-type Stored = [request: string, records: [partition: number, offset: number, timestamp: number][], nodeId: string];
+type Place = [partition: number, offset: number, timestamp: number];
+type Stored = [request: string, places: Place[], nodeId: string, owner: string | null | undefined];
+
+function placesOf(records: readonly WrittenRecord[]): Place[] {
+  return records.map(({ partition, offset, timestamp }) => [partition, offset, timestamp]);
+}
+
+function recordsAt(places: readonly Place[]): WrittenRecord[] {
+  return places.map(([partition, offset, timestamp]) => ({ partition, offset, timestamp }));
+}
 
 /** Returns undefined for records that no gateway has written. One of them must not keep all keys from being read. */
 function parseStored(value: string | null): Stored | undefined {

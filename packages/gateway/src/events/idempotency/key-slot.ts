@@ -15,6 +15,8 @@ export interface KeyedRequest {
   readonly key: string;
   /** A hash of everything that the request writes. */
   readonly request: string;
+  /** Identifies the caller. */
+  readonly owner: string;
   readonly topic: string;
   readonly records: readonly RecordToWrite[];
 }
@@ -197,10 +199,14 @@ export class KeySlot {
 
 async function writeRecords(
   transaction: OpenTransaction<Bytes, Bytes>,
-  { topic, request, records }: KeyedRequest,
+  { topic, request, owner, records }: KeyedRequest,
 ): Promise<KeyOutcome> {
   const written = await Promise.all(records.map((record) => transaction.send({ ...record, topic })));
-  return { request, records: written.map(({ partition, offset, timestamp }) => ({ partition, offset, timestamp })) };
+  return {
+    request,
+    owner,
+    records: written.map(({ partition, offset, timestamp }) => ({ partition, offset, timestamp })),
+  };
 }
 
 function stopping(): HttpError {

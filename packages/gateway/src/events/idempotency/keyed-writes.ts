@@ -37,6 +37,8 @@ interface OpenSlots {
 }
 
 const MAX_KEY_LENGTH = 255;
+/** 72 bits of a hash tell callers apart. */
+const OWNER_LENGTH = 12;
 const MESSAGE = 'write';
 const TIMEOUT_MS = 20_000;
 /** After this time, a node takes the slot over from one that does not respond. */
@@ -68,8 +70,14 @@ export class KeyedWrites {
       throw new HttpError(400, `Idempotency-Key must have 1 to ${MAX_KEY_LENGTH} characters`);
     await this.#check(this.#context.clients.of(caller).admin(), topic, records);
     const { clock } = this.#context;
-    const key = hash([formatPrincipal(caller.principal), topic, idempotencyKey]);
-    const keyed = { key, request: request ?? (await finishInTurns(requestHash(records), clock)), topic, records };
+    const principal = formatPrincipal(caller.principal);
+    const keyed = {
+      key: hash([principal, topic, idempotencyKey]),
+      owner: hash(principal).slice(0, OWNER_LENGTH),
+      request: request ?? (await finishInTurns(requestHash(records), clock)),
+      topic,
+      records,
+    };
     const endMs = clock.monotonicMs() + TIMEOUT_MS;
     for (let attempt = 0; ; attempt++)
       try {
@@ -89,7 +97,7 @@ export class KeyedWrites {
     const { log, slots } = await this.#open();
     const slot = Buffer.from(keyed.key, 'base64url').readUInt32BE() % log.partitions;
     const isKnown = log.find(slot, keyed.key) !== undefined;
-    if (log.isFull && !isKnown)
+    if (!isKnown && !log.hasRoomFor(keyed.owner))
       throw new HttpError(503, 'too many idempotency keys in use; repeat the request later', { 'retry-after': '60' });
     const writer = log.writerOf(slot) ?? nodes.ownId;
     const isAvoided = this.#avoided?.nodeId === writer && this.#avoided.untilMs > clock.monotonicMs();
