@@ -2,14 +2,17 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { after, test } from 'node:test';
+import { Code, createClient } from '@connectrpc/connect';
+import { createGrpcTransport } from '@connectrpc/connect-node';
 import type { Serde } from '@skarab/client';
 import { GatewayServer } from '@skarab/gateway';
 import { avro, jsonSchema, protobuf, SchemaRegistry } from '@skarab/serde';
 import { startBroker } from '@skarab/testing';
+import { RecordService } from '../src/rpc/generated/skarab/v1/skarab_pb.ts';
 
 const broker = await startBroker({
   schemaRegistry: true,
-  topics: ['drinks', 'invoices', 'transfers', 'counts', 'orders', 'checked', 'plain'],
+  topics: ['drinks', 'invoices', 'transfers', 'counts', 'orders', 'checked', 'plain', 'calls'],
   config: { 'auto.create.topics.enable': 'false', 'group.share.assignment.interval.ms': '0' },
 });
 const kafka = await broker.client();
@@ -245,5 +248,28 @@ test("only Confluent's client for Python gets no text when it registers Protobuf
     const headers = { 'content-type': 'application/json', 'confluent-client-version': client };
     const response = await fetch(`${broker.schemaRegistryUrl}/subjects/m/versions`, { method: 'POST', headers, body });
     assert.equal('schema' in ((await response.json()) as object), client.startsWith('java'));
+  }
+});
+
+test('gRPC writes JSON with the schema of the topic, and refuses what does not fit', async () => {
+  await register('calls-value', record('Call', { seconds: 'int' }));
+  const client = createClient(RecordService, createGrpcTransport({ baseUrl: gateway.url }));
+  const request = (json: string) => ({ topic: 'calls', records: [{ value: Buffer.from(json) }] });
+  await assert.rejects(client.produce(request('{"seconds":"many"}')), { code: Code.InvalidArgument });
+  async function* requests() {
+    yield* [request('{"minutes":1}'), request('{"seconds":7}')];
+  }
+  const responses = await Array.fromAsync(client.produceStream(requests()));
+  assert.deepEqual(
+    responses.map(({ outcome }) => outcome.case),
+    ['failure', 'written'],
+  );
+  for await (const { records } of client.subscribe({ topic: 'calls', start: { case: 'fromBeginning', value: true } })) {
+    if (records.length === 0) continue;
+    assert.deepEqual(
+      records.map(({ value }) => [value![0], ...value!.subarray(5)]),
+      [[0, 14]],
+    );
+    break;
   }
 });

@@ -1,5 +1,5 @@
 /**
- * The schemas of topics: the latest versions of the subjects TOPIC-key and TOPIC-value. The calls below /v1 write and read JSON with them.
+ * The schemas of topics: the latest versions of the subjects TOPIC-key and TOPIC-value. The calls below /v1 write and read JSON with them, and those of gRPC write it.
  */
 import { Buffer, isUtf8 } from 'node:buffer';
 import type { Clock } from '@skarab/base';

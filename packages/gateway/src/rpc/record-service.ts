@@ -4,11 +4,14 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { timestampDate, timestampFromMs, timestampMs } from '@bufbuild/protobuf/wkt';
 import { Code, ConnectError, type ServiceImpl } from '@connectrpc/connect';
+import { finishInTurns } from '@skarab/base';
 import type { Caller } from '@skarab/http';
+import { requestHash } from '../events/idempotency/request-hash.ts';
 import type { RecordToWrite, WrittenRecord } from '../events/record-to-write.ts';
 import { positionsFromText } from '../events/streams/positions.ts';
 import type { StreamRecord } from '../events/streams/stream-record.ts';
 import { PartitionCheck } from '../rest-proxy/partition-check.ts';
+import { WritePermission } from '../rest-proxy/write-permission.ts';
 import type { FeatureContext } from '../server/gateway-context.ts';
 import { OrderedResults, type StartedWork } from '../server/ordered-results.ts';
 import { untilAborted, untilExpired, untilStopped } from '../server/stream-ends.ts';
@@ -30,13 +33,20 @@ const RESPONSE_BYTES = 1 << 20;
 
 type Written = MessageInitShape<typeof ProduceResponseSchema>;
 
+interface CheckedRecords {
+  /** In the format of the topic's schemas. */
+  readonly records: readonly RecordToWrite[];
+  /** For an idempotency key: the hash of the records as the caller has sent them, if a schema has changed them. */
+  readonly request: string | undefined;
+}
+
 /** Streams end when `stopping` aborts. */
 export function recordService(context: FeatureContext, stopping: AbortSignal): ServiceImpl<typeof RecordService> {
   return {
     produce: (request, { values, signal }) => {
       const caller = callerIn(values);
-      const written = recordsIn(context, caller, request).then((records) =>
-        write(context, caller, request, records, signal),
+      const written = recordsIn(context, caller, request).then((checked) =>
+        write(context, caller, request, checked, signal),
       );
       return untilAborted(written, signal);
     },
@@ -78,15 +88,20 @@ export function recordService(context: FeatureContext, stopping: AbortSignal): S
   };
 }
 
-/** Errors: ConnectError, RestError, AdminError. */
-async function recordsIn(context: FeatureContext, caller: Caller, request: ProduceRequest): Promise<RecordToWrite[]> {
+/** Errors: ConnectError, HttpError, RestError, AdminError. */
+async function recordsIn(context: FeatureContext, caller: Caller, request: ProduceRequest): Promise<CheckedRecords> {
   const { topic, idempotencyKey } = request;
   if (topic === '') throw new ConnectError('topic is missing', Code.InvalidArgument);
   if (request.records.length > MAX_RECORDS)
     throw new ConnectError(`a request may have at most ${MAX_RECORDS} records`, Code.InvalidArgument);
-  const records = request.records.map(recordToWrite);
-  if (idempotencyKey === '') await new PartitionCheck(context.clients.of(caller).admin(), topic).check(records);
-  return records;
+  const given = request.records.map(recordToWrite);
+  const admin = () => context.clients.of(caller).admin();
+  const checkRight = () => new WritePermission(admin, topic).checkTopic();
+  const records = (await context.topicSchemas?.encode(topic, given, checkRight)) ?? given;
+  if (idempotencyKey === '') await new PartitionCheck(admin(), topic).check(records);
+  // A repeated request is the same one, even if the topic has a new schema by then.
+  const needsHash = idempotencyKey !== '' && records !== given;
+  return { records, request: needsHash ? await finishInTurns(requestHash(given), context.clock) : undefined };
 }
 
 /** Passes the records to the producer at once. Errors: ConnectError, HttpError, ClientError, AdminError. */
@@ -94,11 +109,11 @@ async function write(
   context: FeatureContext,
   caller: Caller,
   { topic, idempotencyKey }: ProduceRequest,
-  records: readonly RecordToWrite[],
+  { records, request }: CheckedRecords,
   signal?: AbortSignal,
 ): Promise<Written> {
   if (idempotencyKey !== '') {
-    const written = await context.keyedWrites.write({ caller, idempotencyKey, topic, records });
+    const written = await context.keyedWrites.write({ caller, idempotencyKey, topic, records, request });
     return { records: written.records.map(positionOf) };
   }
   const producer = context.clients.of(caller).producer();
@@ -122,8 +137,8 @@ async function startWrite(
     outcome: { case: 'failure' as const, value: failureIn(rpcErrorOf(error, context.logger)) },
   });
   try {
-    const records = await recordsIn(context, caller, request);
-    const result = write(context, caller, request, records).then(
+    const checked = await recordsIn(context, caller, request);
+    const result = write(context, caller, request, checked).then(
       (value) => ({ outcome: { case: 'written' as const, value } }),
       failure,
     );
