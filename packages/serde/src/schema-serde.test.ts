@@ -284,8 +284,33 @@ test('Protobuf rejects what would be lost', async () => {
     [{ reading: { case: 'raw_value', value: 1 } }, /the value.reading needs a case, which is one of rawValue, other/],
     [{ at: new Date() }, /the value.at is not google.protobuf.Timestamp: convert the Date with timestampFromDate/],
     [{ sensorId: new Date() }, /the value.sensorId is a Date/],
+    [{ sensorId: {} }, /the value.sensorId is not a well-formed string/],
+    [{ sensorId: '\ud800' }, /the value.sensorId is not a well-formed string/],
+    [{ count: '' }, /the value.count is not a number/],
+    [{ extra: { any: [new Date()] } }, /the value.extra.any.0 is not a value of JSON/],
+    [{ extra: { big: 5n } }, /the value.extra.big is not a value of JSON/],
     [{ byName: new Map() }, /the value.byName is not a plain object/],
     [{ parts: new Set() }, /the value.parts is not an array/],
   ];
   for (const [part, expected] of invalid) await assert.rejects(async () => serde.serialize(part, context), expected);
+});
+
+test('refuses Protobuf values that would become other booleans', async () => {
+  const schema = 'syntax = "proto3"; message Flags { bool on = 1; map<bool, string> names = 2; }';
+  const serde = protobuf<object>({ registry: start().registry, schema });
+  await assert.rejects(async () => serde.serialize({ on: 'false' }, context), /the value.on is not a boolean/);
+  await assert.rejects(async () => serde.serialize({ names: { no: 'a' } }, context), /cannot have the key "no"/);
+  const value = { on: true, names: { false: 'a' } };
+  assert.partialDeepStrictEqual(await roundTrip(serde, value), value);
+});
+
+test('fails if the reader has moved two fields of a record into one oneof', async () => {
+  const { registry } = start();
+  const serdeOf = (fields: string) =>
+    protobuf<object>({ registry, schema: `syntax = "proto3"; message M { ${fields} }` });
+  const writer = serdeOf('int32 a = 1; int32 b = 2;');
+  const reader = serdeOf('oneof o { int32 a = 1; int32 b = 2; }');
+  await assert.rejects(read(reader, await writer.serialize({ a: 1, b: 2 }, context)), /the value of a does not fit/);
+  const one = await read(reader, await writer.serialize({ b: 2 }, context));
+  assert.partialDeepStrictEqual(one, { o: { case: 'b', value: 2 } });
 });

@@ -7,7 +7,7 @@ import type { DescField, DescMessage, Message } from '@bufbuild/protobuf';
 
 type Values = Readonly<Record<string, unknown>>;
 
-/** Returns whether a field that both messages have, or one of a message within them, has another type or label. */
+/** Returns whether a field that both messages have, or one of a message within them, has another type, label or oneof. */
 export function hasChangedFields(written: DescMessage, own: DescMessage, seen = new Set<string>()): boolean {
   const key = `${written.typeName} ${own.typeName}`;
   if (seen.has(key)) return false;
@@ -49,7 +49,7 @@ function pairsOf(written: DescMessage, own: DescMessage): [old: DescField, field
 
 function formOf(field: DescField): string {
   const key = field.fieldKind === 'map' ? field.mapKey : '';
-  return `${field.fieldKind} ${key} ${field.scalar ?? (field.enum === undefined ? 'message' : 'enum')}`;
+  return `${field.fieldKind} ${field.oneof?.name ?? ''} ${key} ${field.scalar ?? (field.enum === undefined ? 'message' : 'enum')}`;
 }
 
 /** Returns all values of a field, and for a map its keys too. */

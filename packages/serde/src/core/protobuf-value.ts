@@ -1,11 +1,19 @@
 /**
- * Finds what @bufbuild/protobuf would drop without an error when it writes an object as a message: unknown fields, Dates and Maps.
+ * Finds what @bufbuild/protobuf would drop or change without an error when it writes an object as a message: unknown fields, Dates, Maps, and values of
+ * another type, such as the string 'false', which it writes as true.
  */
 import type { DescField, DescMessage, DescOneof } from '@bufbuild/protobuf';
 import { protobufRuntime } from '@skarab/schemas';
 import { isFields } from './avro/avro-value.ts';
 
 type Members = ReadonlyMap<string, DescField | DescOneof>;
+
+/** Values of `ScalarType`, which cannot be imported, because the library is loaded when it is first needed. */
+const BOOL = 8;
+const STRING = 9;
+const BYTES = 12;
+const STRUCT = 'google.protobuf.Struct';
+const INTEGER = /^-?\d+$/;
 
 const membersByMessage = new WeakMap<DescMessage, Members>();
 
@@ -53,7 +61,15 @@ function invalidMember(member: DescField | DescOneof, value: unknown): string | 
     return firstInvalid(member, (value as unknown[]).entries(), (index) => `[${index}]`);
   }
   if (member.fieldKind !== 'map') return invalidItem(member, value);
-  return isFields(value) ? firstInvalid(member, Object.entries(value), (key) => `.${key}`) : ' is not a plain object';
+  if (!isFields(value)) return ' is not a plain object';
+  const key = Object.keys(value).find((one) => !isKey(member.mapKey, one));
+  if (key !== undefined) return ` cannot have the key ${JSON.stringify(key)}`;
+  return firstInvalid(member, Object.entries(value), (one) => `.${one}`);
+}
+
+function isKey(type: number, key: string): boolean {
+  if (type === STRING) return key.isWellFormed();
+  return type === BOOL ? key === 'true' || key === 'false' : INTEGER.test(key);
 }
 
 function invalidCase({ fields }: DescOneof, value: unknown): string | undefined {
@@ -80,12 +96,38 @@ function firstInvalid<Key>(
 
 function invalidItem(field: DescField, value: unknown): string | undefined {
   const { message } = field;
-  if (message !== undefined && !isPlain(field, message)) return invalidPart(message, value);
-  return value instanceof Date ? ' is a Date' : undefined;
+  if (message === undefined) return invalidScalar(field.scalar, value);
+  if (!isPlain(field, message) || (isFields(value) && value['$typeName'] === message.typeName))
+    return invalidPart(message, value);
+  return message.typeName === STRUCT ? invalidJson(value) : invalidScalar(message.fields[0]!.scalar, value);
+}
+
+/** The type of an enum is undefined. The library itself checks the ranges of numbers. */
+function invalidScalar(type: number | undefined, value: unknown): string | undefined {
+  if (value instanceof Date) return ' is a Date';
+  if (type === BOOL) return typeof value === 'boolean' ? undefined : ' is not a boolean';
+  if (type === STRING)
+    return typeof value === 'string' && value.isWellFormed() ? undefined : ' is not a well-formed string';
+  if (type === BYTES) return value instanceof Uint8Array ? undefined : ' is not a Uint8Array';
+  if (typeof value === 'number' || typeof value === 'bigint') return undefined;
+  const isNumeric = typeof value === 'string' && value.trim() !== '' && !Number.isNaN(Number(value));
+  return isNumeric ? undefined : ' is not a number';
+}
+
+/** A Struct holds only what JSON can. */
+function invalidJson(value: unknown): string | undefined {
+  if (value == null || typeof value === 'boolean' || typeof value === 'number') return undefined;
+  if (typeof value === 'string') return invalidScalar(STRING, value);
+  if (!Array.isArray(value) && !isFields(value)) return ' is not a value of JSON';
+  for (const [key, item] of Object.entries(value)) {
+    const found = invalidJson(item);
+    if (found !== undefined) return `.${key}${found}`;
+  }
+  return undefined;
 }
 
 /** Some well-known types have plain values: `5` instead of an Int32Value, and any JSON object instead of a Struct. */
 function isPlain({ fieldKind, oneof, parent }: DescField, message: DescMessage): boolean {
-  if (message.typeName === 'google.protobuf.Struct') return parent.typeName !== 'google.protobuf.Value';
+  if (message.typeName === STRUCT) return parent.typeName !== 'google.protobuf.Value';
   return fieldKind === 'message' && oneof === undefined && protobufRuntime().isWrapperDesc(message);
 }
