@@ -174,6 +174,8 @@ test('does not start with a restriction that would have no effect', () => {
   for (const name of [
     'confluent.rest.auth.propogate.method',
     'api.endpoints.blocklist',
+    'auth.method',
+    'kafka.rest.authentication.method',
     'kafka.rest.resource.extension.class',
   ])
     assert.throws(() => parseGatewayProperties(new Map([[name, 'x']]), environment), /would have no effect/, name);

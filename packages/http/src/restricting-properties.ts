@@ -11,6 +11,7 @@ const RESTRICTING = [
   'authentication.scopes',
   'authentication.users.file',
   'dos.filter.enabled',
+  'dos.filter.max.requests.per.connection.per.sec',
   'max.connections.per.ip',
   'max.requests.in.flight.per.caller',
   'sasl.oauthbearer.expected.audience',
@@ -34,6 +35,8 @@ const UNSUPPORTED: readonly (readonly [name: RegExp, harmless: RegExp, reason: s
   [/^api\.endpoints\.(allow|block)list$/, /^$/, MISSING],
   [/^api\.v[23]\.enable$|^mode\.mutability$/, /^(true)?$/, MISSING],
   [/(^|\.)rate\.limit\.enabled?$|^csrf\.prevention\.enable$|^sni\.(host\.)?check\.enabled$/, /^(false)?$/, MISSING],
+  [/^auth(entication)?(\.(method|type|mode|mechanism))?$/, /^(none)?$/, 'its name should be authentication.method'],
+  [/^(kafka.?rest|schema.registry)[._]authentication[._](method|roles)$/, /^(none)?$/, 'its name needs no prefix'],
   [/^connector\.connection\.limit$/, /^0?$/, 'use server.connection.limit'],
   [/^listener\.name\.[^.]+\.(ssl|authentication)\./, /^$/, 'there is one listener, whose properties need no prefix'],
 ];

@@ -17,6 +17,15 @@ test('refuses a misspelled restriction, and names the right spelling', () => {
       'listener.name.ssl.scram.sha.256.connections.max.reauth.ms',
       'listener.name.ssl.scram-sha-256.connections.max.reauth.ms',
     ],
+    ['KAFKA_AUTHORIZER_CLASS_NAME', 'authorizer.class.name'],
+    ['cfg.authorizer.class.name', 'authorizer.class.name'],
+    ['listener.plaintext.ssl.client.auth', 'listener.name.plaintext.ssl.client.auth'],
+    ['plaintext.ssl.client.auth', 'listener.name.plaintext.ssl.client.auth'],
+    ['listener.name.ssl.client.auth', 'ssl.client.auth'],
+    ['listener.name.plaintext.plain.ssl.client.auth', 'listener.name.plaintext.ssl.client.auth'],
+    ['listener.name.plaintext.max.connections.per.ip', 'max.connections.per.ip'],
+    ['Max.Connection.Creation.Rate', 'max.connection.creation.rate'],
+    ['delegation.token.max.lifetime', 'delegation.token.max.lifetime.ms'],
     ['ssl_client_auth', 'ssl.client.auth'],
     ['listener.name.PLAINTEXT.ssl.client.auth', 'listener.name.plaintext.ssl.client.auth'],
     ['listener.name.plaintxt.ssl.client.auth', 'listener.name.plaintext.ssl.client.auth'],
@@ -34,6 +43,12 @@ test('refuses classes for a single listener as for all', () => {
 });
 
 test('accepts unknown names that restrict nothing, and the listeners of other nodes', () => {
-  for (const name of ['my.plugin.setting', 'log.retention.hour', 'listener.name.elsewhere.ssl.client.auth'])
+  for (const name of [
+    'my.plugin.setting',
+    'log.retention.hour',
+    'kafka.metrics.reporters',
+    'my.reporter.ssl.truststore.location',
+    'listener.name.elsewhere.ssl.client.auth',
+  ])
     check(name);
 });

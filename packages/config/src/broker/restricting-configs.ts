@@ -9,26 +9,40 @@ import { isBrokerConfig, type ParsedBrokerConfig } from './parsed-broker-config.
 import { refusedReason } from './refused-broker-configs.ts';
 
 const AUTHORIZER = 'authorizer.class.name';
-const RESTRICTING = [
+/** These have no effect with the prefix of a listener. */
+const OF_WHOLE_NODE = [
   AUTHORIZER,
   'alter.config.policy.class.name',
-  'connections.max.reauth.ms',
+  'client.quota.callback.class',
+  'connection.failed.authentication.delay.ms',
   'create.topic.policy.class.name',
+  'delegation.token.expiry.time.ms',
+  'delegation.token.max.lifetime.ms',
   'listener.security.protocol.map',
-  'max.connections',
   'max.connections.per.ip',
   'max.connections.per.ip.overrides',
+  'security.inter.broker.protocol',
+];
+const RESTRICTING = [
+  ...OF_WHOLE_NODE,
+  'connections.max.reauth.ms',
+  'max.connection.creation.rate',
+  'max.connections',
   'principal.builder.class',
   'sasl.enabled.mechanisms',
   'sasl.kerberos.principal.to.local.rules',
+  'sasl.oauthbearer.clock.skew.seconds',
   'sasl.oauthbearer.expected.audience',
   'sasl.oauthbearer.expected.issuer',
   'sasl.oauthbearer.jwks.endpoint.url',
   'sasl.oauthbearer.jwt.validator.class',
+  'sasl.oauthbearer.sub.claim.name',
   'sasl.server.callback.handler.class',
+  'sasl.server.max.receive.size',
   'ssl.cipher.suites',
   'ssl.client.auth',
   'ssl.enabled.protocols',
+  'ssl.endpoint.identification.algorithm',
   'ssl.engine.factory.class',
   'ssl.principal.mapping.rules',
   'ssl.truststore.certificates',
@@ -36,11 +50,17 @@ const RESTRICTING = [
 ];
 /** Names that are too far from the right one for a typing error. The last one is that of Confluent's HTTP services. */
 const MISTAKEN: ReadonlyMap<string, string> = new Map([
+  ['authorizer', AUTHORIZER],
   ['authorizer.class', AUTHORIZER],
   ['authorizer.name', AUTHORIZER],
+  ['ssl.protocols', 'ssl.enabled.protocols'],
   ['ssl.client.authentication', 'ssl.client.auth'],
 ]);
 const OF_LISTENER = /^(listeners?\.names?\.)([^.]+)\.((?:plain|gssapi|oauthbearer|scram.sha.\d+)\.)?(.+)$/i;
+/** These have no effect with the prefix of a SASL mechanism. */
+const OF_WHOLE_LISTENER = /^(ssl|max|principal)\.|^sasl\.enabled\./;
+/** What remains of a variable such as KAFKA_AUTHORIZER_CLASS_NAME in a file, or of Bitnami's KAFKA_CFG_AUTHORIZER_CLASS_NAME. */
+const OF_VARIABLE = /^(kafka[._])?(cfg[._])?/i;
 
 /** Errors: ConfigError. */
 export function checkRestrictions(config: ParsedBrokerConfig): void {
@@ -61,18 +81,29 @@ export function checkRestrictions(config: ParsedBrokerConfig): void {
 /** Returns the right spelling of a name; undefined unless it is meant to restrict access. */
 function meantName(config: ParsedBrokerConfig, name: string): string | undefined {
   const listeners = [...config.listeners.securityProtocols.keys()].map((one) => one.toLowerCase());
-  const [, prefix, listener = '', mechanism = '', base = name] =
-    OF_LISTENER.exec(withWholeListener(name, listeners)) ?? [];
+  const bare = withWholePrefix(name.replace(OF_VARIABLE, ''), listeners);
+  const [, prefix, listener = '', given = '', base = bare] = OF_LISTENER.exec(withWholeListener(bare, listeners)) ?? [];
   const meant = isBrokerConfig(base)
     ? RESTRICTING.find((known) => known === base)
     : (MISTAKEN.get(base) ?? misspelledName(base, RESTRICTING));
-  if (meant === undefined || prefix === undefined || meant === AUTHORIZER) return meant;
+  if (meant === undefined || prefix === undefined || OF_WHOLE_NODE.includes(meant)) return meant;
+  const mechanism = OF_WHOLE_LISTENER.test(meant) ? '' : given;
   const nameFor = (one: string): string =>
     `listener.name.${one}.${mechanism.toLowerCase().replace(/[._](?!$)/g, '-')}${meant}`;
   // Files may configure listeners that only other nodes have, or that are added later.
   const near = nearest(listener.toLowerCase(), listeners, 2);
   const isMeant = near !== undefined && !config.originals.has(nameFor(near));
   return nameFor(isMeant ? near : listener.toLowerCase());
+}
+
+/** Completes `listener.external.…` and `external.…`, and removes a `listener.name.` that no listener follows. */
+function withWholePrefix(name: string, listeners: readonly string[]): string {
+  if (brokerConfigDef.get(name) !== undefined) return name;
+  const rest = name.replace(/^listeners?\.(names?\.)?/i, '');
+  if (RESTRICTING.includes(rest)) return rest;
+  const [first = '', ...others] = rest.split('.');
+  const isOfListener = listeners.includes(first.toLowerCase()) && RESTRICTING.includes(others.join('.'));
+  return isOfListener ? `listener.name.${rest}` : name;
 }
 
 /** The variables of a container turn the listener SASL_SSL into `sasl.ssl`, unless its underscore is doubled. */
