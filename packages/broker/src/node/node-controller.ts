@@ -10,6 +10,7 @@ import type { ControllerApi, MetadataNode, MetadataPublisher } from '@skarab/met
 import { ActiveControllerChannel } from '../controller/active-controller-channel.ts';
 import { remoteCommittedOffset } from '../controller/remote-committed-offset.ts';
 import { remoteController } from '../controller/remote-controller.ts';
+import { withRepeatedHeartbeats } from '../controller/repeated-heartbeats.ts';
 import { routedController } from '../controller/routed-controller.ts';
 import type { NodeLinks } from './node-links.ts';
 
@@ -46,9 +47,11 @@ export class NodeController implements MetadataPublisher {
     const { metadata, own, config } = options;
     const { nodeId } = config();
     const sessionTimeoutMs = config().get('broker.session.timeout.ms');
+    // An unresponsive connection must be replaced before the broker's session times out.
+    const attemptTimeoutMs = Math.min(config().get('controller.socket.timeout.ms'), Math.ceil(sessionTimeoutMs / 3));
+    const local = own && withRepeatedHeartbeats(own, options.clock, attemptTimeoutMs);
     const lifecycle = this.#channel(options, 'heartbeat', sessionTimeoutMs, {
-      // An unresponsive connection must be replaced before the broker's session times out.
-      attemptTimeoutMs: Math.min(config().get('controller.socket.timeout.ms'), Math.ceil(sessionTimeoutMs / 3)),
+      attemptTimeoutMs,
       onLost: () => this.onHeartbeatConnectionLost(),
     });
     const replicas = this.#channel(options, 'alter-partition', config().get('request.timeout.ms'));
@@ -57,7 +60,7 @@ export class NodeController implements MetadataPublisher {
     const isActive = (): boolean => metadata.leader.leaderId === nodeId;
     this.committedOffset = async () => (isActive() ? metadata.highWatermark : remoteCommittedOffset(replicas));
     this.api = routedController({
-      own: () => (isActive() ? own : undefined),
+      own: () => (isActive() ? local : undefined),
       remote: remoteController({ lifecycle, replicas, forwarding }),
       maxTurns: MAX_TURNS,
     });
