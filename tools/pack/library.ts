@@ -67,6 +67,8 @@ async function bundleCode(library: Library, target: string): Promise<readonly st
   const { output } = await bundle.generate({
     format: 'cjs',
     codeSplitting: false,
+    // Node prints a warning for `import()` in a script that `load-bundle.cjs` has compiled. Only jose needs it: Jest cannot require that module.
+    dynamicImportInCjs: external.includes('jose'),
     minify: { compress: { keepNames }, mangle: hasShortNames && { keepNames }, codegen },
     comments: false,
   });
