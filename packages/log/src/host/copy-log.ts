@@ -6,7 +6,7 @@
 import { readBytes, StateError, StorageError, toBytes } from '@skarab/base';
 import { EMPTY_BYTES, ErrorCode, errorName, type RecordsPayload } from '@skarab/protocol';
 import type { PartitionLog } from '../core/partition-log.ts';
-import type { ReadResult } from '../core/results.ts';
+import type { AppendResult, ReadResult } from '../core/results.ts';
 import type { LogHost } from './log-host.ts';
 
 /** A log and its future log. */
@@ -63,12 +63,6 @@ function readNext(host: LogHost, { log, future }: LogCopy, maxBytes: number): Re
   if (read.errorCode !== ErrorCode.NONE) {
     throw new StateError(`Cannot read offset ${future.stagedEndOffset} of ${log.name}: ${errorName(read.errorCode)}`);
   }
-  // Records were deleted or truncated in the middle of a batch. The copy gets the whole batch, like the log.
-  const { offset } = read.fetchOffset;
-  if (read.records.byteLength > 0 && offset < future.stagedEndOffset) {
-    if (future.isEmpty) future.truncateFullyAndStartAt(offset);
-    else future.truncateTo(offset);
-  }
   return read;
 }
 
@@ -86,7 +80,15 @@ async function readUnlessTruncated(host: LogHost, copy: LogCopy, records: Record
 
 function appendCopy(host: LogHost, { log, future }: LogCopy, bytes: Uint8Array): void {
   if (bytes.length > 0) {
-    const result = future.appendAsFollower(bytes, { leaderEpoch: log.latestEpoch ?? 0 });
+    const append = (): AppendResult => future.appendAsFollower(bytes, { leaderEpoch: log.latestEpoch ?? 0 });
+    let result = append();
+    // Records were deleted or truncated in the middle of a batch. The copy gets the whole batch, like the log. Only the append finds its first offset,
+    // because the header of a compressed message of the format v0 or v1 has the last one.
+    if (result.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
+      if (future.isEmpty) future.truncateFullyAndStartAt(result.firstOffset);
+      else future.truncateTo(result.firstOffset);
+      result = append();
+    }
     if (result.errorCode !== ErrorCode.NONE) {
       throw new StateError(
         `Cannot copy offset ${future.stagedEndOffset} of ${log.name}: ${errorName(result.errorCode)}`,

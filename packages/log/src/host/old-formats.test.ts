@@ -69,3 +69,20 @@ test('the reader of consumers returns their offsets, times and values', () => {
     VALUES.map((value, i) => `${value} ${times[i]}`),
   );
 });
+
+test('they move although the log starts within a compressed message', async () => {
+  for (const startOffset of [1, 2, 4, 5]) {
+    const manager = await new ManagerFixture().open({ logDirs: ['/a', '/b'] });
+    const log = manager.getOrCreate(at('t'), { directory: '/a' });
+    log.appendAsFollower(MESSAGES, { leaderEpoch: 0 });
+    manager.createFuture(at('t'), '/b');
+    await manager.copyToFuture(at('t'), 1);
+    log.updateHighWatermark(7);
+    log.maybeIncrementLogStartOffset(startOffset);
+    while ((await manager.copyToFuture(at('t'), 1)) > 0);
+    await manager.settleFuture(at('t'));
+    const moved = manager.maybeReplaceCurrentWithFuture(at('t'))!;
+    assert.equal(moved.logStartOffset, startOffset);
+    assert.deepEqual(readAll(moved).slice(startOffset - 7), VALUES.slice(startOffset));
+  }
+});
