@@ -34,3 +34,28 @@ test('starts the next move after one that can be neither completed nor cancelled
   await new Promise((resolve) => setImmediate(resolve));
   assert.deepEqual(copied, [0, 1]);
 });
+
+test('a move to a hanging disk delays only the moves between the same directories', () => {
+  const futures = ['/hanging', '/hanging', '/healthy'].map(
+    (logDir, partition) => ({ logDir, topicPartition: { topic: 't', partition } }) as PartitionLog,
+  );
+  const copied: number[] = [];
+  const logs = {
+    getFuture: ({ partition }: PartitionLog['topicPartition']) => futures[partition],
+    copyToFuture: ({ partition }: PartitionLog['topicPartition']) => {
+      copied.push(partition);
+      return new Promise(() => {});
+    },
+  };
+  const mover = new DirectoryMover({
+    logs: logs as unknown as LogManager,
+    assign: () => {},
+    quota: { record: () => {}, isExceeded: () => false },
+    backoffMs: () => 1,
+    clock: new ManualClock(0),
+    logger: silentLogger,
+  });
+  for (const [index, future] of futures.entries())
+    mover.resume({ topic: 't', index, isOffline: false, log: { logDir: '/a', logEndOffset: 0 } } as Partition, future);
+  assert.deepEqual(copied, [0, 2]);
+});

@@ -7,8 +7,9 @@
  *        ▲                                                       │ no          │ no: flush the copy
  *        └───────────────────────────────────────────────────────┴─────────────┘
  * ```
- * Moves one replica at a time, yields to the event loop between chunks and pauses while the quota is exceeded. A move interrupted by a
- * restart is resumed. Source: kafka.server.ReplicaAlterLogDirsThread, kafka.server.ReplicaManager (alterReplicaLogDirs).
+ * Moves one replica at a time between any two directories, so that a hanging disk stops only its own moves. Yields to the event loop between chunks and
+ * pauses while the quota is exceeded. A move interrupted by a restart is resumed.
+ * Source: kafka.server.ReplicaAlterLogDirsThread, kafka.server.ReplicaManager (alterReplicaLogDirs).
  */
 import { type Clock, type Logger, StateError, StorageError, stackOf, type Uuid } from '@skarab/base';
 import type { LogManager, PartitionLog } from '@skarab/log';
@@ -42,10 +43,10 @@ const ASSIGNMENT_WAIT_MS = 10;
 
 export class DirectoryMover {
   readonly #options: DirectoryMoverOptions;
-  readonly #queue: Move[] = [];
-  /** The last operation on logs that was started. */
-  #lastOperation: Promise<unknown> = Promise.resolve();
-  #isMoving = false;
+  readonly #queue = new Set<Move>();
+  readonly #running = new Set<Move>();
+  /** The operations on logs that have not ended. */
+  readonly #operations = new Set<Promise<unknown>>();
   #isStopped = false;
 
   constructor(options: DirectoryMoverOptions) {
@@ -70,23 +71,29 @@ export class DirectoryMover {
   /** Stops copying; the next start resumes the moves. Resolves once no operation on logs is running. */
   async stop(): Promise<void> {
     this.#isStopped = true;
-    // Its failure is handled where it was started.
-    await this.#lastOperation.catch(() => {});
+    // Their failures are handled where they were started.
+    await Promise.allSettled(this.#operations);
   }
 
   #add(partition: Partition, future: PartitionLog): void {
-    this.#queue.push({ partition, future, assignment: 'none', isSettled: false });
-    void this.#run();
+    this.#queue.add({ partition, future, assignment: 'none', isSettled: false });
+    this.#startMoves();
   }
 
-  async #run(): Promise<void> {
-    if (this.#isMoving) return;
-    this.#isMoving = true;
-    for (let next = this.#queue.shift(); next !== undefined; next = this.#queue.shift()) {
-      const hasMoved = await this.#complete(next);
-      if (!hasMoved && !this.#isStopped) this.#revertAssignment(next);
+  #startMoves(): void {
+    for (const move of this.#queue) {
+      if (this.#running.values().some((running) => mustWaitFor(move, running))) continue;
+      this.#queue.delete(move);
+      this.#running.add(move);
+      void this.#run(move);
     }
-    this.#isMoving = false;
+  }
+
+  async #run(move: Move): Promise<void> {
+    const hasMoved = await this.#complete(move);
+    if (!hasMoved && !this.#isStopped) this.#revertAssignment(move);
+    this.#running.delete(move);
+    this.#startMoves();
   }
 
   /** Returns whether the replica has moved; false if the move failed or was cancelled. */
@@ -176,11 +183,19 @@ export class DirectoryMover {
   }
 
   #track<Result>(work: Promise<Result>): Promise<Result> {
-    this.#lastOperation = work;
+    const onEnd = (): boolean => this.#operations.delete(work);
+    this.#operations.add(work);
+    work.then(onEnd, onEnd);
     return work;
   }
 
   #pause(delayMs: number): Promise<void> {
     return new Promise((resolve) => this.#options.clock.after(delayMs, resolve));
   }
+}
+
+/** A cancelled move must have reverted its assignment before the next one of its replica reports another. */
+function mustWaitFor({ partition, future }: Move, running: Move): boolean {
+  if (partition.topic === running.partition.topic && partition.index === running.partition.index) return true;
+  return future.logDir === running.future.logDir && partition.log.logDir === running.partition.log.logDir;
 }
