@@ -59,3 +59,35 @@ test('a move to a hanging disk delays only the moves between the same directorie
     mover.resume({ topic: 't', index, isOffline: false, log: { logDir: '/a', logEndOffset: 0 } } as Partition, future);
   assert.deepEqual(copied, [0, 2]);
 });
+
+test('copies larger chunks until it gains on a log that grows faster than one chunk for each write', async () => {
+  const log = { logEndOffset: 10 };
+  const future = { topicPartition: { topic: 't', partition: 0 }, logEndOffset: 0 };
+  const chunks: number[] = [];
+  const logs = {
+    getFuture: () => future,
+    // Each record has 1 MiB, and three arrive while a chunk is written.
+    copyToFuture: async (_: unknown, maxBytes: number) => {
+      chunks.push(maxBytes >> 20);
+      future.logEndOffset += maxBytes >> 20;
+      log.logEndOffset += 3;
+      return maxBytes;
+    },
+  };
+  const clock = new ManualClock(0);
+  const mover = new DirectoryMover({
+    logs: logs as unknown as LogManager,
+    assign: () => {},
+    quota: { record: () => {}, isExceeded: () => false },
+    backoffMs: () => 1,
+    clock,
+    logger: silentLogger,
+  });
+  mover.resume({ topic: 't', index: 0, isOffline: false, log } as Partition, future as PartitionLog);
+  while (chunks.length < 5) {
+    await new Promise((resolve) => setImmediate(resolve));
+    clock.advance(1);
+  }
+  await mover.stop();
+  assert.deepEqual(chunks.slice(0, 5), [1, 2, 4, 4, 4]);
+});

@@ -35,9 +35,15 @@ interface Move {
   assignment: 'none' | 'reported' | 'accepted';
   /** True once the bulk of the copy is durable. */
   isSettled: boolean;
+  /** Doubles while the copy does not gain on its log, as when each write to its disk takes long. */
+  chunkBytes: number;
+  /** How many offsets the copy was behind before the last chunk. */
+  lag: number;
 }
 
 const CHUNK_BYTES = 1 << 20;
+/** Half of what may wait for a disk before its producers get errors. */
+const MAX_CHUNK_BYTES = 8 << 20;
 /** Interval of checks whether the controller has accepted the new directory. */
 const ASSIGNMENT_WAIT_MS = 10;
 
@@ -76,7 +82,14 @@ export class DirectoryMover {
   }
 
   #add(partition: Partition, future: PartitionLog): void {
-    this.#queue.add({ partition, future, assignment: 'none', isSettled: false });
+    this.#queue.add({
+      partition,
+      future,
+      assignment: 'none',
+      isSettled: false,
+      chunkBytes: CHUNK_BYTES,
+      lag: Number.POSITIVE_INFINITY,
+    });
     this.#startMoves();
   }
 
@@ -130,11 +143,16 @@ export class DirectoryMover {
     const { partition, future } = move;
     const { topicPartition } = future;
     if (partition.log.logEndOffset > future.logEndOffset && quota.isExceeded(clock.monotonicMs())) {
+      move.chunkBytes = CHUNK_BYTES;
+      move.lag = Number.POSITIVE_INFINITY;
       await this.#pause(backoffMs());
       return false;
     }
     const { logEndOffset } = partition.log;
-    quota.record(await this.#track(logs.copyToFuture(topicPartition, CHUNK_BYTES)), clock.monotonicMs());
+    const lag = logEndOffset - future.logEndOffset;
+    if (lag > 0 && lag >= move.lag) move.chunkBytes = Math.min(2 * move.chunkBytes, MAX_CHUNK_BYTES);
+    move.lag = lag;
+    quota.record(await this.#track(logs.copyToFuture(topicPartition, move.chunkBytes)), clock.monotonicMs());
     if (future.logEndOffset < logEndOffset) {
       await new Promise<void>((resolve) => clock.soon(resolve));
       return false;

@@ -9,6 +9,9 @@ import type { PartitionLog } from '../core/partition-log.ts';
 import type { AppendResult, ReadResult } from '../core/results.ts';
 import type { LogHost } from './log-host.ts';
 
+/** What is read and appended at once. */
+const PIECE_BYTES = 1 << 20;
+
 /** A log and its future log. */
 export interface LogCopy {
   readonly log: PartitionLog;
@@ -16,19 +19,26 @@ export interface LogCopy {
 }
 
 /**
- * Copies the next bytes: up to `maxBytes`, but at least one batch. Returns their number; 0 if the copy is currently complete.
+ * Copies the next bytes: up to `maxBytes`, but at least one batch. Returns their number; 0 if the copy is currently complete. It waits for the
+ * disk of the copy only once, so a larger `maxBytes` is faster on a disk whose writes take long.
  *
  * Errors: rejects with `StateError` if the log is damaged, with `StorageError`.
  */
 export async function copyNext(host: LogHost, copy: LogCopy, maxBytes: number): Promise<number> {
-  const { records } = readNext(host, copy, maxBytes);
-  const version = versionOf(copy);
-  const bytes = await readUnlessTruncated(host, copy, records);
-  if (versionOf(copy) === version) appendCopy(host, copy, bytes);
+  let copied = 0;
+  for (let left = maxBytes; left > 0; left -= PIECE_BYTES) {
+    const { records } = readNext(host, copy, Math.min(left, PIECE_BYTES));
+    const version = versionOf(copy);
+    const bytes = await readUnlessTruncated(host, copy, records);
+    copied += bytes.length;
+    if (versionOf(copy) !== version) break;
+    appendCopy(host, copy, bytes);
+    if (bytes.length === 0 || copied >= maxBytes) break;
+  }
   await whenWritten(host, copy.future);
   // The start offset can only follow over records that are visible.
   if (versionOf(copy) !== -1) copy.future.followStart(copy.log);
-  return bytes.length;
+  return copied;
 }
 
 /** Keeps the copy from running ahead of its disk. Errors: rejects with `StorageError`. */

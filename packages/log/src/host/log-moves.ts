@@ -29,6 +29,8 @@ import type { PartitionDirectories } from './partition-directories.ts';
 
 /** How many bytes may be missing in a copy when it replaces its log. They are copied synchronously. */
 const MAX_REMAINING_BYTES = 1 << 20;
+/** How much is copied for each wait for the disk while the log is paused. */
+const CATCH_UP_BYTES = 8 << 20;
 
 interface LogMovesParts {
   readonly host: LogHost;
@@ -106,7 +108,7 @@ export class LogMoves {
   async #copyUpTo(copy: LogCopy, endOffset: number): Promise<void> {
     const { log, future } = copy;
     while (log.future === future && future.stagedEndOffset < Math.min(endOffset, log.stagedEndOffset)) {
-      await copyNext(this.#parts.host, copy, MAX_REMAINING_BYTES);
+      await copyNext(this.#parts.host, copy, CATCH_UP_BYTES);
     }
   }
 
