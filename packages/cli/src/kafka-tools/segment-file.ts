@@ -1,7 +1,14 @@
 /** Reads the batches of a segment or snapshot one after the other, so that large files need little memory. */
 import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { StateError } from '@skarab/base';
-import { batchAt, HEADER_SIZE_UP_TO_MAGIC, iterateBatches, MAGIC_V2, nextBatchSize, type RecordBatch } from '@skarab/records';
+import {
+  batchAt,
+  HEADER_SIZE_UP_TO_MAGIC,
+  iterateBatches,
+  MAGIC_V2,
+  nextBatchSize,
+  type RecordBatch,
+} from '@skarab/records';
 
 export class SegmentFile implements Disposable {
   readonly #descriptor: number;
