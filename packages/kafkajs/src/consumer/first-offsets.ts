@@ -7,8 +7,8 @@
 import type { Consumer, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { Subscriptions } from './subscriptions.ts';
 
-/** The other partitions of the member wait as long for one without a leader. */
-const LIMITS = { timeoutMs: 5000 };
+/** For requests about new partitions, which the other partitions and the group wait for. */
+export const POSITION_LIMITS = { timeoutMs: 5000 };
 
 const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
@@ -34,8 +34,8 @@ export class FirstOffsets {
     const unknown = late.filter((partition) => !this.#ends.has(nameOf(partition)));
     // If a lookup takes too long, the client goes on with it.
     await Promise.allSettled([
-      client.seek('earliest', early, LIMITS),
-      client.seek('latest', unknown, LIMITS),
+      client.seek('earliest', early, POSITION_LIMITS),
+      client.seek('latest', unknown, POSITION_LIMITS),
       ...late.flatMap((one) => (unknown.includes(one) ? [] : [client.seek(this.#ends.get(nameOf(one))!, [one])])),
     ]);
     const names = new Set(late.map(nameOf));

@@ -9,7 +9,7 @@ import { backoffOptions } from '../retry.ts';
 import { type Assigner, type ClientAssigner, customAssignorOf } from './assigners.ts';
 import type { ConsumerConfig, ConsumerRunConfig } from './consumer-config.ts';
 import type { EmitConsumerEvent } from './consumer-events.ts';
-import type { FirstOffsets } from './first-offsets.ts';
+import { type FirstOffsets, POSITION_LIMITS } from './first-offsets.ts';
 import { OffsetCommits } from './offset-commits.ts';
 import { byTopic, PausedPartitions, type TopicPartitions, type TopicSelection } from './paused-partitions.ts';
 import { Runner } from './runner.ts';
@@ -178,7 +178,12 @@ export class GroupRun implements LocalMember {
     for (const partition of partitions) this.#positioning.add(nameOf(partition));
     try {
       const ends = await firstOffsets.apply(this.client, partitions);
-      if (config.autoCommit !== false) await this.client.commit(ends).catch(warn);
+      if (config.autoCommit === false) return;
+      await this.client.commit(ends, POSITION_LIMITS).catch((error: Error) => {
+        warn(error);
+        // The next commit includes them.
+        for (const end of ends) this.commits.onResolved(end, 0);
+      });
     } finally {
       for (const name of partitions.map(nameOf)) {
         const seek = this.#seeks.get(name);
@@ -225,7 +230,7 @@ export class GroupRun implements LocalMember {
       metadataMaxAgeMs: cluster.metadataMaxAgeMs,
       ...backoffOptions(consumer.retry),
       onSkipped: (range) => this.#runner.onSkipped(range),
-      onAssigned: (partitions) => this.#onAssigned(partitions),
+      onAssigned: (partitions) => this.#onAssigned(partitions).finally(this.#joined.resolve),
       onRevoked: (partitions) => this.#onRebalancing(partitions),
       onLost: (partitions) => this.#onRebalancing(partitions),
     };
@@ -255,7 +260,6 @@ export class GroupRun implements LocalMember {
     };
     emit('GROUP_JOIN', payload);
     logger.info('Consumer has joined the group', payload);
-    this.#joined.resolve();
   }
 
   /** A leader with other subscriptions may assign topics that this member does not read. They stay paused. */
