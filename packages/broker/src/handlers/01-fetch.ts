@@ -69,6 +69,8 @@ const RACK_VERSION = 11;
 const PARTITIONS_PER_SLICE = 500;
 /** Partitions with records in one response. More would occupy the event loop of the follower that appends them for too long. */
 const MAX_PARTITIONS_WITH_RECORDS = 500;
+/** Small reads at the start of a response are copied, up to about this size. The rest costs no memory while a slow client receives it. */
+const MAX_COPIED_BYTES = 128 * 1024;
 
 /** Walk: fetch 4 — resolves the session and reads each partition under a shared byte budget; responds or parks the request. */
 export function fetchHandler(parts: FetchParts): ApiHandler<FetchRequest, FetchResponse> {
@@ -283,6 +285,7 @@ class FetchCall implements FetchWatcher {
       fetchOffset: requested.fetchOffset,
       maxBytes: Math.min(requested.maxBytes, budget),
       minOneMessage,
+      mayCopy: this.#maxBytes - budget < MAX_COPIED_BYTES,
       upperBound: this.#upperBound,
       currentLeaderEpoch: requested.currentLeaderEpoch,
       lastFetchedEpoch: requested.lastFetchedEpoch,

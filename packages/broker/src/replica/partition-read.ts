@@ -28,6 +28,8 @@ export interface PartitionReadRequest {
   readonly fetchOffset: number;
   readonly maxBytes: number;
   readonly minOneMessage: boolean;
+  /** See `ReadOptions`. */
+  readonly mayCopy?: boolean;
   readonly upperBound: UpperBound;
   /** -1 if the request has none. */
   readonly currentLeaderEpoch: number;
@@ -73,6 +75,7 @@ function planRead(log: PartitionLog, request: PartitionReadRequest): PartitionRe
     startOffset: request.fetchOffset,
     maxBytes: request.maxBytes,
     minOneMessage: request.minOneMessage,
+    mayCopy: request.mayCopy === true,
     upperBound: request.upperBound,
   });
   if (read.errorCode !== ErrorCode.NONE) return failedRead(read.errorCode);

@@ -8,6 +8,7 @@
  * ```
  * Source: org.apache.kafka.storage.internals.log.LocalLog (read), LogSegment (read).
  */
+import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
 import { EMPTY_BYTES, ErrorCode, type RecordsPayload } from '@skarab/protocol';
 import { FileSlice } from '@skarab/storage';
@@ -15,7 +16,7 @@ import type { BatchPlace } from './batch-scan.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 import type { LogOffsetMetadata, ReadOptions, ReadResult, UpperBound } from './results.ts';
-import { type CachedPlace, cachedBytes } from './tail-cache.ts';
+import { type CachedPlace, cachedBytes, copyOfCachedBytes } from './tail-cache.ts';
 import type { AbortedTxn } from './transaction-index.ts';
 
 /** The first batch of a read and its segment; includes the stretch if the batch is in the tail cache. */
@@ -24,6 +25,7 @@ interface Start {
   readonly place: BatchPlace | CachedPlace;
 }
 
+const MAX_COPIED_BYTES = 32 * 1024;
 const noTransactions: readonly AbortedTxn[] = [];
 
 /**
@@ -79,18 +81,27 @@ function readFrom(state: LogState, start: Start, bound: LogOffsetMetadata, optio
     options.upperBound === 'lastStable' ? findAborted(state, start, options.startOffset, length) : null;
   return {
     ...newResult(state, ErrorCode.NONE, fetchOffset),
-    records: bytesOf(state, start, length),
+    records: bytesOf(state, start, length, options.mayCopy === true),
     firstEntryIncomplete: maxBytes < place.size,
     abortedTransactions,
   };
 }
 
-function bytesOf(state: LogState, { segment, place }: Start, length: number): RecordsPayload {
-  const cached = 'stretch' in place ? cachedBytes(place, length) : null;
+/**
+ * A few recent bytes are best copied. The response is then one write and one packet, instead of two for each partition: so many small packets can
+ * overflow the client's receive buffer, which costs a retransmission after 200 ms.
+ */
+function bytesOf(state: LogState, { segment, place }: Start, length: number, mayCopy: boolean): RecordsPayload {
+  const isCopied = mayCopy && length <= MAX_COPIED_BYTES;
+  const cached = 'stretch' in place ? (isCopied ? copyOfCachedBytes : cachedBytes)(place, length) : null;
   if (cached !== null) return cached;
   const view = segment.log.view(place.position, length);
   if (view !== undefined) return view;
   const isRecent = state.environment.recentWrites.isRecent(segment.writesBefore(place.position));
+  if (isCopied && isRecent) {
+    const copy = Buffer.allocUnsafe(length);
+    if (segment.log.read(copy, place.position) === length) return copy;
+  }
   return new FileSlice(segment.log, place.position, length, isRecent);
 }
 

@@ -72,6 +72,8 @@ export interface ReadOptions {
   readonly maxBytes: number;
   /** Return the first batch even if it is larger than `maxBytes`. */
   readonly minOneMessage: boolean;
+  /** True if a few recent bytes may be returned as a copy, which costs the caller memory until it has sent them. */
+  readonly mayCopy?: boolean;
   readonly upperBound: UpperBound;
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cachedBytes, LogTail, TailCache } from './tail-cache.ts';
+import { cachedBytes, copyOfCachedBytes, LogTail, TailCache } from './tail-cache.ts';
 
 const KIB = 1024;
 const STRETCH_BYTES = 64 * KIB;
@@ -34,6 +34,17 @@ test('reuses the buffers of stretches that were written and never read', () => {
   const log = new Log(new TailCache(4 * STRETCH_BYTES));
   const used = memoryOf(Array.from({ length: 100 }, () => log.append(16, 1)).flat());
   assert.ok(used.size < 16, `${used.size} buffers for 1,600 KiB`);
+});
+
+test('reuses the buffers of stretches that were only copied from', () => {
+  const log = new Log(new TailCache(4 * STRETCH_BYTES));
+  const staged: Uint8Array[] = [];
+  const copies = Array.from({ length: 100 }, (_, round) => {
+    staged.push(...log.append(16, round));
+    return copyOfCachedBytes(log.tail.find(log.staged - 1)!, KIB)!;
+  });
+  assert.ok(memoryOf(staged).size < 16);
+  assert.ok(copies.every((copy, round) => copy.every((byte) => byte === round)));
 });
 
 test('does not overwrite bytes of which a reader has a view', () => {

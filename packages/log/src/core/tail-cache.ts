@@ -8,7 +8,8 @@
  * A reader near the log end finds its batch here without using the index or the file. Batches up to `MAX_COPIED_BATCH` are copied when they are
  * staged: a read of many of them is then one view, their write is one chunk, and the request's buffer can be reused immediately. For larger ones, the
  * copy and its memory cost more than reading the bytes back from the page cache; they are written from the request's buffer. The buffer of a
- * stretch is reused only if all of it was written and none of it was read, so that views stay valid.
+ * stretch is reused only if all of it was written and no view of it was handed out. Reuse matters: buffers live long enough to reach the old generation, and
+ * each few megabytes of them cost a full collection.
  */
 import { Buffer } from 'node:buffer';
 import type { BatchPlace } from './batch-scan.ts';
@@ -21,8 +22,8 @@ const MAX_BUFFER_BYTES = 64 * 1024;
 /** Maximum number of batches in a stretch without bytes, and the size that is counted for such a stretch. */
 const MAX_POSITIONS = 64;
 const POSITIONS_BYTES = 4 * 1024;
-/** Maximum number of evicted buffers that are kept for reuse. */
-const MAX_SPARE_BUFFERS = 4;
+/** Evicted buffers are kept for reuse in the unused part of the budget, and in this share on top of it. */
+const SPARE_SHARE = 0.125;
 
 /** The default budget of a process in bytes. */
 export const DEFAULT_TAIL_CACHE_BYTES = 16 * 1024 * 1024;
@@ -31,8 +32,9 @@ export const DEFAULT_TAIL_CACHE_BYTES = 16 * 1024 * 1024;
 export class TailCache {
   readonly #maxBytes: number;
   readonly #stretches = new Set<Stretch>();
-  /** Evicted buffers, all of the maximum size. */
-  readonly #spare: Uint8Array[] = [];
+  /** Evicted buffers by their size. */
+  readonly #spare = new Map<number, Uint8Array[]>();
+  #spareBytes = 0;
   #bytes = 0;
 
   constructor(maxBytes: number = DEFAULT_TAIL_CACHE_BYTES) {
@@ -53,8 +55,11 @@ export class TailCache {
     this.#stretches.add(stretch);
     this.#bytes += stretch.cost;
     for (const oldest of this.#stretches) {
-      if (this.#bytes <= this.#maxBytes || oldest === stretch) return;
+      if (this.#bytes <= this.#maxBytes || oldest === stretch) break;
       oldest.tail.dropOldest();
+    }
+    for (const spare of this.#spare.values()) {
+      while (spare.length > 0 && this.#bytes + this.#spareBytes > this.#maxBytes * (1 + SPARE_SHARE) + MAX_BUFFER_BYTES) this.#spareBytes -= spare.pop()!.length;
     }
   }
 
@@ -62,14 +67,19 @@ export class TailCache {
     if (!this.#stretches.delete(stretch)) return;
     this.#bytes -= stretch.cost;
     const { buffer } = stretch;
-    if (buffer?.length === MAX_BUFFER_BYTES && this.#spare.length < MAX_SPARE_BUFFERS && stretch.isReusable)
-      this.#spare.push(buffer);
+    if (buffer === null || !stretch.isReusable) return;
+    const spare = this.#spare.get(buffer.length) ?? [];
+    spare.push(buffer);
+    this.#spareBytes += buffer.length;
+    this.#spare.set(buffer.length, spare);
   }
 
   /** Returns a buffer for a stretch; null if `capacity` is 0. */
   memory(capacity: number): Uint8Array | null {
     if (capacity === 0) return null;
-    return (capacity === MAX_BUFFER_BYTES ? this.#spare.pop() : undefined) ?? Buffer.allocUnsafeSlow(capacity);
+    const spare = this.#spare.get(capacity)?.pop();
+    this.#spareBytes -= spare?.length ?? 0;
+    return spare ?? Buffer.allocUnsafeSlow(capacity);
   }
 }
 
@@ -111,9 +121,14 @@ class Stretch {
 
   /** Returns a view of `length` bytes from `start` on, or null if they are not cached. */
   read(start: number, length: number): Uint8Array | null {
-    if (this.buffer === null || start + length > this.size) return null;
-    this.#wasRead = true;
-    return this.buffer.subarray(start, start + length);
+    const view = this.peek(start, length);
+    if (view !== null) this.#wasRead = true;
+    return view;
+  }
+
+  /** Like `read`, for a caller that does not keep the view. */
+  peek(start: number, length: number): Uint8Array | null {
+    return this.buffer === null || start + length > this.size ? null : this.buffer.subarray(start, start + length);
   }
 
   /** True if a batch at this position continues the stretch and fits into it. */
@@ -151,6 +166,12 @@ export interface CachedPlace extends BatchPlace {
 /** Returns `length` bytes from the start of a cached batch on, or null if not all of them are cached. */
 export function cachedBytes({ stretch, position }: CachedPlace, length: number): Uint8Array | null {
   return stretch.read(position - stretch.startPosition, length);
+}
+
+/** Like `cachedBytes`, but returns a copy, so that the buffer of the stretch can still be reused. */
+export function copyOfCachedBytes({ stretch, position }: CachedPlace, length: number): Uint8Array | null {
+  const view = stretch.peek(position - stretch.startPosition, length);
+  return view && Buffer.from(view);
 }
 
 /** The stretches of one log, oldest first. */
