@@ -9,7 +9,7 @@ import { execFile } from 'node:child_process';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { type TestContext, type TestOptions, test } from 'node:test';
+import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import {
@@ -19,6 +19,7 @@ import {
   type SkippableTest,
   startBrokerProcess,
 } from '../harness/kafka-jvm/jvm.ts';
+import { isLongRun } from '../harness/time-limits.ts';
 
 export { type RunOptions, runProgram, type ToolResult, writeProperties } from '../harness/kafka-jvm/jvm.ts';
 export type { BrokerProcess };
@@ -40,15 +41,12 @@ export async function startBrokerUnderTest(
 /** Starts a broker for a test. Returns undefined if the test is skipped. */
 export type StartBroker = (properties?: Readonly<Record<string, string>>) => Promise<BrokerProcess | undefined>;
 
-/** Defines a test that runs on Skarab and on JVM Kafka, so that one run shows the differences. */
-export function testOnBoth(
-  name: string,
-  options: TestOptions,
-  body: (t: TestContext, start: StartBroker) => Promise<void>,
-): void {
+/** Defines a test that runs on Skarab. In a long run, it also runs on JVM Kafka, which shows that its expectations are right. */
+export function testOnBoth(name: string, body: (t: TestContext, start: StartBroker) => Promise<void>): void {
   const isJvmOnly = process.env['SKARAB_FOREIGN_BROKER'] === 'jvm';
-  if (!isJvmOnly) test(name, options, (t) => body(t, (properties) => startBroker(t, skarab, properties)));
-  test(`${name}, on the JVM’s broker`, options, async (t) => {
+  if (!isJvmOnly) test(name, (t) => body(t, (properties) => startBroker(t, skarab, properties)));
+  if (!isJvmOnly && !isLongRun) return;
+  test(`${name}, on the JVM’s broker`, async (t) => {
     const jvm = await requireKafkaJvm(t);
     if (jvm !== undefined) await body(t, (properties) => startBroker(t, jvm, properties));
   });

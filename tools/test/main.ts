@@ -19,6 +19,7 @@ const USAGE = `Usage: npm test -- [OPTION…] [PATH…]
   --changed      runs only the files that uncommitted changes can affect
   --watch        runs a file again when it or one of its imports changes
   --coverage     prints which lines of the packages have run
+  --record       asks JVM Kafka, and renews the recordings of the selected files
   --list         prints the files instead of running them`;
 
 /** These only end a test that hangs. They are far above what a test takes on an overloaded machine. */
@@ -36,6 +37,7 @@ const { values: options, positionals: filters } = parseArgs({
     changed: { type: 'boolean', default: false },
     watch: { type: 'boolean', default: false },
     coverage: { type: 'boolean', default: false },
+    record: { type: 'boolean', default: false },
     list: { type: 'boolean', default: false },
     help: { type: 'boolean', default: false },
   },
@@ -63,8 +65,8 @@ function fail(message: string): void {
 async function runFiles(files: readonly string[], concurrency: number): Promise<void> {
   // Test processes and their nodes overwrite released request buffers, so that a read after the release fails.
   process.env['SKARAB_OVERWRITE_RELEASED'] ??= '1';
-  // Tests that measure time allow for the others.
-  if (files.length > 1 && concurrency > 1) process.env['SKARAB_TESTS_SHARE_PROCESSORS'] = '1';
+  process.env['SKARAB_TEST_TIER'] = options.tier;
+  if (options.record) process.env['SKARAB_RECORD'] = '1';
   // Saves each process up to a second of stripping types and compiling. Code from this cache has no exact coverage.
   if (!options.coverage) process.env['NODE_COMPILE_CACHE'] ??= join(root, 'node_modules/.cache/compiled-tests');
   const events = run({
@@ -75,7 +77,7 @@ async function runFiles(files: readonly string[], concurrency: number): Promise<
     coverage: options.coverage,
     coverageIncludeGlobs: ['packages/*/src/**'],
     coverageExcludeGlobs: ['**/*.test.ts', '**/generated/**'],
-    timeout: FILE_TIMEOUT_MS,
+    timeout: options.tier === 'long' ? Number.POSITIVE_INFINITY : FILE_TIMEOUT_MS,
     execArgv: [`--test-timeout=${TEST_TIMEOUT_MS}`],
     ...(options.name === undefined ? {} : { testNamePatterns: new RegExp(options.name) }),
   });

@@ -23,10 +23,10 @@ export function testFiles(root: string): string[] {
 
 /**
  * Returns the files of a tier whose path contains one of the filters, or all of them if there is no filter. A filter that matches no file of the
- * tier selects from all tiers, so that any file can be run by its name.
+ * tier selects from all tiers, so that any file can be run by its name. The tier `long` repeats all others, with limits on wall time and a live JVM.
  */
 export function selectFiles(files: readonly string[], tier: Tier, filters: readonly string[]): string[] {
-  const ofTier = files.filter((path) => tierOf(path) === tier);
+  const ofTier = files.filter((path) => tier === 'long' || tierOf(path) === tier);
   if (filters.length === 0) return ofTier;
   const selected = filters.flatMap((filter) => {
     const matches = (path: string): boolean => path.includes(filter.replace(/^\.\//, ''));

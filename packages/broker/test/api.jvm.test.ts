@@ -1,4 +1,4 @@
-/** The transcripts in testdata/ contain the responses of JVM Kafka. UPDATE_TRANSCRIPTS=1 rewrites them. */
+/** The transcripts in testdata/ contain the responses of JVM Kafka. `npm test -- --record FILE` rewrites them. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';

@@ -1,4 +1,4 @@
-/** testdata/authorization.txt contains the error codes of JVM Kafka. UPDATE_TRANSCRIPTS=1 rewrites it. */
+/** testdata/authorization.txt contains the error codes of JVM Kafka. `npm test -- --record FILE` rewrites it. */
 import { test } from 'node:test';
 import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { startBroker } from '../../../tests/harness/raw-client/brokers.ts';

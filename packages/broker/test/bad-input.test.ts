@@ -22,6 +22,7 @@ import { buildBatch } from '@skarab/records';
 import { type BrokerProcess, startBrokerProcess } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { skarab, waitForTopics } from '../../../tests/harness/raw-client/brokers.ts';
 import { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
+import { assertFasterThan } from '../../../tests/harness/time-limits.ts';
 import { fetch, produce } from './scripts/messages.ts';
 
 const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
@@ -97,7 +98,7 @@ function frame(length: number, body: Uint8Array): Buffer {
   return Buffer.concat([head, body]);
 }
 
-test('closes a connection that sends garbage, with one log line', { timeout: 60_000 }, async (t) => {
+test('closes a connection that sends garbage, with one log line', async (t) => {
   t.diagnostic(`SEED=${SEED}`);
   const random = seededRandom(SEED);
   const before = residentBytes();
@@ -197,9 +198,7 @@ test('responds to pipelined requests in order', async () => {
   client.close();
 });
 
-test('uses little memory for 1,000 idle connections, and releases it when they close', {
-  timeout: 60_000,
-}, async (t) => {
+test('uses little memory for 1,000 idle connections, and releases it when they close', async (t) => {
   const crowd = async (): Promise<number> => {
     const clients: RawClient[] = [];
     // Opens at most socket.listen.backlog.size connections at a time, because the kernel delays further ones by seconds.
@@ -226,7 +225,7 @@ test('uses little memory for 1,000 idle connections, and releases it when they c
   assert(growth < 30, `3000 connections leaked ${growth.toFixed(1)} MB`);
 });
 
-test('buffers no responses for clients that do not read', { timeout: 60_000 }, async (t) => {
+test('buffers no responses for clients that do not read', async (t) => {
   const client = await RawClient.connect(broker.port);
   const create = newMetadataRequest({ topics: [newMetadataRequestTopic({ name: 'lazy' })] });
   await client.call(ApiKey.METADATA, 12, create);
@@ -253,7 +252,7 @@ test('buffers no responses for clients that do not read', { timeout: 60_000 }, a
   const started = performance.now();
   const { responses } = await client.call<FetchResponse>(ApiKey.FETCH, 12, fetch({ topic: 'lazy', maxBytes: 1 }));
   assert.equal(responses[0]?.partitions[0]?.errorCode, 0);
-  assert(performance.now() - started < 2_000, 'another client had to wait');
+  assertFasterThan(2_000, performance.now() - started, 'the request of another client');
   for (const reader of lazy) reader.close();
   client.close();
   assert(grown < 80, `clients that do not read use ${grown.toFixed(1)} MB`);

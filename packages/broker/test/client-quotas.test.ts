@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { QuotaClient, type TimedResponse } from '../../../tests/harness/raw-client/quota-client.ts';
+import { assertFasterThan } from '../../../tests/harness/time-limits.ts';
 import { startInMemoryNode } from './in-memory-node.ts';
 import { makeTopic } from './scripts/messages.ts';
 import { initializeShareGroup, shareFetch } from './share-member.ts';
@@ -43,13 +44,13 @@ function assertThrottled(responses: readonly TimedResponse[]): void {
     throttleMs > 100 && throttleMs <= 410,
     `240,000 bytes take 2.4 s at ${QUOTA} B/s, not 2 s: throttled for ${throttleMs} ms`,
   );
-  assert.ok(responses[3]!.tookMs < 100, 'responds immediately');
+  assertFasterThan(100, responses[3]!.tookMs, 'the throttled response');
   // The client may receive the response late, so the throttle time is compared with the duration of both requests.
   const waitedMs = responses[3]!.tookMs + responses[4]!.tookMs;
   assert.ok(waitedMs >= throttleMs - 5, `throttled for ${throttleMs} ms, waited ${waitedMs}`);
 }
 
-test('throttles a producer above its quota after its records are appended', { timeout: 30_000 }, async (t) => {
+test('throttles a producer above its quota after its records are appended', async (t) => {
   const { connect, admin } = await start(t);
   await admin.setQuota({ 'client-id': 'p' }, 'producer_byte_rate', QUOTA);
   const client = await connect('p');
@@ -61,9 +62,7 @@ test('throttles a producer above its quota after its records are appended', { ti
   assert.equal((await (await connect('p')).produce('t', 10 * BYTES)).throttleMs, 0);
 });
 
-test('returns no records to a consumer above its quota until the throttle time has passed', {
-  timeout: 30_000,
-}, async (t) => {
+test('returns no records to a consumer above its quota until the throttle time has passed', async (t) => {
   const { connect, admin } = await start(t);
   await times(5, () => admin.produce('t', BYTES));
   await admin.setQuota({ user: 'ANONYMOUS', 'client-id': null }, 'consumer_byte_rate', QUOTA);
@@ -76,7 +75,7 @@ test('returns no records to a consumer above its quota until the throttle time h
   );
 });
 
-test('rejects topic creation above the quota until the throttle time has passed', { timeout: 30_000 }, async (t) => {
+test('rejects topic creation above the quota until the throttle time has passed', async (t) => {
   const { connect, admin } = await start(t);
   await admin.setQuota({ user: null }, 'controller_mutation_rate', 4);
   const [first, second] = [await connect('m'), await connect('n')];
@@ -96,9 +95,7 @@ test('rejects topic creation above the quota until the throttle time has passed'
   ]);
 });
 
-test('throttles a member of a share group, which gets at most what the quota allows at once', {
-  timeout: 30_000,
-}, async (t) => {
+test('throttles a member of a share group, which gets at most what the quota allows at once', async (t) => {
   const { node, admin } = await start(t);
   const recorder = new Recorder(node, new Normaliser([]));
   t.after(() => recorder.close());

@@ -8,7 +8,7 @@ import { batch, fetch, makeTopic, produce } from './scripts/messages.ts';
 import { Normaliser } from './transcript/normalise.ts';
 import { Recorder } from './transcript/recorder.ts';
 
-test('updates the metrics of topics and of the controller', { timeout: 30_000 }, async (t) => {
+test('updates the metrics of topics and of the controller', async (t) => {
   const node = await startInMemoryNode('/memory', { 'log.dirs': '/memory' });
   t.after(() => node.stop());
   const recorder = new Recorder(node, new Normaliser([]));
@@ -52,7 +52,7 @@ test('updates the metrics of topics and of the controller', { timeout: 30_000 },
   assert.equal(value(`${traffic}messagesin_total`), '3', 'the total includes deleted topics');
 });
 
-test('measures phases and errors of requests from the first scrape on', { timeout: 30_000 }, async (t) => {
+test('measures phases and errors of requests from the first scrape on', async (t) => {
   const node = await startInMemoryNode('/memory', { 'log.dirs': '/memory' });
   t.after(() => node.stop());
   const recorder = new Recorder(node, new Normaliser([]));

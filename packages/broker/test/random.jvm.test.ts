@@ -12,7 +12,7 @@ const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 const STEPS = Number(process.env['STEPS'] ?? 200);
 const SCRIPTS = 3;
 
-test('responds as JVM Kafka to random requests', { timeout: 300_000 }, async (t) => {
+test('responds as JVM Kafka to random requests', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   t.diagnostic(`SEED=${SEED}`);

@@ -23,7 +23,7 @@ const BATCHES = [
   ['d', 'e', 'f'],
 ];
 
-test('acquires records that are only in files', { timeout: 30_000 }, async (t) => {
+test('acquires records that are only in files', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'share-fetch-'));
   const properties = { 'log.dirs': directory };
   const before = await startInMemoryNode(directory, properties, { storage: new DiskStorage() });

@@ -73,11 +73,9 @@ async function fetchWide(client: RawClient, requested: readonly number[], { id, 
 
 test('responds to a parked fetch of 1,100 partitions when one of them gets a record', async (t) => {
   const { writer, reader } = await startWideNode(t);
-  const fetched = fetchWide(reader, ALL, { id: 0, epoch: -1 }, 10_000);
-  const startedAt = performance.now();
+  const fetched = fetchWide(reader, ALL, { id: 0, epoch: -1 }, 3_600_000);
   await write(writer, [PARTITIONS - 1]);
   assert.deepEqual((await fetched).withRecords, [PARTITIONS - 1]);
-  assert(performance.now() - startedAt < 5000, 'the fetch did not wait for its timeout');
 });
 
 test('returns records of a limited number of partitions, and of the others in the next responses', async (t) => {

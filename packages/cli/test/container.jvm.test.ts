@@ -8,7 +8,7 @@ import { parseProperties } from '@skarab/config';
 import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { propertiesOf } from '../src/container/image-environment.ts';
 
-test('variables become the properties that KafkaDockerWrapper writes', { timeout: 120_000 }, async (t) => {
+test('variables become the properties that KafkaDockerWrapper writes', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const directory = mkdtempSync(join(tmpdir(), 'wrapper-'));

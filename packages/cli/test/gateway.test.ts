@@ -9,7 +9,7 @@ import { runProgram } from './run-program.ts';
 
 const program = skarab([gatewayCommand], '1.2.3');
 
-test('options override variables, which override the file', { timeout: 30_000 }, async (t) => {
+test('options override variables, which override the file', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'gateway-'));
   t.after(() => rm(directory, { recursive: true }));
   const file = join(directory, 'gateway.properties');
@@ -23,7 +23,7 @@ test('options override variables, which override the file', { timeout: 30_000 },
   assert.match(await failureOf(env, '--bootstrap-server', 'of-option'), /of-option/);
 });
 
-test('handles SIGHUP, which would otherwise end the process', { timeout: 30_000 }, async () => {
+test('handles SIGHUP, which would otherwise end the process', async () => {
   const listeners: (() => void)[] = [];
   // With an invalid address, no server is left behind.
   await runProgram(program, ['gateway', '--listen-addr', 'none'], { onHangup: (one) => void listeners.push(one) });

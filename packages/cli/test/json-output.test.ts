@@ -38,7 +38,7 @@ const CALLS: Readonly<Record<string, string>> = {
   'kafka-e2e-latency --topic latency --num-records 1 --producer-acks 1 --record-size 1': 'p99Ms',
 };
 
-test('tools print JSON for programs', { timeout: 60_000 }, async (t) => {
+test('tools print JSON for programs', async (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'json-output-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const broker = await startBroker({ topics: ['orders'] });

@@ -61,7 +61,7 @@ const invalid: Readonly<Record<string, Readonly<Record<string, string | null>>>>
   'no log directory': { 'log.dirs': '' },
 };
 
-test('rejects invalid configurations with the JVM’s error texts', { timeout: 120_000 }, async (t) => {
+test('rejects invalid configurations with the JVM’s error texts', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const tools = jvm.toolServer();

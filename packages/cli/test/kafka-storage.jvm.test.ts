@@ -121,7 +121,7 @@ function essence(text: string, directory: string): string {
     .trim();
 }
 
-test('the storage tool prints what the JVM’s prints', { timeout: 120_000 }, async (t) => {
+test('the storage tool prints what the JVM’s prints', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const tools = jvm.toolServer();

@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { assertFasterThan } from '../../../tests/harness/time-limits.ts';
 
 const bin = join(dirname(fileURLToPath(import.meta.url)), '..', '..', '..', 'bin');
 
@@ -51,7 +52,7 @@ async function start(
   return { output: () => output, end };
 }
 
-test('dev serves on a free port and shuts down cleanly on SIGINT', { timeout: 60_000 }, async (t) => {
+test('dev serves on a free port and shuts down cleanly on SIGINT', async (t) => {
   const dev = await start(t, 'skarab', ['dev', '--temporary', '--listen-addr', '127.0.0.1:0'], /To run your tests/);
   const port = Number(/running at 127\.0\.0\.1:(\d+)\. /.exec(dev.output())?.[1]);
   assert.ok(port > 0, dev.output());
@@ -62,7 +63,7 @@ test('dev serves on a free port and shuts down cleanly on SIGINT', { timeout: 60
   assert.doesNotMatch(dev.output(), /Warning|ERROR/);
 });
 
-test('the program that dev prints runs when pasted', { timeout: 60_000 }, async (t) => {
+test('the program that dev prints runs when pasted', async (t) => {
   const dev = await start(t, 'skarab', ['dev', '--temporary', '--listen-addr', '127.0.0.1:0'], /To run your tests/);
   const program = dev
     .output()
@@ -80,9 +81,7 @@ test('the program that dev prints runs when pasted', { timeout: 60_000 }, async 
   assert.equal(await dev.end('SIGINT'), 0);
 });
 
-test('a second dev says where the first one runs, and a busy port has an alternative', {
-  timeout: 60_000,
-}, async (t) => {
+test('a second dev says where the first one runs, and a busy port has an alternative', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'process-'));
   t.after(() => rm(directory, { recursive: true }));
   const args = ['dev', '--log-dir', join(directory, 'data'), '--listen-addr'];
@@ -104,7 +103,7 @@ test('a second dev says where the first one runs, and a busy port has an alterna
   await assert.rejects(fourth, new RegExp(`cannot listen on ${busy} .*, for example: skarab dev --listen-addr`));
 });
 
-test('dev runs a command with seeded topics, and passes signals on', { timeout: 60_000 }, async (t) => {
+test('dev runs a command with seeded topics, and passes signals on', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'process-'));
   t.after(() => rm(directory, { recursive: true }));
   const seeds = join(directory, 'seeds.jsonl');
@@ -133,9 +132,7 @@ test('dev runs a command with seeded topics, and passes signals on', { timeout: 
   await assert.rejects(failed, /seeds\.jsonl:2: topic 'orders' has no partition 9/);
 });
 
-test('broker formats its log directory and starts again on it', {
-  timeout: 60_000,
-}, async (t) => {
+test('broker formats its log directory and starts again on it', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'process-'));
   t.after(() => rm(directory, { recursive: true }));
   const args = ['broker', '--log-dir', join(directory, 'data'), '--listen-addr', '127.0.0.1:0', '--log-format', 'json'];
@@ -150,9 +147,7 @@ test('broker formats its log directory and starts again on it', {
   assert.match(second.output(), /Kafka Server stopped/);
 });
 
-test('a broker without controllers survives SIGHUP during its start, and stops on SIGTERM', {
-  timeout: 60_000,
-}, async (t) => {
+test('a broker without controllers survives SIGHUP during its start, and stops on SIGTERM', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'process-'));
   t.after(() => rm(directory, { recursive: true }));
   const file = join(directory, 'server.properties');
@@ -171,11 +166,11 @@ test('a broker without controllers survives SIGHUP during its start, and stops o
   const broker = await start(t, 'kafka-server-start.sh', [file], /serving \/metrics/, { env, isHungUp: true });
   const startMs = performance.now();
   assert.equal(await broker.end('SIGTERM'), 0);
-  assert.ok(performance.now() - startMs < 5000);
+  assertFasterThan(5000, performance.now() - startMs, 'the shutdown');
   assert.doesNotMatch(broker.output(), /ERROR/);
 });
 
-test('a tool retries while nothing listens, and then reports the error', { timeout: 60_000 }, async (t) => {
+test('a tool retries while nothing listens, and then reports the error', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'skarab-tool-'));
   t.after(() => rm(directory, { recursive: true }));
   const config = join(directory, 'client.properties');

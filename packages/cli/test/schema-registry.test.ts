@@ -9,7 +9,7 @@ import { schemaRegistryCommand } from '../src/commands/schema-registry-command.t
 import { skarab } from '../src/skarab.ts';
 import { runProgram } from './run-program.ts';
 
-test('options override variables, which override the file', { timeout: 30_000 }, async (t) => {
+test('options override variables, which override the file', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'registry-'));
   t.after(() => rm(directory, { recursive: true }));
   const file = join(directory, 'registry.properties');

@@ -1,6 +1,6 @@
 /**
  * Calls every method of `Admin` against one broker, and returns what they have resolved or rejected with, one call per line. `admin-transcript.txt`
- * contains the lines for JVM Kafka. To record it again: `RECORD=1 npm test -- packages/client/test/admin.jvm`.
+ * contains the lines for JVM Kafka. To record it again: `npm test -- --record packages/client/test/admin.jvm`.
  */
 import { readFileSync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';

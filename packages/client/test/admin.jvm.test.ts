@@ -13,7 +13,7 @@ test('every call of the admin client works with JVM Kafka', { timeout: 120_000 }
   const broker = await startBrokerProcess(jvm, { properties: SCRIPT_CONFIG });
   t.after(() => broker.stop());
   const transcript = await runAdminScript(broker.bootstrapServers);
-  if (process.env['RECORD'] === '1') writeFileSync(TRANSCRIPT_FILE, `${transcript.join('\n')}\n`);
+  if (process.env['SKARAB_RECORD'] === '1') writeFileSync(TRANSCRIPT_FILE, `${transcript.join('\n')}\n`);
   assert.deepEqual(transcript, recordedTranscript());
 });
 

@@ -1,11 +1,11 @@
 /**
- * Runs the same cases on the JVM and here, and reports the differences.
+ * Runs cases here, and reports the differences from the JVM's recorded outcomes.
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { ConfigError } from '@skarab/base';
-import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
-import { askOracle, type OracleCase, type OracleOutcome } from './oracle.ts';
+import { recordedFromJvm } from '../../../tests/harness/recordings.ts';
+import { askOracle, ORACLE_SOURCE, type OracleCase, type OracleOutcome } from './oracle.ts';
 
 /** Fails if the result of `ours` differs from the JVM's for any case. `reduce` selects the part of the JVM's outcome to compare. */
 export async function compareWithJvm<C extends OracleCase>(
@@ -14,9 +14,9 @@ export async function compareWithJvm<C extends OracleCase>(
   ours: (one: C) => unknown,
   reduce: (outcome: OracleOutcome) => unknown = textOnly,
 ): Promise<void> {
-  const jvm = await requireKafkaJvm(t);
-  if (jvm === undefined) return;
-  const theirs = (await askOracle(jvm, cases)).map(reduce);
+  const theirs = await recordedFromJvm(t, [cases, ORACLE_SOURCE, reduce], async (jvm) =>
+    (await askOracle(jvm, cases)).map(reduce),
+  );
   const pairs = cases.map((one, index) => ({ case: one, ours: outcomeOf(() => ours(one)), theirs: theirs[index] }));
   assert.deepEqual(
     pairs.filter((pair) => JSON.stringify(pair.ours) !== JSON.stringify(pair.theirs)),

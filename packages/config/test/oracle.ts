@@ -39,11 +39,11 @@ export type OracleOutcome = { readonly ok: unknown } | { readonly error: string 
 /** The minimum properties of a combined node. */
 export const minimalBroker: Readonly<Record<string, string>> = Object.fromEntries(minimalProperties());
 
-const java = fileURLToPath(new URL('ConfigOracle.java', import.meta.url));
+export const ORACLE_SOURCE = new URL('ConfigOracle.java', import.meta.url);
 
 /** Returns the outcomes of the cases, in order. */
 export async function askOracle(jvm: KafkaJvm, cases: readonly OracleCase[]): Promise<OracleOutcome[]> {
-  const classes = await jvm.compile(java);
+  const classes = await jvm.compile(fileURLToPath(ORACLE_SOURCE));
   const { code, stdout, stderr } = await jvm.runClass('ConfigOracle', [], { classes, input: JSON.stringify(cases) });
   if (code !== 0) throw new Error(`ConfigOracle failed: ${stderr}`);
   return JSON.parse(stdout) as OracleOutcome[];

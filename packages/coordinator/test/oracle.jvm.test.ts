@@ -15,7 +15,7 @@ import { World } from './random-clients.ts';
 import { ConsumerWorld } from './random-consumers.ts';
 import { StreamsWorld } from './random-streams.ts';
 
-test('transcripts match the JVM', { timeout: 180_000 }, async (t) => {
+test('transcripts match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const directory = join(import.meta.dirname, 'testdata');
@@ -33,7 +33,7 @@ test('transcripts match the JVM', { timeout: 180_000 }, async (t) => {
   assert.ok((await compareWithJvm(jvm, hosts)) > 200);
 });
 
-test('random clients match the JVM', { timeout: 180_000 }, async (t) => {
+test('random clients match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const hosts: NamedHost[] = [];
@@ -52,7 +52,7 @@ test('random clients match the JVM', { timeout: 180_000 }, async (t) => {
   assert.ok((await compareWithJvm(jvm, hosts)) > 1000);
 });
 
-test('random consumers of both protocols match the JVM', { timeout: 180_000 }, async (t) => {
+test('random consumers of both protocols match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const hosts: NamedHost[] = [];
@@ -73,7 +73,7 @@ test('random consumers of both protocols match the JVM', { timeout: 180_000 }, a
   assert.ok((await compareWithJvm(jvm, hosts)) > 1000);
 });
 
-test('random streams members match the JVM', { timeout: 180_000 }, async (t) => {
+test('random streams members match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const hosts: NamedHost[] = [];

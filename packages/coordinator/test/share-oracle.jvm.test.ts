@@ -127,14 +127,14 @@ async function compare(jvm: KafkaJvm, steps: readonly Step[]): Promise<void> {
     assert.deepEqual(expected, outputs[index], `step ${index}: ${command}`);
 }
 
-test('random requests match the JVM', { timeout: 180_000 }, async (t) => {
+test('random requests match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const seeds = Array.from({ length: Number(process.env['SEEDS'] ?? 40) }, (_, index) => index + 1);
   await compare(jvm, [...seeds.flatMap(world), ...seeds.flatMap(coldWorld)]);
 });
 
-test('share partition keys map to the same partitions as on the JVM', { timeout: 60_000 }, async (t) => {
+test('share partition keys map to the same partitions as on the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const random = seededRandom(1);

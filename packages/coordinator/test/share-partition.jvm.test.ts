@@ -10,7 +10,7 @@ import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { runOracle } from './oracle/run-oracle.ts';
 import { SharePartitionWorld } from './share-partition-world.ts';
 
-test('random members match the JVM', { timeout: 300_000 }, async (t) => {
+test('random members match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const worlds = Array.from({ length: Number(process.env['SEEDS'] ?? 60) }, (_, index) => {

@@ -7,6 +7,7 @@ import { type Client, Code, ConnectError, createClient, type Transport } from '@
 import { createConnectTransport, createGrpcTransport, createGrpcWebTransport } from '@connectrpc/connect-node';
 import { GatewayServer } from '@skarab/gateway';
 import { startBroker, type TestBroker } from '@skarab/testing';
+import { assertFasterThan } from '../../../tests/harness/time-limits.ts';
 import { ServerReflection } from '../src/rpc/generated/grpc/reflection/v1/reflection_pb.ts';
 import {
   AcknowledgeType,
@@ -228,5 +229,5 @@ test('streams end with UNAVAILABLE when the gateway stops', async () => {
   assert.equal((await subscription).code, Code.Unavailable);
   await assert.rejects(production.next(), { code: Code.Unavailable });
   onStopped();
-  assert.ok(performance.now() - startMs < 4000, 'the server has cut off the stream');
+  assertFasterThan(4000, performance.now() - startMs, 'ending the streams');
 });

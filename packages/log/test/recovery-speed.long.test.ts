@@ -16,7 +16,7 @@ after(() => rmSync(root, { recursive: true, force: true }));
 
 const BYTES = 128 * 1024 * 1024;
 /** Higher if other tests run at the same time. */
-const MAX_SECONDS_PER_GB = process.env['SKARAB_TESTS_SHARE_PROCESSORS'] === '1' ? 6 : 2;
+const MAX_SECONDS_PER_GB = 2;
 
 test('recovers a log of 16 KiB batches with at least half a gigabyte per second', async (t) => {
   const records = Array.from({ length: 15 }, () => ({ timestamp: 1e12, key: null, value: Buffer.alloc(1024, 97) }));

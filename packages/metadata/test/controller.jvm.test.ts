@@ -1,5 +1,5 @@
 /**
- * Compares this controller with the JVM's. RECORD=1 stores the JVM's results for controller.test.ts.
+ * Compares this controller with the JVM's. `--record` stores the JVM's results for controller.test.ts.
  *
  * SEED, STEPS and RELEASES in the environment select other random requests.
  */
@@ -44,6 +44,7 @@ async function compared(t: TestContext, release: string, file: string): Promise<
   const theirs = await JvmController.start(jvm, release, registersControllers(release));
   t.after(() => theirs.stop());
   const path = join(import.meta.dirname, 'testdata', 'controller-4.3.1', file);
-  const reference: ReferenceController = process.env['RECORD'] === '1' ? new RecordingController(theirs, path) : theirs;
+  const reference: ReferenceController =
+    process.env['SKARAB_RECORD'] === '1' ? new RecordingController(theirs, path) : theirs;
   return ComparedControllers.start(reference, release);
 }

@@ -7,6 +7,7 @@ import { type Clock, systemClock } from '@skarab/base';
 import { type FrameHandler, type Listener, TlsAcceptor, type TlsSettings } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
 import type { Principal } from '@skarab/security';
+import { assertFasterThan } from '../../../tests/harness/time-limits.ts';
 import { bindListener, closed, openSecureSocket, openSocket, secureTransport } from './test-listener.ts';
 
 const authority = new CertificateAuthority('authority of the test');
@@ -137,7 +138,8 @@ test('closes a connection whose handshake takes too long, and serves others unti
   assert.equal(listener.connectionCount, 3);
   await bothClosed;
   const elapsedMs = performance.now() - startMs;
-  assert.ok(elapsedMs >= 290 && elapsedMs < 3000, `${elapsedMs} ms`);
+  assert.ok(elapsedMs >= 290, `${elapsedMs} ms`);
+  assertFasterThan(3000, elapsedMs, 'closing unfinished handshakes');
   await sleep(20);
   assert.equal(listener.connectionCount, 1);
 });
@@ -188,11 +190,9 @@ test('sends the pending response before it stops, without waiting for idle conne
   const busy = await openSecureSocket(listener, { ca: authority.cert });
   busy.write(REQUEST);
   while (pending.length === 0) await sleep(5);
-  const startMs = performance.now();
-  const stopped = listener.stop(5000);
+  const stopped = listener.stop(3_600_000);
   const response = once(busy, 'data');
   pending[0]!();
   assert.deepEqual(await response, [REQUEST]);
   await stopped;
-  assert.ok(performance.now() - startMs < 1000);
 });

@@ -5,6 +5,7 @@ import { strict as assert } from 'node:assert';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
+import { processorTimer } from '../../../tests/harness/time-limits.ts';
 import { decodeProduceRequest } from '../src/generated/00-produce.ts';
 import { ApiError, decodeRequestFrame, ProtocolError, Reader, Writer } from '../src/index.ts';
 import { checkInput } from './fuzz/check-input.ts';
@@ -94,8 +95,8 @@ test('a frame with an inflated array length needs little time and memory', () =>
   writer.rawBytes(new Uint8Array(4_000_000));
   const bytes = writer.toBytes();
   const before = process.memoryUsage().heapUsed;
-  const start = performance.now();
+  const processorMs = processorTimer();
   assert.throws(() => decodeProduceRequest(new Reader(bytes), 9), ProtocolError);
-  assert.ok(performance.now() - start < 500);
+  assert.ok(processorMs() < 500);
   assert.ok(process.memoryUsage().heapUsed - before < 3 * bytes.length);
 });

@@ -12,9 +12,7 @@ import { checkDamaged } from './oracle/check-damaged.ts';
 import { CodecOracle } from './oracle/codec-oracle.ts';
 import { loadSubjects } from './oracle/subjects.ts';
 
-test('reads, writes and rejects messages like Kafka', {
-  timeout: 120_000,
-}, async (t) => {
+test('reads, writes and rejects messages like Kafka', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const seed = Date.now() % 1_000_000;

@@ -146,7 +146,7 @@ function answers(lines: readonly string[]): string[][] {
   return all;
 }
 
-test('records match the JVM', { timeout: 300_000 }, async (t) => {
+test('records match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const seed = newSeed();

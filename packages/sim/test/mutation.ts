@@ -26,7 +26,7 @@ export function patch<T extends object>(target: T, name: keyof T & string, value
 /** Defines a test for each mutation, which succeeds if a run fails in any way. */
 export function testMutations(mutations: Readonly<Record<string, Mutation>>): void {
   for (const [name, { scenarios, firstSeed = 1, make }] of Object.entries(mutations)) {
-    test(`detects that ${name}`, { timeout: 300_000 }, async (t) => {
+    test(`detects that ${name}`, async (t) => {
       const undo = make();
       let found: string | undefined;
       try {

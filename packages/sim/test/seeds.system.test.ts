@@ -25,7 +25,7 @@ for (const { scenario, seed, found: what } of found) {
   });
 }
 
-test('no scenario loses acknowledged records, and all recover', { timeout: 600_000 }, async (t) => {
+test('no scenario loses acknowledged records, and all recover', async (t) => {
   const endMs = performance.now() + SECONDS * 1000;
   const share = (SECONDS * 1000) / scenarios.length;
   let runs = 0;

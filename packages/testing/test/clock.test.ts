@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { Consumer as PlatformaticConsumer } from '@platformatic/kafka';
 import { startBroker, startCluster, type TestBroker, type TestCluster } from '@skarab/testing';
 import { CompressionTypes, type Consumer, Kafka, logLevel } from 'kafkajs';
+import { processorTimer } from '../../../tests/harness/time-limits.ts';
 
 const YEAR_MS = 365 * 24 * 3_600_000;
 
@@ -155,9 +156,9 @@ test('keeps connections and leadership when a year passes', async () => {
   await producer.send({ topic: 'orders', messages: [{ value: 'old' }] });
   let disconnects = 0;
   producer.on(producer.events.DISCONNECT, () => disconnects++);
-  const startMs = performance.now();
+  const processorMs = processorTimer();
   await broker.clock.advance(YEAR_MS);
-  assert.ok(performance.now() - startMs < 1000);
+  assert.ok(processorMs() < 1000);
   await producer.send({ topic: 'orders', messages: [{ value: 'one' }] });
   assert.equal(disconnects, 0);
   await producer.disconnect();

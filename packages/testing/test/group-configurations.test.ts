@@ -63,7 +63,7 @@ const streamsHeartbeat = newStreamsGroupHeartbeatRequest({
   warmupTasks: [],
 });
 
-test('members get the configured heartbeat intervals, and limits apply', { timeout: 20_000 }, async (t) => {
+test('members get the configured heartbeat intervals, and limits apply', async (t) => {
   await using broker = await startBroker({
     topics: ['orders'],
     config: {
@@ -92,7 +92,7 @@ test('members get the configured heartbeat intervals, and limits apply', { timeo
   assert.equal(errorName(consumer.errorCode), 'UNSUPPORTED_VERSION');
 });
 
-test('members are removed after the configured session timeouts', { timeout: 20_000 }, async (t) => {
+test('members are removed after the configured session timeouts', async (t) => {
   await using broker = await startBroker({
     topics: ['orders'],
     config: { 'group.share.session.timeout.ms': 50_000, 'group.streams.session.timeout.ms': 55_000 },

@@ -10,7 +10,7 @@ test('a broker that is closed during a restart stays closed', async () => {
   assert.throws(() => broker.pause(), { message: 'the broker is closed' });
 });
 
-test('a broker of a closed cluster does not start', { timeout: 30_000 }, async () => {
+test('a broker of a closed cluster does not start', async () => {
   const cluster = await startCluster({ brokers: 2 });
   await assert.rejects(cluster.start(1), { message: 'broker 1 is already running' });
   await cluster.kill(1);
@@ -20,7 +20,7 @@ test('a broker of a closed cluster does not start', { timeout: 30_000 }, async (
   await assert.rejects(cluster.start(2), { message: 'the cluster is closed' });
 });
 
-test('a paused broker can be stopped and started', { timeout: 30_000 }, async () => {
+test('a paused broker can be stopped and started', async () => {
   await using cluster = await startCluster({ brokers: 2 });
   cluster.pause(2);
   await cluster.stop(2);

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { Kafka, logLevel } from 'kafkajs';
+import { assertFasterThan } from '../../../tests/harness/time-limits.ts';
 
 const topics = [{ topic: 'orders', partitions: 2, configs: { 'retention.ms': '500000' } }];
 
@@ -68,7 +69,7 @@ test('a copy has the committed offsets and configurations, but not the clients',
   const startedAt = performance.now();
   await using consumer = await consume(copy, 1);
   assert.deepEqual(consumer.values, ['c']);
-  assert.ok(performance.now() - startedAt < 5000, 'the group does not wait for the members of the original');
+  assertFasterThan(5000, performance.now() - startedAt, 'a rebalance without the members of the original');
   const admin = kafkaOf(copy).admin();
   await admin.connect();
   const resources = [{ type: 2, name: 'orders', configNames: ['retention.ms'] }];

@@ -18,7 +18,7 @@ const mocks: Readonly<Record<string, (t: TestContext) => void>> = {
 };
 
 for (const [name, mock] of Object.entries(mocks)) {
-  test(`brokers start, serve and stop while a test mocks ${name}`, { timeout: 30_000 }, async (t) => {
+  test(`brokers start, serve and stop while a test mocks ${name}`, async (t) => {
     const broker = await startBroker({ topics: ['orders'] });
     const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
     const producer = kafka.producer();

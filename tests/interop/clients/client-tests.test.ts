@@ -24,7 +24,7 @@ const STAGES = [
   { pattern: /^testAlone\(/gm, suffix: JVM_SUFFIXES.alone, concurrency: 1 },
 ];
 
-test('the tests of our clients pass on JVM Kafka', { timeout: 600_000 }, async (t) => {
+test('the tests of our clients pass on JVM Kafka', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const access = await startJvmBroker(jvm, (stop) => t.after(stop));
@@ -45,7 +45,7 @@ test('the tests of our clients pass on JVM Kafka', { timeout: 600_000 }, async (
   }
 });
 
-test('the tests of our clients pass on a cluster of JVM Kafka', { timeout: 600_000 }, async (t) => {
+test('the tests of our clients pass on a cluster of JVM Kafka', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const { files, count } = testsLike(/^testOnClusters\(/gm);
@@ -53,7 +53,7 @@ test('the tests of our clients pass on a cluster of JVM Kafka', { timeout: 600_0
   assert.equal(tests.length, count);
   const processes = await startJvmCluster(jvm, (stop) => t.after(stop));
   for (const { name, body } of tests)
-    await t.test(name, { timeout: 180_000 }, async () => {
+    await t.test(name, async () => {
       await using cluster = await JvmCluster.open(processes);
       await body(cluster);
     });

@@ -12,7 +12,7 @@ import { PARTITIONS, testMixedGroups } from './mixed-groups.ts';
 
 const JAVA_CLASSIC = 'heartbeat.interval.ms=200 partition.assignment.strategy=org.apache.kafka.clients.consumer.';
 
-testOnBoth('consumers share groups with Java’s and librdkafka’s', { timeout: 300_000 }, async (t, start) => {
+testOnBoth('consumers share groups with Java’s and librdkafka’s', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   const software = await requireForeign(t, 'python');
   const broker = await start({

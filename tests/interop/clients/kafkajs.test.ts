@@ -6,7 +6,7 @@ import { CompressionTypes, type Consumer, Kafka, logLevel } from 'kafkajs';
 import { testOnBoth } from '../harness.ts';
 import { testExamples } from './kafkajs-examples.ts';
 
-testOnBoth('kafkajs', { timeout: 240_000 }, async (t, start) => {
+testOnBoth('kafkajs', async (t, start) => {
   const broker = await start({ 'group.initial.rebalance.delay.ms': '0' });
   if (broker === undefined) return;
   const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING, retry: { retries: 10 } });

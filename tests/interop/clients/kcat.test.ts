@@ -16,7 +16,7 @@ async function prepare(t: TestContext, start: StartBroker) {
   return { kcat, broker };
 }
 
-testOnBoth('kcat produces and consumes', { timeout: 90_000 }, async (t, start) => {
+testOnBoth('kcat produces and consumes', async (t, start) => {
   const found = await prepare(t, start);
   if (found === undefined) return;
   const { kcat, broker } = found;
@@ -49,7 +49,7 @@ testOnBoth('kcat produces and consumes', { timeout: 90_000 }, async (t, start) =
   assert.deepEqual(metadata.topics, [{ topic: 'keyed', partitions: [partition] }]);
 });
 
-testOnBoth('kcat consumes in a group', { timeout: 60_000 }, async (t, start) => {
+testOnBoth('kcat consumes in a group', async (t, start) => {
   const found = await prepare(t, start);
   if (found === undefined) return;
   const { kcat } = found;

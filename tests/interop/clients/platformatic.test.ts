@@ -14,7 +14,7 @@ import { serves } from '../served-apis.ts';
 
 type Strings = ConsumerOptions<string, string, string, string>;
 
-testOnBoth('@platformatic/kafka', { timeout: 90_000 }, async (t, start) => {
+testOnBoth('@platformatic/kafka', async (t, start) => {
   const broker = await start();
   if (broker === undefined) return;
   // Its defaults give up when a busy JVM takes 5 s to create the offsets topic.

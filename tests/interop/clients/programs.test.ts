@@ -46,7 +46,7 @@ async function expectSteps(
   assert.equal(result.code, 0, result.stderr);
 }
 
-testOnBoth('franz-go', { timeout: 120_000 }, (t, start) => {
+testOnBoth('franz-go', (t, start) => {
   const groups = ['groups', 'groups consumer', 'groups expression', 'share groups'];
   return expectSteps(t, start, 'go', 'franz', [
     'topics',
@@ -58,11 +58,11 @@ testOnBoth('franz-go', { timeout: 120_000 }, (t, start) => {
   ]);
 });
 
-testOnBoth('kafka-go', { timeout: 120_000 }, (t, start) =>
+testOnBoth('kafka-go', (t, start) =>
   expectSteps(t, start, 'go', 'kafkago', ['topics', 'codecs', 'acks', 'groups', 'administration']),
 );
 
-testOnBoth('confluent-kafka (librdkafka)', { timeout: 120_000 }, (t, start) => {
+testOnBoth('confluent-kafka (librdkafka)', (t, start) => {
   const groups = ['groups eager', 'groups cooperative', 'groups consumer', 'groups expression'];
   return expectSteps(t, start, 'python', 'with_confluent.py', [
     'topics',
@@ -74,6 +74,6 @@ testOnBoth('confluent-kafka (librdkafka)', { timeout: 120_000 }, (t, start) => {
   ]);
 });
 
-testOnBoth('kafka-python', { timeout: 120_000 }, (t, start) =>
+testOnBoth('kafka-python', (t, start) =>
   expectSteps(t, start, 'python', 'with_kafka_python.py', ['topics', 'codecs', 'acks', 'groups', 'administration']),
 );

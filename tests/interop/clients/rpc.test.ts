@@ -22,7 +22,7 @@ features:
   supportsTls: false
 `;
 
-test('our HTTP server passes the conformance tests of Connect', { timeout: 120_000 }, async (t) => {
+test('our HTTP server passes the conformance tests of Connect', async (t) => {
   const software = await requireForeign(t, 'rpc');
   if (software === undefined) return;
   const server = new ProgramProcess(t, process.execPath, [conformanceServer, software.rpc]);
@@ -50,7 +50,7 @@ async function startGateway(t: TestContext, options: Partial<GatewayOptions> = {
   return gateway;
 }
 
-test('the lines of the documentation work with grpcurl and curl', { timeout: 60_000 }, async (t) => {
+test('the lines of the documentation work with grpcurl and curl', async (t) => {
   const software = await requireForeign(t, 'rpc');
   if (software === undefined) return;
   const { host } = new URL((await startGateway(t)).url);
@@ -127,9 +127,7 @@ const CHROMIUM_OPTIONS = [
   ...(process.getuid?.() === 0 ? ['--no-sandbox'] : []),
 ];
 
-test('a page of another origin writes and reads with gRPC-Web, event streams and WebSockets', {
-  timeout: 60_000,
-}, async (t) => {
+test('a page of another origin writes and reads with gRPC-Web, event streams and WebSockets', async (t) => {
   const software = await requireForeign(t, 'chromium');
   if (software === undefined) return;
   const { promise: received, resolve } = Promise.withResolvers<string>();

@@ -67,7 +67,7 @@ delete: [1]
 delete permanently: [1]
 `;
 
-test('confluent-kafka finds every call and error that it knows', { timeout: 120_000 }, async (t) => {
+test('confluent-kafka finds every call and error that it knows', async (t) => {
   const software = await requireForeign(t, 'python');
   if (software === undefined) return;
   await using broker = await startBroker();
@@ -76,7 +76,7 @@ test('confluent-kafka finds every call and error that it knows', { timeout: 120_
   assert.equal(stdout.trim(), EXPECTED.trim(), stderr);
 });
 
-test('franz-go finds every call and error that it knows', { timeout: 120_000 }, async (t) => {
+test('franz-go finds every call and error that it knows', async (t) => {
   const software = await requireForeign(t, 'go');
   if (software === undefined) return;
   await using broker = await startBroker({ schemaRegistry: true });
@@ -84,7 +84,7 @@ test('franz-go finds every call and error that it knows', { timeout: 120_000 }, 
   assert.equal(stdout.trim(), EXPECTED_BY_GO.trim(), stderr);
 });
 
-test('clients for Node read what each other has written', { timeout: 120_000 }, async (t) => {
+test('clients for Node read what each other has written', async (t) => {
   const software = await requireForeign(t, 'registries');
   if (software === undefined) return;
   const load = createRequire(join(software.registries, 'tests.js'));

@@ -89,7 +89,7 @@ async function read({ serde }: Ours, topic: string, { bytes, headers }: Written)
   return serde.deserialize(field, context, record);
 }
 
-test('confluent-kafka writes the same bytes, and each reads those of the other', { timeout: 120_000 }, async (t) => {
+test('confluent-kafka writes the same bytes, and each reads those of the other', async (t) => {
   const software = await requireForeign(t, 'python');
   if (software === undefined) return;
   await using broker = await startBroker();

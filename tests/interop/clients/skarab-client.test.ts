@@ -14,7 +14,7 @@ import {
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { testOnBoth } from '../harness.ts';
 
-testOnBoth('@skarab/client reads and writes', { timeout: 180_000 }, async (t, start) => {
+testOnBoth('@skarab/client reads and writes', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   const broker = await start(FAST_GROUPS);
   if (jvm === undefined || broker === undefined) return;

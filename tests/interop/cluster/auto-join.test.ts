@@ -4,9 +4,7 @@ import { test } from 'node:test';
 import { leaderOf, requireTools, startCluster, until, votersOf } from './harness.ts';
 
 for (const first of ['ours', 'jvm'] as const) {
-  test(`controllers join a quorum that ${first === 'ours' ? 'Skarab' : 'JVM Kafka'} has started`, {
-    timeout: 120_000,
-  }, async (t) => {
+  test(`controllers join a quorum that ${first === 'ours' ? 'Skarab' : 'JVM Kafka'} has started`, async (t) => {
     const tools = await requireTools(t);
     if (tools === undefined) return;
     const distributions = [tools[first], tools.ours, tools.jvm];

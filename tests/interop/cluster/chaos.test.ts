@@ -9,9 +9,7 @@ import { CLIENT_NAMES, findClients } from '../../system/durability/chaos/clients
 
 const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 
-test('no acknowledged record is lost when nodes are killed, paused and restarted', {
-  timeout: 300_000,
-}, async (t) => {
+test('no acknowledged record is lost when nodes are killed, paused and restarted', async (t) => {
   t.diagnostic(`SEED=${SEED}`);
   const say = (line: string): void => t.diagnostic(line);
   const clients = await findClients(CLIENT_NAMES, say);

@@ -8,6 +8,7 @@ import type { TestContext } from 'node:test';
 import type { NodeProcess } from '../../harness/cluster/node-process.ts';
 import type { ClusterPlan, ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import type { Distribution } from '../../harness/kafka-jvm/jvm.ts';
+import { recordedFromJvm } from '../../harness/recordings.ts';
 import { type CallOptions, type Entry, Session } from '../jvm-tools/transcript.ts';
 import { requireTools, startCluster, type Tools, until } from './harness.ts';
 
@@ -88,7 +89,7 @@ function asBroker(node: NodeProcess) {
   };
 }
 
-/** Runs a script on a cluster of Skarab and on one of JVM Kafka. Errors: rejects if the transcripts differ. */
+/** Runs a script on a cluster of Skarab. Errors: rejects if its transcript differs from the recorded one of JVM Kafka. */
 export async function compareClusters(
   t: TestContext,
   mask: Mask,
@@ -109,5 +110,5 @@ export async function compareClusters(
     return session.entries;
   };
   const actual = await transcriptOf(tools.ours);
-  assert.deepEqual(actual, await transcriptOf(tools.jvm));
+  assert.deepEqual(actual, await recordedFromJvm(t, [script, plan], () => transcriptOf(tools.jvm)));
 }

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { leaderOf, mustRun, requireTools, startCluster, tryRun, until, votersOf } from './harness.ts';
 
-test('controllers are added and removed, through controllers and through brokers', { timeout: 240_000 }, async (t) => {
+test('controllers are added and removed, through controllers and through brokers', async (t) => {
   const tools = await requireTools(t);
   if (tools === undefined) return;
   const distribution = tools.ours;

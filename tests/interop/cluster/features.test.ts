@@ -36,7 +36,7 @@ async function restart(s: ClusterSession): Promise<void> {
   }
 }
 
-test('upgrades and downgrades features like JVM Kafka', { timeout: 280_000 }, (t) =>
+test('upgrades and downgrades features like JVM Kafka', (t) =>
   compareClusters(
     t,
     [],
@@ -68,5 +68,4 @@ test('upgrades and downgrades features like JVM Kafka', { timeout: 280_000 }, (t
       await describe(s, 'share.version', '0');
     },
     { formatOptions: ['--release-version', '3.9'] },
-  ),
-);
+  ));

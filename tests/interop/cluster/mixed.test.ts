@@ -6,9 +6,7 @@ import { mustRun, requireTools, startCluster, until } from './harness.ts';
 import { compareThrottles } from './replication-throttles.ts';
 
 for (const whose of ['ours', 'theirs'] as const) {
-  test(`Skarab and JVM Kafka replicate each other’s records; controller: ${whose}`, {
-    timeout: 240_000,
-  }, async (t) => {
+  test(`Skarab and JVM Kafka replicate each other’s records; controller: ${whose}`, async (t) => {
     const tools = await requireTools(t);
     if (tools === undefined) return;
     const { ours, jvm: theirs } = tools;

@@ -8,7 +8,7 @@ import { mustRun, requireTools, startCluster } from './harness.ts';
 
 const REPORTS = 3;
 
-test('kafka-replica-verification finds identical replicas', { timeout: 120_000 }, async (t) => {
+test('kafka-replica-verification finds identical replicas', async (t) => {
   const tools = await requireTools(t);
   if (tools === undefined) return;
   const { jvm, ours: distribution } = tools;

@@ -1,9 +1,10 @@
 /** Clusters with separate brokers and controllers. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { assertFasterThan } from '../../harness/time-limits.ts';
 import { leaderOf, mustRun, requireTools, startCluster, until } from './harness.ts';
 
-test('brokers and controllers work as separate processes', { timeout: 240_000 }, async (t) => {
+test('brokers and controllers work as separate processes', async (t) => {
   const tools = await requireTools(t);
   if (tools === undefined) return;
   const distribution = tools.ours;
@@ -58,9 +59,7 @@ test('brokers and controllers work as separate processes', { timeout: 240_000 },
   });
 });
 
-test('a new controller soon fences a broker that died together with the old one', {
-  timeout: 120_000,
-}, async (t) => {
+test('a new controller soon fences a broker that died together with the old one', async (t) => {
   const tools = await requireTools(t);
   if (tools === undefined) return;
   const distribution = tools.ours;
@@ -75,5 +74,5 @@ test('a new controller soon fences a broker that died together with the old one'
   const described = () => mustRun(tools, 'topics', `${server} --describe --topic t`);
   await until(described, (text) => text.includes('Leader: 1'), 'the other broker to lead');
   const tookMs = performance.now() - killedAt;
-  assert.ok(tookMs < 7000, `${tookMs} ms; the session timeout is 9000`);
+  assertFasterThan(7000, tookMs, 'the change of leader, with a session timeout of 9000 ms,');
 });

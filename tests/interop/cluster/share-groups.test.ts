@@ -15,7 +15,7 @@ function lines(prefix: string): string {
   return Array.from({ length: RECORDS }, (_, i) => `${prefix}${i}:${prefix}${i}\n`).join('');
 }
 
-test('share groups work on any node like in JVM Kafka', { timeout: 240_000 }, (t) =>
+test('share groups work on any node like in JVM Kafka', (t) =>
   compareClusters(t, [], async (s) => {
     const consume = (id: number, group: string) =>
       s.via(id, 'console-share-consumer', `--topic t --group ${group} --max-messages ${RECORDS} --timeout-ms 60000`, {
@@ -42,5 +42,4 @@ test('share groups work on any node like in JVM Kafka', { timeout: 240_000 }, (t
       await s.via(1, 'share-groups', `--delete --group g${id}`);
     }
     await s.via(2, 'share-groups', '--list');
-  }),
-);
+  }));

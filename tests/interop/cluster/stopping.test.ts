@@ -1,10 +1,7 @@
-/**
- * Without a quorum, a controlled shutdown is impossible. Nodes must then stop within seconds; JVM Kafka waits five minutes.
- */
-import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ClusterWatch } from '../../harness/cluster/cluster-watch.ts';
 import type { NodeProcess } from '../../harness/cluster/node-process.ts';
+import { assertFasterThan } from '../../harness/time-limits.ts';
 import { skarab } from '../harness.ts';
 import { startCluster, until } from './harness.ts';
 
@@ -17,7 +14,7 @@ async function stopMs(node: NodeProcess): Promise<number> {
   return performance.now() - startMs;
 }
 
-test('the last voter and a broker stop within seconds after the other voters', { timeout: 120_000 }, async (t) => {
+test('the last voter and a broker stop within seconds after the other voters', async (t) => {
   const voters = VOTERS.map((id) => ({ id, roles: 'broker,controller' as const, distribution: skarab }));
   const cluster = await startCluster(t, { nodes: [...voters, { id: 4, roles: 'broker', distribution: skarab }] });
   const watch = new ClusterWatch('stopped', new Map(cluster.brokers.map(({ id, port }) => [id, port!])));
@@ -27,15 +24,10 @@ test('the last voter and a broker stop within seconds after the other voters', {
   await stopMs(cluster.node(2));
   const times = await Promise.all([stopMs(cluster.node(3)), stopMs(cluster.node(4))]);
   t.diagnostic(`${times.map(Math.round)} ms`);
-  assert.ok(
-    times.every((ms) => ms < MAX_STOP_MS),
-    `stopping took ${times} ms`,
-  );
+  assertFasterThan(MAX_STOP_MS, Math.max(...times), 'stopping all nodes');
 });
 
-test('an active controller stops within seconds after the other voters were killed', {
-  timeout: 120_000,
-}, async (t) => {
+test('an active controller stops within seconds after the other voters were killed', async (t) => {
   const nodes = VOTERS.map((id) => ({ id, roles: 'broker,controller' as const, distribution: skarab }));
   const cluster = await startCluster(t, { nodes });
   const watch = new ClusterWatch('killed', new Map(cluster.brokers.map(({ id, port }) => [id, port!])));
@@ -44,5 +36,5 @@ test('an active controller stops within seconds after the other voters were kill
   const active = (await until(poll, (found) => found !== undefined, 'an active controller'))!;
   await Promise.all(cluster.nodes.filter(({ id }) => id !== active).map((node) => node.kill()));
   const tookMs = await stopMs(cluster.node(active));
-  assert.ok(tookMs < MAX_STOP_MS, `stopping took ${tookMs} ms`);
+  assertFasterThan(MAX_STOP_MS, tookMs, 'stopping');
 });

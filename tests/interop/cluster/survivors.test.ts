@@ -95,14 +95,14 @@ async function untilInSync(watch: ClusterWatch): Promise<void> {
   );
 }
 
-test('franz-go with idempotence: no record is lost, duplicated or reordered', { timeout: 240_000 }, async (t) => {
+test('franz-go with idempotence: no record is lost, duplicated or reordered', async (t) => {
   const software = await requireForeign(t, 'go');
   if (software === undefined) return;
   const found = await survive(t, [software.go('survive'), 'franz-go']);
   assert.deepEqual(found, { Acked: found.Acked, Lost: 0, Twice: 0, OutOfOrder: 0 });
 });
 
-test('kafka-go, which may retry acknowledged records: no record is lost', { timeout: 240_000 }, async (t) => {
+test('kafka-go, which may retry acknowledged records: no record is lost', async (t) => {
   const software = await requireForeign(t, 'go');
   if (software === undefined) return;
   const found = await survive(t, [software.go('survive'), 'kafka-go']);
@@ -111,12 +111,12 @@ test('kafka-go, which may retry acknowledged records: no record is lost', { time
 
 const OURS = [process.execPath, join(import.meta.dirname, 'survive.ts')] as const;
 
-test('@skarab/client: no record is lost, duplicated or reordered', { timeout: 240_000 }, async (t) => {
+test('@skarab/client: no record is lost, duplicated or reordered', async (t) => {
   const found = await survive(t, OURS);
   assert.deepEqual(found, { Acked: found.Acked, Lost: 0, Twice: 0, OutOfOrder: 0 });
 });
 
-test('@skarab/client on JVM nodes: no record is lost, duplicated or reordered', { timeout: 240_000 }, async (t) => {
+test('@skarab/client on JVM nodes: no record is lost, duplicated or reordered', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const found = await survive(t, OURS, jvm, [crashLeader, crashController, suspendLeader]);

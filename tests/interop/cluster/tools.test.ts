@@ -17,7 +17,7 @@ const QUORUM: Mask = [
 ];
 const FILTERS = ['under-replicated', 'unavailable', 'under-min-isr', 'at-min-isr'];
 
-test('topics, configurations and groups work on any node like in JVM Kafka', { timeout: 240_000 }, (t) =>
+test('topics, configurations and groups work on any node like in JVM Kafka', (t) =>
   compareClusters(t, [], async (s) => {
     await s.via(
       1,
@@ -58,12 +58,9 @@ test('topics, configurations and groups work on any node like in JVM Kafka', { t
       await s.untilVia(id, 'consumer-groups', `--describe --group g${id} --state`, (text) => text.includes('Empty'));
       await s.via(id, 'consumer-groups', `--delete --group g${id}`);
     }
-  }),
-);
+  }));
 
-test('partitions with missing replicas, elections and reassignments behave like in JVM Kafka', {
-  timeout: 240_000,
-}, async (t) => {
+test('partitions with missing replicas, elections and reassignments behave like in JVM Kafka', async (t) => {
   const directory = await scratchDirectory(t);
   const plan = join(directory, 'plan.json');
   const mask: Mask = [

@@ -7,7 +7,7 @@ const authorizer = { 'authorizer.class.name': 'org.apache.kafka.metadata.authori
 /** JVM Kafka's error text contains the Java object of the request; Skarab's is the default text of the error code. */
 const mask: [RegExp, string][] = [[/Request Request\(.*\) needs \w+ permission\./g, 'Cluster authorization failed.']];
 
-test('kafka-acls adds, lists and removes ACLs as with JVM Kafka', { timeout: 240_000 }, (t) =>
+test('kafka-acls adds, lists and removes ACLs as with JVM Kafka', (t) =>
   compareWithJvm(
     t,
     async (s) => {
@@ -33,10 +33,9 @@ test('kafka-acls adds, lists and removes ACLs as with JVM Kafka', { timeout: 240
       await acls('--list');
     },
     { properties: { ...authorizer, 'super.users': me } },
-  ),
-);
+  ));
 
-test('denied clients get the same errors as with JVM Kafka', { timeout: 300_000 }, (t) =>
+test('denied clients get the same errors as with JVM Kafka', (t) =>
   compareWithJvm(
     t,
     async (s) => {
@@ -79,5 +78,4 @@ test('denied clients get the same errors as with JVM Kafka', { timeout: 300_000 
     },
     // All clients and the node itself are ANONYMOUS, so access must be allowed by default.
     { properties: { ...authorizer, 'allow.everyone.if.no.acl.found': 'true' } },
-  ),
-);
+  ));

@@ -23,7 +23,7 @@ async function prepareApplication(s: Session): Promise<void> {
 const describe = (s: Session): Promise<unknown> =>
   s.tool('consumer-groups', '--describe --group app --offsets', { sorted: true, mask: [[/ +/g, ' ']] });
 
-test('resets an application as with JVM Kafka', { timeout: 120_000 }, (t) =>
+test('resets an application as with JVM Kafka', (t) =>
   compareWithJvm(t, async (s) => {
     await prepareApplication(s);
     await describe(s);
@@ -39,5 +39,4 @@ test('resets an application as with JVM Kafka', { timeout: 120_000 }, (t) =>
     await s.tool(reset, '--application-id app --input-topics nowhere', sorted);
     await s.tool(reset, '--application-id app --input-topics lines --internal-topics lines', sorted);
     await s.tool(reset, '--application-id unknown --input-topics lines', sorted);
-  }),
-);
+  }));

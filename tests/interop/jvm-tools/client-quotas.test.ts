@@ -2,7 +2,7 @@
 import { test } from 'node:test';
 import { compareWithJvm } from './transcript.ts';
 
-test('kafka-configs alters and describes client quotas as with JVM Kafka', { timeout: 240_000 }, (t) =>
+test('kafka-configs alters and describes client quotas as with JVM Kafka', (t) =>
   compareWithJvm(t, async (s) => {
     const alter = (entity: string, change: string) => s.tool('configs', `--alter ${entity} ${change}`);
     const describe = (entity: string) => s.tool('configs', `--describe ${entity}`, { sorted: true });
@@ -52,5 +52,4 @@ test('kafka-configs alters and describes client quotas as with JVM Kafka', { tim
     await alter(`${u} --entity-name alice`, '--delete-config producer_byte_rate,consumer_byte_rate');
     await describe(u);
     await describe(ip);
-  }),
-);
+  }));

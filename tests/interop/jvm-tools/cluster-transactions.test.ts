@@ -82,7 +82,7 @@ class Nodes {
   }
 }
 
-test('the Java client processes records exactly once while nodes are killed', { timeout: 240_000 }, async (t) => {
+test('the Java client processes records exactly once while nodes are killed', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const classes = await jvm.compile(java);

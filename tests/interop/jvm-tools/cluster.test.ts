@@ -15,7 +15,7 @@ async function untilLogDirExists(s: Session, partition: string): Promise<void> {
   assert.fail(`${partition} is in no log directory`);
 }
 
-test('describes the cluster as JVM Kafka does', { timeout: 120_000 }, (t) =>
+test('describes the cluster as JVM Kafka does', (t) =>
   compareWithJvm(t, async (s) => {
     await s.tool('cluster', 'cluster-id');
     await s.tool('cluster', 'list-endpoints', { mask: [[/ +/g, ' ']] });
@@ -45,10 +45,9 @@ test('describes the cluster as JVM Kafka does', { timeout: 120_000 }, (t) =>
     ];
     await s.tool('metadata-quorum', 'describe --status', { mask: volatile });
     await s.tool('metadata-quorum', 'describe --replication', { mask: volatile });
-  }),
-);
+  }));
 
-test('reassigns partitions and elects leaders as JVM Kafka does', { timeout: 120_000 }, async (t) => {
+test('reassigns partitions and elects leaders as JVM Kafka does', async (t) => {
   const directory = await scratchDirectory(t);
   const mask: [RegExp, string][] = [[new RegExp(directory, 'g'), 'DIRECTORY']];
   await compareWithJvm(t, async (s) => {
@@ -116,10 +115,10 @@ for (const [name, [needs, run]] of Object.entries(otherTools)) {
   const script = async (s: Session): Promise<void> => {
     await run(s);
   };
-  test(`describes ${name} as JVM Kafka does`, { timeout: 60_000 }, (t) => compareWithJvm(t, script, { needs }));
+  test(`describes ${name} as JVM Kafka does`, (t) => compareWithJvm(t, script, { needs }));
 }
 
-test('kafka-dump-log prints the same for the log files of both brokers', { timeout: 120_000 }, (t) =>
+test('kafka-dump-log prints the same for the log files of both brokers', (t) =>
   compareWithJvm(t, async (s) => {
     await s.tool('topics', '--create --topic t');
     for (const codec of ['none', 'gzip', 'lz4']) {
@@ -136,10 +135,9 @@ test('kafka-dump-log prints the same for the log files of both brokers', { timeo
         [/(crc|size|position|producerId|payload|sizeInBytes): ?\d+/g, '$1: N'],
       ],
     });
-  }),
-);
+  }));
 
-test('every supported API has the versions of JVM Kafka', { timeout: 60_000 }, async (t) => {
+test('every supported API has the versions of JVM Kafka', async (t) => {
   const versions = new Map<BrokerProcess, readonly string[]>();
   await compareWithJvm(t, async (s) => {
     const { stdout } = await s.tool('broker-api-versions', '', { unrecorded: true });

@@ -21,7 +21,7 @@ async function append(file: string, lines: readonly string[]): Promise<void> {
   await appendFile(file, `${lines.join('\n')}\n`);
 }
 
-test('copies every line exactly once while the worker is restarted and killed', { timeout: 300_000 }, (t) => {
+test('copies every line exactly once while the worker is restarted and killed', (t) => {
   const script = async (s: Session): Promise<void> => {
     const directory = await scratchDirectory(t);
     const place = { jvm: s.jvm, bootstrapServers: s.bootstrapServers, directory };

@@ -8,7 +8,7 @@ const described: CallOptions = {
   mask: [[/(SCRAM-SHA-512=iterations=\d+), (SCRAM-SHA-256=iterations=\d+)/g, '$2, $1']],
 };
 
-test('kafka-configs sets, describes and deletes SCRAM credentials as with JVM Kafka', { timeout: 240_000 }, (t) =>
+test('kafka-configs sets, describes and deletes SCRAM credentials as with JVM Kafka', (t) =>
   compareWithJvm(t, async (s) => {
     const user = (name: string) => `--entity-type users --entity-name ${name}`;
     const alter = (name: string, change: string) => s.tool('configs', `--alter ${user(name)} ${change}`);
@@ -52,5 +52,4 @@ test('kafka-configs sets, describes and deletes SCRAM credentials as with JVM Ka
     await alter('y', '--delete-config SCRAM-SHA-256');
     await describe('--entity-type users');
     await describe(user('x'));
-  }),
-);
+  }));

@@ -17,7 +17,6 @@ for (const [title, properties] of [
   ['without', {}],
   ['with', { 'delegation.token.secret.key': 'not so secret' }],
 ] as const) {
-  test(`rejects delegation tokens over plaintext ${title} a secret key`, { timeout: 120_000 }, (t) =>
-    compareWithJvm(t, callTool, { properties }),
-  );
+  test(`rejects delegation tokens over plaintext ${title} a secret key`, (t) =>
+    compareWithJvm(t, callTool, { properties }));
 }

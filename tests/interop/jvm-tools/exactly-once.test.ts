@@ -54,7 +54,7 @@ for (const [protocol, kills] of [
   ['classic', 2],
   ['streams', 1],
 ] as const) {
-  test(`counts words exactly once in a ${protocol} group although instances are killed`, { timeout: 300_000 }, (t) => {
+  test(`counts words exactly once in a ${protocol} group although instances are killed`, (t) => {
     const script = async (s: Session): Promise<void> => {
       await s.tool('topics', '--create --topic lines --partitions 2');
       await s.tool('topics', '--create --topic counts --partitions 1');

@@ -29,7 +29,7 @@ function groupsTool(s: Session) {
     });
 }
 
-test('lists, describes and deletes groups as JVM Kafka does', { timeout: 120_000 }, (t) =>
+test('lists, describes and deletes groups as JVM Kafka does', (t) =>
   compareWithJvm(t, async (s) => {
     const groups = groupsTool(s);
     await groups('--list');
@@ -57,10 +57,9 @@ test('lists, describes and deletes groups as JVM Kafka does', { timeout: 120_000
     await groups('--delete --group g');
     await groups('--delete --group g');
     await groups('--list');
-  }),
-);
+  }));
 
-test('describes groups of the consumer protocol as JVM Kafka does', { timeout: 120_000 }, (t) =>
+test('describes groups of the consumer protocol as JVM Kafka does', (t) =>
   compareWithJvm(
     t,
     async (s) => {
@@ -76,10 +75,9 @@ test('describes groups of the consumer protocol as JVM Kafka does', { timeout: 1
       await groups('--delete --group modern');
     },
     { needs: ['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe'] },
-  ),
-);
+  ));
 
-test('resets offsets as JVM Kafka does', { timeout: 180_000 }, async (t) => {
+test('resets offsets as JVM Kafka does', async (t) => {
   const directory = await scratchDirectory(t);
   const file = join(directory, 'offsets.csv');
   await compareWithJvm(t, async (s) => {

@@ -64,10 +64,7 @@ function describesMembers(t: TestContext, protocol: string, needs: readonly stri
   return compareWithJvm(t, script, { needs });
 }
 
-test('describes a classic group with a member as JVM Kafka does', { timeout: 60_000 }, (t) =>
-  describesMembers(t, 'classic', []),
-);
+test('describes a classic group with a member as JVM Kafka does', (t) => describesMembers(t, 'classic', []));
 
-test('describes a consumer group with a member as JVM Kafka does', { timeout: 60_000 }, (t) =>
-  describesMembers(t, 'consumer', ['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe']),
-);
+test('describes a consumer group with a member as JVM Kafka does', (t) =>
+  describesMembers(t, 'consumer', ['ConsumerGroupHeartbeat', 'ConsumerGroupDescribe']));

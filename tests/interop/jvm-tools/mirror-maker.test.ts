@@ -62,7 +62,7 @@ async function hasCaughtUp(s: Session, records: number): Promise<boolean> {
   return offsets >= records && rows.every(([, , lag]) => Number(lag) <= 1);
 }
 
-test('mirrors records and group offsets exactly once as with JVM Kafka', { timeout: 300_000 }, (t) => {
+test('mirrors records and group offsets exactly once as with JVM Kafka', (t) => {
   const script = async (a: Session, b: Session): Promise<void> => {
     const file = await writeProperties(join(await scratchDirectory(t), 'mirror.properties'), mirrorProperties(a, b));
     const mirror = (): JavaProcess => new JavaProcess(t, a.jvm, 'connect-mirror-maker', [file]);

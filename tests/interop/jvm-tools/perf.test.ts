@@ -14,9 +14,7 @@ async function prepare(t: TestContext): Promise<{ jvm: KafkaJvm; broker: BrokerP
   return broker && jvm && { jvm, broker };
 }
 
-test('kafka-producer-perf-test, kafka-consumer-perf-test and kafka-e2e-latency succeed', {
-  timeout: 180_000,
-}, async (t) => {
+test('kafka-producer-perf-test, kafka-consumer-perf-test and kafka-e2e-latency succeed', async (t) => {
   const found = await prepare(t);
   if (found === undefined) return;
   const { jvm, broker } = found;
@@ -46,7 +44,7 @@ test('kafka-producer-perf-test, kafka-consumer-perf-test and kafka-e2e-latency s
   assert.match(e2e.stdout, /^Percentiles: 50th = \d+, 99th = \d+, 99\.9th = \d+$/m);
 });
 
-test('the verifiable producer and consumer succeed', { timeout: 120_000 }, async (t) => {
+test('the verifiable producer and consumer succeed', async (t) => {
   const found = await prepare(t);
   if (found === undefined) return;
   const { jvm, broker } = found;

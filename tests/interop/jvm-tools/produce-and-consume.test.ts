@@ -8,7 +8,7 @@ import { compareWithJvm } from './transcript.ts';
 const lines = (count: number, prefix = 'v'): string =>
   Array.from({ length: count }, (_, i) => `${prefix}${i}\n`).join('');
 
-test('the console tools produce and consume as with JVM Kafka', { timeout: 180_000 }, (t) =>
+test('the console tools produce and consume as with JVM Kafka', (t) =>
   compareWithJvm(t, async (s) => {
     const produce = (topic: string, input: string, args = '') =>
       s.tool('console-producer', `--topic ${topic} ${args}`, { input });
@@ -73,10 +73,9 @@ test('the console tools produce and consume as with JVM Kafka', { timeout: 180_0
     });
     await consume('none', '--from-beginning --max-messages 2 --isolation-level read_committed');
     await produce('none', 'too large', `--command-property max.request.size=4000000 --request-required-acks 1`);
-  }),
-);
+  }));
 
-test('rejects a record that is too large as JVM Kafka does', { timeout: 60_000 }, (t) =>
+test('rejects a record that is too large as JVM Kafka does', (t) =>
   compareWithJvm(t, async (s) => {
     await s.tool('topics', '--create --topic small --config max.message.bytes=1000');
     await s.tool('console-producer', '--topic small --command-property acks=1', { input: `${'x'.repeat(5000)}\n` });
@@ -88,10 +87,9 @@ test('rejects a record that is too large as JVM Kafka does', { timeout: 60_000 }
       { input: 'x\n' },
     );
     await s.tool('get-offsets', '--topic strict');
-  }),
-);
+  }));
 
-test('lists offsets and deletes records as JVM Kafka does', { timeout: 120_000 }, async (t) => {
+test('lists offsets and deletes records as JVM Kafka does', async (t) => {
   const directory = await scratchDirectory(t);
   await compareWithJvm(t, async (s) => {
     await s.tool('topics', '--create --topic a --partitions 2');

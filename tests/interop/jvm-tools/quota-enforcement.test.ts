@@ -8,6 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { QuotaClient, type TimedResponse } from '../../harness/raw-client/quota-client.ts';
+import { assertFasterThan } from '../../harness/time-limits.ts';
 import { type BrokerProcess, skarab, startBroker } from '../harness.ts';
 import { servedApiKeys } from '../served-apis.ts';
 
@@ -75,7 +76,7 @@ function assertThrottledAlike(
     assert.ok(rate > least && rate < most, `${name}: ${rate} B/s`);
     const { throttleMs, waitedMs } = firstThrottled(responses);
     assert.ok(waitedMs >= throttleMs - 20, `${name}: throttled for ${throttleMs} ms, but waited ${waitedMs} ms`);
-    assert.ok(waitedMs < throttleMs + 500, `${name}: throttled for ${throttleMs} ms, but waited ${waitedMs} ms`);
+    assertFasterThan(throttleMs + 500, waitedMs, `the throttled ${name}`);
   }
   const [jvm, ours] = [firstThrottled(found.jvm), firstThrottled(found.ours)];
   assert.equal(ours.index, jvm.index);
@@ -89,7 +90,7 @@ function assertThrottledAlike(
 const BYTES = 60_000;
 const QUOTA = 100_000;
 
-test('throttles producers above producer_byte_rate as JVM Kafka does', { timeout: 120_000 }, async (t) => {
+test('throttles producers above producer_byte_rate as JVM Kafka does', async (t) => {
   const found = await onBoth(t, async (broker) => {
     const admin = await QuotaClient.connect(t, broker, 'admin');
     await admin.createTopic('t');
@@ -109,9 +110,7 @@ test('throttles producers above producer_byte_rate as JVM Kafka does', { timeout
   assertThrottledAlike(found, { least: 0.75 * QUOTA, most: 1.25 * QUOTA });
 });
 
-test('throttles consumers above consumer_byte_rate as JVM Kafka does', {
-  timeout: 120_000,
-}, async (t) => {
+test('throttles consumers above consumer_byte_rate as JVM Kafka does', async (t) => {
   const found = await onBoth(t, async (broker) => {
     const admin = await QuotaClient.connect(t, broker, 'admin');
     await admin.createTopic('t');
@@ -129,7 +128,7 @@ test('throttles consumers above consumer_byte_rate as JVM Kafka does', {
   assertThrottledAlike(found, { least: 0.5 * QUOTA, most: 1.25 * QUOTA });
 });
 
-test('throttles clients above request_percentage for at most one window', { timeout: 120_000 }, async (t) => {
+test('throttles clients above request_percentage for at most one window', async (t) => {
   const found = await onBoth(t, async (broker) => {
     const admin = await QuotaClient.connect(t, broker, 'admin');
     await admin.setQuota({ 'client-id': 'r' }, 'request_percentage', 0.01);
@@ -145,9 +144,7 @@ test('throttles clients above request_percentage for at most one window', { time
   }
 });
 
-test('rejects or throttles mutations above controller_mutation_rate as JVM Kafka does', {
-  timeout: 120_000,
-}, async (t) => {
+test('rejects or throttles mutations above controller_mutation_rate as JVM Kafka does', async (t) => {
   const found = await onBoth(t, async (broker) => {
     const admin = await QuotaClient.connect(t, broker, 'admin');
     await admin.setQuota({ 'client-id': 'm' }, 'controller_mutation_rate', 2);
@@ -205,7 +202,7 @@ test('rejects or throttles mutations above controller_mutation_rate as JVM Kafka
   }
 });
 
-test('closes connections above connection_creation_rate as JVM Kafka does', { timeout: 120_000 }, async (t) => {
+test('closes connections above connection_creation_rate as JVM Kafka does', async (t) => {
   const found = await onBoth(t, async (broker) => {
     const admin = await QuotaClient.connect(t, broker, 'admin');
     await admin.setQuota({ ip: '127.0.0.1' }, 'connection_creation_rate', 3);

@@ -11,7 +11,7 @@ import { scratchDirectory } from '../harness.ts';
 
 const MESSAGES = 3000;
 
-test('no acknowledged record of the Java producer is lost when a broker dies', { timeout: 120_000 }, async (t) => {
+test('no acknowledged record of the Java producer is lost when a broker dies', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   await using cluster = await startCluster({
@@ -54,9 +54,7 @@ test('no acknowledged record of the Java producer is lost when a broker dies', {
   assert.deepEqual(new Set(values), new Set(acknowledged));
 });
 
-test('kafka-reassign-partitions moves partitions with a throttle and reports the completion', {
-  timeout: 120_000,
-}, async (t) => {
+test('kafka-reassign-partitions moves partitions with a throttle and reports the completion', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const directory = await scratchDirectory(t);

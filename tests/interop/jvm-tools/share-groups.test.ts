@@ -39,6 +39,5 @@ async function script(s: Session): Promise<void> {
   await groups('--describe --group none');
 }
 
-test('consumes, describes, alters and deletes share groups as JVM Kafka does', { timeout: 120_000 }, (t) =>
-  compareWithJvm(t, script, { needs: SERVED }),
-);
+test('consumes, describes, alters and deletes share groups as JVM Kafka does', (t) =>
+  compareWithJvm(t, script, { needs: SERVED }));

@@ -20,69 +20,65 @@ const quick = {
   'offsets.topic.num.partitions': '2',
 };
 
-testOnBoth(
-  'a word count stays correct when a member joins and one is killed',
-  { timeout: 170_000 },
-  async (t, startBroker) => {
-    const jvm = await requireKafkaJvm(t);
-    const broker = jvm && (await startBroker(quick));
-    if (jvm === undefined || broker === undefined) return;
-    const start = async (): Promise<WordCount> => {
-      const stateDirectory = await scratchDirectory(t);
-      return WordCount.start(t, jvm, {
-        bootstrapServers: broker.bootstrapServers,
-        application: 'words',
-        stateDirectory,
-      });
-    };
-    const tools = jvm.toolServer();
-    t.after(() => tools.close());
-    const server = ['--bootstrap-server', broker.bootstrapServers];
-    const tool = async (name: string, args: string, input?: string): Promise<string> => {
-      const result = await tools.tool(name, [...server, ...args.split(' ')], input === undefined ? {} : { input });
-      assert.equal(result.code, 0, `${name} ${args}\n${result.stdout}${result.stderr}`);
-      return result.stdout;
-    };
-    const say = (text: string): Promise<string> => tool('console-producer', '--topic lines', text);
-    /** Returns the latest count of each word. */
-    const counts = async (records: number): Promise<Record<string, string>> => {
-      const args = `--topic counts --from-beginning --formatter-property print.key=true --max-messages ${records} --timeout-ms 20000`;
-      const lines = (await tool('console-consumer', args)).trim().split('\n');
-      assert.equal(lines.length, records);
-      return Object.fromEntries(lines.map((line) => line.split('\t') as [string, string]));
-    };
-    const tasks = async (): Promise<string[][]> => {
-      const text = await tool('streams-groups', '--describe --group words --members');
-      const lines = text.split('\n').filter((line) => line.startsWith('words'));
-      return lines.map((line) => [...line.matchAll(/\b\d+:\[([\d,]*)\]/g)].map((match) => match[0]));
-    };
+testOnBoth('a word count stays correct when a member joins and one is killed', async (t, startBroker) => {
+  const jvm = await requireKafkaJvm(t);
+  const broker = jvm && (await startBroker(quick));
+  if (jvm === undefined || broker === undefined) return;
+  const start = async (): Promise<WordCount> => {
+    const stateDirectory = await scratchDirectory(t);
+    return WordCount.start(t, jvm, {
+      bootstrapServers: broker.bootstrapServers,
+      application: 'words',
+      stateDirectory,
+    });
+  };
+  const tools = jvm.toolServer();
+  t.after(() => tools.close());
+  const server = ['--bootstrap-server', broker.bootstrapServers];
+  const tool = async (name: string, args: string, input?: string): Promise<string> => {
+    const result = await tools.tool(name, [...server, ...args.split(' ')], input === undefined ? {} : { input });
+    assert.equal(result.code, 0, `${name} ${args}\n${result.stdout}${result.stderr}`);
+    return result.stdout;
+  };
+  const say = (text: string): Promise<string> => tool('console-producer', '--topic lines', text);
+  /** Returns the latest count of each word. */
+  const counts = async (records: number): Promise<Record<string, string>> => {
+    const args = `--topic counts --from-beginning --formatter-property print.key=true --max-messages ${records} --timeout-ms 20000`;
+    const lines = (await tool('console-consumer', args)).trim().split('\n');
+    assert.equal(lines.length, records);
+    return Object.fromEntries(lines.map((line) => line.split('\t') as [string, string]));
+  };
+  const tasks = async (): Promise<string[][]> => {
+    const text = await tool('streams-groups', '--describe --group words --members');
+    const lines = text.split('\n').filter((line) => line.startsWith('words'));
+    return lines.map((line) => [...line.matchAll(/\b\d+:\[([\d,]*)\]/g)].map((match) => match[0]));
+  };
 
-    await tool('topics', '--create --topic lines --partitions 2');
-    await tool('topics', '--create --topic counts --partitions 1');
-    const first = await start();
-    await say('a b a\nc a\n');
-    assert.deepEqual(await counts(5), { a: '3', b: '1', c: '1' });
-    const topics = (await tool('topics', '--list')).trim().split('\n');
-    const internal = topics.filter((topic) => topic.startsWith('words-'));
-    assert.deepEqual(internal.sort(), ['words-store-changelog', 'words-store-repartition']);
+  await tool('topics', '--create --topic lines --partitions 2');
+  await tool('topics', '--create --topic counts --partitions 1');
+  const first = await start();
+  await say('a b a\nc a\n');
+  assert.deepEqual(await counts(5), { a: '3', b: '1', c: '1' });
+  const topics = (await tool('topics', '--list')).trim().split('\n');
+  const internal = topics.filter((topic) => topic.startsWith('words-'));
+  assert.deepEqual(internal.sort(), ['words-store-changelog', 'words-store-repartition']);
 
-    const second = await start();
-    await second.until(async () => {
-      const members = await tasks();
-      return members.length === 2 && members.every((own) => own.length > 0);
-    }, 'both instances have tasks');
-    await say('a b\nd a\n');
-    assert.deepEqual(await counts(9), { a: '5', b: '2', c: '1', d: '1' });
+  const second = await start();
+  await second.until(async () => {
+    const members = await tasks();
+    return members.length === 2 && members.every((own) => own.length > 0);
+  }, 'both instances have tasks');
+  await say('a b\nd a\n');
+  assert.deepEqual(await counts(9), { a: '5', b: '2', c: '1', d: '1' });
 
-    await first.kill();
-    await second.until(async () => (await tasks()).length === 1, 'the dead member is removed');
-    await say('a e\n');
-    assert.deepEqual(await counts(11), { a: '6', b: '2', c: '1', d: '1', e: '1' });
-    await second.close();
-  },
-);
+  await first.kill();
+  await second.until(async () => (await tasks()).length === 1, 'the dead member is removed');
+  await say('a e\n');
+  assert.deepEqual(await counts(11), { a: '6', b: '2', c: '1', d: '1', e: '1' });
+  await second.close();
+});
 
-test('kafka-streams-groups.sh works as with JVM Kafka', { timeout: 170_000 }, (t) => {
+test('kafka-streams-groups.sh works as with JVM Kafka', (t) => {
   const mask: [RegExp, string][] = [
     [/ +/g, ' '],
     [/\bconsole-consumer-\d+/g, 'CONSOLE'],

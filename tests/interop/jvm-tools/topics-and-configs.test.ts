@@ -2,7 +2,7 @@
 import { test } from 'node:test';
 import { compareWithJvm } from './transcript.ts';
 
-test('creates, describes, alters and deletes topics as JVM Kafka does', { timeout: 120_000 }, (t) =>
+test('creates, describes, alters and deletes topics as JVM Kafka does', (t) =>
   compareWithJvm(t, async (s) => {
     await s.tool('topics', '--list');
     await s.tool('topics', '--create --topic plain');
@@ -45,10 +45,9 @@ test('creates, describes, alters and deletes topics as JVM Kafka does', { timeou
     await s.tool('topics', '--create --topic three');
     await s.tool('topics', '--describe --topic three');
     await s.tool('topics', ['--list', '--topic', '^[pt].*']);
-  }),
-);
+  }));
 
-test('describes and alters configurations as JVM Kafka does', { timeout: 120_000 }, (t) =>
+test('describes and alters configurations as JVM Kafka does', (t) =>
   compareWithJvm(t, async (s) => {
     await s.tool('topics', '--create --topic t --config retention.ms=86400000');
     const topic = '--entity-type topics --entity-name t';
@@ -84,10 +83,9 @@ test('describes and alters configurations as JVM Kafka does', { timeout: 120_000
     );
     await s.tool('configs', '--describe --entity-type groups --entity-name g');
     await s.tool('configs', '--alter --entity-type groups --entity-name g --add-config consumer.session.timeout.ms=1');
-  }),
-);
+  }));
 
-test('describes and alters quotas as JVM Kafka does', { timeout: 120_000 }, (t) =>
+test('describes and alters quotas as JVM Kafka does', (t) =>
   compareWithJvm(
     t,
     async (s) => {
@@ -108,10 +106,9 @@ test('describes and alters quotas as JVM Kafka does', { timeout: 120_000 }, (t) 
       await s.tool('configs', '--alter --entity-type clients --entity-name c --add-config nonsense=1');
     },
     { needs: ['DescribeClientQuotas', 'AlterClientQuotas'] },
-  ),
-);
+  ));
 
-test('describes and alters client metrics as JVM Kafka does', { timeout: 120_000 }, (t) =>
+test('describes and alters client metrics as JVM Kafka does', (t) =>
   compareWithJvm(
     t,
     async (s) => {
@@ -127,10 +124,9 @@ test('describes and alters client metrics as JVM Kafka does', { timeout: 120_000
       await s.tool('client-metrics', '--list');
     },
     { needs: ['ListConfigResources'] },
-  ),
-);
+  ));
 
-test('kafka-configs manages log levels, groups and client metrics as with JVM Kafka', { timeout: 120_000 }, (t) =>
+test('kafka-configs manages log levels, groups and client metrics as with JVM Kafka', (t) =>
   compareWithJvm(t, async (s) => {
     const loggers = '--entity-type broker-loggers --entity-name 1';
     await s.tool('configs', `${loggers} --alter --add-config root=WARN`);
@@ -146,5 +142,4 @@ test('kafka-configs manages log levels, groups and client metrics as with JVM Ka
     await s.tool('configs', '--entity-type groups --describe', { sorted: true });
     await s.tool('configs', '--entity-type client-metrics --describe', { sorted: true });
     await s.tool('configs', `${loggers} --alter --add-config root=INFO`);
-  }),
-);
+  }));

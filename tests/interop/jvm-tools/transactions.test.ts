@@ -32,7 +32,7 @@ import { compareWithJvm, type Session } from './transcript.ts';
 const java = join(import.meta.dirname, 'java', 'Transactions.java');
 const quickAborts = { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '300' };
 
-testOnBoth('the Java clients run transactions of versions 2, 1 and 0', { timeout: 300_000 }, async (t, start) => {
+testOnBoth('the Java clients run transactions of versions 2, 1 and 0', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   const broker = jvm && (await start(quickAborts));
   if (jvm === undefined || broker === undefined) return;
@@ -57,26 +57,22 @@ testOnBoth('the Java clients run transactions of versions 2, 1 and 0', { timeout
   }
 });
 
-testOnBoth(
-  'kafka-producer-perf-test with transactions, and a consumer of committed records',
-  { timeout: 120_000 },
-  async (t, start) => {
-    const jvm = await requireKafkaJvm(t);
-    const broker = jvm && (await start());
-    if (jvm === undefined || broker === undefined) return;
-    const records = 20_000;
-    const server = ['--bootstrap-server', broker.bootstrapServers];
-    const args = ['--topic', 'perf', '--num-records', `${records}`, '--record-size', '100', '--throughput', '-1'];
-    const flags = ['--transactional-id', 'perf', '--transaction-duration-ms', '50'];
-    const { code, stdout, stderr } = await jvm.run('producer-perf-test', [...server, ...args, ...flags]);
-    assert.equal(code, 0, stderr);
-    assert.match(stdout, new RegExp(`^${records} records sent, `, 'm'));
-    const reading = ['--topic', 'perf', '--from-beginning', '--max-messages', `${records}`];
-    const committed = ['--isolation-level', 'read_committed', '--timeout-ms', '20000'];
-    const read = await jvm.run('console-consumer', [...server, ...reading, ...committed]);
-    assert.equal(read.stdout.trim().split('\n').length, records, read.stderr);
-  },
-);
+testOnBoth('kafka-producer-perf-test with transactions, and a consumer of committed records', async (t, start) => {
+  const jvm = await requireKafkaJvm(t);
+  const broker = jvm && (await start());
+  if (jvm === undefined || broker === undefined) return;
+  const records = 20_000;
+  const server = ['--bootstrap-server', broker.bootstrapServers];
+  const args = ['--topic', 'perf', '--num-records', `${records}`, '--record-size', '100', '--throughput', '-1'];
+  const flags = ['--transactional-id', 'perf', '--transaction-duration-ms', '50'];
+  const { code, stdout, stderr } = await jvm.run('producer-perf-test', [...server, ...args, ...flags]);
+  assert.equal(code, 0, stderr);
+  assert.match(stdout, new RegExp(`^${records} records sent, `, 'm'));
+  const reading = ['--topic', 'perf', '--from-beginning', '--max-messages', `${records}`];
+  const committed = ['--isolation-level', 'read_committed', '--timeout-ms', '20000'];
+  const read = await jvm.run('console-consumer', [...server, ...reading, ...committed]);
+  assert.equal(read.stdout.trim().split('\n').length, records, read.stderr);
+});
 
 /** Opens a transaction with two records in t-0, using old request versions. */
 async function openTransaction(client: RawClient, transactionalId: string, topic: string): Promise<TransactionalWrite> {
@@ -159,7 +155,7 @@ const withoutMinutes: [RegExp, string][] = [...mask, [/NOW \d+ $/gm, 'NOW N ']];
 
 const DAY_MS = 86_400_000;
 
-test('finds, describes and aborts transactions as JVM Kafka does', { timeout: 180_000 }, (t) => {
+test('finds, describes and aborts transactions as JVM Kafka does', (t) => {
   const script = async (s: Session): Promise<void> => {
     await s.tool('topics', '--create --topic t');
     await s.tool('topics', '--create --topic u');
@@ -192,7 +188,7 @@ test('finds, describes and aborts transactions as JVM Kafka does', { timeout: 18
   return compareWithJvm(t, script, { properties });
 });
 
-test('kafka-dump-log prints the same transaction log as for JVM Kafka', { timeout: 120_000 }, (t) =>
+test('kafka-dump-log prints the same transaction log as for JVM Kafka', (t) =>
   compareWithJvm(t, async (s) => {
     await s.tool('topics', '--create --topic t');
     using client = await RawClient.connect(s.broker.port);
@@ -210,8 +206,7 @@ test('kafka-dump-log prints the same transaction log as for JVM Kafka', { timeou
       const name = segment.replace(/.*\/(?=__)/, '');
       s.record(`dump-log ${name}`, { ...dumped, stdout }, { mask: [[/\b1[6-9]\d{11}\b/g, 'NOW']] });
     }
-  }),
-);
+  }));
 
 async function transactionSegments(dataDir: string): Promise<string[]> {
   const directories = (await readdir(dataDir)).filter((name) => name.startsWith('__transaction_state-')).sort();

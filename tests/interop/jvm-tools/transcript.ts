@@ -8,6 +8,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { type Distribution, type KafkaJvm, requireKafkaJvm, type ToolServer } from '../../harness/kafka-jvm/jvm.ts';
+import { recordedFromJvm } from '../../harness/recordings.ts';
 import { type BrokerProcess, skarab, startBroker, type ToolResult } from '../harness.ts';
 import { requireApis } from '../served-apis.ts';
 
@@ -116,7 +117,7 @@ export interface CompareOptions {
 /** Receives one session per broker; all sessions share a transcript. */
 export type Script = (session: Session, ...others: Session[]) => Promise<void>;
 
-/** Runs the script on both kinds of broker and asserts that the transcripts are equal. */
+/** Runs the script on Skarab and asserts that its transcript equals the recorded one of JVM Kafka. */
 export async function compareWithJvm(
   t: TestContext,
   script: Script,
@@ -132,7 +133,9 @@ export async function compareWithJvm(
   t.after(() => tools.close());
   const sessions = (of: readonly BrokerProcess[], entries: Entry[] = []): Session[] =>
     of.map((broker) => new Session(broker, jvm, tools, entries));
-  const expected = await transcriptOf(script, sessions(await start(jvm)));
+  const expected = await recordedFromJvm(t, [script, properties, brokers], async () =>
+    transcriptOf(script, sessions(await start(jvm))),
+  );
   const actual = await transcriptOf(script, sessions(ours));
   assert.deepEqual(actual, expected);
 }

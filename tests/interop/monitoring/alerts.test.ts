@@ -70,7 +70,7 @@ function testOf(situation: Situation, alerts: readonly string[]): object {
   };
 }
 
-test('each alert fires in its situation and has a paragraph in the runbook', { timeout: 60_000 }, async (t) => {
+test('each alert fires in its situation and has a paragraph in the runbook', async (t) => {
   const software = await requireForeign(t, 'prometheus');
   if (software === undefined) return;
   const names = [...(await readFile(rules, 'utf8')).matchAll(/- alert: (\w+)/g)].map(([, name]) => name!);

@@ -86,7 +86,7 @@ function succeeded(result: ToolResult): ToolResult {
 const has = (resource: string, name: string, value: string): boolean =>
   new RegExp(`key: "${name}"\\s+value \\{\\s+string_value: "${value}"`).test(resource);
 
-test('a collector receives the metrics of Java clients and of ours', { timeout: 120_000 }, async (t) => {
+test('a collector receives the metrics of Java clients and of ours', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const scene = await Scene.start(t, jvm);
@@ -106,7 +106,7 @@ test('a collector receives the metrics of Java clients and of ours', { timeout: 
   await scene.received({ clientId: 'till', software: 'skarab', metric: 'org.apache.kafka.producer.record.send.total' });
 });
 
-test('a collector receives the metrics of librdkafka', { timeout: 120_000 }, async (t) => {
+test('a collector receives the metrics of librdkafka', async (t) => {
   const jvm = await requireKafkaJvm(t);
   const software = await requireForeign(t, 'python');
   if (jvm === undefined || software === undefined) return;

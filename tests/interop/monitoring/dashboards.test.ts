@@ -62,9 +62,7 @@ async function expressions(): Promise<string[]> {
   ];
 }
 
-test('expressions of public dashboards, of alert rules and of our dashboard have data', {
-  timeout: 180_000,
-}, async (t) => {
+test('expressions of public dashboards, of alert rules and of our dashboard have data', async (t) => {
   const software = await requireForeign(t, 'prometheus');
   if (software === undefined) return;
   const address = `127.0.0.1:${await freePort()}`;

@@ -45,7 +45,7 @@ async function startCollector(t: TestContext, jvm: KafkaJvm) {
   return { env, spansWith };
 }
 
-test('a broker adds spans for writing and fetching a traced record', { timeout: 60_000 }, async (t) => {
+test('a broker adds spans for writing and fetching a traced record', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const { env, spansWith } = await startCollector(t, jvm);
@@ -85,7 +85,7 @@ test('a broker adds spans for writing and fetching a traced record', { timeout: 
   assert.ok(start <= appended && appended <= end, `${times}`);
 });
 
-test('a request to the gateway connects the spans of its client and of the broker', { timeout: 60_000 }, async (t) => {
+test('a request to the gateway connects the spans of its client and of the broker', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const { env, spansWith } = await startCollector(t, jvm);

@@ -26,9 +26,7 @@ const authentication = {
 };
 
 for (const protocol of ['SSL', 'SASL_SSL'] as const) {
-  test(`nodes of Skarab and JVM Kafka form a quorum and replicate with ${protocol}`, {
-    timeout: 240_000,
-  }, async (t) => {
+  test(`nodes of Skarab and JVM Kafka form a quorum and replicate with ${protocol}`, async (t) => {
     const tools = await requireTools(t);
     if (tools === undefined) return;
     const directory = await scratchDirectory(t);

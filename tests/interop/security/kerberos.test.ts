@@ -7,7 +7,7 @@ import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { requireForeign, runProgram, scratchDirectory, skarab, testOnBoth, writeProperties } from '../harness.ts';
 import { KerberosRealm } from './kerberos-realm.ts';
 
-testOnBoth('clients log in with Kerberos', { timeout: 120_000 }, async (t, start) => {
+testOnBoth('clients log in with Kerberos', async (t, start) => {
   const [jvm, realm, software] = [
     await requireKafkaJvm(t),
     await KerberosRealm.start(t),

@@ -22,7 +22,7 @@ const IDS = [1, 2, 3];
 const SETTLED = 200;
 const REPLACED = process.env['SKARAB_MIGRATE_ALL'] === '1' ? 3 : 2;
 
-test('a cluster moves to JVM Kafka and back to Skarab while a client writes', { timeout: 500_000 }, async (t) => {
+test('a cluster moves to JVM Kafka and back to Skarab while a client writes', async (t) => {
   const tools = await requireTools(t);
   const software = tools && (await requireForeign(t, 'go'));
   if (tools === undefined || software === undefined) return;

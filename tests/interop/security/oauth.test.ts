@@ -34,7 +34,7 @@ async function canLogIn(bootstrapServers: string, token: string): Promise<boolea
   }
 }
 
-testOnBoth('clients log in with signed tokens', { timeout: 120_000 }, async (t, start) => {
+testOnBoth('clients log in with signed tokens', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const provider = await IdentityProvider.start(t);
@@ -127,23 +127,18 @@ testOnBoth('clients log in with signed tokens', { timeout: 120_000 }, async (t, 
   }
 });
 
-testOnBoth(
-  'clients log in with unsecured tokens unless a validator is configured',
-  { timeout: 60_000 },
-  async (_t, start) => {
-    const jaas = `${MODULE} unsecuredLoginStringClaim_sub="admin" unsecuredValidatorRequiredScope="kafka";`;
-    const broker = await start({ ...listener, 'listener.name.plaintext.oauthbearer.sasl.jaas.config': jaas });
-    if (broker === undefined) return;
-    const encode = (part: object): string => Buffer.from(JSON.stringify(part)).toString('base64url');
-    const token = (claims: object) =>
-      `${encode({ alg: 'none' })}.${encode({ exp: Date.now() / 1000 + 60, ...claims })}.`;
-    for (const [claims, isValid] of [
-      [{ sub: 'bob', scope: ['kafka', 'other'] }, true],
-      [{ sub: 'bob', scope: 'kafka' }, true],
-      [{ sub: 'bob', scope: 'kafka other' }, false],
-      [{ sub: 'bob' }, false],
-      [{ scope: 'kafka' }, false],
-    ] as const)
-      assert.equal(await canLogIn(broker.bootstrapServers, token(claims)), isValid, JSON.stringify(claims));
-  },
-);
+testOnBoth('clients log in with unsecured tokens unless a validator is configured', async (_t, start) => {
+  const jaas = `${MODULE} unsecuredLoginStringClaim_sub="admin" unsecuredValidatorRequiredScope="kafka";`;
+  const broker = await start({ ...listener, 'listener.name.plaintext.oauthbearer.sasl.jaas.config': jaas });
+  if (broker === undefined) return;
+  const encode = (part: object): string => Buffer.from(JSON.stringify(part)).toString('base64url');
+  const token = (claims: object) => `${encode({ alg: 'none' })}.${encode({ exp: Date.now() / 1000 + 60, ...claims })}.`;
+  for (const [claims, isValid] of [
+    [{ sub: 'bob', scope: ['kafka', 'other'] }, true],
+    [{ sub: 'bob', scope: 'kafka' }, true],
+    [{ sub: 'bob', scope: 'kafka other' }, false],
+    [{ sub: 'bob' }, false],
+    [{ scope: 'kafka' }, false],
+  ] as const)
+    assert.equal(await canLogIn(broker.bootstrapServers, token(claims)), isValid, JSON.stringify(claims));
+});

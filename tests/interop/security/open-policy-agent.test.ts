@@ -53,7 +53,7 @@ function responds(port: number): Promise<boolean> {
   });
 }
 
-test('Open Policy Agent decides who may do what', { timeout: 180_000 }, async (t) => {
+test('Open Policy Agent decides who may do what', async (t) => {
   const jvm = await requireKafkaJvm(t);
   const software = jvm && (await requireForeign(t, 'opa'));
   if (jvm === undefined || software === undefined) return;

@@ -45,7 +45,7 @@ async function serialAt(port: number): Promise<string> {
   return serial;
 }
 
-testOnBoth('replaces certificates and listeners while the broker runs', { timeout: 120_000 }, async (t, start) => {
+testOnBoth('replaces certificates and listeners while the broker runs', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const directory = await scratchDirectory(t);

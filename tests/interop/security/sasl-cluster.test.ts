@@ -84,7 +84,7 @@ const logins: Readonly<Record<string, (t: TestContext) => Promise<Login | undefi
 };
 
 for (const [mechanism, loginFor] of Object.entries(logins)) {
-  test(`nodes of Skarab and JVM Kafka log in to each other with ${mechanism}`, { timeout: 240_000 }, async (t) => {
+  test(`nodes of Skarab and JVM Kafka log in to each other with ${mechanism}`, async (t) => {
     const login = await loginFor(t);
     const tools = await requireTools(t);
     if (login === undefined || tools === undefined) return;

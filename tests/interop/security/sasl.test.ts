@@ -151,7 +151,7 @@ async function expectLogins(logIn: LogIn): Promise<void> {
   }
 }
 
-testOnBoth('clients log in with PLAIN and SCRAM', { timeout: 240_000 }, async (t, start) => {
+testOnBoth('clients log in with PLAIN and SCRAM', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   const broker = jvm && (await start(properties));
   if (jvm === undefined || broker === undefined) return;
@@ -173,7 +173,7 @@ testOnBoth('clients log in with PLAIN and SCRAM', { timeout: 240_000 }, async (t
   });
 });
 
-testOnBoth('clients log in with delegation tokens', { timeout: 120_000 }, async (t, start) => {
+testOnBoth('clients log in with delegation tokens', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   const broker =
     jvm &&
@@ -238,19 +238,15 @@ async function expectDelegation({ bootstrapServers }: BrokerProcess, directory: 
   assert.deepEqual(await Promise.all(['carol:one', 'dave:two'].map(write)), [200, 403]);
 }
 
-testOnBoth(
-  'a broker takes its users from the JAAS file that KAFKA_OPTS names',
-  { timeout: 60_000 },
-  async (t, start) => {
-    const file = join(await scratchDirectory(t), 'jaas.conf');
-    const modules = `${SCRAM_MODULE} required; ${PLAIN_MODULE} required username="admin" password="a" user_alice="b";`;
-    await writeFile(file, `KafkaServer { ${modules} };`);
-    process.env['KAFKA_OPTS'] = `-Djava.security.auth.login.config=${file}`;
-    t.after(() => delete process.env['KAFKA_OPTS']);
-    const settings = Object.entries(properties).filter(([name]) => !name.endsWith('sasl.jaas.config'));
-    const broker = await start(Object.fromEntries(settings));
-    if (broker === undefined) return;
-    assert.equal(await kafkajsLogin(broker)('PLAIN', 'alice', 'b'), 'brokers: 1');
-    assert.match(await kafkajsLogin(broker)('PLAIN', 'alice', 'a'), /Invalid username or password/);
-  },
-);
+testOnBoth('a broker takes its users from the JAAS file that KAFKA_OPTS names', async (t, start) => {
+  const file = join(await scratchDirectory(t), 'jaas.conf');
+  const modules = `${SCRAM_MODULE} required; ${PLAIN_MODULE} required username="admin" password="a" user_alice="b";`;
+  await writeFile(file, `KafkaServer { ${modules} };`);
+  process.env['KAFKA_OPTS'] = `-Djava.security.auth.login.config=${file}`;
+  t.after(() => delete process.env['KAFKA_OPTS']);
+  const settings = Object.entries(properties).filter(([name]) => !name.endsWith('sasl.jaas.config'));
+  const broker = await start(Object.fromEntries(settings));
+  if (broker === undefined) return;
+  assert.equal(await kafkajsLogin(broker)('PLAIN', 'alice', 'b'), 'brokers: 1');
+  assert.match(await kafkajsLogin(broker)('PLAIN', 'alice', 'a'), /Invalid username or password/);
+});

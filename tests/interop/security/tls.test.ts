@@ -97,63 +97,59 @@ async function prepare(
   return { directory, authority, alice, trustStore, addresses, internal: `127.0.0.1:${plain}` };
 }
 
-testOnBoth(
-  'Java clients use SSL listeners, with a certificate where it is required',
-  { timeout: 180_000 },
-  async (t, start) => {
-    const jvm = await requireKafkaJvm(t);
-    const broker = jvm && (await prepare(t, start));
-    if (jvm === undefined || broker === undefined) return;
-    const trust = {
-      'security.protocol': 'SSL',
-      'ssl.truststore.location': broker.trustStore,
-      'ssl.truststore.password': STORE_PASSWORD,
-      'default.api.timeout.ms': '10000',
-      'request.timeout.ms': '10000',
+testOnBoth('Java clients use SSL listeners, with a certificate where it is required', async (t, start) => {
+  const jvm = await requireKafkaJvm(t);
+  const broker = jvm && (await prepare(t, start));
+  if (jvm === undefined || broker === undefined) return;
+  const trust = {
+    'security.protocol': 'SSL',
+    'ssl.truststore.location': broker.trustStore,
+    'ssl.truststore.password': STORE_PASSWORD,
+    'default.api.timeout.ms': '10000',
+    'request.timeout.ms': '10000',
+  };
+  const anonymous = await writeProperties(join(broker.directory, 'anonymous.properties'), trust);
+  const alice = await writeProperties(join(broker.directory, 'alice.properties'), {
+    ...trust,
+    'ssl.keystore.type': 'PKCS12',
+    'ssl.keystore.location': broker.alice.pkcs12,
+    'ssl.keystore.password': STORE_PASSWORD,
+  });
+  const tools = jvm.toolServer();
+  t.after(() => tools.close());
+  for (const [listener, config] of [
+    ['JKS', anonymous],
+    ['PKCS12', alice],
+    ['PEM', anonymous],
+    ['PEM', alice],
+  ] as const) {
+    const topic = `${listener}-${config === alice ? 'alice' : 'anonymous'}`;
+    const server = ['--bootstrap-server', broker.addresses[listener], '--topic', topic, '--command-config', config];
+    const run = async (tool: string, args: string, input = ''): Promise<string> => {
+      const { code, stdout, stderr } = await tools.tool(tool, [...server, ...args.split(' ')], { input });
+      assert.equal(code, 0, `${tool} on ${topic}: ${stdout}${stderr}`);
+      return stdout;
     };
-    const anonymous = await writeProperties(join(broker.directory, 'anonymous.properties'), trust);
-    const alice = await writeProperties(join(broker.directory, 'alice.properties'), {
-      ...trust,
-      'ssl.keystore.type': 'PKCS12',
-      'ssl.keystore.location': broker.alice.pkcs12,
-      'ssl.keystore.password': STORE_PASSWORD,
-    });
-    const tools = jvm.toolServer();
-    t.after(() => tools.close());
-    for (const [listener, config] of [
-      ['JKS', anonymous],
-      ['PKCS12', alice],
-      ['PEM', anonymous],
-      ['PEM', alice],
-    ] as const) {
-      const topic = `${listener}-${config === alice ? 'alice' : 'anonymous'}`;
-      const server = ['--bootstrap-server', broker.addresses[listener], '--topic', topic, '--command-config', config];
-      const run = async (tool: string, args: string, input = ''): Promise<string> => {
-        const { code, stdout, stderr } = await tools.tool(tool, [...server, ...args.split(' ')], { input });
-        assert.equal(code, 0, `${tool} on ${topic}: ${stdout}${stderr}`);
-        return stdout;
-      };
-      await run('topics', '--create --partitions 3');
-      await run('console-producer', '--sync', 'a\nb\nc\n');
-      const consumed = await run('console-consumer', '--from-beginning --max-messages 3 --timeout-ms 10000');
-      assert.deepEqual(consumed.trim().split('\n').sort(), ['a', 'b', 'c']);
-    }
-    const refused = await tools.tool('topics', [
-      '--bootstrap-server',
-      broker.addresses.PKCS12,
-      '--command-config',
-      anonymous,
-      '--list',
-    ]);
-    assert.notEqual(refused.code, 0);
-    assert.match(
-      refused.stdout + refused.stderr,
-      /SslAuthenticationException|SSL handshake failed|certificate_required|bad_certificate/,
-    );
-  },
-);
+    await run('topics', '--create --partitions 3');
+    await run('console-producer', '--sync', 'a\nb\nc\n');
+    const consumed = await run('console-consumer', '--from-beginning --max-messages 3 --timeout-ms 10000');
+    assert.deepEqual(consumed.trim().split('\n').sort(), ['a', 'b', 'c']);
+  }
+  const refused = await tools.tool('topics', [
+    '--bootstrap-server',
+    broker.addresses.PKCS12,
+    '--command-config',
+    anonymous,
+    '--list',
+  ]);
+  assert.notEqual(refused.code, 0);
+  assert.match(
+    refused.stdout + refused.stderr,
+    /SslAuthenticationException|SSL handshake failed|certificate_required|bad_certificate/,
+  );
+});
 
-testOnBoth('librdkafka uses SSL listeners', { timeout: 90_000 }, async (t, start) => {
+testOnBoth('librdkafka uses SSL listeners', async (t, start) => {
   const software = await requireForeign(t, 'kcat');
   const broker = software && (await prepare(t, start));
   if (software === undefined || broker === undefined) return;
@@ -176,7 +172,7 @@ testOnBoth('librdkafka uses SSL listeners', { timeout: 90_000 }, async (t, start
   }
 });
 
-testOnBoth('kafkajs and @skarab/client use SSL listeners', { timeout: 90_000 }, async (t, start) => {
+testOnBoth('kafkajs and @skarab/client use SSL listeners', async (t, start) => {
   const broker = await prepare(t, start);
   if (broker === undefined) return;
   const ca = await readFile(broker.authority, 'utf8');
@@ -217,7 +213,7 @@ testOnBoth('kafkajs and @skarab/client use SSL listeners', { timeout: 90_000 }, 
   await Promise.all([anonymous, distrustful, plain].map((producer) => producer.close()));
 });
 
-testOnBoth('each listener has its own TLS settings and users', { timeout: 120_000 }, async (t, start) => {
+testOnBoth('each listener has its own TLS settings and users', async (t, start) => {
   const broker = await prepare(t, start);
   if (broker === undefined) return;
   const { addresses, authority } = broker;
@@ -251,7 +247,7 @@ testOnBoth('each listener has its own TLS settings and users', { timeout: 120_00
   }
 });
 
-testOnBoth('franz-go uses SSL listeners', { timeout: 120_000 }, async (t, start) => {
+testOnBoth('franz-go uses SSL listeners', async (t, start) => {
   const software = await requireForeign(t, 'go');
   const broker = software && (await prepare(t, start));
   if (software === undefined || broker === undefined) return;
@@ -264,44 +260,40 @@ testOnBoth('franz-go uses SSL listeners', { timeout: 120_000 }, async (t, start)
   assert.match(stdout, /ok codecs\nok acks\nok groups\n/);
 });
 
-testOnBoth(
-  'ACLs apply to the names that mapping rules give to certificates',
-  { timeout: 120_000 },
-  async (t, start) => {
-    const jvm = await requireKafkaJvm(t);
-    const secured =
-      jvm &&
-      (await prepare(t, start, {
-        'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-        'super.users': 'User:ANONYMOUS',
-        'ssl.principal.mapping.rules': 'RULE:^CN=(.*)$/$1/U,DEFAULT',
-      }));
-    if (jvm === undefined || secured === undefined) return;
-    const tools = jvm.toolServer();
-    t.after(() => tools.close());
-    const alice = await writeProperties(join(secured.directory, 'alice.properties'), {
-      'security.protocol': 'SSL',
-      'ssl.truststore.location': secured.trustStore,
-      'ssl.truststore.password': STORE_PASSWORD,
-      'ssl.keystore.type': 'PKCS12',
-      'ssl.keystore.location': secured.alice.pkcs12,
-      'ssl.keystore.password': STORE_PASSWORD,
-    });
-    const create = (topic: string): Promise<ToolResult> => {
-      const server = `--bootstrap-server ${secured.addresses.PKCS12} --command-config ${alice}`;
-      return tools.tool('topics', `${server} --create --topic ${topic}`.split(' '));
-    };
-    const refused = await create('secret');
-    assert.match(refused.stdout + refused.stderr, /Authorization failed|not authorized|TopicAuthorizationException/i);
-    const acl = `--bootstrap-server ${secured.internal} --add --allow-principal User:ALICE --operation All --topic public`;
-    const added = await tools.tool('acls', acl.split(' '));
-    assert.equal(added.code, 0, added.stderr);
-    const created = await create('public');
-    assert.equal(created.code, 0, created.stdout + created.stderr);
-  },
-);
+testOnBoth('ACLs apply to the names that mapping rules give to certificates', async (t, start) => {
+  const jvm = await requireKafkaJvm(t);
+  const secured =
+    jvm &&
+    (await prepare(t, start, {
+      'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+      'super.users': 'User:ANONYMOUS',
+      'ssl.principal.mapping.rules': 'RULE:^CN=(.*)$/$1/U,DEFAULT',
+    }));
+  if (jvm === undefined || secured === undefined) return;
+  const tools = jvm.toolServer();
+  t.after(() => tools.close());
+  const alice = await writeProperties(join(secured.directory, 'alice.properties'), {
+    'security.protocol': 'SSL',
+    'ssl.truststore.location': secured.trustStore,
+    'ssl.truststore.password': STORE_PASSWORD,
+    'ssl.keystore.type': 'PKCS12',
+    'ssl.keystore.location': secured.alice.pkcs12,
+    'ssl.keystore.password': STORE_PASSWORD,
+  });
+  const create = (topic: string): Promise<ToolResult> => {
+    const server = `--bootstrap-server ${secured.addresses.PKCS12} --command-config ${alice}`;
+    return tools.tool('topics', `${server} --create --topic ${topic}`.split(' '));
+  };
+  const refused = await create('secret');
+  assert.match(refused.stdout + refused.stderr, /Authorization failed|not authorized|TopicAuthorizationException/i);
+  const acl = `--bootstrap-server ${secured.internal} --add --allow-principal User:ALICE --operation All --topic public`;
+  const added = await tools.tool('acls', acl.split(' '));
+  assert.equal(added.code, 0, added.stderr);
+  const created = await create('public');
+  assert.equal(created.code, 0, created.stdout + created.stderr);
+});
 
-testOnBoth('a broker does not start if it would not trust itself', { timeout: 90_000 }, async (t, start) => {
+testOnBoth('a broker does not start if it would not trust itself', async (t, start) => {
   const directory = await scratchDirectory(t);
   const broker = await new StoreDirectory(directory).identity('broker');
   await mkdir(join(directory, 'other'));

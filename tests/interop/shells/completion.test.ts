@@ -20,7 +20,7 @@ async function completionScript(t: TestContext, shell: string): Promise<string> 
   return file;
 }
 
-test('fish completes commands and options', { timeout: 60_000 }, async (t) => {
+test('fish completes commands and options', async (t) => {
   if ((await requireForeign(t, 'fish')) === undefined) return;
   const script = await completionScript(t, 'fish');
   const calls = Object.keys(COMPLETIONS).map((line) => `complete -C '${line}'`);
@@ -33,7 +33,7 @@ test('fish completes commands and options', { timeout: 60_000 }, async (t) => {
   for (const expected of Object.values(COMPLETIONS)) assert.ok(stdout.includes(expected), `${expected}: ${stdout}`);
 });
 
-test('zsh completes commands and options', { timeout: 60_000 }, async (t) => {
+test('zsh completes commands and options', async (t) => {
   if ((await requireForeign(t, 'zsh')) === undefined) return;
   const script = await completionScript(t, 'zsh');
   const program = join(import.meta.dirname, 'complete.zsh');

@@ -169,12 +169,8 @@ async function failOrServe(t: TestContext, { damage, expect }: Case): Promise<vo
   await outcome.stop();
 }
 
-test('recovers from files damaged after kill -9', { timeout: 120_000 }, (t) => damageAndRestart(t, afterKill, 'kill'));
-test('recovers from files damaged after a clean shutdown', { timeout: 120_000 }, (t) =>
-  damageAndRestart(t, afterStop, 'stop'),
-);
+test('recovers from files damaged after kill -9', (t) => damageAndRestart(t, afterKill, 'kill'));
+test('recovers from files damaged after a clean shutdown', (t) => damageAndRestart(t, afterStop, 'stop'));
 for (const damaged of mayPreventStart) {
-  test(`recovers from ${damaged.damage} after a clean shutdown, or reports the file`, { timeout: 120_000 }, (t) =>
-    failOrServe(t, damaged),
-  );
+  test(`recovers from ${damaged.damage} after a clean shutdown, or reports the file`, (t) => failOrServe(t, damaged));
 }

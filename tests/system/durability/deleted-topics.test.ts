@@ -47,7 +47,7 @@ async function expectRecords(client: RawClient, topic: string, records: number):
 }
 
 for (const waitMs of [0, 5, 50, 500]) {
-  test(`deleted topics stay deleted after a kill -9, ${waitMs} ms later`, { timeout: 60_000 }, async (t) => {
+  test(`deleted topics stay deleted after a kill -9, ${waitMs} ms later`, async (t) => {
     const dataDir = await scratchDirectory(t);
     const properties = { 'log.segment.delete.delay.ms': '200' };
     const first = await startBroker(t, skarab, { dataDir, properties });

@@ -162,7 +162,7 @@ async function restartAndVerify(
   await broker.stop();
 }
 
-test('keeps serving one log directory when the disk of the other is full', { timeout: 120_000 }, async (t) => {
+test('keeps serving one log directory when the disk of the other is full', async (t) => {
   const distribution = await brokerUnderTest();
   const dataDir = await scratchDirectory(t);
   const disk = smallDisk(6);
@@ -173,7 +173,7 @@ test('keeps serving one log directory when the disk of the other is full', { tim
   await restartAndVerify(t, distribution, dataDir, `${dataDir}/fine,${disk.directory}`, ledger);
 });
 
-test('keeps serving one log directory when files of the other cannot grow', { timeout: 120_000 }, async (t) => {
+test('keeps serving one log directory when files of the other cannot grow', async (t) => {
   const distribution = await brokerUnderTest();
   const dataDir = await scratchDirectory(t);
   const scripts = await scratchDirectory(t);
@@ -184,7 +184,7 @@ test('keeps serving one log directory when files of the other cannot grow', { ti
   await restartAndVerify(t, distribution, dataDir, `${dataDir}/fine,${full}`, ledger);
 });
 
-test('exits when its only disk is full', { timeout: 120_000 }, async (t) => {
+test('exits when its only disk is full', async (t) => {
   const distribution = await brokerUnderTest();
   const dataDir = await scratchDirectory(t);
   const scripts = await scratchDirectory(t);
@@ -204,7 +204,7 @@ test('exits when its only disk is full', { timeout: 120_000 }, async (t) => {
   await restartAndVerify(t, distribution, dataDir, dataDir, ledger);
 });
 
-test('fails to start on a log directory without write permission', { timeout: 120_000 }, async (t) => {
+test('fails to start on a log directory without write permission', async (t) => {
   const distribution = await brokerUnderTest();
   const dataDir = await scratchDirectory(t);
   const scripts = await scratchDirectory(t);

@@ -93,9 +93,7 @@ function startGateway(t: TestContext, bootstrapServers: string, address: string)
   return new ProgramProcess(t, skarab, ['gateway', '--bootstrap-server', bootstrapServers, '--listen-addr', address]);
 }
 
-test(`requests with idempotency keys are written once while gateways are killed ${KILLS} times`, {
-  timeout: 120_000,
-}, async (t) => {
+test(`requests with idempotency keys are written once while gateways are killed ${KILLS} times`, async (t) => {
   t.diagnostic(`SEED=${SEED}`);
   const random = seededRandom(SEED);
   const broker = await startBroker(t, await brokerUnderTest());

@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
 import { startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
 import { connectTo, type Distribution, scratchDirectory, startBroker } from '../../harness/raw-client/brokers.ts';
+import { assertFasterThan } from '../../harness/time-limits.ts';
 import { AcknowledgedChanges } from './acknowledged-changes.ts';
 import { brokerUnderTest } from './broker-under-test.ts';
 import { PartitionLedger } from './ledger.ts';
@@ -45,7 +46,7 @@ async function killDuringStart(
   await broker.kill();
 }
 
-test(`no acknowledged record is lost after ${KILLS} kills under load`, { timeout: 300_000 }, async (t) => {
+test(`no acknowledged record is lost after ${KILLS} kills under load`, async (t) => {
   t.diagnostic(`SEED=${SEED}`);
   const random = seededRandom(SEED);
   const distribution = await brokerUnderTest();
@@ -104,5 +105,5 @@ test(`no acknowledged record is lost after ${KILLS} kills under load`, { timeout
   );
   assert(restartsMs.length >= Math.min(KILLS, 3), 'too few kills within the time limit');
   assert(records > restartsMs.length * 100, 'too few records');
-  assert(slowest < MAX_RESTART_MS, `a restart took ${slowest} ms`);
+  assertFasterThan(MAX_RESTART_MS, slowest, 'a restart');
 });

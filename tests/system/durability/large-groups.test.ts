@@ -23,7 +23,7 @@ async function inBatches<T>(all: readonly T[], act: (one: T) => Promise<void>): 
   for (let i = 0; i < all.length; i += WINDOW) await Promise.all(all.slice(i, i + WINDOW).map(act));
 }
 
-test('many groups and large groups do not block the event loop', { timeout: 300_000 }, async (t) => {
+test('many groups and large groups do not block the event loop', async (t) => {
   const metrics = new NodeMetrics(await freePort());
   const broker = await startBroker(t, metrics.distribution(await scratchDirectory(t)), { properties: SESSIONS });
   const admin = await connectTo(t, broker.port);

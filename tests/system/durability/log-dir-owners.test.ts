@@ -15,7 +15,7 @@ const failure = (start: Promise<unknown>): Promise<string> =>
     (error: Error) => error.message,
   );
 
-test('fails to start on a log directory in use, which kill -9 releases', { timeout: 60_000 }, async (t) => {
+test('fails to start on a log directory in use, which kill -9 releases', async (t) => {
   const dataDir = await scratchDirectory(t);
   const first = await startBroker(t, skarab, { dataDir });
   const client = await connectTo(t, first.port);
@@ -36,9 +36,7 @@ test('fails to start on a log directory in use, which kill -9 releases', { timeo
   await second.stop();
 });
 
-test('fails to start on a log directory of another node or without a valid meta.properties', {
-  timeout: 60_000,
-}, async (t) => {
+test('fails to start on a log directory of another node or without a valid meta.properties', async (t) => {
   const dataDir = await scratchDirectory(t);
   const first = await startBroker(t, skarab, { dataDir });
   await first.stop();

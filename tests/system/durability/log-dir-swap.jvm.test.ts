@@ -75,7 +75,7 @@ async function handOver(t: TestContext, jvm: KafkaJvm, turns: readonly Turn[]): 
   return dataDir;
 }
 
-test('Skarab, JVM Kafka and Skarab share a log directory, with clean shutdowns', { timeout: 120_000 }, async (t) => {
+test('Skarab, JVM Kafka and Skarab share a log directory, with clean shutdowns', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   await handOver(t, jvm, [
@@ -85,7 +85,7 @@ test('Skarab, JVM Kafka and Skarab share a log directory, with clean shutdowns',
   ]);
 });
 
-test('Skarab, JVM Kafka and Skarab share a log directory, with kill -9', { timeout: 120_000 }, async (t) => {
+test('Skarab, JVM Kafka and Skarab share a log directory, with kill -9', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   await handOver(t, jvm, [
@@ -95,7 +95,7 @@ test('Skarab, JVM Kafka and Skarab share a log directory, with kill -9', { timeo
   ]);
 });
 
-test('Skarab uses a log directory that JVM Kafka has formatted', { timeout: 120_000 }, async (t) => {
+test('Skarab uses a log directory that JVM Kafka has formatted', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   await handOver(t, jvm, [
@@ -105,7 +105,7 @@ test('Skarab uses a log directory that JVM Kafka has formatted', { timeout: 120_
   ]);
 });
 
-test('no acknowledged record is lost when both are killed alternately under load', { timeout: 120_000 }, async (t) => {
+test('no acknowledged record is lost when both are killed alternately under load', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const dataDir = await scratchDirectory(t);
@@ -135,7 +135,7 @@ test('no acknowledged record is lost when both are killed alternately under load
   await broker.stop();
 });
 
-test('JVM Kafka reads a topic that Skarab has compacted', { timeout: 120_000 }, async (t) => {
+test('JVM Kafka reads a topic that Skarab has compacted', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const dataDir = await scratchDirectory(t);
@@ -163,7 +163,7 @@ test('JVM Kafka reads a topic that Skarab has compacted', { timeout: 120_000 }, 
   await theirs.stop();
 });
 
-test('Kafka’s dump tool reads every file that Skarab has written', { timeout: 120_000 }, async (t) => {
+test('Kafka’s dump tool reads every file that Skarab has written', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const dataDir = await handOver(t, jvm, [{ who: 'ours', end: 'stop' }]);

@@ -22,6 +22,7 @@ import {
   waitForTopics,
 } from '../../harness/raw-client/brokers.ts';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
+import { assertFasterThan } from '../../harness/time-limits.ts';
 import { PartitionLedger } from './ledger.ts';
 import { wrapped } from './limits.ts';
 import { createTopics } from './topics.ts';
@@ -69,11 +70,11 @@ async function killAndVerify(t: TestContext, distribution: Distribution, partiti
   for (const ledger of ledgers) await verifyPartition(reader, ledger);
   await produceToAll(reader, ledgers);
   await second.stop();
-  assert(restartMs < MAX_RESTART_MS, `the restart took ${restartMs} ms`);
+  assertFasterThan(MAX_RESTART_MS, restartMs, 'the restart');
 }
 
-test('restarts in time with a thousand partitions', { timeout: 120_000 }, (t) => killAndVerify(t, skarab, 1000));
+test('restarts in time with a thousand partitions', (t) => killAndVerify(t, skarab, 1000));
 
-test('serves more partitions than it may have file descriptors', { timeout: 120_000 }, async (t) => {
+test('serves more partitions than it may have file descriptors', async (t) => {
   await killAndVerify(t, wrapped(skarab, await scratchDirectory(t), 'ulimit -n 256'), 400);
 });

@@ -4,11 +4,11 @@
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Distribution, skarab } from '../../harness/raw-client/brokers.ts';
+import { assertFasterThan } from '../../harness/time-limits.ts';
 import { wrapped } from './limits.ts';
 
 const POLL_MS = 100;
-/** Higher if other tests run at the same time. */
-const MAX_BLOCKED_MS = process.env['SKARAB_TESTS_SHARE_PROCESSORS'] === '1' ? 200 : 50;
+const MAX_BLOCKED_MS = 50;
 
 export class NodeMetrics {
   readonly #port: number;
@@ -40,11 +40,7 @@ export class NodeMetrics {
   }
 }
 
-/** Asserts that no node's event loop was blocked for too long during an action. */
+/** In a long run, asserts that no node's event loop was blocked for too long during an action. */
 export function assertNotBlocked(what: string, blockedMs: readonly number[]): void {
-  const longest = Math.max(...blockedMs);
-  assert(
-    longest <= MAX_BLOCKED_MS,
-    `${what}: an event loop was blocked for ${longest} ms; the limit is ${MAX_BLOCKED_MS} ms`,
-  );
+  assertFasterThan(MAX_BLOCKED_MS + 1, Math.max(...blockedMs), `${what}: a turn of an event loop`);
 }

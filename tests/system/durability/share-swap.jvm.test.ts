@@ -150,7 +150,7 @@ async function dumpState({ jvm }: Setting, dataDir: string): Promise<string> {
 }
 
 for (const end of ['stop', 'kill'] as const) {
-  test(`Skarab and JVM Kafka continue each other’s share group after a ${end}`, { timeout: 170_000 }, async (t) => {
+  test(`Skarab and JVM Kafka continue each other’s share group after a ${end}`, async (t) => {
     const jvm = await requireKafkaJvm(t);
     if (jvm === undefined) return;
     const setting = { jvm, end };

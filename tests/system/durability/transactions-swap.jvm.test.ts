@@ -53,9 +53,7 @@ async function handOver(
   }
 }
 
-test('Skarab and JVM Kafka continue each other’s transactions after clean shutdowns', {
-  timeout: 120_000,
-}, async (t) => {
+test('Skarab and JVM Kafka continue each other’s transactions after clean shutdowns', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   await handOver(t, jvm, [
@@ -66,7 +64,7 @@ test('Skarab and JVM Kafka continue each other’s transactions after clean shut
   ]);
 });
 
-test('Skarab and JVM Kafka continue each other’s transactions after kill -9', { timeout: 120_000 }, async (t) => {
+test('Skarab and JVM Kafka continue each other’s transactions after kill -9', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   await handOver(t, jvm, [

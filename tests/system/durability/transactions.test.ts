@@ -18,7 +18,7 @@ const MAX_LOOP_MS = 60_000;
 
 const properties = { 'broker.session.timeout.ms': '3000', 'broker.heartbeat.interval.ms': '500' };
 
-test(`transactions stay atomic after ${KILLS} kills`, { timeout: 300_000 }, async (t) => {
+test(`transactions stay atomic after ${KILLS} kills`, async (t) => {
   t.diagnostic(`SEED=${SEED}`);
   const random = seededRandom(SEED);
   const distribution = await brokerUnderTest();

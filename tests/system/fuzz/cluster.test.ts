@@ -18,7 +18,7 @@ const ONCE_BLOCKING = [
 ];
 
 for (const nodes of [1, 3]) {
-  test(`invalid requests do not affect other clients; nodes: ${nodes}`, { timeout: 120_000 }, async (t) => {
+  test(`invalid requests do not affect other clients; nodes: ${nodes}`, async (t) => {
     t.diagnostic(`SEED=${SEED}; npm run fuzz -- --cluster --nodes ${nodes} --seed ${SEED}`);
     const options = { distribution: skarab, nodes, maxWaitMs: 10_000, maxResidentMiB: 1500, width: 4 };
     const endMs = performance.now() + DURATION_MS;
@@ -31,7 +31,7 @@ for (const nodes of [1, 3]) {
   });
 }
 
-test('the largest requests do not block the event loop', { timeout: 240_000 }, async () => {
+test('the largest requests do not block the event loop', async () => {
   const options = {
     distribution: skarab,
     nodes: 1,

@@ -32,7 +32,7 @@ function survivingMiB(log: string): number {
   return growth.sort((a, b) => a - b)[growth.length >> 1]!;
 }
 
-test('the objects of produce and fetch requests do not survive a collection', { timeout: 120_000 }, async (t) => {
+test('the objects of produce and fetch requests do not survive a collection', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'collections-'));
   t.after(() => rm(directory, { recursive: true, force: true }));
   const [files] = await createNodeFiles(directory, 'skarab', 1, {});

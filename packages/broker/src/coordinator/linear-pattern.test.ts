@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { processorTimer } from '../../../../tests/harness/time-limits.ts';
 import { compileLinearPattern } from './linear-pattern.ts';
 
 test('matches the whole text', () => {
@@ -14,7 +15,7 @@ test('returns undefined for invalid patterns and for those that need more than l
 
 test('matches a pattern with nested quantifiers in linear time', () => {
   const pattern = compileLinearPattern('(a+)+b')!;
-  const startedMs = performance.now();
+  const processorMs = processorTimer();
   assert.equal(pattern.test('a'.repeat(10_000)), false);
-  assert(performance.now() - startedMs < 1_000);
+  assert(processorMs() < 1_000);
 });

@@ -31,7 +31,7 @@ function lifecycle(
   });
 }
 
-test('fails when the registration times out', { timeout: 5000 }, async () => {
+test('fails when the registration times out', async () => {
   const keepAlive = setInterval(() => {}, 100);
   const unreachable = { registerBroker: () => Promise.reject(new Error('connection refused')) };
   await assert.rejects(
@@ -63,7 +63,7 @@ for (const { title, isAcknowledged } of [
   { title: 'does not call back when the controller acknowledges a failed directory', isAcknowledged: true },
   { title: 'calls back when the controller does not acknowledge a failed directory', isAcknowledged: false },
 ]) {
-  test(title, { timeout: 5000 }, async () => {
+  test(title, async () => {
     const keepAlive = setInterval(() => {}, 100);
     let offline: string[] = [];
     const reported: string[][] = [];
@@ -90,9 +90,7 @@ for (const { title, isAcknowledged } of [
   });
 }
 
-test('sendHeartbeat sends a heartbeat immediately, but only while the broker is running', {
-  timeout: 5000,
-}, async () => {
+test('sendHeartbeat sends a heartbeat immediately, but only while the broker is running', async () => {
   const keepAlive = setInterval(() => {}, 100);
   let heartbeats = 0;
   const heartbeat = async () => {
@@ -140,7 +138,7 @@ for (const { title, isLost, hasResponse, isSkipped } of [
     isSkipped: false,
   },
 ]) {
-  test(`shutDown ${title}`, { timeout: 5000 }, async () => {
+  test(`shutDown ${title}`, async () => {
     const clock = new ManualClock(0);
     let startMs = Number.POSITIVE_INFINITY;
     const broker = lifecycle(
@@ -164,7 +162,7 @@ for (const { title, isLost, hasResponse, isSkipped } of [
   });
 }
 
-test('retries failed heartbeats every 100 ms during a shutdown, with a single warning', { timeout: 5000 }, async () => {
+test('retries failed heartbeats every 100 ms during a shutdown, with a single warning', async () => {
   const keepAlive = setInterval(() => {}, 100);
   const warnings: string[] = [];
   let heartbeats = 0;
@@ -186,7 +184,7 @@ test('retries failed heartbeats every 100 ms during a shutdown, with a single wa
   clearInterval(keepAlive);
 });
 
-test('reports a node ID in use when the registration times out', { timeout: 5000 }, async () => {
+test('reports a node ID in use when the registration times out', async () => {
   const keepAlive = setInterval(() => {}, 100);
   const response = { throttleTimeMs: 0, errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION, brokerEpoch: -1n };
   await assert.rejects(
@@ -199,7 +197,7 @@ test('reports a node ID in use when the registration times out', { timeout: 5000
   clearInterval(keepAlive);
 });
 
-test('reports cordoned log directories with every heartbeat', { timeout: 5000 }, async () => {
+test('reports cordoned log directories with every heartbeat', async () => {
   const keepAlive = setInterval(() => {}, 100);
   const reported: unknown[] = [];
   const heartbeat: ControllerPort['heartbeat'] = async ({ cordonedLogDirs }) => {

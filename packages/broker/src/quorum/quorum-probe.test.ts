@@ -51,7 +51,7 @@ for (const { nodeId, outcomes, known, isPossible, when } of [
   },
   { nodeId: 9, outcomes: [], isPossible: true, when: 'all voters are unknown' },
 ] as const) {
-  test(`a quorum is ${isPossible ? 'possible' : 'impossible'} when ${when}`, { timeout: 5000 }, async () => {
+  test(`a quorum is ${isPossible ? 'possible' : 'impossible'} when ${when}`, async () => {
     const keepAlive = setInterval(() => {}, 100);
     assert.equal(await quorumProbe(nodeId, outcomes, known).isQuorumPossible(), isPossible);
     clearInterval(keepAlive);

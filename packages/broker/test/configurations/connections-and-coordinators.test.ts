@@ -87,7 +87,7 @@ test('sockets of clients and followers have buffers of the configured sizes', {
   await cluster.until(() => socketBuffers().some((sizes) => sizes.endsWith('/33000')));
 });
 
-test('coordinators compress their records with the configured codecs', { timeout: 20_000 }, async (t) => {
+test('coordinators compress their records with the configured codecs', async (t) => {
   const cluster = await BrokerCluster.start({ brokers: 1, properties: { 'offsets.topic.compression.codec': '1' } });
   t.after(() => cluster.close());
   await cluster.createTopic({ topic: 'orders', partitions: 1 });
@@ -110,7 +110,7 @@ test('coordinators compress their records with the configured codecs', { timeout
   assert.deepEqual(codecs, ['gzip']);
 });
 
-test('share sessions are limited, and the state of share groups is compressed', { timeout: 20_000 }, async (t) => {
+test('share sessions are limited, and the state of share groups is compressed', async (t) => {
   const cluster = await BrokerCluster.start({
     brokers: 1,
     properties: {

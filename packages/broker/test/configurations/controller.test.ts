@@ -12,7 +12,7 @@ import { freePort } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { startInMemoryNode } from '../in-memory-node.ts';
 import { connect } from '../replication/test-producer.ts';
 
-test('a controller applies the dynamic configurations of all nodes and its own', { timeout: 20_000 }, async (t) => {
+test('a controller applies the dynamic configurations of all nodes and its own', async (t) => {
   const port = await freePort();
   const listener = `CONTROLLER://127.0.0.1:${port}`;
   const node = await startInMemoryNode('/memory', {

@@ -14,7 +14,7 @@ import { freePort } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { startInMemoryNode } from '../in-memory-node.ts';
 import { connect } from '../replication/test-producer.ts';
 
-test('opens an added listener once its port is free, and closes a removed one', { timeout: 30_000 }, async (t) => {
+test('opens an added listener once its port is free, and closes a removed one', async (t) => {
   const node = await startInMemoryNode('/memory', {
     'log.dirs': '/memory',
     'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,CONTROLLER:PLAINTEXT,ADDED:PLAINTEXT',

@@ -15,6 +15,7 @@ import {
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
 import { FaultyStorage } from '@skarab/storage/testing';
+import { assertFasterThan } from '../../../../tests/harness/time-limits.ts';
 import { BrokerCluster } from '../../src/testing/index.ts';
 import { bytesOf, logsOf } from './replica-view.ts';
 import { connect, produce } from './test-producer.ts';
@@ -172,7 +173,8 @@ test('moves a replica at the throttled rate, and faster as soon as the rate is r
   const startMs = performance.now();
   await cluster.until(isIn(await moveReplica(cluster, id)));
   const tookMs = performance.now() - startMs;
-  assert.ok(tookMs > 2500 && tookMs < 8000, `4 MiB at 1 MiB/s, after a burst of 1 MiB: ${tookMs} ms`);
+  assert.ok(tookMs > 2500, `4 MiB at 1 MiB/s, after a burst of 1 MiB: ${tookMs} ms`);
+  assertFasterThan(8000, tookMs, 'the throttled move');
 
   await throttleMoves(cluster, id, 10_000);
   const target = await moveReplica(cluster, id);
@@ -181,7 +183,7 @@ test('moves a replica at the throttled rate, and faster as soon as the rate is r
   await throttleMoves(cluster, id, 100 * MIB);
   const raisedMs = performance.now();
   await cluster.until(isIn(target));
-  assert.ok(performance.now() - raisedMs < 2000);
+  assertFasterThan(2000, performance.now() - raisedMs, 'the move at the raised rate');
   await assertEqualReplicas(cluster, 0);
 });
 

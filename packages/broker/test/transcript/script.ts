@@ -1,7 +1,7 @@
 /**
  * A script sends requests to a broker, and its transcript contains the results.
  *
- * The transcripts in testdata/ are those of JVM Kafka 4.3.1. `api.jvm.test.ts` checks them against it (UPDATE_TRANSCRIPTS=1 rewrites them), and
+ * The transcripts in testdata/ are those of JVM Kafka 4.3.1. `api.jvm.test.ts` checks them against it (`--record` rewrites them), and
  * `api.test.ts` compares Skarab with them. Where Skarab differs on purpose, the script contains the reason and Skarab's result.
  */
 import assert from 'node:assert/strict';
@@ -37,7 +37,7 @@ export interface Target {
 }
 
 /** True if the transcripts must be rewritten. */
-export const isUpdating = process.env['UPDATE_TRANSCRIPTS'] === '1';
+export const isUpdating = process.env['SKARAB_RECORD'] === '1';
 
 const testdata = join(dirname(fileURLToPath(import.meta.url)), '../testdata');
 
@@ -84,7 +84,10 @@ export function expectAsJvm(script: Script, blocks: Transcript): void {
     expected.set(title, ours.trim());
   }
   const differences = describeDifferences(expected, blocks);
-  if (differences !== undefined) assert.fail(`Skarab differs from JVM Kafka: ${differences}`);
+  if (differences !== undefined)
+    assert.fail(
+      `Skarab differs from JVM Kafka: ${differences}\nIf the script has changed, renew its recording: npm test -- --record broker/test/api.jvm broker/test/authorization.jvm`,
+    );
 }
 
 const fileOf = (script: Script): string => join(testdata, `${script.name}.txt`);

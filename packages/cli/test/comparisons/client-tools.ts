@@ -78,7 +78,7 @@ function summary(text: string): string {
   return [...lines, ...[...counts].map(([name, count]) => `${name} ${count}`)].join('\n');
 }
 
-test('tools that write and read records print what the JVM’s print', { timeout: 240_000 }, (t) =>
+test('tools that write and read records print what the JVM’s print', (t) =>
   compareTool(t, {
     calls,
     prepare: async (broker) => {
@@ -103,5 +103,4 @@ test('tools that write and read records print what the JVM’s print', { timeout
         .replace(/\[(app-[^\]]*)\]/g, (_, names) => `[${names.split(', ').sort()}]`)
         .replace(/\s+/g, ' ')
         .trim(),
-  }),
-);
+  }));

@@ -143,7 +143,7 @@ function writeConfigs(directory: string): void {
   }
 }
 
-test('tools with subcommands print what the JVM’s print', { timeout: 180_000 }, (t) => {
+test('tools with subcommands print what the JVM’s print', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'cluster-tools-'));
   t.after(() => rmSync(directory, { recursive: true }));
   writeConfigs(directory);

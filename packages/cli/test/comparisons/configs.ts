@@ -89,7 +89,7 @@ const calls = (directory: string): readonly string[] => [
   '--describe --entity-type ips',
 ];
 
-test('kafka-configs.sh prints what the JVM’s prints', { timeout: 180_000 }, (t) => {
+test('kafka-configs.sh prints what the JVM’s prints', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'configs-'));
   t.after(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'topic.properties'), 'segment.bytes=1048576\n');

@@ -61,7 +61,7 @@ function doubles(...values: number[]): Buffer[] {
   });
 }
 
-test('the console tools print what the JVM’s print', { timeout: 180_000 }, (t) =>
+test('the console tools print what the JVM’s print', (t) =>
   compareTool(t, {
     calls,
     prepare: async (broker) => {
@@ -82,5 +82,4 @@ test('the console tools print what the JVM’s print', { timeout: 180_000 }, (t)
         .replace(/^org\.apache\.kafka\.common\.errors\.TimeoutException\n/m, '')
         .replace(/"(commitTimestamp|expireTimestamp)":\d+/g, '"$1":0')
         .trim(),
-  }),
-);
+  }));

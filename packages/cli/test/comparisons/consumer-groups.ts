@@ -84,7 +84,7 @@ const calls = (directory: string): readonly string[] => [
   '--delete --group idle',
 ];
 
-test('kafka-consumer-groups.sh prints what the JVM’s prints', { timeout: 180_000 }, (t) => {
+test('kafka-consumer-groups.sh prints what the JVM’s prints', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'consumer-groups-'));
   t.after(() => rmSync(directory, { recursive: true }));
   writeFileSync(join(directory, 'one.csv'), 'orders,0,1\norders,1,0\n');

@@ -18,7 +18,7 @@ const calls: readonly string[] = [
   '--topic orders --num-records 101 --timeout 4000',
 ];
 
-test('kafka-consumer-perf-test.sh prints what the JVM’s prints', { timeout: 180_000 }, (t) =>
+test('kafka-consumer-perf-test.sh prints what the JVM’s prints', (t) =>
   compareTool(t, {
     script: 'kafka-consumer-perf-test',
     calls,
@@ -42,5 +42,4 @@ test('kafka-consumer-perf-test.sh prints what the JVM’s prints', { timeout: 18
           /^\d{4}-\d\d-\d\d [\d:]{12}, \d{4}-\d\d-\d\d [\d:]{12}, ([\d.]+), \d+\.\d{4}, (\d+), \d+\.\d{4}, \d+, -?\d+, -?\d+\.\d{4}, -?\d+\.\d{4}$/gm,
           '$1 MB, $2 records',
         ),
-  }),
-);
+  }));

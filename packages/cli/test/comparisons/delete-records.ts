@@ -16,7 +16,7 @@ const files: Readonly<Record<string, string>> = {
   all: '{"partitions": [{"topic": "orders", "partition": 0, "offset": -1}, {"topic": "orders", "partition": 1, "offset": -1}]}',
 };
 
-test('kafka-delete-records.sh prints what the JVM’s prints', { timeout: 180_000 }, (t) => {
+test('kafka-delete-records.sh prints what the JVM’s prints', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'delete-records-'));
   t.after(() => rmSync(directory, { recursive: true }));
   for (const [name, text] of Object.entries(files)) writeFileSync(join(directory, name), text);

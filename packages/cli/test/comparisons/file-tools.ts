@@ -192,7 +192,7 @@ const SHELL_CALLS = [
   ['pwd'],
 ];
 
-test('tools for files print what the JVM’s print', { timeout: 180_000 }, async (t: TestContext) => {
+test('tools for files print what the JVM’s print', async (t: TestContext) => {
   const tools = await jvmTools(t);
   if (tools === undefined) return;
   const directory = mkdtempSync(join(tmpdir(), 'file-tools-'));

@@ -26,7 +26,7 @@ const calls: readonly string[] = [
   '--topic-partitions orders --topic logs',
 ];
 
-test('kafka-get-offsets.sh prints what the JVM’s prints', { timeout: 180_000 }, (t) =>
+test('kafka-get-offsets.sh prints what the JVM’s prints', (t) =>
   compareTool(t, {
     script: 'kafka-get-offsets',
     calls,
@@ -40,5 +40,4 @@ test('kafka-get-offsets.sh prints what the JVM’s prints', { timeout: 180_000 }
       await broker.produce('logs', [{ value: 'a' }]);
     },
     essence: (text) => text.replace(/^Error occurred: (?:org\.\S+: )?/, ''),
-  }),
-);
+  }));

@@ -47,7 +47,7 @@ const properties = {
   'super.users': 'User:ANONYMOUS',
 };
 
-test('our tools work with JVM Kafka like its own', { timeout: 180_000 }, async (t) => {
+test('our tools work with JVM Kafka like its own', async (t) => {
   const [jvm, tools] = [await requireKafkaJvm(t), await jvmTools(t)];
   if (jvm === undefined || tools === undefined) return;
   const broker = await startBrokerProcess(jvm, { properties });

@@ -9,7 +9,7 @@ function optionNames(help: string): string[] {
   return [...new Set(names)].filter((name) => name !== 'help');
 }
 
-test('tools have all options of the JVM’s', { timeout: 180_000 }, async (t) => {
+test('tools have all options of the JVM’s', async (t) => {
   const tools = await jvmTools(t);
   if (tools === undefined) return;
   for (const [script, load] of Object.entries(KAFKA_TOOLS)) {

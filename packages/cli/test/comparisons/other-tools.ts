@@ -64,7 +64,7 @@ const calls = (directory: string): readonly string[] => [
   'kafka-broker-api-versions',
 ];
 
-test('tools print what the JVM’s print', { timeout: 180_000 }, (t) => {
+test('tools print what the JVM’s print', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'kafka-tools-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const files = {

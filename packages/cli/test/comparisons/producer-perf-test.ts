@@ -19,7 +19,7 @@ const calls: readonly string[] = [
   '--topic orders --throughput 100 --num-records 50 --record-size 10',
 ];
 
-test('kafka-producer-perf-test.sh prints what the JVM’s prints', { timeout: 180_000 }, (t) =>
+test('kafka-producer-perf-test.sh prints what the JVM’s prints', (t) =>
   compareTool(t, {
     script: 'kafka-producer-perf-test',
     calls,
@@ -38,5 +38,4 @@ test('kafka-producer-perf-test.sh prints what the JVM’s prints', { timeout: 18
         .replace(/\d+\.\d+ (?=records\/sec|MB\/sec|ms avg|ms max)/g, 'N ')
         .replace(/\d+ ms (?=[\d.]+th)/g, 'N ms ')
         .trim(),
-  }),
-);
+  }));

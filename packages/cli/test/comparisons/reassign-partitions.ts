@@ -40,7 +40,7 @@ const settled = async (cluster: TestCluster): Promise<void> => {
     await new Promise((resolve) => setTimeout(resolve, 10));
 };
 
-test('kafka-reassign-partitions.sh prints what the JVM’s prints', { timeout: 180_000 }, (t) => {
+test('kafka-reassign-partitions.sh prints what the JVM’s prints', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'reassign-'));
   t.after(() => rmSync(directory, { recursive: true }));
   for (const [name, plan] of Object.entries(PLANS)) writeFileSync(join(directory, name), JSON.stringify(plan));

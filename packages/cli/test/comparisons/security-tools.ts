@@ -58,7 +58,7 @@ const calls: readonly string[] = [
   tokens('--expire --hmac abcd --expiry-time-period -1'),
 ];
 
-test('tools for ACLs and delegation tokens print what the JVM’s print', { timeout: 180_000 }, (t) => {
+test('tools for ACLs and delegation tokens print what the JVM’s print', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'security-tools-'));
   t.after(() => rmSync(directory, { recursive: true }));
   const config = join(directory, 'client.properties');

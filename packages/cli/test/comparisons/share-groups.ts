@@ -68,7 +68,7 @@ async function join({ bootstrapServers }: Cluster): Promise<void> {
   client.close();
 }
 
-test('kafka-share-groups.sh prints what the JVM’s prints', { timeout: 180_000 }, (t) =>
+test('kafka-share-groups.sh prints what the JVM’s prints', (t) =>
   compareTool(t, {
     script: 'kafka-share-groups',
     calls,
@@ -86,5 +86,4 @@ test('kafka-share-groups.sh prints what the JVM’s prints', { timeout: 180_000 
         .map((line) => line.trimEnd())
         .sort()
         .join('\n'),
-  }),
-);
+  }));

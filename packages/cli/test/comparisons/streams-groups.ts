@@ -101,7 +101,7 @@ async function join({ bootstrapServers }: Cluster, groupId: string, isLeaving = 
   client.close();
 }
 
-test('kafka-streams-groups.sh prints what the JVM’s prints', { timeout: 180_000 }, (t) =>
+test('kafka-streams-groups.sh prints what the JVM’s prints', (t) =>
   compareTool(t, {
     script: 'kafka-streams-groups',
     calls,
@@ -126,5 +126,4 @@ test('kafka-streams-groups.sh prints what the JVM’s prints', { timeout: 180_00
         .map((line) => line.trimEnd())
         .sort()
         .join('\n'),
-  }),
-);
+  }));

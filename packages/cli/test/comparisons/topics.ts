@@ -66,7 +66,7 @@ const calls: readonly string[] = [
   '--list --delete-config a',
 ];
 
-test('kafka-topics.sh prints what the JVM’s prints', { timeout: 180_000 }, (t) =>
+test('kafka-topics.sh prints what the JVM’s prints', (t) =>
   compareTool(t, {
     script: 'kafka-topics',
     calls,
@@ -78,5 +78,4 @@ test('kafka-topics.sh prints what the JVM’s prints', { timeout: 180_000 }, (t)
         .split(/\n(?=Topic: )/)
         .sort()
         .join('\n'),
-  }),
-);
+  }));

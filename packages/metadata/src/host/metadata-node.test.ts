@@ -237,7 +237,7 @@ test('writes idle records', async () => {
   await node.close();
 });
 
-test('writes snapshots after the configured time, however little has changed', { timeout: 20_000 }, async () => {
+test('writes snapshots after the configured time, however little has changed', async () => {
   const running = await startNewNode({ snapshots: { maxBytes: 1 << 30, maxIntervalMs: 20 } });
   await joinBroker(running);
   const { node, storage } = running;
@@ -258,7 +258,7 @@ test('writes snapshots after the configured time, however little has changed', {
   assert.notEqual(newest(), before);
 });
 
-test('deletes expired delegation tokens at each interval', { timeout: 20_000 }, async () => {
+test('deletes expired delegation tokens at each interval', async () => {
   const delegationTokens = { hmac: tokenHmac('secret'), maxLifetimeMs: 1000, expiryTimeMs: 400 };
   const { node } = await startNewNode({ delegationTokens, times: { tokenExpiryCheckIntervalMs: 30 } });
   const origin = { principal: { type: 'User', name: 'alice' }, host: '127.0.0.1', clientId: null };

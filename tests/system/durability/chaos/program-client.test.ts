@@ -53,7 +53,7 @@ test('reports failed records and an early exit', async () => {
   assert.deepEqual((await run('')).givenUp, ['exited too early: ']);
 });
 
-test('kills the program when the task is abandoned', { timeout: 10_000 }, async () => {
+test('kills the program when the task is abandoned', async () => {
   const { givenUp } = await run("console.log('acked 4 0 7'); setInterval(() => {}, 1000)", 'abandon');
   assert.deepEqual(givenUp, ['exited with SIGKILL: ']);
 });

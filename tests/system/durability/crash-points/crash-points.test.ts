@@ -8,9 +8,7 @@ import { describeFailure, sweep } from './sweep.ts';
 const SEED = Number(process.env['SEED'] ?? 1);
 const MAX_MS = 50_000;
 
-test('a node recovers from crashes, errors and short writes at any file-system call', {
-  timeout: 240_000,
-}, async (t) => {
+test('a node recovers from crashes, errors and short writes at any file-system call', async (t) => {
   t.diagnostic(`SEED=${SEED}`);
   const { tallies, failures } = await sweep({
     intervals: ['short'],

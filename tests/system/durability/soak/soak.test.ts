@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ReceivedRecords } from './received-records.ts';
 import { Soak } from './soak.ts';
 
-test('clients process every record while members, tokens and the broker change', { timeout: 200_000 }, async (t) => {
+test('clients process every record while members, tokens and the broker change', async (t) => {
   assert.deepEqual(await Soak.run(12_000, (line) => t.diagnostic(line)), []);
 });
 

@@ -8,6 +8,7 @@ import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import { seededRandom, silentLogger, systemClock } from '@skarab/base';
 import { BrokerConfig } from '@skarab/config';
+import { assertFasterThan } from '../../../../../tests/harness/time-limits.ts';
 import { bearerLogin } from './bearer-login.ts';
 import { OAuthConfigs } from './oauth-configs.ts';
 
@@ -77,7 +78,7 @@ test('gives up a token endpoint that does not respond in time', async (t) => {
     const { login } = await setUp(t, { ...retry, ...secret, [name]: '50' }, true);
     const startMs = performance.now();
     await assert.rejects(login(), /cannot reach the token endpoint/);
-    assert.ok(performance.now() - startMs < 5000, 'the default is ten seconds');
+    assertFasterThan(5000, performance.now() - startMs, `a login with a short ${name}`);
   }
 });
 

@@ -3,22 +3,15 @@
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { ConfigError } from '@skarab/base';
-import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
+import { recordedOutput } from '../../../tests/harness/recordings.ts';
 import { readDer } from '../src/tls/der.ts';
 import { formatName } from '../src/tls/distinguished-name.ts';
 import { parsePrincipalMapper } from '../src/tls/principal-mapper.ts';
 
 /** Returns one line of the oracle's output per line of input; undefined if the test is skipped. */
-async function askJvm(t: TestContext, lines: readonly string[]): Promise<string[] | undefined> {
-  const jvm = await requireKafkaJvm(t);
-  if (jvm === undefined) return undefined;
-  const classes = await jvm.compile(fileURLToPath(new URL('PrincipalOracle.java', import.meta.url)));
-  const input = lines.map((line) => `${line}\n`).join('');
-  const { code, stdout, stderr } = await jvm.runClass('PrincipalOracle', [], { classes, input });
-  assert.equal(code, 0, stderr);
-  return stdout.split('\n').slice(0, lines.length);
+function askJvm(t: TestContext, lines: readonly string[]): Promise<string[]> {
+  return recordedOutput(t, new URL('PrincipalOracle.java', import.meta.url), lines.map((line) => `${line}\n`).join(''));
 }
 
 test('writes subjects like X500Principal', async (t) => {
@@ -42,7 +35,7 @@ test('writes subjects like X500Principal', async (t) => {
     t,
     names.map((name) => `name ${name}`),
   );
-  for (const answer of answers ?? []) {
+  for (const answer of answers) {
     const [encoded = '', expected] = answer.split('\t');
     assert.equal(formatName(readDer(Buffer.from(encoded, 'hex'))), expected);
   }
@@ -79,7 +72,6 @@ test('maps subjects like Kafka', async (t) => {
     t,
     rules.map((rule) => `map ${rule}\t${name}`),
   );
-  if (answers === undefined) return;
   const ours = rules.map((rule) => {
     try {
       const mapped = parsePrincipalMapper(rule)(name);

@@ -1,10 +1,9 @@
 /** Compares the decisions about random actions with random ACLs with those of Kafka's StandardAuthorizer. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@skarab/base';
 import { type AclOperation, aclNames, type RequestDetails, type ResourceType } from '@skarab/security';
-import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
+import { recordedOutput } from '../../../tests/harness/recordings.ts';
 import { StandardAuthorizer } from '../src/core/authorizer/standard-authorizer.ts';
 import type { StandardAcl } from '../src/core/image/acls-image.ts';
 import { PersistentMap } from '../src/core/persistent-map.ts';
@@ -18,8 +17,6 @@ const request: RequestDetails = {
 };
 
 test('decides like Kafka’s StandardAuthorizer', async (t) => {
-  const jvm = await requireKafkaJvm(t);
-  if (jvm === undefined) return;
   const random = seededRandom(7);
   const oneOf = <Value>(values: readonly Value[]): Value => values[random.int(values.length)]!;
   const operations = OPERATIONS.slice(3) as AclOperation[];
@@ -71,11 +68,8 @@ test('decides like Kafka’s StandardAuthorizer', async (t) => {
     }
   }
 
-  const classes = await jvm.compile(fileURLToPath(new URL('AuthorizerOracle.java', import.meta.url)));
   const input = lines.map((line) => `${line.join('\t')}\n`).join('');
-  const { code, stdout, stderr } = await jvm.runClass('AuthorizerOracle', [], { classes, input });
-  assert.equal(code, 0, stderr);
-  const theirs = stdout.trim().split('\n');
+  const theirs = await recordedOutput(t, new URL('AuthorizerOracle.java', import.meta.url), input);
   assert.equal(theirs.length, ours.length);
   const questions = lines.flatMap((line, at) => (line[0] === 'action' ? [at] : []));
   const different = ours.findIndex((decision, i) => decision !== theirs[i]);

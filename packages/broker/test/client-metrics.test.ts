@@ -16,9 +16,9 @@ import {
   type PushTelemetryRequest,
 } from '@skarab/protocol';
 import { compress, compressionTypes } from '@skarab/records';
-import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { type BrokerProcess, connectTo, skarab, startBroker } from '../../../tests/harness/raw-client/brokers.ts';
 import type { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
+import { recordedFromJvm } from '../../../tests/harness/recordings.ts';
 import { advertisedApis } from './transcript/api-table.ts';
 
 const reader = fileURLToPath(new URL('java/ClientMetricsReader.java', import.meta.url));
@@ -105,15 +105,12 @@ async function responses(t: TestContext, broker: BrokerProcess): Promise<Record<
   return seen;
 }
 
-test('responds as JVM Kafka to clients that push metrics', { timeout: 120_000 }, async (t) => {
-  const jvm = await requireKafkaJvm(t);
-  if (jvm === undefined) return;
-  const env = { CLASSPATH: await jvm.compile(reader) };
-  const theirs = await startBroker(t, jvm, {
-    properties: { ...properties, 'metric.reporters': 'ClientMetricsReader' },
-    env,
+test('responds as JVM Kafka to clients that push metrics', async (t) => {
+  const expected = await recordedFromJvm(t, [responses, properties], async (jvm) => {
+    const env = { CLASSPATH: await jvm.compile(reader) };
+    const reporting = { ...properties, 'metric.reporters': 'ClientMetricsReader' };
+    return responses(t, await startBroker(t, jvm, { properties: reporting, env }));
   });
-  const expected = await responses(t, theirs);
   const collector = createServer((_request, response) => response.end());
   await new Promise<void>((resolve) => collector.listen(0, '127.0.0.1', resolve));
   t.after(() => collector.close());

@@ -16,7 +16,6 @@ import {
   newFindCoordinatorRequest,
   type ProduceResponse,
 } from '@skarab/protocol';
-import { requireKafkaJvm } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import {
   connectTo,
   type Distribution,
@@ -25,6 +24,7 @@ import {
   waitForTopics,
 } from '../../../tests/harness/raw-client/brokers.ts';
 import type { RawClient } from '../../../tests/harness/raw-client/raw-client.ts';
+import { recordedFromJvm } from '../../../tests/harness/recordings.ts';
 import { fetch } from './scripts/messages.ts';
 import { end, init, type Producer, write } from './scripts/transaction-messages.ts';
 
@@ -162,10 +162,8 @@ async function notesOf(t: TestContext, distribution: Distribution): Promise<read
   return session.notes;
 }
 
-test('timeouts, expiry and two-phase commit are as in JVM Kafka', { timeout: 120_000 }, async (t) => {
-  const jvm = await requireKafkaJvm(t);
-  if (jvm === undefined) return;
-  const expected = await notesOf(t, jvm);
+test('timeouts, expiry and two-phase commit are as in JVM Kafka', async (t) => {
+  const expected = await recordedFromJvm(t, [script, properties], (jvm) => notesOf(t, jvm));
   assert.deepEqual(await notesOf(t, skarab), expected);
   t.diagnostic(expected.join('\n'));
 });
