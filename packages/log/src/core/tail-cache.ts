@@ -59,7 +59,8 @@ export class TailCache {
       oldest.tail.dropOldest();
     }
     for (const spare of this.#spare.values()) {
-      while (spare.length > 0 && this.#bytes + this.#spareBytes > this.#maxBytes * (1 + SPARE_SHARE) + MAX_BUFFER_BYTES) this.#spareBytes -= spare.pop()!.length;
+      while (spare.length > 0 && this.#bytes + this.#spareBytes > this.#maxBytes * (1 + SPARE_SHARE) + MAX_BUFFER_BYTES)
+        this.#spareBytes -= spare.pop()!.length;
     }
   }
 
