@@ -3,6 +3,7 @@ import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { CorruptDataError } from '@skarab/base';
 import { buildBatch, buildEndTransactionMarkerBatch, ControlRecordType } from '@skarab/records';
+import { oldMessage, oldWrapper } from '@skarab/records/testing';
 import type { ConsumerRecord, RecordSource } from './consumer-record.ts';
 import { type AbortedProducer, FetchedRecords } from './fetched-records.ts';
 
@@ -81,4 +82,12 @@ test('returns the records before damaged ones first', () => {
     assert.deepEqual([records.length, fetched.next], [count, { offset: count, epoch: 3 }]);
     for (let i = 0; i < 2; i++) assert.throws(() => fetched.take(9, []), CorruptDataError);
   }
+});
+
+test('reads messages of the formats v0 and v1, plain and compressed, beside batches', () => {
+  const message = (magic: 0 | 1, offset: number) => oldMessage({ magic, offset, value: Buffer.from('v') });
+  const wrapper = oldWrapper('gzip', Buffer.concat([message(1, 0), message(1, 1)]), { magic: 1, offset: 3 });
+  const log = [message(0, 0), message(1, 1), wrapper, batch(4, 1)];
+  assert.deepEqual(offsetsIn(log, 0), [0, 1, 2, 3, 4]);
+  assert.deepEqual(offsetsIn(log.slice(2), 3), [3, 4]);
 });

@@ -4,8 +4,14 @@
  * Control records and, with read_committed, the records of aborted transactions are skipped.
  * Source: org.apache.kafka.clients.consumer.internals.CompletedFetch.
  */
-import { CorruptDataError } from '@skarab/base';
-import { ControlRecordType, parseControlRecordType, RecordBatch, RecordReader, wholeBatchSize } from '@skarab/records';
+import {
+  batchAt,
+  ControlRecordType,
+  parseControlRecordType,
+  type RecordBatch,
+  RecordReader,
+  wholeBatchSize,
+} from '@skarab/records';
 import { ConsumerRecord, type RecordSource } from './consumer-record.ts';
 
 /** The next offset to read, with the leader epoch of the record before it (-1 if unknown). */
@@ -25,8 +31,6 @@ interface Checkpoint {
   readonly abortedCount: number;
   readonly abortedProducers: readonly number[];
 }
-
-const MAGIC_POSITION = 16;
 
 export class FetchedRecords {
   readonly sizeInBytes: number;
@@ -133,9 +137,7 @@ export class FetchedRecords {
     for (;;) {
       const size = wholeBatchSize(bytes, this.#endAt);
       if (size < 0) return end;
-      const magic = bytes[this.#endAt + MAGIC_POSITION]!;
-      if (magic < 2) throw new CorruptDataError(`Message format v${magic} is not supported`);
-      const batch = new RecordBatch(bytes, this.#endAt);
+      const batch = batchAt(bytes, this.#endAt);
       end = { offset: Math.max(end.offset, batch.nextOffset), epoch: batch.partitionLeaderEpoch };
       this.#endAt += size;
     }
@@ -144,7 +146,7 @@ export class FetchedRecords {
   /** Opens the next batch with visible records. */
   #open(): RecordReader | undefined {
     while (this.#at < this.#endAt) {
-      const batch = new RecordBatch(this.#bytes, this.#at);
+      const batch = batchAt(this.#bytes, this.#at);
       const isPassed = batch.nextOffset <= this.#next.offset;
       if (this.#at >= this.#seenAt) {
         if (this.#checksCrcs) batch.ensureValid();
