@@ -4,6 +4,9 @@
  * All extend `KafkaError`. Users should match `code`, not the class or the message. `@skarab/protocol` adds `ApiError` for protocol error codes.
  */
 
+/** Marks the errors of every copy of this file. Published packages bundle their own copies, and a process may load several. */
+const BRAND = Symbol.for('skarab.KafkaError');
+
 /** The base class. `code` is stable and documented; `retriable` tells whether the same call may succeed later. */
 export class KafkaError extends Error {
   override readonly name: string = 'KafkaError';
@@ -14,6 +17,22 @@ export class KafkaError extends Error {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
     this.retriable = options.retriable ?? false;
+  }
+
+  static {
+    Object.defineProperty(KafkaError.prototype, BRAND, { value: true });
+    // `instanceof` also recognizes the errors of another copy: any of them for this class, and those of the same name for a subclass.
+    Object.defineProperty(KafkaError, Symbol.hasInstance, {
+      value(this: typeof KafkaError, value: unknown): boolean {
+        if (Object.prototype.isPrototypeOf.call(this.prototype, value as object)) return true;
+        return (
+          typeof value === 'object' &&
+          value !== null &&
+          BRAND in value &&
+          (this === KafkaError || (value as KafkaError).name === this.name)
+        );
+      },
+    });
   }
 }
 
