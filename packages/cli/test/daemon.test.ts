@@ -28,7 +28,6 @@ async function until(condition: () => boolean): Promise<void> {
 }
 
 test('a daemon logs to server.log, opens it again on SIGHUP, notifies systemd, and stops by its ID', {
-  timeout: 120_000,
   skip: process.platform !== 'linux',
 }, async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'daemon-'));

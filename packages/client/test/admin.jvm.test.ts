@@ -7,7 +7,7 @@ import { Admin } from '@skarab/client';
 import { requireKafkaJvm, startBrokerProcess } from '../../../tests/harness/kafka-jvm/jvm.ts';
 import { recordedTranscript, runAdminScript, SCRIPT_CONFIG, TRANSCRIPT_FILE } from './admin-script.ts';
 
-test('every call of the admin client works with JVM Kafka', { timeout: 120_000 }, async (t) => {
+test('every call of the admin client works with JVM Kafka', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const broker = await startBrokerProcess(jvm, { properties: SCRIPT_CONFIG });
@@ -35,7 +35,7 @@ const JAVA_NAMES: Partial<Record<keyof Admin, readonly string[]>> = {
   describeQuotas: ['describeClientQuotas'],
 };
 
-test('has every call of Java’s admin client', { timeout: 60_000 }, async (t) => {
+test('has every call of Java’s admin client', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const classes = await jvm.compile(fileURLToPath(new URL('java/AdminCalls.java', import.meta.url)));

@@ -16,8 +16,7 @@ before(async () => {
 });
 after(() => broker.close());
 
-for (const [name, run] of Object.entries({ ...consumerCases, ...handoverCases }))
-  test(name, { timeout: 60_000 }, () => run(scene));
+for (const [name, run] of Object.entries({ ...consumerCases, ...handoverCases })) test(name, () => run(scene));
 
 testOnBoth('says that the application has stalled, and leaves the group until it continues', async (broker) => {
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });

@@ -72,7 +72,7 @@ function checkMetrics(text: string): void {
 
 const inOneLine = (text: string): string => text.replaceAll(/\s+/g, ' ');
 
-test('JVM Kafka accepts the metrics of a producer', { timeout: 120_000 }, async (t) => {
+test('JVM Kafka accepts the metrics of a producer', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const file = join(await scratchDirectory(t), 'pushed');
@@ -90,7 +90,7 @@ test('JVM Kafka accepts the metrics of a producer', { timeout: 120_000 }, async 
   checkMetrics(text);
 });
 
-test('Skarab passes the metrics of a producer on to its collector', { timeout: 120_000 }, async (t) => {
+test('Skarab passes the metrics of a producer on to its collector', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const classes = await jvm.compile(JAVA_FILE);

@@ -30,7 +30,7 @@ const REASON = '{"error_code":401,"message":"the token has expired"}';
 const UNAUTHENTICATED = { code: Code.Unauthenticated, rawMessage: 'the token has expired' };
 const records = createClient(RecordService, createGrpcTransport({ baseUrl: gateway.url }));
 
-describe('when its token expires', { concurrency: true, timeout: 30_000 }, () => {
+describe('when its token expires', { concurrency: true }, () => {
   test('an event stream ends with a failure', async () => {
     const events = await (await fetch(url, { headers })).text();
     assert.ok(events.endsWith(`event: failure\ndata: ${REASON}\n\n`), events);

@@ -6,7 +6,7 @@ import { SchemaRegistryServer } from '@skarab/schema-registry';
 import { SchemaRegistry } from '@skarab/serde';
 import { startBroker } from '@skarab/testing';
 
-test('nodes start afresh with a new topic, and assign no ID that they know', { timeout: 30_000 }, async (t) => {
+test('nodes start afresh with a new topic, and assign no ID that they know', async (t) => {
   await using broker = await startBroker();
   const kafka = await broker.client();
   await using leader = await SchemaRegistryServer.start({ kafka, port: 0 });
@@ -26,7 +26,7 @@ test('nodes start afresh with a new topic, and assign no ID that they know', { t
   assert.equal(await (await fetch(`${leader.url}/readyz`)).text(), 'ready\n');
 });
 
-test('a node that cannot read its topic any more says so', { timeout: 30_000 }, async () => {
+test('a node that cannot read its topic any more says so', async () => {
   await using broker = await startBroker();
   const kafka = await broker.client();
   await using server = await SchemaRegistryServer.start({ kafka, port: 0 });

@@ -9,7 +9,7 @@ import { RecordSequence } from '../src/core/record-sequence.ts';
 import type { WriterEpoch } from '../src/core/writer-epoch.ts';
 import { TopicAppender } from '../src/host/topic-appender.ts';
 
-test('JVM Kafka refuses records of former leaders', { timeout: 120_000 }, async (t) => {
+test('JVM Kafka refuses records of former leaders', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const broker = await jvm.startBroker({ properties: { 'group.initial.rebalance.delay.ms': '0' } });

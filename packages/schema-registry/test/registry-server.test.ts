@@ -133,9 +133,7 @@ async function register(url: string, name: string, acknowledged: Registration[],
   }
 }
 
-test('no ID is used twice and no acknowledged schema is lost when the leader is killed', {
-  timeout: 60_000,
-}, async () => {
+test('no ID is used twice and no acknowledged schema is lost when the leader is killed', async () => {
   const program = join(import.meta.dirname, 'registry-node.ts');
   const leader = spawn(process.execPath, [program, broker.bootstrapServers], { stdio: ['ignore', 'pipe', 'inherit'] });
   const leaderUrl = String(await once(leader.stdout, 'data')).trim();

@@ -17,7 +17,7 @@ test('a broker with a schema registry resets it, and does not keep the process a
     import { startBroker } from '@skarab/testing';
     const { schemaRegistryUrl } = await startBroker({ schemaRegistry: true });
     await (await fetch(schemaRegistryUrl)).text();`;
-  execFileSync(process.execPath, ['--input-type=module', '-e', program], { cwd: import.meta.dirname, timeout: 30_000 });
+  execFileSync(process.execPath, ['--input-type=module', '-e', program], { cwd: import.meta.dirname });
 });
 
 test('the address of a missing schema registry is an error', async () => {

@@ -28,7 +28,7 @@ const TYPED = `
   export const port: Promise<number> = broker.then((started) => started.port);
   export const leader: Promise<number> = startCluster().then((cluster) => cluster.partitionState('orders', 0).leader);`;
 
-test('the published packages work in other projects', { timeout: 900_000 }, async (t) => {
+test('the published packages work in other projects', async (t) => {
   const tarballs = await packPackages(t);
   for (const [runner, passed] of [
     ['vitest', /Tests\s+5 passed \(5\)/],

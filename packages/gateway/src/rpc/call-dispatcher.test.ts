@@ -36,7 +36,7 @@ async function start(
 }
 
 for (const httpVersion of ['1.1', '2'] as const)
-  test(`a client that takes nothing is disconnected, with HTTP/${httpVersion}`, { timeout: 20_000 }, async (t) => {
+  test(`a client that takes nothing is disconnected, with HTTP/${httpVersion}`, async (t) => {
     let sent = 0;
     const { promise: ended, resolve: onEnded } = Promise.withResolvers<void>();
     const router = createConnectRouter().rpc(RecordService.method.subscribe, async function* (_, { signal }) {

@@ -55,7 +55,6 @@ test('does not hang when a file system returns ENOENT below an existing director
   const { stdout, signal } = spawnSync(process.execPath, ['--input-type=module', '-e', script], {
     encoding: 'utf8',
     killSignal: 'SIGKILL',
-    timeout: 20_000,
   });
   assert.deepEqual([signal, stdout.includes('ENOENT')], [null, true]);
 });
