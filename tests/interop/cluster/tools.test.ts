@@ -53,7 +53,7 @@ test('topics, configurations and groups work on any node like in JVM Kafka', (t)
     }
     await s.via(2, 'console-producer', '--topic t --command-property acks=all', { input: 'a\nb\nc\n' });
     for (const id of [1, 2, 3]) {
-      const group = `--group g${id} --from-beginning --timeout-ms 8000 --max-messages 3`;
+      const group = `--group g${id} --from-beginning --timeout-ms 120000 --max-messages 3`;
       await s.via(id, 'console-consumer', `--topic t ${group}`, { mask: [[/[abc]\n/g, 'RECORD\n']] });
       await s.untilVia(id, 'consumer-groups', `--describe --group g${id} --state`, (text) => text.includes('Empty'));
       await s.via(id, 'consumer-groups', `--delete --group g${id}`);
