@@ -29,7 +29,7 @@ export class KafkaError extends Error {
           typeof value === 'object' &&
           value !== null &&
           BRAND in value &&
-          (this === KafkaError || (value as KafkaError).name === this.name)
+          (this === KafkaError || Reflect.get(value, 'name') === this.name)
         );
       },
     });
