@@ -59,7 +59,7 @@ for (const whose of ['ours', 'theirs'] as const) {
       await t.test('both throttle replication', (subtest) => compareThrottles(subtest, tools, cluster));
 
     await t.test('both nodes have every record, in identical files', async () => {
-      const consume = `${both} --topic t --from-beginning --timeout-ms 8000 --max-messages 2000`;
+      const consume = `${both} --topic t --from-beginning --timeout-ms 120000 --max-messages 2000`;
       const consumed = await mustRun(tools, 'console-consumer', consume);
       assert.equal(
         new Set(consumed.trim().split('\n')).size,

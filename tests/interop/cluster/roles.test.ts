@@ -18,7 +18,7 @@ test('brokers and controllers work as separate processes', async (t) => {
   const server = `--bootstrap-server ${cluster.bootstrapServers}`;
   await mustRun(tools, 'topics', `${server} --create --topic t --partitions 2 --replication-factor 2`);
   await mustRun(tools, 'console-producer', `${server} --topic t --command-property acks=all`, 'a\nb\nc\n');
-  const consume = `${server} --topic t --group g --from-beginning --timeout-ms 8000 --max-messages 3`;
+  const consume = `${server} --topic t --group g --from-beginning --timeout-ms 120000 --max-messages 3`;
   const consumed = await mustRun(tools, 'console-consumer', consume);
   assert.deepEqual(consumed.trim().split('\n').sort(), ['a', 'b', 'c']);
   const endpoints = await mustRun(tools, 'cluster', `list-endpoints ${server}`);

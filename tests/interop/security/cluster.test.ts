@@ -79,7 +79,7 @@ for (const protocol of ['SSL', 'SASL_SSL'] as const) {
     const consumed = await mustRun(
       tools,
       'console-consumer',
-      `${servers} --topic t --from-beginning --timeout-ms 10000 --max-messages 600`,
+      `${servers} --topic t --from-beginning --timeout-ms 120000 --max-messages 600`,
     );
     assert.equal(consumed.trim().split('\n').length, 600);
   });

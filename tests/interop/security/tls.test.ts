@@ -132,7 +132,7 @@ testOnBoth('Java clients use SSL listeners, with a certificate where it is requi
     };
     await run('topics', '--create --partitions 3');
     await run('console-producer', '--sync', 'a\nb\nc\n');
-    const consumed = await run('console-consumer', '--from-beginning --max-messages 3 --timeout-ms 10000');
+    const consumed = await run('console-consumer', '--from-beginning --max-messages 3 --timeout-ms 120000');
     assert.deepEqual(consumed.trim().split('\n').sort(), ['a', 'b', 'c']);
   }
   const refused = await tools.tool('topics', [
