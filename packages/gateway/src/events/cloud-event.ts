@@ -25,7 +25,7 @@ const JSON_TYPE = /^[^;]*[/+]json\s*(;|$)/i;
 const HTTP_PREFIX = 'ce-';
 const KAFKA_PREFIX = 'ce_';
 
-/** Returns the records for the CloudEvents of a request; undefined if it has none. Errors: HttpError 400. */
+/** Returns the records for the CloudEvents in a request, or undefined if the request is not a CloudEvent. Errors: HttpError 400, 413, 422. */
 export async function cloudEventsIn(
   headers: IncomingHttpHeaders,
   body: Uint8Array,
@@ -78,7 +78,7 @@ function decode(value: string): string {
   }
 }
 
-/** Returns a record as a structured CloudEvent. One that is not a CloudEvent becomes the data of a new one, whose source is `source`. */
+/** Returns a record as a CloudEvent in structured mode. A record that is not a CloudEvent becomes the data of a new event with the given `source`. */
 export function recordToEvent(record: ConsumerRecord, source: string, decoded: DecodedFields = {}): string {
   const givenType = record.header('content-type')?.toString();
   const value = decoded.value === undefined ? record.valueBytes : Buffer.from(decoded.value);

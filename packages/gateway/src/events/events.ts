@@ -5,7 +5,7 @@ import { webhooks } from '../webhooks/webhooks.ts';
 import { produceRoutes } from './produce-routes.ts';
 import { streamRoutes } from './streams/stream-routes.ts';
 
-/** Writing and reading records with one request each, and webhooks. */
+/** The feature that produces records with single requests, streams them, and serves webhooks. */
 export function events(context: FeatureContext): Feature {
   const { keyedWrites, streams } = context;
   const parts = [streamRoutes(context, streams), webhooks(context, keyedWrites)];

@@ -1,11 +1,9 @@
-/**
- * Records to write in the messages between the nodes of a gateway.
- */
+/** A JSON form of records to produce, which the nodes of a gateway use to forward requests to each other. */
 import { Buffer } from 'node:buffer';
 import type { HeaderValue } from '@skarab/client';
 import type { RecordToWrite } from './record-to-write.ts';
 
-/** Text, or bytes in Base64. */
+/** A string is text, and a list of one string holds bytes in Base64. */
 type Packed = string | readonly [base64: string] | null;
 
 export interface PackedRecord {

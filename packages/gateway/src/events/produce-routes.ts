@@ -23,12 +23,12 @@ import { recordsFromJson } from './record-json.ts';
 import type { RecordToWrite, WrittenRecord } from './record-to-write.ts';
 
 const HEADER_PREFIX = 'header.';
-/** How long a write waits for the cluster to create its topic. A producer alone would wait a minute for one that never comes. */
+/** How long a request waits before it checks that its topic exists. The producer alone would wait a minute for a topic that is never created. */
 const CREATION_MS = 5000;
 const JSON_TYPE = /^application\/([\w.-]+\+)?json\s*(;|$)/i;
 
 export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites): Route[] {
-  /** Writes all records, and responds with the first place or with all. */
+  /** Produces all records. The response has the partition and offset of each record with `isList`, or else of the only record. */
   const respond = async (request: HttpRequest, given: readonly RecordToWrite[], isList: boolean) => {
     const topic = request.params['topic']!;
     const checkRight = () => new WritePermission(() => context.clients.of(request.caller).admin(), topic).checkTopic();
@@ -40,7 +40,7 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
       idempotencyKey: String(idempotencyKey),
       topic,
       records,
-      // A repeated request is the same one, even if the topic has a new schema by then.
+      // Hash the records as given, so that a retry is recognized even if the topic has a new schema by then.
       request: records === given ? undefined : await finishInTurns(requestHash(given), context.clock),
     });
     const response = json(200, isList ? { records: written } : written[0]);
@@ -64,7 +64,7 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
   ];
 }
 
-/** The status is 207 if only some records were written; the others have an error. */
+/** Produces records without a transaction. If only some succeed, the status is 207 and the response has an error for each failed record. */
 async function writeEach(
   { clients, clock }: GatewayContext,
   { caller, params, signal: leaving }: HttpRequest,
@@ -75,7 +75,7 @@ async function writeEach(
   const client = clients.of(caller);
   await new PartitionCheck(client.admin(), topic).check(records);
   const producer = client.producer();
-  // Records that still wait are dropped when their client leaves, or they could fill the memory.
+  // Drop records that are still queued when their client leaves, or they could fill the memory.
   const dropping = new AbortController();
   const { signal } = dropping;
   if (leaving.aborted) dropping.abort(leaving.reason);

@@ -13,11 +13,11 @@ import { type Fields, fieldsOf, listIn, textIn } from '../server/json-fields.ts'
 import { mapInTurns } from '../server/map-in-turns.ts';
 import type { RecordToWrite } from './record-to-write.ts';
 
-/** What a JSON text can begin with; saves an exception for most other texts. */
+/** Matches the characters with which JSON can begin. This check avoids an expensive exception for most other texts. */
 const JSON_START = /^\s*[[{"\d\-tfn]/;
 const FIELDS = new Set(['key', 'value', 'text', 'base64', 'headers', 'partition', 'timestamp']);
 
-/** The key and the value of a record as JSON, where they were read with a schema. */
+/** The key and the value of a record as JSON texts. Each is set only if it was decoded with a schema. */
 export interface DecodedFields {
   readonly key?: string | undefined;
   readonly value?: string | undefined;
@@ -30,7 +30,7 @@ export function recordToJson(record: ConsumerRecord, decoded: DecodedFields = {}
   return `{"partition":${partition},"offset":${offset},"timestamp":${timestamp},"key":${key},${value}${headersToJson(record)}}`;
 }
 
-/** Returns a key that was read with a schema as a caller gives it: a string without its quotes, and anything else as JSON. */
+/** Converts a decoded key to the form in which callers give keys: a string loses its quotes, and any other value stays JSON. */
 export function keyTextOf(json: string): string {
   return json.startsWith('"') ? (JSON.parse(json) as string) : json;
 }
@@ -52,7 +52,7 @@ export function isJson(text: string): boolean {
   }
 }
 
-/** Strings in JSON contain no line breaks, so this changes nothing but the space between tokens. */
+/** Removes line breaks from JSON. This is safe because JSON strings cannot contain a raw line break. */
 export function onOneLine(json: string): string {
   return json.replace(/[\r\n]+/g, ' ');
 }
@@ -73,7 +73,7 @@ function textOrBytes(bytes: Buffer | null): string | { readonly base64: string }
   return { base64: bytes.toString('base64') };
 }
 
-/** Reads what `recordToJson` writes, without the fields that the broker sets. Errors: HttpError 400, 422. */
+/** Parses a record in the form that `recordToJson` writes, except for `offset`. Errors: HttpError 400, 422. */
 export function recordFromJson(value: unknown): RecordToWrite {
   const fields = fieldsOf('each record', value);
   const unknown = Object.keys(fields).find((name) => !FIELDS.has(name));

@@ -1,6 +1,6 @@
 import type { ProducerRecord } from '@skarab/client';
 
-/** A record of a request, whose topic is in the path. */
+/** A record to produce. It has no topic, because the request names the topic for all its records. */
 export type RecordToWrite = Omit<ProducerRecord<string | Uint8Array, string | Uint8Array>, 'topic'>;
 
 /** Where a record was written. */

@@ -1,5 +1,6 @@
 /**
- * The schemas of topics: the latest versions of the subjects TOPIC-key and TOPIC-value. The calls below /v1 write and read JSON with them, and those of gRPC write it.
+ * Converts between JSON and the schemas of topics, which are the latest versions of the subjects TOPIC-key and TOPIC-value.
+ * The calls below /v1 convert in both directions. The calls of gRPC convert only the records that they produce.
  */
 import { Buffer, isUtf8 } from 'node:buffer';
 import type { Clock } from '@skarab/base';
@@ -25,29 +26,29 @@ type Part = 'key' | 'value';
 type Field = string | Uint8Array | null | undefined;
 
 interface Lookup {
-  /** Undefined if the subject does not exist. */
+  /** The subject's latest schema, or undefined if the subject does not exist. */
   readonly schema: Promise<RegisteredSchema | undefined>;
-  /** When the subject is looked up again; infinite while the request is in flight. */
+  /** The monotonic time at which this result expires. It is infinite while the lookup is pending. */
   untilMs: number;
 }
 
-/** A topic that gets its first schema is written to without a check for at most this long. */
+/** How long a lookup is cached. After a topic gets its first schema, records may be produced unchecked for this long. */
 const LOOKUP_MS = 1000;
-/** How long writes wait for the registry if an earlier result is known. */
+/** How long a request waits for the registry before it falls back on an earlier result. */
 const PATIENCE_MS = 500;
 const MAX_LOOKUPS = 10_000;
-/** The magic byte and the ID of a schema. */
+/** The size of the magic byte and the schema ID that precede a serialized value. */
 const PREFIX_SIZE = 5;
-/** Kafka's serializer writes a long in 8 bytes, of which the first is usually 0, like the magic byte. */
+/** Kafka's LongSerializer writes 8 bytes. The first is usually 0, so a plain long looks as if it began with the magic byte. */
 const LONG_SIZE = 8;
 
 export class TopicSchemas {
   readonly #registry: SchemaRegistry;
   readonly #codec: JsonCodec;
   readonly #clock: Clock;
-  /** By subject, the oldest first. */
+  /** The cached lookups by subject, oldest first. */
   readonly #lookups = new Map<string, Lookup>();
-  /** By subject, those in flight. One may outlast the lookup that has sent it. */
+  /** The requests to the registry that are in flight, by subject. A slow request may outlast the lookup that sent it. */
   readonly #requests = new Map<string, Promise<RegisteredSchema | undefined>>();
 
   constructor(registry: SchemaRegistry, clock: Clock) {
@@ -57,8 +58,9 @@ export class TopicSchemas {
   }
 
   /**
-   * Returns the records with their JSON in the format of the topic's schemas; the same list if the topic has none. `checkRight` is awaited before the registry
-   * or a schema is used. Errors: HttpError 422 for a key or value that does not fit, 503 if it is unknown whether the topic has a schema.
+   * Serializes the JSON in the records with the topic's schemas. Returns the same array if the topic has no schemas. It awaits `checkRight` before it contacts
+   * the registry or uses a schema.
+   * Errors: HttpError 422 for a key or value that does not fit its schema, 503 if it is unknown whether the topic has a schema.
    */
   async encode(
     topic: string,
@@ -89,7 +91,7 @@ export class TopicSchemas {
     });
   }
 
-  /** Returns the key or value as JSON; undefined if it names no schema, or cannot be read with the one that it names. */
+  /** Returns the key or value as JSON. Returns undefined if the record names no schema for it, or if decoding fails. */
   async decode(record: ConsumerRecord, part: Part): Promise<string | undefined> {
     const bytes = part === 'key' ? record.keyBytes : record.valueBytes;
     const header = record.header(schemaHeader(part === 'key'));
@@ -124,7 +126,7 @@ export class TopicSchemas {
     return lookup.schema;
   }
 
-  /** While the registry fails or is slow, the last result stays valid. */
+  /** While the registry fails or is slow, the previous result stays valid. */
   async #lookUp(subject: string, last: Lookup | undefined): Promise<RegisteredSchema | undefined> {
     const known = await last?.schema.then(
       (schema) => ({ schema }),
@@ -136,7 +138,7 @@ export class TopicSchemas {
     const timer = this.#clock.after(PATIENCE_MS, () => resolve(known.schema));
     const onResult = (schema: RegisteredSchema | undefined): void => {
       resolve(schema);
-      // A late result must count too, or a slow registry would never be heeded.
+      // Cache a late result too. Otherwise, the responses of a registry that is always slow would never take effect.
       if (this.#lookups.has(subject))
         this.#lookups.set(subject, { schema: Promise.resolve(schema), untilMs: this.#clock.monotonicMs() + LOOKUP_MS });
     };
@@ -166,7 +168,7 @@ function hasPrefix(bytes: Uint8Array): boolean {
   return bytes.length >= PREFIX_SIZE && bytes[0] === 0 && bytes.subarray(1, PREFIX_SIZE).some((byte) => byte !== 0);
 }
 
-/** Bytes that a serializer has written already stay as they are, and so do tombstones. Errors: any. */
+/** Serializes a key or value. Tombstones and bytes that already name a schema pass unchanged. Errors: any error of `write`; TypeError, HttpError. */
 function encodeField(record: RecordToWrite, part: Part, write: JsonWriter): Field {
   const field = record[part];
   if (field == null) return field;

@@ -1,4 +1,4 @@
-/** What each server has, and this description. */
+/** Describes the routes for monitoring, and the route of the OpenAPI document itself. */
 import { type Components, jsonOf, type Operations } from './operation.ts';
 import { ANYTHING, describe, INTEGER, object, TEXT } from './schema.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Describes routes in the format of OpenAPI.
+ * Builds the OpenAPI document of the gateway.
  *
- * Paths and summaries are those of the routes; `Operations` have the rest. Source: https://spec.openapis.org/oas/v3.1.1
+ * Paths and summaries come from the routes, and everything else from `OPERATIONS`. Source: https://spec.openapis.org/oas/v3.1.1
  */
 import { json, type Route } from '@skarab/http';
 import { commonComponents, commonOperations } from './common-operations.ts';
@@ -20,11 +20,11 @@ const LOGINS = {
   token: { type: 'http', scheme: 'bearer' },
   certificate: { type: 'mutualTLS' },
 };
-/** Version 3 exists twice. */
+/** Version 3 is also served below this prefix. The document omits these duplicates. */
 const SECOND_PREFIX = '/kafka/v3/';
 const DESCRIPTION = 'Paths that begin with /v3/ also exist below /kafka/.';
 const PARAMETER = /(?<=\/):(\w+)/g;
-/** Parameters of paths that are numbers. */
+/** The path parameters whose values are numbers. */
 const NUMBERS = new Set(['partition', 'broker']);
 
 /** Returns the route that serves the description of `routes` and of itself. */
@@ -43,7 +43,7 @@ export function openApiDocument(routes: readonly Described[]): object {
     const [template, method] = [route.path.replace(PARAMETER, '{$1}'), route.method.toLowerCase()];
     const operation = OPERATIONS[`${route.method} ${template}`];
     if (operation === undefined) throw new Error(`${route.method} ${template} is not described`);
-    // As when requests are served, the first route with the same path and method counts.
+    // If two routes have the same path and method, the first wins, as it does when requests are served.
     paths[template] = { [method]: operationOf(route, template, operation), ...paths[template] };
   }
   return {
@@ -51,7 +51,7 @@ export function openApiDocument(routes: readonly Described[]): object {
     info: { title: 'Skarab gateway', version: '1', description: DESCRIPTION },
     servers: [{ url: '/' }],
     paths,
-    // One of them, or none if the gateway has no authentication.
+    // Any one scheme suffices. The empty entry allows for a gateway without authentication.
     security: [{}, ...Object.keys(LOGINS).map((name) => ({ [name]: [] }))],
     components: { schemas: COMPONENTS, securitySchemes: LOGINS },
   };
@@ -96,7 +96,7 @@ function contentOf(content: Content): object {
   return Object.fromEntries(Object.entries(content).map(([type, schema]) => [type, { schema }]));
 }
 
-/** Returns `getTopicsTopicPartitions` for `GET /topics/{topic}/partitions`: what code generators call the function. */
+/** Returns the operation ID, after which code generators name the function: `getTopicsTopicPartitions` for `GET /topics/{topic}/partitions`. */
 function nameOf(method: string, template: string): string {
   const words = template.split(/[^A-Za-z0-9]+/).filter((word) => word !== '');
   return method.toLowerCase() + words.map((word) => word[0]!.toUpperCase() + word.slice(1)).join('');

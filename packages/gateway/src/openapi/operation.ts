@@ -5,16 +5,16 @@ export type Content = Readonly<Record<string, Schema>>;
 
 /** What a description says about a call besides its path and summary. */
 export interface Operation {
-  /** Parameters of the URL, which are all optional. */
+  /** The query parameters, which are all optional. */
   readonly query?: Readonly<Record<string, Schema>>;
   /** Headers of the request, which are all optional. */
   readonly headers?: Readonly<Record<string, Schema>>;
   readonly request?: Content;
-  /** By status. A response without content has an empty one. */
+  /** The content of each response, by status. A response without a body has `NOTHING`. */
   readonly responses: Readonly<Record<number, Content>>;
 }
 
-/** By method and path, such as `GET /topics/{topic}`. */
+/** Operations by method and path, such as `GET /topics/{topic}`. */
 export type Operations = Readonly<Record<string, Operation>>;
 
 /** The schemas that `ref` refers to, by name. */

@@ -1,4 +1,4 @@
-/** Writes schemas of OpenAPI 3.1, which are those of JSON Schema 2020-12, in few words. */
+/** Helpers for writing the schemas of OpenAPI 3.1, which uses JSON Schema 2020-12, concisely. */
 
 export type Schema = Readonly<Record<string, unknown>>;
 
@@ -9,7 +9,7 @@ export const FLAG: Schema = { type: 'boolean' };
 export const ANYTHING: Schema = {};
 export const BASE64: Schema = { type: 'string', contentEncoding: 'base64' };
 
-/** A schema of `components`. */
+/** Returns a reference to a schema in `components`. */
 export function ref(name: string): Schema {
   return { $ref: `#/components/schemas/${name}` };
 }
@@ -48,7 +48,7 @@ export function object(fields: Readonly<Record<string, Schema>>): Schema {
   return { type: 'object', properties, ...(required.length > 0 && { required }) };
 }
 
-/** An object whose other fields are refused. */
+/** Like `object`, but additional fields are not allowed. */
 export function exactly(fields: Readonly<Record<string, Schema>>): Schema {
   return { ...object(fields), additionalProperties: false };
 }

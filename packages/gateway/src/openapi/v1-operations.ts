@@ -1,4 +1,4 @@
-/** Records, queues and webhooks for any HTTP client. */
+/** Describes the calls below /v1: records, queues and webhooks. */
 import { type Components, jsonOf, type Operation, type Operations, returns } from './operation.ts';
 import {
   ANYTHING,

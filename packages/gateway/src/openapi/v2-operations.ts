@@ -24,7 +24,7 @@ const PLAIN_TYPE = 'application/vnd.kafka.v2+json';
 const of = (schema: Schema): Content => ({ [PLAIN_TYPE]: schema });
 const returns = (schema: Schema): Operation => ({ responses: { 200: of(schema) } });
 const returnsNothing: Operation = { responses: { 204: NOTHING } };
-/** The content type tells the format of keys and values. */
+/** Lists a schema under one content type for each format, because the content type selects the format of keys and values. */
 const inEachFormat = (schema: Schema): Content =>
   Object.fromEntries(FORMATS.map((format) => [`application/vnd.kafka.${format}.v2+json`, schema]));
 

@@ -1,6 +1,4 @@
-/**
- * Records that HTTP clients work on. A client settles or renews a record with its receipt, before the lock expires.
- */
+/** Tracks the records that HTTP clients have acquired from a queue. A client must settle or renew a record with its receipt before the lock expires. */
 import { randomBytes } from 'node:crypto';
 import type { Clock, Timer } from '@skarab/base';
 import type { ShareConsumer, ShareOutcome, ShareRecord } from '@skarab/client';
@@ -28,7 +26,7 @@ export class Leases {
     this.#clock = clock;
   }
 
-  /** Returns an ID that cannot be guessed. The record is released after `lockMs`. */
+  /** Adds a lease and returns its ID, which cannot be guessed. The record is released after `lockMs` unless the client acts first. */
   add(lease: Omit<Lease, 'timer'>): string {
     const id = randomBytes(ID_BYTES).toString('base64url');
     this.#leases.set(id, { ...lease, timer: this.#startTimer(id, lease.lockMs) });

@@ -6,7 +6,7 @@ export interface QueueName {
   readonly group: string;
 }
 
-/** How long a broker waits for records. Outcomes of other records wait for the same time. */
+/** How long a broker parks a ShareFetch. It is short because the acknowledgements of other records wait behind that request. */
 const FETCH_WAIT_MS = 250;
 
 /** Opens a share group of one topic. A new group starts with the oldest record. Errors: AdminError if the topic is missing. */
@@ -29,7 +29,7 @@ async function startAtEarliest(admin: Admin, group: string): Promise<void> {
   try {
     await admin.alterConfigs({ type: 'GROUP', name: group, set: { 'share.auto.offset.reset': 'earliest' } });
   } catch (error) {
-    // Callers without the permission use the group as it is configured.
+    // A caller who may not change the group's configuration uses the group as it is.
     if (!codeOf(error).endsWith('AUTHORIZATION_FAILED')) throw error;
   }
 }

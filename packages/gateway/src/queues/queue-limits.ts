@@ -1,5 +1,5 @@
-/** What a request for records of a queue may ask for. */
+/** The most records that one request may acquire. */
 export const MAX_RECORDS = 500;
-/** How long the response waits for records, and how long they are locked. */
+/** The limits for how long a request waits for records, and for how long the records stay locked. */
 export const MAX_SECONDS = { wait: 60, lock: 3600 };
 export const DEFAULT_SECONDS = { wait: 20, lock: 30 };

@@ -2,7 +2,7 @@
  * Queues over HTTP:
  *
  * ```
- * POST /v1/topics/TOPIC/queues/GROUP/acquire?max=10&wait=20s&lock=30s     returns records with receipts
+ * POST /v1/topics/TOPIC/queues/GROUP/acquire?max=10&wait=20&lock=30       returns records with receipts
  * POST /v1/receipts/acknowledge                                           also release, reject, renew
  * ```
  */

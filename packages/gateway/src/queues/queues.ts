@@ -23,7 +23,7 @@ export interface AcquireRequest extends QueueName {
   readonly caller: Caller;
   readonly max: number;
   readonly waitMs: number;
-  /** How long the client has for each record, unless it renews the receipt. */
+  /** How long the client has to process each record, unless it renews the receipt. */
   readonly lockMs: number;
   /** Aborts when the client has gone. */
   readonly signal: AbortSignal;
@@ -34,7 +34,7 @@ export interface AcquiredRecord {
   readonly receipt: string;
 }
 
-/** As it is sent to the node that has the leases. */
+/** The message that forwards receipts to the node that has their leases. */
 interface SettleMessage {
   readonly leases: readonly string[];
   readonly principal: string;
@@ -44,21 +44,21 @@ interface SettleMessage {
 interface OpenQueue {
   readonly opening: Promise<ShareConsumer>;
   readonly client: CallerClient;
-  /** The caller that has opened it. */
+  /** The principal of the caller that opened the queue. */
   readonly user: string;
-  /** Requests that wait for records, and records with a receipt. */
+  /** The number of pending requests for records, plus the number of leased records. */
   uses: number;
-  /** Its consumer never returns records again, and is closed. */
+  /** True once the consumer has failed and is being closed. */
   hasFailed: boolean;
   idle: Timer | undefined;
 }
 
-/** A queue without requests and records is closed, so that other members get its partitions. */
+/** A queue without requests and leases is closed after this time, so that the group assigns its partitions to other members. */
 const IDLE_MS = 10_000;
 const MAX_QUEUES = 1000;
-/** Of a request. */
+/** The most receipts in one request. */
 const MAX_RECEIPTS = 10_000;
-/** Each costs a message, and none has to exist. */
+/** The most nodes that the receipts of one request may name. Each node costs a message, and a client can invent node IDs. */
 const MAX_NODES = 100;
 const MESSAGE = 'settle';
 
@@ -79,7 +79,7 @@ export class Queues {
     const queue = this.#use(caller, { topic, group });
     try {
       const consumer = await queue.opening;
-      // Other nodes must be able to reach this one before they see a receipt.
+      // Other nodes must be able to reach this node before they see one of its receipts.
       await this.#context.nodes.open();
       const records = await consumer.acquire({ max, timeoutMs: waitMs, signal });
       const principal = formatPrincipal(caller.principal);
@@ -89,7 +89,7 @@ export class Queues {
         const lease = this.#leases.add({ record, consumer, principal, lockMs, onEnd });
         return { record, receipt: `${this.#context.nodes.ownId}.${lease}` };
       });
-      // The credentials may have ended during the wait. The records return to the queue when their leases end.
+      // The credentials may have been revoked during the wait. The records then return to the queue when their leases expire.
       return caller.isRevoked?.() === true ? [] : acquired;
     } catch (error) {
       this.#onFailed(queue);
@@ -100,8 +100,8 @@ export class Queues {
   }
 
   /**
-   * Returns the receipts without effect, whose records are delivered again or are with another client.
-   * Errors: HttpError 504 if the node with the records does not respond, 413 for too many receipts.
+   * Applies the action to each receipt. Returns the receipts that are no longer valid, whose records will be or have been delivered again.
+   * Errors: HttpError 504 if the node that has the leases does not respond, 413 for too many receipts.
    */
   async settle(caller: Caller, receipts: readonly string[], action: LeaseAction): Promise<string[]> {
     const principal = formatPrincipal(caller.principal);
@@ -143,7 +143,7 @@ export class Queues {
     if (queue === undefined) {
       const user = formatPrincipal(caller.principal);
       const all = [...this.#queues.values()].flatMap((those) => [...those.values()]);
-      // Callers without a login cannot be told apart, so nothing is reserved for others.
+      // Anonymous callers cannot be distinguished, so the limit for each caller does not apply to them.
       const countOwn = (): number => (caller === ANONYMOUS_CALLER ? 0 : all.filter((one) => one.user === user).length);
       if (!hasPlace(MAX_QUEUES, all.length, countOwn))
         throw new HttpError(503, 'too many queues are in use', { 'retry-after': '10' });
@@ -157,7 +157,7 @@ export class Queues {
     return queue;
   }
 
-  /** The next request opens the queue again. */
+  /** Discards a failed queue. The next request opens it again. */
   #onFailed(queue: OpenQueue): void {
     if (queue.hasFailed) return;
     queue.hasFailed = true;

@@ -1,7 +1,7 @@
 /**
- * The JSON body of a request, and checks of its fields. Each check returns undefined for a missing or null value.
- * As in Confluent's proxy, numbers and flags may be strings, and the other way round.
- * Errors: RestError 400 for anything but JSON and for a value of a wrong type, 415, 422 for an unknown field.
+ * Reads the JSON body of a request and checks its fields. Each check returns undefined for a missing or null value.
+ * As in Confluent's proxy, a string is accepted for a number or a boolean, and the other way round.
+ * Errors: RestError 400 for invalid JSON or a value of the wrong type, 415 for another content type, 422 for an unknown field.
  */
 import type { HttpRequest } from '@skarab/http';
 import { jsonIn } from '../server/json-body.ts';
@@ -15,8 +15,8 @@ const MAX_INTEGER = 2 ** 31 - 1;
 const JSON_TYPE = /^application\/(json|octet-stream|vnd\.kafka[\w.]*\+json)\s*(;|$)/i;
 
 /**
- * Errors: RestError 415 unless the body has a JSON type. Web pages of other origins can make a browser send requests here, but only with other types,
- * or with none; such requests name their origin.
+ * Guards against cross-site requests. Without a CORS preflight, a web page can make a browser send only other content types, or no type.
+ * Errors: RestError 415 if the content type is not JSON, or if there is none and the request has the `Origin` header that browsers add.
  */
 export function checkType({ headers }: HttpRequest): void {
   const type = headers['content-type'];
@@ -31,7 +31,7 @@ export async function readBody(request: HttpRequest): Promise<unknown> {
   return bytes.length === 0 ? undefined : jsonIn(bytes);
 }
 
-/** Refuses fields with other `names`, whose values would be ignored. */
+/** Returns the value as an object. It refuses fields that are not in `names`, because their values would be silently ignored. */
 export function fieldsOf(name: string, value: unknown, names: readonly string[]): Fields {
   if (!isFields(value)) throw new RestError(400, `${name} must be an object`);
   const unknown = Object.keys(value).find((field) => !names.includes(field));
@@ -60,7 +60,7 @@ export const countIn = integerFrom(0);
 
 export const listIn = check<readonly unknown[]>('a list', (value) => (Array.isArray(value) ? value : undefined));
 
-/** Returns a number that is a part of the path. Errors: RestError 404. */
+/** Parses a number in the path. Errors: RestError 404. */
 export function pathNumber(text: string): number {
   if (/^-?\d{1,9}$/.test(text)) return Number(text);
   throw new RestError(404, 'HTTP 404 Not Found');

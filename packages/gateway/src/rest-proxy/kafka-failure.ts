@@ -1,15 +1,13 @@
-/**
- * Failures of Kafka as errors of the REST API.
- */
+/** Converts Kafka's errors into errors of the REST API. */
 import { KafkaError } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import { RestError } from './rest-error.ts';
 
-/** Codes of requests that cannot succeed: names, numbers and states that the cluster refuses. */
+/** The codes with which the cluster refuses a request's names, numbers or timing. They count as the client's fault. */
 const REFUSALS =
   /^(INVALID_.*|TOPIC_ALREADY_EXISTS|POLICY_VIOLATION|NON_EMPTY_GROUP|STATE|CONFIG|UNSUPPORTED_VERSION|NO_REASSIGNMENT_IN_PROGRESS|MESSAGE_TOO_LARGE|INCONSISTENT_.*|UNKNOWN_MEMBER_ID)$/;
 
-/** Returns HTTP errors as they are, and undefined for anything unexpected. */
+/** Returns the HTTP error for an error. An HttpError passes unchanged, and an unexpected error gives undefined. */
 export function restErrorOf(error: unknown): HttpError | undefined {
   const known = httpErrorIn(error);
   if (known !== undefined) return known;
@@ -25,16 +23,16 @@ export function restErrorOf(error: unknown): HttpError | undefined {
   return new RestError(retriable ? 50003 : 50002, message);
 }
 
-/** Returns the error, or its cause if the gateway could not log in to Kafka for its caller. */
+/** Finds an HttpError in the error or its causes. A failed login on behalf of a caller arrives as the cause of a KafkaError. */
 export function httpErrorIn(error: unknown): HttpError | undefined {
   if (error instanceof HttpError) return error;
   return error instanceof KafkaError ? httpErrorIn(error.cause) : undefined;
 }
 
-/** Returns what the broker says, without what clients add for developers. */
+/** Returns the broker's own message, without the context that the client library adds for developers. */
 export function reasonOf(error: KafkaError): string {
   let reason = error;
-  // Some responses have only a code.
+  // Skip a cause that has only a code and no message of its own.
   while (reason.cause instanceof KafkaError && !['', reason.cause.code].includes(reason.cause.message))
     reason = reason.cause;
   return reason.message.replace(/: $/, `: ${reason.code}`);

@@ -7,7 +7,7 @@ interface PlacedRecord {
 
 const LEFT_TO_WRITE = ['UNKNOWN_TOPIC_OR_PARTITION', 'TOPIC_AUTHORIZATION_FAILED'];
 
-/** Refuses records for partitions that a topic does not have, for which a producer would wait a minute. */
+/** Refuses records for partitions that the topic does not have. A producer would wait a minute for such a partition. */
 export class PartitionCheck {
   readonly #admin: Admin;
   readonly #topic: string;
@@ -18,7 +18,7 @@ export class PartitionCheck {
     this.#topic = topic;
   }
 
-  /** A topic that is missing or denied is accepted: the write creates it, or fails. Errors: RestError 40402; AdminError. */
+  /** A missing or forbidden topic passes the check, because producing then creates the topic or fails. Errors: RestError 40402; AdminError. */
   async check(records: readonly PlacedRecord[]): Promise<void> {
     if (!hasMissing(this.#count, records)) return;
     try {

@@ -5,15 +5,15 @@ import { Buffer } from 'node:buffer';
 import { JsonCodec, parseExactJson, type RegisteredSchema, type SchemaRegistry } from '@skarab/serde';
 import { RestError } from './rest-error.ts';
 
-/** The names are those of version 2. Those of version 3 are in capitals. */
+/** The names of the formats in version 2. Version 3 spells them in capitals. */
 export const FORMATS = ['binary', 'json', 'avro', 'jsonschema', 'protobuf'] as const;
 export type Format = (typeof FORMATS)[number];
 
-/** The types of schemas in the registry. */
+/** The registry's schema type for each format that has a schema. */
 export const SCHEMA_TYPES = { avro: 'AVRO', jsonschema: 'JSON', protobuf: 'PROTOBUF' } as const;
 export type SchemaFormat = keyof typeof SCHEMA_TYPES;
 
-/** Writes a key or value, which is not null. Errors: RestError. */
+/** Serializes a key or value that is not null. Errors: RestError. */
 export type Encode = (value: unknown) => string | Uint8Array;
 
 export function hasSchema(format: Format): format is SchemaFormat {
@@ -35,7 +35,7 @@ export class RecordFormats {
     return this.#schemas;
   }
 
-  /** `schema` is needed for formats that have one. Errors: RestError 42205. */
+  /** Returns the serializer for a format. The formats in `SCHEMA_TYPES` need `schema`. Errors: RestError 42205. */
   async encoder(format: Format, schema?: RegisteredSchema): Promise<Encode> {
     if (format === 'binary') return fromBase64;
     if (format === 'json' || schema === undefined) return JSON.stringify;
@@ -51,7 +51,11 @@ export class RecordFormats {
     };
   }
 
-  /** `header` is that of the record with its schema. `subject` decides in which context an ID is looked up. Errors: any, if the bytes have another format. */
+  /**
+   * Deserializes a key or value. `header` is the record's header that names the schema, if any. `subject` selects the context in which a schema ID is looked
+   * up.
+   * Errors: any error of the parser if the bytes are not in this format.
+   */
   decode(format: Format, bytes: Buffer | null, header: Uint8Array | null | undefined, subject: string): unknown {
     if (bytes === null) return null;
     if (format === 'binary') return bytes.toString('base64');

@@ -1,9 +1,9 @@
 import { AdminError } from '@skarab/client';
 
-/** Of something that was deleted after it had been listed. */
+/** The errors for a topic or group that was deleted after it had been listed. */
 const MISSING = new Set(['UNKNOWN_TOPIC_OR_PARTITION', 'GROUP_ID_NOT_FOUND']);
 
-/** Returns the results of a call about several things, without those that do not exist any more. Errors: those of the call. */
+/** Returns the results of an admin call for several topics or groups, omitting any that no longer exist. Errors: any other error of the call. */
 export async function remainingResults<Result>(call: Promise<Result[]>): Promise<Result[]> {
   try {
     return await call;

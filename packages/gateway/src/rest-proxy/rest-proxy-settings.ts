@@ -1,12 +1,14 @@
+/** The settings of the consumer instances of the REST Proxy, version 2. */
 export interface RestProxySettings {
-  /** How long a request for records waits, unless the consumer instance has its own limit (`consumer.request.timeout.ms`). */
+  /** How long a request for records waits, unless the instance has its own limit (`consumer.request.timeout.ms`). Default: 1000. */
   readonly requestTimeoutMs: number;
-  /** The largest size of keys and values in a response (`consumer.request.max.bytes`). */
+  /** The largest total size of the keys and values in a response (`consumer.request.max.bytes`). Default: 4 MiB. */
   readonly requestMaxBytes: number;
-  /** A response with fewer bytes waits for more records (`fetch.min.bytes`). */
+  /** A request waits for more records until it has this many bytes (`fetch.min.bytes`). Default: 1. */
   readonly minBytes: number;
-  /** A consumer instance is closed after this time without requests (`consumer.instance.timeout.ms`). */
+  /** A consumer instance is closed after this time without requests (`consumer.instance.timeout.ms`). Default: 300,000. */
   readonly idleMs: number;
+  /** The most consumer instances on one node of the gateway. Default: 1000. */
   readonly maxInstances: number;
 }
 

@@ -12,7 +12,7 @@ export interface SchemaChoice {
   readonly id?: number | undefined;
   readonly definition?: SchemaDefinition | undefined;
   readonly version?: number | undefined;
-  /** `recordName` returns the name of the schema's type. */
+  /** Returns the subject. It may call `recordName` to get the name of the schema's top-level type. */
   readonly subjectOf: (recordName: () => Promise<string>) => string | Promise<string>;
 }
 
@@ -21,7 +21,7 @@ export interface ChosenSchema {
   readonly subject: string;
 }
 
-/** An ID must be one of the subject. Errors: RestError 400, 40301, 42205, 42207; RegistryError if the registry does not respond. */
+/** A schema given by ID must be registered under the subject. Errors: RestError 400, 40301, 42205, 42207; RegistryError if the registry does not respond. */
 export async function findSchema(
   schemas: SchemaRegistry,
   choice: SchemaChoice,
@@ -29,7 +29,7 @@ export async function findSchema(
 ): Promise<ChosenSchema> {
   const { id, definition, version, subjectOf } = choice;
   await permission.checkTopic();
-  // The subject decides in which context the ID is looked up, unless it is named after the schema.
+  // The subject selects the context in which the ID is looked up. A subject that is named after the schema is not known yet, so it cannot.
   const likelySubject = id === undefined ? '' : await subjectOf(async () => '');
   const byId =
     id === undefined

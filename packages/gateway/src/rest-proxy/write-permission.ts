@@ -1,20 +1,20 @@
 /**
- * Checks that a caller may write to a topic before the gateway uses the schema registry for it. The gateway has a login of its own there, so only this
- * check keeps callers from registering and reading schemas that are none of their business.
+ * Checks that a caller may write to a topic before the gateway uses the schema registry on the caller's behalf. The gateway uses its own login at the registry,
+ * so only this check keeps callers from registering and reading the schemas of other topics.
  */
 import { type Admin, AdminError } from '@skarab/client';
 import { RestError } from './rest-error.ts';
 
-/** The subjects of a topic, in any context. */
+/** Matches the key or value subject of a topic, in any context, and captures the topic. */
 const OF_TOPIC = /^(?::[^:]*:)?([\w.-]+)-(?:key|value)$/;
 
-/** Belongs to one request. */
+/** Caches the results of the checks, so create one instance for each request. */
 export class WritePermission {
   readonly #admin: () => Admin;
   readonly #topic: string;
   /** Topics that the caller was allowed to write to. */
   readonly #allowed = new Set<string>();
-  /** The subjects and schemas that were last allowed to be registered: usually one for keys and one for values. */
+  /** The last two registrations that were allowed, as subject and schema: usually one for keys and one for values. */
   #registered: readonly string[] = [];
 
   constructor(admin: () => Admin, topic: string) {
@@ -27,11 +27,11 @@ export class WritePermission {
     return this.#check(this.#topic);
   }
 
-  /** A request can name the subject of another topic. `newSchema` is the schema that will be registered, if any. Errors: as of `checkTopic`. */
+  /** Checks the topic. If `newSchema` will be registered in the subject of another topic, it checks that topic too. Errors: the same as for `checkTopic`. */
   async checkSubject(subject: string, newSchema: string | undefined): Promise<void> {
     const registration = newSchema === undefined ? undefined : `${subject} ${newSchema}`;
     const isNew = registration !== undefined && !this.#registered.includes(registration);
-    // A stream of records can outlast the permission.
+    // Check again for each new schema, because a long stream of records can outlast the permission.
     if (isNew && this.#registered.length > 0) this.#allowed.clear();
     await this.checkTopic();
     if (!isNew) return;
@@ -47,7 +47,7 @@ export class WritePermission {
   }
 }
 
-/** Kafka does not tell who may write to a missing topic. The write would create it, so the permission for that decides. */
+/** Kafka reports no permissions for a missing topic. Producing would create the topic, so the permission to create it decides instead. */
 async function mayWrite(admin: Admin, topic: string): Promise<boolean> {
   try {
     const { authorizedOperations } = await admin.describeTopics(topic, { includeAuthorizedOperations: true });
@@ -60,7 +60,7 @@ async function mayWrite(admin: Admin, topic: string): Promise<boolean> {
     await admin.createTopics({ name: topic }, { validateOnly: true });
     return true;
   } catch (error) {
-    // Kafka reports that a topic exists only to those who may create it.
+    // Kafka reports that a topic already exists only to callers who may create it.
     if (hasCode(error, 'TOPIC_ALREADY_EXISTS')) return true;
     if (hasCode(error, 'TOPIC_AUTHORIZATION_FAILED')) return false;
     throw error;

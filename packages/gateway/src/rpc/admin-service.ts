@@ -1,6 +1,4 @@
-/**
- * The calls that people need to run topics and groups.
- */
+/** The RPC service that administers topics, groups and configurations. */
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { Code, ConnectError, type HandlerContext, type ServiceImpl } from '@connectrpc/connect';
 import type { Admin, ConfigResource, DescribedMember, GroupListing, TopicPartition } from '@skarab/client';
@@ -13,7 +11,7 @@ import {
   ResourceType,
 } from './generated/skarab/v1/skarab_pb.ts';
 
-/** The only type of older brokers, which don't name it. */
+/** Older brokers report no group type, because they have only this type. */
 const CLASSIC = 'Classic';
 
 export function adminService({ clients }: GatewayContext): ServiceImpl<typeof AdminService> {
@@ -133,7 +131,7 @@ async function describeMembers(
   if (type === 'Share') return admin.describeShareGroups(groupId, { signal });
   if (type !== 'Streams') return admin.describeConsumerGroups(groupId, { signal });
   const { state, members } = await admin.describeStreamsGroups(groupId, { signal });
-  // They have tasks in place of partitions.
+  // The members of a streams group are assigned tasks, not partitions.
   return { state, members: members.map((member) => ({ ...member, assignment: [] })) };
 }
 

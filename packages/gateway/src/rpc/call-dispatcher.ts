@@ -16,10 +16,10 @@ import {
 import { rpcErrorOf } from './rpc-error.ts';
 
 export interface CallDispatcherOptions {
-  /** By their paths, such as `/skarab.v1.RecordService/Produce`. */
+  /** The handlers by path, such as `/skarab.v1.RecordService/Produce`. */
   readonly handlers: ReadonlyMap<string, UniversalHandler>;
   readonly logger: Logger;
-  /** Clients that take nothing of a response for this time are disconnected. Default: 5 minutes, after which Kafka gives up consumers, too. */
+  /** A client that reads none of a response for this long is disconnected. Default: 5 minutes, like Kafka's `max.poll.interval.ms`. */
   readonly stallMs?: number;
 }
 
@@ -39,12 +39,12 @@ export class CallDispatcher {
     values: ContextValues,
     reserve: NodeRequestDetails['reserve'],
   ): Promise<void> {
-    // The library notices only clients that leave from now on.
+    // The library would not notice a client that has already left.
     if (isClosed(outgoing)) return;
     if (outgoing.hasHeader('access-control-allow-origin'))
       outgoing.setHeader('access-control-expose-headers', cors.exposedHeaders.join(', '));
     const { handlers, logger } = this.#options;
-    // Parameters can be secret.
+    // Drop the query, because the path is logged and the query may contain secrets.
     const path = incoming.url?.split('?', 1)[0] ?? '';
     const handler = handlers.get(path);
     try {
@@ -64,14 +64,14 @@ export class CallDispatcher {
     }
   }
 
-  /** Streams of requests are read message by message; every other body takes memory as a whole. */
+  /** Yields the request's body. A client's stream is read message by message; any other body is kept whole, so its memory is reserved. */
   async *#bodyOf(
     { method }: UniversalHandler,
     { body }: UniversalServerRequest,
     reserve: NodeRequestDetails['reserve'],
   ): AsyncGenerator<Uint8Array> {
     const isWhole = method.methodKind === 'unary' || method.methodKind === 'server_streaming';
-    // The library keeps each piece of a whole body as an object of its own.
+    // Join small chunks, because the library keeps each chunk of a whole body as a separate object.
     const collected = new ByteCollector();
     try {
       for await (const chunk of body as AsyncIterable<Uint8Array>) {
@@ -92,7 +92,7 @@ export class CallDispatcher {
     outgoing.once('close', () => deadline?.cancel());
     for await (const piece of body) {
       deadline = systemClock.after(stallMs, () => outgoing.destroy());
-      // Continues once the client has taken the piece.
+      // The generator resumes only when the client has read the piece.
       yield piece;
       deadline.cancel();
     }

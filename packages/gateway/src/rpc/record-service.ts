@@ -1,6 +1,4 @@
-/**
- * Writes records, and returns them as they are written.
- */
+/** The RPC service that produces records and subscribes to topics. */
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { timestampDate, timestampFromMs, timestampMs } from '@bufbuild/protobuf/wkt';
 import { Code, ConnectError, type ServiceImpl } from '@connectrpc/connect';
@@ -28,15 +26,15 @@ import { recordMessage } from './record-message.ts';
 import { failureIn, rpcErrorOf } from './rpc-error.ts';
 
 const MAX_RECORDS = 1000;
-/** Clients of gRPC accept messages of up to 4 MiB by default. */
+/** The target size of a response. It stays well below the 4 MiB that gRPC clients accept by default. */
 const RESPONSE_BYTES = 1 << 20;
 
 type Written = MessageInitShape<typeof ProduceResponseSchema>;
 
 interface CheckedRecords {
-  /** In the format of the topic's schemas. */
+  /** The records, serialized with the topic's schemas if it has any. */
   readonly records: readonly RecordToWrite[];
-  /** For an idempotency key: the hash of the records as the caller has sent them, if a schema has changed them. */
+  /** The hash of the records as the caller sent them. It is set only if the request has an idempotency key and the topic has a schema. */
   readonly request: string | undefined;
 }
 
@@ -76,7 +74,7 @@ export function recordService(context: FeatureContext, stopping: AbortSignal): S
             records.push(record);
             size += record.size;
           }
-          // Without records, this shows a client that has gone.
+          // A response without records is sent too, so that a client that has gone is noticed.
           if (!end.aborted) yield { records: records.map(({ record }) => recordMessage(record)), cursor: cursor.id };
         }
         throw end.reason;
@@ -99,12 +97,12 @@ async function recordsIn(context: FeatureContext, caller: Caller, request: Produ
   const checkRight = () => new WritePermission(admin, topic).checkTopic();
   const records = (await context.topicSchemas?.encode(topic, given, checkRight)) ?? given;
   if (idempotencyKey === '') await new PartitionCheck(admin(), topic).check(records);
-  // A repeated request is the same one, even if the topic has a new schema by then.
+  // Hash the records as given, so that a retry is recognized even if the topic has a new schema by then.
   const needsHash = idempotencyKey !== '' && records !== given;
   return { records, request: needsHash ? await finishInTurns(requestHash(given), context.clock) : undefined };
 }
 
-/** Passes the records to the producer at once. Errors: ConnectError, HttpError, ClientError, AdminError. */
+/** Produces the records. Without an idempotency key, it queues them before its first await. Errors: ConnectError, HttpError, ClientError, AdminError. */
 async function write(
   context: FeatureContext,
   caller: Caller,
@@ -117,7 +115,7 @@ async function write(
     return { records: written.records.map(positionOf) };
   }
   const producer = context.clients.of(caller).producer();
-  // With the signal, records that still wait are dropped when their client leaves. They could fill the memory.
+  // The signal drops records that are still queued when their client leaves. Otherwise they could fill the memory.
   const results = await Promise.allSettled(records.map((record) => producer.send({ ...record, topic }, { signal })));
   const failed = results.find((result) => result.status === 'rejected');
   if (failed === undefined)
@@ -126,7 +124,7 @@ async function write(
   throw rpcErrorOf(failed.reason, context.logger, written);
 }
 
-/** The next request of a stream waits for this promise, so that the order is kept. */
+/** Starts one request of a stream. The next request waits for the returned promise, which keeps the order of requests without an idempotency key. */
 async function startWrite(
   context: FeatureContext,
   caller: Caller,
@@ -160,7 +158,7 @@ function positionOf({ partition, offset, timestamp }: WrittenRecord) {
   return { partition, offset: BigInt(offset), timestamp: timestampFromMs(timestamp) };
 }
 
-/** Returns the place as `TopicStreams` reads it. Errors: ConnectError INVALID_ARGUMENT. */
+/** Converts the start of a subscription into the argument `from` of `TopicStreams.open`. Errors: ConnectError INVALID_ARGUMENT. */
 function placeOf(start: SubscribeRequest['start']): string {
   switch (start.case) {
     case 'cursor':

@@ -34,12 +34,12 @@ export function reflectionService(served: readonly DescFile[]): ServiceImpl<type
   };
 }
 
-/** Returns the imports of a file, directly and through others, and then the file. */
+/** Returns the direct and indirect imports of a file, followed by the file itself. */
 function withImports(file: DescFile): DescFile[] {
   return [...file.dependencies.flatMap(withImports), file];
 }
 
-/** Returns whether a file contains a type or service, or the one to which a field or method belongs. */
+/** Returns whether the file defines the symbol: a type, a service, or a member of either. */
 function defines(file: DescFile, symbol: string): boolean {
   return [...nestedTypes(file), ...file.services].some(
     ({ typeName }) => symbol === typeName || symbol.startsWith(`${typeName}.`),

@@ -7,7 +7,7 @@ import { KafkaError, type Logger, stackOf } from '@skarab/base';
 import { httpErrorIn, reasonOf } from '../rest-proxy/kafka-failure.ts';
 import { FailureSchema } from './generated/skarab/v1/skarab_pb.ts';
 
-/** By the name of the error in Kafka. The first match decides. */
+/** Maps the names of Kafka's errors to gRPC status codes. The first match decides. */
 const CODES: readonly (readonly [RegExp, Code])[] = [
   [/^(SASL_)?AUTHENTICATION(_FAILED)?$/, Code.Unauthenticated],
   [/AUTHORIZATION_FAILED$/, Code.PermissionDenied],
@@ -20,7 +20,7 @@ const CODES: readonly (readonly [RegExp, Code])[] = [
   [/^(TIMEOUT|REQUEST_TIMED_OUT)$/, Code.DeadlineExceeded],
 ];
 
-/** By the status of HTTP. */
+/** Maps HTTP statuses to gRPC status codes. */
 const HTTP_CODES: Readonly<Record<number, Code>> = {
   400: Code.InvalidArgument,
   401: Code.Unauthenticated,
@@ -33,7 +33,7 @@ const HTTP_CODES: Readonly<Record<number, Code>> = {
 
 type Failure = MessageInitShape<typeof FailureSchema>;
 
-/** `written` lists the records of the request that were written nevertheless. Unexpected errors are logged, and the client receives no details. */
+/** `written` has the indexes of the records that were produced despite the error. An unexpected error is logged, and the client gets no details. */
 export function rpcErrorOf(error: unknown, logger: Logger, written: readonly number[] = []): ConnectError {
   if (error instanceof ConnectError) return error;
   if (isAbort(error)) return new ConnectError('the call was canceled', Code.Canceled);
@@ -51,7 +51,7 @@ export function rpcErrorOf(error: unknown, logger: Logger, written: readonly num
   return new ConnectError('internal error', Code.Internal);
 }
 
-/** Returns the details of an error, for streams that continue after it. */
+/** Returns the error as a `Failure` message, for streams that report an error and continue. */
 export function failureIn({ code, rawMessage, details }: ConnectError): Failure {
   const detail = details.find((one) => 'desc' in one);
   return (detail?.value as Failure | undefined) ?? { code: statusName(code), message: rawMessage };
@@ -61,12 +61,12 @@ function rpcError(status: Code, message: string, failure: Omit<Failure, '$typeNa
   return new ConnectError(message, status, undefined, [{ desc: FailureSchema, value: { ...failure, message } }]);
 }
 
-/** What signals abort with by default. */
+/** Returns whether the error is the default reason of an aborted signal. */
 function isAbort(error: unknown): boolean {
   return error instanceof Error && error.name === 'AbortError';
 }
 
-/** Such as `NOT_FOUND`. */
+/** Returns the name of a status as gRPC spells it, such as `NOT_FOUND`. */
 function statusName(status: Code): string {
   return Code[status].replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase();
 }

@@ -1,6 +1,4 @@
-/**
- * Serves packages/gateway/proto.
- */
+/** Serves the RPC services that packages/gateway/proto defines. */
 import { createConnectRouter, createContextValues, type Interceptor } from '@connectrpc/connect';
 import { compressionGzip } from '@connectrpc/connect-node';
 import type { Logger } from '@skarab/base';
@@ -16,7 +14,7 @@ import { recordService } from './record-service.ts';
 import { reflectionService } from './reflection-service.ts';
 import { rpcErrorOf } from './rpc-error.ts';
 
-/** Of one message, before and after it is decompressed. Messages in JSON are parsed at once. */
+/** The largest message, both before and after decompression. It is limited because a message in JSON is parsed without yielding. */
 const MAX_MESSAGE_BYTES = 4 << 20;
 
 export class RpcServer {
@@ -27,7 +25,7 @@ export class RpcServer {
     const { handlers } = createConnectRouter({
       acceptCompression: [compressionGzip],
       readMaxBytes: MAX_MESSAGE_BYTES,
-      // Otherwise, JSON would contain neither partition 0 nor offset 0.
+      // Otherwise, JSON would omit fields with default values, such as partition 0 and offset 0.
       jsonOptions: { alwaysEmitImplicit: true },
       interceptors: [describeErrors(context.logger)],
     })
@@ -36,7 +34,7 @@ export class RpcServer {
       .service(AdminService, adminService(context))
       .service(ServerReflection, reflectionService([file_skarab_v1_skarab, file_grpc_reflection_v1_reflection]));
     const byPath = new Map(handlers.map((handler) => [handler.requestPath, handler]));
-    // The versions of the reflection protocol differ only in their names.
+    // Serve v1alpha too: the two versions of the reflection protocol differ only in their names.
     for (const [path, handler] of [...byPath])
       byPath.set(path.replace('reflection.v1.', 'reflection.v1alpha.'), handler);
     this.#dispatcher = new CallDispatcher({ handlers: byPath, logger: context.logger });

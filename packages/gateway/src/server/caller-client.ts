@@ -3,15 +3,15 @@
  */
 import type { Admin, Kafka, Producer } from '@skarab/client';
 
-/** The cluster as each kind of client reaches it, since their options may differ. */
+/** One cluster, with separate options for each kind of client. */
 export interface KafkaCluster {
-  /** Also for consumers. */
+  /** The options for consumers, and for clients without options of their own. */
   readonly kafka: Kafka;
   readonly producers: Kafka;
   readonly admins: Kafka;
 }
 
-/** How long buffered records may take at the end. */
+/** How long closing waits for buffered records to be sent. */
 const CLOSE_TIMEOUT_MS = 5000;
 
 export class CallerClient {
@@ -23,23 +23,23 @@ export class CallerClient {
     this.#cluster = cluster;
   }
 
-  /** Opens clients that the caller of this function closes. */
+  /** The cluster with this caller's login. Close any client that you open with it. */
   get kafka(): Kafka {
     return this.#cluster.kafka;
   }
 
-  /** As `kafka`, for producers. */
+  /** Like `kafka`, but with the options for producers. */
   get producers(): Kafka {
     return this.#cluster.producers;
   }
 
-  /** Call this for each record or request, since an idle producer is closed. */
+  /** Returns the shared producer. Call this again for each record or request, because an idle producer is closed. */
   producer(): Producer {
     this.#producer ??= this.#cluster.producers.producer();
     return this.#producer;
   }
 
-  /** Call this for each request, since an idle client is closed. */
+  /** Returns the shared admin client. Call this again for each request, because an idle client is closed. */
   admin(): Admin {
     this.#admin ??= this.#cluster.admins.admin();
     return this.#admin;
@@ -50,7 +50,7 @@ export class CallerClient {
     const [producer, admin] = [this.#producer, this.#admin];
     this.#producer = undefined;
     this.#admin = undefined;
-    // Each request has received its own errors.
+    // Ignore the producer's errors, because each request has already received the errors of its records.
     await Promise.all([producer?.close({ timeoutMs: CLOSE_TIMEOUT_MS }).catch(() => {}), admin?.close()]);
   }
 }

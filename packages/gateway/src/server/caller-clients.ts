@@ -1,8 +1,8 @@
 /**
- * Kafka clients by the credentials of callers, so that the ACLs of the cluster decide what each caller may do.
+ * Keeps separate Kafka clients for each caller's credentials, so that the ACLs of the cluster decide what each caller may do.
  *
- * The gateway passes on the password or token of a caller, or logs in with a delegation token for its name. Unless it may do either, callers share the
- * clients of the gateway itself, which `ANONYMOUS_CALLER` stands for.
+ * The gateway either passes on the caller's password or token, or logs in with a delegation token in the caller's name. If neither is configured, all callers
+ * share the gateway's own clients, which `of(ANONYMOUS_CALLER)` returns.
  */
 
 import { createHash } from 'node:crypto';
@@ -16,24 +16,24 @@ import { DelegatedLogin } from './delegated-login.ts';
 import { LatestToken } from './latest-token.ts';
 import { hasPlace } from './reserved-places.ts';
 
-/** How callers with a password log in to Kafka. */
+/** The SASL mechanism with which the gateway passes on a caller's password to Kafka. */
 export type PasswordMechanism = 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
 export interface CallerClientsOptions {
   readonly cluster: KafkaCluster;
-  /** Undefined if callers with a password use the login of the gateway. */
+  /** The mechanism for passing on passwords, or undefined if they are not passed on. */
   readonly passwordMechanism: PasswordMechanism | undefined;
   /** Whether tokens of callers are passed to Kafka. */
   readonly passesTokens: boolean;
-  /** How the gateway logs in with delegation tokens, in the names of callers whose credentials it does not pass on. Undefined if it does not. */
+  /** The mechanism for delegation tokens, which serve callers whose credentials are not passed on. Undefined if delegation tokens are not used. */
   readonly tokenMechanism?: TokenMechanism | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Default: 1000. */
+  /** The most logins that have clients at the same time. Default: 1000. */
   readonly maxCallers?: number | undefined;
 }
 
-/** For clients that outlive the request that has opened them. */
+/** A login for clients that outlive the request that opened them, and perhaps its token. */
 export interface LastingLogin {
   readonly kafka: Kafka;
   /** Call this with each further request of the same principal, whose token may be newer. */
@@ -41,32 +41,32 @@ export interface LastingLogin {
 }
 
 interface Login {
-  /** Identifies it; a hash if the login is secret. */
+  /** Identifies the login: a hash of the credentials, or the principal for a delegation token. */
   readonly key: string;
   readonly open: () => SaslOptions | DelegatedLogin;
 }
 
 interface Entry {
   readonly client: CallerClient;
-  /** One user can have any number of tokens, and each has an entry. */
+  /** The caller's principal. One user can have many entries, one for each token. */
   readonly user: string;
-  /** Only with a delegation token. */
+  /** The login, if it uses a delegation token. */
   readonly delegated: DelegatedLogin | undefined;
   usedMs: number;
 }
 
 const MAX_CALLERS = 1000;
-/** Longer than any call of a client takes, so that none is interrupted. */
+/** Clients are closed after this long without use. It is longer than any call takes, so that no call is interrupted. */
 const IDLE_MS = 180_000;
 
 export class CallerClients {
   readonly #options: CallerClientsOptions;
-  /** By the key of the login; the least recently used one first. */
+  /** The entries by the key of their login, least recently used first. */
   readonly #entries = new Map<string, Entry>();
   readonly #own: CallerClient;
   readonly #tokens: CallerTokens | undefined;
   #timer: Timer | undefined;
-  /** Clients that are being closed, which still use those of the gateway. */
+  /** The entries that are being closed. They still need the gateway's own admin client to expire their delegation tokens. */
   readonly #closing = new Set<Promise<void>>();
 
   constructor(options: CallerClientsOptions) {
@@ -77,7 +77,7 @@ export class CallerClients {
     this.#tokens = mechanism && new CallerTokens({ mechanism, kafka, admin: () => this.#own.admin(), clock, logger });
   }
 
-  /** Errors: HttpError 503 if there are too many callers at once, 403 if Kafka does not take their credentials. */
+  /** Returns the caller's clients. Errors: HttpError 503 if there are too many callers, 403 if the gateway cannot log in with this kind of credentials. */
   of(caller: Caller): CallerClient {
     const login = this.#loginOf(caller);
     if (login === undefined) return this.#own;
@@ -89,7 +89,7 @@ export class CallerClients {
     return entry.client;
   }
 
-  /** Errors: as of `of`. */
+  /** Errors: the same as for `of`. */
   lastingLoginOf(caller: Caller): LastingLogin {
     const { cluster, passesTokens, clock } = this.#options;
     if (caller.credentials?.kind !== 'token' || !passesTokens) return { kafka: this.of(caller).kafka, renew: () => {} };
@@ -107,11 +107,14 @@ export class CallerClients {
     const entries = [...this.#entries.values()];
     this.#entries.clear();
     await Promise.all([...this.#closing, ...entries.map(close)]);
-    // It has ended the delegation tokens.
+    // Close the gateway's own clients last, because they expire the delegation tokens.
     await this.#own.close();
   }
 
-  /** Returns undefined for the login of the gateway. Errors: HttpError 403 if the cluster takes other credentials, since the gateway may do more. */
+  /**
+   * Returns undefined if the caller uses the gateway's own login.
+   * Errors: HttpError 403 if only other kinds of credentials are passed on. Falling back on the gateway's login could give the caller more permissions.
+   */
   #loginOf(caller: Caller): Login | undefined {
     const { principal, credentials } = caller;
     const { passwordMechanism: mechanism, passesTokens, clock } = this.#options;

@@ -1,7 +1,7 @@
 /**
- * Delegation tokens with which the gateway acts in the name of its callers (KIP-373). It needs the permission CreateTokens on their users.
+ * Creates the delegation tokens with which the gateway acts in its callers' names (KIP-373). The gateway needs the permission CreateTokens on those users.
  *
- * A token lives for an hour at most, so the tokens of a gateway that was killed end by themselves.
+ * A token lives for an hour at most, so the tokens of a gateway that has crashed expire by themselves.
  */
 import { type Clock, KafkaError, type Logger, systemRandom } from '@skarab/base';
 import type { Admin, Kafka } from '@skarab/client';
@@ -21,7 +21,7 @@ export interface CallerTokensOptions {
 }
 
 export interface CallerToken {
-  /** Logs in with the token. */
+  /** The SASL client that logs in with the token. */
   readonly client: SaslClient;
   readonly hmac: Uint8Array;
   readonly lifetimeMs: number;
@@ -34,7 +34,7 @@ const EXPIRE_TIMEOUT_MS = 5000;
 
 export class CallerTokens {
   readonly #options: CallerTokensOptions;
-  /** The principal of the gateway, which only brokers know. */
+  /** The gateway's own principal, which it has to learn from a broker. */
   #self: Promise<string> | undefined;
 
   constructor(options: CallerTokensOptions) {
@@ -49,7 +49,7 @@ export class CallerTokens {
   async create(owner: string): Promise<CallerToken> {
     const { mechanism, admin, logger } = this.#options;
     try {
-      // Only the owner and the renewers of a token may end it.
+      // The gateway must be a renewer, because only a token's owner and renewers may expire it.
       const renewers = [await this.#findSelf()];
       const token = await admin().createDelegationToken({ owner, renewers, maxLifetimeMs: LIFETIME_MS });
       const { tokenId, hmac, issueTimestamp, expiryTimestamp } = token;
@@ -70,7 +70,7 @@ export class CallerTokens {
     }
   }
 
-  /** Never rejects. */
+  /** Expires a token now. A failure is only logged, so this never rejects. */
   async expire({ hmac }: Pick<CallerToken, 'hmac'>): Promise<void> {
     try {
       await this.#options.admin().expireDelegationToken(hmac, { timeoutMs: EXPIRE_TIMEOUT_MS });
@@ -79,7 +79,7 @@ export class CallerTokens {
     }
   }
 
-  /** The response to the creation of any token names its requester. */
+  /** Finds the gateway's principal by creating a throwaway token, because the response names the requester. */
   #findSelf(): Promise<string> {
     const self = this.#self ?? this.#options.admin().createDelegationToken({ maxLifetimeMs: 1 }).then(requesterOf);
     this.#self = self;
@@ -103,9 +103,9 @@ export class CallerTokens {
           await probe.describeFeatures({ nodeId, timeoutMs });
           return;
         } catch (error) {
-          // The client pauses before it connects again, so the last attempt may time out.
+          // Remember the rejection, because the client backs off before it reconnects, so the last attempt may only time out.
           if (codeOf(error) === 'AUTHENTICATION') rejection = error;
-          // Callers will not reach a broker that does not respond.
+          // Ignore a broker that does not respond, because callers cannot reach it either.
           else if (rejection === undefined) return;
           if (clock.monotonicMs() >= endMs) throw rejection;
         }

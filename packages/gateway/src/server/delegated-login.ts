@@ -1,14 +1,14 @@
 /**
- * The login to Kafka in the name of one caller whose credentials the gateway cannot pass on, such as a certificate.
+ * Logs in to Kafka in the name of one caller whose credentials the gateway cannot pass on, such as a certificate.
  *
- * Brokers end a connection with its token, and clients log in again before that. A login receives a new token once half of the time of the last one is
- * over, so that no token is renewed, and the one before ends by itself.
+ * Brokers close a connection when its token expires, and clients reauthenticate before that. Once half of a token's lifetime has passed, the next login gets a
+ * new token. So no token has to be renewed, and the previous token expires by itself.
  */
 import type { Clock } from '@skarab/base';
 import type { SaslClient, SaslClientExchange } from '@skarab/security';
 import type { CallerToken, CallerTokens } from './caller-tokens.ts';
 
-/** A token that brokers reject is replaced no earlier. */
+/** A token that brokers reject is replaced only once it is this old. */
 const MIN_AGE_MS = 10_000;
 
 export interface DelegatedLoginOptions {
@@ -16,7 +16,7 @@ export interface DelegatedLoginOptions {
   readonly owner: string;
   readonly tokens: CallerTokens;
   readonly clock: Clock;
-  /** Called when there is no token. Clients do not try again after a failed login, so others must replace them. */
+  /** Called when creating a token fails. Kafka clients do not retry a failed login, so their owner must replace them. */
   readonly onFailed: () => void;
 }
 
@@ -40,19 +40,19 @@ export class DelegatedLogin implements SaslClient {
 
   begin(host: string): SaslClientExchange {
     const exchange = this.#token().then(({ client }) => client.begin(host));
-    // It may reject before the first `respond`.
+    // Avoid an unhandled rejection: the promise may reject before the first call of `respond`.
     exchange.catch(() => {});
     const current = this.#current;
     return {
       respond: async (challenge) => (await exchange).respond(challenge),
-      // Somebody may have ended the token. Brokers that only do not know it yet get some time.
+      // The token may have been expired early, so replace it. But wait a little, because brokers may just not know a new token yet.
       onFailed: () => {
         if (current !== undefined) current.replaceAtMs = Math.min(current.replaceAtMs, current.createdMs + MIN_AGE_MS);
       },
     };
   }
 
-  /** Ends the token. Clients that are still in use receive another one when they log in again. Never rejects. */
+  /** Expires the token. A client that is still in use gets a new token when it logs in again. Never rejects. */
   async close(): Promise<void> {
     const token = await this.#current?.token.catch(() => undefined);
     this.#current = undefined;

@@ -10,23 +10,23 @@ import type { WebhookOptions } from '../webhooks/webhook-options.ts';
 import type { CallerClients } from './caller-clients.ts';
 import type { GatewayNodes } from './gateway-nodes.ts';
 
-/** What everything in the gateway may use. */
+/** The services and settings that all parts of the gateway share. */
 export interface GatewayContext {
   readonly clients: CallerClients;
   readonly nodes: GatewayNodes;
-  /** Undefined without a schema registry. */
+  /** The client of the schema registry, or undefined if none is configured. */
   readonly schemas: SchemaRegistry | undefined;
-  /** Undefined without a schema registry. */
+  /** The schemas of topics, or undefined if no schema registry is configured. */
   readonly topicSchemas: TopicSchemas | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly restProxy: RestProxySettings;
   readonly webhooks: WebhookOptions;
-  /** Returns the start of URLs in responses, such as `http://gateway:8082`. */
+  /** Returns the base of the URLs in responses, such as `http://gateway:8082`. */
   baseUrl(request: HttpRequest): string;
 }
 
-/** Passed to every feature. They share what holds connections and leases. */
+/** The context that every feature receives. It adds the components that hold connections and leases, which features share. */
 export interface FeatureContext extends GatewayContext {
   readonly streams: TopicStreams;
   readonly keyedWrites: KeyedWrites;
@@ -38,6 +38,6 @@ export interface Feature {
   readonly routes?: readonly Route[];
   readonly sockets?: readonly SocketRoute[];
   readonly nodeRoutes?: readonly NodeRoute[];
-  /** Ends everything that outlives a request. Never rejects. */
+  /** Releases everything that outlives a request. Never rejects. */
   close?(): Promise<void>;
 }

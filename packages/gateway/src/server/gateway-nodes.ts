@@ -1,6 +1,4 @@
-/**
- * The nodes of a gateway: those with the same Kafka cluster. The link between them is opened by the first feature that needs it.
- */
+/** Sends requests between the nodes of a gateway, which are all gateway processes that use the same Kafka cluster. The link is opened on first use. */
 import { randomBytes } from 'node:crypto';
 import type { Clock, Logger } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
@@ -16,7 +14,7 @@ export interface GatewayNodesOptions {
 }
 
 export class GatewayNodes {
-  /** Of this node, until it ends. */
+  /** The ID of this node. It is random, and changes with every start. */
   readonly ownId: string = randomBytes(ID_BYTES).toString('base64url');
   readonly #options: GatewayNodesOptions;
   readonly #handlers = new Map<string, NodeHandler>();
@@ -26,17 +24,17 @@ export class GatewayNodes {
     this.#options = options;
   }
 
-  /** Has requests of other nodes handled. */
+  /** Registers the handler for one kind of request from other nodes. */
   serve(kind: string, handle: NodeHandler): void {
     this.#handlers.set(kind, handle);
   }
 
-  /** Resolves when other nodes can reach this one. Errors: AdminError. */
+  /** Resolves when other nodes can reach this node. Errors: AdminError. */
   async open(): Promise<void> {
     await this.#open();
   }
 
-  /** Errors: HttpError of the other node, and 504 if it does not respond in time; ClientError, AdminError. */
+  /** Sends a request to a node and returns its response. Errors: the other node's HttpError, or 504 if it does not respond in time; ClientError, AdminError. */
   async send(nodeId: string, kind: string, request: unknown, timeoutMs: number = TIMEOUT_MS): Promise<unknown> {
     const link = await this.#open();
     return link.send(nodeId, kind, request, timeoutMs);

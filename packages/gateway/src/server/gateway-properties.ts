@@ -1,6 +1,4 @@
-/**
- * Reads the property file of Confluent's REST Proxy, so that a gateway can replace one of theirs.
- */
+/** Reads the property file of Confluent's REST Proxy, so that a gateway can replace a Confluent proxy with the same configuration. */
 import { ConfigError } from '@skarab/base';
 import {
   checkIgnoredProperties,
@@ -13,20 +11,21 @@ import type { SchemaRegistryOptions } from '@skarab/serde';
 import type { RestProxySettings } from '../rest-proxy/rest-proxy-settings.ts';
 import type { GatewayOptions } from './gateway-server.ts';
 
+/** The result of `parseGatewayProperties`. `options` are for `GatewayServer.start`. */
 export interface GatewayProperties {
-  /** Properties of Kafka clients, for `Kafka.fromProperties`. */
+  /** The properties of consumers, for `Kafka.fromProperties`. `producers` and `admins` are used in the same way. */
   readonly consumers: ReadonlyMap<string, string>;
   readonly producers: ReadonlyMap<string, string>;
   readonly admins: ReadonlyMap<string, string>;
   readonly options: Omit<GatewayOptions, 'kafka' | 'producers' | 'admins' | 'logger'>;
-  /** Names of properties that have no effect here. */
+  /** The names of the given properties that the gateway does not use. */
   readonly ignored: readonly string[];
 }
 
 type Properties = ReadonlyMap<string, string>;
 type HttpEnvironment = Parameters<typeof parseHttpProperties>[1];
 
-/** Numbers of the REST Proxy itself. Some begin like the properties of clients. */
+/** The numeric settings of the REST Proxy itself. Some have the prefix `consumer.`, but are not passed to Kafka clients. */
 const SETTINGS: Readonly<Record<string, keyof RestProxySettings>> = {
   'consumer.request.timeout.ms': 'requestTimeoutMs',
   'consumer.request.max.bytes': 'requestMaxBytes',
@@ -41,7 +40,7 @@ const OTHERS = new Set([
   ...['bootstrap.servers', 'advertised.listeners', 'host.name'],
   ...['schema.registry.url', REGISTRY_USER, 'confluent.rest.auth.propagate.method', DELEGATION],
 ]);
-/** Of the REST Proxy, though they begin like the properties of clients. */
+/** Settings of Confluent's proxy that the gateway ignores. They have the prefix of client properties, but must not be passed to Kafka clients. */
 const WITHOUT_EFFECT =
   /^(consumer\.(threads|iterator\..*)|client\.(init\.timeout\.ms|timeout\.ms|zk\..*)|producer\.threads)$/;
 const CLIENT = /^(client|consumer|producer|admin)\.(.+)$/;
@@ -68,7 +67,7 @@ function hasEffect(name: string): boolean {
   );
 }
 
-/** `environment` is that of the process. Errors: ConfigError for an invalid value. */
+/** Converts the properties of Confluent's REST Proxy into options, and reads the files that they name. Errors: ConfigError for an invalid value. */
 export function parseGatewayProperties(properties: Properties, environment: HttpEnvironment): GatewayProperties {
   const clients = { client: [], consumer: [], producer: [], admin: [] } as Record<string, [string, string][]>;
   const settings: Partial<Record<keyof RestProxySettings, number>> = {};
@@ -138,7 +137,7 @@ function delegationOf(value: string | undefined): Pick<GatewayOptions, 'tokenMec
   throw new ConfigError(DELEGATION, value, `must be one of ${TOKEN_MECHANISMS.join(', ')}`);
 }
 
-/** How the logins of callers reach Kafka: by the mechanism of the gateway's own login. */
+/** Returns the options for passing on the credentials of callers. They use the same SASL mechanism as the gateway's own login. */
 function loginsOf(
   method: string | undefined,
   mechanism: string | undefined,

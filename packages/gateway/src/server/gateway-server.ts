@@ -1,6 +1,4 @@
-/**
- * Serves Kafka over HTTP: opens the port, and closes the clients of all callers at the end.
- */
+/** Serves Kafka over HTTP. It wires the features to the HTTP server, and closes the clients of all callers on shutdown. */
 import { ConfigError, type Logger, silentLogger, systemClock } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import { ANONYMOUS_CALLER, type HttpSecurity, HttpServer, healthRoutes, type RequestTracing } from '@skarab/http';
@@ -22,54 +20,62 @@ import type { Feature, GatewayContext } from './gateway-context.ts';
 import { GatewayNodes } from './gateway-nodes.ts';
 import { KafkaHealth } from './kafka-health.ts';
 
+/** The options of `GatewayServer.start`. */
 export interface GatewayOptions {
-  /** The cluster, with the login for callers that have none of their own. */
+  /** The Kafka cluster, with the gateway's own login. Callers share this login unless the gateway logs in for them. */
   readonly kafka: Kafka;
   /** The same cluster with the options of producers. Default: `kafka`. */
   readonly producers?: Kafka | undefined;
   /** The same cluster with the options of admin clients. Default: `kafka`. */
   readonly admins?: Kafka | undefined;
-  /** Default: no schemas. */
+  /** The schema registry with which records are serialized and deserialized. Default: none. */
   readonly schemaRegistry?: SchemaRegistryOptions | undefined;
-  /** How callers with a password log in to Kafka, so that its ACLs decide what they may do. Default: they share the login of `kafka`. */
+  /** Passes the passwords of callers on to Kafka with this SASL mechanism, so that Kafka's ACLs apply to each caller. Default: passwords are not passed on. */
   readonly passwordMechanism?: PasswordMechanism | undefined;
-  /** Whether callers with a token log in to Kafka with it. Default: false. */
+  /** Passes the bearer tokens of callers on to Kafka with OAUTHBEARER. Default: false. */
   readonly passesTokens?: boolean | undefined;
   /**
-   * How the gateway logs in to Kafka with delegation tokens, in the names of callers whose password or token it does not pass on, such as those with a
-   * certificate. It needs the permission CreateTokens on their users. Default: they share the login of `kafka`, or are refused if the credentials of
-   * others are passed on.
+   * Logs in to Kafka with delegation tokens and this mechanism for callers whose credentials are not passed on, such as callers with a certificate. The gateway
+   * needs the permission CreateTokens on their users.
+   * Default: such callers share the login of `kafka`, or are refused if the credentials of other callers are passed on.
    */
   readonly tokenMechanism?: TokenMechanism | undefined;
   /** TLS, authentication, and the limits of callers; see `parseHttpProperties` of @skarab/http. Default: everybody may use the gateway, in cleartext. */
   readonly http?: HttpSecurity | undefined;
   /** Traces requests: see `requestTracing` of @skarab/http. Default: no traces. */
   readonly tracing?: RequestTracing | undefined;
-  /** Default: those of Confluent's REST Proxy. */
+  /** The settings of the REST Proxy's consumer instances. See `RestProxySettings` for the defaults. */
   readonly restProxy?: Partial<RestProxySettings> | undefined;
-  /** Default: none. See `parseWebhooks`. */
+  /** The incoming and outgoing webhooks; see `parseWebhooks`. Default: none. */
   readonly webhooks?: WebhookOptions | undefined;
-  /** The URL of this gateway in responses, if clients reach it by another one than they use, such as one of several behind a proxy. */
+  /** The base of the URLs in responses. Set it if the gateway is behind a proxy. Default: the host that each request names. */
   readonly advertisedUrl?: string | undefined;
-  /** Default: 127.0.0.1. */
+  /** The address to listen on. Default: 127.0.0.1. */
   readonly host?: string | undefined;
-  /** 0 for any free port. Default: 8082. */
+  /** The port to listen on, or 0 for any free port. Default: 8082. */
   readonly port?: number | undefined;
   /** Whether the open server keeps the process from ending. Default: true. */
   readonly keepsProcessAlive?: boolean | undefined;
-  /** Default: no logs. */
+  /** Receives the gateway's log messages. Default: no logs. */
   readonly logger?: Logger | undefined;
 }
 
 const STOP_TIMEOUT_MS = 5000;
-/** When the latest version of a subject is looked up again, because other clients may have registered a new one. */
+/** How long the latest version of a subject is cached. Other clients may register a new version at any time. */
 const LATEST_SCHEMA_MS = 30_000;
 const MAX_BODY_BYTES = 16 << 20;
-/** The messages of WebSockets are ignored, but each connection would keep one in memory until it is complete. */
+/** The gateway ignores messages on WebSockets, but each connection buffers a message until it is complete, so the limit is small. */
 const MAX_MESSAGE_BYTES = 16 << 10;
-/** Most of them are event streams, which wait. */
+/** The limit is high because most connections are idle event streams. */
 const MAX_CONNECTIONS = 10_000;
 
+/**
+ * Serves a Kafka cluster over HTTP: the calls below `/v1`, gRPC, and the API of Confluent's REST Proxy.
+ *
+ * @example
+ * await using gateway = await GatewayServer.start({ kafka: new Kafka({ bootstrapServers: 'localhost:9092' }) });
+ * await fetch(`${gateway.url}/v1/topics/orders/records`, { method: 'POST', body: 'hello' });
+ */
 export class GatewayServer implements AsyncDisposable {
   readonly #scheme: 'http' | 'https';
   readonly #host: string;
@@ -79,14 +85,14 @@ export class GatewayServer implements AsyncDisposable {
   readonly #http: HttpServer;
   #isStopping = false;
 
-  /** Errors: ConfigError, TransportError LISTEN. */
+  /** Starts a gateway, and resolves when it listens. It does not wait for Kafka. Errors: ConfigError, TransportError LISTEN. */
   static async start(options: GatewayOptions): Promise<GatewayServer> {
     checkCallersAreKnown(options);
     const server = new GatewayServer(options);
     try {
       await server.#http.start();
     } catch (error) {
-      // Webhooks are being sent already.
+      // The constructor has already started the outgoing webhooks.
       await server.close();
       throw error;
     }
@@ -139,13 +145,13 @@ export class GatewayServer implements AsyncDisposable {
     });
   }
 
-  /** Such as `http://127.0.0.1:8082`, for clients on this machine. */
+  /** The URL for clients on this machine, such as `http://127.0.0.1:8082`. */
   get url(): string {
     const host = /^(0\.0\.0\.0|::|)$/.test(this.#host) ? 'localhost' : this.#host;
     return `${this.#scheme}://${host.includes(':') ? `[${host}]` : host}:${this.#http.port}`;
   }
 
-  /** Finishes requests in flight, and closes the clients of all callers. */
+  /** Stops listening, gives pending requests up to 5 s to finish, and closes the Kafka clients of all callers. */
   async close(): Promise<void> {
     this.#isStopping = true;
     await this.#http.stop(STOP_TIMEOUT_MS);
@@ -158,7 +164,7 @@ export class GatewayServer implements AsyncDisposable {
   }
 }
 
-/** Whoever expects the ACLs of the cluster to decide must not serve anonymous callers, which have the permissions of the gateway. Errors: ConfigError. */
+/** A gateway that logs in for its callers must refuse anonymous callers, who would get the gateway's own permissions. Errors: ConfigError. */
 function checkCallersAreKnown({ passwordMechanism, passesTokens, tokenMechanism, http }: GatewayOptions): void {
   const actsForCallers = passwordMechanism !== undefined || passesTokens === true || tokenMechanism !== undefined;
   if (!actsForCallers || http?.authentication?.allowsAnonymous === false) return;

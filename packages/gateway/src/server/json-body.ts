@@ -1,6 +1,4 @@
-/**
- * Parses request bodies without blocking the event loop: large ones in several turns, in which the records of a list are parsed one by one.
- */
+/** Parses JSON request bodies without blocking the event loop. In a large body, the records of a list are parsed one by one, with yields in between. */
 
 import { Buffer } from 'node:buffer';
 import { finishInTurns, systemClock, type Turns } from '@skarab/base';
@@ -10,19 +8,19 @@ import { withinJsonLimits } from './json-limits.ts';
 
 /** Shorter bodies are parsed at once. */
 const SHORT_BYTES = 32 << 10;
-/** How much is read in a turn. */
+/** How many bytes are processed before yielding to the event loop. */
 const TURN_BYTES = 128 << 10;
-/** Of a record, and of everything around the records. Each takes a turn. */
+/** The largest JSON for one record, and for everything outside the records together. Each is parsed without yielding. */
 export const MAX_JSON_BYTES = 2 << 20;
-/** A record takes much more memory than its text. */
+/** The most records in a request. A parsed record takes much more memory than its text. */
 const MAX_RECORDS = 10_000;
 
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 const [OPEN_OBJECT, OPEN_LIST, CLOSE_OBJECT, CLOSE_LIST, QUOTE, BACKSLASH] = Buffer.from('{[}]"\\');
 
 /**
- * Integers keep all digits, as of `parseExactJson`. A body that is a single record may contain lists of any length. Errors: HttpError 400 for anything but
- * JSON, 413 for a record that is too large, or too many.
+ * Parses a body. Integers keep all their digits, as in `parseExactJson`. With `isRecord`, the body is one record, so its lists do not count as records.
+ * Errors: HttpError 400 for invalid JSON, 413 for a record that is too large or for too many records.
  */
 export async function jsonIn(body: Uint8Array, isRecord = false): Promise<unknown> {
   try {
@@ -42,7 +40,7 @@ function textOf(bytes: Uint8Array): string {
   return UTF8.decode(bytes);
 }
 
-/** Replaces each record by its number, parses what remains, and puts the records back. */
+/** Parses each record separately and replaces it by a placeholder, then parses the remaining text and puts the records back. */
 function* parseInTurns(body: Uint8Array): Turns<unknown> {
   const records: unknown[] = [];
   const rest: string[] = [];
@@ -65,9 +63,9 @@ function* parseInTurns(body: Uint8Array): Turns<unknown> {
   return withRecords(parse(outline), records);
 }
 
-/** Returns the places of all objects in the outermost list: the body itself, or a field of it. An empty place stands for a part without records. */
+/** Yields the byte range of each object in a top-level list, which is the body itself or one of its fields. An empty range is only a chance to yield. */
 function* recordsIn(body: Uint8Array): Generator<readonly [start: number, end: number]> {
-  /** Of the two outermost values. */
+  /** The opening brackets of the two outermost open values. */
   const openers: (number | undefined)[] = [];
   let depth = 0;
   let record: { readonly start: number; readonly depth: number } | undefined;

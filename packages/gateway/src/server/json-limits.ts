@@ -1,6 +1,6 @@
 /**
- * Limits the values of one record in JSON. It is parsed and written again without yielding to the event loop, and they take far more time
- * than their few bytes suggest.
+ * Limits the depth and the number of values in one JSON record. A record is parsed and serialized without yielding to the event loop, and many tiny values take
+ * far more time than their size suggests.
  */
 import { HttpError } from '@skarab/http';
 

@@ -1,6 +1,4 @@
-/**
- * Whether Kafka responds, for `/readyz`. Kafka gets one request in 5 seconds at most, however many probes there are.
- */
+/** Checks whether Kafka responds, for `/readyz`. It sends at most one request every 5 seconds, however many probes arrive. */
 import type { Clock, Logger } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 
@@ -11,7 +9,7 @@ export interface KafkaHealthOptions {
   readonly logger: Logger;
 }
 
-/** How long an outcome holds; longer than a check takes, so that there is one at a time. */
+/** How long a result is cached. It is longer than a check's timeout, so checks never overlap. */
 const VALID_MS = 5000;
 const TIMEOUT_MS = 3000;
 
@@ -40,7 +38,7 @@ export class KafkaHealth {
       await admin().describeCluster({ timeoutMs: TIMEOUT_MS });
       return undefined;
     } catch (error) {
-      // Everybody may read the response, which therefore names no addresses.
+      // The response is public, so it has only the error's code. The message, which may name addresses, goes to the log.
       logger.warn({ error: String(error) }, 'Kafka cannot be reached');
       return `Kafka cannot be reached: ${(error as { readonly code?: string }).code}`;
     }

@@ -1,13 +1,11 @@
-/**
- * The routes below /v1. They refuse unknown parameters, turn errors of Kafka into HTTP errors, and are protected from pages of other origins.
- */
+/** Creates the routes below /v1. They refuse unknown parameters and cross-site requests, and convert Kafka's errors into HTTP errors. */
 import { KafkaError, nearest } from '@skarab/base';
 import { HttpError, type HttpRequest, type HttpResponse, type Route } from '@skarab/http';
 import { parametersOf } from '../openapi/v1-operations.ts';
 import { restErrorOf } from '../rest-proxy/kafka-failure.ts';
 import { RestError } from '../rest-proxy/rest-error.ts';
 
-/** Types that a browser sends for pages of other origins without asking this server first. Source: Fetch Standard, CORS-safelisted request-header. */
+/** The content types that a page of another origin can send without a preflight. Source: Fetch Standard, CORS-safelisted request-header. */
 const PAGE_TYPES = /^\s*(text\/plain|application\/x-www-form-urlencoded|multipart\/form-data)\s*(;|$)/i;
 
 export function kafkaRoute(
@@ -22,7 +20,7 @@ export function kafkaRoute(
     summary,
     handle: async (request) => {
       if (method !== 'GET') checkSender(request);
-      // The sender of a webhook chooses its URL.
+      // The sender of a webhook may add its own parameters to the URL.
       if (!path.startsWith('/v1/webhooks/')) checkParameters(method, path, request.query);
       try {
         return await handle(request);
@@ -33,7 +31,7 @@ export function kafkaRoute(
   };
 }
 
-/** Like `restErrorOf`, but names a topic that does not exist. */
+/** Like `restErrorOf`, but the message for an unknown topic names the topic. */
 export function v1ErrorOf(error: unknown, { params: { topic } }: HttpRequest): HttpError | undefined {
   const isUnknown = error instanceof KafkaError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION' && topic !== undefined;
   return isUnknown
@@ -41,7 +39,7 @@ export function v1ErrorOf(error: unknown, { params: { topic } }: HttpRequest): H
     : restErrorOf(error);
 }
 
-/** Errors: HttpError 400 for a parameter that the call does not have, which would otherwise be without effect. */
+/** Errors: HttpError 400 for a query parameter that the call does not have, which would otherwise be silently ignored. */
 export function checkParameters(method: string, path: string, query: URLSearchParams): void {
   if (query.size === 0) return;
   const known = parametersOf(method, path);

@@ -18,7 +18,7 @@ export class LatestToken {
     this.offer(token);
   }
 
-  /** Takes a checked token of the same caller, unless it expires before the present one. */
+  /** Switches to a verified token of the same caller, unless it expires before the current token. */
   offer(token: string): void {
     if (token === this.#token) return;
     const expiresMs = expiryOf(token);
@@ -29,7 +29,7 @@ export class LatestToken {
     this.#next = Promise.withResolvers();
   }
 
-  /** Waits for the next token if this one has expired: clients repeat a login that times out, but not one that is rejected. */
+  /** Returns a valid token. If the token has expired, it waits for a new one, because Kafka clients retry a login that times out but not a rejected login. */
   async get(): Promise<string> {
     while (this.#clock.nowMs() + MARGIN_MS > this.#expiresMs) await this.#next.promise;
     return this.#token;

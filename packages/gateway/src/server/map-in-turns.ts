@@ -1,10 +1,10 @@
 import { systemClock } from '@skarab/base';
 
-/** How long the event loop may be blocked. */
+/** How long the loop runs before it yields to the event loop. */
 const TURN_MS = 5;
 const CHECKED_EVERY = 16;
 
-/** Calls `map` for each item in order, and yields to the event loop every few milliseconds. Promises that it returns may reject before this resolves. */
+/** Maps the items in order, and yields to the event loop every few milliseconds. A promise that `map` returns needs a rejection handler at once. */
 export async function mapInTurns<Item, Result>(
   items: readonly Item[],
   map: (item: Item, index: number) => Result,

@@ -1,5 +1,5 @@
 /**
- * Passes requests between the nodes of a gateway by a topic. So the nodes need no addresses of each other, and no secrets but their login to Kafka.
+ * Passes requests between the nodes of a gateway through a Kafka topic. So nodes need neither each other's addresses nor a secret besides their Kafka login.
  */
 import type { Clock, Logger } from '@skarab/base';
 import { type Consumer, json, type Kafka, type Producer, text } from '@skarab/client';
@@ -10,7 +10,7 @@ interface Request {
   readonly id: string;
   /** The node that waits for the response. */
   readonly from: string;
-  /** Which handler it is for. */
+  /** The name of the handler that serves the request. */
   readonly kind: string;
   readonly request: unknown;
 }
@@ -25,7 +25,7 @@ export type NodeHandler = (request: unknown) => Promise<unknown>;
 
 export interface NodeLinkOptions {
   readonly kafka: Kafka;
-  /** Of this node; unique. */
+  /** The unique ID of this node. */
   readonly nodeId: string;
   readonly handlers: ReadonlyMap<string, NodeHandler>;
   readonly clock: Clock;
@@ -46,7 +46,7 @@ export class NodeLink {
   readonly #pending = new Map<string, (response: Response) => void>();
   #hasFailed = false;
 
-  /** Resolves when this node receives requests. Errors: AdminError. */
+  /** Resolves when this node is ready to receive requests. Errors: AdminError. */
   static async open(options: NodeLinkOptions): Promise<NodeLink> {
     const admin = options.kafka.admin();
     try {
@@ -73,16 +73,16 @@ export class NodeLink {
     });
   }
 
-  /** False once messages cannot be received any more; open another link then. */
+  /** False once reading the topic has failed. The caller must then open a new link. */
   get isUsable(): boolean {
     return !this.#hasFailed;
   }
 
-  /** Errors: HttpError: that of the other node, or 504 if it does not respond, because it has ended for example; ClientError. */
+  /** Errors: the other node's HttpError, or 504 if that node does not respond, such as after a crash; ClientError. */
   async send(nodeId: string, kind: string, request: unknown, timeoutMs: number): Promise<unknown> {
     const id = crypto.randomUUID();
     const { promise, resolve, reject } = Promise.withResolvers<Response>();
-    // It may reject while the request is being written.
+    // Avoid an unhandled rejection: the timeout may fire while the request is still being produced.
     promise.catch(() => {});
     this.#pending.set(id, resolve);
     const timer = this.#options.clock.after(timeoutMs, () =>
@@ -135,7 +135,7 @@ export class NodeLink {
   }
 }
 
-/** Returns undefined for anything but a JSON object, which must not end the link. */
+/** Returns undefined for anything but a JSON object, so that a malformed message cannot break the link. */
 function parseMessage(value: Uint8Array): Request | Response | undefined {
   try {
     const message: unknown = JSON.parse(Buffer.from(value).toString());

@@ -1,24 +1,24 @@
 /**
- * Starts work on items as they arrive, and returns the results in the same order, as soon as they are known.
+ * Starts work on items as they arrive, and yields the results in the same order as soon as they are known.
  *
- * Reading pauses while too many results are pending, so that a client that takes none costs bounded memory.
+ * Reading pauses while too many results are pending, so that a client that reads no results costs only bounded memory.
  */
 import { systemClock } from '@skarab/base';
 
-/** How long items that have arrived already may block the event loop. */
+/** How long the work on buffered items may run before it yields to the event loop. */
 const TURN_MS = 5;
-/** Of items without a result. */
+/** The limit for the total size of the items whose results have not been delivered. */
 const MAX_PENDING_BYTES = 4 << 20;
 const MAX_PENDING = 10_000;
 
 export interface StartedWork<Result> {
-  /** Never rejects. */
+  /** The outcome of the work. This promise must never reject. */
   readonly result: Promise<Result>;
-  /** What the item takes in memory, in bytes. */
+  /** The memory that the item takes, in bytes. */
   readonly size: number;
 }
 
-/** The promise resolves once the next item may follow. */
+/** Starts the work on an item. The promise resolves once the next item may start. */
 export type StartWork<Item, Result> = (item: Item) => Promise<StartedWork<Result>>;
 
 export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
@@ -37,7 +37,7 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
     this.#start = start;
   }
 
-  /** Errors: those of the items and of `start`, after the results of all items before. */
+  /** Errors: any error of `items` or `start`, which is thrown after the results of all earlier items. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Result> {
     this.#renew();
     void this.#read();

@@ -1,15 +1,13 @@
-/**
- * Ends streams that wait for their next item: when a signal aborts, or the credentials of their caller end.
- */
+/** Ends a stream, even while it waits for its next item, when a signal aborts or the caller's credentials expire. */
 import type { Clock } from '@skarab/base';
 import { type Caller, HttpError } from '@skarab/http';
 
-/** Tokens are still accepted shortly after their time, because clocks differ. A short stream must work with such a token, as other requests do. */
+/** Every stream lasts at least this long. A token is accepted shortly after its expiry to allow for clock skew, and must then work for short streams too. */
 const MIN_LIFETIME_MS = 1000;
-/** Of streams without items. */
+/** How often the credentials are checked while a stream is idle. */
 const CHECK_INTERVAL_MS = 1000;
 
-/** Settles as `promise` does, unless the signal aborts before. Errors: the reason of the signal. */
+/** Settles as `promise` does, unless the signal aborts first. Errors: the reason of the signal. */
 export async function untilAborted<Result>(promise: Promise<Result>, signal: AbortSignal): Promise<Result> {
   const { promise: aborted, reject } = Promise.withResolvers<never>();
   const onAbort = (): void => reject(signal.reason);
@@ -22,7 +20,7 @@ export async function untilAborted<Result>(promise: Promise<Result>, signal: Abo
   }
 }
 
-/** Errors: the reason of the signal, after the items so far. */
+/** Yields the items until the signal aborts. Errors: the reason of the signal. */
 export async function* untilStopped<Item>(items: AsyncIterable<Item>, signal: AbortSignal): AsyncGenerator<Item> {
   const iterator = items[Symbol.asyncIterator]();
   for (;;) {
@@ -32,7 +30,7 @@ export async function* untilStopped<Item>(items: AsyncIterable<Item>, signal: Ab
   }
 }
 
-/** Ends a stream when the credentials of its caller expire or are revoked. Errors: HttpError 401, after the items so far. */
+/** Yields the items until the caller's credentials expire or are revoked. Errors: HttpError 401. */
 export function untilExpired<Item>(items: AsyncIterable<Item>, caller: Caller, clock: Clock): AsyncIterable<Item> {
   return caller.expiresAtMs === undefined && caller.isRevoked === undefined ? items : expiring(items, caller, clock);
 }

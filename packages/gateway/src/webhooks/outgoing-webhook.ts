@@ -1,8 +1,8 @@
 /**
- * Sends the records of a topic to a URL: each at least once, and those of a partition in their order.
+ * Sends the records of a topic to a URL, at least once and in order within each partition.
  *
- * All nodes of a gateway are members of the same consumer group, so each record is sent by one of them. A record that cannot be delivered delays those
- * after it in its partition, until it goes to the dead letters.
+ * All nodes of a gateway are members of the same consumer group, so one node sends each record. An undeliverable record delays the later records of its
+ * partition until it is moved to the dead-letter topic.
  */
 import type { Clock, Logger } from '@skarab/base';
 import type { Consumer, ConsumerBatch, ConsumerRecord, Kafka, Producer } from '@skarab/client';
@@ -21,14 +21,14 @@ export interface OutgoingWebhookOptions {
   readonly logger: Logger;
 }
 
-/** Partitions whose records are sent at the same time by one node. */
+/** How many partitions one node delivers concurrently. */
 const PARALLEL = 8;
 const DAY_MS = 86_400_000;
 const FIRST_RETRY_MS = 1000;
 const MAX_RETRY_MS = 300_000;
-/** Attempts for a message that the endpoint has refused. */
+/** A record goes to the dead-letter topic after the endpoint has refused it this many times. */
 const MAX_REFUSALS = 5;
-/** How often a waiting message checks whether its partition has gone to another node. */
+/** How often a record that waits for a retry checks whether its partition has moved to another node. */
 const CHECK_MS = 1000;
 const RESTART_MS = 5000;
 const TYPES = { json: 'application/json', cloudevents: 'application/cloudevents+json' };
@@ -47,7 +47,7 @@ export class OutgoingWebhookSender {
     this.#running = this.#run();
   }
 
-  /** Records in progress are sent again by another node, or at the next start. */
+  /** Stops sending. Records in flight are sent again by another node, or after the next start. */
   async close(): Promise<void> {
     this.#stop.abort();
     await this.#running;
@@ -69,7 +69,7 @@ export class OutgoingWebhookSender {
         logger.error({ webhook: name, error: String(error) }, 'webhook failed, starting it again');
         await this.#pause(RESTART_MS);
       } finally {
-        // What was not committed is sent again.
+        // A failed close does no harm, because records whose offsets were not committed are sent again.
         await consumer.close().catch(() => {});
       }
     }
@@ -85,7 +85,7 @@ export class OutgoingWebhookSender {
       }
   }
 
-  /** Returns false if the record is not this node's any more. */
+  /** Retries until the record is delivered or dead-lettered. Returns false if the partition has moved to another node, or the sender is closing. */
   async #deliver(batch: ConsumerBatch, record: ConsumerRecord): Promise<boolean> {
     const { name, webhook, clock, logger } = this.#options;
     const { retryMs = DAY_MS, format = 'json' } = webhook;
@@ -156,7 +156,7 @@ export class OutgoingWebhookSender {
   }
 }
 
-/** Doubles with each attempt; between half of that and all, so that many records don't come at once. */
+/** Exponential backoff with jitter, so that many records are not retried at once. A longer Retry-After is honoured up to `MAX_RETRY_MS`. */
 function retryDelayMs(attempt: number, delivery: Delivery): number {
   const delayMs = Math.min(FIRST_RETRY_MS * 2 ** attempt, MAX_RETRY_MS);
   const wantedMs = delivery.isDelivered ? 0 : Math.min(delivery.retryAfterMs ?? 0, MAX_RETRY_MS);

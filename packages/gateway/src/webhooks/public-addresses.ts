@@ -1,11 +1,9 @@
-/**
- * Keeps outgoing requests out of private networks. Addresses are checked after the DNS lookup of each connection, because a name may lead there.
- */
+/** Keeps outgoing requests out of private networks. The check follows the DNS lookup of each connection, because any name may resolve to a private address. */
 import { lookup } from 'node:dns';
 import { BlockList, isIP, type LookupFunction } from 'node:net';
 import { KafkaError } from '@skarab/base';
 
-/** Source: the special-purpose address registries of IANA (RFC 6890), multicast, and addresses that contain those of IPv4. */
+/** Source: IANA's special-purpose address registries (RFC 6890), multicast, and IPv6 ranges that embed IPv4 addresses. */
 const PRIVATE_RANGES = [
   ...['0.0.0.0/8', '10.0.0.0/8', '100.64.0.0/10', '127.0.0.0/8', '169.254.0.0/16', '172.16.0.0/12', '192.0.0.0/24'],
   ...['192.0.2.0/24', '192.88.99.0/24', '192.168.0.0/16', '198.18.0.0/15', '198.51.100.0/24', '203.0.113.0/24'],
@@ -18,7 +16,7 @@ for (const range of PRIVATE_RANGES) {
   blocked.addSubnet(address, Number(bits), familyOf(address));
 }
 
-/** Only these addresses of IPv6 are routed on the Internet. The others are local, or stand for those of IPv4. Source: RFC 4291, 2.4. */
+/** Only these IPv6 addresses are routed on the Internet. All others are local or represent IPv4 addresses. Source: RFC 4291, 2.4. */
 const globalUnicast = new BlockList();
 globalUnicast.addSubnet('2000::', 3, 'ipv6');
 
@@ -27,7 +25,7 @@ export function isPublicAddress(address: string): boolean {
   return !blocked.check(address, family) && (family === 'ipv4' || globalUnicast.check(address, family));
 }
 
-/** For `node:http`. Errors of the callback: KafkaError PRIVATE_ADDRESS. */
+/** A `lookup` function for `node:http` that returns only public addresses. If there are none, the callback gets KafkaError PRIVATE_ADDRESS. */
 export const publicLookup: LookupFunction = (hostname, options, callback) => {
   lookup(hostname, { ...options, all: true }, (error, addresses) => {
     if (error !== null) {
@@ -42,7 +40,7 @@ export const publicLookup: LookupFunction = (hostname, options, callback) => {
   });
 };
 
-/** Names are checked by `publicLookup`, which is not called for addresses. Errors: KafkaError PRIVATE_ADDRESS. */
+/** Checks a host that is an IP address, because Node does not call `publicLookup` for such hosts. Errors: KafkaError PRIVATE_ADDRESS. */
 export function checkHost(hostname: string): void {
   const address = hostname.replace(/^\[(.*)\]$/, '$1');
   if (isIP(address) !== 0 && !isPublicAddress(address)) throw privateAddress(hostname);

@@ -4,27 +4,27 @@
 import type { Agent, ClientRequest, IncomingMessage } from 'node:http';
 import { checkHost, publicLookup } from './public-addresses.ts';
 
-/** What has become of a message. */
+/** The outcome of one attempt to deliver a message. */
 export type Delivery =
   | { readonly isDelivered: true }
   | {
       readonly isDelivered: false;
       readonly reason: string;
-      /** Whether the endpoint has refused this message, rather than all messages for now. */
+      /** True if the endpoint has refused this particular message, and false if it is unavailable for all messages. */
       readonly isRefused: boolean;
-      /** When the endpoint wants it again. */
+      /** The delay that the endpoint has asked for with Retry-After. */
       readonly retryAfterMs: number | undefined;
     };
 
 export interface EndpointOptions {
   readonly url: string;
   readonly allowPrivateNetworks: boolean;
-  /** Connections that are open at the same time. */
+  /** The most connections that may be open at once. */
   readonly maxConnections: number;
 }
 
 const TIMEOUT_MS = 30_000;
-/** Statuses below 500 that say nothing about the message itself. */
+/** Statuses below 500 that point to a problem of the endpoint, not of the message. */
 const TEMPORARY = new Set([401, 403, 404, 408, 425, 429]);
 
 export class WebhookEndpoint {
@@ -70,7 +70,7 @@ export class WebhookEndpoint {
       };
       const { request } = process.getBuiltinModule(this.#url.protocol === 'https:' ? 'node:https' : 'node:http');
       const outgoing: ClientRequest = request(this.#url, options, (incoming) => {
-        // The body is of no interest, but the connection can be used again only after it.
+        // The body is not needed, but the connection can be reused only after it has been read.
         incoming.resume();
         incoming.once('end', () => resolve(incoming));
         incoming.once('error', reject);

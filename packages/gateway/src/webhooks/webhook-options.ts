@@ -10,30 +10,33 @@ import { readFileSync } from 'node:fs';
 import { ConfigError } from '@skarab/base';
 import { SIGNATURES, type SignatureKind } from './webhook-signatures.ts';
 
+/** A webhook that receives signed messages at `POST /v1/webhooks/NAME` and produces each to `topic`. */
 export interface IncomingWebhook {
   readonly topic: string;
-  /** `standard` stands for https://www.standardwebhooks.com. */
+  /** The sender's signature scheme. `standard` stands for https://www.standardwebhooks.com. */
   readonly signature: SignatureKind;
   readonly secret: string;
 }
 
+/** A webhook that posts each record of `topic` to `url`, at least once. */
 export interface OutgoingWebhook {
   readonly topic: string;
   readonly url: string;
-  /** Signs the messages as https://www.standardwebhooks.com describes. Default: no signature. */
+  /** The secret that signs the messages, as https://www.standardwebhooks.com describes. Default: no signature. */
   readonly secret?: string | undefined;
-  /** Default: json. */
+  /** The format of the request body. Default: json. */
   readonly format?: 'json' | 'cloudevents' | undefined;
-  /** Where a new webhook begins. Default: latest. */
+  /** Where a new webhook starts reading the topic. Default: latest. */
   readonly from?: 'earliest' | 'latest' | undefined;
-  /** How long a record is sent again before it goes to the dead letters. Default: 86,400,000, a day. */
+  /** How long delivery of a record is retried before the record goes to the dead-letter topic. Default: 86,400,000, a day. */
   readonly retryMs?: number | undefined;
-  /** Default: `NAME-dead-letters`. */
+  /** The topic for undeliverable records, which is created if it is missing. Default: `NAME-dead-letters`. */
   readonly deadLetterTopic?: string | undefined;
-  /** Default: false. */
+  /** Whether `url` may resolve to a private or loopback address. Default: false. */
   readonly allowPrivateNetworks?: boolean | undefined;
 }
 
+/** The webhooks of a gateway, by name. */
 export interface WebhookOptions {
   readonly incoming?: Readonly<Record<string, IncomingWebhook>> | undefined;
   readonly outgoing?: Readonly<Record<string, OutgoingWebhook>> | undefined;
@@ -59,13 +62,13 @@ const OUTGOING: Rules = {
   allowPrivateNetworks: (value) => typeof value === 'boolean',
 };
 
-/** Secrets may be `{ "env": NAME }` or `{ "file": PATH }`. Errors: ConfigError. */
+/** Parses the JSON of a webhooks file. A secret may be a string, `{ "env": NAME }` or `{ "file": PATH }`. Errors: ConfigError. */
 export function parseWebhooks(text: string, env: Readonly<Record<string, string | undefined>>): WebhookOptions {
   let root: unknown;
   try {
     root = JSON.parse(text);
   } catch (error) {
-    // The message of the parser may quote the text, with its secrets.
+    // Report only the position, because the parser's message may quote the text and its secrets.
     const [place = ''] = / \(line \d+ column \d+\)$/.exec((error as Error).message) ?? [];
     throw invalid('webhooks', `is not valid JSON${place}`);
   }

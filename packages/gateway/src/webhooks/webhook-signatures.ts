@@ -1,5 +1,5 @@
 /**
- * Signatures of webhooks: checks those of GitHub, Stripe and the Standard Webhooks specification, and creates the latter. Pure.
+ * Verifies the webhook signatures of GitHub, Stripe and the Standard Webhooks specification, and creates Standard Webhooks signatures. Pure.
  *
  * Source: https://www.standardwebhooks.com, and the public documentation of GitHub and Stripe.
  */
@@ -22,7 +22,7 @@ export interface SignedMessage {
   readonly nowMs: number;
 }
 
-/** Returns the ID of the message, which is the same when its sender repeats it. Errors: HttpError 401. */
+/** Verifies the signature and returns the ID of the message, which stays the same when the sender retries. Errors: HttpError 401. */
 export function checkSignature(kind: SignatureKind, message: SignedMessage): string {
   return CHECKS[kind](message);
 }
@@ -63,13 +63,13 @@ const CHECKS: Readonly<Record<SignatureKind, (message: SignedMessage) => string>
     const expected = createHmac('sha256', secret).update(`${seconds}.`).update(body).digest();
     ensure(fields.some(([name, value = '']) => name === 'v1' && isEqual(Buffer.from(value, 'hex'), expected)));
     const { id } = JSON.parse(Buffer.from(body).toString()) as { readonly id?: unknown };
-    // Messages with the same ID are written once.
+    // The ID is required, because it deduplicates the sender's retries.
     if (typeof id !== 'string') throw new HttpError(400, 'the message has no id');
     return id;
   },
 };
 
-/** Returns the headers of an outgoing message. Without a secret, it is not signed. */
+/** Returns the headers of an outgoing message. They include a signature only if there is a secret. */
 export function standardHeaders(
   id: string,
   body: string,

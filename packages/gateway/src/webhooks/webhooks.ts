@@ -33,11 +33,11 @@ export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites): Fea
       const value = await request.bytes();
       const id = checkSignature(signature, { headers, body: value, secret, nowMs: clock.nowMs() });
       const kept = KEPT_HEADERS.flatMap((name) => (headers[name] === undefined ? [] : [[name, String(headers[name])]]));
-      // The signature has proved the right. The key is the ID of the message, whatever schema the keys of the topic have.
+      // The signature has already authorized the sender. Only the value is serialized: the key is the message's ID, whatever the topic's key schema.
       const [encoded] = (await topicSchemas?.encode(topic, [{ value }], async () => {})) ?? [];
       const { records: written } = await keyedWrites.write({
         ...{ caller: ANONYMOUS_CALLER, topic, idempotencyKey: `webhook ${params['name']} ${id}` },
-        // Senders may change details of a message when they repeat it.
+        // The ID alone identifies the request, because a sender may change details of a message when it retries.
         ...{ request: id, records: [{ key: id, value: encoded?.value ?? value, headers: kept as [string, string][] }] },
       });
       return json(200, written[0]);

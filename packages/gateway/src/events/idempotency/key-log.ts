@@ -1,6 +1,4 @@
-/**
- * The outcomes of requests with an idempotency key, as all nodes of a gateway see them: a topic whose records expire.
- */
+/** Stores the outcomes of requests with an idempotency key in a topic, which every node of the gateway reads. The topic's retention expires the keys. */
 import { type Clock, type Logger, StateError } from '@skarab/base';
 import { type Consumer, type Kafka, type ProducerRecord, text } from '@skarab/client';
 import { hasPlace } from '../../server/reserved-places.ts';
@@ -10,7 +8,7 @@ export interface KeyOutcome {
   /** A hash of the request. */
   readonly request: string;
   readonly records: readonly WrittenRecord[];
-  /** Identifies the caller, whose share of the memory the outcome uses. Earlier versions of the gateway name none. */
+  /** Identifies the caller to whom the memory of the outcome is charged. It is undefined in records from earlier releases of the gateway. */
   readonly owner: string | undefined;
 }
 
@@ -22,9 +20,9 @@ interface StoredOutcome extends Omit<KeyOutcome, 'records'> {
 
 export const KEY_TOPIC = '_skarab_idempotency_keys';
 const PARTITIONS = 8;
-/** For a new topic. Changes of the topic's configuration take effect when a node starts. */
+/** The retention of a newly created topic. A node reads the topic's actual retention only when it opens the log. */
 const DEFAULT_WINDOW_MS = 3_600_000;
-/** About what a key with few records takes. One with many counts once more for each such size. */
+/** The approximate memory of a key with few records. A key with many records counts as one key for every `KEY_BYTES` of its `places`. */
 const KEY_BYTES = 300;
 const MAX_KEYS = 1_000_000;
 const READ_TIMEOUT_MS = 10_000;
@@ -35,11 +33,11 @@ export class KeyLog {
   readonly #clock: Clock;
   readonly #consumer: Consumer<string, string>;
   readonly #windowMs: number;
-  /** By partition and key, in the order of the log. */
+  /** For each partition, the outcomes by key, in the order of the log. */
   readonly #outcomes: readonly Map<string, StoredOutcome>[];
-  /** The node that has written the last outcome of each partition. */
+  /** For each partition, the ID of the node that appended the last outcome. */
   readonly #writers: string[] = [];
-  /** How many keys all outcomes count as, and those of each owner. */
+  /** The number of keys, with large outcomes counted as several (see `KEY_BYTES`). `#countByOwner` has the same count for each caller. */
   #count = 0;
   readonly #countByOwner = new Map<string | undefined, number>();
   #failure: unknown;
@@ -76,39 +74,39 @@ export class KeyLog {
     });
   }
 
-  /** False once the log cannot be read any more; open another one then. */
+  /** False once reading the topic has failed. The caller must then open a new log. */
   get isUsable(): boolean {
     return this.#failure === undefined;
   }
 
-  /** Includes the outcomes of other nodes, some milliseconds after they were written; see `catchUp`. */
+  /** Returns the outcome for a key unless it has expired. The outcomes of other nodes arrive some milliseconds late; `catchUp` waits for them. */
   find(partition: number, key: string): KeyOutcome | undefined {
     const outcome = this.#outcomes[partition]!.get(key);
     if (outcome === undefined || outcome.expiresMs <= this.#clock.nowMs()) return undefined;
     return { request: outcome.request, records: recordsAt(JSON.parse(outcome.places)), owner: outcome.owner };
   }
 
-  /** Whether a caller may use another key. The last ones are reserved for callers that have few. */
+  /** Returns whether a caller may use another key. The last places are reserved for callers that have few keys. */
   hasRoomFor(owner: string | undefined): boolean {
     const hasRoom = (): boolean => hasPlace(MAX_KEYS, this.#count, () => this.#countByOwner.get(owner) ?? 0);
     if (hasRoom()) return true;
-    // Nothing else does this while new keys are refused.
+    // `add` normally removes expired keys, but it is not called while new keys are refused.
     for (const outcomes of this.#outcomes) this.#forgetExpired(outcomes);
     return hasRoom();
   }
 
-  /** The node that has written to a partition last, as far as this one knows. */
+  /** Returns the ID of the node that last appended to a partition, as far as this node has read. */
   writerOf(partition: number): string | undefined {
     return this.#writers[partition];
   }
 
-  /** Returns the record to write in the same transaction as the records of the request. */
+  /** Returns the record that stores an outcome. Produce it in the same transaction as the records of the request. */
   recordOf(partition: number, key: string, outcome: KeyOutcome, nodeId: string): ProducerRecord<string, string> {
     const stored: Stored = [outcome.request, placesOf(outcome.records), nodeId, outcome.owner];
     return { topic: KEY_TOPIC, partition, key, value: JSON.stringify(stored) };
   }
 
-  /** Call this once the record of `recordOf` is committed. */
+  /** Remembers an outcome. Call this only after its record is committed. */
   add(partition: number, key: string, outcome: KeyOutcome, timestamp = this.#clock.nowMs()): void {
     const outcomes = this.#outcomes[partition]!;
     this.#forgetExpired(outcomes);
@@ -122,7 +120,7 @@ export class KeyLog {
     this.#changeCount(stored, 1);
   }
 
-  /** Resolves when all outcomes of a partition that are committed now have been read. Errors: ClientError, StateError. */
+  /** Resolves when this node has read every outcome in the partition that was committed before the call. Errors: ClientError, StateError. */
   async catchUp(partition: number): Promise<void> {
     const [end] = await this.#consumer.offsetsAt('latest', [{ topic: KEY_TOPIC, partition }]);
     const deadlineMs = this.#clock.monotonicMs() + READ_TIMEOUT_MS;
@@ -181,7 +179,7 @@ function recordsAt(places: readonly Place[]): WrittenRecord[] {
   return places.map(([partition, offset, timestamp]) => ({ partition, offset, timestamp }));
 }
 
-/** Returns undefined for records that no gateway has written. One of them must not keep all keys from being read. */
+/** Returns undefined for a malformed record, so that a foreign record cannot stop the reading of all keys. */
 function parseStored(value: string | null): Stored | undefined {
   try {
     const stored = JSON.parse(value ?? '') as Stored;

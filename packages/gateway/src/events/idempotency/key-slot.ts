@@ -1,8 +1,8 @@
 /**
- * Writes requests with an idempotency key, together with their outcome, in one transaction.
+ * Produces the records of a request with an idempotency key in one transaction with the request's outcome.
  *
- * Each partition of the key log has one transactional ID, which all nodes of the gateway share. The node that uses it fences the one before, whose open
- * transaction is then aborted. The next node reads all outcomes before it writes, so no request is written by two nodes.
+ * A slot is one partition of the key log together with its transactional ID, which all nodes of the gateway share. A node that takes a slot over fences the
+ * previous node, whose open transaction is aborted. It then reads all outcomes before it produces, so no request is produced by two nodes.
  */
 import type { Clock } from '@skarab/base';
 import type { Kafka, OpenTransaction, Producer } from '@skarab/client';
@@ -23,11 +23,11 @@ export interface KeyedRequest {
 
 export interface KeyedResponse {
   readonly records: readonly WrittenRecord[];
-  /** True if an earlier request has written the records. */
+  /** True if the request is a retry, whose records were produced earlier. */
   readonly isRepeated: boolean;
 }
 
-/** Another node has taken the slot over, or a broker has not responded. The log will contain the outcome if the records were written. */
+/** Another node has taken the slot over, or a broker has not responded. If the records were committed, the key log has their outcome, so a retry is safe. */
 export class SlotInterruption extends Error {
   override readonly name = 'SlotInterruption';
 }
@@ -35,7 +35,7 @@ export class SlotInterruption extends Error {
 interface PendingRequest extends KeyedRequest {
   readonly resolve: (response: KeyedResponse) => void;
   readonly reject: (error: unknown) => void;
-  /** Whether it must have a transaction of its own, because the last one has failed. */
+  /** True if the request needs a transaction of its own, because a shared transaction has failed. */
   isAlone: boolean;
 }
 
@@ -43,17 +43,17 @@ type Bytes = string | Uint8Array;
 
 const TRANSACTION_TIMEOUT_MS = 10_000;
 const CLOSE_TIMEOUT_MS = 1000;
-/** Requests that share a transaction. */
+/** The most requests that share one transaction. */
 const MAX_GROUP = 500;
 const BACKOFF_MS = 20;
 const MAX_BACKOFF_MS = 1000;
-/** Errors that say nothing about the records, but that another node has ended the transaction or taken the slot over. */
+/** Errors that are not the fault of the records: they mean that another node has ended the transaction or taken the slot over. */
 const INTERRUPTIONS = new Set([
   ...['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH', 'INVALID_PRODUCER_ID_MAPPING', 'INVALID_TXN_STATE'],
   ...['UNKNOWN_PRODUCER_ID', 'OUT_OF_ORDER_SEQUENCE_NUMBER', 'STATE'],
 ]);
 
-/** Other producers of the gateway may have other values. */
+/** These options override the operator's options for producers, which may not allow transactions. */
 const NEEDED_FOR_TRANSACTIONS = {
   acks: 'all',
   idempotence: true,
@@ -64,7 +64,7 @@ const NEEDED_FOR_TRANSACTIONS = {
 export interface KeySlotOptions {
   /** The cluster with the options of producers. */
   readonly producers: Kafka;
-  /** Of this node, for the log. */
+  /** The ID of this node, which is stored with each outcome. */
   readonly nodeId: string;
   readonly log: KeyLog;
   readonly partition: number;
@@ -90,7 +90,7 @@ export class KeySlot {
     this.#clock = clock;
   }
 
-  /** Errors: SlotInterruption; HttpError 422 if the key belongs to another request; ClientError if nothing was written. */
+  /** Errors: SlotInterruption; HttpError 422 if the key was used for a different request; ClientError if no record was produced. */
   write(request: KeyedRequest): Promise<KeyedResponse> {
     if (this.#isClosed) return Promise.reject(stopping());
     const { promise, resolve, reject } = Promise.withResolvers<KeyedResponse>();
@@ -116,14 +116,14 @@ export class KeySlot {
       } catch (error) {
         await this.#release(0);
         this.#onFailed(group, error);
-        // Without a pause, nodes that need the same slot would only interrupt each other.
+        // Without a random backoff, nodes that need the same slot would keep fencing each other.
         await this.#pause(Math.min(BACKOFF_MS * 2 ** failures++, MAX_BACKOFF_MS));
       }
     }
     this.#isRunning = false;
   }
 
-  /** Removes requests with different keys from the queue. */
+  /** Takes the requests for the next transaction from the queue. They all have different keys. */
   #nextGroup(): PendingRequest[] {
     const group = new Map<string, PendingRequest>();
     const rest: PendingRequest[] = [];
@@ -151,7 +151,7 @@ export class KeySlot {
     }
   }
 
-  /** Takes the slot over from other nodes, unless this one still has it. */
+  /** Begins a transaction. Unless this node already has the slot, it takes the slot over and reads the outcomes of other nodes. */
   async #begin(): Promise<OpenTransaction<Bytes, Bytes>> {
     if (this.#producer !== undefined) return this.#producer.beginTransaction();
     this.#producer = this.#producers.producer<Bytes, Bytes>({
@@ -173,7 +173,7 @@ export class KeySlot {
     return true;
   }
 
-  /** Requests that failed together are tried alone, since the records of one may be at fault. */
+  /** Retries the requests of a failed group one by one, because the records of a single request may be at fault. An interruption rejects them all. */
   #onFailed(group: readonly PendingRequest[], error: unknown): void {
     const { code = '', retriable = false } = error as { readonly code?: string; readonly retriable?: boolean };
     const isInterrupted = retriable || INTERRUPTIONS.has(code);
@@ -185,7 +185,7 @@ export class KeySlot {
     for (const { reject } of group) reject(reason);
   }
 
-  /** Aborts an open transaction if there is time. Otherwise, the next producer of the slot aborts it. */
+  /** Closes the producer, which aborts an open transaction if `timeoutMs` allows. Otherwise, the slot's next producer aborts it. */
   async #release(timeoutMs: number): Promise<void> {
     const producer = this.#producer;
     this.#producer = undefined;

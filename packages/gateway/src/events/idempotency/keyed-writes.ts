@@ -1,6 +1,4 @@
-/**
- * Writes each request with an `Idempotency-Key` once, even if it is repeated at another node of the gateway.
- */
+/** Produces the records of a request with an `Idempotency-Key` only once, even if the client retries at another node of the gateway. */
 import { createHash } from 'node:crypto';
 import { finishInTurns } from '@skarab/base';
 import type { Admin } from '@skarab/client';
@@ -20,11 +18,11 @@ export interface KeyedWrite {
   readonly idempotencyKey: string;
   readonly topic: string;
   readonly records: readonly RecordToWrite[];
-  /** Identifies what the request writes. Default: a hash of the records. */
+  /** A fingerprint of the request's content. A retry must have the same fingerprint. Default: a hash of the records. */
   readonly request?: string | undefined;
 }
 
-/** As it is sent to the node that uses the slot. */
+/** The message that forwards a request to the node that has the slot. */
 interface WriteMessage {
   readonly slot: number;
   readonly keyed: Omit<KeyedRequest, 'records'>;
@@ -37,24 +35,24 @@ interface OpenSlots {
 }
 
 const MAX_KEY_LENGTH = 255;
-/** 72 bits of a hash tell callers apart. */
+/** Twelve characters of the hash are 72 bits, which is enough to distinguish callers. */
 const OWNER_LENGTH = 12;
 const MESSAGE = 'write';
 const TIMEOUT_MS = 20_000;
-/** After this time, a node takes the slot over from one that does not respond. */
+/** If the node that has the slot does not respond within this time, this node takes the slot over. */
 const FORWARD_TIMEOUT_MS = 2000;
-/** Larger requests don't fit into a message to another node, so this one takes the slot over. */
+/** A larger request does not fit into a message to another node, so this node takes the slot over instead. */
 const MAX_FORWARDED_BYTES = 512 << 10;
-/** How long a node that did not respond gets no more requests. */
+/** How long this node forwards no requests to a node that did not respond. */
 const AVOIDED_MS = 30_000;
-/** The status of a node that cannot tell the outcome. */
+/** The status that means that the other node did not respond, or does not know the outcome. */
 const NO_RESPONSE = 504;
 const BACKOFF_MS = 20;
 const MAX_BACKOFF_MS = 1000;
 
 export class KeyedWrites {
   readonly #context: GatewayContext;
-  /** Opened by the first request with a key. */
+  /** The key log and its slots, which are opened by the first request with a key. */
   #slots: Promise<OpenSlots> | undefined;
   /** The last node that did not respond. */
   #avoided: { readonly nodeId: string; readonly untilMs: number } | undefined;
@@ -85,13 +83,13 @@ export class KeyedWrites {
       } catch (error) {
         if (!(error instanceof SlotInterruption)) throw error;
         if (clock.monotonicMs() >= endMs) throw unknownOutcome(error);
-        // Without a pause, nodes that need the same slot would only interrupt each other.
+        // Without a random backoff, nodes that need the same slot would keep fencing each other.
         const maxMs = Math.min(BACKOFF_MS * 2 ** attempt, MAX_BACKOFF_MS);
         await new Promise<void>((resolve) => void clock.after(Math.random() * maxMs, resolve));
       }
   }
 
-  /** Forwards the request to the node that has used the slot last. Taking the slot over would interrupt that node. */
+  /** Forwards the request to the node that last used the slot if possible, because taking the slot over would abort that node's transaction. */
   async #route(keyed: KeyedRequest): Promise<KeyedResponse> {
     const { nodes, clock } = this.#context;
     const { log, slots } = await this.#open();
@@ -129,8 +127,8 @@ export class KeyedWrites {
   }
 
   /**
-   * Checks the permissions of the caller, since the gateway writes the records with its own login. A request that cannot succeed would also delay the
-   * requests in the same transaction.
+   * Checks the caller's permission, because the gateway produces the records with its own login. It also checks the partitions, because a request that cannot
+   * succeed would delay the other requests in its transaction.
    */
   async #check(admin: Admin, topic: string, records: readonly RecordToWrite[]): Promise<void> {
     const { authorizedOperations, partitions } = await admin.describeTopics(topic, {
@@ -157,7 +155,7 @@ export class KeyedWrites {
     const { clients, nodes, clock, logger } = this.#context;
     const { kafka, producers } = clients.of(ANONYMOUS_CALLER);
     try {
-      // Other nodes send their requests to this one as soon as it has written.
+      // Open the link first, because other nodes forward requests to this node as soon as it has stored an outcome.
       await nodes.open();
       const log = await KeyLog.open(kafka, clock, logger);
       const slots = Array.from({ length: log.partitions }, (_, partition) => {
@@ -175,7 +173,7 @@ async function closeAll({ slots, log }: OpenSlots): Promise<void> {
   await Promise.all([...slots, log].map((one) => one.close()));
 }
 
-/** Without headers. */
+/** Estimates the size of the records from their keys and values. Headers are not counted. */
 function sizeOf(records: readonly RecordToWrite[]): number {
   return records.reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0);
 }

@@ -1,15 +1,13 @@
-/**
- * Identifies what a request writes, so that another request with the same idempotency key is noticed. Pure.
- */
+/** Hashes the records of a request, so that the reuse of an idempotency key for a different request is detected. Pure. */
 import { createHash } from 'node:crypto';
 import type { Turns } from '@skarab/base';
 import { packRecord } from '../packed-record.ts';
 import type { RecordToWrite } from '../record-to-write.ts';
 
-/** How much is hashed in a turn, unless a text is longer. */
+/** How many bytes are hashed before yielding to the event loop. A longer string is still hashed in one piece. */
 export const TURN_BYTES = 256 << 10;
 
-/** Returns a SHA-256 in Base64url. Other versions of the gateway must return the same for short records, because requests are repeated during an upgrade. */
+/** Returns a SHA-256 in Base64url. The hash of short records must not change between releases, because clients retry requests during an upgrade. */
 export function* requestHash(records: readonly RecordToWrite[]): Turns<string> {
   const hash = createHash('sha256').update('[');
   let size = 0;

@@ -1,6 +1,4 @@
-/**
- * Reads older records for streams that are behind, some at a time, so that slow clients cost neither memory nor connections.
- */
+/** Reads older records for streams that lag. It reads a small part at a time, so that slow clients tie up neither memory nor connections. */
 import type { Clock } from '@skarab/base';
 import type { Consumer, Kafka } from '@skarab/client';
 import type { Positions } from './positions.ts';
@@ -10,19 +8,19 @@ export interface LogRange {
   readonly kafka: Kafka;
   readonly topic: string;
   readonly from: Positions;
-  /** Reading ends here at the latest. */
+  /** The positions at which reading may stop. The last batch can reach beyond them. */
   readonly to: Positions;
 }
 
 export interface LogPart {
   readonly records: readonly StreamRecord[];
-  /** Where to continue. */
+  /** The positions at which the next read continues. */
   readonly next: Positions;
 }
 
-/** Consumers that are open at the same time; other streams wait. With more of them, each turn of the event loop would take long. */
+/** The most consumers that are open at once; other streams wait. With more consumers, each turn of the event loop would take too long. */
 const MAX_OPEN = 8;
-/** A client that takes nothing has this much in memory. */
+/** The size of one part, and so about the memory that a stalled client occupies. */
 const PART_BYTES = 128 << 10;
 const PART_MS = 5000;
 const CHECK_MS = 20;
@@ -46,7 +44,7 @@ export class LogReader {
     this.#clock = clock;
   }
 
-  /** Returns some records, and none if there are only gaps or nothing arrives for some seconds. Errors: ClientError. */
+  /** Reads the next part of the range. The part is empty if the range has only gaps, or if nothing arrives for some seconds. Errors: ClientError. */
   async read(range: LogRange): Promise<LogPart> {
     if (this.#open >= MAX_OPEN) await new Promise<void>((resolve) => this.#waiting.push(resolve));
     else this.#open++;
@@ -66,7 +64,7 @@ export class LogReader {
     const behind = next.flatMap((offset, partition) => (offset < to[partition]! ? [{ topic, partition, offset }] : []));
     const endMs = this.#clock.monotonicMs() + PART_MS;
     const isDone = (): boolean => behind.every(({ partition }) => next[partition]! >= to[partition]!);
-    /** Gaps at the end of a range produce no batches. */
+    /** Polls the consumer's positions, because a gap at the end of the range produces no batch that would end the loop. */
     const check = (): void => {
       skipGaps(consumer, next);
       if (isDone() || this.#clock.monotonicMs() > endMs) stop.abort();

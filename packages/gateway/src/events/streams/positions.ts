@@ -11,7 +11,7 @@ export function positionsToText(positions: Positions): string {
   return positions.join('.');
 }
 
-/** Returns undefined for any other text. */
+/** Returns undefined if the text is not a valid list of positions. */
 export function positionsFromText(text: string): number[] | undefined {
   if (text.length > MAX_LENGTH || !/^\d{1,15}(\.\d{1,15})*$/.test(text)) return undefined;
   return text.split('.').map(Number);

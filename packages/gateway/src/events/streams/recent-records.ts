@@ -1,18 +1,18 @@
 /**
- * The latest records of all partitions of a topic, up to a size. Pure.
+ * A buffer of limited size with the latest records of all partitions of a topic. Pure.
  *
- * Entries are numbered in the order of their arrival, so a reader needs only the number of the next one.
+ * Entries are numbered in the order of their arrival, so a reader only has to remember the number of its next entry.
  */
 import type { Positions } from './positions.ts';
 import type { StreamRecord } from './stream-record.ts';
 
 export class RecentRecords {
   readonly #maxBytes: number;
-  /** For each partition, all records from this offset on are here or will be. */
+  /** For each partition, the offset from which on every record is in the buffer or will be added to it. */
   readonly #starts: number[];
   readonly #entries: StreamRecord[] = [];
   #bytes = 0;
-  /** The number of entries that were removed. */
+  /** The number of entries evicted so far, which is also the number of the oldest entry. */
   #first = 0;
 
   /** `starts` are the offsets of the first records that will be added. */
@@ -21,7 +21,7 @@ export class RecentRecords {
     this.#starts = [...starts];
   }
 
-  /** The first positions whose readers need no other records. */
+  /** The earliest positions from which the buffer alone can serve a reader. */
   get starts(): Positions {
     return this.#starts;
   }
@@ -31,7 +31,7 @@ export class RecentRecords {
     return this.#first;
   }
 
-  /** True if a reader at these positions needs no records but those here and later ones. */
+  /** Returns whether the buffer alone can serve a reader at these positions. */
   covers(positions: Positions): boolean {
     return this.#starts.every((start, partition) => (positions[partition] ?? 0) >= start);
   }

@@ -1,6 +1,4 @@
-/**
- * The place of one stream in a topic. It takes records only as its client does.
- */
+/** Tracks the positions of one stream in a topic. It reads records only as fast as the stream's client does. */
 import type { Kafka } from '@skarab/client';
 import type { LogReader } from './log-reader.ts';
 import { type Positions, positionsToText } from './positions.ts';
@@ -20,9 +18,9 @@ const PIECE_BYTES = 64 << 10;
 export class StreamCursor {
   readonly #source: StreamSource;
   readonly #positions: number[];
-  /** Where to continue after the records of the last call. */
+  /** The positions at which to continue after the records that `take` last read from the log. They also skip gaps. */
   #next: Positions | undefined;
-  /** Of the next recent record. */
+  /** The number of the next entry to read from `RecentRecords`. */
   #number = 0;
   #wake: (() => void) | undefined;
 
@@ -31,18 +29,18 @@ export class StreamCursor {
     this.#positions = [...positions];
   }
 
-  /** A stream that starts here misses and repeats nothing. */
+  /** The current positions as an event ID. A stream that resumes from this ID neither misses nor repeats a record. */
   get id(): string {
     return positionsToText(this.#positions);
   }
 
-  /** Call this for each record before the next one. */
+  /** Advances the cursor past a record. Call this for each record from `take`, in order. */
   pass({ record }: StreamRecord): void {
     while (this.#positions.length < record.partition) this.#positions.push(0);
     this.#positions[record.partition] = record.offset + 1;
   }
 
-  /** Resolves with the next records; with none if nothing has arrived for some seconds. Errors: ClientError. */
+  /** Resolves with the next records. The list may be empty, such as after a wait; call again then. Errors: ClientError. */
   async take(): Promise<readonly StreamRecord[]> {
     const { tail, reader, kafka, topic } = this.#source;
     for (const [partition, offset] of this.#next?.entries() ?? []) this.#positions[partition] = offset;
@@ -67,7 +65,7 @@ export class StreamCursor {
     while (!signal.aborted) yield await this.take();
   }
 
-  /** Has `take` resolve without records if it waits for some. */
+  /** Makes a waiting `take` resolve with no records. */
   wake(): void {
     this.#wake?.();
   }

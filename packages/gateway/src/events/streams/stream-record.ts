@@ -8,12 +8,12 @@ import type { TopicSchemas } from '../topic-schemas.ts';
 export interface StreamRecord {
   readonly record: ConsumerRecord;
   readonly json: string;
-  /** Undefined without a schema registry. */
+  /** The key and value as decoded with their schemas, or undefined if the gateway has no schema registry. */
   readonly decoded?: DecodedFields | undefined;
   readonly size: number;
 }
 
-/** What a record takes besides its bytes. */
+/** An estimate of the memory that a record takes besides its bytes. */
 const OVERHEAD_BYTES = 300;
 
 export class StreamRecords {
@@ -23,7 +23,7 @@ export class StreamRecords {
     this.#schemas = schemas;
   }
 
-  /** The result does not refer to the response that contained the record. */
+  /** Decodes and renders a record. It copies the record, so that the result does not keep the whole Fetch response in memory. */
   async read(received: ConsumerRecord): Promise<StreamRecord> {
     const record = received.copy();
     const schemas = this.#schemas;

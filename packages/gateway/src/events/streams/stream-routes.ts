@@ -20,13 +20,13 @@ const PATH = '/v1/topics/:topic/records';
 const HEADERS = {
   'content-type': 'text/event-stream',
   'cache-control': 'no-store',
-  // Tells nginx not to collect the events.
+  // This header keeps nginx from buffering the events.
   'x-accel-buffering': 'no',
 };
 const RETRY_MS = 1000;
 
 interface CallerStream extends OpenStream {
-  /** Ends when the client leaves, and fails when its token expires. */
+  /** The batches of records. They end when the client leaves, and fail when the caller's credentials expire. */
   readonly batches: AsyncIterable<readonly StreamRecord[]>;
 }
 
@@ -38,7 +38,7 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
     signal.addEventListener('abort', stream.close, { once: true });
     return { ...stream, batches: untilExpired(stream.cursor.batches(signal), caller, context.clock) };
   };
-  /** Returns how the request wants its records; undefined for those that it does not want. */
+  /** Returns a function that renders a record in the requested format, or returns undefined if the request's filter excludes the record. */
   const renderer = (request: HttpRequest): ((record: StreamRecord) => string | undefined) => {
     const { query, params } = request;
     const isWanted = recordFilter(query);
@@ -85,7 +85,7 @@ function limitIn(query: URLSearchParams): number {
   throw new HttpError(400, `limit=${text} must be a whole number from 1`);
 }
 
-/** Yields text for as many records as there are at once. */
+/** Yields server-sent events, with one piece of text for each batch of records. */
 async function* eventsOf(stream: CallerStream, render: Render, limit: number): AsyncGenerator<string> {
   const { cursor } = stream;
   let count = 0;
@@ -101,7 +101,7 @@ async function* eventsOf(stream: CallerStream, render: Render, limit: number): A
         text += `id: ${cursor.id}\ndata: ${data}\n\n`;
         if (++count === limit) break;
       }
-      // Also keeps proxies from closing the connection.
+      // An event with only an ID also keeps proxies from closing an idle connection.
       yield text === '' ? `id: ${cursor.id}\n\n` : text;
       if (count === limit) return;
     }
@@ -136,7 +136,7 @@ async function sendAll(
   }
 }
 
-/** Messages that are not read would keep the server from noticing that the client has gone. */
+/** Discards the client's messages. If they were not read, the server would not notice that the client has gone. */
 async function ignoreMessages(channel: WebSocketChannel): Promise<void> {
   for await (const _ of channel.messages());
 }

@@ -13,7 +13,7 @@ import { TopicTail } from './topic-tail.ts';
 
 export interface OpenStream {
   readonly cursor: StreamCursor;
-  /** Ends the wait for records. Further calls have no effect. */
+  /** Releases the stream, and wakes a cursor that waits for records. Further calls have no effect. */
   close(): void;
 }
 
@@ -22,7 +22,7 @@ interface SharedTail {
   streams: number;
 }
 
-/** A tail without streams is kept for clients that reconnect. */
+/** How long a tail stays open after its last stream has ended, in case a client reconnects. */
 const LINGER_MS = 5000;
 
 export class TopicStreams {
@@ -74,11 +74,11 @@ export class TopicStreams {
     this.#tails.set(client, topics);
     const known = topics.get(topic);
     if (known !== undefined) return known;
-    // Later streams start again, while those of today end with the error.
+    // New streams open a new tail, while the current streams end with the error.
     const onFailed = (): void => this.#forget(client, topic, shared);
     const opening = TopicTail.open({
       ...{ topic, kafka: client.kafka, records: this.#records, clock, onFailed },
-      // Also keeps the clients of the caller from being closed as idle.
+      // Looking the client up each time also keeps it from being closed as idle.
       admin: () => clients.of(caller).admin(),
     });
     opening.catch(onFailed);
@@ -118,7 +118,7 @@ async function startOf(admin: Admin, topic: string, from: string): Promise<Posit
       { isolationLevel: 'read_committed' },
     );
   const ends = (await list('latest')).map(({ offset }) => offset);
-  // An offset beyond the end is one of an earlier topic with this name, so all records are new.
+  // An offset beyond the end belongs to an earlier topic with this name, so the stream starts from the beginning.
   if (given !== undefined) return ends.map((end, partition) => (given[partition]! <= end ? given[partition]! : 0));
   if (from === 'latest') return ends;
   if (from === 'earliest') return ends.map(() => 0);

@@ -21,22 +21,22 @@ export interface TopicTailOptions {
   readonly admin: () => Admin;
   readonly records: StreamRecords;
   readonly clock: Clock;
-  /** Called when the topic cannot be read any more. */
+  /** Called when reading the topic has failed for good. */
   readonly onFailed: () => void;
 }
 
 const MAX_BYTES = 4 << 20;
-/** Records before the end that are read at the start, since many streams resume shortly before it. */
+/** How many offsets before the end of each partition a new tail starts, because many streams resume shortly before the end. */
 const HISTORY = 200;
-/** How often streams are woken without records, and new partitions looked for. */
+/** The interval at which idle streams are woken and the tail looks for new partitions. */
 const TICK_MS = 15_000;
 /** Errors of a consumer whose position is not in the log. */
 const REPLACED = ['STATE', 'LOG_TRUNCATION'];
 
-/** Records of aborted transactions are not sent, such as those of interrupted requests with an idempotency key. */
+/** The tail skips aborted transactions, which interrupted requests with an idempotency key leave behind. */
 const TAIL_OPTIONS = {
   isolationLevel: 'read_committed',
-  // After a topic was created again, its records have offsets that streams have already passed.
+  // Fail instead of resetting the offset: the records of a recreated topic have offsets that streams have already passed.
   autoOffsetReset: 'none',
   allowAutoTopicCreation: false,
   fetchMaxBytes: MAX_BYTES,
@@ -78,7 +78,7 @@ export class TopicTail {
     void this.#read();
   }
 
-  /** Errors: the one that has ended this tail. */
+  /** The buffered records. Errors: the error that ended this tail, if it has ended. */
   get recent(): RecentRecords {
     if (this.#failure !== undefined) throw this.#failure;
     return this.#recent;
@@ -122,7 +122,7 @@ export class TopicTail {
     }
   }
 
-  /** With the ID of its last event, a client continues in the new log. */
+  /** Returns the error for a recreated or truncated log. A client that reconnects with its last event ID continues in the new log. */
   #replaced(): HttpError {
     return new HttpError(503, `the log of ${this.#options.topic} was replaced; continue with the last ID`);
   }
@@ -154,7 +154,7 @@ export class TopicTail {
       this.#recent.addPartitions(partitions.length);
       this.#assign();
     } catch {
-      // The consumer reports what concerns it; otherwise the next attempt succeeds.
+      // The consumer reports lasting failures itself, and the next tick retries.
     }
   }
 }

@@ -1,7 +1,8 @@
 /**
- * Takes batches of a consumer for requests that wait only for a time.
+ * Takes batches from a consumer for requests that wait only for a limited time.
  *
- * The consumer is asked once until a batch arrives. If no request waits for it by then, the batch goes back, so that it delays no rebalance.
+ * One call to the consumer stays pending across requests until a batch arrives. If no request is waiting by then, the batch is returned to the consumer, so
+ * that it does not delay a rebalance.
  */
 import { type Clock, StateError } from '@skarab/base';
 import type { Consumer, ConsumerBatch } from '@skarab/client';
@@ -15,7 +16,7 @@ export class TakenBatch {
     this.#batches = batches;
   }
 
-  /** Returns the records that are not marked as done to the consumer. */
+  /** Ends the use of the batch. The consumer delivers the records that are not marked as done again. */
   async release(): Promise<void> {
     await this.#batches.return();
   }
@@ -25,9 +26,9 @@ export class BatchTaker {
   readonly #consumer: Consumer;
   readonly #clock: Clock;
   #taking: Promise<TakenBatch | undefined> | undefined;
-  /** Ends the wait of the current request. */
+  /** True from the start of a `take` until its wait times out or is aborted. */
   #isWanted = false;
-  /** An error that arrived when no request waited. */
+  /** An error that arrived while no request was waiting. The next `take` throws it. */
   #error: unknown;
 
   constructor(consumer: Consumer, clock: Clock) {
@@ -36,8 +37,8 @@ export class BatchTaker {
   }
 
   /**
-   * Resolves with undefined after `waitMs`, and when the signal aborts or the consumer is closed. One call at a time. Release the batch before the next.
-   * Errors: ClientError.
+   * Resolves with the next batch, or with undefined after `waitMs`, when the signal aborts, or when the consumer is closed. Calls must not overlap, and the
+   * batch must be released before the next call. Errors: ClientError.
    */
   async take(waitMs: number, signal: AbortSignal | undefined): Promise<TakenBatch | undefined> {
     const error = this.#error;
@@ -61,7 +62,7 @@ export class BatchTaker {
     }
   }
 
-  /** Has the next call of `take` fail instead. */
+  /** Makes the next call of `take` throw this error. */
   postpone(error: unknown): void {
     this.#error = error;
   }

@@ -11,24 +11,24 @@ import { BatchTaker, type TakenBatch } from './batch-taker.ts';
 
 export interface InstanceSettings {
   readonly format: Format;
-  /** A response with fewer bytes of keys and values waits for more. */
+  /** A request waits for more records until their keys and values have this many bytes. */
   readonly minBytes: number;
   /** How long a request for records may wait. */
   readonly timeoutMs: number;
 }
 
-/** What an instance reads: topics or a pattern, which its group assigns, or partitions. */
+/** What an instance reads: topics or a pattern, whose partitions the group assigns, or a fixed list of partitions. */
 type Selection =
   | { readonly topics: readonly string[] }
   | { readonly pattern: RegExp }
   | { readonly partitions: readonly TopicPartition[] };
 
-/** With a pattern, the brokers must match the names: a malicious one could block this process. */
+/** Opens a consumer. With `hasPattern`, it must let the brokers evaluate the pattern, because a malicious pattern could block this event loop. */
 export type OpenConsumer = (options: { readonly hasPattern: boolean }) => Consumer;
 
 export interface ReadLimits {
   readonly timeoutMs: number;
-  /** Of keys and values. The first record is returned even if it is larger. */
+  /** The largest total size of keys and values. The first record is returned even if it is larger. */
   readonly maxBytes: number;
   /** Aborts when the client has gone. */
   readonly signal: AbortSignal | undefined;
@@ -89,25 +89,25 @@ export class ConsumerInstance {
     else this.#consumer.subscribe('topics' in selection ? selection.topics : selection.pattern);
   }
 
-  /** Leaves the group. The instance can then select anything. */
+  /** Leaves the group. Afterwards, the instance accepts any kind of selection. */
   async unsubscribe(): Promise<void> {
     this.#selection = undefined;
     await this.#reopen(false);
   }
 
-  /** Returns these records again, because their response did not reach the client. Never rejects. */
+  /** Seeks back to these records, because their response did not reach the client. Never rejects. */
   async unread(views: readonly RecordView[]): Promise<void> {
     const firsts = new Map(views.toSorted((a, b) => b.offset - a.offset).map((view) => [nameOf(view), view]));
-    // Without a position, another member of the group may own the partition now. It starts at the last commit.
+    // Skip partitions without a position: another member may own them now, and starts at the last commit.
     for (const position of this.#consumer.positions()) {
       const first = firsts.get(nameOf(position));
-      // Records before these may have been returned too.
+      // The position may already have been moved back further, for an earlier response that was lost.
       if (first === undefined || first.offset >= position.offset) continue;
       await this.#consumer.seek(first.offset, [position]).catch(() => {});
     }
   }
 
-  /** Requests for records wait for each other. Errors: ClientError; RestError if the next record does not have the format. */
+  /** Returns the next records. Concurrent calls run one after the other. Errors: ClientError; RestError if the next record is not in the instance's format. */
   read(limits: ReadLimits): Promise<RecordView[]> {
     const reading = this.#lastRead.then(() => this.#read(limits));
     this.#lastRead = reading.catch(() => {});
@@ -162,7 +162,7 @@ export class ConsumerInstance {
         taken = await this.#taker.take(waitMs, signal);
       } catch (error) {
         if (views.length === 0) throw error;
-        // The records before the error count as read, so they must be part of a response.
+        // The records collected so far count as read, so return them now and report the error with the next request.
         this.#taker.postpone(error);
       }
       if (taken === undefined) break;

@@ -1,6 +1,4 @@
-/**
- * The consumer instances of this gateway, by group and name. Those that receive no requests for a while are closed.
- */
+/** The consumer instances of this node, by group and name. An instance that receives no requests for a while is closed. */
 import type { Clock, Logger, Timer } from '@skarab/base';
 import { ANONYMOUS_CALLER } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
@@ -11,7 +9,7 @@ interface Entry {
   readonly instance: ConsumerInstance;
   /** The caller that has created the instance, and that alone may use it. */
   readonly owner: string;
-  /** Requests in progress. */
+  /** The number of pending requests. */
   uses: number;
   usedMs: number;
 }
@@ -28,7 +26,7 @@ export interface InstanceName {
   readonly name: string;
 }
 
-/** The part of all instances that one caller may have. Callers without a login count as one, and have no such limit. */
+/** The share of `maxInstances` that one caller may have. Anonymous callers cannot be distinguished, so they are exempt. */
 const MAX_SHARE = 0.25;
 const ANYBODY = formatPrincipal(ANONYMOUS_CALLER.principal);
 
@@ -57,7 +55,7 @@ export class ConsumerInstances {
     this.#timer ??= this.#startTimer();
   }
 
-  /** Calls `work` with an instance, which does not expire in the meantime. Errors: RestError 40403; those of `work`. */
+  /** Calls `work` with an instance, which does not expire in the meantime. Errors: RestError 40403; any error of `work`. */
   async use<Result>(
     name: InstanceName,
     owner: string,

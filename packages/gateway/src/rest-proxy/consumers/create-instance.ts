@@ -27,11 +27,11 @@ const KNOWN = [
     'fetch.min.bytes',
     'consumer.request.timeout.ms',
   ],
-  // Names of Kafka's consumers, which other HTTP bridges accept.
+  // Kafka's own names for consumer settings, which other HTTP bridges accept.
   ...['enable.auto.commit', 'isolation.level'],
 ];
 const MAX_NAME_LENGTH = 255;
-/** What an instance fetches ahead while its client sends no requests. */
+/** Limits how many bytes an instance prefetches while its client sends no requests. */
 const FETCH_MAX_BYTES = 1 << 20;
 
 /** Errors: RestError 400, 422, 42204. */
@@ -60,7 +60,7 @@ export function createInstance(
   const settings = {
     format,
     minBytes: number('fetch.min.bytes', defaults.minBytes),
-    // A longer request would keep an instance whose client has vanished.
+    // A longer wait would keep an instance alive after its client has vanished.
     timeoutMs: Math.min(defaults.idleMs, Math.max(0, number('consumer.request.timeout.ms', defaults.requestTimeoutMs))),
   };
   const create = (): ConsumerInstance => {

@@ -81,14 +81,14 @@ export function consumerRoutes(
           'The requested embedded data format does not match the deserializer for this consumer instance',
         );
       const { method, signal } = request;
-      // The records would be lost.
+      // A response to HEAD has no body, so the records that it consumed would be lost.
       if (method === 'HEAD') throw new RestError(405, 'HTTP 405 Method Not Allowed');
       const views = await instance.read({
         timeoutMs: Math.min(instance.settings.timeoutMs, numberOf(request, 'timeout')),
         maxBytes: Math.min(settings.requestMaxBytes, numberOf(request, 'max_bytes')),
         signal,
       });
-      // It aborts unless the whole response is sent.
+      // The signal aborts if the client leaves before the whole response is sent.
       signal.addEventListener('abort', () => void instance.unread(views), { once: true });
       return views;
     }),
@@ -104,7 +104,7 @@ function ownerOf({ caller }: HttpRequest): string {
   return formatPrincipal(caller.principal);
 }
 
-/** Returns a parameter of the URL; infinity if it is missing. Errors: RestError 400. */
+/** Returns a numeric query parameter, or Infinity if it is missing. Errors: RestError 400. */
 function numberOf({ query }: HttpRequest, name: string): number {
   const text = query.get(name);
   // -1 stands for no limit.

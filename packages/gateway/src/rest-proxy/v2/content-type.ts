@@ -1,6 +1,4 @@
-/**
- * Content negotiation of version 2: `application/vnd.kafka.FORMAT.v2+json`, in which FORMAT is that of keys and values.
- */
+/** Content negotiation for version 2. In `application/vnd.kafka.FORMAT.v2+json`, FORMAT is the format of keys and values. */
 import type { HttpRequest } from '@skarab/http';
 import { FORMATS, type Format } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';
@@ -34,7 +32,7 @@ export function responseType({ headers }: HttpRequest): ResponseType {
     .filter(({ weight }) => weight > 0)
     .sort((a, b) => b.weight - a.weight);
   const known = accepted.map(({ type }) => (ANY.includes(type) ? PLAIN_TYPE : type)).filter((type) => TYPE.test(type));
-  // Confluent's proxy has only types with a version.
+  // Prefer a type with a version, because Confluent's proxy responds only with such types.
   const contentType = known.find((type) => type.includes('.v2')) ?? known[0];
   if (contentType === undefined) throw new RestError(406, 'HTTP 406 Not Acceptable');
   return { format: TYPE.exec(contentType)![1] as Format | undefined, contentType };

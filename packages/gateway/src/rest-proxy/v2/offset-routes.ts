@@ -7,7 +7,7 @@ import { readBody } from '../body.ts';
 import { type ConsumerInstance, nameOf } from '../consumers/consumer-instance.ts';
 import { offsetsIn, partitionsIn } from './partition-fields.ts';
 
-/** Makes a route below an instance. */
+/** Creates a route whose path is relative to a consumer instance. */
 export type InstanceRoute = (
   method: string,
   path: string,
@@ -19,7 +19,7 @@ export function offsetRoutes({ clients }: GatewayContext, route: InstanceRoute):
   return [
     route('POST', '/offsets', 'Commits offsets', async (instance, request) => {
       const offsets = offsetsIn((await readBody(request)) ?? {}, -1);
-      // Clients send the offset of the last record that they have processed. Kafka stores that of the next one.
+      // Clients send the offset of the last record that they have processed, but Kafka stores the offset of the next record.
       await instance.commit(offsets?.map((one) => ({ ...one, offset: one.offset + 1 })));
       return [];
     }),

@@ -8,7 +8,7 @@ export interface PartitionOffset extends TopicPartition {
   readonly metadata: string;
 }
 
-/** Of topics or partitions. A consumer with many more blocks the event loop. */
+/** The most topics or partitions in a request. A consumer with many more would block the event loop. */
 const MAX_LIST_LENGTH = 10_000;
 
 export function shortListIn(name: string, value: unknown): readonly unknown[] | undefined {

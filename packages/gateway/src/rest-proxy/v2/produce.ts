@@ -24,7 +24,7 @@ const CONCERNS_ALL = /^(AUTHENTICATION|UNKNOWN_TOPIC_OR_PARTITION)$/;
 interface Written {
   readonly partition: number | null;
   readonly offset: number | null;
-  /** 50002 for a final error, 50003 for one after which the client may send the record again. */
+  /** 40301 without permission, 50002 for another permanent error, 50003 if the client may retry the record, or null on success. */
   readonly error_code: typeof NOT_AUTHORIZED | 50002 | 50003 | null;
   readonly error: string | null;
 }
@@ -64,10 +64,10 @@ export async function produce(client: CallerClient, formats: RecordFormats, requ
   }));
   await new PartitionCheck(client.admin(), topic).check(encoded);
   const producer = client.producer();
-  // With the signal, records that still wait are dropped when their client leaves. They could fill the memory.
+  // The signal drops records that are still queued when their client leaves. Otherwise they could fill the memory.
   const sent = await mapInTurns(encoded, (record) => {
     const result = producer.send(record, { signal: request.signal }).then(written, failed);
-    // It may reject while others are being sent.
+    // Avoid an unhandled rejection: the promise may reject while later records are still being sent.
     result.catch(() => {});
     return result;
   });
@@ -76,7 +76,7 @@ export async function produce(client: CallerClient, formats: RecordFormats, requ
   return offsets.some((one) => one.error_code === NOT_AUTHORIZED) ? new Refusal(403, result) : result;
 }
 
-/** A field that no record has needs no schema. */
+/** Returns the serializer for keys or for values. A schema is required only if a record has that field. */
 async function openEncoder(
   formats: RecordFormats,
   permission: WritePermission,
@@ -107,7 +107,7 @@ function written({ partition, offset }: { readonly partition: number; readonly o
   return { partition, offset, error_code: null, error: null };
 }
 
-/** Errors: those that concern the caller or the topic, and so all records. */
+/** Returns the entry for a failed record. Errors: rethrows an error that concerns the caller or the topic, and so all records. */
 function failed(error: unknown): Written {
   if (!(error instanceof KafkaError) || CONCERNS_ALL.test(error.code)) throw error;
   const code = error.code.endsWith('AUTHORIZATION_FAILED') ? NOT_AUTHORIZED : error.retriable ? 50003 : 50002;

@@ -3,7 +3,7 @@ import { restErrorOf } from '../kafka-failure.ts';
 import { renderError } from '../rest-error.ts';
 import { responseType } from './content-type.ts';
 
-/** A result with another status than 200. */
+/** A handler returns this to respond with a body and a status other than 200. */
 export class Refusal {
   readonly status: number;
   readonly body: object;
@@ -14,9 +14,7 @@ export class Refusal {
   }
 }
 
-/**
- * Makes a route whose result becomes JSON of the type that the client accepts. So do its errors. The response is 204 if `handle` returns undefined.
- */
+/** Creates a route that sends results and errors as JSON, in the content type that the client accepts. If `handle` returns undefined, the status is 204. */
 export function v2Route(
   method: string,
   path: string,

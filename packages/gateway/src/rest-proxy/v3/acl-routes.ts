@@ -5,7 +5,7 @@ import { RestError } from '../rest-error.ts';
 import type { Resource, Resources } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
-/** The names of this API, and those of the client. */
+/** Maps the field names of this API to the field names of the admin client. */
 const FIELDS = {
   resource_type: 'resourceType',
   resource_name: 'resourceName',
@@ -54,7 +54,7 @@ export function addAclRoutes(routes: V3Routes): void {
   });
 }
 
-/** Returns all parameters, with ANY or an empty text for missing ones. Errors: RestError 400 for an unknown value. */
+/** Returns every filter parameter, with ANY or '' in place of a missing value. Errors: RestError 400 for an unknown value. */
 function queryOf({ request }: V3Call): [FieldName, string][] {
   return NAMES.map((name) => [name, checkedValue(name, request.query.get(name) || anyOf(name))]);
 }
@@ -76,7 +76,7 @@ function aclOf(fields: Fields): Acl {
 }
 
 function checkedValue(name: FieldName, value: string): string {
-  // Brokers close the connection of a request with UNKNOWN.
+  // Refuse UNKNOWN here, because a broker closes the connection on a request that contains it.
   const known = VALUES[name]?.filter((one) => one !== 'UNKNOWN');
   if (known === undefined) return value;
   const upper = value.toUpperCase();

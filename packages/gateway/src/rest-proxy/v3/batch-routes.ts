@@ -14,7 +14,7 @@ interface Entry {
   readonly record: NewRecord;
 }
 
-/** Confluent's proxy takes 10 by default. */
+/** The most records in a batch. The default of Confluent's proxy is 10. */
 const MAX_ENTRIES = 100;
 const ENTRY_FIELDS = ['id', ...RECORD_FIELDS];
 const MULTI_STATUS = 207;

@@ -8,7 +8,7 @@ import { findBroker } from './cluster-routes.ts';
 import type { Resource, ResourcePath, Resources } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
-/** What has configurations, and how its URLs and responses look. */
+/** A kind of resource that has configurations, with the shape of its URLs and responses. */
 interface ConfigOwner {
   readonly kind: string;
   readonly route: string;
@@ -28,7 +28,7 @@ const TOPIC: ConfigOwner = {
 const BROKER: ConfigOwner = {
   kind: 'KafkaBrokerConfig',
   route: '/brokers/:broker/configs',
-  // The client would wait a minute for an unknown broker.
+  // Check that the broker exists, because the admin client would wait a minute for an unknown broker.
   resourceOf: async (call) => ({ type: 'BROKER', name: String((await findBroker(call)).nodeId) }),
   path: ({ name }) => ['brokers', name, 'configs'],
   fields: ({ name }) => ({ broker_id: Number(name) }),
@@ -69,7 +69,7 @@ function addRoutesOf(owner: ConfigOwner, routes: V3Routes): void {
     validateOnly = false,
   ): Promise<void> => {
     const resource = await resourceOf(call);
-    // The defaults of all brokers list only what is set.
+    // For the defaults of all brokers, Kafka lists only the names that are set, so a name to set cannot be checked.
     const names = [...Object.keys(owner === ALL_BROKERS ? {} : (change.set ?? {})), ...(change.delete ?? [])];
     await checkKnown(call, resource, names);
     await call.admin.alterConfigs({ ...resource, ...change }, { validateOnly });
@@ -133,7 +133,7 @@ function configResource(
   });
 }
 
-/** Kafka accepts misspelled names, except for new values of topics. Errors: RestError 404. */
+/** Refuses unknown names, because Kafka accepts misspelled names except when a topic's value is set. Errors: RestError 404. */
 async function checkKnown(
   { admin, resources }: V3Call,
   resource: ConfigResource,

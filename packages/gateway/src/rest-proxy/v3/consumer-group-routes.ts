@@ -1,6 +1,4 @@
-/**
- * Consumer groups, their members, and how far they are behind.
- */
+/** The routes for consumer groups, their members and their lag. */
 import type { Admin, ConsumerGroupDescription, ConsumerGroupMember, TopicPartition } from '@skarab/client';
 import { remainingResults } from '../remaining-results.ts';
 import { RestError } from '../rest-error.ts';
@@ -11,7 +9,7 @@ const GROUP = '/consumer-groups/:group';
 const ASSIGNMENTS = `${GROUP}/consumers/:consumer/assignments`;
 
 interface Lag extends TopicPartition {
-  /** Undefined if no member reads the partition. */
+  /** The member that is assigned the partition, if there is one. */
   readonly member: ConsumerGroupMember | undefined;
   readonly current: number;
   readonly end: number;

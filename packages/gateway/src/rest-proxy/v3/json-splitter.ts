@@ -10,7 +10,7 @@ const WHITESPACE: ReadonlySet<number> = new Set([0x20, 0x09, 0x0a, 0x0d]);
 
 export class JsonSplitter {
   readonly #maxBytes: number;
-  /** The start of an incomplete object. */
+  /** The bytes received so far of an incomplete object. */
   readonly #pieces = new ByteCollector();
   #depth = 0;
   #isText = false;
@@ -26,7 +26,7 @@ export class JsonSplitter {
     return this.#depth === 0;
   }
 
-  /** Yields the objects that end in this part. Errors: RestError 400 for other values, 413 for an object that is too large. */
+  /** Yields the text of each object that ends in this chunk. Errors: RestError 400 for a value that is not an object, 413 for an object that is too large. */
   *split(chunk: Uint8Array): Generator<string> {
     let start = 0;
     for (let at = 0; at < chunk.length; at++) {

@@ -32,7 +32,7 @@ function headerIn(where: string, item: unknown): readonly [string, Uint8Array | 
   return [required(`${where}.name`, name, textIn), value === null ? null : Buffer.from(value, 'base64')];
 }
 
-/** A number is in seconds. */
+/** Parses a time in ISO 8601, or a number of seconds since the epoch. Returns ms since the epoch. */
 function timestampIn(value: unknown): number | undefined {
   const text = textIn('timestamp', value);
   if (text === undefined) return undefined;

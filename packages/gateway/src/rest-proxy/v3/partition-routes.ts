@@ -1,6 +1,4 @@
-/**
- * Partitions, their replicas, and their moves between brokers.
- */
+/** The routes for partitions, their replicas and their reassignments. */
 import type { OngoingReassignment, PartitionDescription } from '@skarab/client';
 import { RestError } from '../rest-error.ts';
 import type { Resource, Resources } from './resources.ts';
@@ -9,7 +7,7 @@ import type { V3Call, V3Routes } from './v3-route.ts';
 const PARTITION = '/topics/:topic/partitions/:partition';
 
 export function addPartitionRoutes(routes: V3Routes): void {
-  // Before the routes of single partitions, whose pattern matches these paths too.
+  // These routes must come before the routes for single partitions, whose patterns match these paths too.
   routes.add('GET', '/topics/-/partitions/-/reassignment', 'Lists the reassignments in progress', (call) =>
     listReassignments(call),
   );
@@ -76,7 +74,7 @@ async function listReassignments({ admin, resources }: V3Call, topic?: string): 
   );
 }
 
-/** Errors: RestError `errorCode`; 40403 for a missing topic. */
+/** Errors: RestError with `errorCode` for a missing partition; AdminError for a missing topic. */
 async function findPartition({ admin, param }: V3Call, errorCode = 404): Promise<PartitionDescription> {
   const { partitions } = await admin.describeTopics(param('topic'));
   const found = partitions.find(({ partition }) => String(partition) === param('partition'));

@@ -16,7 +16,7 @@ export type NewField = { readonly data: unknown } & (
 
 export interface EncodedField {
   readonly bytes: string | Uint8Array | null;
-  /** What the response says about the field. */
+  /** The description of the key or value in the response: its type, schema and size. */
   readonly view: object;
 }
 

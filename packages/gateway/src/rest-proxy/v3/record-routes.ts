@@ -1,7 +1,7 @@
 /**
- * `POST …/topics/TOPIC/records`: writes a stream of JSON objects, and responds with a line for each.
+ * `POST …/topics/TOPIC/records`: produces a stream of JSON objects, and responds with one line for each.
  *
- * The status is 200 as soon as the stream is accepted; `error_code` in each line tells what has become of the record.
+ * The status is 200 as soon as the stream is accepted. The `error_code` in each line reports the outcome of that record.
  */
 
 import type { Clock } from '@skarab/base';
@@ -51,7 +51,7 @@ async function startWrite(writer: RecordWriter, topic: string, text: string): Pr
     );
     return { result, size };
   } catch (error) {
-    // In a stream, unknown fields have this code too.
+    // In a stream, an unknown field also gets 400, not the usual 422.
     return { result: Promise.resolve({ error_code: 400, message: (error as Error).message }), size };
   }
 }

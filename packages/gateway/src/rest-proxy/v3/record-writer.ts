@@ -1,6 +1,4 @@
-/**
- * Writes the records of a request of version 3, and reports what has become of each.
- */
+/** Produces the records of a request of version 3, and reports the outcome of each. */
 
 import { KafkaError } from '@skarab/base';
 import { reasonOf, restErrorOf } from '../kafka-failure.ts';
@@ -18,7 +16,7 @@ export interface Report {
   readonly [field: string]: unknown;
 }
 
-/** Errors of Kafka that have another code here than in other responses. */
+/** Kafka errors whose code in a report differs from the code that `restErrorOf` gives them. */
 const CODES: Readonly<Record<string, number>> = {
   MESSAGE_TOO_LARGE: 413,
   RECORD_LIST_TOO_LARGE: 413,
@@ -32,7 +30,7 @@ export class RecordWriter {
   readonly #permission: WritePermission;
   readonly #signal: AbortSignal | undefined;
 
-  /** Records that still wait are dropped when the signal aborts. */
+  /** Records that are still queued in the producer are dropped when `signal` aborts. */
   constructor(call: V3Call, formats: RecordFormats, signal?: AbortSignal) {
     this.#signal = signal;
     this.#call = call;
@@ -41,7 +39,7 @@ export class RecordWriter {
     this.#partitions = new PartitionCheck(call.admin, call.param('topic'));
   }
 
-  /** Resolves once the next record may follow, so that the order is kept while schemas are loaded. Neither promise rejects. */
+  /** Resolves once the record is queued in the producer. Await it before the next call, to keep the order while schemas load. Neither promise rejects. */
   async start({ key: newKey, value: newValue, ...others }: NewRecord): Promise<{ readonly result: Promise<Report> }> {
     const { resources, param } = this.#call;
     try {

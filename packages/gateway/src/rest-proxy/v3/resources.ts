@@ -2,12 +2,12 @@
  * The form of everything that version 3 returns: a kind, metadata with the resource's own URL and name, its fields, and links to related resources.
  */
 
-/** Such as `['topics', 'orders', 'partitions', 0]`. */
+/** The segments of a path below the cluster, such as `['topics', 'orders', 'partitions', 0]`. */
 export type ResourcePath = readonly (string | number)[];
 
 export type Resource = Readonly<Record<string, unknown>>;
 
-/** Names of resources have the singular form. */
+/** Maps the segments of a URL to the singular forms that `resource_name` uses. */
 const SINGULARS: Readonly<Record<string, string>> = {
   topics: 'topic',
   partitions: 'partition',
@@ -46,7 +46,7 @@ export class Resources {
     return { kind, metadata, cluster_id: this.clusterId, ...fields };
   }
 
-  /** `query` is the part of the URL from the question mark on. */
+  /** `query` is the query of the URL, including the question mark. */
   list(kind: string, path: ResourcePath, data: readonly Resource[], query = ''): Resource {
     return { kind, metadata: { self: `${this.#urlOf(path)}${query}`, next: null }, data };
   }

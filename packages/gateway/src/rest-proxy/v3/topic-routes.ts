@@ -46,7 +46,7 @@ export function addTopicRoutes(routes: V3Routes): void {
   routes.add('PATCH', '/topics/:topic', 'Adds partitions to a topic', async (call) => {
     const total = required('partitions_count', (await call.body(['partitions_count']))['partitions_count'], integerIn);
     await call.admin.createPartitions({ topic: call.param('topic'), total });
-    // The broker may not know of the change yet.
+    // The broker that describes the topic may not know the new partitions yet.
     return { ...(await findTopic(call)), partitions_count: total };
   });
   routes.add('DELETE', '/topics/:topic', 'Deletes a topic', ({ admin, param }) => admin.deleteTopics(param('topic')));

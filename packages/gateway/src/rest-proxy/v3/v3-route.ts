@@ -18,7 +18,7 @@ export interface V3Call {
   readonly resources: Resources;
   /** Returns a parameter of the path. */
   param(name: string): string;
-  /** `names` are the fields that it may have. Errors: RestError 400, 422, 42206 for an empty body. */
+  /** Reads the body, which may have only the fields in `names`. Errors: RestError 400, 422, or 42206 for an empty body. */
   body(names: readonly string[]): Promise<Fields>;
 }
 
@@ -29,7 +29,7 @@ const PREFIXES = ['/v3', '/kafka/v3'];
 export class V3Routes {
   readonly routes: Route[] = [];
   readonly #context: GatewayContext;
-  /** It never changes. */
+  /** The cluster's ID, which is fetched once because it never changes. */
   #clusterId: string | undefined;
 
   constructor(context: GatewayContext) {
@@ -70,7 +70,7 @@ export class V3Routes {
     if (cluster !== this.#clusterId) throw new RestError(404, `Cluster ${cluster} cannot be found.`);
     return {
       ...{ request, admin },
-      // A long stream of records uses it again and again. Otherwise the client would count as idle, and be closed.
+      // Look the client up on each use. Otherwise it would count as idle during a long stream of records, and be closed.
       get client() {
         return clients.of(request.caller);
       },

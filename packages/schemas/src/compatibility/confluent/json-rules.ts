@@ -17,7 +17,7 @@ import { type JsonShape, JsonShapes } from './json-shape.ts';
 
 const REFUSED: readonly Incompatibility[] = [{ type: 'REFUSED', message: '', path: '' }];
 
-/** By kind, the limits that may only be raised or removed, and those that may only be lowered or removed. */
+/** The limits of each kind of schema. An upper limit may only be raised or removed, and a lower limit only lowered or removed. */
 const LIMITS: Readonly<Record<string, readonly [upper: readonly string[], lower: readonly string[]]>> = {
   string: [['maxLength'], ['minLength']],
   number: [
