@@ -58,7 +58,7 @@ function openClients(clock: ManualClock, options: Partial<CallerClientsOptions> 
   return new CallerClients({ ...defaults, clock, ...options });
 }
 
-/** Of a caller with a certificate. */
+/** Returns a caller without credentials to pass on, like a caller with a certificate. */
 const knownByName = (name: string): Caller => ({ principal: { type: USER_TYPE, name } });
 
 test('the ACLs of the cluster decide what each caller may do', async () => {
@@ -80,7 +80,7 @@ test('acts with delegation tokens in the names of callers whose credentials Kafk
   const write = (caller: Caller) => clients.of(caller).producer().send({ topic: 'orders', value: 'x' });
   await write(knownByName('alice'));
   await assert.rejects(write(knownByName('bob')), { code: 'TOPIC_AUTHORIZATION_FAILED' });
-  // With a password, a caller logs in itself.
+  // A caller with a password logs in with that password.
   await write(callerOf('alice'));
   assert.deepEqual([await tokensOf('alice'), await tokensOf('bob')], [1, 1]);
 

@@ -46,7 +46,7 @@ class DescribedApi {
   }
 
   constructor(description: Description) {
-    // Only with regard to this test, so that an undescribed field is an error.
+    // Forbid additional properties only in this test, so that an undescribed field is an error.
     this.#description = JSON.parse(JSON.stringify(description), (_name, value) =>
       value?.properties === undefined ? value : { additionalProperties: false, ...value },
     );

@@ -8,7 +8,7 @@ import { GatewayServer } from '@skarab/gateway';
 import { startBroker } from '@skarab/testing';
 
 const recipes = new URL('../../../docs/gateway/README.md', import.meta.url);
-/** Of curl, for a stream that it has read until the time was over. */
+/** The exit code of curl when its time limit ends a stream. */
 const TIMED_OUT = 28;
 
 test('the curl lines of the documentation work', async () => {

@@ -10,7 +10,7 @@ test('returns the bytes of pieces of any size in order, and keeps few of the sma
       collector.add(bytes.subarray(at, at + sizes[i % sizes.length]!));
     assert.deepEqual(collector.take(), bytes);
   }
-  // A piece that was copied no longer shows what happens to its source.
+  // Changing the source shows how many pieces still share its memory, because a copied piece keeps the old value.
   const source = Buffer.of(1);
   for (let i = 0; i < 10_000; i++) collector.add(source);
   source[0] = 2;

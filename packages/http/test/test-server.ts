@@ -5,7 +5,7 @@ import { HttpServer, type HttpServerOptions } from '@skarab/http';
 export interface Running {
   readonly server: HttpServer;
   readonly url: string;
-  /** Errors. */
+  /** The errors that the server has logged, as JSON. */
   readonly logged: string[];
 }
 

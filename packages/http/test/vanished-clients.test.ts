@@ -16,7 +16,7 @@ async function http2(t: TestContext, url: string): Promise<ClientHttp2Session> {
   return session;
 }
 
-/** A stream that tells when it is produced no longer. */
+/** An endless stream that calls `onEnded` when the server stops reading it. */
 function endless(onEnded: () => void): AsyncIterable<string> {
   return {
     [Symbol.asyncIterator]: () => ({

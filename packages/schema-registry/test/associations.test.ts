@@ -1,4 +1,4 @@
-/** What the comparison with Confluent's registry does not show of associations. */
+/** Tests the behaviour of associations that the comparison with Confluent's registry does not cover. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { topic } from './confluent/requests/associations.ts';

@@ -1,4 +1,4 @@
-/** A follower with a leader that the test plays. */
+/** Tests a follower against a fake leader. */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, request } from 'node:http';

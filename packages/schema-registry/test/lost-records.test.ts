@@ -1,4 +1,4 @@
-/** What a node does when its topic does not have the records any more that the node has read. */
+/** Tests what a node does when its topic loses records that the node has already read. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';

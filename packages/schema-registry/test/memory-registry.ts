@@ -10,11 +10,11 @@ import { RegistryState } from '../src/core/registry-state.ts';
 import { RestError } from '../src/core/rest-error.ts';
 import { SchemaParser } from '../src/core/schema-parser.ts';
 
-/** Of all records. */
+/** The timestamp that every record gets. */
 export const TIMESTAMP_MS = 1000;
 
 export class MemoryRegistry {
-  /** Of the callers. */
+  /** What the caller of `call` may do. */
   access: SubjectAccess = fullAccess;
   /** How often the calls have yielded. */
   turns = 0;

@@ -1,4 +1,4 @@
-/** The schemas are in JVM Kafka. */
+/** Tests a registry that stores its schemas in JVM Kafka. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Kafka } from '@skarab/client';

@@ -9,7 +9,7 @@ import { MemoryRegistry } from './memory-registry.ts';
 const schema = JSON.stringify({ type: 'record', name: 'Confidential', fields: [] });
 const association = { subject: 'orders-value', associationType: 'value', lifecycle: 'WEAK' };
 const resource = { resourceName: 'orders', resourceNamespace: 'kafka-id', resourceId: 'id', resourceType: 'topic' };
-/** Has the fields of all routes. */
+/** One body with the fields that any route needs. */
 const body = { schema, compatibility: 'NONE', mode: 'READONLY', ...resource, associations: [association] };
 
 function filledRegistry(): MemoryRegistry {

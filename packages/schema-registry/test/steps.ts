@@ -7,7 +7,7 @@ export type Step = readonly [
   ...rest: readonly [response: unknown] | readonly [body: object, response: unknown],
 ];
 
-/** Sends requests in order. A pattern stands for a part of an error. */
+/** Sends the requests in order and checks the responses. An expected RegExp must match the text of the error. */
 export function run(registry: MemoryRegistry, steps: readonly Step[]): void {
   for (const [request, ...rest] of steps) {
     const expected = rest.at(-1);

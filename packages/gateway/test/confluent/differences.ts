@@ -32,7 +32,7 @@ export const differences: Readonly<Record<string, number>> = {
 
 /** How their texts begin where we have our own. */
 export const OTHER_TEXTS = [
-  // Of Java's libraries.
+  // Messages from Java's libraries.
   /^(Cannot (deserialize|construct)|Unexpected|Unrecognized (token|field ")|Numeric value|com\.|\w+\.\S+ must not)/,
   /^Bad Request: (Field|#|Expect|Cannot|Invalid value|Error processing)/,
   /^(Error: \d+ : )?(Error (de)?serializing|Invalid schema)/,

@@ -10,7 +10,7 @@ import type { Step } from './step.ts';
 /** The body has an element for each line of the response. */
 export type Outcome = readonly [request: string, status: number, type: string, ...body: unknown[]];
 
-/** Of the hundreds of configurations, these are compared. */
+/** Only these of the hundreds of configurations are compared. */
 const CONFIGS = ['cleanup.policy', 'compression.type', 'max.connections'];
 const MAX_POLLS = 60;
 

@@ -8,7 +8,7 @@ import { differences, OTHER_TEXTS } from './differences.ts';
 import { type Outcome, Player } from './player.ts';
 import { script } from './script.ts';
 
-/** Returns theirs with our texts where these may differ. */
+/** Returns Confluent's response, with our messages substituted wherever the messages may differ. */
 function withOurTexts(theirs: unknown, ours: unknown, name = ''): unknown {
   if (['message', 'error'].includes(name) && typeof theirs === 'string' && typeof ours === 'string')
     return ours !== '' && OTHER_TEXTS.some((text) => text.test(theirs)) ? ours : theirs;

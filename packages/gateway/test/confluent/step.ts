@@ -2,7 +2,7 @@
 export type Step = readonly [request: string, body?: unknown, options?: StepOptions];
 
 export interface StepOptions {
-  /** Of the body, which is sent as it is if it is text. Default: the plain type of the API's version. Empty for none. */
+  /** The content type, or '' for none. A body that is a string is sent unchanged. Default: the plain type of the API's version. */
   readonly type?: string;
   readonly accept?: string;
   /** The request is repeated until so many records have arrived, or an error. */

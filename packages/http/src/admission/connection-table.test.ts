@@ -6,7 +6,7 @@ function tableOf(maxOfNetwork = Number.POSITIVE_INFINITY) {
   const table = new ConnectionTable(100, maxOfNetwork);
   const closed: string[] = [];
   let sequence = 0;
-  /** Returns how many were accepted. */
+  /** Opens `count` connections, and returns how many the table accepted. */
   const open = (network: string, count: number, isAdmitted: boolean): number =>
     Array.from({ length: count }, () => {
       const id = String(sequence++);

@@ -35,7 +35,7 @@ test('makes no changes whose clients have left while they waited', async () => {
 });
 
 test('a change is not acknowledged if the broker takes its records for those of an earlier leader', async () => {
-  // The group has lost the epoch of the last leader, so that this one writes with the same.
+  // The group has lost the previous leader's epoch, so this leader appends with the same epoch.
   const log = { catchUp: async () => 7, append: async () => 3 } as unknown as SchemaLog;
   const leader = { writer: { producerId: 1, epoch: 0 }, url: '', term: 1 };
   let elections = 0;

@@ -77,7 +77,8 @@ for (const part of equalParts) {
   test(`${part}: writes the same records, with keys that are equal to the byte`, () => {
     const registry = new MemoryRegistry();
     for (const request of script[part]!) ours(registry, request);
-    // Ours deletes a subject up to its last version, theirs up to the last one that is not deleted yet. Their associations have random GUIDs.
+    // Ignore two differences. Our DELETE_SUBJECT names the last version, and Confluent's the last undeleted version. Confluent's associations have random
+    // GUIDs.
     const parsed = ({ key, value }: EncodedRecord): unknown[] => [
       key,
       JSON.parse(value ?? 'null', (name, field: unknown) =>

@@ -15,7 +15,7 @@ import { subjects } from './requests/subjects.ts';
 import { tags } from './requests/tags.ts';
 import { types } from './requests/types.ts';
 
-/** Show all that a registry has. */
+/** Requests that read the whole state of a registry. */
 export const finalReads: readonly RegistryRequest[] = [
   ['GET /schemas?subjectPrefix=:*:&deleted=true'],
   ['GET /contexts'],
@@ -41,7 +41,7 @@ const parts = {
   associations,
 };
 
-/** After each of these parts, both registries have the same. */
+/** The parts after which both registries must have the same state. */
 export const equalParts = Object.keys(parts);
 
 export const script: Readonly<Record<string, readonly RegistryRequest[]>> = {

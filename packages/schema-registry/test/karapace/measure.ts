@@ -1,6 +1,6 @@
 /**
- * Measures registries by turns: `node measure.ts URL[,PID]…`. Prints requests a second and the 99th percentile of their duration. With the ID of the
- * registry's process, on Linux, also its processor time and memory.
+ * Measures registries one after the other: `node measure.ts URL[,PID]…`. Prints requests per second and the 99th percentile of their duration. Given the ID of
+ * the registry's process, on Linux, it also prints the processor time and memory.
  */
 import { usageOf } from '../process-usage.ts';
 

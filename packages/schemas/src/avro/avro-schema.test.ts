@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { SchemaError } from '../schema.ts';
 import { AvroSchema } from './avro-schema.ts';
 
-/** Schemas with the result of org.apache.avro.Schema.toString, or nothing if it is the same text. Avro 1.12.1. */
+/** Each entry has a schema and the result of org.apache.avro.Schema.toString in Avro 1.12.1. The result is omitted if it equals the schema. */
 const asInJava: readonly (readonly [string, string?])[] = [
   ['"string"'],
   ['{"type":"string"}', '"string"'],

@@ -1,4 +1,4 @@
-/** What Confluent's registry does otherwise, or cannot do. The tests of the schema registry compare the rest with it. */
+/** Tests the handling of tags where it differs from Confluent's registry. The tests of @skarab/schema-registry compare everything else with that registry. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseSchema } from '../parse-schema.ts';

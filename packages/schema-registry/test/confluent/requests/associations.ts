@@ -41,7 +41,7 @@ export const associations: readonly RegistryRequest[] = [
   post(topic('a', weak('s'), weak('t'))),
   post(topic('a', { lifecycle: 'STRONG', frozen: true })),
   post(topic('a', { lifecycle: 'STRONG' })),
-  // Weak ones share their subjects.
+  // Weak associations share their subjects.
   post(topic('a', weak('s')), '?dryRun=true'),
   post({ ...topic('a', weak('s')), resourceId: undefined }, '?dryRun=true'),
   post(topic('a', { subject: 's' }, { ...weak('t'), ...key })),
@@ -70,7 +70,7 @@ export const associations: readonly RegistryRequest[] = [
   ['DELETE /subjects/s/versions/2', undefined, why.failure],
   ['DELETE /subjects/s/versions/1?permanent=true'],
   ['DELETE /subjects/s?permanent=true'],
-  // Strong ones own them.
+  // Strong associations own their subjects.
   post(topic('c', strong('u'))),
   post(topic('d', weak('u'))),
   post(topic('d', strong('u'))),
@@ -98,7 +98,7 @@ export const associations: readonly RegistryRequest[] = [
   ['PUT /associations/resources/id-c', { ...topic('renamed', weak('u')), resourceId: 'id-c' }, why.failure],
   ['GET /associations/resources/id-c'],
   put('c', strong('u')),
-  // Frozen ones stay strong.
+  // Frozen associations stay strong.
   post(topic('h', { schema: one }), '?dryRun=true'),
   post(topic('h', { schema: one }, { schema: two, ...key })),
   post(topic('h', { schema: one })),

@@ -31,7 +31,7 @@ export const contexts: readonly RegistryRequest[] = [
   ['GET /schemas?subjectPrefix=:.test:'],
   ['GET /contexts/.test/schemas'],
   ['GET /contexts/.test/schemas/types'],
-  // By subject.
+  // Lookups by subject.
   ['GET /subjects/:.test:s/versions/1'],
   ['GET /contexts/.test/subjects/s/versions/1'],
   ['GET /contexts/.test/subjects/:.copy:t/versions/1'],
@@ -56,7 +56,7 @@ export const contexts: readonly RegistryRequest[] = [
   ['GET /subjects/t/versions/1/referencedby'],
   ['DELETE /subjects/t'],
   ['DELETE /subjects/t/versions/1'],
-  // By ID.
+  // Lookups by ID.
   ['GET /schemas/ids/1'],
   ['GET /schemas/ids/2'],
   ['GET /schemas/ids/1?subject=s'],
