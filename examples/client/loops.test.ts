@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
+import { Writable } from 'node:stream';
 import { test } from 'node:test';
 import * as openTelemetryApi from '@opentelemetry/api';
 import { type Consumer, type Deserializer, openTelemetry, text } from '@skarab/client';
 import { startBroker } from '@skarab/testing';
-import { inBatches, sideBySide, traced, withoutInvalid } from './loops.ts';
+import { inBatches, intoStream, sideBySide, traced, withoutInvalid } from './loops.ts';
 
 test('the loops of the documentation handle all records', async (t) => {
   await using broker = await startBroker();
@@ -38,6 +39,9 @@ test('the loops of the documentation handle all records', async (t) => {
     insert: async (orders: readonly (string | null)[]) => void (await Promise.all(orders.map(save))),
   });
   assert.deepEqual(await handled((consumer, save) => inBatches(consumer, insertInto(save))), all);
+  const streamInto = (save: (order: string | null) => Promise<void>) =>
+    new Writable({ objectMode: true, write: (record, _, done) => void save(record.value).then(() => done()) });
+  assert.deepEqual(await handled((consumer, save) => intoStream(consumer, streamInto(save))), all);
   assert.deepEqual(await handled(withoutInvalid, value, 2), ['milk', 'tea']);
   assert.match(String(error.mock.calls[0]?.arguments), /skipped orders-0 at 1: .*not an order/);
 });

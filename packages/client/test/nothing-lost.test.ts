@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { promisify } from 'node:util';
 import { type ConsumerRecord, json, Kafka, type Transaction, text } from '@skarab/client';
 import { Scene, take } from '@skarab/client/testing';
-import { intoStream } from '../../../examples/client/loops.ts';
 import type { AnyBroker } from '../../../tests/harness/client-tests/any-broker.ts';
 import { limitMs, testOnBoth } from '../../../tests/harness/client-tests/both-brokers.ts';
 import { testOnClusters } from '../../../tests/harness/client-tests/both-clusters.ts';
@@ -140,7 +140,9 @@ testOnBoth(
     await using manual = scene.kafka.consumer({ ...options, autoCommit: false });
     await assert.rejects(pipeline(manual, newSink()), /the disk is full/);
     await manual.close();
-    await assert.rejects(intoStream(automatic, newSink()), /the disk is full/);
+    const sink = newSink();
+    const write = promisify<unknown, void>(sink.write).bind(sink);
+    await assert.rejects(automatic.forEach(write), /the disk is full/);
     await automatic.close();
     assert.equal(await committedOffset(scene, 'streamed'), 3);
   },
