@@ -156,3 +156,15 @@ test('refuses rules that it does not understand', () => {
   for (const rule of ['Reed:a', 'Read', 'Read:', 'a'])
     assert.throws(() => rulesIn(`alice = ${rule}`), { code: 'CONFIG' }, rule);
 });
+
+test('referencedby lists only schemas of subjects that the caller may read', () => {
+  const registry = new MemoryRegistry();
+  const record = (name: string, type: string) =>
+    JSON.stringify({ type: 'record', name, fields: [{ name: 'a', type }] });
+  registry.call('POST /subjects/public/versions', { schema: record('Inner', 'int') });
+  const references = [{ name: 'Inner', subject: 'public', version: 1 }];
+  registry.call('POST /subjects/secret/versions', { schema: record('Secret', 'Inner'), references });
+  registry.call('POST /subjects/orders-value/versions', { schema: record('Order', 'Inner'), references });
+  registry.access = accessOf('orders');
+  assert.deepEqual(registry.call('GET /subjects/public/versions/1/referencedby'), [3]);
+});

@@ -13,7 +13,7 @@ export const stringIn: FieldReader<string> = reader('a string', (value) => typeo
 
 export const integerIn: FieldReader<number> = reader(
   'an integer of up to 32 bits',
-  (value) => Number.isInteger(value) && (value as number) <= 0x7fffffff,
+  (value) => typeof value === 'number' && value === (value | 0),
 );
 
 /** The types are checked strictly, because clients in typed languages could not read a response that has other values. */

@@ -113,7 +113,8 @@ export const subjectEndpoints: readonly Endpoint[] = [
     path: '/subjects/:subject/versions/:version/referencedby',
     read: ({ state }, call) => {
       const { subject, version } = foundVersion(state, call, true);
-      const ids = new Set(state.referencesTo(subject, version, call.flag('deleted')).map(({ stored }) => stored.id));
+      const users = state.referencesTo(subject, version, call.flag('deleted'));
+      const ids = new Set(users.filter((user) => call.access('Read', user.subject)).map(({ stored }) => stored.id));
       return call.page([...ids].sort((a, b) => a - b));
     },
   },
