@@ -73,6 +73,8 @@ test('a record acquired at one node is acknowledged at another', async () => {
   const expired = await post(other, '/v1/receipts/acknowledge', [third, again[0]?.receipt]);
   assert.deepEqual(expired, { status: 410, body: { done: 1, expired: [third] } });
   assert.equal((await post(one, '/v1/topics/none/queues/workers/acquire?wait=0')).status, 404);
+  for (const max of ['0', '1.5'])
+    assert.equal((await post(one, `/v1/topics/jobs/queues/workers/acquire?wait=0&max=${max}`)).status, 400);
   assert.equal((await post(one, '/v1/receipts/acknowledge', ['x'])).status, 400);
 });
 

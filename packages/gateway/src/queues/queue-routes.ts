@@ -33,7 +33,7 @@ export function queues(context: FeatureContext): Feature {
     async ({ caller, params, query, signal }) => {
       const acquired = await all.acquire({
         ...{ caller, topic: params['topic']!, group: params['group']!, signal },
-        max: numberIn(query, 'max', 1, MAX_RECORDS),
+        max: countIn(query),
         waitMs: 1000 * numberIn(query, 'wait', DEFAULT_SECONDS.wait, MAX_SECONDS.wait),
         lockMs: 1000 * numberIn(query, 'lock', DEFAULT_SECONDS.lock, MAX_SECONDS.lock),
       });
@@ -64,6 +64,12 @@ function receiptsIn(body: unknown): string[] {
   if (list.length === 0 || !list.every(isReceipt))
     throw new HttpError(400, 'the request body must be a list of receipts');
   return [...new Set(list)];
+}
+
+function countIn(query: URLSearchParams): number {
+  const count = numberIn(query, 'max', 1, MAX_RECORDS);
+  if (Number.isInteger(count) && count > 0) return count;
+  throw new HttpError(400, `max=${count} must be a whole number from 1 to ${MAX_RECORDS}`);
 }
 
 function numberIn(query: URLSearchParams, name: string, fallback: number, max: number): number {

@@ -27,8 +27,10 @@ const HTTP_CODES: Readonly<Record<number, Code>> = {
   403: Code.PermissionDenied,
   404: Code.NotFound,
   409: Code.FailedPrecondition,
+  413: Code.ResourceExhausted,
   422: Code.InvalidArgument,
   503: Code.Unavailable,
+  504: Code.Unavailable,
 };
 
 type Failure = MessageInitShape<typeof FailureSchema>;

@@ -50,6 +50,8 @@ test('refuses values that it cannot honour', () => {
   for (const [name, value] of [
     ['listeners', 'ftp://0.0.0.0:8085'],
     ['consumer.request.timeout.ms', 'soon'],
+    ['consumer.instance.timeout.ms', ''],
+    ['consumer.instance.timeout.ms', '-5'],
     ['confluent.rest.auth.propagate.method', 'SSL'],
   ] as const)
     assert.throws(() => parseGatewayProperties(new Map([[name, value]]), environment), { code: 'CONFIG' });

@@ -102,9 +102,9 @@ export function parseGatewayProperties(properties: Properties, environment: Http
 }
 
 function numberIn(name: string, value: string): number {
-  const number = Number(value);
-  if (Number.isInteger(number)) return number;
-  throw new ConfigError(name, value, 'must be a number');
+  // Confluent's default for this setting is -1.
+  if (/^\d+$/.test(value.trim()) || (name === 'fetch.min.bytes' && value.trim() === '-1')) return Number(value);
+  throw new ConfigError(name, value, 'must be a whole number that is not negative');
 }
 
 function advertisedUrlOf(properties: Properties, port = 8082): string | undefined {

@@ -130,7 +130,8 @@ export class OutgoingWebhookSender {
     if (this.#deadLetters === undefined) {
       await using admin = kafka.admin();
       await admin.ensureTopic({ name: topic, partitions: 1 });
-      this.#deadLetters = kafka.producer();
+      // Another partition may have created it meanwhile.
+      this.#deadLetters ??= kafka.producer();
     }
     const { keyBytes: key, valueBytes: value, timestamp } = record;
     const own = [

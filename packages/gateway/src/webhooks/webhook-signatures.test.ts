@@ -36,6 +36,13 @@ test('accepts the signatures of GitHub and Stripe', () => {
   assert.equal(check('stripe', stripe), 'evt_1');
 });
 
+test('a signed message of Stripe that is not a JSON object gets 400', () => {
+  for (const text of ['plain', 'null']) {
+    const headers = { 'stripe-signature': `t=1700000000,v1=${hmac(`1700000000.${text}`)}` };
+    assert.throws(() => check('stripe', headers, nowMs, Buffer.from(text)), { status: 400 });
+  }
+});
+
 test('rejects changed, old and unsigned messages', () => {
   const signed = standardHeaders('a', body.toString(), secret, nowMs);
   const changed = Buffer.from('{"id":"evt_2"}');

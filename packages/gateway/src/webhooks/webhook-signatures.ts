@@ -62,12 +62,21 @@ const CHECKS: Readonly<Record<SignatureKind, (message: SignedMessage) => string>
     checkAge(seconds, nowMs);
     const expected = createHmac('sha256', secret).update(`${seconds}.`).update(body).digest();
     ensure(fields.some(([name, value = '']) => name === 'v1' && isEqual(Buffer.from(value, 'hex'), expected)));
-    const { id } = JSON.parse(Buffer.from(body).toString()) as { readonly id?: unknown };
+    const id = idIn(body);
     // The ID is required, because it deduplicates the sender's retries.
     if (typeof id !== 'string') throw new HttpError(400, 'the message has no id');
     return id;
   },
 };
+
+/** Returns undefined unless the body is a JSON object with an `id`. */
+function idIn(body: Uint8Array): unknown {
+  try {
+    return JSON.parse(Buffer.from(body).toString()).id;
+  } catch {
+    return undefined;
+  }
+}
 
 /** Returns the headers of an outgoing message. They include a signature only if there is a secret. */
 export function standardHeaders(
