@@ -1,8 +1,4 @@
-/**
- * The error that all calls of the client reject with, except for wrong settings (`ConfigError`) and calls in the wrong state (`StateError`).
- *
- * Match `code`: the name of a Kafka error such as TOPIC_AUTHORIZATION_FAILED, or of a connection's failure such as REFUSED.
- */
+/** The client's error class, and the functions that wrap other errors in it. */
 import { KafkaError } from '@skarab/base';
 
 export interface ClientErrorOptions {
@@ -12,11 +8,16 @@ export interface ClientErrorOptions {
   readonly cause?: unknown;
 }
 
+/**
+ * The error that calls of the client reject with, except for invalid settings (`ConfigError`) and calls in the wrong state (`StateError`).
+ *
+ * Match on `code`. It is the name of a Kafka error, such as TOPIC_AUTHORIZATION_FAILED, or of a connection failure, such as REFUSED.
+ */
 export class ClientError extends KafkaError {
   override readonly name = 'ClientError';
-  /** The transaction must be aborted. The producer can then begin another one. */
+  /** Whether the transaction must be aborted. The producer can then begin another one. */
   readonly abortable: boolean;
-  /** This client cannot be used any more. Create another one if that is safe; a fenced producer has been replaced already. */
+  /** Whether the client has become unusable. Create a new client only if that is safe: a fenced producer has already been replaced by another. */
   readonly fatal: boolean;
 
   constructor(code: string, message: string, options: ClientErrorOptions = {}) {
@@ -62,7 +63,7 @@ export function clientError(what: string, error: unknown, options: ClientErrorOp
   return new ClientError(code, `${what}: ${reason}${advice}`, { retriable, cause: error, ...options });
 }
 
-/** Returns the error itself, or wraps one that is not Kafka's. */
+/** Returns a `KafkaError` unchanged, and wraps any other error in one with the code UNEXPECTED. */
 export function kafkaErrorOf(error: unknown): KafkaError {
   if (error instanceof KafkaError) return error;
   return new KafkaError('UNEXPECTED', error instanceof Error ? error.message : String(error), { cause: error });

@@ -12,25 +12,34 @@ import type { ProducerOptions } from './producer/producer-config.ts';
 import { createShareConsumer } from './share/create-share-consumer.ts';
 import type { ShareConsumer, ShareConsumerOptions } from './share/share-consumer.ts';
 
+/**
+ * A Kafka cluster, from which you create producers, consumers and admin clients. Each client opens its own connections on its first call, and must be closed.
+ *
+ * @example
+ * const kafka = new Kafka({ bootstrapServers: 'localhost:9092' });
+ * const producer = kafka.producer();
+ * await producer.send({ topic: 'orders', key: 'customer-7', value: 'tea' });
+ * await producer.close();
+ */
 export class Kafka extends Cluster {
-  /** Errors: `ConfigError`. */
+  /** Creates a producer. Without serializers, keys and values are strings or bytes. Errors: `ConfigError` for unknown or invalid options. */
   producer<Key = string | Uint8Array, Value = string | Uint8Array>(
     options?: ProducerOptions<Key, Value>,
   ): Producer<Key, Value> {
     return createProducer(this, options);
   }
 
-  /** Errors: `ConfigError`. */
+  /** Creates a consumer. Without deserializers, keys and values are buffers. Errors: `ConfigError` for unknown or invalid options. */
   consumer<Key = Buffer, Value = Buffer>(options?: ConsumerOptions<Key, Value>): Consumer<Key, Value> {
     return createConsumer(this, options);
   }
 
-  /** Errors: `ConfigError`. */
+  /** Creates a member of a share group (KIP-932), which acknowledges records one by one. Errors: `ConfigError` for unknown or invalid options. */
   shareConsumer<Key = Buffer, Value = Buffer>(options: ShareConsumerOptions<Key, Value>): ShareConsumer<Key, Value> {
     return createShareConsumer(this, options);
   }
 
-  /** Errors: `ConfigError`. */
+  /** Creates an admin client. Errors: `ConfigError` for unknown or invalid options. */
   admin(options?: AdminOptions): Admin {
     return createAdmin(this, options);
   }

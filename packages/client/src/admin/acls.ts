@@ -21,6 +21,7 @@ export type { ResourceType } from '@skarab/security';
 /** What a principal may do with a resource. */
 export type AuthorizedOperation = AclOperation;
 
+/** The resources that an ACL applies to: a type, and a name or a prefix of names. */
 export interface AclResource {
   readonly resourceType: ResourceType;
   /** `*` stands for all resources of the type. */
@@ -29,10 +30,11 @@ export interface AclResource {
   readonly patternType?: 'LITERAL' | 'PREFIXED' | undefined;
 }
 
+/** An ACL to create. It allows or denies one operation on a resource to a principal. */
 export interface Acl extends AclResource {
-  /** Such as `User:alice`; `User:*` stands for all users. */
+  /** The principal, such as `User:alice`. `User:*` stands for all users. */
   readonly principal: string;
-  /** An IP address. Default: `*`, all hosts. */
+  /** The IP address from which the principal connects. Default: `*`, all hosts. */
   readonly host?: string | undefined;
   readonly operation: AclOperation | 'ALL';
   /** Default: ALLOW. */
@@ -42,7 +44,7 @@ export interface Acl extends AclResource {
 /** An ACL that exists, with all its fields. */
 export type AclBinding = { readonly [Field in keyof Acl]-?: Exclude<Acl[Field], undefined> };
 
-/** Omitted fields match all ACLs. */
+/** Selects the ACLs to describe or delete. A field that is omitted matches every ACL. */
 export interface AclFilter {
   readonly resourceType?: ResourceType | undefined;
   readonly resourceName?: string | undefined;
@@ -57,20 +59,21 @@ export interface AclFilter {
 const { RESOURCE_TYPES, PATTERN_TYPES, OPERATIONS, PERMISSION_TYPES } = aclNames;
 const ANY = 'ANY';
 
-/** Returns the names in a set of operations; undefined if the broker has not reported it. */
+/** Decodes a bit set of authorized operations into their names. Returns undefined if the broker did not report the set. */
 export function authorizedOperations(bits: number): AuthorizedOperation[] | undefined {
-  // The lowest number of an int32 stands for an omitted field.
+  // Brokers send the lowest int32 when they omit the field.
   if (bits === -0x80000000) return undefined;
   return OPERATIONS.filter((_, operation) => ((bits >> operation) & 1) === 1) as AuthorizedOperation[];
 }
 
+/** Returns the ACLs that match the filter. Errors: `ApiError`, `TransportError`. */
 export async function describeAcls(access: AdminCluster, filter: AclFilter = {}): Promise<AclBinding[]> {
   const response = await access.send(describeAclsApi, newDescribeAclsRequest(filterFields(filter)));
   checkResponse(response.errorCode, response.errorMessage);
   return response.resources.flatMap((resource) => resource.acls.map((acl) => aclOf({ ...resource, ...acl })));
 }
 
-/** Outcomes have the names of `aclText`. */
+/** Creates ACLs. The key of each outcome is the ACL as `aclText` formats it. */
 export async function createAcls(access: AdminCluster, acls: readonly Acl[]): Promise<Outcomes<true>> {
   const creations = acls.map((acl) => ({
     resourceType: RESOURCE_TYPES.indexOf(acl.resourceType),
@@ -86,7 +89,7 @@ export async function createAcls(access: AdminCluster, acls: readonly Acl[]): Pr
   return new Map(acls.map((acl, i) => [textOf(acl), errorIn(results[i]!) ?? true]));
 }
 
-/** Returns the ACLs that each filter has deleted. Outcomes have the names of `aclText`. */
+/** Deletes the ACLs that match each filter, and returns them. The key of each outcome is the filter as `aclText` formats it. */
 export async function deleteAcls(access: AdminCluster, filters: readonly AclFilter[]): Promise<Outcomes<AclBinding[]>> {
   const request = newDeleteAclsRequest({ filters: filters.map(filterFields) });
   const { filterResults } = await access.send(deleteAclsApi, request);

@@ -1,5 +1,5 @@
 /**
- * Sends the requests of an admin client: to any broker, to the controller, or to a given node. Repeats them until the call's time is over.
+ * Sends the requests of an admin client: to any broker, to the controller, or to a given node. Retries them until the call times out.
  *
  * Source: org.apache.kafka.clients.admin.KafkaAdminClient.
  */
@@ -21,10 +21,11 @@ import { checkResponse } from './response-errors.ts';
 /** Source: org.apache.kafka.common.requests.DescribeClusterRequest. */
 const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const;
 
+/** The connections that an `AdminCluster` uses, and the limits of its requests. */
 export interface AdminClusterOptions extends CallLimits {
   readonly cluster: ClusterClient;
   readonly timeoutMs: number;
-  /** Whether the bootstrap servers are controllers. Requests then go to the active one. */
+  /** Whether the bootstrap servers are controllers. Requests then go to the active controller. */
   readonly usesControllers?: boolean;
   /** Called with each error that is followed by another attempt. */
   readonly onRetry?: ((error: unknown) => void) | undefined;
@@ -35,17 +36,18 @@ export interface DescribeClusterOptions {
   readonly includeAuthorizedOperations?: boolean | undefined;
 }
 
+/** Sends and retries admin requests. Every function of `@skarab/client/admin` takes an instance as its first argument. */
 export class AdminCluster {
   readonly cluster: ClusterClient;
   readonly usesControllers: boolean;
   readonly #options: AdminClusterOptions;
   readonly #endMs: number | undefined;
-  /** Whether brokers forward changes to the controller. Those of clusters with ZooKeeper don't. */
+  /** Whether brokers forward changes to the controller. Brokers of a cluster with ZooKeeper don't; they respond with NOT_CONTROLLER. */
   #forwards = true;
-  /** Why the last attempt of this call has failed; undefined if it has not. */
+  /** The error of this call's latest attempt, or undefined if that attempt succeeded. */
   lastError: unknown;
 
-  /** Without `endMs`, each request may take `timeoutMs`. */
+  /** `endMs` is the deadline of all requests, on the monotonic clock. Without it, each request may take `timeoutMs`. */
   constructor(options: AdminClusterOptions, endMs?: number) {
     this.cluster = options.cluster;
     this.usesControllers = options.usesControllers ?? false;
@@ -53,7 +55,7 @@ export class AdminCluster {
     this.#endMs = endMs;
   }
 
-  /** Returns the same cluster for the requests of one call. */
+  /** Returns an instance for one call. It uses the same connections, and its requests share one deadline and one signal. */
   limited({ timeoutMs = this.#options.timeoutMs, signal }: CallLimits): AdminCluster {
     const endMs = this.cluster.settings.clock.monotonicMs() + timeoutMs;
     return new AdminCluster({ ...this.#options, timeoutMs, signal }, endMs);
@@ -85,7 +87,7 @@ export class AdminCluster {
     });
   }
 
-  /** Errors: `ApiError` if this client uses controllers, and they don't serve the request. */
+  /** Checks that the API can be used. Errors: `ApiError` if this client connects to controllers and they don't serve the API. */
   checkEndpoint({ listeners }: Pick<AnyApi, 'listeners'>): void {
     if (!this.usesControllers || listeners.includes('controller')) return;
     throw new ApiError(
@@ -94,12 +96,12 @@ export class AdminCluster {
     );
   }
 
-  /** Sends a request to one node. Errors: `TransportError`. */
+  /** Sends a request to one node, with retries. Errors: `TransportError`. */
   sendTo<Request, Response>(nodeId: number, api: Api<Request, Response>, request: Request): Promise<Response> {
     return this.repeat(() => this.sendOnce(nodeId, api, request));
   }
 
-  /** As `sendTo`, for callers that repeat the request themselves. */
+  /** Sends a request to one node without retries, for callers that retry on their own. */
   sendOnce<Request, Response>(nodeId: number, api: Api<Request, Response>, request: Request): Promise<Response> {
     return this.cluster.send(nodeId, api, request, this.requestTimeoutMs);
   }
@@ -109,7 +111,7 @@ export class AdminCluster {
     return this.repeat(() => this.#describeCluster(options));
   }
 
-  /** Calls `attempt` until it resolves. Errors: the last one when the time is over, and immediately one that is not retriable. */
+  /** Calls `attempt` until it resolves. Errors: the first error that is not retriable, or the last error when the call times out. */
   repeat<T>(attempt: () => Promise<T>): Promise<T> {
     const { settings } = this.cluster;
     const { signal, onRetry } = this.#options;

@@ -1,14 +1,16 @@
-/**
- * The error of a call about several things, such as topics, of which some have failed. The changes of the others have taken effect.
- */
+/** Turns the outcomes of an admin call into its results or an `AdminError`. */
 import { KafkaError } from '@skarab/base';
 import { ClientError, clientError } from '../client-error.ts';
 import type { Outcomes } from './outcomes.ts';
 
+/**
+ * The error of a call about several items, such as topics, when at least one item has failed. The changes to the other items have taken effect. `code` is the
+ * code of the first failure.
+ */
 export class AdminError extends ClientError {
-  /** By the name of the topic, group or partition, such as `orders` or `orders-0`. `code` is that of the first one. */
+  /** The error of each failed item, keyed by the name of the topic, group or partition, such as `orders` or `orders-0`. */
   readonly failures: ReadonlyMap<string, ClientError>;
-  /** What the call would have returned for the others. */
+  /** The results of the items that succeeded. */
   readonly results: readonly unknown[];
 
   constructor(failures: ReadonlyMap<string, ClientError>, results: readonly unknown[]) {
@@ -22,7 +24,7 @@ export class AdminError extends ClientError {
   }
 }
 
-/** Returns the results, in order. `what` says what has been tried, such as `cannot delete topic`. Errors: `AdminError`. */
+/** Returns the results in order. `what` begins each error message, such as `cannot delete topic`. Errors: `AdminError` if any item has failed. */
 export function resultsOf<Result>(what: string, outcomes: Outcomes<Result>): Result[] {
   const failures = new Map<string, ClientError>();
   const results: Result[] = [];

@@ -1,9 +1,4 @@
-/**
- * Administers a cluster: every call of Java's interface `Admin`.
- *
- * Calls about several things take one of them or a list. One resolves with one result, a list with a list. If some fail, the call rejects with an
- * `AdminError` that tells which; the changes of the others have taken effect.
- */
+/** The admin client, which has every call of Java's interface `Admin`. */
 import { type CallLimits, limited } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import { ClientLife } from '../cluster/client-life.ts';
@@ -57,11 +52,12 @@ import type {
 } from './transactions.ts';
 
 type Requests = typeof import('./index.ts');
-/** Loads them with the first call, because applications that only read and write records never need them. */
+/** Loads the request functions on the first call, because applications that only produce and consume never need them. */
 const loadRequests = (): Promise<Requests> => import('./index.ts');
 
+/** A single item or a list of items. Most calls of `Admin` accept both. */
 export type OneOrMany<Item> = Item | readonly Item[];
-/** One result for one item, and a list for a list. */
+/** The result type of a call: one result if the caller passed one item, and a list if the caller passed a list. */
 export type ResultFor<Asked, Result> = Asked extends readonly unknown[] ? Result[] : Result;
 
 export interface AdminConfig {
@@ -70,6 +66,17 @@ export interface AdminConfig {
   readonly usesControllers: boolean;
 }
 
+/**
+ * Administers a cluster. Create an instance with `Kafka.admin()`.
+ *
+ * Most calls take one item or a list, and resolve with one result or a list accordingly. If any item fails, the call rejects with an `AdminError` that names
+ * the failed items; the changes to the other items have taken effect. A call that fails as a whole rejects with a `ClientError`.
+ *
+ * @example
+ * const admin = kafka.admin();
+ * await admin.createTopics({ name: 'orders', partitions: 6 });
+ * await admin.close();
+ */
 export class Admin implements AsyncDisposable {
   readonly #context: ClientContext;
   readonly #life: ClientLife;
@@ -89,6 +96,7 @@ export class Admin implements AsyncDisposable {
 
   // Topics
 
+  /** Creates topics. A topic that already exists fails with TOPIC_ALREADY_EXISTS; see also `ensureTopic`. */
   createTopics<Topics extends OneOrMany<NewTopic>>(
     topics: Topics,
     options: ChangeOptions & CallLimits = {},
@@ -98,7 +106,7 @@ export class Admin implements AsyncDisposable {
 
   /**
    * Describes the topic, and creates it first if it is missing, as services do with the topics that hold their state. An existing topic is not changed.
-   * Default of `replicationFactor`: 3, or the number of brokers if it is lower.
+   * `replicationFactor` defaults to 3, or to the number of brokers if there are fewer.
    */
   ensureTopic(topic: NewTopic, options: CallLimits = {}): Promise<TopicDescription> {
     return this.#one(`cannot open topic ${topic.name}`, options, ({ ensureTopic }, cluster) =>
@@ -106,15 +114,17 @@ export class Admin implements AsyncDisposable {
     );
   }
 
+  /** Deletes topics, given by name or ID, with all their records. */
   async deleteTopics(topics: OneOrMany<TopicReference>, options: QuotaOptions & CallLimits = {}): Promise<void> {
     await this.#each('cannot delete topic', topics, options, ({ deleteTopics }) => deleteTopics);
   }
 
-  /** Returns the topics that the principal may describe, without internal ones such as `__consumer_offsets`. */
+  /** Returns the topics that the principal may describe. Internal topics such as `__consumer_offsets` are listed only with `includeInternal`. */
   listTopics(options: { readonly includeInternal?: boolean | undefined } & CallLimits = {}): Promise<TopicListing[]> {
     return this.#one('cannot list topics', options, ({ listTopics }, cluster) => listTopics(cluster, options));
   }
 
+  /** Returns the partitions, leaders and replicas of topics that are given by name or ID. */
   describeTopics<Topics extends OneOrMany<TopicReference>>(
     topics: Topics,
     options: DescribeOptions & CallLimits = {},
@@ -127,7 +137,7 @@ export class Admin implements AsyncDisposable {
     await this.#each('cannot add partitions to', topics, options, ({ createPartitions }) => createPartitions);
   }
 
-  /** Looks up the ends of partitions, or the offsets of times. */
+  /** Looks up an offset in each partition: the earliest, the latest, or the first at or after a time. See `OffsetSpec`. */
   listOffsets<Partitions extends OneOrMany<OffsetQuery>>(
     partitions: Partitions,
     options: IsolationOptions & CallLimits = {},
@@ -145,6 +155,7 @@ export class Admin implements AsyncDisposable {
 
   // Configurations
 
+  /** Returns the configurations of topics, brokers or other resources, with the source of each value. */
   describeConfigs<Resources extends OneOrMany<ConfigQuery>>(
     resources: Resources,
     options: DescribeConfigsOptions & CallLimits = {},
@@ -157,7 +168,7 @@ export class Admin implements AsyncDisposable {
     );
   }
 
-  /** Changes some configurations of resources, and keeps the others. */
+  /** Changes the given configurations of each resource, and leaves its other configurations as they are. */
   async alterConfigs(
     changes: OneOrMany<ConfigChange>,
     options: { readonly validateOnly?: boolean | undefined } & CallLimits = {},
@@ -174,11 +185,12 @@ export class Admin implements AsyncDisposable {
 
   // Groups
 
+  /** Returns the groups of all types that match the filter, sorted by ID. */
   listGroups(filter: GroupFilter & CallLimits = {}): Promise<GroupListing[]> {
     return this.#one('cannot list groups', filter, ({ listGroups }, cluster) => listGroups(cluster, filter));
   }
 
-  /** Describes groups of consumers, of both protocols. */
+  /** Describes consumer groups, whether they use the classic protocol or the consumer protocol (KIP-848). */
   describeConsumerGroups<Groups extends OneOrMany<string>>(
     groupIds: Groups,
     options: DescribeOptions & CallLimits = {},
@@ -199,6 +211,7 @@ export class Admin implements AsyncDisposable {
     return this.#each('cannot describe group', groupIds, options, ({ describeClassicGroups }) => describeClassicGroups);
   }
 
+  /** Returns the state, members and assignments of share groups. */
   describeShareGroups<Groups extends OneOrMany<string>>(
     groupIds: Groups,
     options: DescribeOptions & CallLimits = {},
@@ -206,6 +219,7 @@ export class Admin implements AsyncDisposable {
     return this.#each('cannot describe group', groupIds, options, ({ describeShareGroups }) => describeShareGroups);
   }
 
+  /** Returns the state, topology and members of Kafka Streams groups (KIP-1071). */
   describeStreamsGroups<Groups extends OneOrMany<string>>(
     groupIds: Groups,
     options: DescribeOptions & CallLimits = {},
@@ -242,7 +256,7 @@ export class Admin implements AsyncDisposable {
     );
   }
 
-  /** Commits offsets for a consumer group or streams group without members. */
+  /** Commits offsets for a consumer group or streams group. The group must have no members. */
   async alterGroupOffsets(
     groupId: string,
     offsets: OneOrMany<OffsetToCommit>,
@@ -274,6 +288,7 @@ export class Admin implements AsyncDisposable {
     );
   }
 
+  /** Returns the start offset and the lag of share groups in each partition. */
   listShareGroupOffsets<Groups extends OneOrMany<string | GroupOffsetsQuery>>(
     groups: Groups,
     options: CallLimits = {},
@@ -288,7 +303,7 @@ export class Admin implements AsyncDisposable {
     );
   }
 
-  /** Sets where a share group without members continues. */
+  /** Sets the start offsets of a share group. The group must have no members. */
   async alterShareGroupOffsets(
     groupId: string,
     offsets: OneOrMany<TopicPartition & { readonly offset: number }>,
@@ -304,6 +319,7 @@ export class Admin implements AsyncDisposable {
     );
   }
 
+  /** Deletes the offsets of a share group in all partitions of the given topics. The group must have no members. */
   async deleteShareGroupOffsets(groupId: string, topics: OneOrMany<string>, options: CallLimits = {}): Promise<void> {
     await this.#each(
       `cannot delete the offsets of group ${groupId} in`,
@@ -317,12 +333,14 @@ export class Admin implements AsyncDisposable {
 
   // Transactions
 
+  /** Returns the matching transactions of all coordinators, sorted by transactional ID. */
   listTransactions(filter: TransactionFilter & CallLimits = {}): Promise<TransactionListing[]> {
     return this.#one('cannot list transactions', filter, ({ listTransactions }, cluster) =>
       listTransactions(cluster, filter),
     );
   }
 
+  /** Returns the state, producer and partitions of the transaction of each transactional ID. */
   describeTransactions<Ids extends OneOrMany<string>>(
     transactionalIds: Ids,
     options: CallLimits = {},
@@ -356,7 +374,7 @@ export class Admin implements AsyncDisposable {
     return this.#each('cannot fence producer', transactionalIds, options, ({ fenceProducers }) => fenceProducers);
   }
 
-  /** Aborts a transaction in one partition, though its coordinator does not know it any more. */
+  /** Aborts a hanging transaction: a transaction that is still open in one partition although its coordinator no longer knows it. */
   abortTransaction(transaction: HangingTransaction, options: CallLimits = {}): Promise<void> {
     return this.#one('cannot abort the transaction', options, ({ abortTransaction }, cluster) =>
       abortTransaction(cluster, transaction),
@@ -365,10 +383,12 @@ export class Admin implements AsyncDisposable {
 
   // Security
 
+  /** Returns the ACLs that match the filter, or all ACLs without one. */
   describeAcls(filter: AclFilter & CallLimits = {}): Promise<AclBinding[]> {
     return this.#one('cannot describe ACLs', filter, ({ describeAcls }, cluster) => describeAcls(cluster, filter));
   }
 
+  /** Creates ACLs. They take effect only in clusters that have an authorizer. */
   async createAcls(acls: OneOrMany<Acl>, options: CallLimits = {}): Promise<void> {
     await this.#each('cannot create the ACL', acls, options, ({ createAcls }) => createAcls);
   }
@@ -378,7 +398,7 @@ export class Admin implements AsyncDisposable {
     return (await this.#each('cannot delete ACLs', listOf(filters), options, ({ deleteAcls }) => deleteAcls)).flat();
   }
 
-  /** Without `users`, returns all that have credentials. */
+  /** Returns the SCRAM mechanisms and iteration counts of the given users. Without `users`, describes every user who has credentials. */
   async describeScramCredentials(users?: OneOrMany<string>, options: CallLimits = {}): Promise<ScramUser[]> {
     const what = 'cannot describe the credentials of';
     const wanted = users === undefined ? undefined : listOf(users);
@@ -390,6 +410,7 @@ export class Admin implements AsyncDisposable {
     );
   }
 
+  /** Sets or deletes the SCRAM passwords of users. */
   async alterScramCredentials(changes: OneOrMany<ScramChange>, options: CallLimits = {}): Promise<void> {
     await this.#each(
       'cannot change the credentials of',
@@ -399,13 +420,14 @@ export class Admin implements AsyncDisposable {
     );
   }
 
+  /** Creates a token with which other clients can log in as its owner; see `DelegationTokenLogin`. */
   createDelegationToken(options: NewDelegationToken & CallLimits = {}): Promise<DelegationToken> {
     return this.#one('cannot create a delegation token', options, ({ createDelegationToken }, cluster) =>
       createDelegationToken(cluster, options),
     );
   }
 
-  /** Returns when the token expires now, in milliseconds since the epoch. Default of `periodMs`: that of the broker. */
+  /** Renews a token for `periodMs` (default: the broker's setting). Returns the new expiry time, in milliseconds since the epoch. */
   renewDelegationToken(
     hmac: Uint8Array,
     options: { readonly periodMs?: number | undefined } & CallLimits = {},
@@ -415,7 +437,7 @@ export class Admin implements AsyncDisposable {
     );
   }
 
-  /** Returns when the token expires now, in milliseconds since the epoch. Default of `periodMs`: the token ends immediately. */
+  /** Makes a token expire after `periodMs` (default: immediately). Returns the new expiry time, in milliseconds since the epoch. */
   expireDelegationToken(
     hmac: Uint8Array,
     options: { readonly periodMs?: number | undefined } & CallLimits = {},
@@ -425,19 +447,21 @@ export class Admin implements AsyncDisposable {
     );
   }
 
-  /** Returns the tokens that this client may describe. Owners have the form `User:alice`; default: all. */
+  /** Returns the tokens that this client may describe. `owners`, such as `User:alice`, limits the result to their tokens. */
   describeDelegationTokens(owners?: OneOrMany<string>, options: CallLimits = {}): Promise<DelegationToken[]> {
     return this.#one('cannot describe delegation tokens', options, ({ describeDelegationTokens }, cluster) =>
       describeDelegationTokens(cluster, owners === undefined ? undefined : listOf(owners)),
     );
   }
 
+  /** Returns the quotas of the users, client IDs and IP addresses that match the filter. */
   describeQuotas(filter: QuotaFilter & CallLimits = {}): Promise<DescribedQuota[]> {
     return this.#one('cannot describe quotas', filter, ({ describeQuotas }, cluster) =>
       describeQuotas(cluster, filter),
     );
   }
 
+  /** Sets or deletes quotas. With `validateOnly`, the cluster only checks the changes. */
   async alterQuotas(
     changes: OneOrMany<QuotaChange>,
     options: { readonly validateOnly?: boolean | undefined } & CallLimits = {},
@@ -447,6 +471,7 @@ export class Admin implements AsyncDisposable {
 
   // Cluster
 
+  /** Returns the ID of the cluster and its brokers, or its controllers if this client uses `bootstrapControllers`. */
   describeCluster(
     options: DescribeOptions & { readonly includeFencedBrokers?: boolean | undefined } & CallLimits = {},
   ): Promise<ClusterDescription> {
@@ -462,6 +487,7 @@ export class Admin implements AsyncDisposable {
     );
   }
 
+  /** Returns the log directories of brokers, with their free space and the size of each replica. */
   describeLogDirs<Brokers extends OneOrMany<number>>(
     brokerIds: Brokers,
     options: CallLimits = {},
@@ -476,6 +502,7 @@ export class Admin implements AsyncDisposable {
     );
   }
 
+  /** Finds the log directory of each replica, and the directory to which it is being moved. */
   describeReplicaLogDirs<Replicas extends OneOrMany<Replica>>(
     replicas: Replicas,
     options: CallLimits = {},
@@ -488,7 +515,7 @@ export class Admin implements AsyncDisposable {
     await this.#each('cannot move replica', moves, options, ({ alterReplicaLogDirs }) => alterReplicaLogDirs);
   }
 
-  /** Starts to move partitions to other brokers, or cancels that. */
+  /** Starts to move partitions to other brokers, or cancels such moves. */
   async alterPartitionReassignments(
     reassignments: OneOrMany<Reassignment>,
     options: ReassignmentOptions & CallLimits = {},
@@ -496,6 +523,7 @@ export class Admin implements AsyncDisposable {
     await this.#each('cannot reassign', reassignments, options, ({ alterReassignments }) => alterReassignments);
   }
 
+  /** Returns the reassignments in progress. `partitions` limits the result to these partitions. */
   listPartitionReassignments(
     partitions?: OneOrMany<TopicPartition>,
     options: CallLimits = {},
@@ -505,7 +533,7 @@ export class Admin implements AsyncDisposable {
     );
   }
 
-  /** Default: all partitions that need an election. Partitions that have the right leader already are no error. */
+  /** Elects leaders for the given partitions, or for all that need an election. It is not an error if a partition already has the right leader. */
   async electLeaders(
     type: ElectionType,
     partitions?: OneOrMany<TopicPartition>,
@@ -516,7 +544,7 @@ export class Admin implements AsyncDisposable {
     resultsOf(what, await this.#one(what, options, ({ electLeaders }, cluster) => electLeaders(cluster, type, wanted)));
   }
 
-  /** Describes the features as one node knows them. Default: any node. */
+  /** Returns the supported and finalized feature levels, as the node `nodeId` knows them. Without `nodeId`, any node responds. */
   describeFeatures(options: { readonly nodeId?: number | undefined } & CallLimits = {}): Promise<FeatureSet> {
     return this.#one('cannot describe features', options, ({ describeFeatures }, cluster) =>
       describeFeatures(cluster, options),
@@ -531,6 +559,7 @@ export class Admin implements AsyncDisposable {
     await this.#each('cannot update feature', updates, options, ({ updateFeatures }) => updateFeatures);
   }
 
+  /** Returns the leader, voters and observers of the metadata quorum, and how far each has replicated. */
   describeMetadataQuorum(options: CallLimits = {}): Promise<QuorumDescription> {
     return this.#one('cannot describe the quorum', options, ({ describeQuorum }, cluster) => describeQuorum(cluster));
   }
@@ -540,6 +569,7 @@ export class Admin implements AsyncDisposable {
     return this.#one(`cannot add voter ${voter.nodeId}`, options, ({ addVoter }, cluster) => addVoter(cluster, voter));
   }
 
+  /** Removes a controller from the voters of the quorum. */
   removeRaftVoter(voter: Voter, options: CallLimits = {}): Promise<void> {
     return this.#one(`cannot remove voter ${voter.nodeId}`, options, ({ removeVoter }, cluster) =>
       removeVoter(cluster, voter),
@@ -565,7 +595,7 @@ export class Admin implements AsyncDisposable {
     this.#context.metrics.register(metric);
   }
 
-  /** Takes the object that was registered. */
+  /** Stops pushing a metric. Pass the same object that was registered. */
   unregisterMetricFromSubscription(metric: ApplicationMetric): void {
     this.#context.metrics.unregister(metric);
   }
@@ -594,7 +624,7 @@ export class Admin implements AsyncDisposable {
     return (Array.isArray(asked) ? results : results[0]) as ResultFor<Asked, Result>;
   }
 
-  /** Errors: `ClientError`; the reason of the signal. */
+  /** Runs one call within its time limit. Errors: `ClientError`; the reason of the signal if it aborts. */
   async #one<Result>(
     what: string,
     limits: CallLimits,

@@ -7,21 +7,24 @@ import type { AdminCluster, DescribeClusterOptions } from './admin-cluster.ts';
 import type { ClusterNode } from './consumer-groups.ts';
 import { checkResponse } from './response-errors.ts';
 
+/** A broker or controller, as `describeCluster` lists it. */
 export interface DescribedNode extends ClusterNode {
   readonly rack: string | null;
-  /** Whether the broker is registered, but not in contact with the controller. */
+  /** Whether the broker is fenced: it is registered, but the controller does not let it serve clients. */
   readonly isFenced: boolean;
 }
 
+/** The result of `Admin.describeCluster`. */
 export interface ClusterDescription {
   readonly clusterId: string;
-  /** The active controller if the client uses controllers. Brokers of KRaft clusters name any broker, which forwards changes to it. */
+  /** The active controller if the client connects to controllers. Otherwise, a KRaft cluster names an arbitrary broker, which forwards changes. */
   readonly controllerId: number;
   readonly nodes: readonly DescribedNode[];
   /** What the principal may do with the cluster; undefined unless requested. */
   readonly authorizedOperations: readonly AuthorizedOperation[] | undefined;
 }
 
+/** Returns the ID of the cluster and its brokers, or its controllers if the client connects to controllers. */
 export async function describeCluster(
   access: AdminCluster,
   options?: DescribeClusterOptions,

@@ -15,15 +15,17 @@ import type { AdminCluster } from './admin-cluster.ts';
 import { type Outcomes, outcomesOf } from './outcomes.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
 
+/** The kinds of resources that have configurations, such as `TOPIC` and `BROKER`. */
 export type ConfigType = Exclude<keyof typeof ConfigResourceType, 'UNKNOWN'>;
 
+/** A topic, broker or other resource that has configurations. */
 export interface ConfigResource {
   readonly type: ConfigType;
-  /** For brokers and their loggers, the ID. An empty name stands for the defaults of all brokers. */
+  /** The name of the resource. For a broker or its loggers, this is the broker ID; an empty name stands for the defaults of all brokers. */
   readonly name: string;
 }
 
-/** By their number in the protocol. Source: org.apache.kafka.clients.admin.ConfigEntry.ConfigSource. */
+/** The sources of a value, indexed by their number in the protocol. Source: org.apache.kafka.clients.admin.ConfigEntry.ConfigSource. */
 export const CONFIG_SOURCES = [
   'UNKNOWN',
   'DYNAMIC_TOPIC_CONFIG',
@@ -35,59 +37,67 @@ export const CONFIG_SOURCES = [
   'DYNAMIC_CLIENT_METRICS_CONFIG',
   'DYNAMIC_GROUP_CONFIG',
 ] as const;
+/** Where the value of a configuration was set. */
 export type ConfigSource = (typeof CONFIG_SOURCES)[number];
 
+/** A value that one source sets for a configuration, possibly under another name, such as a broker's default for a topic. */
 export interface ConfigSynonym {
   readonly name: string;
   readonly value: string | null;
   readonly source: ConfigSource;
 }
 
+/** One configuration of a resource, with the value that is in effect. */
 export interface ConfigEntry extends ConfigSynonym {
   /** Null if the value is sensitive or not set. */
   readonly value: string | null;
   readonly isReadOnly: boolean;
   readonly isSensitive: boolean;
-  /** All values that are set, by precedence. Only on request. */
+  /** The values from all sources, highest precedence first. Present only with `includeSynonyms`. */
   readonly synonyms?: readonly ConfigSynonym[];
-  /** Only on request. */
+  /** The broker's description of the configuration. Present only with `includeDocumentation`. */
   readonly documentation?: string;
 }
 
+/** A resource with its configurations, sorted by name. */
 export interface DescribedResource extends ConfigResource {
   readonly configs: readonly ConfigEntry[];
 }
 
+/** A resource whose configurations are to be described. */
 export interface ConfigQuery extends ConfigResource {
   /** The names of configurations. Default: all. */
   readonly configs?: readonly string[] | undefined;
 }
 
+/** Selects the optional fields of each `ConfigEntry`. Both default to false. */
 export interface DescribeConfigsOptions {
   readonly includeSynonyms?: boolean | undefined;
   readonly includeDocumentation?: boolean | undefined;
 }
 
+/** Changes to the configurations of one resource. Configurations that are not named keep their values. */
 export interface ConfigChange extends ConfigResource {
   readonly set?: Readonly<Record<string, string | number | boolean>> | undefined;
-  /** Returns these to their defaults. */
+  /** The names of configurations to reset to their defaults. */
   readonly delete?: readonly string[] | undefined;
-  /** Adds elements to lists. */
+  /** Elements to add to configurations that are lists, by configuration name. */
   readonly append?: Readonly<Record<string, string>> | undefined;
-  /** Removes elements from lists. */
+  /** Elements to remove from configurations that are lists, by configuration name. */
   readonly subtract?: Readonly<Record<string, string>> | undefined;
 }
 
 /** Source: org.apache.kafka.clients.admin.AlterConfigOp.OpType. */
 const Operation = { SET: 0, DELETE: 1, APPEND: 2, SUBTRACT: 3 } as const;
-/** Stands for any node, or the controller. */
+/** The node ID for requests that need no particular node. */
 const ANY_NODE = -1;
 
-/** By their number in the protocol. */
+/** The resource types, keyed by their number in the protocol. */
 const TYPES: ReadonlyMap<number, ConfigType> = new Map(
   Object.entries(ConfigResourceType).map(([name, type]) => [type, name as ConfigType]),
 );
 
+/** Returns the key of a resource's outcome, such as `TOPIC orders`. */
 export const resourceName = ({ type, name }: ConfigResource): string => `${type} ${name}`;
 
 interface EntryFields {
@@ -113,7 +123,7 @@ export function configEntry(fields: EntryFields): ConfigEntry {
   };
 }
 
-/** Entries are sorted by name. */
+/** Returns the configurations of each resource, sorted by name. */
 export function describeConfigs(
   access: AdminCluster,
   resources: readonly ConfigQuery[],
@@ -136,6 +146,7 @@ export function describeConfigs(
   });
 }
 
+/** Applies the changes with IncrementalAlterConfigs. With `validateOnly`, the brokers only check them. */
 export function alterConfigs(
   access: AdminCluster,
   changes: readonly ConfigChange[],
@@ -182,8 +193,8 @@ export async function listConfigResources(
 }
 
 /**
- * Calls `request` for the resources of each broker, since only the broker itself knows all of its configurations and loggers, and for all others together.
- * Outcomes have the names of `resourceName`.
+ * Calls `request` once for each broker that is named as a resource, because only a broker itself knows all of its configurations and loggers. Calls it once
+ * more for all other resources together. The key of each outcome is the `resourceName` of its resource.
  */
 export async function requestFromOwners<Resource extends ConfigResource, Result>(
   access: AdminCluster,
@@ -196,7 +207,7 @@ export async function requestFromOwners<Resource extends ConfigResource, Result>
   const ownerOf = ({ type, name }: ConfigResource): number =>
     type === 'BROKER_LOGGER' || (type === 'BROKER' && name !== '') ? Number(name) : ANY_NODE;
   const hasOwners = resources.some((resource) => ownerOf(resource) !== ANY_NODE);
-  // Makes the addresses of controllers known.
+  // Describing the cluster loads the addresses of the controllers.
   if (access.usesControllers && hasOwners) await access.describeCluster();
   return outcomesOf(access, resources, {
     nameOf: resourceName,
@@ -207,7 +218,7 @@ export async function requestFromOwners<Resource extends ConfigResource, Result>
         nodeId === ANY_NODE ? access.send(api, message) : access.sendOnce(nodeId, api, message);
       return new Map(await request(send, those));
     },
-    // The response of a broker is final.
+    // Only connection failures are retried. An error in a broker's response is final.
     isTemporary: (error) => error.name === 'TransportError',
   });
 }

@@ -1,6 +1,4 @@
-/**
- * Describes the groups of consumers, of both protocols, and classic groups of other clients such as Kafka Connect.
- */
+/** Describes consumer groups of both protocols, and classic groups of other clients such as Kafka Connect. */
 import { KafkaError, StateError } from '@skarab/base';
 import { type Address, type ClusterClient, CoordinatorType } from '@skarab/connections';
 import {
@@ -24,6 +22,7 @@ import { errorIn } from './response-errors.ts';
 import { requestFromCoordinators } from './routes.ts';
 import type { DescribeOptions } from './topics.ts';
 
+/** A broker or controller with its address. */
 export interface ClusterNode extends Address {
   readonly nodeId: number;
 }
@@ -32,7 +31,7 @@ export interface ClusterNode extends Address {
 export interface DescribedGroup {
   readonly groupId: string;
   readonly coordinator: ClusterNode;
-  /** Such as `Stable` or `Empty`. */
+  /** The state of the group, such as `Stable` or `Empty`. */
   readonly state: string;
   /** What the principal may do with the group; undefined unless requested. */
   readonly authorizedOperations: readonly AuthorizedOperation[] | undefined;
@@ -45,11 +44,12 @@ export interface DescribedMember {
   readonly host: string;
 }
 
+/** A member of a consumer group, with the partitions that it owns. */
 export interface ConsumerGroupMember extends DescribedMember {
-  /** Null for dynamic members. */
+  /** The `group.instance.id` of a static member, or null for a dynamic member. */
   readonly instanceId: string | null;
   readonly assignment: readonly TopicPartition[];
-  /** These are only known for groups of the consumer protocol. */
+  /** The partitions that the member is meant to get. Like the fields below, this is known only in groups of the consumer protocol. */
   readonly targetAssignment: readonly TopicPartition[];
   readonly rackId?: string | null;
   readonly epoch?: number;
@@ -57,22 +57,25 @@ export interface ConsumerGroupMember extends DescribedMember {
   readonly isUpgraded?: boolean;
 }
 
+/** A result of `Admin.describeConsumerGroups`. `type` says which protocol the group uses. */
 export interface ConsumerGroupDescription extends DescribedGroup {
   readonly type: 'Classic' | 'Consumer';
   readonly assignor: string;
   readonly members: readonly ConsumerGroupMember[];
-  /** These are only known for groups of the consumer protocol. */
+  /** The group epoch. Like `assignmentEpoch`, it exists only in groups of the consumer protocol. */
   readonly epoch?: number;
   readonly assignmentEpoch?: number;
 }
 
+/** A member of a classic group, with its metadata and assignment still encoded. */
 export interface ClassicGroupMember extends DescribedMember {
   readonly instanceId: string | null;
-  /** In the format of the protocol type. */
+  /** The metadata with which the member joined. The group's protocol type defines the format of these bytes and of `assignment`. */
   readonly metadata: Uint8Array;
   readonly assignment: Uint8Array;
 }
 
+/** A result of `Admin.describeClassicGroups`. */
 export interface ClassicGroupDescription extends DescribedGroup {
   /** `consumer` for consumers, `connect` for workers of Kafka Connect. */
   readonly protocolType: string;
@@ -89,7 +92,7 @@ export function coordinatorAt({ metadata }: ClusterClient, nodeId: number): Clus
   return { nodeId, ...(metadata.addressOf(nodeId) ?? { host: '', port: -1 }) };
 }
 
-/** Errors of an item: `StateError` if the members of the group are not consumers. */
+/** Describes consumer groups of both protocols. The outcome of a group is a `StateError` if its members are not consumers. */
 export async function describeConsumerGroups(
   access: AdminCluster,
   groupIds: readonly string[],
@@ -102,7 +105,7 @@ export async function describeConsumerGroups(
   if (others.length === 0) return outcomes;
   for (const [groupId, outcome] of await describeClassicGroups(access, others, options)) {
     const notFound = outcomes.get(groupId);
-    // The message of ConsumerGroupDescribe says more.
+    // If both APIs report the same error, keep the error of ConsumerGroupDescribe, whose message is more detailed.
     const isUnknown = outcome instanceof KafkaError && notFound instanceof ApiError && outcome.code === notFound.code;
     outcomes.set(groupId, isUnknown ? notFound : outcome instanceof KafkaError ? outcome : ofConsumers(outcome));
   }
@@ -143,6 +146,7 @@ function consumerMember(member: ConsumerGroupDescribeResponseMember): ConsumerGr
   };
 }
 
+/** Describes groups of the classic protocol, whatever their protocol type. */
 export function describeClassicGroups(
   access: AdminCluster,
   groupIds: readonly string[],

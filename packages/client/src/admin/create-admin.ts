@@ -5,12 +5,13 @@ import { type ConnectionOptions, connectionSettings } from '../settings/connecti
 import { checkNames, resolveSettings } from '../settings/resolve-settings.ts';
 import { Admin } from './admin.ts';
 
+/** The options of `Kafka.admin()`. Connection settings given here override those of the `Kafka` object. */
 export interface AdminOptions extends SettingOptions, ConnectionOptions {
-  /** Controllers to connect to instead of brokers, as HOST:PORT. They serve only some calls, even if no broker is running. */
+  /** Controllers to connect to instead of brokers, as HOST:PORT. Controllers serve only some calls, but do so even while no broker is running. */
   readonly bootstrapControllers?: string | readonly string[] | undefined;
 }
 
-/** The same as `Kafka.admin`, for bundles without the other clients. Errors: `ConfigError`. */
+/** Creates an admin client like `Kafka.admin`, but lets a bundler leave out the other clients. Errors: `ConfigError`. */
 export function createAdmin(cluster: Cluster, { bootstrapControllers, ...options }: AdminOptions = {}): Admin {
   checkNames([...Object.keys({ ...connectionSettings, ...adminSettings })], options);
   const { defaultApiTimeoutMs: timeoutMs } = resolveSettings(adminSettings, cluster.withDefaults(options));

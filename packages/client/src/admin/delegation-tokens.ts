@@ -18,30 +18,32 @@ import { formatPrincipal, type Principal, parsePrincipal } from '@skarab/securit
 import type { AdminCluster } from './admin-cluster.ts';
 import { checkResponse } from './response-errors.ts';
 
-/** Principals have the form `User:alice`. */
+/** A delegation token as the broker has issued it. Principals have the form `User:alice`. */
 export interface DelegationToken {
-  /** Log in with `sasl: { mechanism: 'SCRAM-SHA-256', delegationToken }`. */
+  /** The ID of the token. To log in with the token, set `sasl: { mechanism: 'SCRAM-SHA-256', delegationToken }`. */
   readonly tokenId: string;
   readonly hmac: Buffer;
   readonly owner: string;
   readonly requester: string;
   readonly renewers: readonly string[];
-  /** Times are in milliseconds since the epoch. */
+  /** When the token was issued. All three timestamps are in milliseconds since the epoch. */
   readonly issueTimestamp: number;
   readonly expiryTimestamp: number;
-  /** When the token ends, however often it is renewed. */
+  /** The latest time until which the token can be renewed. */
   readonly maxTimestamp: number;
 }
 
+/** The options of `Admin.createDelegationToken`. Principals have the form `User:alice`. */
 export interface NewDelegationToken {
   /** Default: the principal of this client. */
   readonly owner?: string | undefined;
   /** Who may renew the token besides its owner. */
   readonly renewers?: readonly string[] | undefined;
-  /** Default: that of the broker (`delegation.token.max.lifetime.ms`). */
+  /** How long after its creation the token can be kept valid by renewals. Default: the broker's `delegation.token.max.lifetime.ms`. */
   readonly maxLifetimeMs?: number | undefined;
 }
 
+/** Creates a delegation token. Errors: `ConfigError` for a malformed principal; `ApiError`, `TransportError`. */
 export async function createDelegationToken(
   access: AdminCluster,
   { owner, renewers = [], maxLifetimeMs = -1 }: NewDelegationToken = {},
@@ -64,7 +66,7 @@ export async function createDelegationToken(
   });
 }
 
-/** Returns when the token expires now. Without `periodMs`, the broker decides (`delegation.token.expiry.time.ms`). */
+/** Renews a token and returns its new expiry time. Without `periodMs`, the broker's `delegation.token.expiry.time.ms` applies. */
 export async function renewDelegationToken(access: AdminCluster, hmac: Uint8Array, periodMs = -1): Promise<number> {
   const request = newRenewDelegationTokenRequest({ hmac, renewPeriodMs: BigInt(periodMs) });
   const { errorCode, expiryTimestampMs } = await access.send(renewDelegationTokenApi, request);
@@ -72,7 +74,7 @@ export async function renewDelegationToken(access: AdminCluster, hmac: Uint8Arra
   return Number(expiryTimestampMs);
 }
 
-/** Returns when the token expires now. Without `periodMs`, it ends immediately. */
+/** Makes a token expire after `periodMs`, or immediately without it. Returns the new expiry time. */
 export async function expireDelegationToken(access: AdminCluster, hmac: Uint8Array, periodMs = -1): Promise<number> {
   const request = newExpireDelegationTokenRequest({ hmac, expiryTimePeriodMs: BigInt(periodMs) });
   const { errorCode, expiryTimestampMs } = await access.send(expireDelegationTokenApi, request);
@@ -80,7 +82,7 @@ export async function expireDelegationToken(access: AdminCluster, hmac: Uint8Arr
   return Number(expiryTimestampMs);
 }
 
-/** Returns the tokens of the given owners that this client may describe; without `owners`, of all. */
+/** Returns the tokens that this client may describe. `owners` limits the result to their tokens. */
 export async function describeDelegationTokens(
   access: AdminCluster,
   owners?: readonly string[],
@@ -91,7 +93,7 @@ export async function describeDelegationTokens(
   return tokens.map(tokenOf);
 }
 
-/** Errors: `ConfigError`. */
+/** Parses a principal such as `User:alice`. Errors: `ConfigError`. */
 function principalOf(text: string): Principal {
   const principal = parsePrincipal(text);
   if (principal !== undefined) return principal;

@@ -7,40 +7,43 @@ import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
 
+/** A feature such as `metadata.version`, with the levels that a node supports and the level that the cluster uses. */
 export interface FeatureDescription {
   readonly name: string;
-  /** What the node supports. */
+  /** The lowest level that the node supports. */
   readonly minLevel: number;
   readonly maxLevel: number;
   /** The level in use; 0 if the feature is disabled. */
   readonly level: number;
 }
 
+/** The result of `Admin.describeFeatures`. */
 export interface FeatureSet {
-  /** Increases with each change; undefined if the node does not know it yet. */
+  /** The epoch of the finalized features, which increases with each change. Undefined if the node does not know it yet. */
   readonly epoch: number | undefined;
-  /** Sorted by name. */
+  /** The features that the node supports, sorted by name. */
   readonly features: readonly FeatureDescription[];
 }
 
+/** A new level for one feature. */
 export interface FeatureUpdate {
   readonly name: string;
   /** 0 disables the feature. */
   readonly level: number;
-  /** What may happen to reach the level. An `unsafe-downgrade` can lose metadata. Default: upgrade. */
+  /** The kind of change that is allowed. An `unsafe-downgrade` can lose metadata. Default: `upgrade`. */
   readonly type?: keyof typeof UPGRADE_TYPES | undefined;
 }
 
 /** Source: org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType. */
 const UPGRADE_TYPES = { upgrade: 1, 'safe-downgrade': 2, 'unsafe-downgrade': 3 } as const;
 
-/** Describes the features as one node knows them. Default: any. */
+/** Describes the features as the node `nodeId` knows them. Without `nodeId`, any node responds. */
 export async function describeFeatures(
   access: AdminCluster,
   { nodeId }: { readonly nodeId?: number | undefined } = {},
 ): Promise<FeatureSet> {
   const request = newApiVersionsRequest({ clientSoftwareName: 'skarab', clientSoftwareVersion: '1' });
-  // Makes the addresses of controllers known.
+  // Describing the cluster loads the addresses of the controllers.
   if (nodeId !== undefined) await access.describeCluster();
   const response = await (nodeId === undefined
     ? access.send(apiVersionsApi, request)

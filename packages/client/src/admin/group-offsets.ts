@@ -23,22 +23,25 @@ import { inOrder, partitionIndex, partitionOutcomes, topicsOf } from './partitio
 import { checkResponse, errorIn } from './response-errors.ts';
 import { isCoordinatorError, requestFromCoordinators, requestFromGroup, sendToGroup } from './routes.ts';
 
+/** The offset that a group has committed for a partition. It is the offset of the next record to read. */
 export interface CommittedOffset extends TopicPartition {
   readonly offset: number;
-  /** -1 if unknown. */
+  /** The leader epoch that was committed with the offset, or -1 if there is none. */
   readonly leaderEpoch: number;
   readonly metadata: string;
 }
 
+/** A group whose offsets are to be listed, optionally for some partitions only. */
 export interface GroupOffsetsQuery {
   readonly groupId: string;
   /** Default: all partitions with offsets. */
   readonly partitions?: readonly TopicPartition[] | undefined;
 }
 
+/** A result of `Admin.listGroupOffsets`. */
 export interface ListedGroupOffsets {
   readonly groupId: string;
-  /** Without partitions that have no offset. */
+  /** The committed offsets, sorted by topic and partition. Partitions without an offset are left out. */
   readonly offsets: readonly CommittedOffset[];
 }
 
@@ -46,7 +49,7 @@ export interface ListedGroupOffsets {
 const commitByName = withVersions(offsetCommitApi, { max: 9 });
 const fetchByName = withVersions(offsetFetchApi, { min: 8, max: 9 });
 
-/** With `requireStable`, waits for transactions that have committed offsets and are still open. */
+/** Returns the committed offsets of each group. With `requireStable`, waits until open transactions that include offsets have ended. */
 export function listGroupOffsets(
   access: AdminCluster,
   queries: readonly GroupOffsetsQuery[],
@@ -83,7 +86,7 @@ export function listGroupOffsets(
   });
 }
 
-/** Commits offsets for a group without members. Returns the outcome of each partition. Errors: that of the group. */
+/** Commits offsets for a group that has no members. Returns the outcome of each partition. Errors: an error that concerns the whole group. */
 export async function alterGroupOffsets(
   access: AdminCluster,
   groupId: string,
@@ -105,7 +108,7 @@ export async function alterGroupOffsets(
   return requestFromGroup<Outcomes<true>>(access, groupId, async (nodeId) => {
     const response = await access.sendOnce(nodeId, commitByName, request);
     for (const { errorCode } of response.topics.flatMap(({ partitions }) => partitions)) {
-      // Errors of the group are repeated for each partition.
+      // The response repeats an error of the whole group in each partition.
       if (isCoordinatorError(errorCode)) checkResponse(errorCode);
       if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS)
         throw new TransportError('REBALANCE_IN_PROGRESS', 'the group is rebalancing', { retriable: true });
@@ -114,7 +117,7 @@ export async function alterGroupOffsets(
   });
 }
 
-/** Returns the outcome of each partition. Errors: that of the group. */
+/** Deletes committed offsets. Returns the outcome of each partition. Errors: an error that concerns the whole group. */
 export async function deleteGroupOffsets(
   access: AdminCluster,
   groupId: string,

@@ -17,29 +17,32 @@ import { checkResponse, errorIn } from './response-errors.ts';
 import { requestFromCoordinators, sendToGroup } from './routes.ts';
 
 const TYPES = ['Classic', 'Consumer', 'Share', 'Streams'] as const;
+/** The type of a group, which is the protocol by which its members coordinate. */
 export type GroupType = (typeof TYPES)[number];
 
+/** A group as `Admin.listGroups` lists it. */
 export interface GroupListing {
   readonly groupId: string;
   /** Undefined if the broker does not report it. */
   readonly type: GroupType | undefined;
   /** `consumer` for consumers; empty for groups that only have offsets. */
   readonly protocolType: string;
-  /** Such as `Stable` or `Empty`. */
+  /** The state of the group, such as `Stable` or `Empty`. */
   readonly state: string;
 }
 
-/** Omitted filters select all groups. */
+/** Selects the groups to list. A field that is omitted matches every group. */
 export interface GroupFilter {
   readonly states?: readonly string[] | undefined;
   readonly types?: readonly GroupType[] | undefined;
   readonly protocolTypes?: readonly string[] | undefined;
 }
 
+/** The options of `Admin.removeGroupMembers`. */
 export interface MemberRemoval {
   /** The static members to remove, by `group.instance.id`. Default: all members. */
   readonly instanceIds?: readonly string[] | undefined;
-  /** Appears in the log of the coordinator. */
+  /** The reason for the removal, which appears in the coordinator's log. */
   readonly reason?: string | undefined;
 }
 
@@ -63,7 +66,7 @@ export async function listGroups(access: AdminCluster, filter: GroupFilter = {})
     .filter(({ protocolType }) => protocolTypes?.includes(protocolType) ?? true)
     .map(({ groupId, groupType, protocolType, groupState }) => ({
       ...{ groupId, protocolType, state: groupState },
-      // Brokers write it in lower case.
+      // Brokers report the type in lower case.
       type: TYPES.find((type) => type.toLowerCase() === groupType.toLowerCase()),
     }))
     .sort((a, b) => (a.groupId < b.groupId ? -1 : 1));
@@ -78,7 +81,7 @@ export function deleteGroups(access: AdminCluster, groupIds: readonly string[]):
   });
 }
 
-/** Returns the outcome of each member, by its instance ID or its member ID. */
+/** Removes members from a group. The key of each outcome is the instance ID of a static member, or else the member ID. */
 export async function removeMembers(
   access: AdminCluster,
   groupId: string,

@@ -1,6 +1,4 @@
-/**
- * The requests behind `Admin`, for tools that need the outcome of each item, with the errors of the brokers as they are.
- */
+/** The request functions behind `Admin`, for tools that need the outcome of each item and the brokers' errors unwrapped. */
 export { createAcls, deleteAcls, describeAcls } from './acls.ts';
 export { AdminCluster, type AdminClusterOptions } from './admin-cluster.ts';
 export { describeCluster, unregisterBroker } from './cluster-nodes.ts';

@@ -16,53 +16,59 @@ import { type Outcomes, outcomesOf } from './outcomes.ts';
 import { partitionIndex, partitionOutcomes, topicsOf } from './partition-lists.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
 
+/** A replica in a log directory, with its size and lag. */
 export interface ReplicaSize extends TopicPartition {
-  /** In bytes. */
+  /** The size of the replica's log, in bytes. */
   readonly size: number;
-  /** How far the replica is behind: the high watermark, or for a future replica the current one. */
+  /** How many offsets the replica is behind the high watermark. A future replica is compared with the current replica instead. */
   readonly offsetLag: number;
   /** Whether the replica is being moved here from another directory. */
   readonly isFuture: boolean;
 }
 
+/** One log directory of a broker, and the replicas in it. */
 export interface LogDir {
   readonly path: string;
   /** Why the directory is offline; undefined while it works. */
   readonly error: KafkaError | undefined;
-  /** In bytes; undefined if the broker does not report them. */
+  /** The size of the directory's volume. Like `usableBytes`, it is undefined if the broker does not report it. */
   readonly totalBytes: number | undefined;
   readonly usableBytes: number | undefined;
-  /** Whether new replicas go elsewhere. */
+  /** Whether the directory is cordoned, so that it gets no new replicas. */
   readonly isCordoned: boolean;
   readonly replicas: readonly ReplicaSize[];
 }
 
+/** A result of `Admin.describeLogDirs`. */
 export interface BrokerLogDirs {
   readonly brokerId: number;
   readonly logDirs: readonly LogDir[];
 }
 
+/** Identifies the replica of a partition on one broker. */
 export interface Replica extends TopicPartition {
   readonly brokerId: number;
 }
 
+/** A result of `Admin.describeReplicaLogDirs`. */
 export interface ReplicaLocation extends Replica {
-  /** Undefined if the broker has no such replica. */
+  /** The directory that contains the replica, or undefined if the broker has no such replica. */
   readonly logDir: string | undefined;
   readonly offsetLag: number | undefined;
-  /** Where the replica is being moved to. */
+  /** The directory to which the replica is being moved, or undefined if it is not being moved. */
   readonly futureLogDir: string | undefined;
   readonly futureOffsetLag: number | undefined;
 }
 
+/** A replica to move to another log directory of the same broker. */
 export interface ReplicaMove extends Replica {
-  /** Where the replica belongs. */
+  /** The path of the directory to move the replica to. */
   readonly logDir: string;
 }
 
 const replicaName = (replica: Replica): string => `${nameOf(replica)}-${replica.brokerId}`;
 
-/** With `partitions`, describes only their replicas. */
+/** Describes the log directories of each broker. With `partitions`, lists only the replicas of these partitions. */
 export function describeLogDirs(
   access: AdminCluster,
   brokerIds: readonly number[],
@@ -74,6 +80,7 @@ export function describeLogDirs(
   });
 }
 
+/** Finds the log directory of each replica, and the directory to which it is being moved. */
 export function describeReplicaLogDirs(
   access: AdminCluster,
   replicas: readonly Replica[],
@@ -96,7 +103,7 @@ export function describeReplicaLogDirs(
   });
 }
 
-/** Starts to move replicas to other directories of their brokers. Errors of an item: REPLICA_NOT_AVAILABLE if the broker does not have the replica yet. */
+/** Starts to move replicas to other directories of their brokers. A replica that its broker does not have yet fails with REPLICA_NOT_AVAILABLE. */
 export function alterReplicaLogDirs(access: AdminCluster, moves: readonly ReplicaMove[]): Promise<Outcomes<true>> {
   return requestFromBrokers(access, moves, replicaName, brokerOf, async (brokerId, those) => {
     const dirs = [...Map.groupBy(those, ({ logDir }) => logDir)].map(([path, replicas]) => ({
@@ -125,7 +132,7 @@ function requestFromBrokers<Item, Result>(
     send,
     locate: (those) => Promise.resolve(those.map(brokerIdOf)),
     forget: () => {},
-    // The response of a broker is final.
+    // Only connection failures are retried. An error in a broker's response is final.
     isTemporary: (error) => error.name === 'TransportError',
   });
 }
@@ -141,7 +148,7 @@ async function logDirsOf(
   });
   const { errorCode, results } = await access.sendOnce(brokerId, describeLogDirsApi, request);
   checkResponse(errorCode);
-  // Older brokers respond like this to principals that may not describe the cluster.
+  // Older brokers return an empty list to principals that may not describe the cluster.
   if (results.length === 0) checkResponse(ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
   return results.map(logDirOf);
 }

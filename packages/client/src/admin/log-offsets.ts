@@ -15,8 +15,8 @@ import { partitionOutcomes, topicsOf } from './partition-lists.ts';
 import { requestFromLeaders } from './routes.ts';
 
 /**
- * A place in a log: the first record from a time on, the record with the highest timestamp, or an end. `earliest-local` is the start of the part that is
- * not only in remote storage, `latest-tiered` the last offset of the part that is.
+ * The offset to look up. A `Date` selects the first record at or after that time, and `max-timestamp` the record with the highest timestamp. With remote
+ * storage, `earliest-local` is the first offset on the broker's disk, and `latest-tiered` is the last offset in remote storage.
  */
 export type OffsetSpec =
   | Date
@@ -37,35 +37,41 @@ const TIMESTAMPS = {
   'earliest-pending-upload': -6,
 } as const;
 
+/** A partition, and the offset to look up in it. */
 export interface OffsetQuery extends TopicPartition {
   /** Default: latest. */
   readonly at?: OffsetSpec | undefined;
 }
 
+/** A result of `Admin.listOffsets`. */
 export interface ListedOffset extends TopicPartition {
-  /** -1 if there is no such record. */
+  /** The offset that was found, or -1 if no record matches. */
   readonly offset: number;
-  /** That of the record, in milliseconds since the epoch; -1 if the offset is not that of a record. */
+  /** The timestamp of the record, in milliseconds since the epoch. It is -1 for lookups such as `latest`, which don't search for a record. */
   readonly timestamp: number;
-  /** -1 if unknown. */
+  /** The leader epoch at the offset, or -1 if it is unknown. */
   readonly leaderEpoch: number;
 }
 
+/** Says whether a lookup of offsets sees the records of open transactions. */
 export interface IsolationOptions {
-  /** With `read_committed`, the latest offset is that of the first open transaction. Default: `read_uncommitted`. */
+  /** With `read_committed`, `latest` is the last stable offset, where the first open transaction starts. Default: `read_uncommitted`. */
   readonly isolationLevel?: 'read_uncommitted' | 'read_committed' | undefined;
 }
 
+/** A partition, and the offset before which its records are to be deleted. */
 export interface DeletionPoint extends TopicPartition {
   /** Records before this offset are deleted; `latest` deletes all. */
   readonly before: number | 'latest';
 }
 
+/** A result of `Admin.deleteRecords`. */
 export interface DeletedRecords extends TopicPartition {
   /** The first offset that is left. */
   readonly lowWatermark: number;
 }
 
+/** Looks up one offset in each partition, at the partition's leader. */
 export function listOffsets(
   access: AdminCluster,
   partitions: readonly OffsetQuery[],
@@ -87,6 +93,7 @@ export function listOffsets(
   });
 }
 
+/** Deletes the records before an offset in each partition, and returns the new low watermarks. */
 export function deleteRecords(
   access: AdminCluster,
   partitions: readonly DeletionPoint[],

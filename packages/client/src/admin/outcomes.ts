@@ -1,6 +1,6 @@
 /**
- * Requests about several things at once: topics, partitions, groups. Each has its own result or error, and only those whose error is temporary are
- * requested again.
+ * Requests about several items at once, such as topics, partitions or groups. Each item has its own result or error, and only items with a temporary error are
+ * retried.
  *
  * Source: org.apache.kafka.clients.admin.internals.AdminApiDriver.
  */
@@ -16,13 +16,13 @@ export interface ItemRequests<Item, Result> {
   readonly locate: (items: readonly Item[]) => Promise<readonly (number | KafkaError)[]>;
   /** Called before an item is located again, because its node has failed or refused the request. */
   readonly forget: (item: Item) => void;
-  /** Sends one request. Rejections count for all of its items. */
+  /** Sends one request. If it rejects, the error becomes the outcome of all its items. */
   readonly send: (nodeId: number, items: readonly Item[]) => Promise<ReadonlyMap<string, Result | KafkaError>>;
-  /** Whether to request an item again after this error, which must be retriable. Default: always. */
+  /** Decides whether to retry an item after a retriable error. By default, every retriable error is retried. */
   readonly isTemporary?: (error: KafkaError) => boolean;
 }
 
-/** `cluster.repeat` decides when the next attempt starts, and when the time is over. Never rejects with an error of an item. */
+/** Sends each item to its node and collects the outcomes. `cluster.repeat` schedules the retries and ends them. The error of an item never rejects. */
 export async function outcomesOf<Item, Result>(
   cluster: { repeat(attempt: () => Promise<void>): Promise<void> },
   given: readonly Item[],
@@ -62,7 +62,7 @@ export async function outcomesOf<Item, Result>(
   return new Map(items.map((item) => [nameOf(item), outcomes.get(nameOf(item))!]));
 }
 
-/** Leaves out repetitions, which brokers refuse. Errors: `ConfigError` if an item contradicts an earlier one. */
+/** Removes duplicate items, which brokers reject. Errors: `ConfigError` if two items have the same name but different values. */
 function distinct<Item>(items: readonly Item[], nameOf: (item: Item) => string): Item[] {
   const found = new Map<string, Item>();
   for (const item of items) {
@@ -74,7 +74,7 @@ function distinct<Item>(items: readonly Item[], nameOf: (item: Item) => string):
   return [...found.values()];
 }
 
-/** Errors: others than `KafkaError`, as they are. */
+/** Returns the error if it is a `KafkaError`. Errors: rethrows any other error. */
 export function kafkaErrorOf(error: unknown): KafkaError {
   if (error instanceof KafkaError) return error;
   throw error;
@@ -84,7 +84,7 @@ function missing(name: string): TransportError {
   return new TransportError('BAD_RESPONSE', `the response did not contain a result for ${name}`);
 }
 
-/** Returns the results, in order. Errors: the first one of an item, as it is. */
+/** Returns the results in order. Errors: the error of the first item that failed, unwrapped. */
 export function allResults<Result>(outcomes: Outcomes<Result>): Result[] {
   return [...outcomes.values()].map((outcome) => {
     if (outcome instanceof KafkaError) throw outcome;
@@ -92,7 +92,7 @@ export function allResults<Result>(outcomes: Outcomes<Result>): Result[] {
   });
 }
 
-/** Returns the result of a request about one item. Errors: that of the item. */
+/** Returns the result of a request about one item. Errors: the item's error. */
 export function onlyResult<Result>(outcomes: Outcomes<Result>): Result {
   return allResults(outcomes)[0]!;
 }

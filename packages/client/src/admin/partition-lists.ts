@@ -5,7 +5,7 @@ import type { KafkaError } from '@skarab/base';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import { errorIn, type PossibleFailure } from './response-errors.ts';
 
-/** Returns the topics of a request. `fieldsOf` returns the part about one partition. */
+/** Groups partitions by topic for a request. `fieldsOf` returns the request's entry for one partition. */
 export function topicsOf<Partition extends TopicPartition, Fields>(
   partitions: readonly Partition[],
   fieldsOf: (partition: Partition) => Fields,
@@ -18,14 +18,14 @@ export function topicsOf<Partition extends TopicPartition, Fields>(
 
 export const partitionIndex = ({ partition }: TopicPartition): number => partition;
 
-/** Returns the partitions that a response lists as numbers. */
+/** Flattens a response's topics, each with a list of partition numbers, into topic partitions. */
 export function partitionsOf(
   topics: readonly { readonly topicName: string; readonly partitions: readonly number[] }[],
 ): TopicPartition[] {
   return topics.flatMap(({ topicName: topic, partitions }) => partitions.map((partition) => ({ topic, partition })));
 }
 
-/** Returns the result or the error of each partition in a response, by `nameOf`. */
+/** Returns the result or the error of each partition in a response, keyed by names such as `orders-0`. */
 export function partitionOutcomes<Fields extends PossibleFailure & { readonly partitionIndex: number }, Result>(
   topics: readonly { readonly name: string; readonly partitions: readonly Fields[] }[],
   resultOf: (fields: Fields, partition: TopicPartition) => Result,

@@ -14,6 +14,7 @@ import {
 import type { AdminCluster } from './admin-cluster.ts';
 import { checkResponse } from './response-errors.ts';
 
+/** A listener at which a controller can be reached. */
 export interface VoterEndpoint {
   /** The name of the listener. */
   readonly name: string;
@@ -21,16 +22,18 @@ export interface VoterEndpoint {
   readonly port: number;
 }
 
+/** A voter or observer of the metadata quorum, and how far it has replicated the log. */
 export interface QuorumReplica {
   readonly nodeId: number;
   /** The ID of the replica's metadata directory. All zeros if unknown. */
   readonly directoryId: Uuid;
   readonly logEndOffset: number;
-  /** Times in milliseconds since the epoch; undefined if unknown. */
+  /** When the replica last fetched from the leader. Both timestamps are in milliseconds since the epoch, and undefined if unknown. */
   readonly lastFetchTimestamp: number | undefined;
   readonly lastCaughtUpTimestamp: number | undefined;
 }
 
+/** The result of `Admin.describeMetadataQuorum`. */
 export interface QuorumDescription {
   readonly leaderId: number;
   readonly leaderEpoch: number;
@@ -40,20 +43,23 @@ export interface QuorumDescription {
   readonly nodes: readonly { readonly nodeId: number; readonly endpoints: readonly VoterEndpoint[] }[];
 }
 
+/** Identifies a voter of the metadata quorum. */
 export interface Voter {
   readonly nodeId: number;
-  /** From `meta.properties` in the voter's metadata directory. */
+  /** The `directory.id` from `meta.properties` in the voter's metadata directory. */
   readonly directoryId: Uuid;
-  /** If set, the change fails in other clusters. */
+  /** If set, the change fails unless the cluster has this ID. */
   readonly clusterId?: string | undefined;
 }
 
+/** A controller to add to the voters, with the listeners at which the other nodes reach it. */
 export interface NewVoter extends Voter {
   readonly endpoints: readonly VoterEndpoint[];
 }
 
 const METADATA_TOPIC = '__cluster_metadata';
 
+/** Returns the leader, voters and observers of the metadata quorum. */
 export async function describeQuorum(access: AdminCluster): Promise<QuorumDescription> {
   const request = newDescribeQuorumRequest({
     topics: [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }],
@@ -84,6 +90,7 @@ function replicaOf(state: DescribeQuorumResponseReplicaState): QuorumReplica {
   };
 }
 
+/** Adds a controller to the voters of the metadata quorum (KIP-853). */
 export async function addVoter(access: AdminCluster, voter: NewVoter): Promise<void> {
   const request = newAddRaftVoterRequest({
     ...{ clusterId: voter.clusterId ?? null, voterId: voter.nodeId, voterDirectoryId: voter.directoryId },
@@ -94,6 +101,7 @@ export async function addVoter(access: AdminCluster, voter: NewVoter): Promise<v
   checkResponse(errorCode, errorMessage);
 }
 
+/** Removes a controller from the voters of the metadata quorum (KIP-853). */
 export async function removeVoter(access: AdminCluster, voter: Voter): Promise<void> {
   const { clusterId = null, nodeId: voterId, directoryId: voterDirectoryId } = voter;
   const request = newRemoveRaftVoterRequest({ clusterId, voterId, voterDirectoryId });

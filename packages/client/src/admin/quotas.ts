@@ -12,37 +12,40 @@ import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
 
-/** What a quota applies to: one of these, or a user and a client ID. Null stands for the default of all others. */
+/** What a quota applies to: a user, a client ID, both together, or an IP address. Null selects the default, which applies to names without a quota. */
 export interface QuotaEntity {
   readonly user?: string | null | undefined;
   readonly clientId?: string | null | undefined;
   readonly ip?: string | null | undefined;
 }
 
-/** Such as `{ producer_byte_rate: 1_048_576 }`. */
+/** Quotas by their name in Kafka, such as `{ producer_byte_rate: 1_048_576 }`. */
 export type QuotaValues = Readonly<Record<string, number>>;
 
+/** An entity with its quotas, as `Admin.describeQuotas` returns it. */
 export interface DescribedQuota {
   readonly entity: QuotaEntity;
   readonly quotas: QuotaValues;
 }
 
+/** Changes to the quotas of one entity. Quotas that are not named keep their values. */
 export interface QuotaChange {
   readonly entity: QuotaEntity;
-  /** Null deletes a quota. */
+  /** The new values by quota name. Null deletes a quota. */
   readonly quotas: Readonly<Record<string, number | null>>;
 }
 
+/** Selects the entities whose quotas are described. An empty filter matches all entities. */
 export interface QuotaFilter {
   /** The names that an entity must have. */
   readonly entity?: QuotaEntity | undefined;
-  /** Entity types that may have any name. */
+  /** The parts that an entity must have, with any name. */
   readonly anyOf?: readonly (keyof QuotaEntity)[] | undefined;
-  /** Whether entities may not have further parts. Default: false. */
+  /** Whether to exclude entities that have parts which the filter does not mention. Default: false. */
   readonly isStrict?: boolean | undefined;
 }
 
-/** Names in the protocol. */
+/** The names of the entity types in the protocol. */
 const TYPES = { user: 'user', clientId: 'client-id', ip: 'ip' } as const;
 /** Source: org.apache.kafka.common.requests.DescribeClientQuotasRequest. */
 const Match = { EXACT: 0, DEFAULT: 1, SPECIFIED: 2 } as const;
@@ -67,6 +70,7 @@ function entityText(parts: readonly EntityPart[]): string {
   return parts.map(({ entityType, entityName }) => `${entityType}=${entityName ?? '<default>'}`).join(', ');
 }
 
+/** Returns the quotas of the entities that match the filter. */
 export async function describeQuotas(
   access: AdminCluster,
   { entity = {}, anyOf = [], isStrict = false }: QuotaFilter = {},
@@ -87,6 +91,7 @@ export async function describeQuotas(
   }));
 }
 
+/** Sets and deletes quotas. The key of each outcome names the entity, such as `user=alice, client-id=<default>`. */
 export async function alterQuotas(
   access: AdminCluster,
   changes: readonly QuotaChange[],

@@ -16,11 +16,13 @@ import type { Outcomes } from './outcomes.ts';
 import { partitionIndex, partitionOutcomes, topicsOf } from './partition-lists.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
 
+/** The new replicas of a partition. */
 export interface Reassignment extends TopicPartition {
   /** The brokers that the partition should have, the preferred leader first; null cancels a reassignment. */
   readonly replicas: readonly number[] | null;
 }
 
+/** A reassignment that is in progress. */
 export interface OngoingReassignment extends TopicPartition {
   /** All replicas until the reassignment is complete, including those that it adds and removes. */
   readonly replicas: readonly number[];
@@ -28,8 +30,9 @@ export interface OngoingReassignment extends TopicPartition {
   readonly removingReplicas: readonly number[];
 }
 
+/** The options of `Admin.alterPartitionReassignments`. */
 export interface ReassignmentOptions {
-  /** Default: true. */
+  /** Whether a reassignment may change the number of replicas. Default: true. */
   readonly allowReplicationFactorChange?: boolean | undefined;
 }
 
@@ -38,6 +41,7 @@ export type ElectionType = 'PREFERRED' | 'UNCLEAN';
 
 const ELECTION_TYPES: readonly ElectionType[] = ['PREFERRED', 'UNCLEAN'];
 
+/** Starts or cancels reassignments, and returns the outcome of each partition. */
 export async function alterReassignments(
   access: AdminCluster,
   reassignments: readonly Reassignment[],
@@ -54,7 +58,7 @@ export async function alterReassignments(
   return partitionOutcomes(responses, () => true as const);
 }
 
-/** Without `partitions`, returns the reassignments of all. */
+/** Returns the reassignments in progress. `partitions` limits the result to these partitions. */
 export async function listReassignments(
   access: AdminCluster,
   partitions?: readonly TopicPartition[],
@@ -73,7 +77,7 @@ export async function listReassignments(
   );
 }
 
-/** Returns whether the leader of each partition has changed. Without `partitions`, elects the leaders of all that need it. */
+/** Elects leaders, and returns whether each partition's leader has changed. Without `partitions`, covers all partitions that need an election. */
 export async function electLeaders(
   access: AdminCluster,
   type: ElectionType,

@@ -3,20 +3,20 @@
  */
 import { ApiError, defaultErrorMessage, ErrorCode } from '@skarab/protocol';
 
-/** The part of a response that says whether one thing succeeded. */
+/** The fields by which a response, or one item in it, reports an error. */
 export interface PossibleFailure {
   readonly errorCode: ErrorCode;
   readonly errorMessage?: string | null;
 }
 
-/** Returns undefined after a success. */
+/** Returns the error that the fields report, or undefined if the code is NONE. */
 export function errorIn({ errorCode, errorMessage }: PossibleFailure): ApiError | undefined {
   return errorCode === ErrorCode.NONE
     ? undefined
     : new ApiError(errorCode, errorMessage ?? defaultErrorMessage(errorCode));
 }
 
-/** Errors: `ApiError` with the message of the response, or else Kafka's default one, unless the code is NONE. */
+/** Throws unless the code is NONE. Errors: `ApiError` with the response's message, or else with Kafka's default message. */
 export function checkResponse(errorCode: ErrorCode, errorMessage: string | null = null): void {
   const error = errorIn({ errorCode, errorMessage });
   if (error !== undefined) throw error;

@@ -28,7 +28,7 @@ export async function requestFromLeaders<Partition extends TopicPartition, Resul
       Promise.all(
         those.map(async (partition) => {
           try {
-            // `outcomesOf` repeats this.
+            // The timeout is 0 because `outcomesOf` does the retrying.
             const leader = await cluster.leaderOf(partition.topic, partition.partition, 0);
             leaders.set(nameOf(partition), leader);
             return leader.nodeId;
@@ -74,7 +74,7 @@ export async function requestFromCoordinators<Result>(
   });
 }
 
-/** Calls `send` for the coordinator of one group, and again if it has moved. Errors: that of the group. */
+/** Calls `send` for the coordinator of one group, and again if the coordinator has moved. Errors: the group's error. */
 export async function requestFromGroup<Result>(
   access: AdminCluster,
   groupId: string,
@@ -86,7 +86,7 @@ export async function requestFromGroup<Result>(
   return onlyResult(outcomes);
 }
 
-/** Sends a request to the coordinator of one group, and again if it has moved. Errors: that of the response. */
+/** Sends a request to the coordinator of one group, and again if the coordinator has moved. Errors: the error in the response. */
 export function sendToGroup<Request, Response extends PossibleFailure>(
   access: AdminCluster,
   groupId: string,
@@ -99,13 +99,13 @@ export function sendToGroup<Request, Response extends PossibleFailure>(
   });
 }
 
-/** Whether a change that exceeds the quota for changes of partitions waits until the quota allows it. */
+/** Options of calls that count against the controller's quota for partition mutations. */
 export interface QuotaOptions {
-  /** Default: true. */
+  /** Whether to retry a change that exceeds the quota, instead of failing with THROTTLING_QUOTA_EXCEEDED. Default: true. */
   readonly retryOnQuotaViolation?: boolean | undefined;
 }
 
-/** Calls `send` with items that the controller decides about, and again with those that exceed a quota. Errors: as of `send`. */
+/** Calls `send` with items for the controller, and again with those that exceeded a quota. Errors: those of `send` that are no `KafkaError`. */
 export async function requestFromController<Item, Result>(
   access: AdminCluster,
   items: readonly Item[],
@@ -125,7 +125,7 @@ export async function requestFromController<Item, Result>(
 
 const THROTTLED = 'THROTTLING_QUOTA_EXCEEDED';
 
-/** Whether a request to a coordinator must be repeated, though its response contains a result. */
+/** Whether the code says that the coordinator is loading, unavailable or has moved, so that the whole request must be retried. */
 export function isCoordinatorError(errorCode: ErrorCode): boolean {
   return (
     errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ||

@@ -13,35 +13,39 @@ import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
 
+/** The SCRAM mechanisms that Kafka supports. */
 export type ScramMechanismName = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
+/** What brokers reveal about a SCRAM credential. The salt and the keys stay secret. */
 export interface ScramCredential {
   readonly mechanism: ScramMechanismName;
   readonly iterations: number;
 }
 
+/** A result of `Admin.describeScramCredentials`. */
 export interface ScramUser {
   readonly user: string;
   readonly credentials: readonly ScramCredential[];
 }
 
+/** Sets or deletes the credential of one user for one mechanism. */
 export interface ScramChange {
   readonly user: string;
   readonly mechanism: ScramMechanismName;
-  /** Null deletes the credential. Brokers never see the password itself. */
+  /** The new password, or null to delete the credential. The client sends only a salted hash of the password. */
   readonly password: string | null;
-  /** Default: 4096, the least that Kafka accepts. */
+  /** The iteration count of the hash. Default: 4096, the lowest that Kafka accepts. */
   readonly iterations?: number | undefined;
 }
 
-/** By their ID. Source: org.apache.kafka.clients.admin.ScramMechanism. */
+/** The mechanisms, indexed by their number in the protocol. Source: org.apache.kafka.clients.admin.ScramMechanism. */
 const MECHANISMS = [undefined, SCRAM_SHA_256, SCRAM_SHA_512];
 const DEFAULT_ITERATIONS = 4096;
 const SALT_BYTES = 16;
 
 const idOf = (mechanism: ScramMechanismName): number => MECHANISMS.findIndex((known) => known?.name === mechanism);
 
-/** Without `users`, describes all that have credentials. */
+/** Describes the credentials of the given users. Without `users`, describes every user who has credentials. */
 export async function describeScramCredentials(
   access: AdminCluster,
   users?: readonly string[],
@@ -60,6 +64,7 @@ export async function describeScramCredentials(
   );
 }
 
+/** Sets and deletes credentials, and returns the outcome of each user. */
 export async function alterScramCredentials(
   access: AdminCluster,
   changes: readonly ScramChange[],

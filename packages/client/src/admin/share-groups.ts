@@ -23,6 +23,7 @@ import { errorIn } from './response-errors.ts';
 import { requestFromCoordinators, sendToGroup } from './routes.ts';
 import type { DescribeOptions } from './topics.ts';
 
+/** A member of a share group, with the partitions that it fetches from. */
 export interface ShareGroupMember extends DescribedMember {
   readonly rackId: string | null;
   readonly epoch: number;
@@ -30,6 +31,7 @@ export interface ShareGroupMember extends DescribedMember {
   readonly assignment: readonly TopicPartition[];
 }
 
+/** A result of `Admin.describeShareGroups`. */
 export interface ShareGroupDescription extends DescribedGroup {
   readonly epoch: number;
   readonly assignmentEpoch: number;
@@ -37,18 +39,21 @@ export interface ShareGroupDescription extends DescribedGroup {
   readonly members: readonly ShareGroupMember[];
 }
 
+/** The progress of a share group in one partition. `startOffset`, `leaderEpoch` and `lag` are null if the group has no offset there. */
 export interface SharePartitionOffset extends TopicPartition {
-  /** Records from here on are delivered. These are null if the group has no offset for the partition. */
+  /** The first offset that the group may still be delivered. */
   readonly startOffset: number | null;
   readonly leaderEpoch: number | null;
   readonly lag: number | null;
 }
 
+/** A result of `Admin.listShareGroupOffsets`. */
 export interface ListedShareGroupOffsets {
   readonly groupId: string;
   readonly offsets: readonly SharePartitionOffset[];
 }
 
+/** Returns the state, members and assignments of each share group. */
 export function describeShareGroups(
   access: AdminCluster,
   groupIds: readonly string[],
@@ -76,6 +81,7 @@ export function describeShareGroups(
   });
 }
 
+/** Returns the start offsets and lags of each share group. Partitions with errors are left out. */
 export function listShareGroupOffsets(
   access: AdminCluster,
   queries: readonly GroupOffsetsQuery[],
@@ -122,7 +128,7 @@ function shareOffset(
   };
 }
 
-/** Changes where a group without members starts. Returns the outcome of each partition. Errors: that of the group. */
+/** Sets the start offsets of a group that has no members. Returns the outcome of each partition. Errors: an error that concerns the whole group. */
 export async function alterShareGroupOffsets(
   access: AdminCluster,
   groupId: string,
@@ -137,7 +143,7 @@ export async function alterShareGroupOffsets(
   return partitionOutcomes(results, () => true as const);
 }
 
-/** Returns the outcome of each topic. Errors: that of the group. */
+/** Deletes a group's offsets in the given topics. Returns the outcome of each topic. Errors: an error that concerns the whole group. */
 export async function deleteShareGroupOffsets(
   access: AdminCluster,
   groupId: string,

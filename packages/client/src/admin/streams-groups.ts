@@ -30,6 +30,7 @@ export interface StreamsInternalTopic {
   readonly configs: Readonly<Record<string, string>>;
 }
 
+/** A part of a Streams topology, with the topics that it reads and writes. */
 export interface StreamsSubtopology {
   readonly subtopologyId: string;
   readonly sourceTopics: readonly string[];
@@ -38,29 +39,33 @@ export interface StreamsSubtopology {
   readonly stateChangelogTopics: readonly StreamsInternalTopic[];
 }
 
+/** Tasks of one subtopology. There is one task for each partition number. */
 export interface StreamsTasks {
   readonly subtopologyId: string;
   readonly partitions: readonly number[];
 }
 
+/** The tasks that are assigned to a member, by their role. */
 export interface StreamsAssignment {
   readonly activeTasks: readonly StreamsTasks[];
   readonly standbyTasks: readonly StreamsTasks[];
   readonly warmupTasks: readonly StreamsTasks[];
 }
 
+/** An offset that a member has reported for the changelogs of one task. */
 export interface StreamsTaskOffset {
   readonly subtopologyId: string;
   readonly partition: number;
   readonly offset: number;
 }
 
+/** A member of a streams group, which is one stream thread. */
 export interface StreamsGroupMember extends DescribedMember {
   readonly instanceId: string | null;
   readonly rackId: string | null;
   readonly epoch: number;
   readonly topologyEpoch: number;
-  /** Members of the same process share their state. */
+  /** The ID of the application instance. Members of the same instance share their state stores. */
   readonly processId: string;
   /** Where other members can query the state; null if that is not configured. */
   readonly userEndpoint: Address | null;
@@ -73,6 +78,7 @@ export interface StreamsGroupMember extends DescribedMember {
   readonly isClassic: boolean;
 }
 
+/** A result of `Admin.describeStreamsGroups`. */
 export interface StreamsGroupDescription extends DescribedGroup {
   readonly epoch: number;
   readonly assignmentEpoch: number;
@@ -81,6 +87,7 @@ export interface StreamsGroupDescription extends DescribedGroup {
   readonly members: readonly StreamsGroupMember[];
 }
 
+/** Returns the state, topology and members of each streams group. The outcome of a group without a topology is a `StateError`. */
 export function describeStreamsGroups(
   access: AdminCluster,
   groupIds: readonly string[],

@@ -25,29 +25,33 @@ import type { Outcomes } from './outcomes.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
 import { type QuotaOptions, requestFromController } from './routes.ts';
 
+/** Configurations by their name in Kafka. Numbers and booleans are sent as strings. */
 export type ConfigValues = Readonly<Record<string, string | number | boolean>>;
 
+/** A topic to create. */
 export interface NewTopic {
   readonly name: string;
-  /** Default: that of the broker (`num.partitions`). */
+  /** The number of partitions. Default: the broker's `num.partitions`. */
   readonly partitions?: number | undefined;
-  /** Default: that of the broker (`default.replication.factor`). */
+  /** The number of replicas of each partition. Default: the broker's `default.replication.factor`. */
   readonly replicationFactor?: number | undefined;
-  /** The brokers of each partition, in place of the two numbers. The first one is the preferred leader. */
+  /** The broker IDs of each partition, with the preferred leader first. Use this instead of `partitions` and `replicationFactor`. */
   readonly assignment?: readonly (readonly number[])[] | undefined;
-  /** Such as `{ 'retention.ms': 86_400_000 }`. */
+  /** The configurations of the topic, such as `{ 'retention.ms': 86_400_000 }`. */
   readonly configs?: ConfigValues | undefined;
 }
 
+/** A result of `Admin.createTopics`. */
 export interface CreatedTopic {
   readonly name: string;
   readonly topicId: Uuid;
-  /** These are undefined if the principal may not describe the topic's configurations. */
+  /** The number of partitions. This field and the two below are undefined if the principal may not describe the topic's configurations. */
   readonly partitions: number | undefined;
   readonly replicationFactor: number | undefined;
   readonly configs: readonly ConfigEntry[] | undefined;
 }
 
+/** The options of calls that create topics or partitions. */
 export interface ChangeOptions extends QuotaOptions {
   /** Only checks whether the change is possible. */
   readonly validateOnly?: boolean | undefined;
@@ -56,6 +60,7 @@ export interface ChangeOptions extends QuotaOptions {
 /** A topic by its name or its ID. */
 export type TopicReference = string | { readonly topicId: Uuid };
 
+/** A new partition count for a topic. */
 export interface NewPartitions {
   readonly topic: string;
   /** The new number of partitions, including those that exist. */
@@ -64,15 +69,17 @@ export interface NewPartitions {
   readonly assignment?: readonly (readonly number[])[] | undefined;
 }
 
+/** A topic as `Admin.listTopics` lists it. */
 export interface TopicListing {
   readonly name: string;
   readonly topicId: Uuid;
   readonly isInternal: boolean;
 }
 
+/** The leader and replicas of a partition, as broker IDs. */
 export interface PartitionDescription {
   readonly partition: number;
-  /** Null without a leader. */
+  /** The ID of the leader, or null if the partition has none. */
   readonly leader: number | null;
   readonly replicas: readonly number[];
   readonly inSyncReplicas: readonly number[];
@@ -81,16 +88,19 @@ export interface PartitionDescription {
   readonly lastKnownEligibleLeaderReplicas: readonly number[] | undefined;
 }
 
+/** A result of `Admin.describeTopics`. Its partitions are sorted by number. */
 export interface TopicDescription extends TopicListing {
   readonly partitions: readonly PartitionDescription[];
   /** What the principal may do with the topic; undefined unless requested. */
   readonly authorizedOperations: readonly AuthorizedOperation[] | undefined;
 }
 
+/** Says whether a description includes the operations that the principal may perform. By default, it does not. */
 export interface DescribeOptions {
   readonly includeAuthorizedOperations?: boolean | undefined;
 }
 
+/** Creates topics, and returns the outcome of each by its name. */
 export function createTopics(
   access: AdminCluster,
   topics: readonly NewTopic[],
@@ -124,6 +134,7 @@ export function createTopics(
 
 const referenceName = (topic: TopicReference): string => (typeof topic === 'string' ? topic : topic.topicId);
 
+/** Deletes topics. The key of each outcome is the name or ID by which the topic was given. */
 export function deleteTopics(
   access: AdminCluster,
   topics: readonly TopicReference[],
@@ -134,7 +145,7 @@ export function deleteTopics(
       topics: those.map((topic) =>
         typeof topic === 'string' ? { name: topic, topicId: ZERO_UUID } : { name: null, topicId: topic.topicId },
       ),
-      // For older brokers.
+      // Older brokers read this field instead of `topics`.
       topicNames: those.filter((topic) => typeof topic === 'string'),
       timeoutMs: access.requestTimeoutMs,
     });
@@ -148,6 +159,7 @@ export function deleteTopics(
   return requestFromController(access, topics, referenceName, send, quota);
 }
 
+/** Adds partitions to topics, and returns the outcome of each topic. */
 export function createPartitions(
   access: AdminCluster,
   topics: readonly NewPartitions[],
@@ -180,7 +192,7 @@ export async function listTopics(
     .sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-/** Partitions are sorted by their number. */
+/** Describes topics that are given by name or ID. The partitions of each topic are sorted by number. */
 export async function describeTopics(
   access: AdminCluster,
   topics: readonly TopicReference[],
@@ -218,7 +230,7 @@ async function describeByName(
       if (known === undefined) described.set(topic.name!, topic);
       else known.partitions.push(...topic.partitions);
     }
-    // The rest of a topic that was too large for one response, and the topics after it.
+    // The cursor says where the response stopped. The next request covers the rest of that topic and the topics after it.
     cursor = response.nextCursor;
     const next = cursor?.topicName;
     remaining = next === undefined ? [] : remaining.filter((name) => name >= next);

@@ -27,16 +27,18 @@ import { partitionIndex, partitionOutcomes, partitionsOf, topicsOf } from './par
 import { checkResponse, errorIn } from './response-errors.ts';
 import { requestFromCoordinators, requestFromLeaders } from './routes.ts';
 
+/** Selects the transactions to list. A field that is omitted matches every transaction. */
 export interface TransactionFilter {
-  /** Such as `Ongoing`. */
+  /** The states to match, such as `Ongoing`. */
   readonly states?: readonly string[] | undefined;
   readonly producerIds?: readonly number[] | undefined;
-  /** Only transactions that have been open for longer. */
+  /** Matches only transactions that have been open for longer than this. */
   readonly minDurationMs?: number | undefined;
-  /** A regular expression in the syntax of RE2. */
+  /** A regular expression, in the syntax of RE2, that the transactional ID must match. */
   readonly transactionalIdPattern?: string | undefined;
 }
 
+/** A transactional ID and the state of its transaction, as `Admin.listTransactions` lists them. */
 export interface TransactionListing {
   readonly transactionalId: string;
   readonly producerId: number;
@@ -44,30 +46,34 @@ export interface TransactionListing {
   readonly coordinatorId: number;
 }
 
+/** A result of `Admin.describeTransactions`. */
 export interface TransactionDescription extends TransactionListing {
   readonly producerEpoch: number;
   readonly timeoutMs: number;
-  /** In milliseconds since the epoch; undefined if no transaction is open. */
+  /** When the transaction began, in milliseconds since the epoch. Undefined if no transaction is open. */
   readonly startTimestamp: number | undefined;
   readonly partitions: readonly TopicPartition[];
 }
 
+/** What a partition remembers about an idempotent or transactional producer. */
 export interface ActiveProducer {
   readonly producerId: number;
   readonly producerEpoch: number;
   readonly lastSequence: number;
-  /** In milliseconds since the epoch. */
+  /** The timestamp of the producer's last batch, in milliseconds since the epoch. */
   readonly lastTimestamp: number;
-  /** Undefined if the producer is not transactional. */
+  /** The coordinator epoch of the producer's last transaction marker, or undefined if the partition has none. */
   readonly coordinatorEpoch: number | undefined;
   /** Where the open transaction starts; undefined if there is none. */
   readonly transactionStartOffset: number | undefined;
 }
 
+/** A result of `Admin.describeProducers`. */
 export interface PartitionProducers extends TopicPartition {
   readonly producers: readonly ActiveProducer[];
 }
 
+/** A result of `Admin.fenceProducers`. */
 export interface FencedProducer {
   readonly transactionalId: string;
   readonly producerId: number;
@@ -82,6 +88,7 @@ export interface HangingTransaction extends TopicPartition {
   readonly coordinatorEpoch: number;
 }
 
+/** Returns the matching transactions of all coordinators, sorted by transactional ID. */
 export async function listTransactions(
   access: AdminCluster,
   filter: TransactionFilter = {},
@@ -110,6 +117,7 @@ export async function listTransactions(
   return lists.flat().sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1));
 }
 
+/** Returns the state and the partitions of the transaction of each transactional ID. */
 export function describeTransactions(
   access: AdminCluster,
   transactionalIds: readonly string[],
@@ -245,7 +253,7 @@ export async function abortTransaction(access: AdminCluster, transaction: Hangin
   );
 }
 
-/** Returns Kafka's text for a transaction. */
+/** Formats a transaction as Java's `AbortTransactionSpec` does, for error messages. */
 export function transactionText(transaction: HangingTransaction): string {
   const { producerId, producerEpoch, coordinatorEpoch } = transaction;
   return `AbortTransactionSpec(topicPartition=${nameOf(transaction)}, producerId=${producerId}, producerEpoch=${producerEpoch}, coordinatorEpoch=${coordinatorEpoch})`;

@@ -1,18 +1,16 @@
-/**
- * Ends calls of applications in time, whatever their requests wait for: a connection may take longer to open than the call may take.
- */
+/** Enforces the timeout and the abort signal of a call, whatever its requests are waiting for. Opening a connection alone can outlast the timeout. */
 import { type Clock, keepingAlive, systemClock, TransportError } from '@skarab/base';
 import { clientError } from '../client-error.ts';
 
-/** How long a call may take. */
+/** The options that limit how long a call may take. */
 export interface CallLimits {
-  /** Default: `defaultApiTimeoutMs`; `maxBlockMs` for producers. */
+  /** The time limit of the call, including retries. Default: `defaultApiTimeoutMs`, or `maxBlockMs` for producers. */
   readonly timeoutMs?: number | undefined;
   /** Rejects the call with the reason of the signal. A change that has been sent may still take effect. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** `CallLimits` with the default. */
+/** `CallLimits` after the default timeout has been applied. */
 export interface CallTime extends CallLimits {
   readonly timeoutMs: number;
 }
@@ -25,7 +23,7 @@ interface LimitedCall extends CallTime {
   readonly lastError: () => unknown;
 }
 
-/** How much longer than its time a call may take, so that its requests can report what has failed. */
+/** How long a call may exceed its timeout, so that its requests can time out first and report a more specific error. */
 const GRACE_MS = 100;
 
 /** Waits for `work`, and keeps the process alive until then. Errors: `ClientError`; the reason of the signal. */

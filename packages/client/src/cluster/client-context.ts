@@ -24,7 +24,7 @@ import { MetricsReporter } from '../telemetry/metrics-reporter.ts';
 import type { Tracing } from '../telemetry/tracing.ts';
 import type { CallTime } from './call-limits.ts';
 
-/** Where the connections of clients lead, and how they are secured. */
+/** The cluster that clients connect to, and how their connections are secured. */
 export interface Endpoint {
   readonly bootstrap: Bootstrap;
   readonly seen: SeenBrokers;
@@ -33,13 +33,13 @@ export interface Endpoint {
   readonly sasl: SaslClient | undefined;
 }
 
-/** What tests and simulations replace. */
+/** The dependencies that clients get from outside. Tests and simulations replace the dialer, the clock and the randomness. */
 export interface Surroundings {
-  /** Opens connections in place of `tls`. */
+  /** Opens connections. If this is set, `tls` is ignored. */
   readonly dialer?: Dialer | undefined;
   readonly clock?: Clock | undefined;
   readonly random?: Random | undefined;
-  /** Default: no logs. */
+  /** Receives the logs of the clients. By default, nothing is logged. */
   readonly logger?: Logger | undefined;
   /** Creates spans and connects them through record headers; see `openTelemetry`. Default: none. */
   readonly tracing?: Tracing | undefined;
@@ -53,7 +53,7 @@ export interface ClientContext {
   readonly logger: Logger;
   readonly metrics: ClientMetrics;
   readonly tracing: Tracing | undefined;
-  /** Errors: StateError without `metricsPush`; as of `MetricsReporter.instanceId`. */
+  /** Returns the ID that brokers gave this client. Errors: StateError without `metricsPush`; those of `MetricsReporter.instanceId`. */
   clientInstanceId(limits: CallTime): Promise<Uuid>;
   /** Closes the connections, after the last push of metrics if brokers want them. Never rejects. */
   close(): Promise<void>;
@@ -62,7 +62,7 @@ export interface ClientContext {
 /** How a client presents itself to the cluster. */
 export interface ClientDescription {
   readonly kind: ClientKind;
-  /** Attributes of its metrics, such as `group_id`. */
+  /** The attributes of the client's metrics, such as `group_id`. */
   readonly resource: Attributes;
   /** Whether brokers may create the topics that the client requests. */
   readonly createsTopics: boolean;
@@ -119,7 +119,7 @@ export function parseBootstrapServers(servers: string | readonly string[] | unde
   if (servers == null) throw new ConfigError('bootstrapServers', null, '', 'bootstrapServers is missing');
   const list = typeof servers === 'string' ? servers.split(',') : servers;
   return list.map((server) => {
-    // Without types, an element may be undefined, such as an environment variable that is not set.
+    // A JavaScript caller may pass undefined, for example from an environment variable that is not set.
     const text = String(server);
     const [, host, port] = /^(?:\w+:\/\/)?\[?([^\]]+?)\]?:(\d+)$/.exec(text.trim()) ?? [];
     if (host !== undefined && Number(port) <= MAX_PORT) return { host, port: Number(port) };

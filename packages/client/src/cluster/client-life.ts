@@ -6,7 +6,7 @@ import { type Clock, StateError } from '@skarab/base';
 export interface ClosingSteps {
   /** Finishes the work of the client. It may be cut short by the time limit, and its errors are ignored. */
   finish(): Promise<unknown>;
-  /** Fails what is left, and closes the connections. The state is `closed` already. */
+  /** Fails the remaining work and closes the connections. The state is already `closed` when this is called. */
   end(): Promise<void>;
 }
 
@@ -30,17 +30,17 @@ export class ClientLife {
     return this.#state === 'closed';
   }
 
-  /** For calls that begin new work. Errors: StateError once `close` was called. */
+  /** Guards calls that begin new work. Errors: StateError once `close` has been called. */
   checkOpen(): void {
     if (this.#state !== 'open') throw this.#error();
   }
 
-  /** For calls that finish work. Errors: StateError once the client is closed. */
+  /** Guards calls that finish work, which are still allowed while the client is closing. Errors: StateError once the client is closed. */
   checkNotClosed(): void {
     if (this.#state === 'closed') throw this.#error();
   }
 
-  /** Resolves when the client is closed, whichever call has begun that. The earliest time limit of all calls counts; 0 ends the client at once. */
+  /** Closes the client, or joins a close in progress. If there are several calls, the earliest deadline applies. A timeout of 0 closes at once. */
   async close(timeoutMs: number, steps: ClosingSteps): Promise<void> {
     const end = (): void => {
       if (this.#state === 'closed') return;

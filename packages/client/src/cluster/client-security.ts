@@ -11,19 +11,19 @@ import { bearerClient, plainClient, type SaslClient, scramClient, scramMechanism
 export interface StoreOptions {
   readonly path: string;
   readonly password?: string | undefined;
-  /** Default: JKS or PKCS12, whichever the file is. */
+  /** The format of the file. By default, JKS and PKCS12 are recognized from the content. */
   readonly type?: 'JKS' | 'PKCS12' | 'PEM' | undefined;
 }
 
-/** Certificates and keys are in PEM, or in the stores of Java clients. */
+/** The certificates and keys for TLS, given either in PEM or as the key stores and trust stores of Java clients. */
 export interface TlsOptions {
-  /** Trusted certificate authorities. Default: those of Node. */
+  /** The trusted certificate authorities, in PEM. Default: the authorities that Node.js trusts. */
   readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
   /** The client's certificate chain, for brokers that require one. */
   readonly cert?: string | Uint8Array | undefined;
   readonly key?: string | Uint8Array | undefined;
   readonly passphrase?: string | undefined;
-  /** The client's keys and certificate chains, in place of `cert` and `key`. `passphrase` protects the keys, if they have another one than the store. */
+  /** The client's keys and certificate chains, instead of `cert` and `key`. Set `passphrase` if the keys have a different password than the store. */
   readonly keyStore?: StoreOptions | undefined;
   /** Trusted certificate authorities, in place of `ca`. */
   readonly trustStore?: StoreOptions | undefined;
@@ -31,6 +31,7 @@ export interface TlsOptions {
   readonly verifyHost?: boolean | undefined;
 }
 
+/** Logs in with a user name and a password. */
 export interface PasswordLogin {
   readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
   readonly username: string;
@@ -44,13 +45,14 @@ export interface DelegationTokenLogin {
   readonly delegationToken: { readonly tokenId: string; readonly hmac: Uint8Array | string };
 }
 
+/** Logs in with OAuth bearer tokens that the application supplies. */
 export interface TokenLogin {
   readonly mechanism: 'OAUTHBEARER';
   /** Returns a valid token. Called for each connection, and again before the session of a connection expires. */
   readonly token: () => Promise<string>;
 }
 
-/** Requests the tokens from an identity provider, and replaces them before they expire. */
+/** Logs in with OAuth client credentials. The client requests tokens from the identity provider, and replaces them before they expire. */
 export interface ClientCredentialsLogin {
   readonly mechanism: 'OAUTHBEARER';
   /** The URL of the token endpoint. */
@@ -61,20 +63,20 @@ export interface ClientCredentialsLogin {
 }
 
 /**
- * The realm is that of /etc/krb5.conf, or of the file that the environment variable KRB5_CONFIG names, or `java.security.krb5.conf` in
- * `KAFKA_OPTS`.
+ * Logs in with Kerberos and a keytab. The realm is configured in /etc/krb5.conf, or in the file that is named by the environment variable KRB5_CONFIG or by
+ * `java.security.krb5.conf` in `KAFKA_OPTS`.
  */
 export interface KerberosOptions {
   readonly mechanism: 'GSSAPI';
   /** The path of the keytab. */
   readonly keytab: string;
-  /** Such as `orders@EXAMPLE.ORG`. */
+  /** The client's principal, such as `orders@EXAMPLE.ORG`. */
   readonly principal: string;
   /** The first part of the brokers' principal. Default: `kafka`. */
   readonly serviceName?: string | undefined;
 }
 
-/** A `SaslClient` is the client side of any other mechanism. */
+/** How clients log in. For a mechanism that is not listed here, pass your own `SaslClient`. */
 export type SaslOptions =
   | PasswordLogin
   | DelegationTokenLogin

@@ -21,15 +21,16 @@ import { dialerOf, type SaslOptions, saslClientOf, type TlsOptions } from './cli
 
 type Servers = string | readonly string[];
 
+/** The options of `new Kafka()`: where the cluster is, how to log in, and the connection settings that all its clients share. */
 export interface KafkaOptions extends ConnectionOptions, Surroundings {
   /**
    * Some brokers as HOST:PORT, in a list or separated by commas. The client finds the others. A function is called before a client's first connection,
    * and again whenever no broker can be reached.
    */
   readonly bootstrapServers: Servers | (() => Servers | Promise<Servers>);
-  /** Encrypts connections. Default: no. */
+  /** Whether and how to encrypt connections. `true` uses TLS with the default options. By default, connections are not encrypted. */
   readonly tls?: TlsOptions | boolean | undefined;
-  /** Authenticates connections. Default: no. */
+  /** How to log in. By default, connections do not use SASL. */
   readonly sasl?: SaslOptions | undefined;
 }
 
@@ -38,13 +39,17 @@ const OWN_OPTIONS = ['bootstrapServers', 'tls', 'sasl', ...SURROUNDINGS];
 /** The settings of all clients, whose names a property file may contain. */
 const TABLES = [connectionSettings, producerSettings, consumerSettings];
 
+/**
+ * The address, security settings and client defaults of a cluster. It holds no connections. Most applications use the subclass `Kafka`; pass a `Cluster` to
+ * `createProducer` and its siblings to keep the other clients out of a bundle.
+ */
 export class Cluster {
   #endpoint: Endpoint;
   readonly #surroundings: Surroundings;
   /** The defaults of all clients that this object creates. */
   #options: Readonly<Record<string, unknown>>;
 
-  /** Errors: `ConfigError`. */
+  /** Does not connect yet. Errors: `ConfigError` for unknown options, malformed addresses and invalid security settings. */
   constructor(options: KafkaOptions) {
     checkNames([...Object.keys(connectionSettings), ...OWN_OPTIONS], { ...options });
     const { bootstrapServers, tls, sasl, dialer = dialerOf(tls), clock, random, logger, tracing, ...common } = options;
@@ -62,7 +67,8 @@ export class Cluster {
   }
 
   /**
-   * Takes the properties of Java clients, as an object or as the text of a file such as `client.properties`. Settings of producers and consumers
+   * Creates an instance from the properties of Java clients, given as an object or as the text of a file such as `client.properties`. Settings of producers and
+   * consumers
    * become the defaults of these clients. Errors: `ConfigError`.
    */
   static fromProperties<Self extends Cluster>(
@@ -90,8 +96,8 @@ export class Cluster {
   }
 
   /**
-   * As `fromProperties`, with the surroundings of this object. If the bootstrap servers are the same, clients of both objects go on with the brokers that
-   * any of them has seen. Errors: `ConfigError`.
+   * Like `fromProperties`, but keeps this object's logger, tracing, clock and randomness. If the bootstrap servers are the same, the clients of both objects
+   * share the list of brokers that they have seen. Errors: `ConfigError`.
    */
   withProperties(properties: JavaProperties): this {
     const Self = this.constructor as new (options: KafkaOptions) => this;
@@ -102,7 +108,7 @@ export class Cluster {
     return cluster;
   }
 
-  /** Returns a topic with the types of its keys and values, for `send` and `write` in place of its name. */
+  /** Binds a topic name to the serializers of its keys and values. Pass the result to `send` and `write` instead of the name. */
   topic<Key, Value>(name: string, serdes: Omit<Topic<Key, Value>, 'name'>): Topic<Key, Value> {
     return { name, ...serdes };
   }
@@ -113,8 +119,8 @@ export class Cluster {
   }
 
   /**
-   * Opens the connections of a new client. `options` are its own, which come before those of this object. `createsTopics` allows brokers to create the
-   * topics that the client requests. `kind` is part of the names of its metrics. `controllers` replace the bootstrap servers.
+   * Creates the context of a new client. Its `options` override those of this object. `createsTopics` allows brokers to create the topics that the client
+   * requests. `kind` becomes part of its metric names. `controllers` replace the bootstrap servers.
    * @internal
    */
   open(

@@ -4,43 +4,46 @@
  * Null keys and values are never passed to a serde: they stay null, because a null value deletes a key from a compacted topic.
  */
 
-/** Where a key or value belongs. */
+/** Tells a serde the topic of the record, and whether it is handling the key or the value. */
 export interface SerdeContext {
   readonly topic: string;
   readonly isKey: boolean;
 }
 
-/** A string is written as UTF-8, which is faster than encoding it first. */
+/** The result of a serializer. A string is written as UTF-8, which is faster than encoding it first. */
 export type Serialized = string | Uint8Array | null;
 
-/** A field whose serializer adds headers to the record. */
+/** The result of a serializer that also adds headers to the record. `field` is the serialized key or value. */
 export interface SerializedWithHeaders {
   readonly field: string | Uint8Array;
   readonly headers: readonly { readonly key: string; readonly value: Uint8Array }[];
 }
 
+/** Converts keys or values to bytes for a producer. It is never called with null. */
 export interface Serializer<T> {
-  /** A promise delays this record and the later ones of its topic, so that their order is kept. */
+  /** Serializes one key or value. Returning a promise delays this record and the later records of its topic, so that their order is kept. */
   serialize(
     value: T,
     context: SerdeContext,
   ): Serialized | SerializedWithHeaders | Promise<Serialized | SerializedWithHeaders>;
 }
 
-/** The record that contains the bytes. */
+/** Gives a deserializer access to the headers of the record that it is reading. */
 export interface HeaderSource {
   /** Returns the last value of a header; undefined if there is none with this name. */
   header(name: string): Uint8Array | null | undefined;
 }
 
+/** Converts the bytes of keys or values for a consumer. It is never called with null. */
 export interface Deserializer<T> {
   /**
    * Loads what `deserialize` needs for these bytes, such as a schema. Called before a record is handed out, which waits for a returned promise.
    * Return undefined if everything is there already.
    */
   prepare?(bytes: Uint8Array, context: SerdeContext, record: HeaderSource): Promise<void> | undefined;
-  /** `bytes` is a view of the response. Copy it to keep it without the rest of the response. */
+  /** Deserializes one key or value. `bytes` is a view of the fetch response; copy it if you keep it, or the whole response stays in memory. */
   deserialize(bytes: Uint8Array, context: SerdeContext, record: HeaderSource): T;
 }
 
+/** A serializer and a deserializer for the same type. */
 export interface Serde<T> extends Serializer<T>, Deserializer<T> {}

@@ -5,10 +5,10 @@ import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
 import type { Serde } from './serde.ts';
 
-/** Bytes as they are. */
+/** Passes bytes through unchanged. */
 export const bytes: Serde<Uint8Array> = { serialize: (value) => value, deserialize: (value) => value };
 
-/** Strings in UTF-8: Java's StringSerializer and UUIDSerializer. */
+/** Strings in UTF-8, compatible with Java's StringSerializer and UUIDSerializer. */
 export const text: Serde<string> = {
   serialize: (value) => value,
   deserialize: (value) => bufferOf(value).toString(),
@@ -22,7 +22,7 @@ export function json<T>(): Serde<T> {
   };
 }
 
-/** Java's BooleanSerializer. */
+/** Booleans as one byte, compatible with Java's BooleanSerializer. */
 export const boolean: Serde<boolean> = {
   serialize: (value) => Buffer.from([value ? 1 : 0]),
   deserialize: (value) => {
@@ -31,35 +31,35 @@ export const boolean: Serde<boolean> = {
   },
 };
 
-/** Java's ShortSerializer. */
+/** Signed 16-bit integers, big-endian, compatible with Java's ShortSerializer. */
 export const int16: Serde<number> = fixed(
   2,
   (to, value) => to.writeInt16BE(value),
   (from) => from.readInt16BE(),
 );
 
-/** Java's IntegerSerializer. */
+/** Signed 32-bit integers, big-endian, compatible with Java's IntegerSerializer. */
 export const int32: Serde<number> = fixed(
   4,
   (to, value) => to.writeInt32BE(value),
   (from) => from.readInt32BE(),
 );
 
-/** Java's LongSerializer. */
+/** Signed 64-bit integers, big-endian, compatible with Java's LongSerializer. */
 export const int64: Serde<bigint> = fixed(
   8,
   (to, value) => to.writeBigInt64BE(value),
   (from) => from.readBigInt64BE(),
 );
 
-/** Java's FloatSerializer. */
+/** 32-bit floating-point numbers, big-endian, compatible with Java's FloatSerializer. */
 export const float32: Serde<number> = fixed(
   4,
   (to, value) => to.writeFloatBE(value),
   (from) => from.readFloatBE(),
 );
 
-/** Java's DoubleSerializer. */
+/** 64-bit floating-point numbers, big-endian, compatible with Java's DoubleSerializer. */
 export const float64: Serde<number> = fixed(
   8,
   (to, value) => to.writeDoubleBE(value),

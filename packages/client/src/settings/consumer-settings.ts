@@ -5,7 +5,7 @@ import type { CustomAssignor } from '../core/consumer/assignors/partition-assign
 import { durationMs } from './duration.ts';
 import { choice, flag, integer, type OptionsOf, type Setting, type SettingsOf, text } from './setting.ts';
 
-/** `by_duration:` is followed by a duration in ISO 8601, such as `by_duration:PT24H`. */
+/** Where a consumer starts without a valid offset. `by_duration:` is followed by a duration in ISO 8601, such as `by_duration:PT24H`. */
 export type AutoOffsetReset = 'earliest' | 'latest' | 'none' | `by_duration:${string}`;
 
 const RESETS = ['earliest', 'latest', 'none'];

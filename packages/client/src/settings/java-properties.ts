@@ -1,6 +1,4 @@
-/**
- * Takes the properties of Kafka's Java clients, so that an existing `client.properties` works as it is.
- */
+/** Translates the properties of Kafka's Java clients into options, so that an existing `client.properties` works unchanged. */
 import { ConfigError } from '@skarab/base';
 import { kafkaProviders, parseProperties, resolveConfigVariables, SECURITY_PROPERTIES } from '@skarab/config';
 import { unknownName } from './resolve-settings.ts';
@@ -13,7 +11,7 @@ const JAVA_ONLY = new Set([
   ...['auto.include.jmx.reporter', 'security.providers', 'share.acknowledgement.mode'],
   ...['send.buffer.bytes', 'receive.buffer.bytes', 'internal.throw.on.fetch.stable.offset.unsupported'],
 ]);
-/** They replace variables in other values. */
+/** The properties of config providers, which only serve to replace variables in other values. */
 const PROVIDERS = /^config\.providers(\.|$)/;
 /** Properties of Confluent's serializers, which share the file with those of Java's clients. `SchemaRegistry` of @skarab/serde has its own options. */
 const SERIALIZERS =
@@ -30,17 +28,18 @@ const FIXED: Readonly<Record<string, string>> = {
 const BOOTSTRAP = 'bootstrap.servers';
 const PARTITIONER = 'partitioner.class';
 
+/** Properties of Java clients: the text of a file such as `client.properties`, or names with their values. */
 export type JavaProperties = string | Readonly<Record<string, string | number | boolean>> | ReadonlyMap<string, string>;
 
 export interface TranslatedProperties {
   readonly bootstrapServers: string;
   /** `security.protocol`, `ssl.*` and `sasl.*`. */
   readonly security: ReadonlyMap<string, string>;
-  /** By the names of the tables. */
+  /** The other properties, under the names that the settings tables give them. */
   readonly options: Readonly<Record<string, unknown>>;
 }
 
-/** `properties` may be the text of a file. Errors: `ConfigError` for names that neither Java's clients nor `tables` have, and for invalid values. */
+/** Translates and validates the properties. Errors: `ConfigError` for invalid values, and for names that neither Java's clients nor `tables` know. */
 export function translateProperties(properties: JavaProperties, tables: readonly SettingTable[]): TranslatedProperties {
   const given = resolveConfigVariables(mapOf(properties), kafkaProviders(process.env));
   const known = new Map(

@@ -4,7 +4,7 @@
 import { ConfigError, nearest } from '@skarab/base';
 import type { SettingsOf, SettingTable } from './setting.ts';
 
-/** Errors: `ConfigError` for invalid values. Options that the table lacks are ignored; see `checkNames`. */
+/** Returns every setting of the table, from `options` or its default. Unknown options are left to `checkNames`. Errors: `ConfigError` for invalid values. */
 export function resolveSettings<Table extends SettingTable>(
   table: Table,
   options: Readonly<Record<string, unknown>>,
@@ -18,7 +18,7 @@ export function resolveSettings<Table extends SettingTable>(
   return settings as SettingsOf<Table>;
 }
 
-/** What the options of kafkajs are called here, unless the names are similar. */
+/** Our names for options of kafkajs, where the spelling is too different for `nearest` to suggest them. */
 const NAMES_OF_KAFKAJS: Readonly<Record<string, string>> = {
   brokers: 'bootstrapServers',
   ssl: 'tls',
@@ -27,7 +27,7 @@ const NAMES_OF_KAFKAJS: Readonly<Record<string, string>> = {
   retry: 'retryBackoffMs',
 };
 
-/** `names` are the valid ones. Errors: `ConfigError` for other options, with the most similar valid name. */
+/** Checks that every option is one of `names`. Errors: `ConfigError`, which suggests the most similar valid name. */
 export function checkNames(names: readonly string[], options: Readonly<Record<string, unknown>>): void {
   for (const [name, value] of Object.entries(options))
     if (value !== undefined && !names.includes(name)) throw unknownName(name, names);

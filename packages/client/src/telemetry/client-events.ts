@@ -9,12 +9,12 @@ interface ClientEvent {
   readonly clientId: string;
 }
 
-/** Share consumers publish only `skarab:consumer:records` of these. */
+/** An event of a consumer. Of these events, share consumers publish only `skarab:consumer:records` and `skarab:consumer:stalled`. */
 interface ConsumerEvent extends ClientEvent {
   readonly groupId: string | undefined;
 }
 
-/** The events by the name of their channel. */
+/** The events that clients publish with `node:diagnostics_channel`, by the name of their channel. */
 export interface ClientEvents {
   /** A connection to a broker can be used. */
   readonly 'skarab:connected': ClientEvent & { readonly node: string };
@@ -42,14 +42,14 @@ export interface ClientEvents {
   /** The application has received records of one partition. */
   readonly 'skarab:consumer:records': ConsumerEvent &
     TopicPartition & { readonly firstOffset: number; readonly lastOffset: number; readonly recordCount: number };
-  /** Offsets were committed, or could not be. */
+  /** A commit of offsets has succeeded or failed. */
   readonly 'skarab:consumer:commit': ConsumerEvent & {
     readonly offsets: readonly (TopicPartition & { readonly offset: number })[];
     readonly latencyMs: number;
     /** Undefined if the offsets were committed. */
     readonly error: Error | undefined;
   };
-  /** Partitions have come or gone; see `onAssigned`, `onRevoked` and `onLost`. */
+  /** Partitions were assigned, revoked or lost; see `onAssigned`, `onRevoked` and `onLost`. */
   readonly 'skarab:consumer:rebalance': ConsumerEvent & {
     readonly change: PartitionChange;
     readonly partitions: readonly TopicPartition[];

@@ -6,13 +6,14 @@
 import type { Clock } from '@skarab/base';
 import { type Attributes, Counter, recentRate, Summary } from '@skarab/telemetry';
 
+/** The current value of one metric of a client. */
 export interface ClientMetric {
-  /** Such as `org.apache.kafka.producer.record.send.total`. */
+  /** The name that Java's clients use (KIP-714), such as `org.apache.kafka.producer.record.send.total`. */
   readonly name: string;
   /** Counters only grow. */
   readonly type: 'counter' | 'gauge';
   readonly value: number;
-  /** Such as `node_id`. */
+  /** Labels that distinguish metrics with the same name, such as `node_id`. */
   readonly attributes: Readonly<Record<string, string>>;
 }
 
@@ -23,7 +24,7 @@ export interface ApplicationMetric extends Pick<ClientMetric, 'name' | 'type'> {
   readonly read: () => number;
 }
 
-/** The part of a metric's name that tells the kind of client. */
+/** The part of a metric's name that identifies the kind of client. */
 export type ClientKind = 'producer' | 'consumer' | 'admin.client';
 
 /** The options that become attributes of a client's metrics, with their names. Source: ClientTelemetryProvider. */

@@ -34,7 +34,7 @@ export class ConnectionTelemetry implements ConnectionObserver {
     this.#latencyMs.observe(latencyMs);
     let ofNode = this.#latencyByNode.get(node);
     if (ofNode === undefined) {
-      // Java's names for nodes.
+      // Java's clients name nodes with a hyphen, such as `node-1`.
       ofNode = this.#metrics.distribution('node.request.latency', { node_id: node.replace(' ', '-') });
       this.#latencyByNode.set(node, ofNode);
     }

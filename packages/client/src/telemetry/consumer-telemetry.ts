@@ -40,7 +40,7 @@ export class ConsumerTelemetry {
     this.stalls = new StallTelemetry(context, groupId);
   }
 
-  /** The application receives records. It has waited for them since `idleSinceMs`; undefined if they were there. */
+  /** Records a delivery to the application. `idleSinceMs` is when the application began to wait, or undefined if it did not have to wait. */
   onDelivered({ partition: { topic, partition }, records }: Delivery, idleSinceMs: number | undefined): void {
     const { length: recordCount } = records;
     const { clock, tracing } = this.#context;
@@ -75,7 +75,7 @@ export class ConsumerTelemetry {
     if (rebalanced.hasSubscribers) rebalanced.publish({ ...this.#source, change, partitions });
   }
 
-  /** This consumer has carried out a rebalance, which took so long. */
+  /** Records a completed rebalance and its duration. */
   onRebalanced(latencyMs: number): void {
     this.#rebalances.add();
     this.#rebalanceMs.observe(latencyMs);

@@ -14,7 +14,7 @@ import type { ClientMetric, ClientMetrics } from './client-metrics.ts';
 interface MetricsReporterOptions {
   readonly cluster: ClusterClient;
   readonly metrics: ClientMetrics;
-  /** Describes the client, such as `group_id`. */
+  /** The attributes that describe the client, such as `group_id`. */
   readonly resource: Attributes;
   readonly clock: Clock;
   readonly random: Random;
@@ -28,7 +28,7 @@ const LAST_PUSH_MS = 1000;
 export class MetricsReporter {
   readonly #options: MetricsReporterOptions;
   readonly #session: MetricsSession;
-  /** The values of counters at the last push, and when that was. */
+  /** The values of the counters at the last push. `#lastMs` is the time of that push. */
   #last: ReadonlyMap<string, number> = new Map();
   #lastMs: number;
   readonly #identified = Promise.withResolvers<Uuid>();

@@ -1,5 +1,5 @@
 /**
- * Traces with OpenTelemetry, by its conventions for messaging.
+ * Creates traces with OpenTelemetry, following its semantic conventions for messaging.
  *
  * The application passes `@opentelemetry/api`, so that this package does not depend on it and both use the same version.
  * Source: https://opentelemetry.io/docs/specs/semconv/messaging/kafka/
@@ -54,10 +54,16 @@ const CLIENT = 2;
 const PRODUCER = 3;
 const CONSUMER = 4;
 const ERROR = 2;
-/** More would be dropped by the defaults of OpenTelemetry's SDK. */
+/** By default, OpenTelemetry's SDK drops the links of a span beyond this number. */
 const MAX_LINKS = 128;
 
-/** Returns the option `tracing` for `Kafka`. `api` is the module `@opentelemetry/api`. */
+/**
+ * Returns the value for the option `tracing` of `Kafka`. `api` is the module `@opentelemetry/api`.
+ *
+ * @example
+ * import * as api from '@opentelemetry/api';
+ * const kafka = new Kafka({ bootstrapServers: 'localhost:9092', tracing: openTelemetry(api) });
+ */
 export function openTelemetry(api: OpenTelemetryApi): Tracing {
   const { ROOT_CONTEXT, trace, context, propagation } = api;
   const tracer = trace.getTracer('@skarab/client');
@@ -178,7 +184,7 @@ function keyAttribute(key: unknown): SpanAttributes {
   return typeof key === 'string' ? { 'messaging.kafka.message.key': key } : {};
 }
 
-/** Replaces headers with the same names. */
+/** Returns the headers with `added` appended. Existing headers with the same names are dropped. */
 function withHeaders(headers: RecordHeaders | undefined, added: Record<string, string>): RecordHeaders {
   const kept = headersOf(headers).filter(({ key }) => !(key in added));
   return [...kept.map(({ key, value }) => [key, value] as const), ...Object.entries(added)] as [string, HeaderValue][];

@@ -17,7 +17,7 @@ export class ProducerTelemetry {
   readonly #batchSize: Summary;
   readonly #throttleTimeMs: Summary;
 
-  /** `bufferedBytes` returns the memory of the records without an outcome. */
+  /** `bufferedBytes` returns the memory taken by records that have been neither acknowledged nor failed. */
   constructor({ metrics, settings }: ClientContext, bufferMemory: number, bufferedBytes: () => number) {
     this.#clientId = settings.clientId;
     this.#sent = metrics.counter('record.send');
