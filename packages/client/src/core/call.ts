@@ -1,19 +1,17 @@
-/**
- * A request that a core wants to have sent, with what follows from its outcome. The host calls either `onResponse` or `onFailure`, once.
- */
+/** A request that a core asks its host to send, with callbacks for the outcome. The host calls either `onResponse` or `onFailure`, exactly once. */
 import type { KafkaError } from '@skarab/base';
 import type { Api } from '@skarab/protocol';
 
 export interface Call<Request = object, Response = object> {
   readonly api: Api<Request, Response>;
   readonly request: Request;
-  /** Default: `requestTimeoutMs`. */
+  /** How long to wait for the response. Default: `requestTimeoutMs`. */
   readonly timeoutMs?: number;
   onResponse(response: Response, nowMs: number): void;
   onFailure(error: KafkaError, nowMs: number): void;
 }
 
-/** A call of a given broker. */
+/** A call that must go to a particular broker. */
 export interface BrokerCall<Request = object, Response = object> extends Call<Request, Response> {
   readonly nodeId: number;
   /** How long the broker may park the request. This adds to `requestTimeoutMs`. Default: 0. */

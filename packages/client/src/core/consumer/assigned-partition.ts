@@ -11,26 +11,26 @@ import { Lifetime } from './lifetime.ts';
 
 export type AnyRecord = ConsumerRecord<unknown, unknown>;
 
-/** How the position of a partition is found: by its committed offset, or by a timestamp (-1 latest, -2 earliest, or milliseconds). */
+/** How to find the position of a partition: from its committed offset, or by a timestamp in milliseconds (-1 means latest, -2 earliest). */
 export interface Start {
   readonly from: 'committed' | number;
 }
 
-/** Records that the application is working on. All before `done` are finished. */
+/** Records that the application is working on. The records before the index `done` are finished. */
 export interface Delivery {
   readonly partition: AssignedPartition;
   readonly records: readonly AnyRecord[];
   /** The offset after the records, and after the markers and aborted records that follow them. */
   readonly nextOffset: number;
   done: number;
-  /** Which records are finished, by position, if the application works on several at a time. */
+  /** Which records are finished, by index. Used only if the application works on several records at a time. */
   readonly finished: boolean[];
-  /** For `ConsumerWatch`: the value of `done` when it was last checked, or -1 after other progress; and since when there has been none. */
+  /** The value of `done` when `ConsumerWatch` last checked it, or -1 after other progress. `sinceMs` is when the watch last saw progress. */
   checkedDone: number;
   sinceMs: number;
 }
 
-/** Offsets that contain only markers of transactions and aborted records. */
+/** A range of offsets that contains only transaction markers and aborted records. */
 export interface SkippedOffsets {
   readonly topic: string;
   readonly partition: number;
@@ -42,25 +42,25 @@ export class AssignedPartition {
   readonly source: RecordSource;
   /** Ends when this consumer loses the partition. */
   readonly lifetime: Lifetime = new Lifetime();
-  /** Set while the position is unknown. */
+  /** How to find the position. Undefined once the position is known. */
   start: Start | undefined = { from: 'committed' };
   isPaused = false;
-  /** No records are handed out, because the partition was just assigned or is about to be revoked. */
+  /** Whether records are withheld, because the partition was just assigned or is about to be revoked. */
   isSuspended = false;
-  /** Nothing happens until the application has received the error. */
+  /** Whether the partition has an error that the application has yet to receive. It is not fetched until then. */
   hasFailed = false;
   /** The records that the application is working on; undefined if there are none, and after a seek. */
   delivery: Delivery | undefined;
-  /** -1 until the first fetch. With read_committed, the last stable offset. */
+  /** The high watermark, or the last stable offset with read_committed. -1 until the first fetch. */
   endOffset = -1;
   logStartOffset = -1;
-  /** A follower in the same rack (KIP-392), and when to ask the leader again. */
+  /** The follower in the same rack to fetch from (KIP-392), and when to ask the leader again. */
   replica: { readonly nodeId: number; readonly untilMs: number } | undefined;
-  /** The topic that the position belongs to; undefined until the first response after a seek. */
+  /** The ID of the topic that the position belongs to. After a seek, it is undefined until the first response. */
   topicId: Uuid | undefined;
   failures = 0;
   retryAtMs = 0;
-  /** Since when there are too many unread records to fetch more; undefined if there are not. */
+  /** When the partition became too full of unread records to fetch more. Undefined while it has room. */
   fullSinceMs: number | undefined;
   /** The last offset that this consumer has committed since the last seek, or -1. */
   committedOffset = -1;
@@ -73,7 +73,7 @@ export class AssignedPartition {
   #doneEpoch = -1;
   /** The response that contains the records of `delivery`. */
   #delivered: FetchedRecords | undefined;
-  /** Offsets after the position that are finished, because the application has worked on several records at a time. */
+  /** Offsets after the position that are already finished. They arise when the application works on several records at a time. */
   readonly #finishedAhead = new Set<number>();
   readonly #fetched: FetchedRecords[] = [];
 
@@ -99,7 +99,7 @@ export class AssignedPartition {
     return this.start === undefined ? this.#position : undefined;
   }
 
-  /** The position to commit: of the first record that is not done. Undefined while it is unknown. */
+  /** The position to commit, which is that of the first record that is not done. Undefined while the position is unknown. */
   get done(): Position | undefined {
     if (this.start !== undefined) return undefined;
     const { delivery } = this;
@@ -128,7 +128,7 @@ export class AssignedPartition {
     return this.delivery === undefined && !this.hasRecords;
   }
 
-  /** Continues at an offset. Unread records and those in the application's hands no longer count. */
+  /** Continues at an offset. Discards the unread records, and forgets the delivery that the application is working on. */
   seek(position: Position): void {
     this.#drop();
     this.#position = position;
@@ -136,15 +136,15 @@ export class AssignedPartition {
     this.start = undefined;
   }
 
-  /** Has the position looked up. */
+  /** Discards the position and the records, so that the host looks up a new position. */
   restart(from: Start['from']): void {
     this.#drop();
     this.start = { from };
   }
 
   /**
-   * Call this before a position is committed, and the result with whether it was stored. It has no effect after a seek, since the next offsets may be
-   * smaller.
+   * Call this before committing a position, and call the returned function with whether the commit succeeded. That function does not update `committedOffset`
+   * after a seek, because the offsets that follow may be smaller.
    */
   committing(position: Position): (isStored: boolean) => void {
     const seeks = this.#seeks;
@@ -155,7 +155,7 @@ export class AssignedPartition {
     };
   }
 
-  /** What an automatic commit must store: what is done, or what the application is committing if that is later. Undefined if nothing has changed. */
+  /** The position for an automatic commit: `done`, or the commit in flight if that is further ahead. Undefined if there is nothing new to commit. */
   get uncommitted(): Position | undefined {
     const { done } = this;
     if (done === undefined || done.offset <= this.committedOffset) return undefined;
@@ -175,7 +175,7 @@ export class AssignedPartition {
       let records: AnyRecord[] = [];
       fetched.take(max, records);
       this.#position = fetched.next;
-      // The records from the position on are fetched again.
+      // If the application has modified the bytes, drop all responses, so that the records from the position on are fetched again.
       if (fetched.isChanged) this.#fetched.length = 0;
       else if (fetched.isDone) this.#fetched.shift();
       const { topic, partition } = this;
@@ -190,7 +190,7 @@ export class AssignedPartition {
     return undefined;
   }
 
-  /** Ends a delivery. Its records that are not finished are handed out again, as they are in the log. */
+  /** Ends a delivery. Its unfinished records will be decoded and handed out again, without any changes that the application made to them. */
   finish(delivery: Delivery): void {
     if (this.delivery !== delivery) return;
     const { records, done, finished } = delivery;
@@ -205,7 +205,7 @@ export class AssignedPartition {
       if (finished[index] === true) this.#finishedAhead.add(records[index]!.offset);
     fetched.rewind(position);
     this.#position = position;
-    // After changed bytes, later responses may have been requested from the old position.
+    // If the bytes were modified, drop the later responses too: they may have been requested from the old position.
     if (fetched.isChanged) this.#fetched.length = 0;
     else if (this.#fetched[0] !== fetched) this.#fetched.unshift(fetched);
   }

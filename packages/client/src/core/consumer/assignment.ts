@@ -1,9 +1,8 @@
-/**
- * The partitions that this consumer reads. Those with records take turns.
- */
+/** The partitions that this consumer reads. Partitions that have records are served round-robin. */
 import { StateError } from '@skarab/base';
 import type { AssignedPartition, Delivery } from './assigned-partition.ts';
 
+/** Identifies a partition by its topic and its number, which starts at 0. */
 export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
@@ -15,7 +14,7 @@ export function nameOf({ topic, partition }: TopicPartition): string {
 
 export class Assignment {
   readonly #partitions = new Map<string, AssignedPartition>();
-  /** Partitions that may have records, in the order of their turns. */
+  /** The partitions that may have records, in the order in which they will be served. */
   readonly #ready = new Set<AssignedPartition>();
 
   get size(): number {
@@ -26,7 +25,7 @@ export class Assignment {
     return this.#partitions.get(nameOf(partition));
   }
 
-  /** Errors: StateError if the consumer does not have the partition. */
+  /** Returns the assigned partition. Errors: StateError if the partition is not assigned to this consumer. */
   require(partition: TopicPartition): AssignedPartition {
     const found = this.get(partition);
     if (found === undefined) throw new StateError(`${nameOf(partition)} is not assigned to this consumer`);
@@ -48,7 +47,7 @@ export class Assignment {
     partition.lifetime.end();
   }
 
-  /** Returns false after `remove`. */
+  /** Whether this very object is still assigned. After `remove` it is not, even if the same partition has been assigned again. */
   has(partition: AssignedPartition): boolean {
     return this.get(partition) === partition;
   }

@@ -76,7 +76,7 @@ const JOIN_MARGIN_MS = 5000;
 const MISSING_TOPIC_MS = 1000;
 
 export interface ClassicPorts extends MemberPorts {
-  /** Has `step` called soon, because an assignor of the application has finished. */
+  /** Asks the host to call `step` soon, because a custom assignor has finished. */
   readonly wake: () => void;
 }
 
@@ -94,7 +94,7 @@ export class ClassicMember implements GroupMember {
   #generation = NO_GENERATION;
   #protocolName = '';
   #owned: readonly TopicPartition[] = [];
-  /** `idle`: must join. `joining`: until the assignment arrives. */
+  /** In `idle`, the member must join. It is `joining` from JoinGroup until its assignment arrives. */
   #phase: 'idle' | 'joining' | 'stable' = 'idle';
   #joinAtMs = 0;
   #failures = 0;
@@ -102,13 +102,13 @@ export class ClassicMember implements GroupMember {
   #isHeartbeatInFlight = false;
   /** The call that follows from the last response. */
   #next: MemberCall | undefined;
-  /** The topics of the whole group and their partitions at the last assignment; undefined if another member leads the group. */
+  /** The partition count of each topic of the group, at the last assignment. Undefined unless this member leads the group. */
   #counts: ReadonlyMap<string, number> | undefined;
   #refreshAtMs = 0;
   #isRefreshing = false;
   /** False until the topics of the pattern are known. */
   #knowsTopics = false;
-  /** The subscription has changed since the last request to join. */
+  /** Whether the subscription has changed since the last JoinGroup request. */
   #hasNewTopics = false;
 
   constructor(settings: ClassicSettings, topics: readonly string[] | RegExp, ports: ClassicPorts) {
@@ -157,7 +157,7 @@ export class ClassicMember implements GroupMember {
     this.#owned = rebalance.partitions;
     if (rebalance !== this.rebalance) return;
     this.rebalance = undefined;
-    // Other members get what this one has given up with the next rebalance.
+    // Join again, so that the next rebalance gives the revoked partitions to other members.
     if (this.#isCooperative && hasRevoked && this.#phase === 'stable') this.#phase = 'idle';
   }
 
@@ -222,7 +222,7 @@ export class ClassicMember implements GroupMember {
     else this.#next = this.#sync([]);
   }
 
-  /** Runs code that decodes the bytes of other members. Malformed ones are an error of this member's, as in Java. */
+  /** Runs code that decodes bytes from other members. As in Java, malformed bytes make this member fail. */
   #decode(work: () => void, nowMs: number): void {
     try {
       work();
@@ -232,7 +232,7 @@ export class ClassicMember implements GroupMember {
     }
   }
 
-  /** Assigns the partitions of all members. A static leader that returns skips this, but must watch their topics again (KIP-814). */
+  /** Assigns the partitions of all members. A static leader that rejoins skips the assignment, but must still watch the group's topics (KIP-814). */
   #lead(members: JoinGroupResponse['members'], skipsAssignment: boolean): void {
     const subscriptions = members.map(({ memberId, groupInstanceId: instanceId, metadata }) => {
       return { memberId, instanceId, ...decodeSubscription(metadata) };
@@ -276,7 +276,7 @@ export class ClassicMember implements GroupMember {
     );
   }
 
-  /** `assignments` is empty unless this member leads the group. */
+  /** Builds the SyncGroup call. `assignments` is empty unless this member leads the group. */
   #sync(assignments: readonly EncodedAssignment[]): MemberCall {
     const { groupId, groupInstanceId } = this.#settings;
     const call: Call<SyncGroupRequest, SyncGroupResponse> = {
@@ -356,7 +356,7 @@ export class ClassicMember implements GroupMember {
   }
 
   #onFailure(error: KafkaError, nowMs: number): void {
-    // A heartbeat is repeated, everything else starts with joining again.
+    // A failed heartbeat is simply retried. After any other failure, the member joins again.
     if (this.#phase === 'joining') this.#phase = 'idle';
     this.#joinAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
     if (error.retriable) return;
@@ -396,7 +396,7 @@ export class ClassicMember implements GroupMember {
     return isMissing ? MISSING_TOPIC_MS : this.#settings.metadataMaxAgeMs;
   }
 
-  /** Requests the numbers of partitions; null for all topics. Missing topics have none. */
+  /** Requests the partition counts of the topics, or of all topics for null. A missing topic has the count 0. */
   #topicCall(
     topics: readonly string[] | null,
     onCounts: (counts: Map<string, number>, nowMs: number) => void,

@@ -58,24 +58,24 @@ export class ConsumerGroupMember implements GroupMember {
   readonly #ports: MemberPorts;
   readonly #memberId: string;
   #topics: readonly string[] | RegExp;
-  /** With null, the coordinator keeps an earlier pattern. Brokers without patterns accept nothing else. */
+  /** The pattern to send when there is none. Only '' clears an earlier pattern, but brokers that don't support patterns accept only null. */
   #noPattern: '' | null = null;
-  /** 0 while joining. */
+  /** The member epoch, which is 0 while the member is joining. */
   #epoch = 0;
   #owned: readonly OwnedPartition[] = [];
   /** The last assignment from the coordinator. */
   #target: Target | undefined;
   readonly #topicNames: TopicNames;
-  /** The consumer has carried out an assignment since it joined, if only an empty one. */
+  /** Whether the consumer has carried out an assignment since it joined, even an empty one. */
   #isAssigned = false;
   #isBusy = false;
   #heartbeatAtMs = 0;
   #failures = 0;
-  /** Since when another member has the instance ID of this one. */
+  /** When the coordinator first reported that another member holds this member's instance ID. */
   #occupiedSinceMs: number | undefined;
   /** The time until the next heartbeat while a new member has no partitions: coordinators assign them with a delay (one second by default). */
   #firstPauseMs = FIRST_PAUSE_MS;
-  /** What the next heartbeat contains. */
+  /** Which optional fields the next heartbeat contains. */
   #sends: 'all' | 'owned' | 'nothing' = 'all';
 
   constructor(settings: ConsumerGroupSettings, topics: readonly string[] | RegExp, ports: MemberPorts) {
@@ -120,7 +120,7 @@ export class ConsumerGroupMember implements GroupMember {
     if (rebalance !== this.rebalance) return;
     this.rebalance = undefined;
     this.#isAssigned = !rebalance.isLost;
-    // The coordinator waits for no acknowledgement of this.
+    // The coordinator expects no acknowledgement when an empty assignment stays empty.
     if (hasNothing && !rebalance.isLost) {
       this.#reconcile();
       return;
@@ -185,7 +185,7 @@ export class ConsumerGroupMember implements GroupMember {
       this.lastHeartbeatMs = nowMs;
       if (assignment !== null) this.#target = assignment.topicPartitions;
       if (this.#target !== undefined && this.#target.length > 0) this.#firstPauseMs = Number.POSITIVE_INFINITY;
-      // Something may have changed since the request.
+      // If something changed while the request was in flight, send the next heartbeat at once.
       const pauseMs = this.#sends === 'nothing' ? Math.min(heartbeatIntervalMs, this.#firstPauseMs) : 0;
       this.#heartbeatAtMs = nowMs + pauseMs;
       this.#firstPauseMs *= 2;
@@ -201,7 +201,7 @@ export class ConsumerGroupMember implements GroupMember {
       this.error = clientError(`cannot join the group ${this.#settings.groupId}`, error, { fatal: true });
   }
 
-  /** After a crash, the coordinator keeps the instance ID for the former process until its session ends. Java's consumers give up. */
+  /** Retries UNRELEASED_INSTANCE_ID for one session timeout, because a crashed process holds its instance ID that long. Java's consumers give up at once. */
   #onOccupied(errorMessage: string | null, nowMs: number): void {
     this.#occupiedSinceMs ??= nowMs;
     const mayEnd = nowMs - this.#occupiedSinceMs < this.#settings.sessionTimeoutMs + SESSION_MARGIN_MS;

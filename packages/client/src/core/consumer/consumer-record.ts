@@ -1,9 +1,4 @@
-/**
- * A record as applications receive it. Key, value and headers are decoded when they are first read.
- *
- * The record refers to the response that contained it. An application that keeps single records for long should keep their `copy()`, so that the
- * rest of the response can be freed.
- */
+/** The record that consumers hand to applications. */
 import { Buffer } from 'node:buffer';
 import { type RecordPositions, readHeadersAt, type TimestampType } from '@skarab/records';
 import { ClientError } from '../../client-error.ts';
@@ -18,12 +13,13 @@ export interface RecordSource {
   readonly value: Deserializer<unknown>;
   readonly keyContext: SerdeContext;
   readonly valueContext: SerdeContext;
-  /** Default: CreateTime. */
+  /** The timestamp type of the records. Default: CreateTime. */
   readonly timestampType?: TimestampType;
-  /** Default: endless. */
+  /** Ends when the consumer loses the partition. By default, it never ends. */
   readonly lifetime?: Lifetime;
 }
 
+/** A header of a consumed record. A record may have several headers with the same key. */
 export interface ConsumerHeader {
   readonly key: string;
   readonly value: Buffer | null;
@@ -33,11 +29,17 @@ export interface ConsumerHeader {
 const UNREAD = Symbol('unread');
 const ENDLESS = new Lifetime();
 
+/**
+ * A record that a consumer has read. Its key and value are deserialized when they are first accessed.
+ *
+ * The record refers to the fetch response that contained it. To keep a single record for long, keep its `copy()`, so that the rest of the response can be
+ * freed.
+ */
 export class ConsumerRecord<Key = Buffer, Value = Buffer> {
   readonly offset: number;
-  /** Milliseconds since the epoch. */
+  /** The record's timestamp, in milliseconds since the epoch. */
   readonly timestamp: number;
-  /** -1 if the broker does not know it. */
+  /** The epoch of the leader that appended the record, or -1 if the broker does not know it. */
   readonly leaderEpoch: number;
   readonly #source: RecordSource;
   readonly #bytes: Uint8Array;
@@ -72,31 +74,31 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     return this.#source.partition;
   }
 
-  /** Whether the producer or the broker has set the timestamp. */
+  /** Says who set the timestamp: the producer (CreateTime) or the broker (LogAppendTime). */
   get timestampType(): TimestampType {
     return this.#source.timestampType ?? 'CreateTime';
   }
 
-  /** Aborts when the partition goes to another member of the group, or the consumer is closed. For handlers that take long. */
+  /** Aborts when the partition goes to another member of the group, or the consumer is closed. Use it to cancel slow handlers. */
   get signal(): AbortSignal {
     return this.lifetime.signal;
   }
 
   /**
-   * How long its reader owns the partition.
+   * Ends when the consumer that read the record loses the partition.
    * @internal
    */
   get lifetime(): Lifetime {
     return this.#source.lifetime ?? ENDLESS;
   }
 
-  /** What to commit once this record is processed. */
+  /** The offset to commit once this record is processed, which is the record's offset plus one. */
   get next(): { topic: string; partition: number; offset: number; leaderEpoch: number } {
     const { topic, partition, offset, leaderEpoch } = this;
     return { topic, partition, offset: offset + 1, leaderEpoch };
   }
 
-  /** Errors: ClientError DESERIALIZATION. */
+  /** The deserialized key, or null if the record has none. Errors: ClientError DESERIALIZATION. */
   get key(): Key | null {
     if (this.#key === UNREAD) {
       const { key, keyContext } = this.#source;
@@ -105,7 +107,7 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     return this.#key;
   }
 
-  /** Null deletes the key from a compacted topic. Errors: ClientError DESERIALIZATION. */
+  /** The deserialized value. Null is a tombstone, which deletes the key from a compacted topic. Errors: ClientError DESERIALIZATION. */
   get value(): Value | null {
     if (this.#value === UNREAD) {
       const { value, valueContext } = this.#source;
@@ -114,6 +116,7 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     return this.#value;
   }
 
+  /** The headers in their original order. They are decoded on every access. */
   get headers(): readonly ConsumerHeader[] {
     return readHeadersAt(this.#bytes, this.#headersStart).map(({ key, value }) => ({
       key,
@@ -136,7 +139,7 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     return this.headers.findLast(({ key }) => key === name)?.value;
   }
 
-  /** Returns the same record without the memory of the response that contained it. */
+  /** Returns a copy of the record that has its own bytes, and so does not keep the fetch response in memory. */
   copy(): ConsumerRecord<Key, Value> {
     const start = this.#keyStart;
     const { offset, timestamp, leaderEpoch } = this;
@@ -150,6 +153,7 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     return new ConsumerRecord(this.#source, positions, leaderEpoch);
   }
 
+  /** Returns the record's fields for `JSON.stringify`, with each header as a pair of its key and its value in UTF-8. */
   toJSON(): object {
     const { topic, partition, offset, timestamp, key, value } = this;
     const headers = this.headers.map((header) => [header.key, header.value?.toString() ?? null]);

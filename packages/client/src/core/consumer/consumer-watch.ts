@@ -1,5 +1,5 @@
 /**
- * Follows the progress of a consumer: of the application, the heartbeats and the fetches.
+ * Watches whether a consumer's application, heartbeats and fetches make progress.
  *
  * Shape: pure state, with the time as an argument.
  */
@@ -7,18 +7,18 @@ import type { Assignment } from './assignment.ts';
 import { type Stall, type StallLimits, StallWatch } from './stall-watch.ts';
 
 export interface ConsumerProgress {
-  /** The consumer is a member of its group, but no loop waits for records. */
+  /** Whether the consumer is a member of its group although no loop is waiting for records. */
   readonly isUnattended: boolean;
-  /** Undefined without a membership. */
+  /** When the last heartbeat got a response. Undefined while the consumer is not a member. */
   readonly lastHeartbeatMs: number | undefined;
-  /** Since when positions or records are wanted without a response; undefined if none are. */
+  /** When the consumer began to wait for a response with positions or records. Undefined if it is not waiting. */
   readonly fetchingSinceMs: number | undefined;
 }
 
 export class ConsumerWatch {
   readonly stalls: StallWatch;
   readonly #assignment: Assignment;
-  /** Since when the application has neither worked on records nor waited for them. */
+  /** When the application stopped both working on records and waiting for them. */
   #idleSinceMs: number | undefined;
 
   constructor(assignment: Assignment, limits: StallLimits) {
@@ -36,7 +36,7 @@ export class ConsumerWatch {
     return this.stalls.report(nowMs);
   }
 
-  /** Since when the application has not finished a record of some delivery; undefined if it has none. */
+  /** Returns when the most stagnant delivery last made progress, or undefined if the application has no delivery. */
   #workingSince(nowMs: number): number | undefined {
     let since: number | undefined;
     for (const { delivery } of this.#assignment) {

@@ -41,14 +41,14 @@ export class FetchedRecords {
   readonly #checksCrcs: boolean;
   /** Transactions that are aborted in this part of the log, in the order of their first offsets. */
   readonly #aborted: AbortedProducer[];
-  /** Producers whose records are skipped at the current batch. */
+  /** The producers whose transaction is aborted at the current batch, so that their records are skipped. */
   #abortedProducers = new Set<number>();
   /** How many of `#aborted` have begun. */
   #abortedCount = 0;
   #checkpoint: Checkpoint = { at: 0, abortedCount: 0, abortedProducers: [] };
   /** The end of the batches whose bytes the application may have seen. */
   #seenAt = 0;
-  /** The application has changed bytes that would be decoded again. No further records can be taken. */
+  /** Whether the application has modified bytes that would have to be decoded again. No further records can be taken then. */
   isChanged = false;
   #next: Position;
   /** The end of the batches that have been opened. */

@@ -50,9 +50,9 @@ export interface FetcherSettings {
 
 export interface FetchStep {
   readonly calls: readonly BrokerCall<FetchRequest, FetchResponse>[];
-  /** When to call `step` again; Infinity if only a change can help. */
+  /** When to call `step` again, or Infinity if only an event can cause more work. */
   readonly wakeAtMs: number;
-  /** Partitions wait for their leader. */
+  /** Whether the leader of some partition is unknown. */
   readonly needsMetadata: boolean;
 }
 
@@ -80,13 +80,13 @@ interface Broker {
   isBusy: boolean;
   retryAtMs: number;
   failures: number;
-  /** Only used during a step. */
+  /** The partitions that could be fetched from the broker now. Only used during a step. */
   ready: Requested[];
   /** How long the broker's fullest partition has been full. */
   fullForMs: number;
 }
 
-/** Requests name topics instead of their IDs. */
+/** The versions of Fetch that identify topics by name instead of by ID. */
 const withNames = withVersions(fetchApi, { max: 12 });
 /** How long requests wait for a full partition. */
 const FULL_WAIT_MS = 50;
@@ -98,7 +98,7 @@ export class Fetcher {
   readonly #events: FetchEvents;
   readonly #backoff: ExponentialBackoff;
   readonly #brokers = new Map<number, Broker>();
-  /** Since when there is no response although records are wanted; undefined if none are. */
+  /** When the fetcher began to wait for a response. Undefined while it wants no records. */
   waitingSinceMs: number | undefined;
 
   constructor(
@@ -176,7 +176,7 @@ export class Fetcher {
     return broker;
   }
 
-  /** `fullForMs` limits how long a partition that has been full for this time must wait after it has been read. */
+  /** Builds a Fetch call. `fullForMs` (-1 if no partition is full) caps the broker's wait, so that a full partition is soon fetched again once it is read. */
   #fetch(broker: Broker, ready: readonly Requested[], fullForMs: number): BrokerCall<FetchRequest, FetchResponse> {
     const { fetchMaxWaitMs, fetchMinBytes, fetchMaxBytes, isolation, rack } = this.#settings;
     const wanted = new Map<string, FetchPosition>();
@@ -274,7 +274,7 @@ export class Fetcher {
     }
     partition.replica = undefined;
     if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) {
-      // A follower may lag, so its leader decides.
+      // A follower may be lagging, so ask the leader before resetting the position.
       if (nodeId !== leader.nodeId) {
         partition.failures++;
         return;
@@ -303,7 +303,7 @@ export class Fetcher {
         return;
       }
       const to = { offset: Math.min(Number(divergingEpoch.endOffset), position.offset), epoch: divergingEpoch.epoch };
-      // The epoch of a position can be newer than all records: that of a lookup, or of a commit. Then nothing was lost.
+      // An epoch from an offset lookup or a commit can be newer than all records. If the offset stays the same, nothing was lost.
       if (to.offset === position.offset) partition.seek(to);
       else this.#events.onTruncated(partition, to);
       return;
@@ -313,7 +313,7 @@ export class Fetcher {
     partition.logStartOffset = Number(data.logStartOffset);
     if (preferredReadReplica >= 0) {
       partition.replica = { nodeId: preferredReadReplica, untilMs: nowMs + metadataMaxAgeMs };
-      // It may be the follower that has just refused the offset.
+      // Back off, because the preferred replica may be the follower that has just rejected this offset.
       if (partition.failures > 0) this.#retryLater(partition, nowMs);
       return;
     }
@@ -337,7 +337,7 @@ export class Fetcher {
   }
 }
 
-/** Old brokers have no topic IDs. */
+/** Whether the topic ID has changed. Old brokers report no topic IDs, so the zero ID proves nothing. */
 function isOtherTopic(before: Uuid | undefined, now: Uuid): boolean {
   return before !== undefined && before !== now && before !== ZERO_UUID && now !== ZERO_UUID;
 }

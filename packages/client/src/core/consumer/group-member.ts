@@ -11,13 +11,13 @@ import type { ClientError } from '../../client-error.ts';
 import type { Call } from '../call.ts';
 import type { TopicPartition } from './assignment.ts';
 
-/** What commits contain, so that the coordinator can reject those of former members. */
+/** The fields that identify a member in its commits, so that the coordinator can reject commits of former members. */
 export interface MemberIdentity {
   readonly memberId: string;
   /** The member epoch, or the generation with the classic protocol. */
   readonly epoch: number;
   readonly instanceId: string | null;
-  /** The coordinator may have the next generation already. */
+  /** Whether the member is joining, in which case the coordinator may already be at the next generation. */
   readonly isJoining?: boolean;
 }
 
@@ -25,40 +25,40 @@ export interface MemberIdentity {
 export interface Rebalance {
   /** All partitions that the consumer has afterwards. */
   readonly partitions: readonly TopicPartition[];
-  /** The others belong to another member already: they must not be committed. */
+  /** Whether the partitions that the consumer gives up already belong to another member. Their offsets must not be committed then. */
   readonly isLost: boolean;
 }
 
 export interface MemberCall extends Call {
   /** Requests for metadata go to any broker. */
   readonly to: 'coordinator' | 'any';
-  /** The response waits for other members, and must not hold up commits meanwhile. */
+  /** Whether the response waits for other members. Such a call must not block commits in the meantime. */
   readonly isPatient?: boolean;
 }
 
 export interface MemberStep {
   readonly calls: readonly MemberCall[];
-  /** When to call `step` again; Infinity if only a change can help. */
+  /** When to call `step` again, or Infinity if only an event can cause more work. */
   readonly wakeAtMs: number;
 }
 
 export interface GroupMember {
   readonly identity: MemberIdentity;
-  /** Set until `onRebalanced` is called. */
+  /** The rebalance that the host must carry out. It stays set until `onRebalanced` is called. */
   readonly rebalance: Rebalance | undefined;
   /** Why the consumer cannot be a member. */
   readonly error: ClientError | undefined;
-  /** The last heartbeat with a response; undefined while there is no membership. */
+  /** When the last heartbeat got a response. Undefined while the consumer is not a member. */
   readonly lastHeartbeatMs: number | undefined;
-  /** Undefined before the first assignment, and with the protocol `consumer`. */
+  /** The current generation. Undefined before the member has joined, and with the protocol `consumer`. */
   readonly generation?: ClassicGeneration | undefined;
   step(nowMs: number): MemberStep;
-  /** The consumer has the partitions of `rebalance`. `hasRevoked` tells whether it has given others away. */
+  /** Call this once the consumer has the partitions of `rebalance`. `hasRevoked` says whether it gave up any partitions. */
   onRebalanced(rebalance: Rebalance, hasRevoked: boolean): void;
   subscribe(topics: readonly string[] | RegExp): void;
   /**
-   * Returns the request that ends the membership; undefined if there is none. `hasCoordinator` tells whether a request to join may have arrived: then the
-   * coordinator could keep partitions for a member that is gone.
+   * Returns the call that ends the membership, or undefined if none is needed. `hasCoordinator` says whether a pending join may have reached the coordinator,
+   * which would then keep partitions for a member that is gone.
    */
   leave(hasCoordinator: boolean): MemberCall | undefined;
 }
@@ -75,16 +75,16 @@ export interface ClassicGeneration {
 export interface MemberPorts {
   readonly random: Random;
   readonly backoff: ExponentialBackoff;
-  /** The broker does not coordinate the group any more. */
+  /** Called when the broker no longer coordinates the group, so that the host looks up the coordinator again. */
   readonly forgetCoordinator: () => void;
 }
 
-/** Errors that another attempt may mend, after looking for the coordinator again. */
+/** Whether the error calls for looking up the coordinator again and retrying. */
 export function isCoordinatorGone(errorCode: ErrorCode): boolean {
   return errorCode === ErrorCode.NOT_COORDINATOR || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
 }
 
-/** Returns the expression in the syntax of RE2. Brokers match it with whole names, while regular expressions in JavaScript match any part. */
+/** Converts a pattern to the syntax of RE2. It adds `.*` on both sides, because brokers match whole names, while JavaScript matches any part. */
 export function expressionOf({ source, flags }: RegExp): string {
   return `${flags.includes('i') ? '(?i)' : ''}.*(?:${source}).*`;
 }

@@ -1,5 +1,5 @@
 /**
- * How long this client may work on records: until their partition, or the record itself, is given to another one.
+ * The time during which this client may work on records. It ends when their partition, or the record itself, goes to another consumer.
  *
  * The `AbortSignal` is created when it is first used, because most handlers need none.
  */

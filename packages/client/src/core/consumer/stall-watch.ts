@@ -5,8 +5,9 @@
  */
 import type { TopicPartition } from './assignment.ts';
 
+/** A report that a consumer has made no progress for `forMs` milliseconds. */
 export interface Stall {
-  /** `handler`: the application does not ask for the next record. `heartbeat`, `fetch`: the brokers do not respond. */
+  /** What has stalled. With `handler`, the application is not asking for the next record. With `heartbeat` and `fetch`, the brokers are not responding. */
   readonly what: 'handler' | 'heartbeat' | 'fetch';
   readonly forMs: number;
   /** The partition that the application is working on. */
@@ -14,7 +15,7 @@ export interface Stall {
 }
 
 interface Watched {
-  /** Since when there is no progress; undefined while none is expected. */
+  /** The time of the last progress, or undefined while no progress is expected. */
   sinceMs: number | undefined;
   readonly limitMs: number;
   isReported: boolean;
@@ -34,7 +35,7 @@ export class StallWatch {
     this.#watched = { handler: watch(handlerMs), heartbeat: watch(heartbeatMs), fetch: watch(fetchMs) };
   }
 
-  /** Sets since when there has been no progress; undefined if none is expected. */
+  /** Sets the time of the last progress. Pass undefined while no progress is expected. */
   set(what: Stall['what'], sinceMs: number | undefined): void {
     const watched = this.#watched[what];
     if (watched.sinceMs === sinceMs) return;
@@ -54,7 +55,7 @@ export class StallWatch {
     return stalls;
   }
 
-  /** When `report` may return something; Infinity if nothing is expected. */
+  /** The earliest time at which `report` may return a stall, or Infinity if there is nothing left to watch. */
   get nextMs(): number {
     let next = Number.POSITIVE_INFINITY;
     for (const { sinceMs, limitMs, isReported } of Object.values(this.#watched))

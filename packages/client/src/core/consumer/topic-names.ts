@@ -30,12 +30,12 @@ export class TopicNames {
     this.#onFound = onFound;
   }
 
-  /** Undefined while the name is unknown. */
+  /** Returns the name of the topic, or undefined while it is unknown. */
   of(topicId: Uuid): string | undefined {
     return this.#names.get(topicId);
   }
 
-  /** Looks for the names of these topics that are unknown. */
+  /** Looks up the topic IDs whose names are still unknown. */
   step(topicIds: readonly Uuid[], nowMs: number): MemberStep {
     const unknown = topicIds.filter((topicId) => !this.#names.has(topicId));
     if (unknown.length === 0 || this.#isBusy) return { calls: [], wakeAtMs: Number.POSITIVE_INFINITY };

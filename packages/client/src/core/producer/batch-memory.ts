@@ -3,7 +3,7 @@
  */
 import { Buffer } from 'node:buffer';
 
-/** For partitions that send few records at a time. */
+/** The smallest buffer, for partitions that send few records at a time. */
 const SMALL_BYTES = 512;
 /** The record that fills a batch may be larger than estimated. */
 const MARGIN_BYTES = 512;
@@ -11,7 +11,7 @@ const MARGIN_BYTES = 512;
 export class BatchMemory {
   readonly #batchSize: number;
   readonly #maxFreeBytes: number;
-  /** Free buffers by their length: the size of a batch, doubled any number of times, and the margin. */
+  /** The free buffers by length. Each length is the batch size times a power of two, plus the margin. */
   readonly #free = new Map<number, Buffer[]>();
   #freeBytes = 0;
 
@@ -21,7 +21,7 @@ export class BatchMemory {
     this.#maxFreeBytes = maxFreeBytes;
   }
 
-  /** `expectedBytes` is the size of the last batch for the same partition. */
+  /** Returns a buffer for a new batch. `expectedBytes` is the size of the previous batch of the same partition. */
   acquire(expectedBytes: number): Buffer {
     let size = Math.max(expectedBytes * 2, SMALL_BYTES);
     if (size < this.#batchSize) return Buffer.allocUnsafe(size);

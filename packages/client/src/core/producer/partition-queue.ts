@@ -17,7 +17,7 @@ import { incrementSequence } from '@skarab/records';
 import type { ProducerBatch } from './producer-batch.ts';
 import { MAX_PRODUCER_EPOCH, NO_IDENTITY, type ProducerIdentity } from './producer-identity.ts';
 
-/** Brokers remember this many batches of a producer to detect repeated ones. */
+/** Brokers remember this many batches of a producer to detect duplicates. */
 const MAX_SENT = 5;
 /** Brokers may have forgotten a producer that was idle for this long. Their setting `producer.id.expiration.ms` is a day by default. */
 const MAX_IDLE_MS = 60_000;
@@ -40,7 +40,7 @@ export class PartitionQueue {
   #acknowledgedAtMs = 0;
   /** True once the broker has refused a batch because of its size. */
   hasSplit = false;
-  /** The size of the batch that was sent last. */
+  /** The size of the batch that was sent last, which serves as the estimate for the next buffer. */
   usualBytes = 0;
   /** The offset of the last acknowledged record; -1 if unknown. */
   lastOffset = -1;
@@ -89,7 +89,7 @@ export class PartitionQueue {
     return this.#unsent[0];
   }
 
-  /** Returns whether the batch that `next` has returned must wait, because the first one of this producer is in flight. */
+  /** Returns whether the batch from `next` must wait, because a batch is in flight and the broker may not know this producer (rule 4). */
   awaitsFirst(topicId: Uuid, nowMs: number): boolean {
     const { producerId } = this.#identity;
     const isRecent = nowMs - this.#acknowledgedAtMs < MAX_IDLE_MS;
@@ -117,7 +117,7 @@ export class PartitionQueue {
     batch.isInFlight = true;
   }
 
-  /** Numbers all batches again, once none is in flight. */
+  /** Requests new sequence numbers for all batches. They are assigned once no batch is in flight (rule 3). */
   restart(): void {
     this.#mustRestart = true;
     // The broker may have forgotten the producer.
@@ -136,7 +136,7 @@ export class PartitionQueue {
     if (index >= 0) batches.splice(index, 1);
   }
 
-  /** Replaces a batch that was refused by its parts, which get its sequence numbers. */
+  /** Replaces a rejected batch with its parts, which take over its sequence numbers. */
   replace(batch: ProducerBatch, parts: readonly ProducerBatch[]): void {
     this.hasSplit ||= parts.length > 1;
     let sequence = batch.baseSequence;
@@ -149,7 +149,7 @@ export class PartitionQueue {
     this.#sent.splice(this.#sent.indexOf(batch), 1, ...parts);
   }
 
-  /** Returns the batches whose callers have waited since `createdAtMs` or longer. */
+  /** Returns the batches that were created at or before `createdAtMs` and whose callers have not been notified. */
   overdue(createdAtMs: number): ProducerBatch[] {
     const { oldest } = this;
     if (oldest === undefined || oldest.createdAtMs > createdAtMs) return [];

@@ -1,6 +1,4 @@
-/**
- * Produce requests from batches, and the results of single partitions in the responses.
- */
+/** Builds Produce requests from batches, and finds the result of each partition in the responses. */
 import { type Uuid, ZERO_UUID } from '@skarab/base';
 import {
   type Api,
@@ -13,9 +11,9 @@ import {
 } from '@skarab/protocol';
 import type { SentBatch } from './sender.ts';
 
-/** Requests name topics instead of their IDs. */
+/** The versions of Produce that identify topics by name instead of by ID. */
 const withNames = withVersions(produceApi, { max: 12 });
-/** Brokers do not add partitions to the transaction. */
+/** The versions of Produce with which brokers do not add partitions to the transaction themselves. */
 const beforeTransactionV2 = withVersions(produceApi, { max: 11 });
 
 export interface ProduceOptions {

@@ -5,10 +5,10 @@
  */
 import { ErrorCode, isRetriable } from '@skarab/protocol';
 
-/** `restart`: the broker lacks an earlier batch, so the partition needs new sequence numbers. */
+/** What to do with a batch. `restart` means that the broker lacks an earlier batch, so the partition needs new sequence numbers. */
 export type ProduceOutcome = 'written' | 'failed' | 'split' | 'retry' | 'restart';
 
-/** The partition may have another leader. */
+/** The errors after which the partition may have another leader. */
 const STALE_LEADER: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.NOT_LEADER_OR_FOLLOWER,
   ErrorCode.FENCED_LEADER_EPOCH,
@@ -27,11 +27,11 @@ export function isStaleLeader(errorCode: ErrorCode): boolean {
 
 export interface OutcomeContext {
   readonly recordCount: number;
-  /** No earlier batch of the partition waits for its outcome. */
+  /** Whether all earlier batches of the partition have their outcome. */
   readonly isOldest: boolean;
   readonly isIdempotent: boolean;
   readonly isTransactional: boolean;
-  /** Retention has deleted all records that the producer has written. */
+  /** Whether retention has deleted all records that the producer has written to the partition. */
   readonly isForgotten: boolean;
 }
 
@@ -43,7 +43,7 @@ export function outcomeOf(errorCode: ErrorCode, context: OutcomeContext): Produc
     case ErrorCode.DUPLICATE_SEQUENCE_NUMBER:
       return 'written';
     case ErrorCode.MESSAGE_TOO_LARGE:
-    // It is larger than a segment of the log.
+    // The batch is larger than a segment of the log.
     case ErrorCode.RECORD_LIST_TOO_LARGE:
       return recordCount > 1 ? 'split' : 'failed';
     case ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER:

@@ -12,9 +12,9 @@ import { NO_IDENTITY, type ProducerIdentity } from './producer-identity.ts';
 
 /** A caller that waits for the outcome of one record. */
 export interface Delivery {
-  /** The position of the record in its batch. */
+  /** The index of the record in its batch. */
   index: number;
-  /** The record must stay in one batch with the record before it, so that both are written or neither. */
+  /** Whether the record must stay in the same batch as the record before it, so that either both are written or neither is. */
   readonly isTied?: boolean;
   /** How long the broker may wait for replicas. Default: `requestTimeoutMs`. */
   readonly timeoutMs?: number | undefined;
@@ -30,18 +30,18 @@ export interface BatchLimits {
   readonly maxBytes: number;
 }
 
-/** For batches that accept no further records. */
+/** The limits of a batch that accepts no further records. */
 export const SINGLE: BatchLimits = { fullBytes: 0, maxBytes: 0 };
 const UNNUMBERED = { ...NO_IDENTITY, baseSequence: -1 };
-/** A batch is full with fewer bytes than this left. */
+/** A batch counts as full once it has fewer free bytes than this. */
 const MIN_ROOM = 64;
 
 export class ProducerBatch {
   /** When the first record was appended. */
   readonly createdAtMs: number;
-  /** Ascending in the order of creation. Both halves of a batch that was split have its number. */
+  /** The batch's number, which ascends in the order of creation. The parts of a split batch keep its number. */
   readonly order: number;
-  /** The buffer of the records, unless they needed a larger one. */
+  /** The buffer that the batch started with. The records are in it unless they outgrew it. */
   readonly memory: Buffer;
   readonly deliveries: Delivery[] = [];
   readonly #options: BatchOptions;
@@ -50,17 +50,17 @@ export class ProducerBatch {
   #bytes: Uint8Array | undefined;
   #state = UNNUMBERED;
   #recordCount = 0;
-  /** Memory of the records, until the batch has an outcome. */
+  /** The uncompressed size of the batch. */
   sizeInBytes = 0;
-  /** How much of `bufferMemory` the batch takes. The parts of a batch that was split take as much as the whole. */
+  /** How much of `bufferMemory` the batch takes. The parts of a split batch together take as much as the whole did. */
   countedBytes = 0;
   /** The longest `timeoutMs` of its deliveries; undefined if none has one. */
   timeoutMs: number | undefined;
   attempts = 0;
   isInFlight = false;
-  /** False if its record was rejected before the serializers had finished. Its fields are then null. */
+  /** False if the batch's record was rejected before its serializers had finished. The record's key and value are then null. */
   isSerialized = true;
-  /** The callers have been notified. If a request is still in flight, its response only tells which sequence numbers the broker has. */
+  /** Whether the callers have been notified. The response to a request still in flight then only shows which sequence numbers the broker has. */
   isSettled = false;
   retryAtMs = 0;
   /** Why the last attempt has failed. */
@@ -114,7 +114,7 @@ export class ProducerBatch {
     if (this.#bytes !== undefined) setProducerState(this.#bytes, this.#state);
   }
 
-  /** The records, if `bytes` would have to compress them now. */
+  /** The builder whose records still need compressing, or undefined if `bytes` has nothing to compress. */
   get uncompressed(): BatchBuilder | undefined {
     const { compression = 'none' } = this.#options;
     return compression === 'none' || this.#builder?.compressed !== undefined ? undefined : this.#builder;
@@ -143,7 +143,7 @@ export class ProducerBatch {
 
   /**
    * Divides a batch into the records that may be written and those that the broker has refused, together with the records that are tied to them. `refused`
-   * are positions in this batch. Returns undefined if a part would be empty.
+   * contains indexes of records in this batch. Returns undefined if a part would be empty.
    */
   without(refused: readonly number[]): BatchParts | undefined {
     const firsts = this.#firstOfTied();
@@ -152,7 +152,7 @@ export class ProducerBatch {
     return isKept.includes(true) && isKept.includes(false) ? this.#divide((index) => isKept[index]!) : undefined;
   }
 
-  /** Returns for each record the position of the first one that it is tied to; its own if there is none. */
+  /** Returns, for each record, the index of the first record in its tied group. An untied record has its own index. */
   #firstOfTied(): number[] {
     const firsts = Array.from({ length: this.#recordCount }, (_, index) => index);
     for (const { index, isTied } of this.deliveries)

@@ -6,7 +6,7 @@ export interface ProducerIdentity {
   readonly producerEpoch: number;
 }
 
-/** Of producers that are not idempotent. */
+/** The identity of a producer that is not idempotent. */
 export const NO_IDENTITY: ProducerIdentity = { producerId: -1, producerEpoch: -1 };
 
 export const MAX_PRODUCER_EPOCH = 0x7fff;

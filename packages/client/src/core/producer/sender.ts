@@ -16,7 +16,7 @@ import type { ProducerBatch } from './producer-batch.ts';
 import { NO_IDENTITY, type ProducerIdentity } from './producer-identity.ts';
 
 export interface SenderSettings {
-  /** -1 for all in-sync replicas. */
+  /** The `acks` of requests, with -1 for all in-sync replicas. */
   readonly acks: number;
   readonly isIdempotent: boolean;
   readonly transactionalId: string | undefined;
@@ -54,7 +54,7 @@ export interface ProduceCall {
 export interface SettledBatch extends PartitionBatch {
   /** Undefined if the records have been written. */
   readonly error: ClientError | undefined;
-  /** Errors of single records, by position in the batch. */
+  /** The error messages of single records, by their index in the batch. */
   readonly recordErrors: ReadonlyMap<number, string>;
   readonly baseOffset: number;
   readonly logAppendTimeMs: number;
@@ -63,13 +63,13 @@ export interface SettledBatch extends PartitionBatch {
 
 export interface Step {
   readonly calls: readonly ProduceCall[];
-  /** When to call `step` again; Infinity if only a change can help. */
+  /** When to call `step` again, or Infinity if only an event can cause more work. */
   readonly wakeAtMs: number;
-  /** The calls have left batches behind, which another step may send at once. */
+  /** Whether batches remain that another step may send at once. */
   readonly hasMore: boolean;
-  /** Batches wait for the leader of their partition. */
+  /** Whether batches are waiting because their partition's leader is unknown. */
   readonly needsMetadata: boolean;
-  /** Batches wait for a producer ID. */
+  /** Whether batches are waiting for a producer ID. */
   readonly needsIdentity: boolean;
 }
 
@@ -78,9 +78,9 @@ export type WriteGate = (topic: string, partition: number) => boolean;
 
 interface Broker {
   readonly nodeId: number;
-  /** The batches that it could receive now. Only used during a step. */
+  /** The batches that the broker could receive now. Only used during a step. */
   ready: SentBatch[];
-  /** One of them should not wait any longer. */
+  /** Whether one of the ready batches must be sent now. */
   isDue: boolean;
   requestsInFlight: number;
   throttledUntilMs: number;
@@ -89,7 +89,7 @@ interface Broker {
 const NO_ERRORS: ReadonlyMap<number, string> = new Map();
 
 export class Sender {
-  /** Undefined while an idempotent producer has no ID. */
+  /** The producer ID and epoch. Undefined while an idempotent producer has no ID. */
   identity: ProducerIdentity | undefined;
   /** Why the last request for an ID has failed. */
   identityError: KafkaError | undefined;
@@ -103,10 +103,10 @@ export class Sender {
   readonly #settings: SenderSettings;
   readonly #metadata: ClusterMetadata;
   readonly #backoff: ExponentialBackoff;
-  /** Partitions with batches. */
+  /** The partitions that have batches. */
   readonly #active = new Set<PartitionQueue>();
   readonly #brokers = new Map<number, Broker>();
-  /** Results of the current step. */
+  /** This field and the next two collect the results of the current step. */
   #wakeAtMs = Number.POSITIVE_INFINITY;
   #needsMetadata = false;
   #hasMore = false;
@@ -178,17 +178,17 @@ export class Sender {
     }
   }
 
-  /** The request has failed without a response, so that its batches may have been written or not. */
+  /** Handles a request that failed without a response. Its batches may or may not have been written. */
   onFailure(call: ProduceCall, error: KafkaError, nowMs: number): void {
     this.#endRequest(call);
     for (const sent of call.batches) {
-      // After a lost response, a login that fails does not mean that the batch was not written.
+      // On a retry, even an error such as a failed login does not prove that the batch was not written: an earlier response may have been lost.
       if (error.retriable || sent.batch.attempts > 1) this.#retry(sent, error, nowMs);
       else this.#fail(sent, error);
     }
   }
 
-  /** A request with acks=0 has left this process. */
+  /** Settles the batches of a request with acks=0, once the request has left this process. */
   onPosted(call: ProduceCall): void {
     this.#endRequest(call);
     for (const sent of call.batches) this.#settle(sent);
@@ -199,7 +199,7 @@ export class Sender {
     this.#notify(rejected, error);
   }
 
-  /** Gives up all batches, except that those in flight still count for the sequence numbers. */
+  /** Fails all batches. Batches in flight stay in their queues until the response, because they hold sequence numbers. */
   failAll(error: KafkaError): void {
     for (const queue of this.#active) for (const batch of queue.all()) this.#giveUp({ queue, batch }, error);
   }
@@ -273,7 +273,7 @@ export class Sender {
     return { nodeId: broker.nodeId, batches, build };
   }
 
-  /** Moves the partitions of a request behind the others, so that all get their turn. */
+  /** Moves the partitions of a full request behind the others, so that no partition starves. */
   #onRequestFull(batches: readonly SentBatch[]): void {
     this.#hasMore = true;
     for (const { queue } of batches) {
@@ -317,10 +317,10 @@ export class Sender {
     }
   }
 
-  /** If the broker names the records that it refuses, the others are sent again: they belong to other callers. */
+  /** Fails a rejected batch. If the broker names the bad records, the other records are sent again, because they belong to other callers. */
   #onRefused(sent: SentBatch, error: KafkaError, recordErrors: PartitionProduceResponse['recordErrors']): void {
     const { queue, batch } = sent;
-    // An earlier attempt may have been written, and a transaction fails as a whole.
+    // Don't divide a retried batch, whose earlier attempt may have been written, or a batch of a transaction, which fails as a whole.
     const isDivisible = batch.attempts === 1 && !batch.isSettled && this.#settings.transactionalId === undefined;
     const texts = new Map(recordErrors.map((one) => [one.batchIndex, one.batchIndexErrorMessage ?? error.message]));
     const reasons = new Map(batch.deliveries.map((delivery) => [delivery, texts.get(delivery.index)]));

@@ -22,12 +22,12 @@ const scratch = Buffer.allocUnsafeSlow(3 * 256);
 export class TopicQueues {
   readonly name: string;
   partitions: readonly PartitionQueue[] = [];
-  /** Includes partitions that the topic had before it was created again: their sequence numbers must go on if it gets them back. */
+  /** Every queue that the topic has had. If it is recreated with fewer partitions and grows again, their sequence numbers must continue. */
   readonly #all: PartitionQueue[] = [];
   readonly #settings: PartitionerSettings;
   readonly #random: Random;
   #current = -1;
-  /** Bytes that still go to the current partition. */
+  /** How many more bytes go to the current partition before another is chosen. */
   #remaining = 0;
 
   constructor(name: string, settings: PartitionerSettings, random: Random) {
@@ -44,7 +44,7 @@ export class TopicQueues {
     if (this.#current >= count) this.#current = -1;
   }
 
-  /** `isAvailable` tells whether a partition has a leader. */
+  /** Returns the partition for a record. `isAvailable` says whether a partition has a leader. */
   select(key: FieldValue, recordBytes: number, isAvailable: (partition: number) => boolean): number {
     if (key !== null && !this.#settings.ignoreKeys) return this.#partitionOf(key);
     if (this.#remaining <= 0 || this.#current < 0) {

@@ -12,7 +12,7 @@ import { ClientError } from '../../client-error.ts';
 
 export type TransactionPhase = 'none' | 'open' | 'failed' | 'committing' | 'aborting' | 'fatal';
 
-/** `find`: look for the coordinator again, then retry. */
+/** What to do after an error. `find` means looking up the coordinator again and then retrying. */
 export type TransactionFault = 'retry' | 'find' | 'abortable' | 'fatal';
 
 const FATAL: ReadonlySet<ErrorCode> = new Set([
@@ -25,7 +25,7 @@ const FATAL: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
 ]);
 
-/** Returns what an error of a coordinator means. INVALID_PRODUCER_EPOCH is final there, but not in the response to Produce. */
+/** Classifies an error from a coordinator. INVALID_PRODUCER_EPOCH is fatal there, although it is not in a Produce response. */
 export function transactionFault(errorCode: ErrorCode): TransactionFault {
   if (errorCode === ErrorCode.NOT_COORDINATOR || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE) return 'find';
   if (isRetriable(errorCode)) return 'retry';
@@ -35,11 +35,11 @@ export function transactionFault(errorCode: ErrorCode): TransactionFault {
 export class TransactionState {
   #phase: TransactionPhase = 'none';
   #error: ClientError | undefined;
-  /** Chosen between transactions only. */
+  /** Whether transactions of version 2 are in use. This changes only between transactions. */
   usesV2 = false;
-  /** The transaction exists at the coordinator, and must be ended there. */
+  /** Whether the transaction exists at the coordinator, and so must be ended there. */
   #isStarted = false;
-  /** An abortable error may have left batches behind that only a higher epoch keeps out. */
+  /** Set after an abortable error, which may have left batches in transit that only a higher epoch keeps out of the log. */
   #needsNewEpoch = false;
   readonly #added = new Set<string>();
   /** Partitions to be added, by topic. */
@@ -62,13 +62,13 @@ export class TransactionState {
     return this.#needsNewEpoch;
   }
 
-  /** Errors: StateError unless no transaction is open; the fatal error. */
+  /** Opens a transaction. Errors: StateError if the last one has not ended; the producer's fatal error. */
   begin(): void {
     this.check('none');
     this.#phase = 'open';
   }
 
-  /** Errors: StateError in another phase; the error that has failed the transaction or the producer. */
+  /** Checks that the producer is in this phase. Errors: the error that has failed the transaction or the producer, or else StateError. */
   check(phase: TransactionPhase): void {
     if (this.#phase === phase) return;
     if (this.#phase === 'fatal' || (this.#phase === 'failed' && phase !== 'none')) throw this.#error!;
@@ -100,12 +100,12 @@ export class TransactionState {
     for (const [topic, ids] of partitions) for (const id of ids) this.#added.add(`${id}:${topic}`);
   }
 
-  /** Offsets were added, which begins the transaction too. */
+  /** Call this when offsets were added to the transaction, which also starts it at the coordinator. */
   onOffsetsAdded(): void {
     this.#isStarted = true;
   }
 
-  /** Returns the error that callers get. An abortable error while aborting is fatal, because another abort would fail too. */
+  /** Records a failure, and returns the error for callers. Any error during an abort is fatal, because another abort would fail too. */
   fail(error: ClientError, isFatal: boolean): ClientError {
     if (this.#phase === 'fatal') return this.#error!;
     const becomesFatal = isFatal || this.#phase === 'aborting';
@@ -121,7 +121,7 @@ export class TransactionState {
     return this.#error;
   }
 
-  /** Errors: as of `check`. */
+  /** Begins a commit or an abort. Errors: those of `check`. */
   beginEnd(isCommit: boolean): void {
     const next = isCommit ? 'committing' : 'aborting';
     // Ending may be repeated after a timeout, because its outcome is unknown then.

@@ -1,6 +1,6 @@
 import type { AcknowledgeType } from './share-record.ts';
 
-/** As in requests. */
+/** A range of acknowledged offsets, in the form that ShareFetch and ShareAcknowledge requests use. */
 export interface AcknowledgementBatch {
   readonly firstOffset: bigint;
   readonly lastOffset: bigint;

@@ -55,7 +55,7 @@ export class ShareGroupMember {
     this.memberId = randomUuid((length) => ports.random.bytes(length));
   }
 
-  /** The partitions to fetch from. A new array whenever they change. */
+  /** The partitions to fetch from. The array is replaced, never modified. */
   get partitions(): readonly TopicPartition[] {
     return this.#partitions;
   }
@@ -69,7 +69,7 @@ export class ShareGroupMember {
     return { calls: [...calls, this.#heartbeat()], wakeAtMs };
   }
 
-  /** As `GroupMember.leave`. */
+  /** Returns the call that ends the membership; see `GroupMember.leave`. */
   leave(hasCoordinator: boolean): MemberCall | undefined {
     const isJoining = this.#isBusy && hasCoordinator;
     if (this.#epoch === 0 && !isJoining) return undefined;

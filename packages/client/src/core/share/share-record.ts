@@ -8,12 +8,12 @@ import { Lifetime } from '../consumer/lifetime.ts';
 export const AcknowledgeType = { GAP: 0, ACCEPT: 1, RELEASE: 2, REJECT: 3, RENEW: 4 } as const;
 export type AcknowledgeType = (typeof AcknowledgeType)[keyof typeof AcknowledgeType];
 
-/** A record of a share group. No other member gets it while this one works on it. */
+/** A record that a share consumer has acquired. No other member of the group gets the record while this member holds its lock. */
 export class ShareRecord<Key = Buffer, Value = Buffer> extends ConsumerRecord<Key, Value> {
   /** How often the record has been delivered, including this time. */
   readonly deliveryCount: number;
   #outcome: AcknowledgeType = AcknowledgeType.ACCEPT;
-  /** Created when it is first used. */
+  /** Created on first use, because most handlers need no signal. */
   #lifetime: Lifetime | undefined;
   #state: 'inLoop' | 'acquired' | 'finished' = 'inLoop';
 
@@ -22,19 +22,19 @@ export class ShareRecord<Key = Buffer, Value = Buffer> extends ConsumerRecord<Ke
     this.deliveryCount = deliveryCount;
   }
 
-  /** What is acknowledged when the application has finished the record. */
+  /** The acknowledgement that is sent once the application has finished the record: ACCEPT, unless `release` or `reject` was called. */
   get outcome(): AcknowledgeType {
     return this.#outcome;
   }
 
-  /** Aborts when the broker gives the record to another member, because this one has lost its session. For handlers that take long. */
+  /** Aborts when this member loses its share session, so that the record may go to another member. Use it to cancel slow handlers. */
   override get signal(): AbortSignal {
     this.#lifetime ??= new Lifetime();
     return this.#lifetime.signal;
   }
 
   /**
-   * The record does not belong to this member any more.
+   * Marks the record as no longer belonging to this member, and aborts its signal.
    * @internal
    */
   lose(): void {
@@ -42,12 +42,12 @@ export class ShareRecord<Key = Buffer, Value = Buffer> extends ConsumerRecord<Ke
     this.#lifetime.end();
   }
 
-  /** Has the record delivered again, to any member, once this one has finished it. Errors: StateError unless a loop has the record in hand. */
+  /** Asks the broker to deliver the record again, to any member. Errors: StateError unless a loop or handler is still working on the record. */
   release(): void {
     this.#decide(AcknowledgeType.RELEASE);
   }
 
-  /** Has the record never delivered again, because it cannot be processed. Errors: as of `release`. */
+  /** Asks the broker never to deliver the record again, because it cannot be processed. Errors: the same as for `release`. */
   reject(): void {
     this.#decide(AcknowledgeType.REJECT);
   }

@@ -1,7 +1,8 @@
 /**
  * A share session with one broker: requests that acquire records and acknowledge others.
  *
- * One request at a time. After an error or a missing response a new session replaces this one, and the broker releases the records that it had
+ * Only one request is in flight at a time. After an error or a missing response a new session replaces this one, and the broker releases the records that it
+ * had
  * acquired. Shape: pure state, with the time as an argument.
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareSessionHandler, ShareConsumeRequestManager.
  */
@@ -56,9 +57,9 @@ export interface SharedPartition {
 
 export interface ShareSessionEvents {
   onRecords(records: readonly AnyShareRecord[]): void;
-  /** Records cannot be read until the permissions or the credentials change. */
+  /** Called when records cannot be read until the permissions or the credentials change. */
   onRefused(error: KafkaError): void;
-  /** The records of this session belong to others now. */
+  /** Called when the session is lost. The records that it had acquired may now go to other members. */
   onReset(): void;
   /** The broker has responded to acknowledgements for a partition. After an error they had no effect: the records will be delivered again. */
   onAcknowledged(partition: TopicPartition, types: ReadonlyMap<number, AcknowledgeType>, errorCode: ErrorCode): void;
@@ -66,7 +67,7 @@ export interface ShareSessionEvents {
 
 type Types = Map<number, AcknowledgeType>;
 const FINAL_EPOCH = -1;
-/** Other errors end with a new session or a new leader. */
+/** The errors that the application must see. A new session or a new leader resolves all others. */
 const REFUSALS: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.TOPIC_AUTHORIZATION_FAILED,
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
@@ -121,7 +122,7 @@ export class ShareSession {
     return this.#isBusy ? Number.POSITIVE_INFINITY : this.#retryAtMs;
   }
 
-  /** Has no effect if the session has started again since the record was acquired. */
+  /** Queues an acknowledgement. Has no effect if the record's partition has not been fetched since the session was last reset. */
   acknowledge(record: AnyShareRecord, type: AcknowledgeType): void {
     const name = nameOf(record);
     if (this.#known.has(name)) this.#typesOf(name).set(record.offset, type);
@@ -169,8 +170,8 @@ export class ShareSession {
   }
 
   /**
-   * Sends what was acknowledged, without acquiring more; undefined if there is nothing to send. `renewed` are records whose lock is extended.
-   * `isLast` closes the session, which releases all other records.
+   * Returns a call that sends the pending acknowledgements without acquiring records, or undefined if there is nothing to send. The locks of the `renewed`
+   * records are extended. `isLast` closes the session, which releases all other records.
    */
   flush(
     renewed: readonly AnyShareRecord[],
@@ -209,7 +210,7 @@ export class ShareSession {
     };
   }
 
-  /** The request was never sent. Locks of older brokers cannot be extended. */
+  /** Requeues the acknowledgements of a request that was never sent, because the broker is too old to extend locks. */
   #onRenewUnsupported(sent: ReadonlyMap<string, Types>): void {
     this.#isBusy = false;
     this.#canRenew = false;
@@ -284,7 +285,7 @@ export class ShareSession {
     this.#events.onReset();
   }
 
-  /** Without a result, the outcome is unknown. Source: ShareConsumeRequestManager.handleShareFetchSuccess. */
+  /** Reports the results of acknowledgements. A partition without a result counts as failed. Source: ShareConsumeRequestManager.handleShareFetchSuccess. */
   #onAcknowledged(sent: ReadonlyMap<string, Types>, results: ReadonlyMap<string, ErrorCode>): void {
     for (const [name, types] of sent) {
       const errorCode = results.get(name) ?? ErrorCode.INVALID_RECORD_STATE;

@@ -45,7 +45,7 @@ export const assignCooperatively: PartitionAssignor = (counts, members) => {
   return assignment;
 };
 
-/** Returns who owns each partition now. The latest generation counts; of contradictory claims, none does. */
+/** Returns the current owner of each partition. The claim from the latest generation wins. If two claims tie, the partition has no owner. */
 function ownersOf(members: readonly MemberSubscription[], counts: PartitionCounts): Map<string, string> {
   const claims = new Map<string, { readonly generation: number; readonly memberId: string | undefined }>();
   for (const { memberId, generation, topics, owned } of members) {
@@ -68,7 +68,7 @@ function leastLoaded(shares: readonly Share[], topic: string): Share | undefined
   return least;
 }
 
-/** Moves partitions from the members with most to those with fewest, until no move makes the assignment more even. */
+/** Moves partitions from the most loaded members to the least loaded, until no move makes the assignment more even. */
 function balance(shares: readonly Share[]): void {
   const fromMost = (a: Share, b: Share): number => b.partitions.size - a.partitions.size;
   while (shares.toSorted(fromMost).some((share) => moveOne(share, shares)));

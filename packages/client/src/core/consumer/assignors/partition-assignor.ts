@@ -21,20 +21,21 @@ export type PartitionAssignor = (
   members: readonly MemberSubscription[],
 ) => Map<string, TopicPartition[]>;
 
-/** A member of a group and its subscription, as it has encoded that itself. */
+/** A member of a group, with its subscription in the bytes that the member's own assignor has encoded. */
 export interface EncodedSubscription {
   readonly memberId: string;
   readonly subscription: Uint8Array;
 }
 
+/** The partitions that a `CustomAssignor` gives to one member, encoded as a ConsumerProtocolAssignment after its int16 version. */
 export interface EncodedAssignment {
   readonly memberId: string;
   readonly assignment: Uint8Array;
 }
 
 /**
- * An assignor of the application. All members of the group must have one with the same name.
- * Source: the messages ConsumerProtocolSubscription and ConsumerProtocolAssignment, each after its version, are what members exchange.
+ * An assignor that the application supplies, for groups of the classic protocol. All members must have an assignor with the same name.
+ * Source: members exchange the messages ConsumerProtocolSubscription and ConsumerProtocolAssignment, each preceded by its version.
  */
 export interface CustomAssignor {
   readonly name: string;

@@ -1,7 +1,7 @@
 import { emptyAssignment, inOrder, type PartitionAssignor, subscribedPartitions } from './partition-assignor.ts';
 
 /**
- * Gives the partitions of all topics to the members by turns.
+ * Deals the partitions of all topics to the members one at a time, in rotation.
  * Source: org.apache.kafka.clients.consumer.RoundRobinAssignor.
  */
 export const assignRoundRobin: PartitionAssignor = (counts, members) => {
