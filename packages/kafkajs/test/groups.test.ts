@@ -5,6 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel, PartitionAssigners } from '@skarab/kafkajs';
 import type { PartitionAssigner } from 'kafkajs';
 import { limitMs, testOnBoth } from '../../../tests/harness/client-tests/both-brokers.ts';
+import { assertFasterThan } from '../../../tests/harness/time-limits.ts';
 import { compare, kafkajs, type Library, openLibrary, ours } from './libraries.ts';
 
 testOnBoth('members with kafkajs, with the adapter and with the protocol `consumer` share a group', async (broker) => {
@@ -147,8 +148,7 @@ testOnBoth('a partition continues at once after a seek', async (broker) => {
     await again;
   }
   assert.equal(received, 4);
-  const tookMs = performance.now() - startMs;
-  assert.ok(tookMs < limitMs(4000), `${tookMs} ms`);
+  assertFasterThan(limitMs(4000), performance.now() - startMs, 'three seeks');
   await consumer.disconnect();
 });
 
