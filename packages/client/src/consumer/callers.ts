@@ -1,6 +1,6 @@
 /**
- * Finds out who is calling. The protocol of iterators does not say so, but two mistakes can only be recognized by it: a stream that reads ahead, and a loop
- * that waits for its own end.
+ * Identifies callers from the stack trace. The iterator protocol does not reveal the caller, but two mistakes can only be detected by knowing it: a stream that
+ * reads ahead, and a loop that waits for its own end.
  */
 import { StateError } from '@skarab/base';
 
@@ -13,8 +13,8 @@ const STREAMS = /^node:internal\/(?:streams\/(?:from|pipeline)|webstreams\/)/;
 type AnyFunction = (...args: never[]) => unknown;
 
 /**
- * Returns the functions that have called `callee` or await its caller, the nearest first, each as the place in its file where it begins. Empty in runtimes
- * without V8's stack traces.
+ * Returns the functions that have called `callee` or await its caller, nearest first. Each is identified by the file, line and column where it begins. The list
+ * is empty in runtimes without V8's stack traces.
  */
 export function callersOf(callee: AnyFunction, depth: number = MAX_DEPTH): string[] {
   const { prepareStackTrace, stackTraceLimit } = Error;
@@ -34,7 +34,7 @@ export function callersOf(callee: AnyFunction, depth: number = MAX_DEPTH): strin
   }
 }
 
-/** Returns the function that has called `callee`, as of `callersOf`. Errors: StateError with `streamAdvice` if there is one and a stream of Node has called. */
+/** Like `callersOf`, but returns only the direct caller. Errors: StateError with `streamAdvice`, if that is given and the caller is a Node.js stream. */
 export function readerOf(callee: AnyFunction, streamAdvice?: string): string[] {
   const callers = callersOf(callee, 1);
   if (streamAdvice === undefined || !STREAMS.test(callers[0] ?? '')) return callers;

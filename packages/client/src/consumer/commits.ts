@@ -1,6 +1,4 @@
-/**
- * Decides which offsets of a consumer are committed, and when that happens without a call of the application.
- */
+/** Decides which offsets of a consumer are committed, and when automatic commits happen. */
 import { StateError, ZERO_UUID } from '@skarab/base';
 import type { CallTime } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
@@ -46,12 +44,12 @@ export class Commits {
       this.#dueAtMs = this.#parts.context.clock.monotonicMs() + this.#settings.autoCommitIntervalMs;
   }
 
-  /** Has the next step commit automatically. */
+  /** Makes the next step commit, if commits are automatic. */
   hasten(): void {
     if (this.isAutomatic) this.#dueAtMs = Number.NEGATIVE_INFINITY;
   }
 
-  /** Returns when to call it again. */
+  /** Commits automatically if that is due. Returns the time at which to call `step` again. */
   step(nowMs: number): number {
     if (nowMs >= this.#dueAtMs) {
       this.#dueAtMs = nowMs + this.#settings.autoCommitIntervalMs;
@@ -60,7 +58,7 @@ export class Commits {
     return this.#dueAtMs;
   }
 
-  /** As `commitDone`, if the consumer has `autoCommit`. Never rejects. */
+  /** Calls `commitDone` if the consumer has `autoCommit`, and logs a failure. Never rejects. */
   async commitAutomatically(partitions: Iterable<AssignedPartition>): Promise<void> {
     if (!this.isAutomatic) return;
     try {
@@ -79,7 +77,7 @@ export class Commits {
     await this.commit(commits, limits, isAutomatic);
   }
 
-  /** `reader` is the lifetime of the record or batch with these offsets. Errors: ClientError. */
+  /** Commits the offsets. `reader` is the lifetime of the record or batch that they come from. Errors: ClientError. */
   async commit(
     offsets: readonly OffsetToCommit[],
     limits: CallTime,

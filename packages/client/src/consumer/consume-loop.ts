@@ -1,5 +1,5 @@
 /**
- * Runs the cores of a consumer: calls `step` after every change and in time, and sends the requests of the cores.
+ * Runs the cores of a consumer: calls `step` after every change and when its timer is due, and sends the requests of the cores.
  *
  * All changes of one turn of the event loop lead to one step at its end.
  */
@@ -14,11 +14,11 @@ const MAX_TIMER_MS = 0x7fffffff;
 export class ConsumeLoop {
   readonly #context: ClientContext;
   readonly #contactTimeoutMs: number;
-  /** Returns when to call it again; Infinity if only a change can help. */
+  /** Runs one step. Returns the time for the next one, or Infinity if only an event can cause more work. */
   readonly #step: (nowMs: number) => number;
-  /** A coordinator or a leader has responded, so that later failures are outages and not wrong settings. */
+  /** Whether a coordinator or a leader has ever responded. If so, later failures are outages and not wrong settings. */
   hasContact = false;
-  /** Since when the first response is missing, and why. */
+  /** When the wait for the first response began. `#failure` is the latest error. */
   #startedMs: number | undefined;
   #failure: KafkaError | undefined;
   #isScheduled = false;
@@ -34,7 +34,7 @@ export class ConsumeLoop {
     this.#step = step;
   }
 
-  /** Errors: ClientError if no coordinator and no leader has responded in time since the start. Each loop gets as much time. */
+  /** Errors: ClientError if no coordinator or leader has ever responded and the contact timeout has passed. The timeout then restarts for the next loop. */
   checkContact(): void {
     const nowMs = this.#context.clock.monotonicMs();
     this.#startedMs ??= nowMs;
@@ -44,7 +44,7 @@ export class ConsumeLoop {
     throw clientError('cannot reach the cluster', this.#failure);
   }
 
-  /** Has a step run at the end of this turn. */
+  /** Schedules a step for the end of this turn of the event loop. */
   schedule(): void {
     if (this.#isScheduled || this.#isClosed) return;
     this.#isScheduled = true;

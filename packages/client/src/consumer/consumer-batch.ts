@@ -6,7 +6,7 @@ import type { GroupMetadata, OffsetToCommit } from '../producer/transaction.ts';
 import type { RecordSupply } from './record-supply.ts';
 import type { TimeSlice } from './time-slice.ts';
 
-/** Consecutive records of one partition. There is at least one. */
+/** Consecutive records of one partition, as `Consumer.batches` returns them. A batch contains at least one record. */
 export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<ConsumerRecord<Key, Value>> {
   readonly records: readonly ConsumerRecord<Key, Value>[];
   readonly #supply: RecordSupply;
@@ -24,8 +24,8 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
-   * Marks the records up to this offset as done before the whole batch is. They can then be committed, and if the loop ends with `break` or an error,
-   * only the others are returned again. Errors: StateError if the loop has given these records back already.
+   * Marks the records up to and including this offset as done, before the whole batch is. They can then be committed. If the loop ends with `break` or an
+   * error, only the other records are returned again. Errors: StateError if the loop has already left the batch and given these records back.
    */
   markDone(offset: number): void {
     const delivery = this.#delivery;
@@ -40,14 +40,14 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   }
 
   /**
-   * For code that hands out the records one by one.
+   * The consumer's time slice, for code that hands out the records one by one and must yield to the event loop.
    * @internal
    */
   get slice(): TimeSlice {
     return this.#supply.slice;
   }
 
-  /** Restarts `maxPollIntervalMs`. Call this while a record takes long. */
+  /** Restarts the timer of `maxPollIntervalMs`. Call this regularly while a record takes a long time to process. */
   keepAlive(): void {
     this.#delivery.checkedDone = -1;
   }
@@ -95,13 +95,13 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
     this.#hasEnded = true;
   }
 
-  /** The membership that has read the batch, for a transaction that commits `next`. Errors: StateError without a `groupId`. */
+  /** The group membership under which the batch was read, for a transaction that commits `next`. Errors: StateError without a `groupId`. */
   get group(): GroupMetadata {
     if (this.#group === undefined) throw new StateError('the consumer has no groupId');
     return this.#group;
   }
 
-  /** What to commit once the batch is processed. */
+  /** The offset to commit once the batch is processed, which is its last offset plus one. */
   get next(): OffsetToCommit {
     return this.records.at(-1)!.next;
   }

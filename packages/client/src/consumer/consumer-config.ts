@@ -17,20 +17,21 @@ import {
 import { durationMs } from '../settings/duration.ts';
 import { resolveSettings } from '../settings/resolve-settings.ts';
 
-/** Called when partitions come or go. The group waits for a returned promise. */
+/** Called when partitions are assigned, revoked or lost. If it returns a promise, the rebalance waits for it. */
 export type PartitionsListener = (partitions: readonly TopicPartition[]) => void | Promise<void>;
 
+/** The callbacks through which a consumer reports rebalances and stalls. */
 export interface ConsumerEvents {
   /**
-   * The consumer has new partitions. It may `seek` in them before the first record. The list is empty after a rebalance without new partitions, such as
-   * the first one of a member that gets none.
+   * Called with the partitions that the consumer has gained. The callback may `seek` in them before their first record. The list is empty after a rebalance
+   * that brings no new partitions, such as the first rebalance of a member that gets none.
    */
   readonly onAssigned?: PartitionsListener | undefined;
-  /** Partitions go to other members. Their finished records have been committed. */
+  /** Called before partitions go to other members. With `autoCommit`, their finished records have already been committed. */
   readonly onRevoked?: PartitionsListener | undefined;
-  /** Partitions belong to other members already, because the group had removed this one. */
+  /** Called when partitions already belong to other members, because the group has removed this member. Their offsets can no longer be committed. */
   readonly onLost?: PartitionsListener | undefined;
-  /** Something has stopped: the application, the heartbeats or the fetches. Called once for each time. */
+  /** Called once per stall, when the application, the heartbeats or the fetches have stopped making progress. */
   readonly onStalled?: ((stall: Stall) => void) | undefined;
   /**
    * The consumer has passed offsets without handing out a record. The callback must not call the consumer, except to read its state.
@@ -39,17 +40,18 @@ export interface ConsumerEvents {
   readonly onSkipped?: ((skipped: SkippedOffsets) => void) | undefined;
 }
 
+/** The options of `Kafka.consumer()`. Connection settings given here override those of the `Kafka` object. */
 export interface ConsumerOptions<Key = Buffer, Value = Buffer>
   extends SettingOptions,
     ConnectionOptions,
     ConsumerEvents {
   /** The topics to read, or a regular expression for their names. */
   readonly topics?: string | readonly string[] | RegExp | undefined;
-  /** Default: bytes. */
+  /** The deserializer for keys. By default, keys are buffers. */
   readonly key?: Deserializer<Key> | undefined;
-  /** Default: bytes. */
+  /** The deserializer for values. By default, values are buffers. */
   readonly value?: Deserializer<Value> | undefined;
-  /** Ends the loops over records after the current one, so that the consumer can be closed. */
+  /** When this signal aborts, every loop ends after its current record, so that the consumer can be closed. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -81,7 +83,7 @@ export interface ConsumerConfig {
 
 const asItIs: Deserializer<Uint8Array> = { deserialize: (bytes) => bytes };
 
-/** `options` may contain settings of connections too. Errors: `ConfigError`. */
+/** Validates the options and derives the settings of the consumer's parts. `options` may include connection settings. Errors: `ConfigError`. */
 export function consumerConfig(
   options: Readonly<Record<string, unknown>>,
   connection: ConnectionSettings,
@@ -106,7 +108,7 @@ export function consumerConfig(
   };
 }
 
-/** Members that choose an assignor need the protocol that has them. */
+/** With `auto`, a consumer that sets `partitionAssignmentStrategy` starts with the classic protocol, because only that protocol uses it. */
 function firstProtocolOf(
   { groupProtocol }: ConsumerSettings,
   options: Readonly<Record<string, unknown>>,

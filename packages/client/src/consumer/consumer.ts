@@ -1,9 +1,4 @@
-/**
- * Reads records, alone or as a member of a group.
- *
- * The loop is the interface: `for await (const record of consumer)`. Asking for the next record marks the last one as done, and only done records are
- * committed. Heartbeats, fetches, commits and rebalances run beside the loop.
- */
+/** The consumer's public interface. `RecordSupply` does the work behind it. */
 import type { Buffer } from 'node:buffer';
 import { ConfigError, StateError } from '@skarab/base';
 import type { CallLimits, CallTime } from '../cluster/call-limits.ts';
@@ -27,6 +22,7 @@ import { RecordSupply } from './record-supply.ts';
 /** An offset, the first record from a time on, or one end of the log. */
 export type Place = number | Date | 'earliest' | 'latest';
 
+/** How far a consumer has come in one partition. */
 export interface PartitionPosition extends TopicPartition {
   /** The next offset to process. */
   readonly offset: number;
@@ -36,6 +32,16 @@ export interface PartitionPosition extends TopicPartition {
 
 const CLOSE_TIMEOUT_MS = 30_000;
 
+/**
+ * Reads records, alone or as a member of a group. Create an instance with `Kafka.consumer()`.
+ *
+ * Asking for the next record marks the previous one as done, and only done records are committed. Heartbeats, fetches, commits and rebalances run in the
+ * background.
+ *
+ * @example
+ * const consumer = kafka.consumer({ groupId: 'billing', topics: 'orders', value: json<Order>() });
+ * for await (const record of consumer) await bill(record.value);
+ */
 export class Consumer<Key = Buffer, Value = Buffer>
   implements AsyncIterable<ConsumerRecord<Key, Value>>, AsyncDisposable
 {
@@ -56,7 +62,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
 
   /**
    * Iterates over the records, one at a time. `break` and errors leave the current record undone: it is returned again by the next loop.
-   * Errors: StateError for a stream of Node, unless `autoCommit` is false.
+   * Errors: StateError if a Node.js stream calls this while commits are automatic, because streams read ahead.
    */
   [Symbol.asyncIterator](): AsyncIterableIterator<ConsumerRecord<Key, Value>> {
     const callers = readerOf(Consumer.prototype[Symbol.asyncIterator], this.#supply.streamAdvice);
@@ -72,8 +78,9 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Calls `handler` for each record, several at a time, and keeps the order of each partition or key. Resolves when `signal` aborts or the consumer is
-   * closed. Errors: the first one of `handler`, after the others in progress have ended. Their records are returned again.
+   * Calls `handler` for each record, several at a time, and keeps the order within each partition or key. Resolves when `signal` aborts or the consumer is
+   * closed.
+   * Errors: the first error that `handler` throws, once the other calls in progress have ended. The next loop gets the unfinished records again.
    */
   forEach(handler: (record: ConsumerRecord<Key, Value>) => unknown, options: HandlerOptions = {}): Promise<void> {
     const { tracing } = this.#context;
@@ -89,7 +96,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     return pool.run(this.#config.settings.maxPollRecords);
   }
 
-  /** Changes the topics of the group member. */
+  /** Replaces the subscription with these topics or this pattern. Errors: StateError without a `groupId`, or while partitions of `assign` are being read. */
   subscribe(topics: string | Topics): void {
     this.#supply.subscribe(topicsOf(topics));
   }
@@ -105,13 +112,15 @@ export class Consumer<Key = Buffer, Value = Buffer>
       if (offset !== undefined) assigned[i]!.seek({ offset, epoch: -1 });
   }
 
+  /** The partitions that the consumer currently has, from its group or from `assign`. */
   get assignment(): TopicPartition[] {
     return [...this.#supply.assignment].map(({ topic, partition }) => ({ topic, partition }));
   }
 
   /**
-   * Continues elsewhere, in the given partitions or in all. No record of the old position follows the call. Errors: ClientError if the offset is not found
-   * in time; the consumer then goes on looking for it. StateError if the consumer does not have the partitions, such as a member before its first loop.
+   * Moves the position in the given partitions, or in all. After the call, no record from the old position is returned.
+   * Errors: ClientError if the offset is not found in time, although the consumer keeps looking for it. StateError if the consumer does not have the
+   * partitions, as with a group member before its first loop.
    */
   async seek(place: Place, partitions?: readonly TopicPartition[], limits?: CallLimits): Promise<void> {
     if (typeof place === 'number') checkInteger('offset', place);
@@ -127,14 +136,15 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Stops returning records of these partitions, until they are resumed or revoked. Without an argument, this applies to all partitions, also to those that
-   * are assigned before the next `resume`. The consumer stays a member of its group.
+   * Stops returning records of these partitions until they are resumed or revoked. Without an argument, it pauses all partitions, including those that are
+   * assigned before the next `resume`. The consumer stays a member of its group.
    */
   pause(partitions?: readonly TopicPartition[]): void {
     for (const partition of this.#chosen(partitions)) partition.isPaused = true;
     if (partitions === undefined) this.#supply.pausesNewPartitions = true;
   }
 
+  /** Continues returning records of these partitions, or of all. Partitions that are assigned later start unpaused. */
   resume(partitions?: readonly TopicPartition[]): void {
     for (const partition of this.#chosen(partitions)) partition.isPaused = false;
     this.#supply.pausesNewPartitions = false;
@@ -150,7 +160,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     });
   }
 
-  /** Looks up offsets in the log. Errors: ClientError. */
+  /** Looks up the offsets of a time or of an end of the log, without moving the position. Default: in all assigned partitions. Errors: ClientError. */
   async offsetsAt(
     place: Exclude<Place, number>,
     partitions?: readonly TopicPartition[],
@@ -170,8 +180,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Commits everything that is done; or everything up to and including a record or batch; or the given offsets of next records. Resolves once the
-   * coordinator has stored it. Errors: ClientError.
+   * Commits offsets, and resolves once the coordinator has stored them. Without an argument, commits all records that are done. With a record or a batch,
+   * commits up to and including it. With offsets, each is the offset of the next record to read. Errors: ClientError.
    */
   async commit(
     what?: ConsumerRecord<Key, Value> | ConsumerBatch<Key, Value> | readonly OffsetToCommit[],
@@ -187,7 +197,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     await commits.commit(what, time);
   }
 
-  /** The current membership, for offsets that a transaction commits. Prefer `group` of a batch, which is that of the time when it was read. */
+  /** The current group membership, for offsets that a transaction commits. Prefer a batch's `group`, which is the membership when the batch was read. */
   get groupMetadata(): GroupMetadata | undefined {
     return this.#supply.subscription.groupMetadata;
   }
@@ -200,7 +210,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     return this.#supply.subscription.classicGeneration;
   }
 
-  /** Returns what has stalled; nothing if the consumer works. */
+  /** Returns the current stalls. The list is empty while the consumer makes progress. */
   stalls(): Stall[] {
     return this.#supply.stalls();
   }
@@ -218,8 +228,9 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Ends the loops, waits for their records in hand, commits what is done, leaves the group and closes the connections. A loop or handler that calls this
-   * is not waited for, and its record comes again. Further calls wait for the first one. Default of `timeoutMs`: 30 seconds.
+   * Ends the loops and waits for the records that they are working on. Then commits the done records (with `autoCommit`), leaves the group and closes the
+   * connections. It does not wait for a loop or handler that calls it, whose record is therefore delivered again. Further calls wait for the first call.
+   * `timeoutMs` defaults to 30 seconds.
    */
   close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#config.signal?.removeEventListener('abort', this.#onAbort);
@@ -253,7 +264,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 }
 
-/** One wrong offset would fail the commits that share its request. Errors: ConfigError. */
+/** Validates offsets early, because one invalid offset would fail all commits that share its request. Errors: ConfigError. */
 function checkOffsets(offsets: readonly OffsetToCommit[]): void {
   if (!Array.isArray(offsets))
     throw new ConfigError('offsets', null, '', 'commit() takes a record, a batch, or an array of offsets');
@@ -266,7 +277,7 @@ function checkOffsets(offsets: readonly OffsetToCommit[]): void {
 function timestampOf(place: Exclude<Place, number>): number {
   if (place === 'latest') return LATEST;
   if (place === 'earliest') return EARLIEST;
-  // Not `instanceof`, which fails for the dates of test runners with contexts of their own.
+  // Avoid `instanceof Date`, which fails under test runners that run code in their own VM context.
   const timestamp = typeof place === 'object' ? place.getTime() : Number.NaN;
   if (timestamp >= 0) return timestamp;
   throw new ConfigError('place', String(place), '', `${place} is not earliest, latest or a date from 1970 on`);

@@ -6,7 +6,7 @@ import { checkNames } from '../settings/resolve-settings.ts';
 import { Consumer } from './consumer.ts';
 import { CONSUMER_OPTIONS, type ConsumerOptions, consumerConfig } from './consumer-config.ts';
 
-/** The same as `Kafka.consumer`, for bundles without the other clients. Errors: `ConfigError`. */
+/** Creates a consumer like `Kafka.consumer`, but lets a bundler leave out the other clients. Errors: `ConfigError`. */
 export function createConsumer<Key = Buffer, Value = Buffer>(
   cluster: Cluster,
   options: ConsumerOptions<Key, Value> = {},

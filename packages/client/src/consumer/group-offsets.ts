@@ -1,7 +1,7 @@
 /**
  * Commits and fetches the offsets of a group.
  *
- * Commits of one turn share a request, and only one request is in flight, so that a retried commit never replaces a later one.
+ * Commits that are made together share a request, and only one request is in flight, so that a retried commit never replaces a later one.
  * Source: org.apache.kafka.clients.consumer.internals.CommitRequestManager.
  */
 import { TransportError, type Uuid, ZERO_UUID } from '@skarab/base';
@@ -27,9 +27,9 @@ import type { Lifetime } from '../core/consumer/lifetime.ts';
 import type { OffsetToCommit } from '../producer/transaction.ts';
 
 export interface OwnedOffset extends OffsetToCommit {
-  /** Ends when this consumer loses the partition, even if it gets it again. Undefined if it did not have the partition. */
+  /** Ends when this consumer loses the partition, and stays ended if the partition comes back. Undefined if the consumer did not have the partition. */
   readonly lifetime: Lifetime | undefined;
-  /** The topic that was read, so that the offset does not reach a later one of its name. `ZERO_UUID` stands for any. */
+  /** The ID of the topic that was read, so that the offset is not committed to a recreated topic of the same name. `ZERO_UUID` matches any topic. */
   readonly topicId: Uuid;
 }
 
@@ -47,14 +47,14 @@ const fetchByName = withVersions(offsetFetchApi, { min: 8, max: 9 });
 
 const DELETED: ReadonlySet<ErrorCode> = new Set([ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, ErrorCode.UNKNOWN_TOPIC_ID]);
 
-/** The member has changed since the request: the next attempt uses its new epoch. */
+/** The errors that mean that the member's epoch has changed since the request. The next attempt uses the new epoch. */
 const STALE_IDENTITY: ReadonlySet<ErrorCode> = new Set([
   ErrorCode.STALE_MEMBER_EPOCH,
   ErrorCode.ILLEGAL_GENERATION,
   ErrorCode.REBALANCE_IN_PROGRESS,
 ]);
 
-/** A member that was removed joins again, and can read offsets then. Those that it was about to commit belong to other members. */
+/** The errors after which fetching offsets is retried. A removed member may fetch again once it has rejoined, but must not retry its commits. */
 const STALE_READER: ReadonlySet<ErrorCode> = new Set([...STALE_IDENTITY, ErrorCode.UNKNOWN_MEMBER_ID]);
 
 export class GroupOffsets {
@@ -64,7 +64,7 @@ export class GroupOffsets {
   readonly #owns: (offset: OwnedOffset) => boolean;
   #pending: PendingCommit[] = [];
   #isCommitting = false;
-  /** Those of the request in flight, or of the last one. */
+  /** The attempts of the commit request in flight, or of the last one. */
   #commits: Attempts | undefined;
 
   /** `owns` returns whether this consumer may still commit an offset. */
@@ -81,9 +81,9 @@ export class GroupOffsets {
   }
 
   /**
-   * Automatic commits do not wait for partitions that the broker does not know: they were deleted, and a rebalance may wait for the commit.
-   * Errors: ClientError; the reason of the signal. PARTITION_LOST if other members own some of the partitions now. After TIMEOUT, the offsets may still
-   * be committed, but not after later ones.
+   * Commits the offsets. An automatic commit does not retry partitions that the broker does not know: they were deleted, and a rebalance may be waiting.
+   * Errors: ClientError; the reason of the signal. PARTITION_LOST if other members now own some of the partitions. After TIMEOUT, the offsets may still be
+   * committed, but never after later commits.
    */
   async commit(offsets: readonly OwnedOffset[], limits: CallTime, isAutomatic = false): Promise<void> {
     if (offsets.length === 0) return;
@@ -99,7 +99,7 @@ export class GroupOffsets {
     });
   }
 
-  /** Returns the committed offsets by `nameOf`, without those that do not exist. Errors: ClientError; the reason of the signal. */
+  /** Returns the committed offsets, keyed by `nameOf`. Partitions without an offset are left out. Errors: ClientError; the reason of the signal. */
   fetch(partitions: readonly TopicPartition[], limits: CallTime): Promise<Map<string, Position>> {
     const { cluster, clock } = this.#context;
     const attempts = new Attempts(cluster.settings.retry, cluster.settings);
@@ -111,7 +111,7 @@ export class GroupOffsets {
 
   async #commitPending(): Promise<void> {
     this.#isCommitting = true;
-    // Commits of the same turn are added first.
+    // Wait for a microtask, so that commits made by the same synchronous code share the request.
     await Promise.resolve();
     const { settings } = this.#context.cluster;
     while (this.#pending.length > 0) {
@@ -189,7 +189,7 @@ export class GroupOffsets {
     );
   }
 
-  /** `epoch` is that of the request. The errors in `stale` end when the member has its next one. */
+  /** Throws the most serious error, if any. `epoch` is the request's member epoch. Errors in `stale` become retriable, because a new epoch resolves them. */
   #throwFirst(codes: readonly ErrorCode[], epoch: number, stale: ReadonlySet<ErrorCode>): void {
     const code = codes.find((one) => one !== ErrorCode.NONE && !isRetriable(one)) ?? codes.find((one) => one !== 0);
     if (code === undefined) return;

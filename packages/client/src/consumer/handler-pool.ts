@@ -10,10 +10,11 @@ import { checkInteger } from './check-integer.ts';
 import type { RecordSupply } from './record-supply.ts';
 import { runAs, type Worker } from './work-in-hand.ts';
 
+/** The options of `Consumer.forEach`. */
 export interface HandlerOptions {
   /** How many calls of the handler may be in progress. Default: 16. */
   readonly concurrency?: number;
-  /** Records are handled one after the other if they have the same partition, or the same key and partition. Default: `partition`. */
+  /** Which records are handled one after the other: those of a partition, those with the same key in a partition, or none. Default: `partition`. */
   readonly order?: 'partition' | 'key' | 'none';
 }
 
@@ -26,7 +27,7 @@ export class HandlerPool {
   readonly #order: 'partition' | 'key' | 'none';
   #running = 0;
   #error: { readonly cause: unknown } | undefined;
-  /** Takes the deliveries, until a call of the handler has failed. */
+  /** The worker that takes deliveries. It is over once a call of the handler has failed. */
   readonly #taker: Worker = { isOver: false };
   /** Called when a lane has ended. */
   #onFree: () => void = () => {};
@@ -38,7 +39,7 @@ export class HandlerPool {
     this.#order = order;
   }
 
-  /** `max` is the largest number of records in a delivery. */
+  /** Handles records until the consumer stops or the handler fails. `max` is the largest number of records in a delivery. */
   async run(max: number): Promise<void> {
     if (this.#concurrency !== Number.POSITIVE_INFINITY) checkInteger('concurrency', this.#concurrency, 1);
     if (!['partition', 'key', 'none'].includes(this.#order))
@@ -68,7 +69,7 @@ export class HandlerPool {
     if (this.#error !== undefined) throw this.#error.cause;
   }
 
-  /** Returns the positions of the records that must wait for each other, by key. */
+  /** Divides a delivery into lanes. A lane holds the indexes of records that must be handled in order. */
   #lanesOf({ records }: Delivery): Map<string, number[]> {
     const lanes = new Map<string, number[]>();
     for (const [index, record] of records.entries()) {
@@ -86,7 +87,7 @@ export class HandlerPool {
     return record.keyBytes?.toString('latin1') ?? '';
   }
 
-  /** Handles records one after the other. This counts as one call of the handler. */
+  /** Handles the records of a lane one after the other. A running lane counts as one towards `concurrency`. */
   async #runLane(delivery: Delivery, lane: readonly number[], worker: Worker): Promise<void> {
     const { finished } = delivery;
     const { slice, inHand } = this.#supply;
@@ -99,10 +100,10 @@ export class HandlerPool {
         await this.#handler(delivery.records[index]!);
         finished[index] = true;
         while (finished[delivery.done] === true) delivery.done++;
-        // This is progress even if an earlier record still waits for a free call.
+        // This counts as progress even if an earlier record is still waiting for its lane to start.
         delivery.checkedDone = -1;
       } catch (cause) {
-        // A handler that `record.signal` has ended is no failure: another member gets the record.
+        // A handler that was aborted by `record.signal` has not failed: another member gets the record.
         const isAborted = (cause as Error | undefined)?.name === 'AbortError' && delivery.partition.lifetime.isOver;
         if (!isAborted) {
           this.#error ??= { cause };

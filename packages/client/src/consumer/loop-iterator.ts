@@ -55,16 +55,16 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
     this.#end();
   }
 
-  /** Called before the first `take`. Errors: StateError. */
+  /** Called before the first `take`. Errors: StateError if the consumer may not be read. */
   protected abstract begin(): void;
 
-  /** Marks the item in hand as done. Returns the next one if it can be handed out at once. */
+  /** Marks the current item as done. Returns the next item if it can be handed out at once. */
   protected abstract advance(): Item | undefined;
 
   /** Resolves with the next item; undefined if there will be none, or `worker.isOver`. */
   protected abstract take(): Promise<Item | undefined>;
 
-  /** Gives back what is not done, and wakes up a `take` that waits. It may be called again. */
+  /** Gives back the items that are not done, and wakes a waiting `take`. It may be called more than once. */
   protected abstract release(): void;
 
   async #wait(): Promise<IteratorResult<Item, undefined>> {

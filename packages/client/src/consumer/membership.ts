@@ -1,7 +1,8 @@
 /**
  * The host of a `GroupMember`: sends its requests and carries out its rebalances.
  *
- * A revoked partition is first read no further. Once the application has finished its current records, their offsets are committed, then `onRevoked`
+ * When a partition is revoked, the consumer first stops reading it. Once the application has finished its current records, their offsets are committed, then
+ * `onRevoked`
  * runs, and then the group is notified.
  */
 import type { CoordinatorChannel } from '@skarab/connections';
@@ -55,7 +56,7 @@ export class Membership {
     return this.member.lastHeartbeatMs ?? this.#startedMs;
   }
 
-  /** Returns when to call it again. */
+  /** Sends the member's requests and starts its pending rebalance. Returns the time at which to call `step` again. */
   step(nowMs: number): number {
     if (this.#hasLeft) return Number.POSITIVE_INFINITY;
     const { calls, wakeAtMs } = this.member.step(nowMs);
@@ -83,7 +84,7 @@ export class Membership {
     if (call !== undefined) await this.#send({ ...call, timeoutMs: LEAVE_TIMEOUT_MS });
   }
 
-  /** Waits for the ID that the coordinator gives to a new member: it would hold up the group until a member with this ID joins. */
+  /** Waits for the ID that the coordinator gives a new member. Leaving needs this ID, or the coordinator would keep the group waiting for the member. */
   async #identified(): Promise<void> {
     const timeout = Promise.withResolvers<void>();
     const timer = this.#parts.context.clock.after(LEAVE_TIMEOUT_MS, timeout.resolve);
@@ -115,7 +116,7 @@ export class Membership {
     const isCurrent = this.member.rebalance === rebalance && this.#accepts(rebalance);
     if (isCurrent) {
       await this.#revoke(leaving, rebalance.isLost);
-      // A consumer that was closed meanwhile takes none.
+      // A consumer that was closed in the meantime takes no new partitions.
       const added = (this.#isLeaving ? [] : rebalance.partitions)
         .filter((partition) => assignment.get(partition) === undefined)
         .map(newPartition);
@@ -150,14 +151,14 @@ export class Membership {
     const { assignment, commit } = this.#parts;
     for (const partition of partitions) partition.isSuspended = true;
     if (isLost) {
-      // A closing consumer may be removed from the group while the application gives partitions back. It then hears of them only once.
+      // A closing consumer may be removed from the group while `onRevoked` is running. Don't report those partitions a second time as lost.
       const lost = partitions.filter((partition) => !this.#returning.has(partition));
       for (const partition of lost) assignment.remove(partition);
       if (lost.length > 0) await this.#notify('lost', lost);
       return;
     }
     await commit(partitions);
-    // The commit may have shown that the group has removed this member, whose partitions are lost then. One that is closed may be returning some already.
+    // Skip partitions that were lost during the commit, and those that a closing consumer is already giving back.
     const kept = partitions.filter((partition) => assignment.has(partition) && !this.#returning.has(partition));
     if (kept.length === 0) return;
     for (const partition of kept) this.#returning.add(partition);

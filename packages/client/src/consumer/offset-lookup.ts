@@ -32,9 +32,9 @@ export class OffsetLookup {
   }
 
   /**
-   * Returns the offset of the first record from `timestamp` on, or the end offset if there is none; by `nameOf`. -1 stands for the end, -2 for the
-   * start. `onFound` is called for each partition as soon as its offset is known, because others may have no leader for long. Errors: ClientError, after
-   * `timeoutMs` if it is retriable; the reason of the signal.
+   * Returns the offset of the first record at or after `timestamp` in each partition, keyed by `nameOf`, or the end offset if there is no such record. The
+   * timestamp -1 means the end, and -2 the start. `onFound` is called as soon as a partition's offset is known, because other partitions may lack a leader for
+   * a long time. Errors: ClientError, after `timeoutMs` if it is retriable; the reason of the signal.
    */
   async find<Partition extends TopicPartition>(
     partitions: readonly Partition[],
@@ -59,7 +59,7 @@ export class OffsetLookup {
     });
   }
 
-  /** Errors: the error of a partition, after the offsets of all others have been found. */
+  /** Makes one attempt for all partitions. Errors: the error of a partition, thrown only after the other partitions have been looked up. */
   async #ask<Partition extends TopicPartition>(
     partitions: readonly Partition[],
     timestamp: number,
@@ -69,7 +69,7 @@ export class OffsetLookup {
     const targets = await Promise.allSettled(
       partitions.map(async (partition) => ({
         partition,
-        // Without waiting: the next attempt looks again, and a timeout reports why this one has failed.
+        // Don't wait for a leader: the next attempt looks again, and a timeout can then report why this attempt failed.
         leader: await cluster.leaderOf(partition.topic, partition.partition, 0),
       })),
     );
@@ -82,14 +82,14 @@ export class OffsetLookup {
     for (const result of [...targets, ...results]) if (result.status === 'rejected') throw result.reason;
   }
 
-  /** Errors: as of `#ask`. */
+  /** Looks up the partitions of one leader. Errors: the same as for `#ask`. */
   async #askBroker<Partition extends TopicPartition>(
     nodeId: number,
     targets: readonly Target<Partition>[],
     timestamp: number,
     onFound: (partition: Partition, position: Position) => void,
   ): Promise<void> {
-    // The ends come first: an end that is read afterwards would skip the records that were written in between.
+    // Look up the end offsets first. Read afterwards, they would skip records that were written between the two requests.
     const ends = await this.#list(nodeId, targets, timestamp < 0 ? timestamp : LATEST);
     const asked = [...ends.positions.keys()];
     const found = timestamp < 0 || asked.length === 0 ? ends : await this.#list(nodeId, asked, timestamp);
@@ -99,7 +99,7 @@ export class OffsetLookup {
     if (failure !== undefined) throw failure;
   }
 
-  /** Returns the broker's offsets, which are -1 where no record is that late, and the error of a partition without one. */
+  /** Returns the broker's offsets, which are -1 where no record is recent enough, and the error of a partition that failed. */
   async #list<Partition extends TopicPartition>(
     nodeId: number,
     targets: readonly Target<Partition>[],

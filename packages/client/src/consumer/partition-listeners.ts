@@ -21,13 +21,13 @@ export class PartitionListeners {
     this.#onError = onError;
   }
 
-  /** True in a listener that is running, and in what it calls. */
+  /** Whether the current code was called, directly or indirectly, by a listener that is still running. */
   get isCaller(): boolean {
     const call = current.getStore();
     return call !== undefined && this.#running.has(call);
   }
 
-  /** Resolves when the listener has ended or is exempt. Never rejects. */
+  /** Calls a listener. Resolves when it has ended, or when it has called `close`. Never rejects. */
   notify(change: PartitionChange, partitions: readonly TopicPartition[]): Promise<void> {
     const { onAssigned, onRevoked, onLost } = this.#events;
     const listener = { assigned: onAssigned, revoked: onRevoked, lost: onLost }[change];
@@ -46,7 +46,7 @@ export class PartitionListeners {
     return call.promise;
   }
 
-  /** Call this in `close`. A listener that closes its consumer would wait for itself. */
+  /** Stops waiting for the listener that is calling. `close` needs this, or a listener that closes its consumer would wait for itself. */
   exemptCaller(): void {
     if (this.isCaller) current.getStore()!.resolve();
   }

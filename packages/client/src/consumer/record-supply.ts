@@ -109,12 +109,12 @@ export class RecordSupply {
     return 'use forEach(), or a loop that awaits each write to the stream';
   }
 
-  /** Call this when a loop begins. After the signal has aborted, loops are empty instead. Errors: StateError once `close` was called. */
+  /** Call this when a loop begins. Errors: StateError once `close` has been called, unless the signal has aborted: loops are then just empty. */
   checkReadable(): void {
     if (this.#config.signal?.aborted !== true) this.life.checkOpen();
   }
 
-  /** Errors: StateError without a `groupId`, and while partitions are assigned by hand. */
+  /** Replaces the subscription. Errors: StateError without a `groupId`, and while the consumer has partitions from `assign`. */
   subscribe(topics: Topics): void {
     const { subscription } = this;
     this.life.checkOpen();
@@ -213,7 +213,7 @@ export class RecordSupply {
     return this.life.close(timeoutMs, { finish: () => this.#leave(timeoutMs), end: () => this.#end() });
   }
 
-  /** What has stopped; nothing if all is well. */
+  /** Returns the current stalls. */
   stalls(): Stall[] {
     return this.life.isClosed ? [] : this.#watch.stalls.current(this.#context.clock.monotonicMs());
   }

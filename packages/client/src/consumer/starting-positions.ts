@@ -1,7 +1,7 @@
 /**
  * Finds the positions of partitions: at the committed offset, or else where `autoOffsetReset` says.
  *
- * A result only counts if the partition still waits for it: a seek and a revocation win.
+ * A result is applied only if the partition is still waiting for it, so a later seek takes precedence.
  */
 import { ClientError, clientError } from '../client-error.ts';
 import type { AssignedPartition, Start } from '../core/consumer/assigned-partition.ts';
@@ -18,7 +18,7 @@ export interface PositionSources {
   /** Returns where to start without a committed offset; undefined if that is an error. */
   readonly resetTimestamp: () => number | undefined;
   readonly timeoutMs: number;
-  /** Unless this makes the partition fail, its position is looked up again. */
+  /** Called when a lookup fails. Unless the callback marks the partition as failed, its position is looked up again. */
   readonly onError: (partition: AssignedPartition, error: ClientError) => void;
   readonly onFound: () => void;
   /** Called when a partition has got its position from the log, because it has no committed offset or was moved. */
@@ -33,14 +33,14 @@ interface Wanted {
 export class StartingPositions {
   readonly #sources: PositionSources;
   readonly #inProgress = new Set<Start>();
-  /** Since when some partition has had no position; undefined if all have one. */
+  /** When the current wait for positions began. Undefined if every partition has a position. */
   waitingSinceMs: number | undefined;
 
   constructor(sources: PositionSources) {
     this.#sources = sources;
   }
 
-  /** Looks for the positions that nothing looks for yet. */
+  /** Starts lookups for the partitions that have neither a position nor a lookup in progress. */
   step(assignment: Assignment, nowMs: number): void {
     const wanted: Wanted[] = [];
     let isWaiting = false;
@@ -77,7 +77,7 @@ export class StartingPositions {
       return lookup.find(partitions, from, {}, (partition, position) => {
         if (partition.start !== starts.get(partition)) return;
         partition.seek(position);
-        // A later start would find the same beginning, but another end.
+        // After a restart, a lookup would find the same beginning but a later end, so only other positions need a prompt commit.
         if (from !== EARLIEST) onReset();
         onFound();
       });

@@ -14,14 +14,14 @@ import { Membership, type MembershipParts } from './membership.ts';
 export interface SubscriptionParts extends Omit<MembershipParts, 'coordinator'> {
   /** Undefined without a `groupId`. */
   readonly coordinator: CoordinatorChannel | undefined;
-  /** An error that the application must see. */
+  /** Called with an error that the application must see. */
   readonly onError: (error: ClientError) => void;
 }
 
-/** Commits without a membership. */
+/** The identity with which a consumer commits while it is not a member. */
 const NO_IDENTITY: MemberIdentity = { memberId: '', epoch: -1, instanceId: null };
 
-/** The broker or the group does not support the protocol `consumer`. */
+/** The errors that mean that the broker or the group does not support the protocol `consumer`. */
 const NO_CONSUMER_PROTOCOL = new Set(['UNSUPPORTED_VERSION', 'GROUP_ID_NOT_FOUND', 'INCONSISTENT_GROUP_PROTOCOL']);
 
 export class Subscription {
@@ -31,7 +31,7 @@ export class Subscription {
   #topics: Topics = [];
   #protocol: 'consumer' | 'classic';
   #isLeaving = false;
-  /** Resolves when the group knows of the last `leaveForNow`. */
+  /** Resolves when the last `leaveForNow` has finished notifying the group. */
   #left: Promise<void> | undefined;
 
   constructor(config: ConsumerConfig, parts: SubscriptionParts) {
@@ -65,7 +65,7 @@ export class Subscription {
     return this.#membership?.member.generation;
   }
 
-  /** Undefined without a membership. */
+  /** When the coordinator last responded. Undefined while the consumer is not a member. */
   get lastHeartbeatMs(): number | undefined {
     return this.#membership?.lastHeartbeatMs;
   }
@@ -98,7 +98,7 @@ export class Subscription {
     if (!(this.#topics instanceof RegExp)) void this.#checkTopics(this.#topics);
   }
 
-  /** Returns when to call it again. */
+  /** Runs the membership, and handles its failure. Returns the time at which to call `step` again. */
   step(nowMs: number): number {
     if (this.#membership === undefined) return Number.POSITIVE_INFINITY;
     const wakeAtMs = this.#membership.step(nowMs);
@@ -128,7 +128,7 @@ export class Subscription {
     await Promise.all([this.#left, this.#membership?.leave(false)]);
   }
 
-  /** Looks for the topics, which creates them if brokers may do that. */
+  /** Requests the topics' metadata, which creates them if brokers may do so, and reports topics that cannot be read. */
   async #checkTopics(topics: readonly string[]): Promise<void> {
     const { cluster, logger } = this.#parts.context;
     for (const topic of topics) cluster.useTopic(topic);

@@ -35,14 +35,14 @@ export class WorkInHand {
     if (this.#busy.size === 0) this.#onIdle?.();
   }
 
-  /** Call this in `close`, with the functions that wait for it. They cannot finish their records before it has resolved. */
+  /** Stops waiting for the workers that are themselves waiting for `close`, because they cannot finish their records until it resolves. */
   exempt(callers: readonly string[]): void {
     const handler = handlers.getStore();
     for (const worker of this.#busy)
       if (worker === handler || worker.callers?.some((caller) => callers.includes(caller))) this.end(worker);
   }
 
-  /** Resolves when no record is in hand, or when it is time to leave in order to be closed within `timeoutMs`. Call it once. */
+  /** Resolves when no worker is busy, or when the consumer must start leaving to be closed within `timeoutMs`. Call it only once. */
   async finished(clock: Clock, timeoutMs: number): Promise<void> {
     if (this.#busy.size === 0) return;
     const { promise, resolve } = Promise.withResolvers<void>();

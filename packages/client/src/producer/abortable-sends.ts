@@ -6,7 +6,7 @@ interface Sends {
   readonly onAbort: () => void;
 }
 
-/** Ends the waits for records when their signals abort. Each signal has one listener for all its records, because it compares each new one with all others. */
+/** Rejects pending sends when their signals abort. All records of a signal share one listener, because adding a listener scans the existing ones. */
 export class AbortableSends {
   readonly #onAborted: () => void;
   readonly #sends = new Map<AbortSignal, Sends>();
@@ -16,7 +16,7 @@ export class AbortableSends {
     this.#onAborted = onAborted;
   }
 
-  /** Settles as the delivery does. Errors: also the reason of the signal. */
+  /** Returns the outcome of the delivery. Errors: the delivery's error; the reason of the signal if it aborts first. */
   async wait(delivery: SendDelivery, signal: AbortSignal): Promise<RecordMetadata> {
     const sends = this.#sends.get(signal) ?? this.#listen(signal);
     sends.deliveries.add(delivery);

@@ -32,7 +32,7 @@ export class CoordinatorRequests {
   readonly #cluster: ClusterClient;
   readonly #coordinator: CoordinatorChannel;
   readonly #timeoutMs: number;
-  /** A request of this epoch had no response, and may still arrive. */
+  /** Whether a request of this epoch got no response, and so may still reach the coordinator. */
   hasUnanswered = false;
 
   constructor(cluster: ClusterClient, transactionalId: string, timeoutMs: number) {
@@ -41,7 +41,7 @@ export class CoordinatorRequests {
     this.#timeoutMs = timeoutMs;
   }
 
-  /** Gets an ID, or the next epoch of `identity`. */
+  /** Requests a producer ID, or the next epoch of `identity`. */
   async init(transactionTimeoutMs: number, identity?: ProducerIdentity): Promise<ProducerIdentity> {
     const request = newInitProducerIdRequest({
       transactionalId: this.#coordinator.key,
@@ -100,7 +100,7 @@ export class CoordinatorRequests {
     return identityOf(response);
   }
 
-  /** `errorsOf` returns the error codes of a response. Errors: ApiError, TransportError. */
+  /** Sends a request with retries. `errorsOf` extracts the error codes of a response. Errors: ApiError, TransportError. */
   #repeat<Request, Response>(
     coordinator: CoordinatorChannel,
     api: Api<Request, Response>,
@@ -123,7 +123,7 @@ export class CoordinatorRequests {
   }
 }
 
-/** An error that is final counts before one that a retry would mend. */
+/** Picks the error to act on: a final error takes precedence over a retriable one. */
 function worstOf(errorCodes: readonly ErrorCode[]): ErrorCode {
   const errors = errorCodes.filter((errorCode) => errorCode !== ErrorCode.NONE);
   const isFinal = (errorCode: ErrorCode): boolean => {

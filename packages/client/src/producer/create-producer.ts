@@ -5,7 +5,7 @@ import { checkNames } from '../settings/resolve-settings.ts';
 import { Producer } from './producer.ts';
 import { type ProducerOptions, producerConfig } from './producer-config.ts';
 
-/** The same as `Kafka.producer`, for bundles without the other clients. Errors: `ConfigError`. */
+/** Creates a producer like `Kafka.producer`, but lets a bundler leave out the other clients. Errors: `ConfigError`. */
 export function createProducer<Key = string | Uint8Array, Value = string | Uint8Array>(
   cluster: Cluster,
   options: ProducerOptions<Key, Value> = {},

@@ -15,13 +15,13 @@ import { compressBatches } from './batch-compression.ts';
 export interface ProduceLoopEvents {
   /** Called for each batch with its outcome. */
   onSettled(settled: SettledBatch): void;
-  /** Called at the start of each step, to append records that had to wait. Returns the deadline of the next one. */
+  /** Called at the start of each step, to append records that had to wait. Returns the earliest deadline of the records that still wait. */
   beforeStep(nowMs: number): number;
   /** Returns whether callers wait for anything. */
   isBusy(): boolean;
   /** Called when batches wait for a producer ID. */
   needsIdentity(): void;
-  /** `error` is undefined if new metadata has arrived. */
+  /** Called after a metadata request. `error` is undefined if it succeeded. */
   onMetadata(error: KafkaError | undefined): void;
   /** Called after the batches of a response were settled. Records that callers write next join the step that follows. */
   onResponded(): void;
@@ -34,7 +34,7 @@ export class ProduceLoop {
   readonly #events: ProduceLoopEvents;
   readonly #telemetry: ProducerTelemetry;
   readonly #keepAlive: KeepAlive;
-  /** When the last request to a broker leaves, while batches for this broker are being compressed. */
+  /** For each broker with batches being compressed, a promise that resolves when its latest request may be sent. This keeps the requests in order. */
   readonly #leaving = new Map<number, Promise<void>>();
   #isScheduled = false;
   #isRefreshing = false;
@@ -50,7 +50,7 @@ export class ProduceLoop {
     this.#keepAlive = new KeepAlive(context.clock, () => events.isBusy());
   }
 
-  /** Has a step run at the end of this turn. */
+  /** Schedules a step for the end of this turn of the event loop. */
   schedule(): void {
     if (this.#isScheduled || this.#isClosed) return;
     this.#isScheduled = true;
@@ -125,7 +125,7 @@ export class ProduceLoop {
     this.schedule();
   }
 
-  /** Resolves once the request can be built and earlier ones to the same broker have left; undefined if that is now. */
+  /** Resolves once the request can be built and earlier requests to the same broker have been sent. Returns undefined if there is nothing to wait for. */
   #compress({ nodeId, batches }: ProduceCall): Promise<void> | undefined {
     const earlier = this.#leaving.get(nodeId);
     const compression = compressBatches(batches, this.#context.clock);
@@ -139,7 +139,7 @@ export class ProduceLoop {
   }
 
   #settle(): void {
-    // A batch that fails its transaction takes the unsent ones with it.
+    // Loop, because a batch that fails its transaction also fails the unsent batches.
     while (this.#sender.settled.length > 0) {
       for (const settled of this.#sender.settled.splice(0)) {
         this.#telemetry.onSettled(settled);

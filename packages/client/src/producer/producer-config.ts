@@ -16,16 +16,17 @@ import { resolveSettings } from '../settings/resolve-settings.ts';
 import type { IntakeSettings, Serializers } from './record-intake.ts';
 import type { FailedWrites } from './write-error.ts';
 
+/** The options of `Kafka.producer()`. Connection settings given here override those of the `Kafka` object. */
 export interface ProducerOptions<Key = string | Uint8Array, Value = string | Uint8Array>
   extends SettingOptions,
     ConnectionOptions {
-  /** Default: strings and bytes are written as they are. */
+  /** The serializer for keys. By default, strings and bytes are written as they are. */
   readonly key?: Serializer<Key> | undefined;
-  /** Default: strings and bytes are written as they are. */
+  /** The serializer for values. By default, strings and bytes are written as they are. */
   readonly value?: Serializer<Value> | undefined;
-  /** Called for records of `write` that were not written. Without it, `flush` and `close` reject. */
+  /** Called for records of `write` that were not written. Without this callback, `flush` and `close` reject with a `WriteError`. */
   readonly onError?: ((failed: FailedWrites) => void) | undefined;
-  /** Closes the producer when aborted, without waiting for records that have no outcome. Those of `write` go to `onError`, or come out of `close`. */
+  /** Aborting this signal closes the producer at once and fails its pending records. Failures of `write` go to `onError`, or else `close` throws them. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -43,7 +44,7 @@ const MAX_IN_FLIGHT_IF_IDEMPOTENT = 5;
 const MAX_BATCH_BYTES = 256 * 1024;
 const asItIs: Serializer<unknown> = { serialize: (value) => value as string | Uint8Array };
 
-/** `options` may contain settings of connections too. Errors: `ConfigError`. */
+/** Validates the options and derives the settings of the producer's parts. `options` may include connection settings. Errors: `ConfigError`. */
 export function producerConfig(
   options: Readonly<Record<string, unknown>>,
   connection: ConnectionSettings,
@@ -78,7 +79,7 @@ export function producerConfig(
   };
 }
 
-/** Only for idempotent producers: without sequence numbers, the parts of a batch that the broker refuses would be written after later batches. */
+/** Returns the size to which batches may grow. Only idempotent producers use it: without sequence numbers, splitting a rejected batch would reorder it. */
 function maxBatchSizeOf(
   { batchSize, maxRequestSize }: ProducerSettings,
   options: Readonly<Record<string, unknown>>,
@@ -92,7 +93,7 @@ function levelsOf({ gzipLevel, lz4Level, zstdLevel }: ProducerSettings): Record<
   return { gzip: gzipLevel, lz4: lz4Level, zstd: zstdLevel };
 }
 
-/** Returns whether the producer is idempotent. Settings that exclude it turn it off, unless it was requested. */
+/** Returns whether the producer is idempotent. Conflicting settings switch idempotence off, or are an error if it was requested explicitly. */
 function checkIdempotence(settings: ProducerSettings, options: Readonly<Record<string, unknown>>): boolean {
   const { acks, retries, maxInFlightRequests, idempotence, transactionalId } = settings;
   const isPossible = (acks === 'all' || acks === -1) && retries > 0;

@@ -6,6 +6,7 @@ import type { FieldValue, TextRecord } from '@skarab/records';
 import { ClientError } from '../client-error.ts';
 import type { Deserializer, Serializer } from '../serde/serde.ts';
 
+/** The value of a header. A string is written as UTF-8. */
 export type HeaderValue = string | Uint8Array | null;
 
 /** Headers by name, or as pairs if a name occurs more than once. */
@@ -24,26 +25,29 @@ interface RecordFields<Key, Value> {
   /** Null deletes the key from a compacted topic. */
   readonly value: Value | null;
   readonly headers?: RecordHeaders | undefined;
-  /** Default: selected by the key, or any. */
+  /** The partition to write to. By default, the hash of the key selects it; records without a key are spread over all partitions. */
   readonly partition?: number | undefined;
-  /** Milliseconds since the epoch. Default: now. */
+  /** The record's timestamp, in milliseconds since the epoch. Default: now. */
   readonly timestamp?: number | undefined;
 }
 
+/** A record for `send` or `write`, which the producer's own serializers encode. */
 export interface ProducerRecord<Key, Value> extends RecordFields<Key, Value> {
   readonly topic: string;
 }
 
+/** A record for a topic from `Kafka.topic`, whose serializers replace those of the producer. */
 export interface TopicRecord<Key, Value> extends RecordFields<Key, Value> {
   readonly topic: Topic<Key, Value>;
 }
 
 export type AnyRecord = ProducerRecord<unknown, unknown> | TopicRecord<unknown, unknown>;
 
+/** The options of `Producer.send`. */
 export interface SendOptions {
   /**
-   * Rejects the call with the reason of the signal. A record that still waits for the partitions of its topic, its serializer or free memory is then
-   * not written; one that has joined a batch may be.
+   * Rejects the call with the reason of the signal. A record that is still waiting for metadata, its serializer or free memory is then not written. A record
+   * that has already joined a batch may still be written.
    */
   readonly signal?: AbortSignal | undefined;
 }
@@ -52,7 +56,7 @@ export interface SendOptions {
 export interface RecordMetadata {
   readonly topic: string;
   readonly partition: number;
-  /** -1 if the broker has not returned it: with acks=0, and for a batch that it had received long before. */
+  /** The record's offset. It is -1 with acks=0, and for a duplicate whose offset the broker no longer remembers. */
   readonly offset: number;
   readonly timestamp: number;
 }
@@ -107,7 +111,7 @@ function isField(name: string): boolean {
   );
 }
 
-/** A `Map` has no properties, and would be written as no headers. */
+/** Rejects iterables such as `Map`, which have no properties and would silently be written as no headers. */
 function areHeaders(headers: unknown): boolean {
   if (Array.isArray(headers)) return headers.every((pair) => Array.isArray(pair));
   return typeof headers === 'object' && !(Symbol.iterator in headers!);

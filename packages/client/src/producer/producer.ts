@@ -1,9 +1,4 @@
-/**
- * Writes records to topics.
- *
- * `send` returns a promise for each record. `write` is for many records: it returns whether there is room for more, and failures come out of `flush`.
- * Records of all calls travel in the same batches.
- */
+/** The producer, which connects `RecordIntake`, `Sender`, `ProduceLoop` and `Transactions`. */
 import { type KafkaError, StateError } from '@skarab/base';
 import { ClientError } from '../client-error.ts';
 import type { CallLimits } from '../cluster/call-limits.ts';
@@ -35,16 +30,26 @@ import { FailedWrites } from './write-error.ts';
 import { WriteFailures } from './write-failures.ts';
 
 interface Flush {
-  /** Records that wait in line, and batches, up to these numbers must have their outcome. */
+  /** The flush ends once all waiting records up to `ticket`, and all batches up to `order`, have their outcome. */
   readonly ticket: number;
   order: number | undefined;
   readonly resolve: () => void;
   readonly reject: (error: StateError) => void;
 }
 
-/** `write` returns false after this much in one turn of the event loop, so that it can be sent. */
+/** `write` returns false after this many bytes in one turn of the event loop, so that the caller yields and the records can be sent. */
 const BYTES_PER_TURN = 256 * 1024;
 
+/**
+ * Writes records to topics. Create an instance with `Kafka.producer()`.
+ *
+ * `send` returns a promise for each record. `write` is for many records: it returns whether there is room for more, and `flush` reports failures. The records
+ * of both calls share the same batches.
+ *
+ * @example
+ * const producer = kafka.producer({ key: text, value: json<Order>() });
+ * const { partition, offset } = await producer.send({ topic: 'orders', key: 'customer-7', value: order });
+ */
 export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> implements AsyncDisposable {
   readonly #context: ClientContext;
   readonly #config: ProducerConfig;
@@ -54,13 +59,13 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   readonly #transactions: Transactions | undefined;
   readonly #abortable = new AbortableSends(() => this.#loop.schedule());
   #turn: Turn | undefined;
-  /** `write` returns false from this much buffered memory on. */
+  /** `write` returns false once this many bytes are buffered. */
   #fullAtBytes: number;
   #drains: (() => void)[] = [];
   #flushes: Flush[] = [];
   readonly #failures: WriteFailures;
   readonly #life: ClientLife;
-  /** What the calls of `close` that are waiting get. */
+  /** The promise that all concurrent calls of `close` share. */
   #closeOutcome: Promise<void> | undefined;
   #isIdentifying = false;
   readonly #onAbort = (): void => void this.#close(0);
@@ -154,9 +159,8 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Sends all incomplete batches, and resolves when all records so far have their outcome.
-   * Errors: WriteError if records of `write` have failed since the last call, unless there is an `onError`; StateError if the producer is closed before.
-   * Failed records of a transaction come out of its commit.
+   * Sends all incomplete batches, and resolves when all records so far have been written or have failed. In a transaction, the commit reports failures.
+   * Errors: WriteError if records of `write` have failed since the last call, unless there is an `onError`; StateError if the producer closes first.
    */
   async flush(): Promise<void> {
     if (this.#life.isClosed) this.#failures.report();
@@ -165,9 +169,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /**
-   * Runs `work` in a transaction and commits it; aborts it if `work` throws. Waits until the outcome is known, however long the coordinator is
-   * unavailable, unless the producer is closed: otherwise the caller could repeat work that was committed. Errors: those of `work`; ClientError if the
-   * transaction was aborted (`abortable`) or the producer cannot be used any more (`fatal`).
+   * Runs `work` in a transaction and commits it, or aborts it if `work` throws. Unless the producer is closed, the call waits for the outcome however long the
+   * coordinator is unavailable, so that the caller never repeats work that was committed.
+   * Errors: those of `work`; ClientError if the transaction was aborted (`abortable`) or the producer has become unusable (`fatal`).
    */
   async transaction<Result>(work: (transaction: Transaction<Key, Value>) => Promise<Result>): Promise<Result> {
     const { transaction, check } = await this.#begin();
@@ -177,13 +181,13 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
       await this.#transactions!.commitForCertain();
       return result;
     } catch (error) {
-      // The first error says more than one of the abort.
+      // Ignore an error of the abort, because the original error is more informative.
       await transaction.abort().catch(() => {});
       throw error;
     }
   }
 
-  /** Begins a transaction that the caller ends. Records of `send` and `write` belong to it too. Errors: StateError unless the last one has ended. */
+  /** Begins a transaction that the caller must end. The producer's own `send` and `write` join it too. Errors: StateError if the last one is still open. */
   async beginTransaction(): Promise<OpenTransaction<Key, Value>> {
     return (await this.#begin()).transaction;
   }
@@ -229,7 +233,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     return handleOfCurrent<Key, Value>(transactions, this);
   }
 
-  /** Never rejects. */
+  /** Closes the producer without reporting failed writes. Never rejects. */
   #close(timeoutMs: number): Promise<void> {
     const finish = (): Promise<void> => this.#transactions?.close() ?? this.#settled();
     return this.#life.close(timeoutMs, { finish, end: () => this.#end() });
@@ -258,7 +262,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     return signal === undefined ? delivery.promise : this.#abortable.wait(delivery, signal);
   }
 
-  /** Fails the open transaction, which lacks a record now. Returns the error. */
+  /** Fails the open transaction, because one of its records was rejected. Returns the error. */
   #refused(error: unknown): unknown {
     this.#transactions?.onRefused(error);
     return error;
@@ -272,13 +276,13 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     else this.#intake.add({ ...record, topic: topic.name }, topic as Serializers, delivery, turn);
   }
 
-  /** Returns the time for new records. Errors: StateError if the producer takes none now; the error that has failed the transaction. */
+  /** Returns the time for new records. Errors: StateError if the producer accepts no records now; the error that has failed the transaction. */
   #beginRecord(): Turn {
     this.#life.checkOpen();
     this.#transactions?.checkOpen();
     const { clock } = this.#context;
     this.#turn ??= { timestamp: clock.nowMs(), nowMs: clock.monotonicMs() };
-    // The step ends the turn, even if the record is refused.
+    // Schedule a step even if the record is rejected, because the step clears the cached time.
     this.#loop.schedule();
     return this.#turn;
   }
@@ -339,7 +343,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
       const reason = recordErrors.get(delivery.index);
       delivery.onFailed(reason === undefined ? error : new ClientError(error.code, reason, { cause: error }));
     }
-    // Failures of a transaction come out of its commit.
+    // In a transaction, the commit reports failures instead.
     if (this.#transactions === undefined && batch.deliveries.length < batch.recordCount)
       this.#failures.add(new FailedWrites(settled, error));
   }

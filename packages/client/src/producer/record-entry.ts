@@ -7,7 +7,7 @@ import type { Serialized, SerializedWithHeaders } from '../serde/serde.ts';
 import type { HeaderList, ProducerRecord } from './producer-record.ts';
 
 export interface RecordDelivery extends Delivery {
-  /** The caller does not wait any longer. */
+  /** Whether the caller has stopped waiting for the outcome. */
   readonly isAbandoned?: boolean;
   /** Called when the record has joined a batch. */
   assign?(topic: string, partition: number, timestamp: number): void;
@@ -25,19 +25,19 @@ export const RECORD_OVERHEAD = 24;
 
 /** A record with its serialized fields, which have been checked: appending it to a batch cannot fail. */
 export interface Entry {
-  /** Undefined if the producer selects it. */
+  /** The partition that the caller chose, or undefined if the producer selects it. */
   readonly partition: number | undefined;
   readonly key: Serialized;
   readonly value: Serialized;
   readonly headers: HeaderList;
-  /** An estimate, because strings are not encoded yet. */
+  /** The estimated size in bytes. It is not exact, because strings are not encoded yet. */
   readonly size: number;
   readonly timestamp: number;
   /** Undefined if no caller waits for the outcome. */
   readonly delivery: RecordDelivery | undefined;
 }
 
-/** Errors: ClientError. */
+/** Checks that the partition and the timestamp are non-negative integers. Errors: ClientError INVALID_RECORD. */
 export function checkNumbers(topic: string, partition: number, timestamp: number): void {
   if (Number.isInteger(partition) && partition >= 0 && Number.isSafeInteger(timestamp) && timestamp >= 0) return;
   throw new ClientError(
@@ -76,7 +76,7 @@ function lengthOf(field: Serialized): number {
   return typeof field === 'string' || field instanceof Uint8Array ? field.length : Number.NaN;
 }
 
-/** The application may reuse its buffers while a record waits. */
+/** Copies the bytes of a record that has to wait, because the application may reuse its buffers in the meantime. */
 export function withCopies(entry: Entry): Entry {
   const headers = entry.headers.map(({ key, value }) => ({ key, value: copyOf(value) }));
   return { ...entry, key: copyOf(entry.key), value: copyOf(entry.value), headers };

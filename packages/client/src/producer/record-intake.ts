@@ -57,10 +57,10 @@ interface WaitingRecord {
   /** Its key and value are null until the serializers have finished. */
   entry: Entry;
   isSerialized: boolean;
-  /** Why it was rejected, or will be when its turn comes. */
+  /** Why the record was rejected, or will be once it reaches the front of the line. */
   error: KafkaError | undefined;
   readonly deadlineMs: number;
-  /** Ascending over all topics. */
+  /** The record's place among the waiting records of all topics, in ascending order. */
   readonly ticket: number;
 }
 
@@ -79,9 +79,9 @@ const UNSERIALIZED_BYTES = 1024;
 const MAX_TOPIC_LENGTH = 249;
 
 export class RecordIntake {
-  /** Memory of the batches that have no outcome. */
+  /** The bytes taken by batches that have no outcome yet. */
   bufferedBytes = 0;
-  /** Memory of the records that wait in line. */
+  /** The bytes taken by records that wait in line. */
   waitingBytes = 0;
   /** The `order` of the last batch. */
   lastOrder = 0;
@@ -95,7 +95,7 @@ export class RecordIntake {
   readonly #onSerialized: () => void;
   readonly #memory: BatchMemory;
   readonly #limits: BatchLimits;
-  /** For partitions whose broker has refused a larger batch. */
+  /** The limits for partitions whose broker has rejected a larger batch. */
   readonly #smallLimits: BatchLimits;
   /** Why the last metadata request has failed. */
   #metadataError: KafkaError | undefined;
@@ -133,7 +133,7 @@ export class RecordIntake {
     return false;
   }
 
-  /** Appends a record, or has it wait in line. Errors: ClientError if the record is invalid or too large; those of the serializers. */
+  /** Appends a record to a batch, or queues it if it must wait. Errors: ClientError if the record is invalid or too large; those of the serializers. */
   add(
     record: ProducerRecord<unknown, unknown>,
     serializers: Serializers,
@@ -145,7 +145,7 @@ export class RecordIntake {
     if (entry !== undefined) this.#place(topic, entry, turn.nowMs);
   }
 
-  /** As `add`, but takes no record if one is invalid. The serializers must be synchronous. */
+  /** Like `add` for several records, but takes none of them if one is invalid. The serializers must be synchronous. */
   addAll(records: readonly PendingRecord[], serializers: Serializers, turn: Turn): void {
     const entries = records.map(({ record, delivery }) => {
       const topic = this.#topics.get(record.topic) ?? this.#open(record.topic);
@@ -154,7 +154,7 @@ export class RecordIntake {
     for (const { topic, entry } of entries) this.#place(topic, entry, turn.nowMs);
   }
 
-  /** Returns undefined if the record waits in line for a serializer. */
+  /** Serializes and checks a record. Returns undefined if the record was queued to wait for an asynchronous serializer. */
   #serialized(
     topic: TopicIntake,
     record: ProducerRecord<unknown, unknown>,
@@ -173,7 +173,7 @@ export class RecordIntake {
     try {
       valueField = record.value == null ? null : serializers.value.serialize(record.value, topic.valueContext);
     } catch (error) {
-      // The caller receives this error, and must not be surprised by a rejection of the key.
+      // The caller receives the value's error. A rejection of the key must not become an unhandled rejection.
       if (keyField instanceof Promise) keyField.catch(() => {});
       throw error;
     }
@@ -197,7 +197,7 @@ export class RecordIntake {
     else this.#wait(topic, entry, true, nowMs);
   }
 
-  /** Appends the waiting records that can be appended now. Returns the deadline of the next one. */
+  /** Appends the waiting records that can be appended now. Returns the earliest deadline of the records that still wait. */
   advance(nowMs: number): number {
     let deadlineMs = Number.POSITIVE_INFINITY;
     for (const topic of this.#waiting) {
@@ -219,7 +219,7 @@ export class RecordIntake {
         if (next.error === undefined) this.#append(topic, next.entry, nowMs);
         else this.#reject(queues, next, next.error, nowMs);
       }
-      // All at once, because `shift` moves all other elements of a long array.
+      // Remove them all at once, because each `shift` would move every other element of a long array.
       if (taken > passed.length) topic.waiting = passed.concat(waiting.slice(taken));
       const [first] = topic.waiting;
       if (first === undefined) this.#waiting.delete(topic);
@@ -235,7 +235,7 @@ export class RecordIntake {
     if (isWritten && batch.attempts === 1) this.#memory.release(batch.memory);
   }
 
-  /** Uses the current numbers of partitions. `error` is that of the metadata request. */
+  /** Applies the partition counts after a metadata request. `error` is the request's error, if it failed. */
   onMetadata(error: KafkaError | undefined): void {
     this.#metadataError = error;
     for (const { queues } of this.#topics.values()) this.#resize(queues);
@@ -252,13 +252,13 @@ export class RecordIntake {
     this.waitingBytes = 0;
   }
 
-  /** A tied record follows the one before it, whose batch could be sent while it waits. */
+  /** A tied record is always admitted: if it waited for memory, the batch with the record before it could be sent without it. */
   #hasMemoryFor({ delivery }: Entry): boolean {
     return this.bufferedBytes < this.#settings.bufferMemory || delivery?.isTied === true;
   }
 
   #open(name: string): TopicIntake {
-    // A name that requests cannot contain would fail the metadata requests of all topics.
+    // A name that is too long to be encoded would fail the metadata requests for all topics.
     if (name.length > MAX_TOPIC_LENGTH)
       throw new ClientError(
         'INVALID_TOPIC_EXCEPTION',
@@ -332,7 +332,7 @@ export class RecordIntake {
       const serialized = { key: plainField(fields[0]), value: plainField(fields[1]) };
       const headers = withHeadersOf(fields[1], withHeadersOf(fields[0], entry.headers));
       const size = this.#checkedSize(topic, sizeOf(serialized.key, serialized.value, headers));
-      // It may have been rejected before, and then takes no memory.
+      // The record may already have been rejected, and then takes no memory.
       if (waiting.error !== undefined) return;
       waiting.entry = { ...entry, ...serialized, headers, size };
       waiting.isSerialized = true;
@@ -343,7 +343,7 @@ export class RecordIntake {
     this.#onSerialized();
   }
 
-  /** Returns why a record can never be appended. */
+  /** Returns the error with which a waiting record must fail, or undefined if it may still be appended. */
   #obstacleOf(
     queues: TopicQueues,
     { entry, isSerialized, deadlineMs }: WaitingRecord,

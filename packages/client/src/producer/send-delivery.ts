@@ -8,7 +8,7 @@ import type { RecordDelivery } from './record-entry.ts';
 export class SendDelivery implements RecordDelivery {
   index = 0;
   readonly promise: Promise<RecordMetadata>;
-  /** The caller does not wait any longer. */
+  /** Whether the caller has stopped waiting for the outcome. */
   isAbandoned = false;
   #resolve!: (metadata: RecordMetadata) => void;
   #reject!: (error: unknown) => void;

@@ -9,7 +9,7 @@ import type { PendingRecord } from './record-entry.ts';
 export interface TiedDeliveries {
   /** The records, one partition after the other. */
   readonly parts: readonly PendingRecord[];
-  /** Errors: the first failure, once all partitions have their outcome. */
+  /** Waits until all partitions have their outcome. Errors: the first failure among them. */
   readonly written: () => Promise<WrittenRecords[]>;
 }
 

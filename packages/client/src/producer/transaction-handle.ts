@@ -1,6 +1,4 @@
-/**
- * What the application holds of one transaction. Once that has ended, every call fails: a slow task must not write into the next transaction.
- */
+/** The application's handle for one transaction. Once the transaction has ended, every call fails, so that a slow task cannot write into the next one. */
 import { StateError } from '@skarab/base';
 import type { AnyRecord, SendOptions } from './producer-record.ts';
 import type { OpenTransaction, Transaction } from './transaction.ts';

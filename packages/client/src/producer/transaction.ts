@@ -12,6 +12,7 @@ export interface GroupMetadata {
   readonly groupInstanceId?: string | null | undefined;
 }
 
+/** The offset to commit for one partition. */
 export interface OffsetToCommit {
   readonly topic: string;
   readonly partition: number;
@@ -28,20 +29,28 @@ export interface ConsumedBatch {
   readonly group: GroupMetadata | undefined;
 }
 
-/** Ends with `commit` or `abort`. After that, every call fails with a StateError. */
+/** A transaction from `Producer.beginTransaction`, which the caller ends with `commit` or `abort`. After that, every call fails with a StateError. */
 export interface OpenTransaction<Key, Value> extends Transaction<Key, Value> {
-  /** Errors: ClientError, which is `abortable` or `fatal`; with TIMEOUT, the outcome is unknown, and the call may be repeated. */
+  /**
+   * Waits for the transaction's records and commits it.
+   * Errors: ClientError, which is `abortable` or `fatal`. After TIMEOUT the outcome is unknown, and the call may be repeated.
+   */
   commit(): Promise<void>;
+  /** Aborts the transaction, and fails its records that were not sent yet. Errors: the same as for `commit`. */
   abort(): Promise<void>;
 }
 
+/** The calls that add records and offsets to a transaction. `Producer.transaction` passes this to its callback. */
 export interface Transaction<Key, Value> {
+  /** Writes one record as part of the transaction; see `Producer.send`. */
   send(record: ProducerRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata>;
   send<K, V>(record: TopicRecord<K, V>, options?: SendOptions): Promise<RecordMetadata>;
+  /** Writes one record as part of the transaction, without a promise; see `Producer.write`. */
   write(record: ProducerRecord<Key, Value>): boolean;
   write<K, V>(record: TopicRecord<K, V>): boolean;
   /** @internal See `Producer.sendTogether`. */
   sendTogether(records: readonly ProducerRecord<Key, Value>[], timeoutMs?: number): Promise<WrittenRecords[]>;
+  /** Resolves when there is room for more records; see `Producer.drained`. */
   drained(): Promise<void>;
   /** Commits the position after a batch of a consumer with the transaction, so that its records are processed exactly once. */
   consumed(batch: ConsumedBatch): Promise<void>;

@@ -53,7 +53,7 @@ export class Transactions {
     this.#flow = flow;
     this.#requests = new CoordinatorRequests(context.cluster, settings.transactionalId, settings.maxBlockMs);
     sender.gate = (topic, partition) => this.#state.admits(topic, partition);
-    // `begin` repeats it and reports the error.
+    // If this fails, `begin` tries again and reports the error.
     this.#initialize().catch(() => {});
   }
 
@@ -64,7 +64,7 @@ export class Transactions {
 
   async begin(): Promise<void> {
     const { phase } = this.#state;
-    // The outcome of the last attempt to end the transaction is unknown.
+    // The outcome of the last commit or abort is unknown, so finish that first.
     if (phase === 'committing' || phase === 'aborting') await this.#finish(phase === 'committing');
     this.#state.check('none');
     await this.#initialize();
@@ -77,7 +77,7 @@ export class Transactions {
     return this.#finish(true);
   }
 
-  /** As `commit`, but repeats it while its outcome is unknown. Errors: ClientError, which is `abortable` or `fatal`; StateError once the producer is closed. */
+  /** Like `commit`, but retries while the outcome is unknown. Errors: ClientError, which is `abortable` or `fatal`; StateError once the producer is closed. */
   async commitForCertain(): Promise<void> {
     for (;;) {
       try {
@@ -91,7 +91,7 @@ export class Transactions {
     }
   }
 
-  /** Errors: as of `commit`. */
+  /** Aborts the transaction. Errors: the same as for `commit`. */
   abort(): Promise<void> {
     return this.#finish(false);
   }
@@ -188,7 +188,7 @@ export class Transactions {
     this.#flow.schedule();
   }
 
-  /** Ends the transaction once its records have their outcome. Errors: StateError while another call does so. */
+  /** Ends the transaction once its records have their outcome. Errors: StateError while another call is ending it. */
   #finish(isCommit: boolean): Promise<void> {
     if (this.#ending !== undefined) return Promise.reject(new StateError('the transaction is ending already'));
     this.#ending = this.#settleAndEnd(isCommit).finally(() => {
@@ -202,7 +202,7 @@ export class Transactions {
     this.#state.beginEnd(isCommit);
     if (!isCommit) this.#flow.dropUnsent(new StateError('the transaction was aborted'));
     await this.#flow.settled();
-    // They would otherwise be repeated during the next transaction.
+    // Wait for the transaction's other requests, which would otherwise be retried during the next transaction.
     await Promise.allSettled(this.#running);
     await this.#end(isCommit);
   }
@@ -230,12 +230,12 @@ export class Transactions {
     }
   }
 
-  /** Keeps batches of the last transaction that are still on their way out of the next one. */
+  /** Raises the epoch, so that delayed batches of the last transaction cannot become part of the next one. */
   #raiseEpoch(identity: ProducerIdentity): Promise<ProducerIdentity> {
     return this.#requests.init(this.#settings.transactionTimeoutMs, identity);
   }
 
-  /** Runs requests of the open transaction, which fails with them. */
+  /** Runs requests of the open transaction. If they fail, the transaction fails too. */
   async #runWithin(what: string, requests: () => Promise<void>): Promise<void> {
     const running = requests();
     this.#running.add(running);

@@ -35,7 +35,7 @@ export class FailedWrites {
   }
 }
 
-/** Thrown by `flush` and `close`. */
+/** The error with which `flush` and `close` report records of `write` that were not written. `code` is the code of the first failure. */
 export class WriteError extends ClientError {
   readonly #failures: readonly FailedWrites[];
 
@@ -48,7 +48,7 @@ export class WriteError extends ClientError {
     this.#failures = failures;
   }
 
-  /** Not an attribute, because Node.js would print up to a hundred of them with an uncaught error. */
+  /** The failed batches, at most 100. This is a getter, because Node.js would print a property in full with an uncaught error. */
   get failures(): readonly FailedWrites[] {
     return this.#failures;
   }

@@ -4,7 +4,7 @@
 import type { Logger } from '@skarab/base';
 import { type FailedWrites, WriteError } from './write-error.ts';
 
-/** Failures that a `WriteError` contains in detail. */
+/** The largest number of failed batches that a `WriteError` lists. Further failures are only counted. */
 const MAX_FAILURES = 100;
 
 export class WriteFailures {

@@ -10,7 +10,7 @@ import type { AnyShareRecord, ShareSession } from '../core/share/share-session.t
 /** Records of a partition whose outcome a broker has received. */
 export interface AcknowledgedRecords extends TopicPartition {
   readonly offsets: readonly number[];
-  /** The code of the error if the outcome was refused, and the records will be delivered again. */
+  /** The error code if the broker rejected the acknowledgements. The records will then be delivered again. */
   readonly error: string | undefined;
 }
 
@@ -26,7 +26,7 @@ interface Held {
   lockedAtMs: number;
 }
 
-/** What the application decides; the other types are the client's own. */
+/** The acknowledgement types that the application chooses. The client itself sends the others, GAP and RENEW. */
 const OUTCOMES: ReadonlySet<AcknowledgeType> = new Set([
   AcknowledgeType.ACCEPT,
   AcknowledgeType.RELEASE,
@@ -37,7 +37,7 @@ export class HeldRecords {
   readonly #logger: Logger;
   readonly #onAcknowledged: ((acknowledged: AcknowledgedRecords) => void) | undefined;
   readonly #held = new Map<AnyShareRecord, Held>();
-  /** By `placeOf`. */
+  /** The unconfirmed outcomes, keyed by `placeOf`. */
   readonly #sent = new Map<string, SentOutcome>();
 
   constructor(logger: Logger, onAcknowledged: ((acknowledged: AcknowledgedRecords) => void) | undefined) {
@@ -53,13 +53,13 @@ export class HeldRecords {
     return this.#held.has(record);
   }
 
-  /** Has the outcome sent with the next request. Does nothing for a record that the broker has taken back. */
+  /** Queues the outcome for the next request. Does nothing for a record that the broker has taken back. */
   acknowledge(record: AnyShareRecord, type: AcknowledgeType): void {
     this.#held.get(record)?.session.acknowledge(record, type);
     this.#held.delete(record);
   }
 
-  /** Call this before `acknowledge`. Resolves with true once the broker has the outcome, and with false if it has not, or that is unknown. */
+  /** Call this before `acknowledge`. Resolves with true once the broker has stored the outcome, and with false if that failed or is unknown. */
   confirmation(record: AnyShareRecord): Promise<boolean> {
     const session = this.#held.get(record)?.session;
     if (session === undefined) return Promise.resolve(false);
@@ -78,7 +78,7 @@ export class HeldRecords {
     return due;
   }
 
-  /** Call this when a session has ended, so that its broker releases its records. Returns these records. */
+  /** Forgets and returns the records of a session that has ended, whose broker releases them. */
   lose(session: ShareSession): AnyShareRecord[] {
     const lost = [...this.#held].flatMap(([record, held]) => (held.session === session ? [record] : []));
     for (const record of lost) {

@@ -1,9 +1,4 @@
-/**
- * Reads records as a member of a share group (KIP-932): like workers at a queue, any number of members get records of the same partition.
- *
- * Asking for the next record accepts the last one. `break` and errors release it, so that it is delivered again, to any member. The lock of a record
- * is extended while the application works on it.
- */
+/** The share consumer (KIP-932) and its options. */
 import type { Buffer } from 'node:buffer';
 import { ConfigError } from '@skarab/base';
 import type { CallLimits } from '../cluster/call-limits.ts';
@@ -20,28 +15,30 @@ import type { AcknowledgedRecords } from './held-records.ts';
 import { ShareIterator, STREAM_ADVICE } from './share-iterator.ts';
 import { DEFAULT_API_TIMEOUT_MS, type ShareConfig, ShareSupply } from './share-supply.ts';
 
+/** The options of `Kafka.shareConsumer()`. */
 export interface ShareConsumerOptions<Key = Buffer, Value = Buffer> extends SettingOptions, ConnectionOptions {
   readonly groupId: string;
   readonly topics: string | readonly string[];
-  /** Default: bytes. */
+  /** The deserializer for keys. By default, keys are buffers. */
   readonly key?: Deserializer<Key> | undefined;
-  /** Default: bytes. */
+  /** The deserializer for values. By default, values are buffers. */
   readonly value?: Deserializer<Value> | undefined;
-  /** Ends the loops over records after the current one, so that the consumer can be closed. */
+  /** When this signal aborts, every loop ends after its current record, so that the consumer can be closed. */
   readonly signal?: AbortSignal | undefined;
   /** Called when a broker has received the outcome of records. */
   readonly onAcknowledged?: ((acknowledged: AcknowledgedRecords) => void) | undefined;
-  /** Something has stopped: the application, the heartbeats or the fetches. Called once for each time. */
+  /** Called once per stall, when the application, the heartbeats or the fetches have stopped making progress. */
   readonly onStalled?: ((stall: Stall) => void) | undefined;
 }
 
-/** `accept`: it is processed. `release`: deliver it again. `reject`: never deliver it again. */
+/** The outcome of a record: `accept` marks it as processed, `release` has it delivered again, and `reject` discards it. */
 export type ShareOutcome = 'accept' | 'release' | 'reject';
 
+/** The options of `ShareConsumer.acquire`. */
 export interface AcquireOptions {
-  /** Default: 1. */
+  /** The largest number of records to return. Default: 1. */
   readonly max?: number | undefined;
-  /** Default: 30 seconds. */
+  /** How long to wait for the first record. Default: 30 seconds. */
   readonly timeoutMs?: number | undefined;
   /** Ends the wait when aborted. The result may still contain records. */
   readonly signal?: AbortSignal | undefined;
@@ -55,6 +52,16 @@ const OUTCOMES = {
 const ACQUIRE_TIMEOUT_MS = 30_000;
 const CLOSE_TIMEOUT_MS = 30_000;
 
+/**
+ * Reads records as a member of a share group (KIP-932). Like workers at a queue, any number of members get records from the same partition.
+ *
+ * Asking for the next record accepts the previous one. `break` and errors release the current record, so that it is delivered again, to any member. The
+ * consumer extends the lock of a record while the application works on it.
+ *
+ * @example
+ * const consumer = kafka.shareConsumer({ groupId: 'mailers', topics: 'emails', value: text });
+ * for await (const record of consumer) await sendEmail(record.value);
+ */
 export class ShareConsumer<Key = Buffer, Value = Buffer>
   implements AsyncIterable<ShareRecord<Key, Value>>, AsyncDisposable
 {
@@ -74,14 +81,14 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
     signal?.addEventListener('abort', this.#onAbort, { once: true });
   }
 
-  /** Errors: StateError for a stream of Node. */
+  /** Iterates over the records one at a time. Errors: StateError if a Node.js stream calls this, because streams read ahead. */
   [Symbol.asyncIterator](): AsyncGenerator<ShareRecord<Key, Value>, void, undefined> {
     return new ShareIterator(this.#supply, readerOf(ShareConsumer.prototype[Symbol.asyncIterator], STREAM_ADVICE));
   }
 
   /**
    * Calls `handler` for each record, several at a time and in any order. Resolves when `signal` aborts or the consumer is closed.
-   * Errors: the first one of `handler`, after the others in progress have ended.
+   * Errors: the first error that `handler` throws, once the other calls in progress have ended.
    */
   async forEach(
     handler: (record: ShareRecord<Key, Value>) => unknown,
@@ -100,8 +107,8 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Resolves with up to `max` records; with none if nothing arrives for `timeoutMs`. Call `settle` for each of them. Unlike loops, this has nothing
-   * fetched ahead. Errors: ClientError; StateError once `close` was called.
+   * Resolves with up to `max` records, or with none if nothing arrives within `timeoutMs`. Call `settle` for each record. Unlike a loop, this call fetches
+   * nothing ahead. Errors: ClientError; StateError once `close` has been called.
    */
   async acquire(options: AcquireOptions = {}): Promise<ShareRecord<Key, Value>[]> {
     const { max = 1, timeoutMs = ACQUIRE_TIMEOUT_MS, signal } = options;
@@ -110,8 +117,8 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Ends the work on a record of `acquire`. Resolves with true once the broker has stored the outcome, and with false if the record will be delivered
-   * again, or if that is unknown.
+   * Sends the outcome of a record that `acquire` has returned. Resolves with true once the broker has stored the outcome. Resolves with false if the record
+   * will be delivered again, or if that is unknown.
    */
   async settle(record: ShareRecord<Key, Value>, outcome: ShareOutcome): Promise<boolean> {
     if (!Object.hasOwn(OUTCOMES, outcome))
@@ -119,7 +126,7 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
     return await this.#supply.settle(record as ShareRecord<unknown, unknown>, OUTCOMES[outcome]);
   }
 
-  /** Returns what has stalled; nothing if the consumer works. */
+  /** Returns the current stalls. The list is empty while the consumer makes progress. */
   stalls(): Stall[] {
     return this.#supply.life.isClosed ? [] : this.#supply.stalls.current();
   }
@@ -137,8 +144,8 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   }
 
   /**
-   * Ends the loops, waits for their records in hand, acknowledges what is finished, releases all other records, leaves the group and closes the
-   * connections. A loop or handler that calls this is not waited for. Further calls wait for the first one. Default of `timeoutMs`: 30 seconds.
+   * Ends the loops and waits for the records that they are working on. Then acknowledges the finished records, releases all others, leaves the group and closes
+   * the connections. It does not wait for a loop or handler that calls it. Further calls wait for the first call. `timeoutMs` defaults to 30 seconds.
    */
   close({ timeoutMs = CLOSE_TIMEOUT_MS }: { readonly timeoutMs?: number } = {}): Promise<void> {
     this.#signal?.removeEventListener('abort', this.#onAbort);

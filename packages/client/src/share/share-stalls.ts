@@ -21,9 +21,9 @@ export interface ShareProgress {
   readonly hasUnread: boolean;
   /** Whether records are requested, or would be if their leaders were known. */
   readonly wantsRecords: boolean;
-  /** -Infinity before the first response. */
+  /** When the last fetch succeeded, or -Infinity before the first. */
   readonly lastFetchMs: number;
-  /** Undefined before the first response. */
+  /** When the last heartbeat succeeded, or undefined before the first. */
   readonly lastHeartbeatMs: number | undefined;
 }
 
@@ -32,7 +32,7 @@ export class ShareStalls {
   readonly #config: ShareStallConfig;
   readonly #watch: StallWatch;
   readonly #telemetry: StallTelemetry;
-  /** Since when the application has each record, the oldest first. */
+  /** The records that the application is working on, oldest first, with the time at which it received each. */
   readonly #inHand = new Map<AnyShareRecord, number>();
   #startedMs: number | undefined;
   #unreadSinceMs: number | undefined;
@@ -58,7 +58,7 @@ export class ShareStalls {
     this.#inHand.delete(record);
   }
 
-  /** Reports new stalls. Returns when to call it again. */
+  /** Reports new stalls. Returns the time at which to call `step` again. */
   step({ hasUnread, wantsRecords, lastFetchMs, lastHeartbeatMs }: ShareProgress, nowMs: number): number {
     const [oldestMs] = this.#inHand.values();
     this.#startedMs ??= nowMs;

@@ -51,23 +51,23 @@ export class ShareSupply {
   readonly #loop: ConsumeLoop;
   readonly #keepAlive: KeepAlive;
   readonly #sources = new Map<string, RecordSource>();
-  /** By node ID. */
+  /** The sessions by node ID. */
   readonly #sessions = new Map<number, ShareSession>();
   readonly #held: HeldRecords;
   readonly #signal: AbortSignal | undefined;
   #unread: AnyShareRecord[] = [];
-  /** How many records calls of `acquire` wait for. Loops have records fetched ahead instead. */
+  /** How many records the calls of `acquire` are waiting for. Loops don't count here, because they fetch ahead. */
   #demand = 0;
   /** How many loops take records. */
   #readers = 0;
-  /** Requests in flight that may acquire records. */
+  /** The number of requests in flight that may acquire records. */
   #fetching = 0;
   #waiting: (() => void)[] = [];
   /** Why the last request for records has failed, until the application has received it. */
   #refusal: ClientError | undefined;
   #isStarted = false;
   #isStopped = false;
-  /** Set once no record is in hand any more. Until then, heartbeats go on and locks are extended. */
+  /** Set once the consumer is closing and no longer waits for the application. Until then, heartbeats continue and locks are extended. */
   #isLeaving = false;
 
   constructor(context: ClientContext, config: ShareConfig, signal: AbortSignal | undefined) {
@@ -116,7 +116,7 @@ export class ShareSupply {
   }
 
   /**
-   * Resolves with up to `max` records; with none if there are none for `timeoutMs`. Nothing is fetched ahead, so that other members get all other records.
+   * Resolves with up to `max` records, or with none after `timeoutMs`. Fetches nothing ahead, so that the remaining records go to other members.
    * Errors: ClientError.
    */
   async acquire(max: number, timeoutMs: number, signal: AbortSignal | undefined): Promise<AnyShareRecord[]> {
@@ -163,7 +163,7 @@ export class ShareSupply {
     return confirmation;
   }
 
-  /** Releases all records if one cannot be read. */
+  /** Lets the deserializers prepare each record. Releases all the records if one cannot be read. */
   async #prepareAll(records: readonly AnyShareRecord[]): Promise<void> {
     try {
       for (const record of records) {
@@ -203,7 +203,7 @@ export class ShareSupply {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
 
-  /** Waits for the records in hand, releases all others, leaves the group and closes the connections. `callers` are the functions that wait for this. */
+  /** Waits for the records in progress, releases all others, leaves the group and closes the connections. `callers` are the functions awaiting this. */
   close(timeoutMs: number, callers: readonly string[]): Promise<void> {
     this.stop();
     this.inHand.exempt(callers);
@@ -217,7 +217,7 @@ export class ShareSupply {
     return this.#context.close();
   }
 
-  /** After the signal has aborted, there are no records instead. Errors: StateError once `close` was called. */
+  /** Errors: StateError once `close` has been called, unless the signal has aborted: reads then just return no records. */
   #checkReadable(): void {
     if (this.#signal?.aborted !== true) this.life.checkOpen();
   }
@@ -282,7 +282,7 @@ export class ShareSupply {
         ? { maxRecords: maxPollRecords, maxWaitMs: fetchMaxWaitMs, isStrict: false }
         : undefined;
     const maxRecords = Math.min(this.#demand - this.#unread.length, maxPollRecords);
-    // Two brokers would return more than is needed.
+    // Fetch from one broker at a time, because two would together return more records than are needed.
     if (maxRecords <= 0 || this.#isFetching) return undefined;
     return { maxRecords, maxWaitMs: Math.ceil(fetchMaxWaitMs / Math.max(brokers, 1)), isStrict: true };
   }

@@ -23,11 +23,11 @@ import type { Call } from '../call.ts';
 
 /** What the brokers want from this client. */
 export interface MetricsSubscription {
-  /** Prefixes of names, or only `*`. */
+  /** The prefixes of the wanted metric names, or just `*` for all. */
   readonly requestedMetrics: readonly string[];
   /** Whether counters contain only what was added since the last push. */
   readonly deltaTemporality: boolean;
-  /** By preference. */
+  /** The IDs of the codecs that the brokers accept, in order of preference. */
   readonly acceptedCompressionTypes: readonly number[];
 }
 
@@ -56,7 +56,7 @@ export class MetricsSession {
   nextMs = 0;
   readonly #random: Random;
   readonly #encode: MetricsEncoder;
-  /** The ID that the brokers have given this client; `ZERO_UUID` before. It never changes. */
+  /** The ID that the brokers have given this client, or `ZERO_UUID` until they have. Once given, it never changes. */
   instanceId: Uuid = ZERO_UUID;
   #subscription: GetTelemetrySubscriptionsResponse | undefined;
 
@@ -80,7 +80,7 @@ export class MetricsSession {
     return subscription && this.#push(subscription, true);
   }
 
-  /** No broker was connected to receive the last request. */
+  /** Schedules another attempt, because no broker was connected to receive the last request. */
   postpone(nowMs: number): void {
     this.nextMs = nowMs + NOT_CONNECTED_MS;
   }
