@@ -14,7 +14,7 @@ import type { AdminCluster } from './admin-cluster.ts';
 import { describeConsumerGroups } from './consumer-groups.ts';
 import { type Outcomes, onlyResult } from './outcomes.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
-import { requestFromCoordinators, sendToGroup } from './routes.ts';
+import { requestFromAllBrokers, requestFromCoordinators, sendToGroup } from './routes.ts';
 
 const TYPES = ['Classic', 'Consumer', 'Share', 'Streams'] as const;
 /** The type of a group, which is the protocol by which its members coordinate. */
@@ -50,17 +50,12 @@ export interface MemberRemoval {
 export async function listGroups(access: AdminCluster, filter: GroupFilter = {}): Promise<GroupListing[]> {
   const { states = [], types = [], protocolTypes } = filter;
   access.checkEndpoint(listGroupsApi);
-  const { brokers } = await access.describeCluster();
   const request = newListGroupsRequest({ statesFilter: [...states], typesFilter: [...types] });
-  const responses = await Promise.all(
-    brokers.map(({ brokerId }) =>
-      access.repeat(async () => {
-        const response = await access.sendOnce(brokerId, listGroupsApi, request);
-        checkResponse(response.errorCode);
-        return response;
-      }),
-    ),
-  );
+  const responses = await requestFromAllBrokers(access, async (brokerId) => {
+    const response = await access.sendOnce(brokerId, listGroupsApi, request);
+    checkResponse(response.errorCode);
+    return response;
+  });
   return responses
     .flatMap(({ groups }) => groups)
     .filter(({ protocolType }) => protocolTypes?.includes(protocolType) ?? true)

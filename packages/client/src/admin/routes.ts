@@ -99,6 +99,17 @@ export function sendToGroup<Request, Response extends PossibleFailure>(
   });
 }
 
+/** Calls `send` for each broker. After a retriable error, it lists the brokers again, because that one may have left the cluster. */
+export function requestFromAllBrokers<Result>(
+  access: AdminCluster,
+  send: (nodeId: number) => Promise<Result>,
+): Promise<Result[]> {
+  return access.repeat(async () => {
+    const { brokers } = await access.describeCluster();
+    return await Promise.all(brokers.map(({ brokerId }) => send(brokerId)));
+  });
+}
+
 /** Options of calls that count against the controller's quota for partition mutations. */
 export interface QuotaOptions {
   /** Whether to retry a change that exceeds the quota, instead of failing with THROTTLING_QUOTA_EXCEEDED. Default: true. */

@@ -25,7 +25,7 @@ import type { AdminCluster } from './admin-cluster.ts';
 import { type Outcomes, onlyResult, outcomesOf } from './outcomes.ts';
 import { partitionIndex, partitionOutcomes, partitionsOf, topicsOf } from './partition-lists.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
-import { requestFromCoordinators, requestFromLeaders } from './routes.ts';
+import { requestFromAllBrokers, requestFromCoordinators, requestFromLeaders } from './routes.ts';
 
 /** Selects the transactions to list. A field that is omitted matches every transaction. */
 export interface TransactionFilter {
@@ -99,21 +99,16 @@ export async function listTransactions(
     durationFilter: BigInt(minDurationMs),
   });
   access.checkEndpoint(listTransactionsApi);
-  const { brokers } = await access.describeCluster();
-  const lists = await Promise.all(
-    brokers.map(({ brokerId }) =>
-      access.repeat(async () => {
-        const response = await access.sendOnce(brokerId, listTransactionsApi, request);
-        checkResponse(
-          response.errorCode,
-          `ListTransactions request sent to broker ${brokerId} failed with an unexpected exception`,
-        );
-        return response.transactionStates.map(({ transactionalId, producerId, transactionState: state }) => {
-          return { transactionalId, producerId: Number(producerId), state, coordinatorId: brokerId };
-        });
-      }),
-    ),
-  );
+  const lists = await requestFromAllBrokers(access, async (brokerId) => {
+    const response = await access.sendOnce(brokerId, listTransactionsApi, request);
+    checkResponse(
+      response.errorCode,
+      `ListTransactions request sent to broker ${brokerId} failed with an unexpected exception`,
+    );
+    return response.transactionStates.map(({ transactionalId, producerId, transactionState: state }) => {
+      return { transactionalId, producerId: Number(producerId), state, coordinatorId: brokerId };
+    });
+  });
   return lists.flat().sort((a, b) => (a.transactionalId < b.transactionalId ? -1 : 1));
 }
 
