@@ -24,3 +24,17 @@ test('values have the bytes of Java’s serializers', () => {
   assert.equal(bytesOf(float64, 1.5), '3ff8000000000000');
   assert.throws(() => int32.deserialize(Buffer.alloc(3), context, noHeaders), /Expected 4 bytes, got 3/);
 });
+
+test('a value of another type is refused, instead of being written as 0 or as a tombstone', () => {
+  const wrong: [Serde<unknown>, unknown][] = [
+    [json(), () => 1],
+    [json(), { toJSON() {} }],
+    [boolean as Serde<unknown>, 'false'],
+    [int16 as Serde<unknown>, 1.5],
+    [int32 as Serde<unknown>, Number.NaN],
+    [float32 as Serde<unknown>, {}],
+    [float64 as Serde<unknown>, 'one'],
+  ];
+  for (const [serde, value] of wrong)
+    assert.throws(() => serde.serialize(value as never, context), { code: 'INVALID_RECORD' });
+});

@@ -3,6 +3,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
+import { ClientError } from '../client-error.ts';
 import type { Serde } from './serde.ts';
 
 /** Passes bytes through unchanged. */
@@ -17,14 +18,14 @@ export const text: Serde<string> = {
 /** JSON in UTF-8. The type of the result is not checked. */
 export function json<T>(): Serde<T> {
   return {
-    serialize: (value) => JSON.stringify(value) ?? null,
+    serialize: (value) => JSON.stringify(value) ?? refuse(value, 'JSON'),
     deserialize: (value) => JSON.parse(bufferOf(value).toString()) as T,
   };
 }
 
 /** Booleans as one byte, compatible with Java's BooleanSerializer. */
 export const boolean: Serde<boolean> = {
-  serialize: (value) => Buffer.from([value ? 1 : 0]),
+  serialize: (value) => Buffer.from([typeof value === 'boolean' ? Number(value) : refuse(value, 'a boolean')]),
   deserialize: (value) => {
     if (value.length !== 1 || value[0]! > 1) throw new CorruptDataError('Expected one byte, 0 or 1');
     return value[0] === 1;
@@ -34,14 +35,14 @@ export const boolean: Serde<boolean> = {
 /** Signed 16-bit integers, big-endian, compatible with Java's ShortSerializer. */
 export const int16: Serde<number> = fixed(
   2,
-  (to, value) => to.writeInt16BE(value),
+  (to, value) => to.writeInt16BE(integer(value)),
   (from) => from.readInt16BE(),
 );
 
 /** Signed 32-bit integers, big-endian, compatible with Java's IntegerSerializer. */
 export const int32: Serde<number> = fixed(
   4,
-  (to, value) => to.writeInt32BE(value),
+  (to, value) => to.writeInt32BE(integer(value)),
   (from) => from.readInt32BE(),
 );
 
@@ -55,16 +56,25 @@ export const int64: Serde<bigint> = fixed(
 /** 32-bit floating-point numbers, big-endian, compatible with Java's FloatSerializer. */
 export const float32: Serde<number> = fixed(
   4,
-  (to, value) => to.writeFloatBE(value),
+  (to, value) => to.writeFloatBE(number(value)),
   (from) => from.readFloatBE(),
 );
 
 /** 64-bit floating-point numbers, big-endian, compatible with Java's DoubleSerializer. */
 export const float64: Serde<number> = fixed(
   8,
-  (to, value) => to.writeDoubleBE(value),
+  (to, value) => to.writeDoubleBE(number(value)),
   (from) => from.readDoubleBE(),
 );
+
+const integer = (value: number): number => (Number.isInteger(value) ? value : refuse(value, 'an integer'));
+const number = (value: number): number => (typeof value === 'number' ? value : refuse(value, 'a number'));
+
+/** Without types, a value could otherwise become 0, or null, which deletes its key. */
+function refuse(value: unknown, kind: string): never {
+  const given = typeof value === 'number' ? value : `this ${typeof value}`;
+  throw new ClientError('INVALID_RECORD', `cannot write ${given} as ${kind}`);
+}
 
 function fixed<T>(size: number, write: (to: Buffer, value: T) => void, read: (from: Buffer) => T): Serde<T> {
   return {
