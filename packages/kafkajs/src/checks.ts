@@ -12,3 +12,10 @@ export function ensure(condition: unknown, message: string | (() => string)): as
 export function isIndex(value: unknown): boolean {
   return Number.isInteger(value) && (value as number) >= 0;
 }
+
+/** Returns an offset that was passed as digits or as a number. Errors: KafkaJSNonRetriableError. */
+export function offsetOf(offset: string): number {
+  if (offset === null || offset === '' || !Number.isInteger(Number(offset)))
+    throw new KafkaJSNonRetriableError(`Invalid offset, expected a long received ${offset}`);
+  return Number(offset);
+}

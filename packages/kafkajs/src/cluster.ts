@@ -13,6 +13,7 @@ import {
   newMetadataRequest,
   newMetadataRequestTopic,
 } from '@skarab/protocol';
+import { ensure } from './checks.ts';
 import type { AssignerCluster } from './consumer/assigners.ts';
 import { KafkaJSProtocolError, KafkaJSSASLAuthenticationError } from './errors.ts';
 import type { NetworkObserver } from './observed-requests.ts';
@@ -59,6 +60,7 @@ export class Cluster implements AssignerCluster {
   /** Topics whose partitions are being requested by `refresh`. */
   readonly #refreshed = new Set<string>();
   #nodeIds: number[] = [];
+  #disconnects = 0;
   #kafka: Kafka | undefined;
   #client: ClusterClient | undefined;
 
@@ -80,10 +82,14 @@ export class Cluster implements AssignerCluster {
     return this.#kafka;
   }
 
-  /** Connects to a broker. Errors: KafkaJSNumberOfRetriesExceeded, KafkaJSSASLAuthenticationError. */
+  /** Connects to a broker. Errors: KafkaJSNumberOfRetriesExceeded, KafkaJSSASLAuthenticationError; KafkaJSNonRetriableError after `disconnect`. */
   async connect(): Promise<void> {
+    const disconnects = this.#disconnects;
     try {
-      await retrying(this.#options.retry, () => this.metadata([]));
+      await retrying(this.#options.retry, async () => {
+        ensure(disconnects === this.#disconnects, 'Failed to connect: disconnect was called meanwhile');
+        await this.metadata([]);
+      });
     } catch (error) {
       const { cause } = error as Error;
       // Like kafkajs, so that applications recognize it by its name.
@@ -96,6 +102,7 @@ export class Cluster implements AssignerCluster {
   }
 
   disconnect(): void {
+    this.#disconnects++;
     this.#client?.close();
     this.#client = undefined;
     this.#topics.clear();

@@ -1,6 +1,7 @@
 /**
  * The entry point of kafkajs. Tracing libraries recognize the class by its name.
  */
+import type { SeenBrokers } from '@skarab/connections';
 import { type Admin, type AdminConfig, createAdmin } from './admin/admin.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
 import { type Consumer, createConsumer } from './consumer/consumer.ts';
@@ -20,6 +21,8 @@ export class Client {
   readonly #config: KafkaConfig;
   readonly #logger: Logger;
   readonly #members = new LocalMembers();
+  /** With these, a later producer or consumer finds the cluster after those of `brokers` have left. */
+  readonly #seen: SeenBrokers = { addresses: [] };
 
   constructor(config: KafkaConfig) {
     this.#config = lenient(config);
@@ -55,7 +58,7 @@ export class Client {
 
   #cluster({ retry, allowAutoTopicCreation, metadataMaxAge }: Omit<ClusterOptions, 'openKafka'>): Cluster {
     return new Cluster({
-      openKafka: (observe) => openKafka(this.#config, this.#logger, observe),
+      openKafka: (observe) => openKafka(this.#config, this.#logger, observe).shareBrokers(this.#seen),
       mechanism: this.#config.sasl?.mechanism,
       retry,
       allowAutoTopicCreation,

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Consumer, ConsumerConfig, ISocketFactory } from 'kafkajs';
+import type { Consumer, ConsumerConfig, EachBatchPayload, ISocketFactory } from 'kafkajs';
 import type { AnyBroker } from '../../../tests/harness/client-tests/any-broker.ts';
 import { testOnBoth } from '../../../tests/harness/client-tests/both-brokers.ts';
 import { testOnClusters } from '../../../tests/harness/client-tests/both-clusters.ts';
@@ -224,7 +224,7 @@ testOnBoth('takes options as loosely as kafkajs, and timeouts of calls open no c
   await Promise.all([consumer.disconnect(), producer.disconnect()]);
 });
 
-testOnClusters('connected clients go on when the broker in brokers has left', async (cluster) => {
+testOnClusters('old and new clients go on when the broker in brokers has left', async (cluster) => {
   const kafka = openLibrary(ours, { bootstrapServers: cluster.bootstrapServers.split(',')[0]! });
   const [admin, producer] = [kafka.admin(), kafka.producer()];
   await cluster.createTopic({ topic: 'left-behind', partitions: 1, replicationFactor: 3 });
@@ -232,6 +232,81 @@ testOnClusters('connected clients go on when the broker in brokers has left', as
   await cluster.stop(1);
   await producer.send({ topic: 'left-behind', messages: [{ value: 'v' }] });
   assert.ok((await admin.listTopics()).includes('left-behind'));
-  await Promise.all([admin.disconnect(), producer.disconnect()]);
+  const later = kafka.producer();
+  await later.connect();
+  await Promise.all([admin.disconnect(), producer.disconnect(), later.disconnect()]);
   await cluster.start(1);
+});
+
+testOnBoth('messages are sent as they were at the call, also if the application reuses its objects', async (broker) => {
+  const topic = 'reused';
+  await broker.createTopic({ topic, partitions: 1 });
+  const producer = openLibrary(ours, broker).producer();
+  await producer.connect();
+  const message = { value: 'a' };
+  const messages = [message];
+  const first = producer.send({ topic, messages });
+  message.value = 'b';
+  const second = producer.send({ topic, messages });
+  messages.length = 0;
+  await Promise.all([first, second, producer.disconnect()]);
+  assert.equal(await valuesOf(broker, topic), 'a,b');
+});
+
+testOnBoth(
+  'a handler can pause, return, and resolve its offsets later; its resume ends no later pause',
+  async (broker) => {
+    const topic = 'resolved-later';
+    const consumer = await consumerOf(broker, topic);
+    const calls: { payload: EachBatchPayload; resume: () => void }[] = [];
+    let ended = 0;
+    consumer.on(consumer.events.END_BATCH_PROCESS, () => ended++);
+    await consumer.run({
+      eachBatchAutoResolve: false,
+      eachBatch: async (payload) => void calls.push({ payload, resume: payload.pause() }),
+    });
+    await until(() => ended === 1);
+    const { payload, resume } = calls[0]!;
+    assert.throws(() => payload.resolveOffset(undefined as never), /Invalid offset/);
+    payload.resolveOffset('0');
+    resume();
+    await until(() => ended === 2);
+    resume();
+    assert.deepEqual([calls[1]!.payload.batch.firstOffset(), consumer.paused().length], ['1', 1]);
+    await consumer.disconnect();
+  },
+);
+
+testOnBoth(
+  'a timer of an earlier message that disconnects waits for the handler of the current one',
+  async (broker) => {
+    const consumer = await consumerOf(broker, 'stopped-later');
+    const events: string[] = [];
+    await consumer.run({
+      eachMessage: async ({ message }) => {
+        if (message.offset === '0') {
+          void until(() => events.length > 0)
+            .then(() => consumer.disconnect())
+            .then(() => events.push('disconnected'));
+          return;
+        }
+        events.push('begun');
+        await sleep(100);
+        events.push('handled');
+      },
+    });
+    await until(() => events.includes('disconnected'));
+    assert.equal(events.at(-2), 'handled');
+  },
+);
+
+testOnBoth('disconnect ends the retries of connect', async (broker) => {
+  let address = '127.0.0.1:1';
+  const brokers = () => [address];
+  const producer = new ours.Kafka({ brokers, logLevel: ours.logLevel.NOTHING }).producer();
+  const connecting = assert.rejects(producer.connect());
+  await sleep(20);
+  await producer.disconnect();
+  address = broker.bootstrapServers;
+  await connecting;
 });

@@ -1,7 +1,7 @@
 /**
  * A cluster and how to reach it. Connections are opened by the clients, on their first call.
  */
-import type { Address } from '@skarab/connections';
+import type { Address, SeenBrokers } from '@skarab/connections';
 import { clientSecurity } from '@skarab/connections/client-security';
 import type { Topic } from '../producer/producer-record.ts';
 import { type ConnectionOptions, connectionSettings } from '../settings/connection-settings.ts';
@@ -102,10 +102,18 @@ export class Cluster {
   withProperties(properties: JavaProperties): this {
     const Self = this.constructor as new (options: KafkaOptions) => this;
     const cluster = Cluster.fromProperties.call(Self, properties, this.#surroundings) as this;
-    const { bootstrap, seen } = this.#endpoint;
-    if (JSON.stringify(cluster.#endpoint.bootstrap) === JSON.stringify(bootstrap))
-      cluster.#endpoint = { ...cluster.#endpoint, seen };
+    if (JSON.stringify(cluster.#endpoint.bootstrap) === JSON.stringify(this.#endpoint.bootstrap))
+      cluster.shareBrokers(this.#endpoint.seen);
     return cluster;
+  }
+
+  /**
+   * Has later clients keep the brokers that they see in `seen`, and go on with those that others have put there.
+   * @internal
+   */
+  shareBrokers(seen: SeenBrokers): this {
+    this.#endpoint = { ...this.#endpoint, seen };
+    return this;
   }
 
   /** Binds a topic name to the serializers of its keys and values. Pass the result to `send` and `write` instead of the name. */

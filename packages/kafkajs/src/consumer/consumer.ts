@@ -4,7 +4,7 @@
 import type { OffsetToCommit, TopicPartition } from '@skarab/client';
 import { AdminAccess } from '../admin/admin-access.ts';
 import { describeGroups, type GroupDescription } from '../admin/groups.ts';
-import { ensure } from '../checks.ts';
+import { ensure, offsetOf } from '../checks.ts';
 import type { Cluster } from '../cluster.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import { Instrumentation, type On } from '../instrumentation.ts';
@@ -174,8 +174,6 @@ function checkedPosition(position: TopicPartitionOffset, least: number): TopicPa
   if (!topic) throw new KafkaJSNonRetriableError(`Invalid topic ${topic}`);
   if (Number.isNaN(Number(partition)))
     throw new KafkaJSNonRetriableError(`Invalid partition, expected a number received ${partition}`);
-  if (offset === null || offset === '' || !Number.isInteger(Number(offset)))
-    throw new KafkaJSNonRetriableError(`Invalid offset, expected a long received ${offset}`);
-  if (Number(offset) < least) throw new KafkaJSNonRetriableError('Offset must not be a negative number');
+  if (offsetOf(offset) < least) throw new KafkaJSNonRetriableError('Offset must not be a negative number');
   return { topic, partition: Number(partition) };
 }

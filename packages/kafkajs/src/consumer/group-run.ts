@@ -52,6 +52,8 @@ export class GroupRun implements LocalMember {
   readonly #runner: Runner;
   readonly #heartbeats: NodeJS.Timeout;
   readonly #paused = new PausedPartitions();
+  /** The pauses of handlers, until their partitions are resumed. */
+  readonly #pauses = new Set<TopicPartition>();
   #ending: Promise<void> | undefined;
   #isClosed = false;
   readonly #startMs = Date.now();
@@ -82,11 +84,7 @@ export class GroupRun implements LocalMember {
       commits: this.commits,
       logger,
       signal: this.#stopping.signal,
-      pause: ({ topic, partition }) => {
-        const selection = [{ topic, partitions: [partition] }];
-        this.setPaused(selection, true);
-        return () => this.setPaused(selection, false);
-      },
+      pause: (partition) => this.#pause(partition),
       onBatch: emit,
       onCrash: (error) => {
         this.#joined.resolve();
@@ -128,6 +126,7 @@ export class GroupRun implements LocalMember {
   setPaused(selection: readonly TopicSelection[], isPaused: boolean): void {
     if (this.#isClosed) return;
     this.#paused.set(selection, isPaused);
+    for (const pause of this.#pauses) if (!this.#paused.has(pause.topic, pause.partition)) this.#pauses.delete(pause);
     for (const partition of this.client.assignment) {
       const isSelected = selection.some(({ topic }) => topic === partition.topic);
       if (!isSelected || this.#parts.subscriptions.startOf(partition.topic) === undefined) continue;
@@ -147,6 +146,20 @@ export class GroupRun implements LocalMember {
     await this.#moveTo(position);
     this.commits.onResolved(position, 0);
     if (this.#parts.config.autoCommit !== false) await this.commits.commit();
+  }
+
+  /** Returns a function that ends this pause, and no later one. */
+  #pause({ topic, partition }: TopicPartition): () => void {
+    const selection = [{ topic, partitions: [partition] }];
+    this.setPaused(selection, true);
+    const pause = [...this.#pauses].find((one) => one.topic === topic && one.partition === partition) ?? {
+      topic,
+      partition,
+    };
+    this.#pauses.add(pause);
+    return () => {
+      if (this.#pauses.has(pause)) this.setPaused(selection, false);
+    };
   }
 
   async #end(): Promise<void> {

@@ -4,6 +4,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Consumer, ConsumerBatch, TopicPartition } from '@skarab/client';
 import { ErrorCode } from '@skarab/protocol';
+import { offsetOf } from '../checks.ts';
 import { KafkaJSError, KafkaJSProtocolError } from '../errors.ts';
 import type { Logger } from '../logger.ts';
 import { offsetsOf } from '../producer/transaction.ts';
@@ -41,14 +42,19 @@ interface BatchState {
   /** The application has moved its partition to another offset. */
   isStale: boolean;
   hasEnded: boolean;
+  /** The last call of the handler, until the batch has ended. */
+  call?: HandlerCall | undefined;
 }
 
-const handled = new AsyncLocalStorage<BatchState>();
+/** One call of a handler. Timers that it has set keep this in their context after it has returned. */
+type HandlerCall = object;
+
+const handled = new AsyncLocalStorage<HandlerCall>();
 
 export class Runner {
   readonly #parts: RunnerParts;
   readonly #workers: Promise<void>[];
-  /** By partition. */
+  /** The last batch of each partition. */
   readonly #current = new Map<string, BatchState>();
   /** The failures of each partition since its last successful batch; under '' those of the client. */
   readonly #retries = new Map<string, Retries>();
@@ -66,7 +72,8 @@ export class Runner {
 
   /** True in a handler that is running, and in what it calls. */
   get isCaller(): boolean {
-    return [...this.#current.values()].includes(handled.getStore()!);
+    const caller = handled.getStore();
+    return caller !== undefined && [...this.#current.values()].some(({ call }) => call === caller);
   }
 
   /** Resolves when all handlers have ended. */
@@ -132,14 +139,13 @@ export class Runner {
     const batch = new FetchedBatch(range, records, this.#endOf(range));
     const startMs = Date.now();
     const payload = progressOf(batch);
-    const state = { isStale: false, hasEnded: false };
+    const state: BatchState = { isStale: false, hasEnded: false };
     this.#current.set(name, state);
     onBatch('START_BATCH_PROCESS', payload);
     try {
-      if (config.eachMessage !== undefined)
-        await handled.run(state, () => this.#processMessages(received, batch, state));
+      if (config.eachMessage !== undefined) await this.#processMessages(received, batch, state);
       else if (config.eachBatch !== undefined)
-        await handled.run(state, () => this.#processBatch(received, batch, state));
+        await this.#call(state, () => this.#processBatch(received, batch, state));
       // Without a handler, the same batch would come again and again.
       else this.#parts.pause(received);
     } catch (error) {
@@ -149,10 +155,15 @@ export class Runner {
       throw error;
     } finally {
       state.hasEnded = true;
-      if (this.#current.get(name) === state) this.#current.delete(name);
+      state.call = undefined;
     }
     onBatch('END_BATCH_PROCESS', { ...payload, duration: Date.now() - startMs });
     if (config.autoCommit !== false) await commits.commit();
+  }
+
+  #call(state: BatchState, handler: () => Promise<void>): Promise<void> {
+    state.call = {};
+    return handled.run(state.call, handler);
   }
 
   async #processMessages(received: ConsumerBatch, batch: Batch, state: BatchState): Promise<void> {
@@ -162,7 +173,7 @@ export class Runner {
     for (const [i, message] of batch.messages.entries()) {
       if (received.slice.isOver) await received.slice.renew();
       if (!this.isRunning || !received.isCurrent) return;
-      await config.eachMessage!({ topic, partition, message, ...controls });
+      await this.#call(state, () => config.eachMessage!({ topic, partition, message, ...controls }));
       if (state.isStale) return;
       received.markDone(received.records[i]!.offset);
       commits.onResolved(batch, 1);
@@ -171,18 +182,15 @@ export class Runner {
   }
 
   async #processBatch(received: ConsumerBatch, batch: Batch, state: BatchState): Promise<void> {
-    const { config, commits, logger } = this.#parts;
+    const { config, commits } = this.#parts;
     let resolved = received.firstOffset - 1;
-    const resolveOffset = (offset: string): void => {
+    const resolveOffset = (digits: string): void => {
+      const offset = offsetOf(digits);
       if (state.isStale) return;
-      if (state.hasEnded) {
-        if (!received.isDone)
-          logger.warn('resolveOffset was called after eachBatch has ended: the message comes again');
-        return;
-      }
-      received.markDone(Number(offset));
-      commits.onResolved(batch, Math.max(0, Number(offset) - resolved));
-      resolved = Math.max(resolved, Number(offset));
+      if (!state.hasEnded) received.markDone(offset);
+      else if (received.isDone || offset <= resolved || !this.#resolveLate(received, state, offset)) return;
+      commits.onResolved(batch, Math.max(0, offset - resolved));
+      resolved = Math.max(resolved, offset);
     };
     await config.eachBatch!({
       batch,
@@ -200,6 +208,21 @@ export class Runner {
       isStale: () => state.isStale,
     });
     if (config.eachBatchAutoResolve !== false) resolveOffset(batch.lastOffset());
+  }
+
+  /** For handlers that pause the partition, return, and resolve its messages later. Returns false if it is too late for that. */
+  #resolveLate(received: ConsumerBatch, state: BatchState, offset: number): boolean {
+    const { client, config, commits, logger } = this.#parts;
+    const { topic, partition, nextOffset } = received;
+    if (!this.isRunning || received.isRevoked || this.#current.get(`${topic}-${partition}`) !== state) {
+      logger.warn('resolveOffset was called after eachBatch has ended: the message comes again');
+      return false;
+    }
+    client
+      .seek(Math.min(offset + 1, nextOffset), [{ topic, partition }])
+      .then(() => (config.autoCommit === false ? undefined : commits.commit()))
+      .catch(({ message }: Error) => logger.warn(`Cannot commit a resolved offset: ${message}`, { topic, partition }));
+    return true;
   }
 
   #controlsOf(received: ConsumerBatch, state: BatchState): Pick<EachMessagePayload, 'heartbeat' | 'pause'> {

@@ -16,6 +16,13 @@ export interface Message {
   timestamp?: string;
 }
 
+/** Returns a copy that later changes of the message do not reach, except for those of the bytes in its buffers. */
+export function copyOf(message: Message): Message {
+  const { key, value, partition, timestamp, headers } = message;
+  // The fields may be getters of a class, and partitioners may read others.
+  return { ...message, key, value, partition, timestamp, headers: headers && { ...headers } } as Message;
+}
+
 /** Returns the headers as pairs, one for each value of a list. */
 export function headerPairs(headers: IHeaders | undefined): [string, HeaderValue][] {
   return Object.entries(headers ?? {}).flatMap(([name, value]) =>

@@ -3,7 +3,7 @@
  * were not awaited, and cannot be committed if one of them has failed.
  */
 import type { ClientError, OffsetToCommit, OpenTransaction } from '@skarab/client';
-import { ensure } from '../checks.ts';
+import { ensure, offsetOf } from '../checks.ts';
 import { KafkaJSNonRetriableError } from '../errors.ts';
 import type { LocalMembers } from '../local-members.ts';
 import { translatedError } from '../translated-error.ts';
@@ -109,6 +109,10 @@ export function offsetsOf({ topics }: Offsets): OffsetToCommit[] {
   ensure(Array.isArray(topics), 'Missing offset topics');
   return topics.flatMap(({ topic, partitions }) => {
     ensure(Array.isArray(partitions), `Invalid partitions ${partitions} for topic ${topic}`);
-    return partitions.map(({ partition, offset }) => ({ topic, partition: Number(partition), offset: Number(offset) }));
+    return partitions.map(({ partition, offset }) => ({
+      topic,
+      partition: Number(partition),
+      offset: offsetOf(offset),
+    }));
   });
 }

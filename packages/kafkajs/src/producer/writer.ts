@@ -8,7 +8,7 @@ import type { Cluster } from '../cluster.ts';
 import { KafkaJSNumberOfRetriesExceeded } from '../errors.ts';
 import { translatedError } from '../translated-error.ts';
 import type { CompressionTypes } from './compression.ts';
-import { headerPairs, type Message } from './message.ts';
+import { copyOf, headerPairs, type Message } from './message.ts';
 import type { ICustomPartitioner } from './partitioners.ts';
 
 export interface TopicMessages {
@@ -65,7 +65,9 @@ export class MessageWriter {
   }
 
   /** Errors: the first failure, once all messages have their outcome. */
-  async write(target: Target, { topicMessages = [], acks, timeout }: ProducerBatch): Promise<RecordMetadata[]> {
+  async write(target: Target, { topicMessages: given = [], acks, timeout }: ProducerBatch): Promise<RecordMetadata[]> {
+    // The application may reuse its arrays and messages as soon as `send` has returned.
+    const topicMessages = given.map(({ topic, messages }) => ({ topic, messages: messages.map(copyOf) }));
     const cluster = this.#cluster;
     const partitions = await Promise.all(topicMessages.map(({ topic }) => cluster.partitionsOf(topic)));
     const records = topicMessages.flatMap(({ topic, messages }, i) =>
