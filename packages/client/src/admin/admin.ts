@@ -22,6 +22,7 @@ import type { DelegationToken, NewDelegationToken } from './delegation-tokens.ts
 import type { FeatureSet, FeatureUpdate } from './features.ts';
 import type { GroupOffsetsQuery, ListedGroupOffsets } from './group-offsets.ts';
 import type { GroupFilter, GroupListing, MemberRemoval } from './groups.ts';
+import { checkFields } from './known-fields.ts';
 import type { BrokerLogDirs, Replica, ReplicaLocation, ReplicaMove } from './log-dirs.ts';
 import type { DeletedRecords, DeletionPoint, IsolationOptions, ListedOffset, OffsetQuery } from './log-offsets.ts';
 import type { Outcomes } from './outcomes.ts';
@@ -97,25 +98,28 @@ export class Admin implements AsyncDisposable {
   // Topics
 
   /** Creates topics. A topic that already exists fails with TOPIC_ALREADY_EXISTS; see also `ensureTopic`. */
-  createTopics<Topics extends OneOrMany<NewTopic>>(
+  async createTopics<Topics extends OneOrMany<NewTopic>>(
     topics: Topics,
     options: ChangeOptions & CallLimits = {},
   ): Promise<ResultFor<Topics, CreatedTopic>> {
-    return this.#each('cannot create topic', topics, options, ({ createTopics }) => createTopics);
+    checkFields('createTopics', options, topics);
+    return await this.#each('cannot create topic', topics, options, ({ createTopics }) => createTopics);
   }
 
   /**
    * Describes the topic, and creates it first if it is missing, as services do with the topics that hold their state. An existing topic is not changed.
    * `replicationFactor` defaults to 3, or to the number of brokers if there are fewer.
    */
-  ensureTopic(topic: NewTopic, options: CallLimits = {}): Promise<TopicDescription> {
-    return this.#one(`cannot open topic ${topic.name}`, options, ({ ensureTopic }, cluster) =>
+  async ensureTopic(topic: NewTopic, options: CallLimits = {}): Promise<TopicDescription> {
+    checkFields('ensureTopic', options, topic);
+    return await this.#one(`cannot open topic ${topic.name}`, options, ({ ensureTopic }, cluster) =>
       ensureTopic(cluster, topic),
     );
   }
 
   /** Deletes topics, given by name or ID, with all their records. */
   async deleteTopics(topics: OneOrMany<TopicReference>, options: QuotaOptions & CallLimits = {}): Promise<void> {
+    checkFields('deleteTopics', options);
     await this.#each('cannot delete topic', topics, options, ({ deleteTopics }) => deleteTopics);
   }
 
@@ -134,6 +138,7 @@ export class Admin implements AsyncDisposable {
 
   /** Adds partitions to topics. Records with keys may go to other partitions than before. */
   async createPartitions(topics: OneOrMany<NewPartitions>, options: ChangeOptions & CallLimits = {}): Promise<void> {
+    checkFields('createPartitions', options, topics);
     await this.#each('cannot add partitions to', topics, options, ({ createPartitions }) => createPartitions);
   }
 
@@ -173,6 +178,7 @@ export class Admin implements AsyncDisposable {
     changes: OneOrMany<ConfigChange>,
     options: { readonly validateOnly?: boolean | undefined } & CallLimits = {},
   ): Promise<void> {
+    checkFields('alterConfigs', options, changes);
     await this.#each('cannot change the configurations of', changes, options, ({ alterConfigs }) => alterConfigs);
   }
 
@@ -234,6 +240,7 @@ export class Admin implements AsyncDisposable {
 
   /** Removes members of a consumer group. Dynamic members join again. */
   async removeGroupMembers(groupId: string, options: MemberRemoval & CallLimits = {}): Promise<void> {
+    checkFields('removeGroupMembers', options);
     const what = `cannot remove a member of group ${groupId}`;
     resultsOf(
       what,
@@ -390,11 +397,13 @@ export class Admin implements AsyncDisposable {
 
   /** Creates ACLs. They take effect only in clusters that have an authorizer. */
   async createAcls(acls: OneOrMany<Acl>, options: CallLimits = {}): Promise<void> {
+    checkFields('createAcls', options, acls);
     await this.#each('cannot create the ACL', acls, options, ({ createAcls }) => createAcls);
   }
 
   /** Deletes all ACLs that match one of the filters, and returns them. */
   async deleteAcls(filters: OneOrMany<AclFilter>, options: CallLimits = {}): Promise<AclBinding[]> {
+    checkFields('deleteAcls', options, filters);
     return (await this.#each('cannot delete ACLs', listOf(filters), options, ({ deleteAcls }) => deleteAcls)).flat();
   }
 
@@ -421,28 +430,31 @@ export class Admin implements AsyncDisposable {
   }
 
   /** Creates a token with which other clients can log in as its owner; see `DelegationTokenLogin`. */
-  createDelegationToken(options: NewDelegationToken & CallLimits = {}): Promise<DelegationToken> {
-    return this.#one('cannot create a delegation token', options, ({ createDelegationToken }, cluster) =>
+  async createDelegationToken(options: NewDelegationToken & CallLimits = {}): Promise<DelegationToken> {
+    checkFields('createDelegationToken', options);
+    return await this.#one('cannot create a delegation token', options, ({ createDelegationToken }, cluster) =>
       createDelegationToken(cluster, options),
     );
   }
 
   /** Renews a token for `periodMs` (default: the broker's setting). Returns the new expiry time, in milliseconds since the epoch. */
-  renewDelegationToken(
+  async renewDelegationToken(
     hmac: Uint8Array,
     options: { readonly periodMs?: number | undefined } & CallLimits = {},
   ): Promise<number> {
-    return this.#one('cannot renew the delegation token', options, ({ renewDelegationToken }, cluster) =>
+    checkFields('changeDelegationToken', options);
+    return await this.#one('cannot renew the delegation token', options, ({ renewDelegationToken }, cluster) =>
       renewDelegationToken(cluster, hmac, options.periodMs),
     );
   }
 
   /** Makes a token expire after `periodMs` (default: immediately). Returns the new expiry time, in milliseconds since the epoch. */
-  expireDelegationToken(
+  async expireDelegationToken(
     hmac: Uint8Array,
     options: { readonly periodMs?: number | undefined } & CallLimits = {},
   ): Promise<number> {
-    return this.#one('cannot expire the delegation token', options, ({ expireDelegationToken }, cluster) =>
+    checkFields('changeDelegationToken', options);
+    return await this.#one('cannot expire the delegation token', options, ({ expireDelegationToken }, cluster) =>
       expireDelegationToken(cluster, hmac, options.periodMs),
     );
   }
@@ -466,6 +478,7 @@ export class Admin implements AsyncDisposable {
     changes: OneOrMany<QuotaChange>,
     options: { readonly validateOnly?: boolean | undefined } & CallLimits = {},
   ): Promise<void> {
+    checkFields('alterQuotas', options, changes);
     await this.#each('cannot change the quotas of', changes, options, ({ alterQuotas }) => alterQuotas);
   }
 
@@ -520,6 +533,7 @@ export class Admin implements AsyncDisposable {
     reassignments: OneOrMany<Reassignment>,
     options: ReassignmentOptions & CallLimits = {},
   ): Promise<void> {
+    checkFields('alterPartitionReassignments', options);
     await this.#each('cannot reassign', reassignments, options, ({ alterReassignments }) => alterReassignments);
   }
 
@@ -556,6 +570,7 @@ export class Admin implements AsyncDisposable {
     updates: OneOrMany<FeatureUpdate>,
     options: { readonly validateOnly?: boolean | undefined } & CallLimits = {},
   ): Promise<void> {
+    checkFields('updateFeatures', options, updates);
     await this.#each('cannot update feature', updates, options, ({ updateFeatures }) => updateFeatures);
   }
 

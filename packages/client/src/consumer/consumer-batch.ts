@@ -2,13 +2,17 @@ import type { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';
 import type { Delivery } from '../core/consumer/assigned-partition.ts';
 import type { ConsumerRecord } from '../core/consumer/consumer-record.ts';
+import type { Lifetime } from '../core/consumer/lifetime.ts';
 import type { GroupMetadata, OffsetToCommit } from '../producer/transaction.ts';
+import { checkInteger } from './check-integer.ts';
 import type { RecordSupply } from './record-supply.ts';
 import type { TimeSlice } from './time-slice.ts';
 
 /** Consecutive records of one partition, as `Consumer.batches` returns them. A batch contains at least one record. */
 export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<ConsumerRecord<Key, Value>> {
+  /** The application's own list: taking records out of it, or sorting it, changes nothing about what is done or comes again. */
   readonly records: readonly ConsumerRecord<Key, Value>[];
+  readonly #records: readonly ConsumerRecord<Key, Value>[];
   readonly #supply: RecordSupply;
   readonly #delivery: Delivery;
   readonly #group: GroupMetadata | undefined;
@@ -17,7 +21,8 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
 
   /** @internal Use `Consumer.batches()` instead. */
   constructor(supply: RecordSupply, delivery: Delivery) {
-    this.records = delivery.records as readonly ConsumerRecord<Key, Value>[];
+    this.#records = delivery.records as readonly ConsumerRecord<Key, Value>[];
+    this.records = this.#records.slice();
     this.#supply = supply;
     this.#delivery = delivery;
     this.#group = supply.subscription.groupMetadata;
@@ -26,17 +31,19 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   /**
    * Marks the records up to and including this offset as done, before the whole batch is. They can then be committed. If the loop ends with `break` or an
    * error, only the other records are returned again. Errors: StateError if the loop has already left the batch and given these records back.
+   * ConfigError unless `offset` is an integer.
    */
   markDone(offset: number): void {
+    checkInteger('offset', offset);
     const delivery = this.#delivery;
-    if (this.#hasEnded && !this.isDone && this.records[delivery.done]!.offset <= offset)
+    if (this.#hasEnded && !this.isDone && this.#records[delivery.done]!.offset <= offset)
       throw new StateError('the loop has left this batch, whose records come again: call markDone before that');
-    while ((this.records[delivery.done]?.offset ?? Number.POSITIVE_INFINITY) <= offset) delivery.done++;
+    while ((this.#records[delivery.done]?.offset ?? Number.POSITIVE_INFINITY) <= offset) delivery.done++;
   }
 
   /** True once all records have been marked with `markDone`. */
   get isDone(): boolean {
-    return this.#delivery.done === this.records.length;
+    return this.#delivery.done === this.#records.length;
   }
 
   /**
@@ -67,7 +74,7 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
    * @internal
    */
   complete(): void {
-    if (!this.#wasInterrupted) this.#delivery.done = this.records.length;
+    if (!this.#wasInterrupted) this.#delivery.done = this.#records.length;
   }
 
   /**
@@ -77,6 +84,14 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
   get isRevoked(): boolean {
     const { isSuspended, lifetime } = this.#delivery.partition;
     return isSuspended || lifetime.isOver;
+  }
+
+  /**
+   * How long its reader owns the partition.
+   * @internal
+   */
+  get lifetime(): Lifetime {
+    return this.#delivery.partition.lifetime;
   }
 
   /**
@@ -103,30 +118,30 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
 
   /** The offset to commit once the batch is processed, which is its last offset plus one. */
   get next(): OffsetToCommit {
-    return this.records.at(-1)!.next;
+    return this.#records.at(-1)!.next;
   }
 
   get topic(): string {
-    return this.records[0]!.topic;
+    return this.#records[0]!.topic;
   }
 
   get partition(): number {
-    return this.records[0]!.partition;
+    return this.#records[0]!.partition;
   }
 
   get firstOffset(): number {
-    return this.records[0]!.offset;
+    return this.#records[0]!.offset;
   }
 
   get lastOffset(): number {
-    return this.records.at(-1)!.offset;
+    return this.#records.at(-1)!.offset;
   }
 
   get length(): number {
-    return this.records.length;
+    return this.#records.length;
   }
 
   [Symbol.iterator](): Iterator<ConsumerRecord<Key, Value>> {
-    return this.records[Symbol.iterator]();
+    return this.#records[Symbol.iterator]();
   }
 }

@@ -117,11 +117,24 @@ function firstProtocolOf(
   return options['partitionAssignmentStrategy'] === undefined ? 'consumer' : 'classic';
 }
 
+/** Errors: `ConfigError`. */
 export function topicsOf(topics: string | Topics): Topics {
   // With the flags g and y, a regular expression continues where its last match has ended, and misses topics.
   if (topics instanceof RegExp && (topics.global || topics.sticky))
     return new RegExp(topics.source, topics.flags.replace(/[gy]/g, ''));
-  return typeof topics === 'string' ? [topics] : topics;
+  return topics instanceof RegExp ? topics : topicNames(topics);
+}
+
+/** Returns a list that the caller cannot change any more. Errors: `ConfigError`. */
+export function topicNames(topics: string | readonly string[]): string[] {
+  const names = [topics].flat();
+  for (const name of names) checkTopic(name);
+  return names;
+}
+
+/** Without types, a name may be undefined, such as an environment variable that is not set. Errors: `ConfigError`. */
+export function checkTopic(name: string): void {
+  if (typeof name !== 'string') throw new ConfigError('topic', String(name), 'must be a string');
 }
 
 /** Returns the timestamp for ListOffsets that `autoOffsetReset` means; undefined for `none`. */

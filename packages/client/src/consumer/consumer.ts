@@ -10,12 +10,13 @@ import type { Position } from '../core/consumer/fetched-records.ts';
 import type { ClassicGeneration } from '../core/consumer/group-member.ts';
 import type { Stall } from '../core/consumer/stall-watch.ts';
 import type { GroupMetadata, OffsetToCommit } from '../producer/transaction.ts';
+import { checkNames } from '../settings/resolve-settings.ts';
 import type { ClientMetric } from '../telemetry/client-metrics.ts';
 import { callersOf, readerOf } from './callers.ts';
 import { checkInteger } from './check-integer.ts';
 import { ConsumerBatch } from './consumer-batch.ts';
-import { type ConsumerConfig, EARLIEST, LATEST, type Topics, topicsOf } from './consumer-config.ts';
-import { type AnyHandler, type HandlerOptions, HandlerPool } from './handler-pool.ts';
+import { type ConsumerConfig, checkTopic, EARLIEST, LATEST, type Topics, topicsOf } from './consumer-config.ts';
+import { type AnyHandler, checkHandler, type HandlerOptions, HandlerPool } from './handler-pool.ts';
 import { BatchIterator, RecordIterator } from './record-iterator.ts';
 import { RecordSupply } from './record-supply.ts';
 
@@ -82,7 +83,9 @@ export class Consumer<Key = Buffer, Value = Buffer>
    * closed.
    * Errors: the first error that `handler` throws, once the other calls in progress have ended. The next loop gets the unfinished records again.
    */
-  forEach(handler: (record: ConsumerRecord<Key, Value>) => unknown, options: HandlerOptions = {}): Promise<void> {
+  async forEach(handler: (record: ConsumerRecord<Key, Value>) => unknown, options: HandlerOptions = {}): Promise<void> {
+    checkHandler(handler);
+    checkNames(['concurrency', 'order'], options);
     const { tracing } = this.#context;
     const { groupId } = this.#config.settings;
     const pool = new HandlerPool(
@@ -93,7 +96,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
             tracing.process(record, () => handler(record), groupId)) as AnyHandler,
       options,
     );
-    return pool.run(this.#config.settings.maxPollRecords);
+    await pool.run(this.#config.settings.maxPollRecords);
   }
 
   /** Replaces the subscription with these topics or this pattern. Errors: StateError without a `groupId`, or while partitions of `assign` are being read. */
@@ -103,7 +106,8 @@ export class Consumer<Key = Buffer, Value = Buffer>
 
   /** Reads exactly these partitions, without a group's assignment. Partitions that were assigned before keep their positions. */
   assign(partitions: readonly (TopicPartition & { readonly offset?: number })[]): void {
-    for (const { partition, offset = 0 } of partitions) {
+    for (const { topic, partition, offset = 0 } of partitions) {
+      checkTopic(topic);
       checkInteger('partition', partition, 0);
       checkInteger('offset', offset);
     }
@@ -192,7 +196,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     const time = this.#timeOf(limits);
     if (what === undefined) return await commits.commitDone(assignment, time);
     if (what instanceof ConsumerRecord) return await commits.commit([what.next], time, false, what.lifetime);
-    if (what instanceof ConsumerBatch) return await commits.commit([what.next], time, false, what.records[0]!.lifetime);
+    if (what instanceof ConsumerBatch) return await commits.commit([what.next], time, false, what.lifetime);
     checkOffsets(what);
     await commits.commit(what, time);
   }
@@ -268,7 +272,12 @@ export class Consumer<Key = Buffer, Value = Buffer>
 function checkOffsets(offsets: readonly OffsetToCommit[]): void {
   if (!Array.isArray(offsets))
     throw new ConfigError('offsets', null, '', 'commit() takes a record, a batch, or an array of offsets');
-  for (const { partition, offset } of offsets) {
+  for (const one of offsets) {
+    // The offset of a record is one less than the one to commit.
+    if (one instanceof ConsumerRecord)
+      throw new ConfigError('offsets', null, '', 'commit() takes no array of records: pass the `next` of each');
+    const { topic, partition, offset } = one;
+    checkTopic(topic);
     checkInteger('partition', partition, 0);
     checkInteger('offset', offset);
   }
@@ -278,7 +287,7 @@ function timestampOf(place: Exclude<Place, number>): number {
   if (place === 'latest') return LATEST;
   if (place === 'earliest') return EARLIEST;
   // Avoid `instanceof Date`, which fails under test runners that run code in their own VM context.
-  const timestamp = typeof place === 'object' ? place.getTime() : Number.NaN;
+  const timestamp = typeof place?.getTime === 'function' ? place.getTime() : Number.NaN;
   if (timestamp >= 0) return timestamp;
   throw new ConfigError('place', String(place), '', `${place} is not earliest, latest or a date from 1970 on`);
 }

@@ -20,6 +20,12 @@ export interface HandlerOptions {
 
 export type AnyHandler = (record: ConsumerRecord<unknown, unknown>) => unknown;
 
+/** Otherwise the mistake would only show with the first record. Errors: ConfigError. */
+export function checkHandler(handler: unknown): void {
+  if (typeof handler !== 'function')
+    throw new ConfigError('handler', null, '', 'forEach() takes a function, and then its options');
+}
+
 export class HandlerPool {
   readonly #supply: RecordSupply;
   readonly #handler: AnyHandler;

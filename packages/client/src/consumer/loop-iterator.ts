@@ -21,7 +21,9 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
     this.#streamAdvice = streamAdvice;
   }
 
+  /** Errors: StateError if the iterator has ended, and for code that reads ahead. */
   [Symbol.asyncIterator](): this {
+    if (this.#state === 'ended') throw new StateError('this iterator has ended: get a new one for each loop');
     // The loop may run in another function than the one that has created the iterator.
     this.worker.callers = readerOf(this[Symbol.asyncIterator], this.#streamAdvice);
     return this;
@@ -36,7 +38,7 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
     else if (this.#state === 'waiting') {
       const text = 'next() was called before its last call has settled, which would mark an unhandled record as done';
       return Promise.reject(new StateError(`${text}: give each worker a loop of its own, or use forEach()`));
-    } else this.worker.callers = [...this.worker.callers!, ...readerOf(this.next)];
+    }
     return this.#wait();
   }
 
@@ -71,7 +73,10 @@ export abstract class LoopIterator<Item> implements AsyncGenerator<Item, undefin
     const isNew = this.#state === 'new';
     this.#state = 'waiting';
     try {
-      if (isNew) this.begin();
+      if (isNew) {
+        this.worker.callers = [...this.worker.callers!, ...readerOf(this.next, this.#streamAdvice)];
+        this.begin();
+      }
       const value = await this.take();
       if (value !== undefined && !this.worker.isOver) {
         this.#state = 'holding';

@@ -24,7 +24,7 @@ import { RecordIntake, type Serializers, type Turn } from './record-intake.ts';
 import { SendDelivery } from './send-delivery.ts';
 import { tiedDeliveries } from './tied-deliveries.ts';
 import type { OpenTransaction, Transaction } from './transaction.ts';
-import { handleOfCurrent, type TransactionHandle } from './transaction-handle.ts';
+import { handleOfCurrent, type TransactionHandle, withoutEnd } from './transaction-handle.ts';
 import { Transactions } from './transactions.ts';
 import { FailedWrites } from './write-error.ts';
 import { WriteFailures } from './write-failures.ts';
@@ -176,7 +176,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   async transaction<Result>(work: (transaction: Transaction<Key, Value>) => Promise<Result>): Promise<Result> {
     const { transaction, check } = await this.#begin();
     try {
-      const result = await work(transaction);
+      const result = await work(withoutEnd(transaction));
       check();
       await this.#transactions!.commitForCertain();
       return result;

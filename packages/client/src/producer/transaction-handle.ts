@@ -49,3 +49,14 @@ export function handleOfCurrent<Key, Value>(
   };
   return { transaction, check };
 }
+
+/**
+ * Returns the handle for the function of `Producer.transaction`. If that could commit, an error afterwards would have the caller repeat work that was
+ * committed.
+ */
+export function withoutEnd<Key, Value>(transaction: OpenTransaction<Key, Value>): OpenTransaction<Key, Value> {
+  const refuse = async (): Promise<void> => {
+    throw new StateError('this transaction ends with its function: return to commit it, or throw to abort it');
+  };
+  return { ...transaction, commit: refuse, abort: refuse };
+}

@@ -25,10 +25,12 @@ const NAMES_OF_KAFKAJS: Readonly<Record<string, string>> = {
   fromBeginning: 'autoOffsetReset',
   logLevel: 'logger',
   retry: 'retryBackoffMs',
+  numPartitions: 'partitions',
+  configEntries: 'configs',
 };
 
 /** Checks that every option is one of `names`. Errors: `ConfigError`, which suggests the most similar valid name. */
-export function checkNames(names: readonly string[], options: Readonly<Record<string, unknown>>): void {
+export function checkNames(names: readonly string[], options: object): void {
   for (const [name, value] of Object.entries(options))
     if (value !== undefined && !names.includes(name)) throw unknownName(name, names);
 }

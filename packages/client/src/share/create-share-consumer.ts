@@ -1,5 +1,6 @@
 import type { Buffer } from 'node:buffer';
 import type { Cluster } from '../cluster/cluster.ts';
+import { topicNames } from '../consumer/consumer-config.ts';
 import { bytes } from '../serde/serdes.ts';
 import { connectionSettings } from '../settings/connection-settings.ts';
 import { checkNames, resolveSettings } from '../settings/resolve-settings.ts';
@@ -16,10 +17,11 @@ export function createShareConsumer<Key = Buffer, Value = Buffer>(
   checkNames([...Object.keys({ ...connectionSettings, ...shareConsumerSettings }), ...OWN_OPTIONS], { ...options });
   const { groupId, topics, key = bytes, value = bytes, signal, onAcknowledged, onStalled } = options;
   const settings = resolveSettings(shareConsumerSettings, cluster.withDefaults(options));
+  const names = topicNames(topics);
   const context = cluster.open(options, settings.allowAutoTopicCreation, 'consumer');
   return new ShareConsumer(
     context,
-    { ...settings, groupId, topics: [topics].flat(), key, value, onAcknowledged, onStalled },
+    { ...settings, groupId, topics: names, key, value, onAcknowledged, onStalled },
     signal,
   );
 }

@@ -5,10 +5,12 @@ import type { CallLimits } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import { callersOf, readerOf } from '../consumer/callers.ts';
 import { checkInteger } from '../consumer/check-integer.ts';
+import { checkHandler } from '../consumer/handler-pool.ts';
 import type { Stall } from '../core/consumer/stall-watch.ts';
 import { AcknowledgeType, type ShareRecord } from '../core/share/share-record.ts';
 import type { Deserializer } from '../serde/serde.ts';
 import type { ConnectionOptions } from '../settings/connection-settings.ts';
+import { checkNames } from '../settings/resolve-settings.ts';
 import type { ShareConsumerOptions as SettingOptions } from '../settings/share-consumer-settings.ts';
 import type { ClientMetric } from '../telemetry/client-metrics.ts';
 import type { AcknowledgedRecords } from './held-records.ts';
@@ -92,13 +94,16 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
    */
   async forEach(
     handler: (record: ShareRecord<Key, Value>) => unknown,
-    { concurrency = 16 }: { readonly concurrency?: number } = {},
+    options: { readonly concurrency?: number } = {},
   ): Promise<void> {
+    checkHandler(handler);
+    checkNames(['concurrency'], options);
+    const { concurrency = 16 } = options;
     checkInteger('concurrency', concurrency, 1);
     const { tracing } = this.#context;
     const handle = (record: ShareRecord<Key, Value>): unknown =>
       tracing === undefined ? handler(record) : tracing.process(record, () => handler(record), this.#groupId);
-    const loops = Array.from({ length: concurrency }, () => new ShareIterator<Key, Value>(this.#supply, []));
+    const loops = Array.from({ length: concurrency }, () => new ShareIterator<Key, Value>(this.#supply));
     const stopAll = (): void => {
       for (const loop of loops) loop.stop();
     };
@@ -111,6 +116,7 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
    * nothing ahead. Errors: ClientError; StateError once `close` has been called.
    */
   async acquire(options: AcquireOptions = {}): Promise<ShareRecord<Key, Value>[]> {
+    checkNames(['max', 'timeoutMs', 'signal'], options);
     const { max = 1, timeoutMs = ACQUIRE_TIMEOUT_MS, signal } = options;
     checkInteger('max', max, 1);
     return (await this.#supply.acquire(max, timeoutMs, signal)) as ShareRecord<Key, Value>[];

@@ -13,8 +13,9 @@ export class ShareIterator<Key, Value> extends LoopIterator<ShareRecord<Key, Val
   #record: ShareRecord<Key, Value> | undefined;
   #isReading = false;
 
-  constructor(supply: ShareSupply, callers: readonly string[]) {
-    super(STREAM_ADVICE, callers);
+  /** Without `callers`, the iterator is for `handleAll`, which is safe whoever waits for it. */
+  constructor(supply: ShareSupply, callers?: readonly string[]) {
+    super(callers && STREAM_ADVICE, callers ?? []);
     this.#supply = supply;
   }
 
