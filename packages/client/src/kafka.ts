@@ -34,7 +34,7 @@ export class Kafka extends Cluster {
     return createConsumer(this, options);
   }
 
-  /** Creates a member of a share group (KIP-932), which acknowledges records one by one. Errors: `ConfigError` for unknown or invalid options. */
+  /** Creates a member of a share group, which acknowledges records one by one. Errors: `ConfigError` for unknown or invalid options. */
   shareConsumer<Key = Buffer, Value = Buffer>(options: ShareConsumerOptions<Key, Value>): ShareConsumer<Key, Value> {
     return createShareConsumer(this, options);
   }

@@ -196,7 +196,7 @@ export class Admin implements AsyncDisposable {
     return this.#one('cannot list groups', filter, ({ listGroups }, cluster) => listGroups(cluster, filter));
   }
 
-  /** Describes consumer groups, whether they use the classic protocol or the consumer protocol (KIP-848). */
+  /** Describes consumer groups, whether they use the classic protocol or the consumer protocol. */
   describeConsumerGroups<Groups extends OneOrMany<string>>(
     groupIds: Groups,
     options: DescribeOptions & CallLimits = {},
@@ -225,7 +225,7 @@ export class Admin implements AsyncDisposable {
     return this.#each('cannot describe group', groupIds, options, ({ describeShareGroups }) => describeShareGroups);
   }
 
-  /** Returns the state, topology and members of Kafka Streams groups (KIP-1071). */
+  /** Returns the state, topology and members of Kafka Streams groups. */
   describeStreamsGroups<Groups extends OneOrMany<string>>(
     groupIds: Groups,
     options: DescribeOptions & CallLimits = {},

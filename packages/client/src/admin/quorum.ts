@@ -90,7 +90,7 @@ function replicaOf(state: DescribeQuorumResponseReplicaState): QuorumReplica {
   };
 }
 
-/** Adds a controller to the voters of the metadata quorum (KIP-853). */
+/** Adds a controller to the voters of the metadata quorum. */
 export async function addVoter(access: AdminCluster, voter: NewVoter): Promise<void> {
   const request = newAddRaftVoterRequest({
     ...{ clusterId: voter.clusterId ?? null, voterId: voter.nodeId, voterDirectoryId: voter.directoryId },
@@ -101,7 +101,7 @@ export async function addVoter(access: AdminCluster, voter: NewVoter): Promise<v
   checkResponse(errorCode, errorMessage);
 }
 
-/** Removes a controller from the voters of the metadata quorum (KIP-853). */
+/** Removes a controller from the voters of the metadata quorum. */
 export async function removeVoter(access: AdminCluster, voter: Voter): Promise<void> {
   const { clusterId = null, nodeId: voterId, directoryId: voterDirectoryId } = voter;
   const request = newRemoveRaftVoterRequest({ clusterId, voterId, voterDirectoryId });

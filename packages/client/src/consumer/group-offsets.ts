@@ -109,6 +109,7 @@ export class GroupOffsets {
     );
   }
 
+  /** Walk: client-consume 9 — merges the pending commits into one OffsetCommit request, without partitions that were lost. */
   async #commitPending(): Promise<void> {
     this.#isCommitting = true;
     // Wait for a microtask, so that commits made by the same synchronous code share the request.

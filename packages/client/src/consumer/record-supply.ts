@@ -142,7 +142,11 @@ export class RecordSupply {
     return assigned;
   }
 
-  /** Resolves with the next records; undefined once the consumer stops or the worker is over. Errors: ClientError. */
+  /**
+   * Resolves with the next records; undefined once the consumer stops or the worker is over. Errors: ClientError.
+   *
+   * Walk: client-consume 5 — waits for a partition with records, and lets the deserializers load their schemas.
+   */
   async take(max: number, worker: Worker): Promise<Delivery | undefined> {
     const isOver = (): boolean => this.#isStopped || worker.isOver;
     if (isOver()) return undefined;
@@ -194,7 +198,7 @@ export class RecordSupply {
     this.wake();
   }
 
-  /** Has the calls of `take` that wait look again. */
+  /** Wakes the waiting calls of `take`, so that they check for records again. */
   wake(): void {
     for (const resolve of this.#waiting.splice(0)) resolve();
   }
@@ -205,7 +209,7 @@ export class RecordSupply {
     this.wake();
   }
 
-  /** Waits for the records in hand, commits, leaves the group and closes the connections. `callers` are the functions that wait for this. */
+  /** Waits for the records in progress, commits, leaves the group and closes the connections. `callers` are the functions awaiting this. */
   close(timeoutMs: number, callers: readonly string[]): Promise<void> {
     this.stop();
     this.inHand.exempt(callers);

@@ -27,6 +27,7 @@ const HEADER_PREFIX = 'header.';
 const CREATION_MS = 5000;
 const JSON_TYPE = /^application\/([\w.-]+\+)?json\s*(;|$)/i;
 
+/** Walk: gateway-request 5 — reads the body as one record, as CloudEvents or as a list of records. */
 export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites): Route[] {
   /** Produces all records. The response has the partition and offset of each record with `isList`, or else of the only record. */
   const respond = async (request: HttpRequest, given: readonly RecordToWrite[], isList: boolean) => {
@@ -64,7 +65,11 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
   ];
 }
 
-/** Produces records without a transaction. If only some succeed, the status is 207 and the response has an error for each failed record. */
+/**
+ * Produces records without a transaction. If only some succeed, the status is 207 and the response has an error for each failed record.
+ *
+ * Walk: gateway-request 7 — produces the records and awaits their outcomes. With an `Idempotency-Key`, `KeyedWrites` does this instead.
+ */
 async function writeEach(
   { clients, clock }: GatewayContext,
   { caller, params, signal: leaving }: HttpRequest,

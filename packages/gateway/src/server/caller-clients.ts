@@ -77,7 +77,11 @@ export class CallerClients {
     this.#tokens = mechanism && new CallerTokens({ mechanism, kafka, admin: () => this.#own.admin(), clock, logger });
   }
 
-  /** Returns the caller's clients. Errors: HttpError 503 if there are too many callers, 403 if the gateway cannot log in with this kind of credentials. */
+  /**
+   * Returns the caller's clients. Errors: HttpError 503 if there are too many callers, 403 if the gateway cannot log in with this kind of credentials.
+   *
+   * Walk: gateway-request 8 — supplies the producer for step 7, logged in as the caller if the gateway is configured for that.
+   */
   of(caller: Caller): CallerClient {
     const login = this.#loginOf(caller);
     if (login === undefined) return this.#own;

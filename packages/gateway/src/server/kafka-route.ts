@@ -8,6 +8,7 @@ import { RestError } from '../rest-proxy/rest-error.ts';
 /** The content types that a page of another origin can send without a preflight. Source: Fetch Standard, CORS-safelisted request-header. */
 const PAGE_TYPES = /^\s*(text\/plain|application\/x-www-form-urlencoded|multipart\/form-data)\s*(;|$)/i;
 
+/** Walk: gateway-request 4 — refuses cross-site requests and unknown parameters; converts Kafka's errors into HTTP errors. */
 export function kafkaRoute(
   method: string,
   path: string,

@@ -29,7 +29,11 @@ export class Admission {
     this.#clock = clock;
   }
 
-  /** Errors: HttpError. */
+  /**
+   * Errors: HttpError.
+   *
+   * Walk: gateway-request 3 — authenticates the caller, and applies the caller's limits on rate and concurrency.
+   */
   async enter(incoming: Incoming): Promise<AdmittedRequest> {
     const caller = (await this.#authentication?.callerOf(incoming)) ?? ANONYMOUS_CALLER;
     this.#onAdmitted(incoming);

@@ -83,6 +83,8 @@ export function* findRegistered(
  * Decides on a registration. If the context already has the schema, its ID is reused. `earlier` are the records for other subjects that will be appended
  * together with this registration.
  * Errors: RestError 40901 for an incompatible schema, 42201 for an invalid schema, 42205 if the mode forbids the change or another schema has the ID.
+ *
+ * Walk: registration 6 — decides: checks mode, references and compatibility, chooses ID and version, and returns records.
  */
 export function* register(
   parts: RegistryParts,

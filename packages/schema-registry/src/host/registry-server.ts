@@ -180,6 +180,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
     }
   }
 
+  /** Walk: registration 1 — checks the content types and parses the body of `POST /subjects/SUBJECT/versions`. */
   async #handle(endpoint: Endpoint, request: HttpRequest): Promise<HttpResponse> {
     const hasBody = request.method === 'POST' || request.method === 'PUT';
     if (acceptedType(request.headers.accept) === undefined) throw new HttpError(406, '');
@@ -193,6 +194,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
     }
   }
 
+  /** Walk: registration 2 — checks the caller's access. If the subject already has the schema, any node responds at once. */
   async #respond(node: RegistryNode, endpoint: Endpoint, request: HttpRequest, body: unknown): Promise<HttpResponse> {
     const { parts } = node;
     const { read, known, write } = endpoint;
@@ -213,6 +215,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
     return respond(request, 200, await readOrRefresh(node.log, () => read && permitted(read)));
   }
 
+  /** Walk: registration 3 — waits for a leader, and tries again if the leader changes. */
   async #change(
     { election, writer, log }: RegistryNode,
     decide: () => Promise<RegistryDecision>,

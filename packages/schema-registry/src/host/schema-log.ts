@@ -156,6 +156,7 @@ export class SchemaLog {
     if (offset > this.#appliedOffset) await this.catchUp();
   }
 
+  /** Walk: registration 8 — on every node, consumes the records and applies them to the state. The leader then responds. */
   async #read(): Promise<never> {
     try {
       for await (const { records } of this.#consumer.batches()) {

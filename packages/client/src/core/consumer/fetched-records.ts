@@ -84,7 +84,11 @@ export class FetchedRecords {
     return this.#reader === undefined && this.#at >= this.#endAt;
   }
 
-  /** Adds up to `max` records to `target`, which is empty. Errors: CorruptDataError at damaged records, once those before them have been taken. */
+  /**
+   * Adds up to `max` records to `target`, which is empty. Errors: CorruptDataError at damaged records, once those before them have been taken.
+   *
+   * Walk: client-consume 6 — verifies checksums, skips markers and aborted records, and creates the record objects.
+   */
   take(max: number, target: ConsumerRecord<unknown, unknown>[]): void {
     this.#checkpoint = {
       at: this.#at,
