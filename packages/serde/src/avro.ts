@@ -7,16 +7,23 @@ import { DEFAULT_LOGICAL_TYPES, type LogicalTypes } from './core/avro/logical-ty
 import type { SchemaFormat } from './schema-format.ts';
 import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 
+/** The options of `avro`. */
 export interface AvroOptions extends SerdeOptions {
-  /** The schema that records are written with, and into which older and newer ones are read. Default: that of each record. */
+  /** The schema with which records are written, and into which records of other versions are resolved. By default, each record is read with its own schema. */
   readonly schema?: string | object | undefined;
   /** Schemas in the registry whose types the schema uses. */
   readonly references?: readonly SchemaReference[] | undefined;
-  /** Values of logical types, in addition to the usual ones or instead of them. */
+  /** Conversions for logical types, by name. They add to the built-in conversions or replace them. */
   readonly logicalTypes?: LogicalTypes | undefined;
 }
 
-/** Records in Avro's binary encoding. */
+/**
+ * Returns a serde for Avro's binary encoding, in the wire format of Confluent's serializers. The type `T` is not checked against the schema.
+ *
+ * @example
+ * const schema = { type: 'record', name: 'Order', fields: [{ name: 'product', type: 'string' }] };
+ * const producer = kafka.producer({ value: avro<{ product: string }>({ registry, schema }) });
+ */
 export function avro<T = unknown>(options: AvroOptions): Serde<T> {
   const { schema, references } = options;
   const logicalTypes = { ...DEFAULT_LOGICAL_TYPES, ...options.logicalTypes };

@@ -24,25 +24,30 @@ import { LoadingCache } from './registry/loading-cache.ts';
 import type { RegisteredSchema, SchemaRegistry } from './registry/schema-registry.ts';
 import { SerializationError } from './serialization-error.ts';
 
-/** Errors: SerializationError if the value does not fit the schema. */
+/** Serializes a JSON value, prefixed with its schema's ID. Errors: SerializationError if the value does not fit the schema. */
 export type JsonWriter = (value: unknown) => Uint8Array;
 
-/** Schemas that a codec keeps in their compiled form. */
+/** How many schemas a codec keeps in their compiled form. */
 const MAX_PREPARED = 1000;
 /** Keywords of JSON Schema whose time can grow much faster than the value. */
 const SLOW_KEYWORDS = /"(pattern|patternProperties|uniqueItems|\$\w*[rR]ef)":/;
 const MAX_CHECK_MS = 500;
-/** Once a check of the schema has taken too long, so that repeating it cannot starve others. */
+/** The shorter time limit that applies once a check against a schema has timed out, so that repeated attempts cannot starve other work. */
 const MAX_LATER_CHECK_MS = 20;
 
+/** The options of `JsonCodec`. */
 export interface JsonCodecOptions {
   /**
-   * Gives Avro's decimals as strings such as "12.50". To write a value, fields with a default may be missing and the values of unions need no name if their
-   * branch is clear, but unknown fields are errors. Default: false, which is the form of Confluent's REST Proxy.
+   * Whether to use a friendlier JSON form for Avro. Decimals are strings such as "12.50". When writing, fields with a default may be missing, and a union's
+   * value needs no branch name if its branch is clear, but unknown fields are errors. Default: false, which is the form of Confluent's REST Proxy.
    */
   readonly isReadable?: boolean | undefined;
 }
 
+/**
+ * Converts keys and values between JSON and their serialized form, for programs that do not know the schemas in advance, such as gateways. Avro uses its JSON
+ * encoding, and Protobuf its JSON mapping.
+ */
 export class JsonCodec {
   readonly #registry: SchemaRegistry;
   readonly #isReadable: boolean;
@@ -69,8 +74,8 @@ export class JsonCodec {
   }
 
   /**
-   * `header` is that of the record with the schema, if there is one. `subject` is that of the record, such as `orders-value`; it decides in which context an
-   * ID is looked up. Errors: RegistryError, SerializationError, SchemaError.
+   * Decodes a key or value to JSON. `header` is the record's schema header, if it has one. `subject`, such as `orders-value`, decides in which context the ID
+   * is looked up. Errors: RegistryError, SerializationError, SchemaError; CorruptDataError if the bytes name no schema.
    */
   async read(bytes: Uint8Array, header?: Uint8Array | null, subject?: string): Promise<unknown> {
     const { schema } = readSchemaTag(bytes, header, false);
@@ -111,7 +116,7 @@ async function payloadWriter(schema: ParsedSchema, id: number, isReadable: boole
     const check = await limitedValidator(schema);
     return (value) => {
       const text = JSON.stringify(value);
-      // The validator does not know numbers with all their digits.
+      // Parse the text again, because the validator cannot handle `RawNumber` objects.
       check(JSON.parse(text));
       return Buffer.concat([prefix, Buffer.from(text)]);
     };
@@ -126,7 +131,7 @@ async function payloadWriter(schema: ParsedSchema, id: number, isReadable: boole
   };
 }
 
-/** The schema and the value may both come from a stranger. A pattern such as `(a+)+$` takes minutes for a short text. */
+/** Returns a validator with a time limit. Schema and value may both be untrusted, and a pattern such as `(a+)+$` takes minutes on a short string. */
 async function limitedValidator(schema: JsonSchema): Promise<Validator> {
   const check = await jsonValidator(schema);
   if (!SLOW_KEYWORDS.test(JSON.stringify(jsonValueOf(schema.root)))) return check;

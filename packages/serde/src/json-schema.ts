@@ -5,16 +5,23 @@ import { jsonValidator } from './json-validator.ts';
 import type { SchemaFormat } from './schema-format.ts';
 import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 
+/** The options of `jsonSchema`. */
 export interface JsonSchemaOptions extends SerdeOptions {
   /** The schema of the values. It is needed only to write them. */
   readonly schema?: string | object | undefined;
   /** Schemas in the registry that a `$ref` refers to. */
   readonly references?: readonly SchemaReference[] | undefined;
-  /** Which values are checked. Records are read with the schema that they were written with. Default: `written`. */
+  /** Which values are validated: those that are written, `all` (also those that are read, against their writer's schema), or none. Default: `written`. */
   readonly validate?: 'written' | 'all' | 'none' | undefined;
 }
 
-/** JSON with a JSON Schema. */
+/**
+ * Returns a serde for JSON with a JSON Schema, in the wire format of Confluent's serializers. The type `T` is not checked against the schema.
+ *
+ * @example
+ * const schema = { type: 'object', properties: { product: { type: 'string' } }, required: ['product'] };
+ * const producer = kafka.producer({ value: jsonSchema<{ product: string }>({ registry, schema }) });
+ */
 export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T> {
   const { schema, references, validate = 'written' } = options;
   const definition =

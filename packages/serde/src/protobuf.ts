@@ -7,28 +7,35 @@ import type { RegisteredSchema, SchemaDefinition } from './registry/schema-regis
 import type { PayloadReader, SchemaFormat } from './schema-format.ts';
 import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 
-/** With code that protoc-gen-es has generated. */
+/** The options of `protobuf` for a message whose code protoc-gen-es has generated. */
 export interface MessageOptions<Desc extends DescMessage> extends SerdeOptions {
   /** The message, such as `OrderSchema`. Its file and those that it imports are registered. */
   readonly message: Desc;
 }
 
-/** Without generated code. */
+/** The options of `protobuf` for a schema that is given as text, or taken from the registry. */
 export interface ProtoOptions extends SerdeOptions {
-  /** The text of a .proto file. Default: that of each record. */
+  /** The text of a .proto file. By default, each record is read with its own schema. */
   readonly schema?: string | undefined;
   /** Files in the registry that the schema imports, by their path. */
   readonly references?: readonly SchemaReference[] | undefined;
-  /** The full name of the message. Default: the first one for writing, and that of each record for reading. */
+  /** The full name of the message. By default, the schema's first message is written, and each record is read as the message that it names. */
   readonly message?: string | undefined;
 }
 
+/** A serde whose input and output types differ: plain objects can be written, but complete messages are read. */
 export interface ProtobufSerde<In, Out> extends Serializer<In>, Deserializer<Out> {}
 
-/** Messages of @bufbuild/protobuf. Plain objects can be written, too. */
+/**
+ * Returns a serde for Protobuf messages of @bufbuild/protobuf, in the wire format of Confluent's serializers. It writes plain objects too.
+ *
+ * @example
+ * const producer = kafka.producer({ value: protobuf({ registry, message: OrderSchema }) });
+ */
 export function protobuf<Desc extends DescMessage>(
   options: MessageOptions<Desc>,
 ): ProtobufSerde<MessageInitShape<Desc>, MessageShape<Desc>>;
+/** Returns a serde for Protobuf without generated code. The type `T` is not checked against the schema. */
 export function protobuf<T = Fields>(options: ProtoOptions): ProtobufSerde<T, T>;
 export function protobuf(options: MessageOptions<DescMessage> | ProtoOptions): ProtobufSerde<Fields, Message> {
   const format =
@@ -51,7 +58,7 @@ function generated(options: SerdeOptions, message: DescMessage): MessageFormat {
       references: await registerImports(options, contextPrefix, message.file),
     }),
     writer: (schema) => writerOf(message, protobufSchemaOf(schema).messageIndexes(message.typeName)),
-    // A record with another position in its file may be another message.
+    // A record with other message indexes may be a different message, so its schema must be loaded to check.
     readerWithoutSchema: (indexes) =>
       (indexes.length === 1 ? String(indexes[0]) : indexes.join()) === position ? read : undefined,
     reader(written, _own, indexes) {
@@ -70,7 +77,8 @@ function indexesOf(message: DescMessage): number[] {
 }
 
 /**
- * Refuses to read a record as a message that its writer knew too and did not choose. Any other name may be an earlier one of the same message.
+ * Refuses to read a record as `wanted` if the writer's schema has that message too and the writer chose another. Otherwise, a different name is accepted,
+ * because the message may have been renamed.
  * Errors: TypeError.
  */
 function checkMessage(written: ProtobufSchema, indexes: readonly number[], wanted: string): void {
@@ -115,7 +123,7 @@ function writerOf(message: DescMessage, indexes: readonly number[]) {
   };
 }
 
-/** If the type of a field has changed, each record is read with both schemas, to find out whether its values have. */
+/** Returns a reader for `own`. If the type of a field has changed, it reads each record with both schemas, and fails if a value differs. */
 function resolvingReader(written: DescMessage, own: DescMessage): PayloadReader<Message> {
   const read = readerOf(own);
   if (!hasChangedFields(written, own)) return read;
@@ -129,7 +137,7 @@ function resolvingReader(written: DescMessage, own: DescMessage): PayloadReader<
   };
 }
 
-/** Fields of bytes and unknown fields are views, which would keep the memory of all records in the response. Messages that may have them are read from a copy. */
+/** Returns a reader that copies the payload if necessary. Bytes fields and unknown fields are views, which would keep the whole response in memory. */
 function readerOf(message: DescMessage): PayloadReader<Message> {
   const { fromBinary, ScalarType } = protobufRuntime();
   const readCopy: PayloadReader<Message> = (bytes, at) => fromBinary(message, copyOf(bytes, at));

@@ -20,17 +20,18 @@ import type { RegisteredSchema, SchemaDefinition, SchemaRegistry } from './regis
 import type { PayloadReader, PayloadWriter, SchemaFormat } from './schema-format.ts';
 import { SerializationError } from './serialization-error.ts';
 
+/** The options that `avro`, `jsonSchema` and `protobuf` have in common. */
 export interface SerdeOptions {
   readonly registry: SchemaRegistry;
   /** How the subject of a schema is named. Default: `topic`. */
   readonly subject?: SubjectNames | SubjectNameStrategy | undefined;
-  /** Registers the schema when it is first used. Otherwise it must be there. Default: true. */
+  /** Whether to register the schema when it is first used. If false, the subject must already have the schema. Default: true. */
   readonly autoRegister?: boolean | undefined;
   /** Writes with the latest schema of the subject. Default: false. */
   readonly useLatest?: boolean | undefined;
   /** Writes with the schema that has this ID. */
   readonly schemaId?: number | undefined;
-  /** Finds the schema also if attributes are in another order. Default: false. */
+  /** Whether the registry normalizes the schema, so that it matches even if attributes are in another order. Default: false. */
   readonly normalize?: boolean | undefined;
   /** Where records name their schema. Readers understand both. `header` needs release 8 of the registry. Default: `payload`. */
   readonly schemaIn?: 'payload' | 'header' | undefined;
@@ -44,14 +45,14 @@ interface TopicWriter<In> {
   readonly untilMs: number;
 }
 
-/** By the key of a `SchemaTag`. The same ID may mean another schema in another topic, whose subject is in another context. */
+/** The readers of one topic, keyed by `keyOf`. Each topic has its own, because an ID may mean another schema in the context of another topic's subject. */
 interface TopicReaders<Out> {
   readonly readers: LoadingCache<number | string, PayloadReader<Out>>;
   /** Why schemas cannot be used. */
   readonly unreadable: LoadingCache<number | string, unknown>;
 }
 
-/** Topics and schemas for which a serde is prepared. */
+/** How many writers, and how many readers per topic, a serde keeps. */
 const MAX_PREPARED = 1000;
 /** One fetch may have records of this many topics, whose readers must all be kept until they are read. */
 const MAX_READ_TOPICS = 100_000;
@@ -156,7 +157,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     return (typeof subject === 'string' ? SUBJECT_NAMES[subject] : subject)(context, name);
   }
 
-  /** Returns the subject as far as it is known before the schema is; undefined if its name needs that of the schema. */
+  /** Returns the subject if it can be named before the schema is known, or undefined if the strategy needs the schema's name. */
   #subjectWithout(context: SerdeContext, name = this.#format.name): string | undefined {
     try {
       return this.#subjectOf(context, name);
@@ -165,7 +166,9 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
     }
   }
 
-  /** Returns the subject with which to look up an ID. A function that needs the name of the schema still tells the context for an empty one. */
+  /**
+   * Returns the subject with which to look up an ID. If the strategy needs a name that is unknown, returns only the context that it gives for an empty name.
+   */
   async #likelySubject(context: SerdeContext): Promise<string | undefined> {
     if (this.#options.subject === undefined || this.#options.subject === 'topic')
       return this.#subjectOf(context, undefined);
@@ -191,8 +194,8 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   }
 
   /**
-   * Rejects unless the failure is due to the schema of the record, because a consumer cannot pass a record whose preparation fails. Other failures, such as a
-   * missing permission, would make all records unreadable, and an application that skips those would lose them.
+   * Loads the reader for a schema. A failure that concerns only this schema is left for `deserialize` to report, so that the consumer can skip the record.
+   * Other failures, such as a missing permission, reject: they make all records unreadable, and an application that skips such records would lose them.
    */
   async #openReader(context: SerdeContext, tag: SchemaTag): Promise<void> {
     const { registry } = this.#options;
@@ -222,7 +225,7 @@ export class SchemaSerde<In, Out> implements Serializer<In>, Deserializer<Out> {
   }
 }
 
-/** That of the first message is the schema alone, because building a text for each record takes time. */
+/** Returns the cache key of a tag. For the first message, it is just the schema's ID or GUID, because building a string for each record is slow. */
 function keyOf({ schema, indexes }: SchemaTag): number | string {
   const isFirst = indexes.length === 0 || (indexes.length === 1 && indexes[0] === 0);
   return isFirst ? schema : `${schema}/${indexes.join('.')}`;

@@ -12,11 +12,11 @@ export interface RawNumber {
   readonly rawJSON: string;
 }
 
-/** Shorter numbers with shorter exponents fit into a double. */
+/** Matches numbers that may not fit into a double, because they have many digits or a large exponent. */
 const LONG_NUMBER = /\d[\d.]{15}|\d[eE][+-]?\d{3}/;
 const INTEGER = /^-?\d+$/;
 
-/** Numbers that do not fit into a double become a `RawNumber`. Errors: SyntaxError. */
+/** Like `JSON.parse`, but a number that a double would round becomes a `JSON.rawJSON` object, which keeps all its digits. Errors: SyntaxError. */
 export function parseExactJson(text: string): unknown {
   return parseWith(text, rawJSON);
 }
@@ -45,7 +45,7 @@ function parseWith(text: string, longNumber: (source: string) => unknown): unkno
   return JSON.parse(text, revive as Parameters<typeof JSON.parse>[1]);
 }
 
-/** Returns the bigint of a `RawNumber` that is an integer, the nearest number of another one, and anything else unchanged. */
+/** Converts a `RawNumber` to a bigint if it is an integer, or else to the nearest number. Returns any other value unchanged. */
 export function integerOf(value: unknown): unknown {
   if (!isRawJSON(value)) return value;
   return INTEGER.test(value.rawJSON) ? BigInt(value.rawJSON) : Number(value.rawJSON);

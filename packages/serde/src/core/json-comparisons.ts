@@ -1,6 +1,4 @@
-/**
- * The checks of JSON Schema that compare values. Those of Ajv divide in binary, and call `valueOf` of objects, which may be a property of the value.
- */
+/** The checks of JSON Schema that compare values. Ajv's own checks divide in binary, and call `valueOf` on objects, where that name may be a data property. */
 
 /** Compares the decimal digits that JSON has, so 19.99 is a multiple of 0.01. */
 export function isMultiple(value: number, factor: number): boolean {
@@ -19,7 +17,7 @@ function decimalOf(value: number): [digits: bigint, exponent: number] {
   return [BigInt(whole + fraction), Number(exponent) - fraction.length];
 }
 
-/** Returns a function that tells whether a value is equal to one of these. */
+/** Returns a function that tests whether a value equals one of `values`. */
 export function memberOf(values: readonly unknown[]): (value: unknown) => boolean {
   const scalars = new Set(values.filter((value) => !isComposite(value)));
   const texts = new Set(values.filter(isComposite).map(sortedText));

@@ -18,7 +18,7 @@ import {
 type Keywords = Record<string, unknown>;
 export type PlainSchema = Keywords | boolean;
 
-/** The first draft that has a keyword, unless that is draft 4. Older drafts ignore it. */
+/** The draft that introduced each keyword, for keywords newer than draft 4. Older drafts ignore the keyword. */
 const FIRST_DRAFTS: Readonly<Record<string, number>> = {
   const: 6,
   contains: 6,
@@ -180,7 +180,7 @@ function assertionsOf(schema: JsonObject): Keywords {
     const number = schema.get(keyword);
     if (number instanceof JsonNumber) plain[keyword] = Number(number.text);
   }
-  // In draft 4, the exclusive limit is a flag beside the other one.
+  // In draft 4, an exclusive limit is a flag beside `maximum` or `minimum`.
   if (schema.get('exclusiveMaximum') === true) plain['exclusiveMaximum'] = plain['maximum'];
   if (schema.get('exclusiveMinimum') === true) plain['exclusiveMinimum'] = plain['minimum'];
   const types = [schema.get('type') ?? []].flat().filter((type) => TYPES.includes(type));

@@ -7,7 +7,7 @@ type Convert = (type: number | undefined, value: unknown) => unknown;
 const [FLOAT, BOOL, STRING] = [2, 8, 9];
 const MAX_FLOAT_DIGITS = 9;
 
-/** Accepts numbers and flags for strings, and strings for flags. */
+/** Converts numbers and booleans in string fields to strings, and 'true' and 'false' in boolean fields to booleans. */
 export function withExactTypes(message: DescMessage, json: unknown): unknown {
   return mapScalars(message, json, (type, value) => {
     if (type === STRING && (typeof value === 'number' || typeof value === 'boolean')) return String(value);
@@ -28,7 +28,7 @@ export function withShortFloats(message: DescMessage, json: unknown): unknown {
 }
 
 function mapScalars(message: DescMessage, json: unknown, convert: Convert): unknown {
-  // These have forms of their own.
+  // Well-known types have their own JSON forms.
   if (message.typeName.startsWith('google.protobuf.')) return json;
   return mapValues(json, (value, name) => {
     const field = message.fields.find((one) => one.jsonName === name || one.name === name);

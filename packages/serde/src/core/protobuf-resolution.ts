@@ -1,6 +1,6 @@
 /**
- * Finds values that change when a record is read with another Protobuf schema. Protobuf cuts an int64 to an int32, and skips a field of another wire type, in
- * silence.
+ * Finds values that change when a record is read with another Protobuf schema. Protobuf silently truncates an int64 to an int32, and skips a field of another
+ * wire type.
  */
 import { Buffer } from 'node:buffer';
 import type { DescField, DescMessage, Message } from '@bufbuild/protobuf';
@@ -19,7 +19,7 @@ export function hasChangedFields(written: DescMessage, own: DescMessage, seen = 
   );
 }
 
-/** Takes the same record as each schema reads it. Returns the path of a field whose value differs; undefined if there is none. */
+/** Compares one record as read with each of the two schemas. Returns the path of a field whose value differs, or undefined if there is none. */
 export function changedPart(
   written: DescMessage,
   own: DescMessage,
@@ -68,7 +68,7 @@ function isMessage(value: unknown): value is Message {
   return typeof value === 'object' && value !== null && '$typeName' in value;
 }
 
-/** Such a value may be only the default of a field that the record lacks. */
+/** Whether the value is empty or zero, and so may be just the default of a field that the record lacks. */
 function isZero(value: unknown): boolean {
   return !isMessage(value) && ['', '0'].includes(textOf(value));
 }

@@ -102,7 +102,7 @@ function invalidItem(field: DescField, value: unknown): string | undefined {
   return message.typeName === STRUCT ? invalidJson(value) : invalidScalar(message.fields[0]!.scalar, value);
 }
 
-/** The type of an enum is undefined. The library itself checks the ranges of numbers. */
+/** Checks a scalar. `type` is undefined for an enum. The library itself checks the ranges of numbers. */
 function invalidScalar(type: number | undefined, value: unknown): string | undefined {
   if (value instanceof Date) return ' is a Date';
   if (type === BOOL) return typeof value === 'boolean' ? undefined : ' is not a boolean';

@@ -1,10 +1,12 @@
 import type { SerdeContext } from '@skarab/client';
 
-/** Returns the subject of a schema. `name` is that of the record or message, or the title. */
+/** Returns the subject for a key or value. `name` is the full name of the Avro record or Protobuf message, or the title of the JSON schema. */
 export type SubjectNameStrategy = (context: SerdeContext, name: string | undefined) => string;
 
 /**
- * - `topic`: one schema for all values of a topic, `orders-value`
+ * The built-in strategies for naming subjects.
+ *
+ * - `topic`: one subject for all values of a topic, `orders-value`
  * - `record`: one for each type of record, in all topics, `com.acme.Order`
  * - `topic-record`: one for each type of record in a topic, `orders-com.acme.Order`
  */

@@ -19,29 +19,30 @@ const FIRST_MESSAGE: readonly number[] = [0];
 export interface SchemaTag {
   /** The ID, or the GUID as text. */
   readonly schema: number | string;
-  /** Positions in the schema that lead to the message; empty for other types than Protobuf. */
+  /** The message indexes, which locate a Protobuf message in its schema. Empty for Avro and JSON Schema. */
   readonly indexes: readonly number[];
   /** Where the payload starts. */
   readonly payloadAt: number;
 }
 
+/** Returns the name of the record header that identifies the schema of the key or of the value. */
 export function schemaHeader(isKey: boolean): string {
   return isKey ? '__key_schema_id' : '__value_schema_id';
 }
 
-/** `indexes` are undefined for other types than Protobuf. */
+/** Returns the bytes that precede a payload: the magic byte, the ID and, for Protobuf only, the message indexes. */
 export function idPrefix(id: number, indexes?: readonly number[]): Buffer {
   const prefix = Buffer.alloc(5);
   prefix.writeUInt32BE(id, 1);
   return Buffer.concat([prefix, indexBytes(indexes)]);
 }
 
-/** `indexes` are undefined for other types than Protobuf. */
+/** Returns the value of a schema header: the magic byte, the GUID and, for Protobuf only, the message indexes. */
 export function guidHeader(guid: string, indexes?: readonly number[]): Buffer {
   return Buffer.concat([Buffer.of(GUID), Buffer.from(guid.replaceAll('-', ''), 'hex'), indexBytes(indexes)]);
 }
 
-/** Errors: CorruptDataError if there is no schema. */
+/** Reads the tag from the header, or from the start of the value if there is no header. Errors: CorruptDataError if the bytes name no schema. */
 export function readSchemaTag(
   value: Uint8Array,
   header: Uint8Array | null | undefined,
@@ -57,7 +58,7 @@ export function readSchemaTag(
   return { schema, indexes, payloadAt: header == null ? end : 0 };
 }
 
-/** The first message of a schema, which most have, is a single 0. */
+/** Encodes message indexes. The common case, the first message of a schema, is a single 0. */
 function indexBytes(indexes: readonly number[] | undefined): Buffer {
   if (indexes === undefined) return Buffer.alloc(0);
   const numbers = indexes.length === 1 && indexes[0] === 0 ? [0] : [indexes.length, ...indexes];

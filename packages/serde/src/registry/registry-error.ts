@@ -1,6 +1,6 @@
 import { KafkaError } from '@skarab/base';
 
-/** By the registry's error code, or else by the HTTP status. */
+/** The `code` of an error, by the registry's error code or else by the HTTP status. */
 const CODES: Readonly<Record<number, string>> = {
   401: 'UNAUTHORIZED',
   403: 'FORBIDDEN',
@@ -22,7 +22,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   REGISTRY_UNAVAILABLE: 'check the option url, and whether the registry runs',
 };
 
-/** A call of a schema registry has failed. */
+/** A call to a schema registry has failed. `code` says why, such as SUBJECT_NOT_FOUND, INCOMPATIBLE_SCHEMA or REGISTRY_UNAVAILABLE. */
 export class RegistryError extends KafkaError {
   override readonly name = 'RegistryError';
   /** The HTTP status; undefined if there was no response. */
@@ -49,7 +49,7 @@ export class RegistryError extends KafkaError {
     this.errorCode = errorCode;
   }
 
-  /** False if other schemas would fail, too: the registry is unreachable, denies access, or something else has responded. */
+  /** Whether the error concerns only this schema. It does not if the registry is unreachable or denies access, or if some other server has responded. */
   get isAboutSchema(): boolean {
     return !this.retriable && this.errorCode !== undefined && this.code !== 'UNAUTHORIZED' && this.code !== 'FORBIDDEN';
   }

@@ -5,29 +5,32 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { RegistryError } from './registry-error.ts';
 import { type TlsFiles, tlsFetch } from './tls-fetch.ts';
 
+/** The part of `fetch` that the registry client uses. */
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
 
 export interface RegistryHttpOptions {
   /** Addresses of one registry, such as `http://localhost:8081`; a list, or separated by commas. */
   readonly url: string | readonly string[];
-  /** Default: the user in `url`, if there is one. */
+  /** How to log in. Default: the user and password in `url`, if it has them. */
   readonly auth?: PasswordAuth | TokenAuth | undefined;
-  /** Certificates of a private authority, and those of this client. */
+  /** The certificates of a private authority, and this client's own certificate. */
   readonly tls?: TlsFiles | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** Milliseconds for a response. Default: 30000. */
+  /** How long to wait for each response, in milliseconds. Default: 30000. */
   readonly timeoutMs?: number | undefined;
-  /** How often a call is repeated after failures that may pass. Default: 3. */
+  /** How often a call is retried after a temporary failure. Default: 3. */
   readonly retries?: number | undefined;
   /** Replaces Node's `fetch`, for proxies and tests. */
   readonly fetch?: Fetch | undefined;
 }
 
+/** Credentials for HTTP Basic authentication. */
 export interface PasswordAuth {
   readonly username: string;
   readonly password: string;
 }
 
+/** Credentials for authentication with a bearer token. */
 export interface TokenAuth {
   /** The bearer token, or a function that is called before each request. */
   readonly token: string | (() => string | Promise<string>);
@@ -47,7 +50,7 @@ export class RegistryHttp {
   readonly #auth: PasswordAuth | TokenAuth | undefined;
   readonly #options: RegistryHttpOptions;
   readonly #fetch: Fetch;
-  /** The node that has responded last. */
+  /** The index of the URL to try first. It moves on when a node fails. */
   #current = 0;
 
   /** Errors: TypeError if a URL is invalid. */
@@ -82,7 +85,7 @@ export class RegistryHttp {
       } catch (error) {
         if (!(error instanceof RegistryError) || !error.retriable || attempt === retries) throw error;
         if (this.#current === node) this.#current = (node + 1) % this.#urls.length;
-        // The next node is tried at once.
+        // Try the next node at once, and back off only after all nodes have failed.
         if ((attempt + 1) % this.#urls.length === 0) await sleep(retryDelayMs(attempt) * (0.5 + Math.random()));
       }
     }
@@ -139,7 +142,7 @@ function parseUrl(text: string, index: number): URL {
   );
 }
 
-/** Node's own error would contain the value, which may be secret. */
+/** Rejects invalid header values here, because Node's own error would contain the value, which may be secret. */
 function checkHeaders(call: string, headers: Readonly<Record<string, string>>): void {
   for (const [name, value] of Object.entries(headers))
     if (!HEADER_VALUE.test(value))

@@ -13,6 +13,7 @@ import { contextPrefixOf, inContextOf } from '../core/subject-name.ts';
 import { LoadingCache } from './loading-cache.ts';
 import { RegistryHttp, type RegistryHttpOptions } from './registry-http.ts';
 
+/** The options of `new SchemaRegistry()`. */
 export interface SchemaRegistryOptions extends RegistryHttpOptions {
   /** How many schemas, and results of each kind of lookup, are kept. Default: 1000. */
   readonly cacheSize?: number | undefined;
@@ -20,22 +21,25 @@ export interface SchemaRegistryOptions extends RegistryHttpOptions {
   readonly latestTtlMs?: number | undefined;
 }
 
+/** The text of a schema, with its type and the schemas that it refers to. */
 export interface SchemaDefinition {
   readonly schema: string;
-  /** Default: AVRO. */
+  /** The language of the schema. Default: AVRO. */
   readonly schemaType?: SchemaType | undefined;
   readonly references?: readonly SchemaReference[] | undefined;
-  /** References that name no context are in that of this subject. Default: the default context. */
+  /** The subject whose context applies to references that name no context. By default, they are in the default context. */
   readonly subject?: string | undefined;
 }
 
+/** A schema with the ID that the registry has given it. */
 export interface RegisteredSchema extends SchemaDefinition {
   readonly id: number;
-  /** Since release 8 of the registry. */
+  /** The ID that is the same in all contexts and registries. Registries report it since release 8. */
   readonly guid?: string | undefined;
   readonly version?: number | undefined;
 }
 
+/** The rule by which the registry compares a new version with the latest version of its subject, or with all versions if the level is transitive. */
 export type CompatibilityLevel =
   | 'NONE'
   | 'BACKWARD'
@@ -45,11 +49,19 @@ export type CompatibilityLevel =
   | 'FULL'
   | 'FULL_TRANSITIVE';
 
+/** The result of `checkCompatibility`. `messages` explain why a schema is incompatible. */
 export interface Compatibility {
   readonly isCompatible: boolean;
   readonly messages: readonly string[];
 }
 
+/**
+ * The client of a schema registry with Confluent's REST API. It caches schemas, so share one instance between serdes. Calls reject with a `RegistryError`.
+ *
+ * @example
+ * const registry = new SchemaRegistry({ url: 'http://localhost:8081' });
+ * const { id } = await registry.register('orders-value', { schema: '"string"' });
+ */
 export class SchemaRegistry {
   /** Milliseconds after which the latest version of a subject is looked up again. */
   readonly latestTtlMs: number;
@@ -58,7 +70,7 @@ export class SchemaRegistry {
   readonly #byGuid: LoadingCache<string, RegisteredSchema>;
   readonly #versions: LoadingCache<string, RegisteredSchema>;
   readonly #latest: LoadingCache<string, { readonly found: RegisteredSchema; readonly atMs: number }>;
-  /** By the path and body of the request. */
+  /** The results of `register` and `lookUp`, keyed by the path and body of the request. */
   readonly #registered: LoadingCache<string, RegisteredSchema>;
 
   constructor(options: SchemaRegistryOptions) {
@@ -86,8 +98,8 @@ export class SchemaRegistry {
   }
 
   /**
-   * Each context of a registry counts its IDs from 1, so pass the subject of the record. If that names a context, the ID is one of this context. Otherwise the
-   * registry prefers the context in which a subject of this name has the ID. Errors: RegistryError SCHEMA_NOT_FOUND.
+   * Returns the schema with this ID. Pass the record's subject, because each context of a registry has its own IDs. If the subject names a context, the ID is
+   * looked up there. Otherwise, the registry prefers a context in which a subject of this name has the ID. Errors: RegistryError SCHEMA_NOT_FOUND.
    */
   schema(id: number, subject?: string): Promise<RegisteredSchema> {
     const scope = contextPrefixOf(subject) || subject;
@@ -99,8 +111,9 @@ export class SchemaRegistry {
   }
 
   /**
-   * The result may lack the ID, which depends on the context. A GUID covers only the names of references, which may mean other schemas in each context, so pass
-   * the subject of the record. Errors: RegistryError SCHEMA_NOT_FOUND; SchemaError if it is unclear which context is meant.
+   * Returns the schema with this GUID. The result may lack the ID, which depends on the context. Pass the record's subject, because a GUID covers only the
+   * names of references, which may mean different schemas in each context.
+   * Errors: RegistryError SCHEMA_NOT_FOUND; SchemaError if it is unclear which context is meant.
    */
   async schemaByGuid(guid: string, subject = ''): Promise<RegisteredSchema> {
     const found = await this.#byGuid.load(guid, () => this.#get<RegisteredSchema>(`/schemas/guids/${guid}`));
@@ -126,14 +139,14 @@ export class SchemaRegistry {
     throw new SchemaError(`several contexts have the schema ${guid}; name the context in the option subject`);
   }
 
-  /** Errors: RegistryError SUBJECT_NOT_FOUND, VERSION_NOT_FOUND. */
+  /** Returns one version of a subject, even if it is soft-deleted. Errors: RegistryError SUBJECT_NOT_FOUND, VERSION_NOT_FOUND. */
   version(subject: string, version: number): Promise<RegisteredSchema> {
     // A schema may still use versions that were deleted since.
     const path = `/subjects/${encodeURIComponent(subject)}/versions/${version}`;
     return this.#versions.load(path, () => this.#get(path, { deleted: true }));
   }
 
-  /** Errors: RegistryError SUBJECT_NOT_FOUND. */
+  /** Returns the latest version of a subject. The result is cached for `latestTtlMs`. Errors: RegistryError SUBJECT_NOT_FOUND. */
   async latest(subject: string): Promise<RegisteredSchema> {
     const kept = this.#latest.get(subject);
     if (kept !== undefined && performance.now() - kept.atMs > this.latestTtlMs) this.#latest.delete(subject);
@@ -142,15 +155,17 @@ export class SchemaRegistry {
     return (await this.#latest.load(subject, load)).found;
   }
 
+  /** Returns the names of the registry's subjects. */
   subjects(): Promise<string[]> {
     return this.#get('/subjects');
   }
 
+  /** Returns the version numbers of a subject. Errors: RegistryError SUBJECT_NOT_FOUND. */
   versions(subject: string): Promise<number[]> {
     return this.#get(`/subjects/${encodeURIComponent(subject)}/versions`);
   }
 
-  /** Deletes a subject with all versions, and returns them. A permanent deletion must follow one that is not. */
+  /** Deletes a subject, and returns the numbers of its versions. A subject must be soft-deleted before it can be deleted with `permanent`. */
   async deleteSubject(subject: string, { permanent = false } = {}): Promise<number[]> {
     const path = `/subjects/${encodeURIComponent(subject)}`;
     const versions = await this.call('DELETE', path, { query: { permanent } });
@@ -158,7 +173,7 @@ export class SchemaRegistry {
     return versions as number[];
   }
 
-  /** A permanent deletion must follow one that is not. */
+  /** Deletes one version of a subject. A version must be soft-deleted before it can be deleted with `permanent`. */
   async deleteVersion(subject: string, version: number, { permanent = false } = {}): Promise<void> {
     await this.call('DELETE', `/subjects/${encodeURIComponent(subject)}/versions/${version}`, { query: { permanent } });
     this.clear();
@@ -188,7 +203,7 @@ export class SchemaRegistry {
     await this.call('PUT', path, { body: { compatibility } });
   }
 
-  /** Loads all schemas that a schema uses, each after those that it uses itself. */
+  /** Loads all schemas that a schema refers to, directly or indirectly. Each schema comes after its own dependencies. */
   async references(schema: SchemaDefinition): Promise<NamedSchema[]> {
     const search = collectReferences(qualifiedReferences(schema));
     let step = search.next();
@@ -200,7 +215,7 @@ export class SchemaRegistry {
     return step.value;
   }
 
-  /** Returns the schema with its types. Errors: RegistryError; SchemaError if it is invalid. */
+  /** Loads the schema's references and parses it. Errors: RegistryError; SchemaError if the schema is invalid. */
   async parse(schema: SchemaDefinition): Promise<ReturnType<typeof parseSchema>> {
     return parseSchema(schema.schemaType ?? 'AVRO', schema.schema, await this.references(schema));
   }
@@ -210,7 +225,7 @@ export class SchemaRegistry {
     return this.#http.call(...parameters);
   }
 
-  /** Forgets all schemas. */
+  /** Empties the client's caches. */
   clear(): void {
     for (const cache of [this.#byId, this.#byGuid, this.#versions, this.#latest, this.#registered]) cache.clear();
   }

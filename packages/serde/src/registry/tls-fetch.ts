@@ -3,15 +3,15 @@ import { Agent, request } from 'node:https';
 import type { SecureContext } from 'node:tls';
 import type { Fetch } from './registry-http.ts';
 
-/** PEM texts, as for `tls.createSecureContext`. */
+/** Certificates and keys in PEM, as `tls.createSecureContext` takes them. */
 export interface TlsFiles {
   readonly ca?: string | Buffer | undefined;
   readonly cert?: string | Buffer | undefined;
   readonly key?: string | Buffer | undefined;
   readonly passphrase?: string | undefined;
-  /** Instead of the texts. */
+  /** A prepared context to use instead of the fields above. */
   readonly secureContext?: SecureContext | undefined;
-  /** False accepts any certificate. */
+  /** Set this to false to accept any server certificate. */
   readonly rejectUnauthorized?: boolean | undefined;
 }
 

@@ -7,6 +7,7 @@ import { uuidText } from '../core/uuid-text.ts';
 import type { Fetch } from '../registry/registry-http.ts';
 import type { RegisteredSchema, SchemaDefinition } from '../registry/schema-registry.ts';
 
+/** The HTTP status and the JSON body with which the stub responds. */
 export interface StubResponse {
   readonly status: number;
   readonly body: unknown;
@@ -17,6 +18,7 @@ type Version = RegisteredSchema & { readonly subject: string; readonly version: 
 const NO_SUBJECT = { status: 404, body: { error_code: 40401, message: 'Subject not found.' } };
 const NO_SCHEMA = { status: 404, body: { error_code: 40403, message: 'Schema not found' } };
 
+/** An in-memory schema registry for tests. It serves the calls that serializers make, and accepts every schema that it can parse. */
 export class RegistryStub {
   /** The requests so far, such as `GET /schemas/ids/1`. */
   readonly calls: string[] = [];
@@ -29,6 +31,7 @@ export class RegistryStub {
     return Response.json(result, { status });
   };
 
+  /** Serves one request. `body` is the parsed JSON. */
   handle(method: string, url: string, body?: unknown): StubResponse {
     const { pathname, searchParams } = new URL(url, 'http://stub');
     this.calls.push(`${method} ${pathname}`);
@@ -55,7 +58,7 @@ export class RegistryStub {
       if (kind !== 'versions') return found(known, NO_SCHEMA);
       const version = known?.version ?? versions.length + 1;
       if (known === undefined) this.#subjects.set(subject, [...versions, { ...schema, subject, version }]);
-      // Without the text, which confluent-kafka for Python would take for a serialized one.
+      // Leave out the schema's text, which confluent-kafka for Python would mistake for a serialized schema.
       return { status: 200, body: { id: schema.id, guid: schema.guid, version } };
     } catch (error) {
       if (!(error instanceof SchemaError)) throw error;
@@ -89,7 +92,7 @@ export class RegistryStub {
     return step.value;
   }
 
-  /** Protobuf as most clients request it. */
+  /** Returns a Protobuf schema in the serialized form that most clients request. */
   #serialized(registered: RegisteredSchema): RegisteredSchema {
     if (registered.schemaType !== 'PROTOBUF') return registered;
     const references = this.#namedSchemas(registered.references);

@@ -56,7 +56,7 @@ function plainValue(type: AvroType, node: JsonNode, logicalTypes: LogicalTypes):
     case 'float':
     case 'double':
       if (node instanceof JsonNumber) return Number(node.text);
-      // JSON has no NaN and no infinity, so Avro for Java also takes a text.
+      // JSON has no NaN and no infinity, so Avro for Java also accepts a string.
       if (typeof node === 'string' && (node === 'NaN' || !Number.isNaN(Number(node)))) return Number(node);
       break;
     case 'bytes':
@@ -78,7 +78,7 @@ function unionValue(
   wrapped: boolean,
 ): unknown {
   for (const branch of branches) {
-    // A text is the default of a float only if no branch takes texts.
+    // A string is the default of a float only if no branch accepts strings.
     if (typeof node === 'string' && /^(float|double)$/.test(branch.type) && branches.some(takesText)) continue;
     try {
       const value = defaultValue(branch, node, logicalTypes);

@@ -7,7 +7,7 @@ import { CorruptDataError } from '@skarab/base';
 /** Seven bytes of seven bits fit into a number. */
 const MAX_FACTOR = 2 ** 49;
 
-/** Items without any bytes, such as nulls, are limited, because a few bytes could otherwise demand all memory. */
+/** The limit on items that take no bytes, such as nulls. Without it, a few bytes could demand all memory. */
 const MAX_EMPTY_ITEMS = 100_000;
 
 const NOTHING = Buffer.alloc(0);
@@ -15,7 +15,7 @@ const NOTHING = Buffer.alloc(0);
 export class AvroInput {
   #buffer: Buffer = NOTHING;
   #at = 0;
-  /** Items of all arrays and maps so far. */
+  /** The number of items read so far, in all arrays and maps. */
   #items = 0;
 
   /** Starts to read `bytes`, which are not copied. */
@@ -113,7 +113,7 @@ export class AvroInput {
     this.#advance(size);
   }
 
-  /** Returns the position before the next `size` bytes. */
+  /** Moves past the next `size` bytes, and returns the position where they start. */
   #advance(size: number): number {
     const start = this.#at;
     if (!(size >= 0 && size <= this.#remaining)) throw new CorruptDataError('The value ends before its schema does');

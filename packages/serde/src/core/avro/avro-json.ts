@@ -30,7 +30,7 @@ import { branchOf, type Fields, isFields, isFloat, isInt, isLong, isObject, isTe
 import { avroWriter } from './avro-writer.ts';
 import { decimal } from './logical-types.ts';
 
-/** Errors: TypeError that names the part of the value that does not fit the schema. */
+/** Encodes a JSON value in binary, after `prefix`. Errors: TypeError that names the part of the value that does not fit the schema. */
 export function avroFromJson(type: AvroType, value: unknown, prefix: Uint8Array, isReadable = false): Buffer {
   const output = new AvroOutput();
   output.start(prefix);
@@ -38,7 +38,7 @@ export function avroFromJson(type: AvroType, value: unknown, prefix: Uint8Array,
   return output.finish();
 }
 
-/** The readable form also demands that no bytes remain, since its callers only guess that the bytes are Avro. Errors: CorruptDataError. */
+/** Decodes a binary value to JSON. The readable form rejects trailing bytes, because its callers only guess that this is Avro. Errors: CorruptDataError. */
 export function avroToJson(type: AvroType, bytes: Uint8Array, at: number, isReadable = false): unknown {
   const input = new AvroInput();
   input.start(bytes, at);
@@ -52,7 +52,7 @@ interface Writing {
   readonly isReadable: boolean;
 }
 
-/** JSON has no such numbers. */
+/** The strings that stand for numbers that JSON cannot express. */
 const SPECIAL_NUMBERS: ReadonlyMap<unknown, number> = new Map([
   ['NaN', Number.NaN],
   ['Infinity', Number.POSITIVE_INFINITY],
@@ -176,7 +176,7 @@ function writeBranch(writing: Writing, union: AvroUnion, value: unknown, path: s
   write(writing, branch, named < 0 || value === null ? value : (value as Fields)[name!], path);
 }
 
-/** Returns the branch for a value without a name: the only one besides null, or the first that holds it exactly. Returns -1 if it is not clear. */
+/** Returns the branch for a value that names none: the only branch besides null, or the first that holds the value exactly. Returns -1 if that is unclear. */
 function plainBranchOf(union: AvroUnion, value: unknown): number {
   const others = union.branches.filter(({ type }) => type !== 'null');
   if (others.length === 1) return union.branches.indexOf(others[0]!);
@@ -195,7 +195,7 @@ function decimalBytesOf(type: AvroType, value: unknown): Buffer | undefined {
   return Buffer.isBuffer(bytes) ? bytes : undefined;
 }
 
-/** Returns the bytes of a JSON string; undefined if it is none, or has other characters. */
+/** Returns the bytes that a JSON string encodes, or undefined if the value is not a string or has characters above U+00FF. */
 export function bytesOf(value: unknown): Buffer | undefined {
   return typeof value === 'string' && /^[\0-\xff]*$/.test(value) ? Buffer.from(value, 'latin1') : undefined;
 }

@@ -1,10 +1,8 @@
-/**
- * Collects the bytes of one Avro value in memory that is used again for the next one.
- */
+/** Collects the bytes of one Avro value, in a buffer that is reused for the next value. */
 import { Buffer } from 'node:buffer';
 
 const MAX_INT = 0x7fffffff;
-/** Twice this number is still exact. */
+/** The largest magnitude that stays exact as a number when zigzag encoding doubles it. */
 const MAX_DOUBLED = 2 ** 52;
 
 export class AvroOutput {

@@ -40,7 +40,7 @@ export function avroReader(writer: AvroType, reader: AvroType, logicalTypes: Log
   };
 }
 
-/** By the type of the writer, the types that can read it besides itself. */
+/** For each type of a writer, the other types that a reader may promote it to. */
 const PROMOTIONS: Readonly<Partial<Record<AvroType['type'], readonly AvroType['type'][]>>> = {
   int: ['long', 'float', 'double'],
   long: ['float', 'double'],
@@ -51,7 +51,7 @@ const PROMOTIONS: Readonly<Partial<Record<AvroType['type'], readonly AvroType['t
 
 class ReaderCompiler {
   readonly #logicalTypes: LogicalTypes;
-  /** Recursive types refer to their own function. */
+  /** The compiled readers of records, so that a recursive type can refer to its own function. */
   readonly #records = new Map<AvroRecord, Map<AvroRecord, Read>>();
 
   constructor(logicalTypes: LogicalTypes) {
@@ -70,7 +70,7 @@ class ReaderCompiler {
     const isSame = writer === reader;
     const reads = writer.branches.map((branch) => {
       if (isSame) return this.#wrapped(writer, branch, this.compile(branch, branch));
-      // The name tells the branches apart, so one must not be read as a type of another name.
+      // Names distinguish the branches of a union, so a branch must not be read as a type with a different name.
       return isNamed(reader) && !isMatch(branch, reader) ? unreadable(branch, reader) : this.compile(branch, reader);
     });
     return (input) => {
@@ -169,7 +169,7 @@ function isSameType(writer: AvroType, reader: AvroType): boolean {
   return !isNamed(writer) || !isNamed(reader) || [reader.fullName, ...reader.aliases].includes(writer.fullName);
 }
 
-/** Named types match if their names do without the namespace, as in the registry's check. */
+/** Whether the reader's type can read the writer's. Named types must have the same name apart from the namespace, as in the registry's check. */
 function isMatch(writer: AvroType, reader: AvroType): boolean {
   if (!isReadable(writer, reader)) return false;
   const shortName = (type: AvroType): string | undefined => avroTypeName(type).split('.').at(-1);

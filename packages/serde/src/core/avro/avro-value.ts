@@ -23,7 +23,7 @@ export function isFields(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !(Symbol.iterator in value) && !(value instanceof Date);
 }
 
-/** Whether all values are bytes. They are written without their length, as all other clients do. */
+/** Whether the schema is plain `bytes`. Such values are written without their length, as all other clients do. */
 export function isBytes({ root }: AvroSchema): boolean {
   return root.type === 'bytes' && !root.properties.has('logicalType');
 }
@@ -61,7 +61,7 @@ export function setField(fields: Record<string, unknown>, name: string, value: u
   else Object.defineProperty(fields, name, { value, enumerable: true, configurable: true, writable: true });
 }
 
-/** Returns the field of a record. What all objects inherit, such as `constructor`, is no field. */
+/** Returns a field of a record. Properties that all objects inherit, such as `constructor`, don't count as fields. */
 export function fieldOf(record: Fields, name: string): unknown {
   return name in Object.prototype && !Object.hasOwn(record, name) ? undefined : record[name];
 }
@@ -77,7 +77,7 @@ export function namedBranchOf(union: AvroUnion, value: unknown): number {
   return union.branches.findIndex((branch) => avroTypeName(branch) === name);
 }
 
-/** Finds the branch for a value that names none: the first from which the same value is read, or else the first that loses least. Returns -1 if none accepts it. */
+/** Finds the branch for a value that names none: the first that preserves the value, or else the first that loses the least. Returns -1 if none accepts it. */
 export function branchOf(union: AvroUnion, value: unknown, logicalTypes: LogicalTypes): number {
   const wrapped = isWrapped(union);
   let best = -1;
@@ -160,7 +160,7 @@ function unionMismatch(type: AvroUnion, value: unknown, logicalTypes: LogicalTyp
     const names = type.branches.filter(isObject).map(avroTypeName);
     return `${path} could have several types: wrap it as { '${names[0]}': … }, with one of ${names.join(', ')}`;
   }
-  // With one type besides null, the reason is in there.
+  // If the union has only one type besides null, that type gives a more precise reason.
   const others = type.branches.filter((other) => other.type !== 'null');
   if (others.length === 1 && value != null) return mismatch(others[0]!, value, logicalTypes, path);
   return `${path} is not one of ${type.branches.map(avroTypeName).join(', ')}: ${show(value)}`;

@@ -43,7 +43,7 @@ export function avroWriter(type: AvroType, logicalTypes: LogicalTypes): AvroWrit
 
 class WriterCompiler {
   readonly #logicalTypes: LogicalTypes;
-  /** Recursive types refer to their own function. */
+  /** The compiled writers of records, so that a recursive type can refer to its own function. */
   readonly #records = new Map<AvroRecord, Write>();
 
   constructor(logicalTypes: LogicalTypes) {
@@ -128,7 +128,7 @@ class WriterCompiler {
     return writeRecord;
   }
 
-  /** Returns a function that receives the record. */
+  /** Returns a function that takes the whole record and writes this field. */
   #field({ name, type, default: node }: AvroField): Write {
     const write = this.compile(type);
     const isInherited = name in Object.prototype;

@@ -8,7 +8,7 @@ import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
 /** Turns the writer's raw value into the value for the application. Errors: SchemaError if the reader's type cannot hold it. */
 export type Conversion = (raw: unknown) => unknown;
 
-/** What each logical type of time counts from, and the nanoseconds of its unit. */
+/** The origin of each logical type for times, and the length of its unit in nanoseconds. */
 const TIME_UNITS: ReadonlyMap<string, readonly [origin: string, nanos: bigint]> = new Map([
   ['date', ['epoch', 86_400_000_000_000n]],
   ['timestamp-millis', ['epoch', 1_000_000n]],
@@ -21,7 +21,7 @@ const TIME_UNITS: ReadonlyMap<string, readonly [origin: string, nanos: bigint]> 
   ['time-micros', ['midnight', 1000n]],
 ]);
 
-/** Returns undefined if the raw value is the value. A side without a logical type takes the raw value as the other side means it. */
+/** Returns undefined if the raw value needs no conversion. If only one side has a logical type, the raw value is assumed to have that meaning. */
 export function conversionOf(writer: AvroType, reader: AvroType, known: LogicalTypes): Conversion | undefined {
   const logical = logicalTypeOf(reader, known);
   const [written, wanted] = [meaningOf(writer, known), meaningOf(reader, known)];
@@ -45,7 +45,7 @@ export function conversionOf(writer: AvroType, reader: AvroType, known: LogicalT
   };
 }
 
-/** The specification says to ignore logical types that are unknown. */
+/** Returns the name of the type's logical type. Unknown logical types are ignored, as the specification demands. */
 function meaningOf(type: AvroType, known: LogicalTypes): string | undefined {
   return logicalTypeOf(type, known) === undefined ? standardLogicalNameOf(type) : logicalNameOf(type);
 }

@@ -12,11 +12,13 @@ import { Buffer } from 'node:buffer';
 import { type AvroType, decimalDigitsOf, logicalNameOf } from '@skarab/schemas';
 import { uuidText } from '../uuid-text.ts';
 
+/** Converts between the JavaScript values of a logical type, such as `Date`, and the values of its underlying Avro type. */
 export interface LogicalType<T = unknown> {
-  /** The Avro types that it refines. It is ignored on others, as the specification demands. */
+  /** The Avro types that the logical type may annotate. On other types it is ignored, as the specification demands. */
   readonly of: readonly AvroType['type'][];
-  /** Returns the value of the Avro type. Returns anything else unchanged, which is then invalid unless the Avro type accepts it. */
+  /** Converts a value to the underlying Avro type. Return a value that you cannot convert unchanged; it is then invalid unless the Avro type accepts it. */
   toAvro(value: T, type: AvroType): unknown;
+  /** Converts a value of the underlying Avro type to the value that the application receives. */
   fromAvro(value: unknown, type: AvroType): T;
 }
 
@@ -28,7 +30,7 @@ const MAX_DECIMAL_SIZE = 16_384;
 
 const date: LogicalType = {
   of: ['int'],
-  // A Date with a time of day gives a fraction, which is no int.
+  // A Date with a time of day gives a fraction, which the check for an int then rejects.
   toAvro: (value) => (value instanceof Date ? value.getTime() / DAY_MS : value),
   fromAvro: (days) => dateOr(days, (days as number) * DAY_MS),
 };
@@ -55,7 +57,7 @@ const uuid: LogicalType = {
   fromAvro: (value) => (typeof value === 'string' ? value : uuidText(value as Buffer)),
 };
 
-/** The unscaled number as a two's complement with the most significant byte first. */
+/** Decimals as strings. Avro stores the unscaled number in two's complement, with the most significant byte first. */
 export const decimal: LogicalType = {
   of: ['bytes', 'fixed'],
   toAvro(value, type) {
@@ -82,7 +84,7 @@ export const decimal: LogicalType = {
   },
 };
 
-/** Returns undefined if the number needs more than `size` bytes. Default: as many as necessary. */
+/** Encodes the number in `size` bytes, or in as few as possible without `size`. Returns undefined if it does not fit. */
 function toTwosComplement(value: bigint, size?: number): Buffer | undefined {
   const fits = (): boolean => BigInt.asIntN(8 * length, value) === value;
   let length = size ?? Math.max(1, (value.toString(16).length >> 1) - 1);
@@ -96,6 +98,7 @@ function toTwosComplement(value: bigint, size?: number): Buffer | undefined {
   );
 }
 
+/** Conversions by the name of their logical type, such as `timestamp-micros`. */
 export type LogicalTypes = Readonly<Record<string, LogicalType>>;
 
 export const DEFAULT_LOGICAL_TYPES: LogicalTypes = {
