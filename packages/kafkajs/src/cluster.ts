@@ -20,6 +20,7 @@ import type { NetworkObserver } from './observed-requests.ts';
 import { type RetryOptions, retrying } from './retry.ts';
 import { protocolFailure, translatedError } from './translated-error.ts';
 
+/** The leader, replicas and in-sync replicas of a partition, as broker IDs. `leader` is -1 if the partition has none. */
 export interface PartitionMetadata {
   partitionErrorCode: number;
   partitionId: number;
@@ -31,11 +32,11 @@ export interface PartitionMetadata {
 
 export interface ClusterOptions {
   readonly openKafka: (observe: NetworkObserver) => Kafka;
-  /** That of the login, for errors. */
+  /** The SASL mechanism, for error messages. */
   readonly mechanism?: string | undefined;
   readonly retry: RetryOptions | undefined;
   readonly allowAutoTopicCreation?: boolean | undefined;
-  /** Milliseconds. */
+  /** How long the partitions of a topic are cached, in milliseconds. */
   readonly metadataMaxAge?: number | undefined;
 }
 
@@ -47,7 +48,7 @@ interface KnownTopic {
 const METADATA_MAX_AGE_MS = 300_000;
 
 export class Cluster implements AssignerCluster {
-  /** What tracing libraries read. */
+  /** Tracing libraries read this field. */
   readonly brokerPool: {
     metadata: { clusterId: string | null } | undefined;
     readonly versions: Readonly<Record<number, { readonly minVersion: number; readonly maxVersion: number }>>;
@@ -76,7 +77,7 @@ export class Cluster implements AssignerCluster {
     return this.#options.allowAutoTopicCreation ?? true;
   }
 
-  /** It outlives `disconnect`, and with it the addresses of the brokers. Errors: as of `openKafka`. */
+  /** The underlying `Kafka` object. It outlives `disconnect`, so that the brokers' addresses are remembered. Errors: those of `openKafka`. */
   get kafka(): Kafka {
     this.#kafka ??= this.#options.openKafka((event, payload) => this.observe(event, payload));
     return this.#kafka;
@@ -92,7 +93,7 @@ export class Cluster implements AssignerCluster {
       });
     } catch (error) {
       const { cause } = error as Error;
-      // Like kafkajs, so that applications recognize it by its name.
+      // Throw a failed login unwrapped, as kafkajs does, so that applications recognize it by its name.
       if (!(cause instanceof KafkaJSSASLAuthenticationError)) throw error;
       if (cause.message.startsWith('SASL ')) throw cause;
       const name = String(this.#options.mechanism).toUpperCase().replace('SCRAM-SHA-', 'SCRAM SHA');
@@ -132,7 +133,7 @@ export class Cluster implements AssignerCluster {
     return this.#client;
   }
 
-  /** Requests the metadata of these topics; null for all. */
+  /** Requests the metadata of these topics, or of all topics for null. */
   async metadata(names: readonly string[] | null): Promise<MetadataResponse> {
     const topics = names?.map((name) => newMetadataRequestTopic({ name })) ?? null;
     const allowAutoTopicCreation = this.allowAutoTopicCreation;
@@ -177,7 +178,7 @@ export class Cluster implements AssignerCluster {
     }
   }
 
-  /** Has the next call of `partitionsOf` request the topic again. */
+  /** Drops the cached partitions, so that the next call of `partitionsOf` requests them again. */
   forget(name: string): void {
     this.#topics.delete(name);
   }

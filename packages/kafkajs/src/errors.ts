@@ -3,6 +3,7 @@
  */
 import type { PartitionMetadata } from './cluster.ts';
 
+/** Details that can be passed to the constructor of an error. */
 export interface KafkaJSErrorMetadata {
   retriable?: boolean | undefined;
   topic?: string;
@@ -16,6 +17,7 @@ interface ErrorOptions extends KafkaJSErrorMetadata {
 
 type Reason = string | (Error & { readonly helpUrl?: string | undefined });
 
+/** The base class of most errors. `retriable` says whether another attempt may succeed. */
 export class KafkaJSError extends Error {
   override name = 'KafkaJSError';
   readonly retriable: boolean;
@@ -29,6 +31,7 @@ export class KafkaJSError extends Error {
   }
 }
 
+/** An error that another attempt would not resolve, such as an invalid argument. */
 export class KafkaJSNonRetriableError extends KafkaJSError {
   override name = 'KafkaJSNonRetriableError';
 
@@ -47,12 +50,13 @@ export interface ProtocolFailure {
   readonly cause?: Error | undefined;
 }
 
+/** An error code that a broker has returned. `code` is its number, and `type` its name, such as `TOPIC_AUTHORIZATION_FAILED`. */
 export class KafkaJSProtocolError extends KafkaJSError {
   override name = 'KafkaJSProtocolError';
   readonly type: string;
   readonly code: number;
 
-  /** Tests of applications pass a text or an error. */
+  /** Also accepts a string or an error, because the tests of applications construct it that way. */
   constructor(reason: ProtocolFailure | Error | string, options: ErrorOptions = {}) {
     const failure = (typeof reason === 'string' ? { message: reason } : reason) as ProtocolFailure;
     super(failure.message, {
@@ -64,11 +68,13 @@ export class KafkaJSProtocolError extends KafkaJSError {
   }
 }
 
+/** The details of a `KafkaJSOffsetOutOfRange`. */
 export interface KafkaJSOffsetOutOfRangeMetadata {
   topic: string;
   partition: number;
 }
 
+/** The error of kafkajs for an offset that is not in the log. This package never throws it, and exports it for code that names it. */
 export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   override name = 'KafkaJSOffsetOutOfRange';
   readonly topic: string;
@@ -84,6 +90,7 @@ export class KafkaJSOffsetOutOfRange extends KafkaJSProtocolError {
   }
 }
 
+/** The error of kafkajs for a member that must join again with an ID. This package never throws it, and exports it for code that names it. */
 export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
   override name = 'KafkaJSMemberIdRequired';
   readonly memberId: string;
@@ -94,11 +101,13 @@ export class KafkaJSMemberIdRequired extends KafkaJSProtocolError {
   }
 }
 
+/** The details of a `KafkaJSNumberOfRetriesExceeded`. `retryTime` is in milliseconds. */
 export interface KafkaJSNumberOfRetriesExceededMetadata {
   retryCount: number;
   retryTime: number;
 }
 
+/** A call has failed in all its attempts. `cause` is the last error. */
 export class KafkaJSNumberOfRetriesExceeded extends KafkaJSNonRetriableError {
   override name = 'KafkaJSNumberOfRetriesExceeded';
   readonly retryCount: number;
@@ -115,11 +124,13 @@ export class KafkaJSNumberOfRetriesExceeded extends KafkaJSNonRetriableError {
   }
 }
 
+/** The details of a `KafkaJSConnectionError`. */
 export interface KafkaJSConnectionErrorMetadata {
   broker?: string;
   code?: string;
 }
 
+/** A connection to a broker has failed. */
 export class KafkaJSConnectionError extends KafkaJSError {
   override name = 'KafkaJSConnectionError';
   readonly broker: string | undefined;
@@ -132,6 +143,7 @@ export class KafkaJSConnectionError extends KafkaJSError {
   }
 }
 
+/** A connection to a broker was closed while it was in use. */
 export class KafkaJSConnectionClosedError extends KafkaJSConnectionError {
   override name = 'KafkaJSConnectionClosedError';
   readonly host: string | undefined;
@@ -144,6 +156,7 @@ export class KafkaJSConnectionClosedError extends KafkaJSConnectionError {
   }
 }
 
+/** The details that kafkajs gives a `KafkaJSRequestTimeoutError`. */
 export interface KafkaJSRequestTimeoutErrorMetadata {
   broker: string;
   clientId: string;
@@ -153,6 +166,7 @@ export interface KafkaJSRequestTimeoutErrorMetadata {
   pendingDuration: number;
 }
 
+/** A request got no response in time. It may still have taken effect. */
 export class KafkaJSRequestTimeoutError extends KafkaJSError {
   override name = 'KafkaJSRequestTimeoutError';
 
@@ -162,14 +176,17 @@ export class KafkaJSRequestTimeoutError extends KafkaJSError {
   }
 }
 
+/** The error of kafkajs for missing metadata. This package never throws it, and exports it for code that names it. */
 export class KafkaJSMetadataNotLoaded extends KafkaJSError {
   override name = 'KafkaJSMetadataNotLoaded';
 }
 
+/** The details of a `KafkaJSTopicMetadataNotLoaded`. */
 export interface KafkaJSTopicMetadataNotLoadedMetadata {
   topic: string;
 }
 
+/** The error of kafkajs for missing metadata of a topic. This package never throws it, and exports it for code that names it. */
 export class KafkaJSTopicMetadataNotLoaded extends KafkaJSMetadataNotLoaded {
   override name = 'KafkaJSTopicMetadataNotLoaded';
   readonly topic: string | undefined;
@@ -180,11 +197,13 @@ export class KafkaJSTopicMetadataNotLoaded extends KafkaJSMetadataNotLoaded {
   }
 }
 
+/** The details of a `KafkaJSStaleTopicMetadataAssignment`. */
 export interface KafkaJSStaleTopicMetadataAssignmentMetadata {
   topic: string;
   unknownPartitions: PartitionMetadata[];
 }
 
+/** The error of kafkajs for an assignment with unknown partitions. This package never throws it, and exports it for code that names it. */
 export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
   override name = 'KafkaJSStaleTopicMetadataAssignment';
 
@@ -194,12 +213,14 @@ export class KafkaJSStaleTopicMetadataAssignment extends KafkaJSError {
   }
 }
 
+/** A group that `deleteGroups` could not delete, with the reason. */
 export interface KafkaJSDeleteGroupsErrorGroups {
   readonly groupId: string;
   readonly errorCode: number;
   readonly error: KafkaJSError;
 }
 
+/** `deleteGroups` has failed for the groups in `groups`. */
 export class KafkaJSDeleteGroupsError extends KafkaJSError {
   override name = 'KafkaJSDeleteGroupsError';
   readonly groups: readonly KafkaJSDeleteGroupsErrorGroups[];
@@ -210,11 +231,13 @@ export class KafkaJSDeleteGroupsError extends KafkaJSError {
   }
 }
 
+/** The details that kafkajs gives a `KafkaJSServerDoesNotSupportApiKey`. */
 export interface KafkaJSServerDoesNotSupportApiKeyMetadata {
   apiKey: number;
   apiName: string;
 }
 
+/** The broker supports no version of a request that the call needs. */
 export class KafkaJSServerDoesNotSupportApiKey extends KafkaJSNonRetriableError {
   override name = 'KafkaJSServerDoesNotSupportApiKey';
 
@@ -224,49 +247,60 @@ export class KafkaJSServerDoesNotSupportApiKey extends KafkaJSNonRetriableError 
   }
 }
 
+/** No broker was found that leads a partition. */
 export class KafkaJSBrokerNotFound extends KafkaJSError {
   override name = 'KafkaJSBrokerNotFound';
 }
 
+/** The error of kafkajs for a truncated message. This package never throws it, and exports it for code that names it. */
 export class KafkaJSPartialMessageError extends KafkaJSNonRetriableError {
   override name = 'KafkaJSPartialMessageError';
 }
 
+/** A login has failed, or the option `sasl` is invalid. */
 export class KafkaJSSASLAuthenticationError extends KafkaJSNonRetriableError {
   override name = 'KafkaJSSASLAuthenticationError';
 }
 
+/** The error of kafkajs for a group without a coordinator. This package never throws it, and exports it for code that names it. */
 export class KafkaJSGroupCoordinatorNotFound extends KafkaJSNonRetriableError {
   override name = 'KafkaJSGroupCoordinatorNotFound';
 }
 
+/** The error of kafkajs for a feature that it lacks. This package never throws it, and exports it for code that names it. */
 export class KafkaJSNotImplemented extends KafkaJSNonRetriableError {
   override name = 'KafkaJSNotImplemented';
 }
 
+/** A wait has timed out, such as the wait for the leaders of new topics. */
 export class KafkaJSTimeout extends KafkaJSNonRetriableError {
   override name = 'KafkaJSTimeout';
 }
 
+/** The error of kafkajs for a lock that it could not acquire in time. This package never throws it, and exports it for code that names it. */
 export class KafkaJSLockTimeout extends KafkaJSTimeout {
   override name = 'KafkaJSLockTimeout';
 }
 
+/** The error of kafkajs for an unexpected message format. This package never throws it, and exports it for code that names it. */
 export class KafkaJSUnsupportedMagicByteInMessageSet extends KafkaJSNonRetriableError {
   override name = 'KafkaJSUnsupportedMagicByteInMessageSet';
 }
 
+/** A partition in which `deleteTopicRecords` has failed, with the reason. */
 export interface KafkaJSDeleteTopicRecordsErrorPartition {
   readonly partition: number;
   readonly offset: string;
   readonly error: KafkaJSError;
 }
 
+/** The details of a `KafkaJSDeleteTopicRecordsError`. */
 export interface KafkaJSDeleteTopicRecordsErrorTopic {
   topic: string;
   partitions: KafkaJSDeleteTopicRecordsErrorPartition[];
 }
 
+/** `deleteTopicRecords` has failed for the partitions in `partitions`. */
 export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
   override name = 'KafkaJSDeleteTopicRecordsError';
   readonly partitions: readonly KafkaJSDeleteTopicRecordsErrorPartition[];
@@ -277,16 +311,18 @@ export class KafkaJSDeleteTopicRecordsError extends KafkaJSError {
   }
 }
 
+/** The error of kafkajs for a bug of its own. This package never throws it, and exports it for code that names it. */
 export class KafkaJSInvariantViolation extends KafkaJSNonRetriableError {
   override name = 'KafkaJSInvariantViolation';
 }
 
-/** Has the name of its base class in kafkajs too. */
+/** The error of kafkajs for a malformed varint. As in kafkajs, `name` is that of the base class. This package never throws it. */
 export class KafkaJSInvalidVarIntError extends KafkaJSNonRetriableError {}
 
-/** Has the name of its base class in kafkajs too. */
+/** The error of kafkajs for a malformed long. As in kafkajs, `name` is that of the base class. This package never throws it. */
 export class KafkaJSInvalidLongError extends KafkaJSNonRetriableError {}
 
+/** The failure of one topic in `createTopics`, inside a `KafkaJSAggregateError`. */
 export class KafkaJSCreateTopicError extends KafkaJSProtocolError {
   override name = 'KafkaJSCreateTopicError';
   readonly topic: string;
@@ -297,6 +333,7 @@ export class KafkaJSCreateTopicError extends KafkaJSProtocolError {
   }
 }
 
+/** The failure of one partition in `alterPartitionReassignments`, inside a `KafkaJSAggregateError`. */
 export class KafkaJSAlterPartitionReassignmentsError extends KafkaJSProtocolError {
   override name = 'KafkaJSAlterPartitionReassignmentsError';
   readonly topic: string;
@@ -309,6 +346,7 @@ export class KafkaJSAlterPartitionReassignmentsError extends KafkaJSProtocolErro
   }
 }
 
+/** A call about several items has failed for some of them. `errors` has one error for each. */
 export class KafkaJSAggregateError extends Error {
   override name = 'KafkaJSAggregateError';
   readonly errors: readonly Error[];
@@ -319,8 +357,10 @@ export class KafkaJSAggregateError extends Error {
   }
 }
 
+/** The error with which kafkajs restarts its fetchers. This package never throws it, and exports it for code that names it. */
 export class KafkaJSFetcherRebalanceError extends Error {}
 
+/** The error of kafkajs for a consumer without brokers. This package never throws it, and exports it for code that names it. */
 export class KafkaJSNoBrokerAvailableError extends KafkaJSError {
   override name = 'KafkaJSNoBrokerAvailableError';
 

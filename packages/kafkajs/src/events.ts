@@ -37,16 +37,24 @@ export interface IMemberAssignment {
   [topic: string]: number[];
 }
 
+/** A client has connected. */
 export type ConnectEvent = InstrumentationEvent<null>;
+/** A client has disconnected. */
 export type DisconnectEvent = InstrumentationEvent<null>;
+/** A broker has responded to a request. `duration` is in milliseconds, and `size` is the size of the response in bytes. */
 export type RequestEvent = InstrumentationEvent<SentRequest & { duration: number; size: number }>;
+/** A request has timed out. */
 export type RequestTimeoutEvent = InstrumentationEvent<SentRequest>;
+/** The number of requests that wait behind the first on a connection has changed. */
 export type RequestQueueSizeEvent = InstrumentationEvent<{ broker: string; clientId: string; queueSize: number }>;
 
+/** A sign of life, which a member emits every `heartbeatInterval` unless its heartbeats have stalled. */
 export type ConsumerHeartbeatEvent = InstrumentationEvent<Member & { groupGenerationId: number }>;
+/** The consumer has committed offsets. */
 export type ConsumerCommitOffsetsEvent = InstrumentationEvent<
   Member & { groupGenerationId: number; topics: TopicOffsets[] }
 >;
+/** The consumer has received its assignment. With the protocol `consumer`, `isLeader` and `leaderId` are missing. */
 export type ConsumerGroupJoinEvent = InstrumentationEvent<
   Member & {
     duration: number;
@@ -56,14 +64,19 @@ export type ConsumerGroupJoinEvent = InstrumentationEvent<
     memberAssignment: IMemberAssignment;
   }
 >;
-/** As in kafkajs, `nodeId` is declared as a number and contains digits. */
+/** The consumer has sent a fetch request. As in kafkajs, `nodeId` is declared as a number but is a string. */
 export type ConsumerFetchStartEvent = InstrumentationEvent<{ nodeId: number }>;
+/** A broker has responded to a fetch request. As in kafkajs, `numberOfBatches` is always 0. */
 export type ConsumerFetchEvent = InstrumentationEvent<{ numberOfBatches: number; duration: number; nodeId: number }>;
+/** The consumer is about to process a batch. */
 export type ConsumerStartBatchProcessEvent = InstrumentationEvent<BatchProgress>;
+/** The consumer has processed a batch. `duration` is in milliseconds. */
 export type ConsumerEndBatchProcessEvent = InstrumentationEvent<BatchProgress & { duration: number }>;
+/** The consumer has stopped because of an error. `restart` says whether it will start again by itself. */
 export type ConsumerCrashEvent = InstrumentationEvent<{ error: Error; groupId: string; restart: boolean }>;
+/** The consumer is giving up partitions in a rebalance. */
 export type ConsumerRebalancingEvent = InstrumentationEvent<Member>;
-/** The name has this spelling in kafkajs. */
+/** The group has assigned topics that this member has not subscribed to. The misspelled name comes from kafkajs. */
 export type ConsumerReceivedUnsubcribedTopicsEvent = InstrumentationEvent<
   Member & { generationId: number; assignedTopics: string[]; topicsSubscribed: string[]; topicsNotSubscribed: string[] }
 >;

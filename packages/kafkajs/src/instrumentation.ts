@@ -7,14 +7,16 @@ import type { EventsByKey } from './events.ts';
 import type { Logger } from './logger.ts';
 import type { NetworkObserver } from './observed-requests.ts';
 
+/** An event that a listener of `on` receives. `timestamp` is in milliseconds since the epoch. */
 export interface InstrumentationEvent<Payload> {
-  /** As in kafkajs, this is declared as text and contains a number. */
+  /** A counter of events. As in kafkajs, it is declared as a string but is a number. */
   id: string;
   type: string;
   timestamp: number;
   payload: Payload;
 }
 
+/** The function that `on` returns. Calling it removes the listener. */
 export type RemoveInstrumentationEventListener<_EventName = unknown> = () => void;
 
 /** The payload depends on the event, as in kafkajs. */

@@ -3,16 +3,19 @@
  */
 import type { PartitionMetadata } from './cluster.ts';
 
+/** The metadata that a `Broker` of kafkajs returns. No call of this package returns it. */
 export interface BrokerMetadata {
   brokers: { nodeId: number; host: string; port: number; rack?: string }[];
   topicMetadata: { topicErrorCode: number; topic: string; partitionMetadata: PartitionMetadata[] }[];
 }
 
+/** The coordinator that kafkajs has found for a group. No call of this package returns it. */
 export interface CoordinatorMetadata {
   errorCode: number;
   coordinator: { nodeId: number; host: string; port: number };
 }
 
+/** The versions that a broker supports, by API key. No call of this package returns them. */
 export interface ApiVersions {
   [apiKey: number]: { minVersion: number; maxVersion: number };
 }
@@ -26,6 +29,7 @@ export interface Broker {
   metadata(topics: string[]): Promise<BrokerMetadata>;
 }
 
+/** The group membership inside kafkajs. No call of this package returns it. */
 export interface ConsumerGroup {
   groupId: string;
   generationId: number;

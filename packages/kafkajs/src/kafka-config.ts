@@ -13,33 +13,38 @@ import { type AwsCredentials, awsSasl, type Mechanism, providedSasl } from './pr
 import type { RetryOptions } from './retry.ts';
 import { type ISocketFactory, socketDialer } from './socket-dialer.ts';
 
+/** Returns the addresses of some brokers, as HOST:PORT. */
 export type BrokersFunction = () => string[] | Promise<string[]>;
 
+/** The result of `oauthBearerProvider`. `value` is the token. */
 export interface OauthbearerProviderResponse {
   value: string;
 }
 
+/** The credentials for one of the built-in SASL mechanisms. */
 export type SASLOptions =
   | { mechanism: 'plain' | 'scram-sha-256' | 'scram-sha-512'; username: string; password: string }
   | { mechanism: 'oauthbearer'; oauthBearerProvider: () => Promise<OauthbearerProviderResponse> }
   | ({ mechanism: 'aws' } & AwsCredentials);
 
+/** The names of the built-in SASL mechanisms. */
 export type SASLMechanism = SASLOptions['mechanism'];
 
+/** The options of `new Kafka()`. */
 export interface KafkaConfig {
   brokers: string[] | BrokersFunction;
   ssl?: ConnectionOptions | boolean | undefined;
   sasl?: SASLOptions | Mechanism | undefined;
   clientId?: string | undefined;
-  /** Milliseconds. */
+  /** How long opening a connection may take, in milliseconds. Default: 1000. */
   connectionTimeout?: number | undefined;
-  /** Not needed: a login must end within `requestTimeout`. */
+  /** Ignored, because a login must end within `requestTimeout`. */
   authenticationTimeout?: number | undefined;
-  /** Not needed: connections log in again before their session ends. */
+  /** Ignored, because connections log in again by themselves before their session ends. */
   reauthenticationThreshold?: number | undefined;
-  /** Milliseconds. */
+  /** How long a request may take, in milliseconds. Default: 30000. */
   requestTimeout?: number | undefined;
-  /** Not needed: requests always have a timeout. */
+  /** Ignored, because requests always have a timeout. */
   enforceRequestTimeout?: boolean | undefined;
   retry?: RetryOptions | undefined;
   socketFactory?: ISocketFactory | undefined;

@@ -12,6 +12,15 @@ import { LocalMembers } from './local-members.ts';
 import { consoleLogCreator, createLogger, type Logger, logLevel } from './logger.ts';
 import { createProducer, type Producer, type ProducerConfig } from './producer/producer.ts';
 
+/**
+ * The entry point, exported as `Kafka`. It creates producers, consumers and admin clients with the API of kafkajs.
+ *
+ * @example
+ * const producer = new Kafka({ brokers: ['localhost:9092'] }).producer();
+ * await producer.connect();
+ * await producer.send({ topic: 'orders', messages: [{ key: 'customer-7', value: 'tea' }] });
+ * await producer.disconnect();
+ */
 export class Client {
   /**
    * The published package loads these functions from files of their own, where tracing libraries wrap them.
@@ -21,7 +30,7 @@ export class Client {
   readonly #config: KafkaConfig;
   readonly #logger: Logger;
   readonly #members = new LocalMembers();
-  /** With these, a later producer or consumer finds the cluster after those of `brokers` have left. */
+  /** The brokers that any client has seen. A later client uses them to find the cluster after the brokers in the option `brokers` have left. */
   readonly #seen: SeenBrokers = { addresses: [] };
 
   constructor(config: KafkaConfig) {
@@ -29,6 +38,7 @@ export class Client {
     this.#logger = createLogger(this.#config.logLevel ?? logLevel.INFO, this.#config.logCreator ?? consoleLogCreator);
   }
 
+  /** Creates a producer. Call its `connect` before sending. */
   producer(options?: ProducerConfig): Producer {
     const config = lenient(options);
     const retry = { ...this.#config.retry, ...config.retry };
@@ -36,6 +46,7 @@ export class Client {
     return Client.factories.createProducer({ ...config, retry, cluster, logger: this.#logger, members: this.#members });
   }
 
+  /** Creates a consumer. Call `connect`, `subscribe` and `run` to receive messages. Errors: KafkaJSNonRetriableError for invalid options. */
   consumer(options: ConsumerConfig): Consumer {
     const config = lenient(options);
     const retry = { ...this.#config.retry, ...(config.retry ?? { retries: 5 }) };
@@ -43,6 +54,7 @@ export class Client {
     return Client.factories.createConsumer({ ...config, retry, cluster, logger: this.#logger, members: this.#members });
   }
 
+  /** Creates an admin client. */
   admin(options?: AdminConfig): Admin {
     const retry = { ...this.#config.retry, ...lenient(options).retry };
     return createAdmin({
@@ -52,6 +64,7 @@ export class Client {
     });
   }
 
+  /** Returns the root logger, which writes through `logCreator`. */
   logger(): Logger {
     return this.#logger;
   }

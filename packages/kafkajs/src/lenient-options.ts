@@ -30,10 +30,10 @@ const INTEGERS: Readonly<Record<string, number>> = {
   transactionTimeout: 1,
 };
 
-/** kafkajs reads 0 as "no limit" or as the default here. */
+/** The options for which kafkajs reads 0 as "no limit" or as the default. */
 const UNSET_IF_ZERO = new Set(['connectionTimeout', 'maxInFlightRequests', 'requestTimeout']);
 
-/** Returns the options without those that are null or not a number, and with digits and fractions as whole numbers. */
+/** Drops options that are null, and numeric options that are not numbers. Rounds the other numeric options, even if given as strings, into their range. */
 export function lenient<Options extends object>(options: Options | null | undefined): Options {
   const result: Record<string, unknown> = {};
   for (const [name, given] of Object.entries(options ?? {})) {
@@ -45,7 +45,7 @@ export function lenient<Options extends object>(options: Options | null | undefi
 }
 
 function integerOf(name: string, given: unknown): number | undefined {
-  // kafkajs writes what is not a number as 0, which for `acks: 'all'` would lose messages.
+  // kafkajs encodes anything that is not a number as 0, which for `acks: 'all'` would lose messages. Use the default instead.
   const value = given === '' ? Number.NaN : Math.round(Number(given));
   if (Number.isNaN(value) || (value === 0 && UNSET_IF_ZERO.has(name))) return undefined;
   return Math.min(Math.max(value, INTEGERS[name]!), MAX_INT);

@@ -20,7 +20,10 @@ export class LocalMembers {
     this.#members.delete(member);
   }
 
-  /** Lets the coordinator reject the offsets of a former member. With several members, it is unknown which of them has read the input of a transaction. */
+  /**
+   * Returns the membership with which the coordinator can reject offsets of a former member. With several local members, it returns only the group's ID,
+   * because it is unknown which member has read the input of the transaction.
+   */
   membershipOf(groupId: string): GroupMetadata {
     const members = this.#of(groupId);
     return (members.length === 1 ? members[0]!.membership : undefined) ?? { groupId };

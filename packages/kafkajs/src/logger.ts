@@ -3,9 +3,12 @@
  */
 import type { Logger as ClientLogger, LogFields } from '@skarab/base';
 
+/** The log levels. The environment variable KAFKAJS_LOG_LEVEL overrides the configured level. */
 export const logLevel = { NOTHING: 0, ERROR: 1, WARN: 2, INFO: 4, DEBUG: 5 } as const;
+/** A value of `logLevel`. */
 export type logLevel = (typeof logLevel)[keyof typeof logLevel];
 
+/** The message of a log entry, with its time in ISO 8601 and any further fields. */
 export interface LoggerEntryContent {
   readonly timestamp: string;
   readonly message: string;
@@ -13,18 +16,21 @@ export interface LoggerEntryContent {
   [key: string]: any;
 }
 
+/** A log entry, as the function from a `logCreator` receives it. */
 export interface LogEntry {
-  /** Undefined for the entries of `Kafka.logger()`. */
+  /** The part that wrote the entry, such as `Consumer`. Undefined for the entries of `Kafka.logger()`. */
   namespace: string;
   level: logLevel;
   label: string;
   log: LoggerEntryContent;
 }
 
+/** Returns the function that writes log entries. It replaces the default output, which is JSON on the console. */
 export type logCreator = (level: logLevel) => (entry: LogEntry) => void;
 
 type Write = (message: string, extra?: object) => void;
 
+/** Writes log entries. `namespace` returns a logger whose entries carry that name. */
 export interface Logger {
   info: Write;
   error: Write;
@@ -76,7 +82,7 @@ export const consoleLogCreator: logCreator = () => {
   };
 };
 
-/** Returns a logger for the client below, which writes to `logger`. */
+/** Returns a logger for @skarab/client that writes to `logger`. */
 export function clientLogger(logger: Logger, common: LogFields = {}): ClientLogger {
   const at =
     (label: 'debug' | 'info' | 'warn' | 'error') =>

@@ -65,7 +65,7 @@ function observedConversation(conversation: Conversation, requests: ObservedRequ
 class ResponseFrames {
   readonly #header = Buffer.alloc(RESPONSE_HEADER_BYTES);
   #headerLength = 0;
-  /** How many bytes of the current frame follow. */
+  /** How many bytes of the current frame are still to come. */
   #remaining = 0;
   readonly #onFrame: (correlationId: number, size: number) => void;
 

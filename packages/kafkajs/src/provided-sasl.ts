@@ -10,11 +10,13 @@ import type { Address } from '@skarab/connections';
 import type { Logger } from './logger.ts';
 import { translatedError } from './translated-error.ts';
 
+/** One step of a custom login: how to encode the request, and how to read the response. Both messages begin with their length in 4 bytes. */
 export interface SaslAuthenticateArgs<Result> {
   request: { encode: () => Buffer | Promise<Buffer> };
   response?: { decode: (rawResponse: Buffer) => Buffer | Promise<Buffer>; parse: (data: Buffer) => Result };
 }
 
+/** What a custom authentication provider receives. `saslAuthenticate` exchanges one message with the broker. */
 export interface AuthenticationProviderArgs {
   host: string;
   port: number;
@@ -22,10 +24,12 @@ export interface AuthenticationProviderArgs {
   saslAuthenticate: <Result>(args: SaslAuthenticateArgs<Result>) => Promise<Result | undefined>;
 }
 
+/** Logs in on one connection. `authenticate` rejects if the login fails. */
 export interface Authenticator {
   authenticate: () => Promise<void>;
 }
 
+/** A custom SASL mechanism, for the option `sasl`. */
 export interface Mechanism {
   mechanism: string;
   /** Called for each connection, and again before the session of a connection expires. */
@@ -50,7 +54,7 @@ export function providedSasl({ mechanism, authenticationProvider }: Mechanism, l
   };
 }
 
-/** The mechanism of a plugin for brokers: the credentials, separated by zeros. */
+/** The mechanism `AWS`, which needs a broker plugin. Its only message contains the credentials, separated by zero bytes. */
 export function awsSasl(credentials: AwsCredentials): SaslClient {
   const { authorizationIdentity, accessKeyId, secretAccessKey, sessionToken = '' } = credentials;
   const message = Buffer.from([authorizationIdentity, accessKeyId, secretAccessKey, sessionToken].join('\0'));

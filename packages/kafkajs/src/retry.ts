@@ -4,12 +4,13 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from './errors.ts';
 
+/** How often failed calls are retried, and how the pauses between attempts grow. */
 export interface RetryOptions {
-  /** Milliseconds. */
+  /** The longest pause, in milliseconds. Default: 30000. */
   maxRetryTime?: number;
-  /** Milliseconds. */
+  /** The first pause, in milliseconds. Default: 300. */
   initialRetryTime?: number;
-  /** The share of a pause by which it may be longer or shorter. */
+  /** The fraction by which each pause is randomly lengthened or shortened. Default: 0.2. */
   factor?: number;
   multiplier?: number;
   retries?: number;
@@ -27,10 +28,10 @@ export function resolvedRetry(options: RetryOptions | undefined): ResolvedRetry 
   return { ...(process.env['NODE_ENV'] === 'test' ? TEST_DEFAULTS : DEFAULTS), ...options };
 }
 
-/** The longest pause of the client below, which also repeats requests for metadata, and so must find new leaders soon. */
+/** The longest pause of the underlying client. It is short, because it also applies to the metadata requests that find new leaders. */
 const MAX_BACKOFF_MS = 1000;
 
-/** Returns the pauses of the client below. */
+/** Returns the backoff settings for the underlying client. */
 export function backoffOptions(options: RetryOptions | undefined): {
   retryBackoffMs: number;
   retryBackoffMaxMs: number;
@@ -69,7 +70,7 @@ export class Retries {
     this.#time = this.#jittered(this.#options.initialRetryTime);
   }
 
-  /** Resolves when the next attempt is due. Errors: the final one if there is none. */
+  /** Resolves when the next attempt is due. Errors: KafkaJSNonRetriableError or KafkaJSNumberOfRetriesExceeded if there will be no further attempt. */
   async next(error: Error, signal?: AbortSignal): Promise<void> {
     const { retriable } = error as { readonly retriable?: boolean };
     if (retriable === false || PROGRAMMING_ERRORS.includes(error.name))

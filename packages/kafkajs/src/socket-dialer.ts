@@ -5,6 +5,7 @@ import { isIP, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import type { Dialer } from '@skarab/connections';
 
+/** What a socket factory receives. It must call `onConnect` once the socket is connected. `ssl` is undefined without TLS. */
 export interface ISocketFactoryArgs {
   host: string;
   port: number;
@@ -12,11 +13,12 @@ export interface ISocketFactoryArgs {
   onConnect: () => void;
 }
 
+/** Opens the socket of a connection, for example through a proxy. */
 export type ISocketFactory = (args: ISocketFactoryArgs) => Socket;
 
 const defaultSocketFactory: ISocketFactory = ({ host, port, ssl, onConnect }) => {
   const { connect } = process.getBuiltinModule('node:tls');
-  // Addresses are not allowed as names for SNI.
+  // IP addresses are not allowed as names for SNI.
   return connect({ host, port, ...(isIP(host) === 0 && { servername: host }), ...ssl }, onConnect);
 };
 

@@ -15,7 +15,7 @@ import {
   type ProtocolFailure,
 } from './errors.ts';
 
-/** Names that Kafka has changed since, by error code. */
+/** The names that kafkajs uses for errors that Kafka has since renamed, by error code. */
 const OLD_NAMES: Readonly<Record<number, string>> = {
   [-1]: 'UNKNOWN',
   6: 'NOT_LEADER_FOR_PARTITION',
@@ -24,7 +24,7 @@ const OLD_NAMES: Readonly<Record<number, string>> = {
   16: 'NOT_COORDINATOR_FOR_GROUP',
 };
 
-/** Texts that Kafka has changed since, by error code. Applications match them. */
+/** The messages of kafkajs that differ from Kafka's current texts, by error code. Applications match on them. */
 const OLD_TEXTS: Readonly<Record<number, string>> = {
   6: 'This server is not the leader for that topic-partition',
   14: "The coordinator is loading and hence can't process requests for this group",
@@ -78,7 +78,7 @@ export function translatedError(error: unknown): Error {
   }
 }
 
-/** The client wraps errors of requests. */
+/** Returns the original error of a request, which the client has wrapped. */
 function causeOf(error: KafkaError): KafkaError {
   if (error instanceof ApiError || error instanceof TransportError) return error;
   return error.cause instanceof KafkaError ? causeOf(error.cause) : error;

@@ -1,6 +1,4 @@
-/**
- * Access control lists, whose numbers are those of the protocol.
- */
+/** Access control lists. kafkajs uses the protocol's numbers for resource types, operations and permissions. */
 import {
   createAclsApi,
   deleteAclsApi,
@@ -14,6 +12,7 @@ import type { AdminAccess } from './admin-access.ts';
 import { AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } from './constants.ts';
 import { throwFirst } from './topics.ts';
 
+/** Allows or denies one operation to a principal, such as `User:alice`, from a host (`*` for all). */
 export interface Acl {
   principal: string;
   host: string;
@@ -21,26 +20,32 @@ export interface Acl {
   permissionType: AclPermissionTypes;
 }
 
+/** The resources that an ACL applies to. */
 export interface AclResource {
   resourceType: AclResourceTypes;
   resourceName: string;
   resourcePatternType: ResourcePatternTypes;
 }
 
+/** A complete ACL, as `createAcls` takes it. */
 export type AclEntry = Acl & AclResource;
+/** A resource with its ACLs, as `describeAcls` returns it. */
 export type DescribeAclResource = AclResource & { acls: Acl[] };
+/** An ACL that a filter of `deleteAcls` has matched, with the result of deleting it. */
 export type MatchingAcl = AclEntry & { errorCode: number; errorMessage?: string };
 
-/** Fields that are missing match everything. */
+/** Selects the ACLs to describe or delete. A field that is omitted matches every ACL. */
 export type AclFilter = Partial<Pick<AclEntry, 'resourceName' | 'principal' | 'host'>> &
   Omit<AclEntry, 'resourceName' | 'principal' | 'host'>;
 
+/** The result of one filter of `deleteAcls`. */
 export interface DeleteAclFilterResponses {
   errorCode: number;
   errorMessage?: string;
   matchingAcls: MatchingAcl[];
 }
 
+/** The result of `describeAcls`. */
 export interface DescribeAclResponse {
   throttleTime?: number;
   errorCode?: number;
@@ -48,6 +53,7 @@ export interface DescribeAclResponse {
   resources: DescribeAclResource[];
 }
 
+/** The result of `deleteAcls`, with one entry for each filter. */
 export interface DeleteAclResponse {
   throttleTime?: number;
   filterResponses: DeleteAclFilterResponses[];
@@ -55,7 +61,7 @@ export interface DeleteAclResponse {
 
 const TEXT_FIELDS = ['principal', 'host', 'resourceName'] as const;
 
-/** The fields that are numbers, with their names in errors and their values. */
+/** The numeric fields, each with its name in error messages and its valid values. */
 const TYPE_FIELDS = [
   ['operation', 'operation', AclOperationTypes],
   ['resourcePatternType', 'resource pattern', ResourcePatternTypes],
@@ -101,7 +107,7 @@ function filterOf({ resourceType, resourceName, resourcePatternType, principal, 
   };
 }
 
-/** Applies the types that kafkajs has for the protocol's numbers. */
+/** Casts the protocol's numbers to the types that kafkajs declares for them. */
 function typed<Fields extends object>(
   fields: Fields,
 ): Fields & Record<'resourceType' | 'operation' | 'permissionType', never> {

@@ -1,6 +1,4 @@
-/**
- * The admin client that the calls of kafkajs stand on, and its outcomes as errors of kafkajs.
- */
+/** Gives the admin calls of kafkajs access to the underlying admin client, and converts its outcomes to errors of kafkajs. */
 import { KafkaError } from '@skarab/base';
 import { AdminCluster, type Outcomes } from '@skarab/client/admin';
 import { ApiError, type MetadataResponse } from '@skarab/protocol';
@@ -21,19 +19,19 @@ export class AdminAccess {
     this.#retry = retry;
   }
 
-  /** Returns the client for one call. By default, the pauses between all retries and one request fit into its time. */
+  /** Returns the client for one call. The default timeout allows for all pauses between retries, plus one request. */
   async open(timeoutMs?: number): Promise<AdminCluster> {
     const cluster = this.cluster.client;
     const limitMs = timeoutMs ?? retryBudgetMs(this.#retry) + cluster.settings.requestTimeoutMs;
     return new AdminCluster({ cluster, timeoutMs: limitMs }).limited({});
   }
 
-  /** As `Cluster.metadata`, but repeats the request, since its broker may be leaving. */
+  /** Like `Cluster.metadata`, but with retries, because the broker may be shutting down. */
   metadata(names: readonly string[] | null): Promise<MetadataResponse> {
     return retrying(this.#retry, () => this.cluster.metadata(names));
   }
 
-  /** Repeats `attempt` after errors of this type. Errors: the first other one, as it is. */
+  /** Retries `attempt` after protocol errors of this type. Errors: any other error, unwrapped; the error of `Retries.next` when the retries run out. */
   async repeat<Result>(type: string, attempt: () => Promise<Result>): Promise<Result> {
     const retries = new Retries(this.#retry);
     for (;;) {
@@ -47,7 +45,7 @@ export class AdminAccess {
   }
 }
 
-/** Returns what a broker has refused, by its name. Errors: others than those of brokers, such as lost connections. */
+/** Returns the items that a broker has rejected, with their names. Errors: any failure that is not a broker's response, such as a lost connection. */
 export function failuresIn(outcomes: Outcomes<unknown>): [string, ProtocolFailure][] {
   return [...outcomes].flatMap(([name, outcome]) => {
     if (!(outcome instanceof KafkaError)) return [];

@@ -23,12 +23,14 @@ import {
 import { alterPartitionReassignments, listPartitionReassignments } from './reassignments.ts';
 import { createPartitions, createTopics, deleteTopics, fetchTopicMetadata, type ITopicMetadata } from './topics.ts';
 
+/** The options of `kafka.admin()`. */
 export interface AdminConfig {
   retry?: RetryOptions | undefined;
 }
 
 const EVENTS = { CONNECT: 'admin.connect', DISCONNECT: 'admin.disconnect', ...networkEvents('admin') } as const;
 
+/** The names of the events that an admin client emits. */
 export type AdminEvents = typeof EVENTS;
 
 const CALLS = {
@@ -60,18 +62,23 @@ type Calls = {
 
 export interface ClusterDescription {
   brokers: { nodeId: number; host: string; port: number }[];
-  /** Null if there is none. */
+  /** The ID of the controller, or null if there is none. */
   controller: number | null;
   clusterId: string;
 }
 
+/** The admin client, with the calls of kafkajs. Create it with `kafka.admin()`. */
 export interface Admin extends Calls {
   connect(): Promise<void>;
   disconnect(): Promise<void>;
+  /** Returns the names of all topics, including internal topics. */
   listTopics(): Promise<string[]>;
+  /** Returns the partitions of the given topics, or of all topics. */
   fetchTopicMetadata(options?: { topics?: string[] }): Promise<{ topics: ITopicMetadata[] }>;
+  /** Returns the brokers, the controller and the ID of the cluster. */
   describeCluster(): Promise<ClusterDescription>;
   listGroups(): Promise<{ groups: GroupOverview[] }>;
+  /** Returns the state and the members of groups with the classic protocol. */
   describeGroups(groupIds: string[]): Promise<GroupDescriptions>;
   readonly events: AdminEvents;
   on: On<AdminEvents>;
@@ -119,7 +126,7 @@ export function createAdmin({ cluster, retry, logger: rootLogger }: AdminParts):
   };
 }
 
-/** Errors about a list that is null quote it, so only `timeout` is changed. */
+/** Normalizes only `timeout`. Other fields stay as they are, because error messages quote them, even if they are null. */
 function loosely(argument: unknown): unknown {
   if (typeof argument !== 'object' || argument === null || !('timeout' in argument)) return argument;
   return { ...argument, timeout: lenient({ timeout: argument.timeout }).timeout || undefined };

@@ -21,25 +21,29 @@ interface Resource {
   name: string;
 }
 
+/** A resource whose configurations `describeConfigs` returns. */
 export interface ResourceConfigQuery extends Resource {
-  /** Default: all. */
+  /** The names of the configurations to describe. Default: all. */
   configNames?: string[];
 }
 
+/** A resource with the configurations that `alterConfigs` sets. They replace all of its earlier configurations. */
 export interface IResourceConfig extends Resource {
   configEntries: IResourceConfigEntry[];
 }
 
+/** The value that one source sets for a configuration. */
 export interface ConfigSynonyms {
   configName: string;
-  /** Null without a value, although kafkajs does not declare that. */
+  /** The value. It is null if there is none, although kafkajs does not declare that. */
   configValue: string;
   configSource: ConfigSource;
 }
 
+/** One configuration of a resource, with the value that is in effect. */
 export interface ConfigEntries {
   configName: string;
-  /** Null without a value, although kafkajs does not declare that. */
+  /** The value. It is null if there is none, although kafkajs does not declare that. */
   configValue: string;
   isDefault: boolean;
   configSource: ConfigSource;
@@ -48,6 +52,7 @@ export interface ConfigEntries {
   configSynonyms: ConfigSynonyms[];
 }
 
+/** The result of `describeConfigs`. */
 export interface DescribeConfigResponse {
   resources: {
     configEntries: ConfigEntries[];

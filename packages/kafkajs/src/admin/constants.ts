@@ -3,9 +3,12 @@
  */
 type ValueOf<Table> = Table[keyof Table];
 
+/** The types of resources that have configurations. */
 export const ConfigResourceTypes = { UNKNOWN: 0, TOPIC: 2, BROKER: 4, BROKER_LOGGER: 8 } as const;
+/** A value of `ConfigResourceTypes`. */
 export type ConfigResourceTypes = ValueOf<typeof ConfigResourceTypes>;
 
+/** The places where the value of a configuration can be set. */
 export const ConfigSource = {
   UNKNOWN: 0,
   TOPIC_CONFIG: 1,
@@ -15,8 +18,10 @@ export const ConfigSource = {
   DEFAULT_CONFIG: 5,
   DYNAMIC_BROKER_LOGGER_CONFIG: 6,
 } as const;
+/** A value of `ConfigSource`. */
 export type ConfigSource = ValueOf<typeof ConfigSource>;
 
+/** The types of resources that ACLs apply to. `ANY` is only for filters. */
 export const AclResourceTypes = {
   UNKNOWN: 0,
   ANY: 1,
@@ -26,8 +31,10 @@ export const AclResourceTypes = {
   TRANSACTIONAL_ID: 5,
   DELEGATION_TOKEN: 6,
 } as const;
+/** A value of `AclResourceTypes`. */
 export type AclResourceTypes = ValueOf<typeof AclResourceTypes>;
 
+/** The operations that ACLs allow or deny. `ANY` is only for filters. */
 export const AclOperationTypes = {
   UNKNOWN: 0,
   ANY: 1,
@@ -43,10 +50,15 @@ export const AclOperationTypes = {
   ALTER_CONFIGS: 11,
   IDEMPOTENT_WRITE: 12,
 } as const;
+/** A value of `AclOperationTypes`. */
 export type AclOperationTypes = ValueOf<typeof AclOperationTypes>;
 
+/** Whether an ACL allows or denies. `ANY` is only for filters. */
 export const AclPermissionTypes = { UNKNOWN: 0, ANY: 1, DENY: 2, ALLOW: 3 } as const;
+/** A value of `AclPermissionTypes`. */
 export type AclPermissionTypes = ValueOf<typeof AclPermissionTypes>;
 
+/** How the resource name of an ACL is matched. `ANY` and `MATCH` are only for filters. */
 export const ResourcePatternTypes = { UNKNOWN: 0, ANY: 1, MATCH: 2, LITERAL: 3, PREFIXED: 4 } as const;
+/** A value of `ResourcePatternTypes`. */
 export type ResourcePatternTypes = ValueOf<typeof ResourcePatternTypes>;

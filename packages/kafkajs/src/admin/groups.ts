@@ -8,6 +8,7 @@ import { ensure } from '../checks.ts';
 import { KafkaJSDeleteGroupsError, KafkaJSProtocolError } from '../errors.ts';
 import { type AdminAccess, failuresIn, resultsOf } from './admin-access.ts';
 
+/** A member of a group. `AssignerProtocol` decodes its assignment and its metadata. */
 export interface MemberDescription {
   clientHost: string;
   clientId: string;
@@ -16,12 +17,15 @@ export interface MemberDescription {
   memberMetadata: Buffer;
 }
 
+/** The states of a group with the classic protocol. */
 export type ConsumerGroupState = 'Unknown' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead' | 'Empty';
 
+/** The result of `describeGroups`. */
 export interface GroupDescriptions {
   groups: GroupDescription[];
 }
 
+/** The state and the members of a group. A group that does not exist has the state `Dead`. */
 export interface GroupDescription {
   errorCode?: number;
   groupId: string;
@@ -31,7 +35,7 @@ export interface GroupDescription {
   state: ConsumerGroupState;
 }
 
-/** Newer brokers return this for groups that never existed; older ones call them dead. */
+/** Newer brokers return this error for a group that does not exist. Older brokers describe such a group as `Dead`. */
 const NOT_FOUND = 'GROUP_ID_NOT_FOUND';
 
 export async function describeGroups(access: AdminAccess, groupIds: readonly string[]): Promise<GroupDescription[]> {
@@ -58,6 +62,7 @@ function deadGroup(groupId: string): ClassicGroupDescription {
   return { groupId, coordinator, state: 'Dead', protocolType: '', protocol: '', members: [], authorizedOperations: [] };
 }
 
+/** A group as `listGroups` lists it. */
 export interface GroupOverview {
   groupId: string;
   protocolType: string;
@@ -68,13 +73,14 @@ export async function listGroups(access: AdminAccess): Promise<GroupOverview[]> 
   return groups.map(({ groupId, protocolType }) => ({ groupId, protocolType }));
 }
 
+/** The result of `deleteGroups` for one group. */
 export interface DeleteGroupsResult {
   groupId: string;
   errorCode?: number;
   error?: KafkaJSProtocolError;
 }
 
-/** Errors: KafkaJSDeleteGroupsError with the groups that still exist. */
+/** Deletes groups. Errors: KafkaJSDeleteGroupsError, which lists the groups that could not be deleted. */
 export async function deleteGroups(access: AdminAccess, groupIds: string[]): Promise<DeleteGroupsResult[]> {
   ensure(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`);
   // kafkajs prints whether there is an invalid name, instead of the name.

@@ -16,8 +16,10 @@ import { type AdminAccess, failuresIn, resultsOf } from './admin-access.ts';
 import { describeGroups } from './groups.ts';
 import { throwFirst } from './topics.ts';
 
+/** A partition with an offset, as `setOffsets` and `deleteTopicRecords` take it. */
 export type SeekEntry = PartitionOffset;
 
+/** The offset that a group has committed for a partition, as `fetchOffsets` returns it. */
 export interface FetchOffsetsPartition extends PartitionOffset {
   metadata: string | null;
 }
@@ -64,18 +66,18 @@ export async function fetchTopicOffsets(access: AdminAccess, topic: string): Pro
   });
 }
 
-/** Returns the end of partitions that have no later record. */
+/** Returns the first offset at or after the timestamp in each partition, or the end offset if there is no such message. */
 export async function fetchTopicOffsetsByTimestamp(
   access: AdminAccess,
   topic: string,
   timestamp?: number,
 ): Promise<PartitionOffset[]> {
   required(topic, 'topic');
-  // The timestamps of messages are digits.
+  // Messages have their timestamps as strings, and applications pass those here.
   const timestampMs = Number(timestamp ?? LATEST);
   ensure(Number.isInteger(timestampMs), `Invalid timestamp ${timestamp}`);
   return access.repeat('UNKNOWN_TOPIC_OR_PARTITION', async () => {
-    // In this order, so that no message lies between the two results.
+    // Look up the end first. Read afterwards, it would skip messages that were written between the two lookups.
     const high = await lookUp(access, topic, LATEST);
     const found = await lookUp(access, topic, timestampMs);
     return [...found].map(([partition, offset]) => ({
@@ -87,9 +89,9 @@ export async function fetchTopicOffsetsByTimestamp(
 
 export interface FetchOffsetsOptions {
   groupId: string;
-  /** Default: all with offsets. */
+  /** The topics whose offsets are returned. Default: all topics with committed offsets. */
   topics?: string[];
-  /** Replaces the offsets -1 and -2, which `resetOffsets` commits, with those of the log. */
+  /** Whether to replace the offsets -1 and -2, which `resetOffsets` commits, with the actual end and start of the log, and to commit those. */
   resolveOffsets?: boolean;
 }
 
@@ -135,7 +137,7 @@ export interface SetOffsetsOptions {
   partitions: PartitionOffset[];
 }
 
-/** Errors: KafkaJSNonRetriableError while the group has members. */
+/** Commits offsets for a group. Errors: KafkaJSNonRetriableError while the group has members. */
 export async function setOffsets(
   access: AdminAccess,
   { groupId, topic, partitions }: SetOffsetsOptions,
@@ -156,7 +158,7 @@ export async function setOffsets(
   resultsOf(await alterGroupOffsets(await access.open(), groupId, offsets));
 }
 
-/** Has the group start at the end of a topic, or at its beginning. */
+/** Makes the group start at the end of a topic, or at its beginning with `earliest`. */
 export async function resetOffsets(
   access: AdminAccess,
   {

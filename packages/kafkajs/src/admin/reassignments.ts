@@ -8,12 +8,13 @@ import { KafkaJSAggregateError, KafkaJSAlterPartitionReassignmentsError } from '
 import { type AdminAccess, failuresIn } from './admin-access.ts';
 import { checkTopics, type ReplicaAssignment } from './topics.ts';
 
+/** The new replicas of some partitions of a topic, as `alterPartitionReassignments` takes them. */
 export interface PartitionReassignment {
   topic: string;
   partitionAssignment: ReplicaAssignment[];
 }
 
-/** kafkajs returns `partition`, and declares `partitionIndex`. */
+/** A partition that is being reassigned. kafkajs returns `partition` but declares `partitionIndex`, so both are set. */
 export interface OngoingPartitionReassignment {
   partition?: number;
   partitionIndex: number;
@@ -22,13 +23,14 @@ export interface OngoingPartitionReassignment {
   removingReplicas?: number[];
 }
 
-/** kafkajs returns `name`, and declares `topic`. */
+/** A topic with partitions that are being reassigned. kafkajs returns `name` but declares `topic`, so both are set. */
 export interface OngoingTopicReassignment {
   name?: string;
   topic: string;
   partitions: OngoingPartitionReassignment[];
 }
 
+/** The result of `listPartitionReassignments`. */
 export interface ListPartitionReassignmentsResponse {
   topics: OngoingTopicReassignment[];
 }
@@ -61,7 +63,7 @@ function checkReassignment({ topic, partitionAssignment }: PartitionReassignment
   }
 }
 
-/** Without `topics`, returns the reassignments of all. */
+/** Returns the reassignments in progress. `topics` limits the result to these partitions. */
 export async function listPartitionReassignments(
   access: AdminAccess,
   { topics, timeout = TIMEOUT_MS }: { readonly topics?: TopicPartitions[] | null; readonly timeout?: number },

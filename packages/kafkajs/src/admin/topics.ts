@@ -21,26 +21,30 @@ import { lenient } from '../lenient-options.ts';
 import { protocolFailure } from '../translated-error.ts';
 import { type AdminAccess, failuresIn, resultsOf } from './admin-access.ts';
 
+/** The name and the value of one configuration. */
 export interface IResourceConfigEntry {
   name: string;
   value: string;
 }
 
+/** The IDs of the brokers that hold a partition, with the preferred leader first. */
 export interface ReplicaAssignment {
   partition: number;
   replicas: number[];
 }
 
+/** A topic for `createTopics`. */
 export interface ITopicConfig {
   topic: string;
-  /** Default: that of the broker. */
+  /** The number of partitions. Default: the broker's `num.partitions`. */
   numPartitions?: number;
-  /** Default: that of the broker. */
+  /** The number of replicas of each partition. Default: the broker's `default.replication.factor`. */
   replicationFactor?: number;
   replicaAssignment?: ReplicaAssignment[];
   configEntries?: IResourceConfigEntry[];
 }
 
+/** A new partition count for a topic, as `createPartitions` takes it. */
 export interface ITopicPartitionConfig {
   topic: string;
   /** The new number of partitions. */
@@ -53,17 +57,18 @@ export interface CreateTopicsOptions {
   topics: ITopicConfig[];
   validateOnly?: boolean;
   waitForLeaders?: boolean;
-  /** Milliseconds. */
+  /** The time limit of the call, in milliseconds. Default: 5000. */
   timeout?: number;
 }
 
 export interface CreatePartitionsOptions {
   topicPartitions: ITopicPartitionConfig[];
   validateOnly?: boolean;
-  /** Milliseconds. */
+  /** The time limit of the call, in milliseconds. Default: 5000. */
   timeout?: number;
 }
 
+/** A topic with its partitions, as `fetchTopicMetadata` returns it. */
 export interface ITopicMetadata {
   name: string;
   partitions: PartitionMetadata[];
@@ -72,7 +77,7 @@ export interface ITopicMetadata {
 const TIMEOUT_MS = 5000;
 const LEADER_POLL_MS = 100;
 
-/** Returns false if all topics exist already. */
+/** Creates topics. Returns false if some already existed, and there was no other failure. */
 export async function createTopics(access: AdminAccess, options: CreateTopicsOptions): Promise<boolean> {
   const { topics, validateOnly = false, waitForLeaders = true, timeout = TIMEOUT_MS } = options;
   checkTopics(topics, 'topics array');
@@ -149,7 +154,7 @@ export async function deleteTopics(
   });
 }
 
-/** Without `topics`, returns all. */
+/** Returns the metadata of the named topics, or of all topics if the list is empty. */
 export async function fetchTopicMetadata(access: AdminAccess, names: readonly string[]): Promise<ITopicMetadata[]> {
   ensure(Array.isArray(names), `Invalid topics array ${names}`);
   for (const name of names) ensure(name && typeof name === 'string', `Invalid topic ${name}`);

@@ -15,6 +15,7 @@ import {
   Writer,
 } from '@skarab/protocol';
 
+/** The subscription that a member sends when it joins its group. */
 export interface MemberMetadata {
   version: number;
   topics: string[];
@@ -24,11 +25,13 @@ export interface MemberMetadata {
 /** Partitions by topic. */
 export type Assignment = { [topic: string]: number[] };
 
+/** Encodes and decodes the data that members of a group exchange. */
 export interface ISerializer<Value> {
   encode(value: Value): Buffer;
   decode(buffer: Buffer): Value | null;
 }
 
+/** The partitions that the leader of a group assigns to one member. */
 export interface MemberAssignment {
   version: number;
   assignment: Assignment;
@@ -43,6 +46,7 @@ function bufferOf(writer: Writer): Buffer {
   return Buffer.from(writer.toBytes());
 }
 
+/** Encodes and decodes subscriptions and assignments, for custom assigners and for the results of `describeGroups`. */
 export const AssignerProtocol = {
   MemberMetadata: {
     encode({ version, topics, userData = Buffer.alloc(0) }: WithoutUserData<MemberMetadata>): Buffer {

@@ -1,27 +1,29 @@
-/**
- * Distribute the partitions of a group among its members.
- */
+/** Assigners, which distribute the partitions of a group among its members. */
 import { Buffer } from 'node:buffer';
 import type { CustomAssignor, EncodedAssignment, EncodedSubscription } from '@skarab/client';
 import type { Cluster, PartitionMetadata } from '../cluster.ts';
 import type { Logger } from '../logger.ts';
 import { AssignerProtocol } from './assigner-protocol.ts';
 
+/** A member of a group with its encoded subscription, as an assigner receives it. */
 export interface GroupMember {
   memberId: string;
   memberMetadata: Buffer;
 }
 
+/** The encoded assignment of one member, as an assigner returns it. */
 export interface GroupMemberAssignment {
   memberId: string;
   memberAssignment: Buffer;
 }
 
+/** The name of an assigner and the encoded subscription with which a member joins. */
 export interface GroupState {
   name: string;
   metadata: Buffer;
 }
 
+/** Distributes partitions among the members of a group. Every member calls `protocol`, and the group's leader calls `assign`. */
 export interface Assigner {
   name: string;
   version: number;
@@ -41,11 +43,12 @@ export interface AssignerCluster {
   refreshMetadataIfNecessary(): Promise<void>;
 }
 
+/** Creates an assigner. Pass such functions in the consumer's option `partitionAssigners`. */
 export type PartitionAssigner = (config: { cluster: AssignerCluster; groupId: string; logger: Logger }) => Assigner;
 
 const VERSION = 0;
 
-/** Has the name and the result of the original, so that old and new members can share a group. */
+/** Has the same name and results as the assigner of kafkajs, so that members that use either library can share a group. */
 export const roundRobin: PartitionAssigner = ({ cluster }) => ({
   name: 'RoundRobinAssigner',
   version: VERSION,
@@ -76,10 +79,10 @@ export const roundRobin: PartitionAssigner = ({ cluster }) => ({
   }),
 });
 
-/** The assigners of the client that come in addition to that of kafkajs. */
+/** The assigners that @skarab/client adds to the one of kafkajs. */
 export type ClientAssigner = 'range' | 'cooperative-sticky';
 
-/** With `cooperativeSticky` alone, members keep reading the partitions that they keep in a rebalance. */
+/** The built-in assigners. If `cooperativeSticky` is the only one, a rebalance does not interrupt the partitions that stay with their member. */
 export const PartitionAssigners = {
   roundRobin,
   range: 'range',

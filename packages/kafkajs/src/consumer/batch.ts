@@ -11,16 +11,17 @@ export interface ReceivedHeaders {
 interface MessageFields {
   key: Buffer | null;
   value: Buffer | null;
-  /** Milliseconds since the epoch. */
+  /** The message's timestamp in milliseconds since the epoch, as a string. */
   timestamp: string;
   attributes: number;
   offset: string;
 }
 
-/** Messages always have `headers`. kafkajs also declares those of old formats, which test doubles of applications may imitate. */
+/** A consumed message. It always has `headers`. The variant with `size` exists only because kafkajs declares it and test doubles may imitate it. */
 export type KafkaMessage = MessageFields &
   ({ headers: ReceivedHeaders; size?: never } | { size: number; headers?: never });
 
+/** Consecutive messages of one partition, as `eachBatch` receives them. Offsets are strings. */
 export interface Batch {
   topic: string;
   partition: number;
@@ -28,11 +29,11 @@ export interface Batch {
   messages: KafkaMessage[];
   isEmpty(): boolean;
   firstOffset(): string | null;
-  /** Includes the markers of transactions and the aborted records after the last message. */
+  /** The last offset of the batch, including transaction markers and aborted records after the last message. */
   lastOffset(): string;
-  /** How many offsets follow the last one. */
+  /** How many offsets of the partition follow the batch's last offset. */
   offsetLag(): string;
-  /** How many offsets follow the first one. */
+  /** How many offsets of the partition follow the batch's first offset. */
   offsetLagLow(): string;
 }
 

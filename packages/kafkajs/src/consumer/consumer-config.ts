@@ -7,76 +7,91 @@ import type { RetryOptions } from '../retry.ts';
 import type { ClientAssigner, PartitionAssigner } from './assigners.ts';
 import type { Batch, KafkaMessage } from './batch.ts';
 
+/** The options of `kafka.consumer()`. */
 export interface ConsumerConfig {
   groupId: string;
   /**
-   * `consumer`: the broker assigns the partitions, and only those that move stop in a rebalance (KIP-848). Needs Kafka 4.0 or later. Default: `classic`.
-   * Not in kafkajs.
+   * The group protocol. With `consumer`, the broker assigns the partitions, and a rebalance interrupts only those that move (KIP-848); this needs Kafka 4.0 or
+   * later. Default: `classic`. kafkajs does not have this option.
    */
   groupProtocol?: 'classic' | 'consumer' | undefined;
-  /** Default: round robin. Only with the protocol `classic`. */
+  /** The assigners, in order of preference. Only for the protocol `classic`. Default: round robin. */
   partitionAssigners?: (PartitionAssigner | ClientAssigner)[] | undefined;
-  /** Milliseconds. */
+  /** How long metadata is cached, in milliseconds. Default: 300000. */
   metadataMaxAge?: number | undefined;
-  /** Milliseconds. Only with the protocol `classic`; otherwise the broker has this setting. */
+  /** How many milliseconds the group waits for a heartbeat. Default: 30000. Only for the protocol `classic`; otherwise the broker decides. */
   sessionTimeout?: number | undefined;
-  /** Milliseconds that a group waits for this member in a rebalance; at least 5 minutes. */
+  /** How many milliseconds the group waits for this member in a rebalance. Values below 5 minutes are raised to 5 minutes. */
   rebalanceTimeout?: number | undefined;
-  /** Milliseconds. Only with the protocol `classic`; otherwise the broker has this setting. */
+  /** The time between heartbeats, in milliseconds. Default: 3000. Only for the protocol `classic`; otherwise the broker decides. */
   heartbeatInterval?: number | undefined;
   maxBytesPerPartition?: number | undefined;
   minBytes?: number | undefined;
   maxBytes?: number | undefined;
-  /** Milliseconds. */
+  /** How many milliseconds a broker may wait for `minBytes`. Default: 500, where kafkajs has 5000. */
   maxWaitTimeInMs?: number | undefined;
   retry?: RetryOptions | undefined;
   allowAutoTopicCreation?: boolean | undefined;
-  /** Not needed: each broker has one fetch in flight. */
+  /** Ignored, because the consumer has at most one fetch in flight per broker. */
   maxInFlightRequests?: number | undefined;
   readUncommitted?: boolean | undefined;
   rackId?: string | undefined;
 }
 
+/** The argument of an `eachMessage` handler. */
 export interface EachMessagePayload {
   topic: string;
   partition: number;
   message: KafkaMessage;
-  /** Not needed: heartbeats are sent beside the handler. Rejects when the group gives the partition to another member. */
+  /** Reports that the handler is alive; heartbeats themselves are sent in the background. Rejects if the partition is going to another member. */
   heartbeat(): Promise<void>;
   /** Pauses the partition; returns a function that resumes it. */
   pause(): () => void;
 }
 
+/** Offsets grouped by topic, as `uncommittedOffsets` returns them. */
 export interface OffsetsByTopicPartition {
   topics: TopicOffsets[];
 }
 
+/** The argument of an `eachBatch` handler. */
 export interface EachBatchPayload {
   batch: Batch;
+  /** Marks the messages up to and including this offset as processed. */
   resolveOffset(offset: string): void;
   heartbeat(): Promise<void>;
   pause(): () => void;
+  /** Commits the given offsets. Without them, commits the resolved offsets if `autoCommitInterval` or `autoCommitThreshold` is reached. */
   commitOffsetsIfNecessary(offsets?: Offsets): Promise<void>;
+  /** Returns the offsets that are resolved but not committed yet. */
   uncommittedOffsets(): OffsetsByTopicPartition;
+  /** Returns false once the consumer is stopping or has crashed. */
   isRunning(): boolean;
-  /** True after a seek. */
+  /** Returns true after a seek in the batch's partition. The rest of the batch should then be skipped. */
   isStale(): boolean;
 }
 
-/** The names that @types/kafkajs had. */
+/** The name that @types/kafkajs had for `EachMessagePayload`. */
 export type ConsumerEachMessagePayload = EachMessagePayload;
+/** The name that @types/kafkajs had for `EachBatchPayload`. */
 export type ConsumerEachBatchPayload = EachBatchPayload;
 
+/** Processes one message. If it throws, the message is retried. */
 export type EachMessageHandler = (payload: EachMessagePayload) => Promise<void>;
+/** Processes one batch. If it throws, the messages that it has not resolved are retried. */
 export type EachBatchHandler = (payload: EachBatchPayload) => Promise<void>;
 
+/** The options of `consumer.run()`. If both handlers are set, only `eachMessage` is called. */
 export interface ConsumerRunConfig {
+  /** Whether processed messages are committed after each batch. Default: true. */
   autoCommit?: boolean;
-  /** Milliseconds between commits within a batch. */
+  /** The time between commits within a batch, in milliseconds. */
   autoCommitInterval?: number | null;
   /** The number of messages after which offsets are committed within a batch. */
   autoCommitThreshold?: number | null;
+  /** Whether a batch counts as processed when `eachBatch` returns without an error. Default: true. */
   eachBatchAutoResolve?: boolean;
+  /** How many partitions are processed at the same time. Default: 1. */
   partitionsConsumedConcurrently?: number;
   eachBatch?: EachBatchHandler;
   eachMessage?: EachMessageHandler;

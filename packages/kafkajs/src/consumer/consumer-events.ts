@@ -17,5 +17,6 @@ export const consumerEvents = {
   ...networkEvents('consumer'),
 } as const;
 
+/** The names of the events that a consumer emits. */
 export type ConsumerEvents = typeof consumerEvents;
 export type EmitConsumerEvent = (event: keyof ConsumerEvents, payload?: object) => void;

@@ -21,23 +21,34 @@ import type { TopicPartitions, TopicSelection } from './paused-partitions.ts';
 import { RunSupervisor } from './run-supervisor.ts';
 import { type ConsumerSubscribeTopic, type ConsumerSubscribeTopics, Subscriptions } from './subscriptions.ts';
 
+/** An offset for `commitOffsets`. It is the offset of the next message to read. */
 export interface TopicPartitionOffsetAndMetadata extends TopicPartitionOffset {
   metadata?: string | null;
 }
 
+/** A member of a consumer group, with the calls of kafkajs. Create it with `kafka.consumer()`. */
 export interface Consumer {
+  /** Checks that a broker can be reached, with retries. */
   connect(): Promise<void>;
+  /** Stops the consumer, and closes its connections. */
   disconnect(): Promise<void>;
+  /** Adds topics or patterns to the subscription. Errors: KafkaJSNonRetriableError while the consumer is running. */
   subscribe(subscription: ConsumerSubscribeTopics | ConsumerSubscribeTopic): Promise<void>;
-  /** Resolves when the consumer has joined its group. */
+  /** Starts passing messages to the handler. Resolves when the consumer has joined its group. */
   run(config?: ConsumerRunConfig): Promise<void>;
+  /** Waits for the running handlers, and leaves the group. `run` may be called again afterwards. */
   stop(): Promise<void>;
+  /** Commits the given offsets. The consumer must be running. */
   commitOffsets(offsets: TopicPartitionOffsetAndMetadata[]): Promise<void>;
-  /** The offsets -1 and -2 stand for the end and the beginning. */
+  /** Moves to an offset in one partition. The offset -1 stands for the end, and -2 for the beginning. */
   seek(position: TopicPartitionOffset): void;
+  /** Returns the state and the members of this consumer's group. */
   describeGroup(): Promise<GroupDescription>;
+  /** Stops passing messages of these topics or partitions to the handler, until `resume` or the end of the run. */
   pause(topics: TopicSelection[]): void;
+  /** Returns the assigned partitions that are paused. */
   paused(): TopicPartitions[];
+  /** Continues with topics or partitions that were paused. */
   resume(topics: TopicSelection[]): void;
   readonly events: ConsumerEvents;
   on: On<ConsumerEvents>;

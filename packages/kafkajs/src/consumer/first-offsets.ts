@@ -7,21 +7,21 @@
 import type { Consumer, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { Subscriptions } from './subscriptions.ts';
 
-/** For requests about new partitions, which the other partitions and the group wait for. */
+/** The time limit for requests about new partitions. It is short, because the other partitions and the group wait for these requests. */
 export const POSITION_LIMITS = { timeoutMs: 5000 };
 
 const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
 export class FirstOffsets {
   readonly #subscriptions: Subscriptions;
-  /** The ends that were found, of partitions that had no committed offset when they were last assigned. */
+  /** The end offsets that were found for partitions that had no committed offset when they were last assigned. */
   readonly #ends = new Map<string, number>();
 
   constructor(subscriptions: Subscriptions) {
     this.#subscriptions = subscriptions;
   }
 
-  /** Moves new partitions to their first offsets, and returns those that are ends. Errors: ClientError. */
+  /** Moves new partitions to their first offsets. Returns the positions of those that start at the end, for committing. Errors: ClientError. */
   async apply(client: Consumer, partitions: readonly TopicPartition[]): Promise<OffsetToCommit[]> {
     const subscriptions = this.#subscriptions;
     // The client finds the beginnings itself, unless other topics start at the end.
@@ -32,7 +32,7 @@ export class FirstOffsets {
     const early = fresh.filter(({ topic }) => subscriptions.startOf(topic) === true);
     const late = fresh.filter(({ topic }) => subscriptions.startOf(topic) === false);
     const unknown = late.filter((partition) => !this.#ends.has(nameOf(partition)));
-    // If a lookup takes too long, the client goes on with it.
+    // If a lookup times out, the client continues it in the background.
     await Promise.allSettled([
       client.seek('earliest', early, POSITION_LIMITS),
       client.seek('latest', unknown, POSITION_LIMITS),

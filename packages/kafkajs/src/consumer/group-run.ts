@@ -15,6 +15,7 @@ import { byTopic, PausedPartitions, type TopicPartitions, type TopicSelection } 
 import { Runner } from './runner.ts';
 import type { Subscriptions } from './subscriptions.ts';
 
+/** An offset in one partition, as a string. */
 export interface TopicPartitionOffset {
   topic: string;
   partition: number;
@@ -39,7 +40,7 @@ export const SESSION_TIMEOUT_MS = 30_000;
 /** A handler that takes longer for one message loses its partition. */
 const MAX_POLL_INTERVAL_MS = 300_000;
 const MAX_FETCH_BYTES = 10_485_760;
-/** Partitions that were just assigned, resumed or moved wait for the end of the request in flight. With the 5 seconds of kafkajs, they would stand still. */
+/** The default for `maxWaitTimeInMs`. Newly assigned, resumed or moved partitions wait for the fetch in flight, so the 5 s of kafkajs would stall them. */
 const MAX_FETCH_WAIT_MS = 500;
 const MAX_INT = 0x7fffffff;
 
@@ -52,7 +53,7 @@ export class GroupRun implements LocalMember {
   readonly #runner: Runner;
   readonly #heartbeats: NodeJS.Timeout;
   readonly #paused = new PausedPartitions();
-  /** The pauses of handlers, until their partitions are resumed. */
+  /** The pauses that handlers have requested. Each is removed when its partition is resumed. */
   readonly #pauses = new Set<TopicPartition>();
   #ending: Promise<void> | undefined;
   #isClosed = false;
@@ -61,7 +62,7 @@ export class GroupRun implements LocalMember {
   readonly #joined = Promise.withResolvers<void>();
   /** Positions that the application has set before the group assigned their partitions. */
   readonly #seeks = new Map<string, TopicPartitionOffset>();
-  /** New partitions whose first offsets are being looked up. That would replace a seek. */
+  /** The new partitions whose first offsets are being looked up. A seek must wait for that, or the lookup would overwrite it. */
   readonly #positioning = new Set<string>();
 
   /** Errors: those of the options. */
@@ -184,7 +185,7 @@ export class GroupRun implements LocalMember {
     }
   }
 
-  /** Moves new partitions to their first offsets, or to where the application has asked for. */
+  /** Moves new partitions to their first offsets, and then applies any seek that the application has requested for them. */
   async #position(partitions: readonly TopicPartition[]): Promise<void> {
     const { firstOffsets, config, logger } = this.#parts;
     const warn = ({ message }: Error): void => logger.warn(`Cannot commit the first offsets: ${message}`);

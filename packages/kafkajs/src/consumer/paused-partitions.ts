@@ -1,17 +1,19 @@
 /**
  * The partitions that the application has paused. They stay paused when the group assigns them again, until the run ends.
  */
+/** Identifies a partition by its topic and its number. */
 export interface TopicPartition {
   topic: string;
   partition: number;
 }
 
+/** Some partitions of one topic. */
 export interface TopicPartitions {
   topic: string;
   partitions: number[];
 }
 
-/** Without `partitions`, all of the topic, including those that are assigned later. */
+/** The partitions to pause or resume. Without `partitions`, it selects the whole topic, including partitions that are assigned later. */
 export interface TopicSelection {
   topic: string;
   partitions?: number[];
@@ -19,7 +21,7 @@ export interface TopicSelection {
 
 interface PausedTopic {
   readonly isWhole: boolean;
-  /** Partitions that differ from `isWhole`. */
+  /** The partitions whose state is the opposite of `isWhole`. */
   readonly exceptions: Set<number>;
 }
 

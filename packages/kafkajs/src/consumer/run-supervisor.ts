@@ -15,12 +15,12 @@ interface Order {
 export class RunSupervisor {
   readonly #parts: Omit<GroupRunParts, 'config' | 'onCrash'>;
   readonly #members: LocalMembers;
-  /** From `run` to `stop`, or to a crash without a restart. */
+  /** Set from `run` until `stop`, or until a crash without a restart. */
   #order: Order | undefined;
-  /** Also while it ends, so that its handlers can commit. */
+  /** The current run. It stays set while it is ending, so that its handlers can commit. */
   #run: GroupRun | undefined;
   #ending: Promise<void> | undefined;
-  /** `run` was called while the last run was ending. */
+  /** Whether `run` was called while the last run was still ending. */
   #isQueued = false;
   #restart: NodeJS.Timeout | undefined;
 
@@ -33,7 +33,7 @@ export class RunSupervisor {
     return this.#order !== undefined;
   }
 
-  /** Undefined between runs. A run that is ending only counts for its own handlers once the next one was requested. */
+  /** The current run, or undefined between runs. Once the next run has been requested, an ending run is visible only to its own handlers. */
   get current(): GroupRun | undefined {
     return this.#isQueued && this.#run?.isCaller !== true ? undefined : this.#run;
   }
@@ -84,7 +84,7 @@ export class RunSupervisor {
     }
   }
 
-  /** Never rejects. */
+  /** Ends the current run, if there is one. Never rejects. */
   #end(): Promise<void> | undefined {
     const run = this.#run;
     if (run === undefined) return undefined;
@@ -118,7 +118,7 @@ export class RunSupervisor {
       logger.error(`Restarting the consumer in ${retryTime}ms`, { retryCount, retryTime, groupId });
       this.#restart = setTimeout(() => void this.#start(order), retryTime);
     } else if (this.#order === order) {
-      // Before the event, whose listeners may call `run`.
+      // Clear the order before emitting the event, because its listeners may call `run`.
       this.#order = undefined;
       logger.error('The consumer has stopped: listen to consumer.events.CRASH to run it again', { groupId });
     }

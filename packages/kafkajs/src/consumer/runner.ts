@@ -29,7 +29,7 @@ export interface RunnerParts {
   readonly onCrash: (error: Error) => void;
 }
 
-/** Errors of a member that the group has moved on without. */
+/** The errors that a member gets when the group has moved on without it. */
 const REBALANCE_ERRORS: ReadonlySet<string> = new Set([
   'REBALANCE_IN_PROGRESS',
   'ILLEGAL_GENERATION',
@@ -37,16 +37,16 @@ const REBALANCE_ERRORS: ReadonlySet<string> = new Set([
   'UNKNOWN_MEMBER_ID',
 ]);
 
-/** A batch in the hands of a handler. */
+/** The state of a batch that a handler is working on. */
 interface BatchState {
-  /** The application has moved its partition to another offset. */
+  /** Whether the application has moved the batch's partition to another offset. */
   isStale: boolean;
   hasEnded: boolean;
   /** The last call of the handler, until the batch has ended. */
   call?: HandlerCall | undefined;
 }
 
-/** One call of a handler. Timers that it has set keep this in their context after it has returned. */
+/** Identifies one call of a handler. Timers that the handler sets keep this in their async context even after it has returned. */
 type HandlerCall = object;
 
 const handled = new AsyncLocalStorage<HandlerCall>();
@@ -56,7 +56,7 @@ export class Runner {
   readonly #workers: Promise<void>[];
   /** The last batch of each partition. */
   readonly #current = new Map<string, BatchState>();
-  /** The failures of each partition since its last successful batch; under '' those of the client. */
+  /** The retries of each partition since its last successful batch. The key '' counts failures of the client itself. */
   readonly #retries = new Map<string, Retries>();
   #hasCrashed = false;
 
@@ -70,7 +70,7 @@ export class Runner {
     return !this.#parts.signal.aborted && !this.#hasCrashed;
   }
 
-  /** True in a handler that is running, and in what it calls. */
+  /** Whether the current code was called, directly or indirectly, by a handler that is still running. */
   get isCaller(): boolean {
     const caller = handled.getStore();
     return caller !== undefined && [...this.#current.values()].some(({ call }) => call === caller);
@@ -150,7 +150,7 @@ export class Runner {
       else this.#parts.pause(received);
     } catch (error) {
       this.#logFailure(error, batch);
-      // The error of the handler says more than one of the commit.
+      // Ignore an error of the commit, because the handler's error is more informative.
       if (config.autoCommit !== false) await commits.commit().catch(() => {});
       throw error;
     } finally {
@@ -210,7 +210,7 @@ export class Runner {
     if (config.eachBatchAutoResolve !== false) resolveOffset(batch.lastOffset());
   }
 
-  /** For handlers that pause the partition, return, and resolve its messages later. Returns false if it is too late for that. */
+  /** Resolves an offset after `eachBatch` has returned, as handlers do that pause the partition and finish later. Returns false if it is too late. */
   #resolveLate(received: ConsumerBatch, state: BatchState, offset: number): boolean {
     const { client, config, commits, logger } = this.#parts;
     const { topic, partition, nextOffset } = received;
@@ -243,7 +243,7 @@ export class Runner {
     return position?.lag === undefined ? lastOffset + 1 : position.offset + position.lag;
   }
 
-  /** Handlers may throw anything. */
+  /** Logs an error of a handler, which may be any value. */
   #logFailure(error: unknown, { topic, partition }: Batch): void {
     const { config, logger } = this.#parts;
     if (error instanceof KafkaJSError) return;

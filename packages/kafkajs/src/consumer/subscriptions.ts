@@ -3,11 +3,13 @@
  */
 import { KafkaJSNonRetriableError } from '../errors.ts';
 
+/** The argument of `subscribe`: topics by name or by pattern. `fromBeginning` applies to partitions without a committed offset. */
 export interface ConsumerSubscribeTopics {
   topics: (string | RegExp)[];
   fromBeginning?: boolean;
 }
 
+/** The older argument of `subscribe`, for one topic or pattern. */
 export interface ConsumerSubscribeTopic {
   topic: string | RegExp;
   fromBeginning?: boolean;
@@ -32,7 +34,7 @@ export class Subscriptions {
       );
     for (const one of added as readonly (string | RegExp)[])
       if (typeof one === 'string') this.#names.set(one, Boolean(fromBeginning));
-      // Without the flags that make a pattern remember its last match.
+      // Drop the flags that make a pattern remember its last match.
       else
         this.#patterns.push({
           pattern: new RegExp(one.source, one.flags.replace(/[gy]/g, '')),
@@ -40,7 +42,7 @@ export class Subscriptions {
         });
   }
 
-  /** The names, or one pattern for all subscriptions if there is a pattern among them. Without subscriptions, it matches nothing. */
+  /** The topic names, or one pattern for all subscriptions if any of them is a pattern. Without subscriptions, the pattern matches nothing. */
   get topics(): string[] | RegExp {
     if (this.#patterns.length === 0 && this.#names.size > 0) return this.names;
     return new TopicPattern(this);
@@ -61,7 +63,7 @@ export class Subscriptions {
     return [...names, ...patterns].join('|') || '^$';
   }
 
-  /** Whether all subscriptions start at the beginning of the topics, or none; undefined if they differ. */
+  /** True if all subscriptions start at the beginning, false if none does, and undefined if they differ. */
   get fromBeginning(): boolean | undefined {
     const all = new Set([...this.#names.values(), ...this.#patterns.map(({ fromBeginning }) => fromBeginning)]);
     return all.size > 1 ? undefined : all.has(true);

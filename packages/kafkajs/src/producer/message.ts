@@ -3,23 +3,25 @@
  */
 import type { HeaderValue } from '@skarab/client';
 
+/** The headers of a message, by name. A list writes one header for each of its values. */
 export interface IHeaders {
   [name: string]: Buffer | string | (Buffer | string)[] | undefined;
 }
 
+/** A message to send. A null `value` deletes the key from a compacted topic. */
 export interface Message {
   key?: Buffer | string | null;
   value: Buffer | string | null;
   partition?: number;
   headers?: IHeaders;
-  /** Milliseconds since the epoch. */
+  /** The message's timestamp in milliseconds since the epoch, as a string. Default: now. */
   timestamp?: string;
 }
 
-/** Returns a copy that later changes of the message do not reach, except for those of the bytes in its buffers. */
+/** Returns a copy that is not affected by later changes to the message. The bytes of its buffers are still shared. */
 export function copyOf(message: Message): Message {
   const { key, value, partition, timestamp, headers } = message;
-  // The fields may be getters of a class, and partitioners may read others.
+  // Read the known fields explicitly, because they may be getters of a class. Keep other fields too, because partitioners may read them.
   return { ...message, key, value, partition, timestamp, headers: headers && { ...headers } } as Message;
 }
 

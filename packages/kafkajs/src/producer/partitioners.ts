@@ -1,20 +1,22 @@
-/**
- * Select the partitions of messages: by key, or in rotation without one.
- */
+/** Partitioners, which select the partition of a message by its key, or in rotation if it has none. */
 import { Buffer } from 'node:buffer';
 import { murmur2 } from '@skarab/records';
 import type { PartitionMetadata } from '../cluster.ts';
 import type { Message } from './message.ts';
 
+/** What a partitioner receives for each message. */
 export interface PartitionerArgs {
   topic: string;
   partitionMetadata: PartitionMetadata[];
   message: Message;
 }
 
+/** Creates a partitioner, which returns the partition for a message. Pass it as the producer's option `createPartitioner`. */
 export type ICustomPartitioner = () => (args: PartitionerArgs) => number;
 
+/** The type of `Partitioners.DefaultPartitioner`. */
 export type DefaultPartitioner = ICustomPartitioner;
+/** The type of `Partitioners.LegacyPartitioner`. */
 export type LegacyPartitioner = ICustomPartitioner;
 
 type KeyHash = (key: Buffer) => number;
@@ -34,11 +36,12 @@ function partitionerWith(hash: KeyHash): ICustomPartitioner {
   };
 }
 
-/** As the Java client. */
+/** Hashes keys as the Java client does. */
 const javaPartitioner = partitionerWith((key) => murmur2(key));
-/** As kafkajs before 2.0. */
+/** Hashes keys as kafkajs did before 2.0. */
 const legacyPartitioner = partitionerWith(legacyHash);
 
+/** The built-in partitioners. The default hashes keys as the Java client does, and `LegacyPartitioner` as kafkajs did before 2.0. */
 export const Partitioners = {
   DefaultPartitioner: javaPartitioner,
   LegacyPartitioner: legacyPartitioner,

@@ -1,6 +1,4 @@
-/**
- * Calls that the application may not have awaited. They look for the partitions of their topics first, so that the client does not know of them yet.
- */
+/** Tracks calls that the application may not have awaited. While such a call looks up its topic's partitions, the underlying client does not know of it yet. */
 export class PendingCalls {
   readonly #calls = new Set<Promise<unknown>>();
 

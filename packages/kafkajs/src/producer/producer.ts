@@ -1,6 +1,6 @@
 /**
- * The producer of kafkajs. Its options belong to calls, those of the client below to producers, so there is one such producer for each combination of
- * `acks` and `compression`.
+ * The producer of kafkajs. kafkajs sets `acks` and `compression` per call, but @skarab/client sets them per producer, so there is one underlying producer for
+ * each combination.
  */
 import type { ProducerOptions, Producer as RecordProducer } from '@skarab/client';
 import { ensure } from '../checks.ts';
@@ -27,16 +27,17 @@ import {
   type Target,
 } from './writer.ts';
 
+/** The options of `kafka.producer()`. */
 export interface ProducerConfig {
   createPartitioner?: ICustomPartitioner | undefined;
   retry?: RetryOptions | undefined;
-  /** Milliseconds. */
+  /** How long metadata is cached, in milliseconds. Default: 300000. */
   metadataMaxAge?: number | undefined;
   allowAutoTopicCreation?: boolean | undefined;
-  /** Not needed: records are never doubled by retries. If true, sends must have `acks: -1`. */
+  /** If true, sends must have `acks: -1`. Such sends are idempotent anyway, so retries never duplicate their messages. */
   idempotent?: boolean | undefined;
   transactionalId?: string | undefined;
-  /** Milliseconds. */
+  /** How long a transaction may stay open, in milliseconds. Default: 60000. */
   transactionTimeout?: number | undefined;
   maxInFlightRequests?: number | undefined;
 }
@@ -47,8 +48,10 @@ const EVENTS = {
   ...networkEvents('producer'),
 } as const;
 
+/** The names of the events that a producer emits. */
 export type ProducerEvents = typeof EVENTS;
 
+/** A producer, with the calls of kafkajs. Create it with `kafka.producer()`, and call `connect` before sending. */
 export interface Producer extends Sender {
   connect(): Promise<void>;
   /** Waits for the calls of `send` so far, and aborts an open transaction. */
@@ -56,6 +59,7 @@ export interface Producer extends Sender {
   isIdempotent(): boolean;
   readonly events: ProducerEvents;
   on: On<ProducerEvents>;
+  /** Begins a transaction. Errors: KafkaJSNonRetriableError without a `transactionalId`, or while another transaction is open. */
   transaction(): Promise<Transaction>;
   logger(): Logger;
 }
@@ -66,11 +70,11 @@ export interface ProducerParts extends ProducerConfig {
   readonly members: LocalMembers;
 }
 
-/** What lives from `connect` to `disconnect`. */
+/** The state that lives from `connect` to `disconnect`. */
 interface Connection {
-  /** By the options that they were created for. */
+  /** The underlying producers, keyed by the options that they were created for. */
   readonly producers: Map<string, RecordProducer>;
-  /** Sends and commits. */
+  /** The pending sends and commits. */
   readonly calls: PendingCalls;
   isInTransaction: boolean;
 }
@@ -189,7 +193,7 @@ export function createProducer(parts: ProducerParts): Producer {
   };
 }
 
-/** The time for all retries takes the place of their number, so that a record has as long as in kafkajs. */
+/** Converts the number of retries into timeouts, so that a record has as much time as it would have in kafkajs. */
 function retryOptions(retry: RetryOptions | undefined, requestTimeoutMs: number): ProducerOptions {
   const budgetMs = retryBudgetMs(retry);
   return {

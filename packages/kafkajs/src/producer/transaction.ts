@@ -10,30 +10,38 @@ import { translatedError } from '../translated-error.ts';
 import { PendingCalls } from './pending-calls.ts';
 import { type Sender, senderOf } from './writer.ts';
 
+/** An offset in a partition, as a string. */
 export interface PartitionOffset {
   partition: number;
   offset: string;
 }
 
+/** Offsets in some partitions of one topic. */
 export interface TopicOffsets {
   topic: string;
   partitions: PartitionOffset[];
 }
 
+/** Offsets to commit, grouped by topic. Each is the offset of the next message to read. */
 export interface Offsets {
   topics: TopicOffsets[];
 }
 
+/** An open transaction. It includes all calls made before `commit`, even those that were not awaited, and cannot be committed if one of them has failed. */
 export interface Transaction extends Sender {
+  /** Adds a consumer group's offsets to the transaction, so that they are committed with it. */
   sendOffsets(offsets: Offsets & { consumerGroupId: string }): Promise<void>;
+  /** Waits for the calls so far and commits. If this rejects and `isActive()` is still true, call `abort`. */
   commit(): Promise<void>;
+  /** Aborts the transaction. */
   abort(): Promise<void>;
+  /** Returns false once the transaction has ended, or the producer has disconnected. */
   isActive(): boolean;
 }
 
 export interface TransactionParts {
   readonly open: OpenTransaction<string | Uint8Array, string | Uint8Array>;
-  /** Writes to `open`. */
+  /** Writes messages to the transaction `open`. */
   readonly sendBatch: Sender['sendBatch'];
   readonly members: LocalMembers;
   /** False once the producer has disconnected, which aborts the transaction. */
@@ -104,7 +112,7 @@ export function createTransaction({ open, sendBatch, members, isConnected, onEnd
   };
 }
 
-/** kafkajs has digits in place of both numbers. Errors: KafkaJSNonRetriableError. */
+/** Converts offsets to numbers. kafkajs may have strings for both partitions and offsets. Errors: KafkaJSNonRetriableError. */
 export function offsetsOf({ topics }: Offsets): OffsetToCommit[] {
   ensure(Array.isArray(topics), 'Missing offset topics');
   return topics.flatMap(({ topic, partitions }) => {

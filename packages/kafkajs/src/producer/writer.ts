@@ -11,30 +11,36 @@ import type { CompressionTypes } from './compression.ts';
 import { copyOf, headerPairs, type Message } from './message.ts';
 import type { ICustomPartitioner } from './partitioners.ts';
 
+/** Messages for one topic. */
 export interface TopicMessages {
   topic: string;
   messages: Message[];
 }
 
 export interface SendOptions {
-  /** -1: all in-sync replicas; 1: the leader; 0: no response. */
+  /** The acknowledgement to wait for: -1 from all in-sync replicas, 1 from the leader, or 0 for none. Default: -1. */
   acks?: number;
   /** Milliseconds that the broker may wait for the acknowledgements. */
   timeout?: number;
   compression?: CompressionTypes;
 }
 
+/** The argument of `send`: messages for one topic. */
 export interface ProducerRecord extends SendOptions, TopicMessages {}
 
+/** The argument of `sendBatch`: messages for several topics. */
 export interface ProducerBatch extends SendOptions {
   topicMessages?: TopicMessages[];
 }
 
 export interface Sender {
+  /** Sends messages to one topic. Resolves with one result per partition, or with none for `acks: 0`. */
   send(record: ProducerRecord): Promise<RecordMetadata[]>;
+  /** Like `send`, for several topics. */
   sendBatch(batch: ProducerBatch): Promise<RecordMetadata[]>;
 }
 
+/** Where the messages of a call were written in one partition. `baseOffset` is the offset of the first. */
 export interface RecordMetadata {
   topicName: string;
   partition: number;
@@ -44,12 +50,12 @@ export interface RecordMetadata {
   /** Only brokers before Kafka 0.11 return this. */
   timestamp?: string;
   baseOffset?: string;
-  /** -1 unless the topic has timestamps of the broker. */
+  /** The time at which the broker appended the messages, or '-1' unless the topic uses LogAppendTime. */
   logAppendTime?: string;
   logStartOffset?: string;
 }
 
-/** After this time, the partitions of a topic are requested again. */
+/** If a send takes longer than this, the partitions of its topics are requested again. */
 const LATE_MS = 1000;
 
 /** A producer of the client, or its transaction. */
@@ -64,7 +70,7 @@ export class MessageWriter {
     this.#partitioner = partitioner;
   }
 
-  /** Errors: the first failure, once all messages have their outcome. */
+  /** Writes the messages, and returns one result per partition. Errors: the first failure, once all messages have their outcome. */
   async write(target: Target, { topicMessages: given = [], acks, timeout }: ProducerBatch): Promise<RecordMetadata[]> {
     // The application may reuse its arrays and messages as soon as `send` has returned.
     const topicMessages = given.map(({ topic, messages }) => ({ topic, messages: messages.map(copyOf) }));
@@ -73,7 +79,7 @@ export class MessageWriter {
     const records = topicMessages.flatMap(({ topic, messages }, i) =>
       messages.map((message) => ({
         topic,
-        // kafkajs accepts digits, too.
+        // kafkajs accepts a partition as a string, too.
         partition: Number(this.#partitioner({ topic, partitionMetadata: partitions[i]!, message })),
         key: message.key,
         value: message.value,
@@ -81,7 +87,7 @@ export class MessageWriter {
         headers: headerPairs(message.headers),
       })),
     );
-    // A topic may have lost this partition, or the partition its leader. Later messages should not wait for it, too.
+    // A slow send may mean that its partition is gone or has no leader. Refresh the metadata, so that later messages avoid that partition.
     const late = setTimeout(() => {
       for (const { topic } of topicMessages) void cluster.refresh(topic);
     }, LATE_MS);
@@ -105,7 +111,7 @@ export class MessageWriter {
   }
 }
 
-/** Returns both methods of a sender. */
+/** Returns `send` and `sendBatch`, both implemented by the given function. */
 export function senderOf(sendBatch: Sender['sendBatch']): Sender {
   const send = (record: ProducerRecord): Promise<RecordMetadata[]> => {
     const { topic, messages, ...options } = { ...record };
@@ -132,7 +138,7 @@ export function checkBatch({ topicMessages = [], acks = -1 }: ProducerBatch, isI
   }
 }
 
-/** The client has repeated what could be repeated. */
+/** Translates a failure. A retriable error means that the client has already used up its retries. */
 function finalError(failure: unknown): Error {
   const error = translatedError(failure);
   const isExhausted = failure instanceof KafkaError && failure.retriable;
