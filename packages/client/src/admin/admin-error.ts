@@ -1,4 +1,4 @@
-/** Turns the outcomes of an admin call into its results or an `AdminError`. */
+/** Converts the outcomes of an admin call into its results or an `AdminError`. */
 import { KafkaError } from '@skarab/base';
 import { ClientError, clientError } from '../client-error.ts';
 import type { Outcomes } from './outcomes.ts';

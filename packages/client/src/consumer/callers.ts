@@ -10,7 +10,7 @@ const MAX_DEPTH = 16;
 /** Enough for a loop that reads through two generators. */
 const GENERATOR_DEPTH = 5;
 
-/** The code of Node that turns an iterable into a stream. */
+/** Matches the modules of Node.js that convert an iterable into a stream. */
 const STREAMS = /^node:internal\/(?:streams\/(?:from|pipeline|readable)|webstreams\/)/;
 
 /** The functions in that code that fill a stream. Its others call the application with items, or with a whole source, and read nothing ahead. */

@@ -42,7 +42,7 @@ export interface Consumer {
   commitOffsets(offsets: TopicPartitionOffsetAndMetadata[]): Promise<void>;
   /** Moves to an offset in one partition. The offset -1 stands for the end, and -2 for the beginning. */
   seek(position: TopicPartitionOffset): void;
-  /** Returns the state and the members of this consumer's group. */
+  /** Returns the state and the members of this consumer's group. It supports only the protocol `classic`. */
   describeGroup(): Promise<GroupDescription>;
   /** Stops passing messages of these topics or partitions to the handler, until `resume` or the end of the run. */
   pause(topics: TopicSelection[]): void;

@@ -1,6 +1,7 @@
 /**
  * The partitions that the application has paused. They stay paused when the group assigns them again, until the run ends.
  */
+
 /** Identifies a partition by its topic and its number. */
 export interface TopicPartition {
   topic: string;

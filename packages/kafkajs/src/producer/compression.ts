@@ -1,6 +1,7 @@
 /**
  * The codecs of produced batches. All of them are built in.
  */
+
 /** The values of the option `compression`. All codecs are built in. */
 export const CompressionTypes = { None: 0, GZIP: 1, Snappy: 2, LZ4: 3, ZSTD: 4 } as const;
 /** A value of `CompressionTypes`. */

@@ -56,7 +56,7 @@ export function digitsOf(value: unknown): unknown {
   return isRawJSON(value) ? value.rawJSON : value;
 }
 
-/** Like `JSON.stringify`, but writes bigints. Errors: TypeError for what JSON would turn into null or into an empty object. */
+/** Like `JSON.stringify`, but writes bigints. Errors: TypeError for what JSON would write as null or as an empty object. */
 export function stringifyExactly(value: unknown): string {
   const text = JSON.stringify(value, (name, part: unknown) => {
     if (typeof part === 'bigint') return exactInteger(part);

@@ -427,7 +427,7 @@ test('asks for another step only if it has left batches behind', () => {
       ['b', false],
     ],
   );
-  // A request has room for one batch, and partitions take turns.
+  // A request has room for one batch, and partitions are served in rotation.
   bench.write('c');
   bench.write('d');
   bench.write('e', 1);

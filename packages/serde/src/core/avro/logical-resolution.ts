@@ -1,11 +1,11 @@
 /**
- * Resolves logical types. Avro resolves only the raw values, which would turn 12.50 into 0.1250, or milliseconds into microseconds.
+ * Resolves logical types. Avro resolves only the raw values, which would change 12.50 into 0.1250, or milliseconds into microseconds.
  */
 import { type AvroType, logicalNameOf, SchemaError, standardLogicalNameOf } from '@skarab/schemas';
 import { isInt, isLong } from './avro-value.ts';
 import { type LogicalTypes, logicalTypeOf } from './logical-types.ts';
 
-/** Turns the writer's raw value into the value for the application. Errors: SchemaError if the reader's type cannot hold it. */
+/** Converts the writer's raw value into the value for the application. Errors: SchemaError if the reader's type cannot hold it. */
 export type Conversion = (raw: unknown) => unknown;
 
 /** The origin of each logical type for times, and the length of its unit in nanoseconds. */
