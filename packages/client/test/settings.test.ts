@@ -27,6 +27,8 @@ test('rejects unknown options with a suggestion, and invalid values with the val
     () => new Kafka({ bootstrapServers }).open({ retryBackoffMs: -1 }, false),
     /must be an integer of at least 0/,
   );
+  const withoutPrefix = { autoOffsetReset: 'PT1H' as never };
+  assert.throws(() => new Kafka({ bootstrapServers }).consumer(withoutPrefix), /by_duration:/);
 });
 
 test('takes a property file of Java clients', () => {

@@ -13,7 +13,8 @@ const offsetReset: Setting<AutoOffsetReset> = {
   kafkaName: 'auto.offset.reset',
   fallback: 'latest',
   values: 'earliest, latest, none or by_duration:PnDTnHnMn.nS',
-  accepts: (value) => RESETS.includes(String(value)) || durationMs(String(value).replace(/^by_duration:/, '')) >= 0,
+  accepts: (value) =>
+    RESETS.includes(String(value)) || durationMs(/^by_duration:(.*)/.exec(String(value))?.[1] ?? '') >= 0,
   parse: (value) =>
     value
       .trim()
