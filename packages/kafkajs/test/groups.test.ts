@@ -34,6 +34,8 @@ testOnBoth('members with kafkajs, with the adapter and with the protocol `consum
   }
   await shared.promise;
   assert.deepEqual([...owners.values()].flat().sort(), [0, 1, 2, 3]);
+  const described = await members[2]!.describeGroup();
+  assert.deepEqual([described.protocolType, described.members.length], ['consumer', 3]);
   await Promise.all(members.map((member) => member.disconnect()));
 });
 
@@ -212,4 +214,18 @@ test('encodes the data of members like kafkajs', () => {
   assert.deepEqual(ourMetadata.decode(MemberMetadata.encode(metadata)), metadata);
   assert.deepEqual(ourAssignment.decode(MemberAssignment.encode(assignment)), assignment);
   assert.equal(ourAssignment.decode(Buffer.alloc(0)), null);
+});
+
+testOnBoth('a header named __proto__ is a header like any other', async (broker) => {
+  const topic = 'odd-header';
+  await broker.createTopic({ topic });
+  const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
+  const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: topic })];
+  await producer.connect();
+  await producer.send({ topic, messages: [{ value: 'v', headers: { ['__proto__']: 'x' } }] });
+  await consumer.subscribe({ topic, fromBeginning: true });
+  const received = Promise.withResolvers<object>();
+  await consumer.run({ eachMessage: async ({ message }) => received.resolve(message.headers!) });
+  assert.equal(String(Object.entries(await received.promise)), '__proto__,x');
+  await Promise.all([producer.disconnect(), consumer.disconnect()]);
 });

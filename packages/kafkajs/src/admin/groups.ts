@@ -2,9 +2,15 @@
  * Requests about consumer groups.
  */
 import { Buffer } from 'node:buffer';
-import type { ClassicGroupDescription } from '@skarab/client';
-import { deleteGroups as deleteThem, describeClassicGroups, listGroups as listThem } from '@skarab/client/admin';
+import type { ClassicGroupDescription, ConsumerGroupDescription } from '@skarab/client';
+import {
+  deleteGroups as deleteThem,
+  describeClassicGroups,
+  describeConsumerGroups,
+  listGroups as listThem,
+} from '@skarab/client/admin';
 import { ensure } from '../checks.ts';
+import { AssignerProtocol } from '../consumer/assigner-protocol.ts';
 import { KafkaJSDeleteGroupsError, KafkaJSProtocolError } from '../errors.ts';
 import { type AdminAccess, failuresIn, resultsOf } from './admin-access.ts';
 
@@ -40,9 +46,14 @@ const NOT_FOUND = 'GROUP_ID_NOT_FOUND';
 
 export async function describeGroups(access: AdminAccess, groupIds: readonly string[]): Promise<GroupDescription[]> {
   ensure(Array.isArray(groupIds), `Invalid groupIds array ${groupIds}`);
-  const outcomes = await describeClassicGroups(await access.open(), groupIds);
-  for (const [groupId, { type }] of failuresIn(outcomes))
-    if (type === NOT_FOUND) outcomes.set(groupId, deadGroup(groupId));
+  const cluster = await access.open();
+  const outcomes = await describeClassicGroups(cluster, groupIds);
+  const missing = failuresIn(outcomes).flatMap(([groupId, { type }]) => (type === NOT_FOUND ? [groupId] : []));
+  if (missing.length > 0)
+    for (const [groupId, found] of await describeConsumerGroups(cluster, missing)) {
+      if (!(found instanceof Error)) outcomes.set(groupId, asClassic(found));
+      else outcomes.set(groupId, found.code === NOT_FOUND ? deadGroup(groupId) : found);
+    }
   return resultsOf(outcomes).map(({ groupId, state, protocolType, protocol, members }) => ({
     errorCode: 0,
     groupId,
@@ -55,6 +66,22 @@ export async function describeGroups(access: AdminAccess, groupIds: readonly str
       memberAssignment: Buffer.from(assignment),
     })),
   }));
+}
+
+/** Describes a group of the protocol `consumer` in the terms of kafkajs. The topics of a member are those that it has partitions of. */
+function asClassic(group: ConsumerGroupDescription): ClassicGroupDescription {
+  const members = group.members.map((member) => {
+    const byTopic = [...Map.groupBy(member.assignment, ({ topic }) => topic)];
+    const assignment = Object.fromEntries(byTopic.map(([topic, all]) => [topic, all.map((one) => one.partition)]));
+    return {
+      ...member,
+      metadata: AssignerProtocol.MemberMetadata.encode({ version: 0, topics: Object.keys(assignment) }),
+      assignment: AssignerProtocol.MemberAssignment.encode({ version: 0, assignment }),
+    };
+  });
+  const isRebalancing = group.state === 'Assigning' || group.state === 'Reconciling';
+  const state = isRebalancing ? 'CompletingRebalance' : group.state;
+  return { ...group, state, protocolType: 'consumer', protocol: group.assignor, members };
 }
 
 function deadGroup(groupId: string): ClassicGroupDescription {

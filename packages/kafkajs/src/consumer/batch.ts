@@ -90,7 +90,10 @@ function messageOf(record: ConsumerRecord): KafkaMessage & { magicByte: 2; isCon
   for (const { key, value } of record.headers) {
     const bytes = value as Buffer;
     const before = Object.hasOwn(headers, key) ? headers[key] : undefined;
-    headers[key] = before === undefined ? bytes : [before, bytes].flat();
+    const all = before === undefined ? bytes : [before, bytes].flat();
+    // An assignment to `__proto__` would replace the prototype.
+    if (key !== '__proto__') headers[key] = all;
+    else Object.defineProperty(headers, key, { value: all, enumerable: true, writable: true, configurable: true });
   }
   return {
     key: record.keyBytes,
