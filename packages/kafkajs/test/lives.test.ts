@@ -239,7 +239,7 @@ testOnClusters('old and new clients go on when the broker in brokers has left', 
 });
 
 testOnBoth('messages are sent as they were at the call, also if the application reuses its objects', async (broker) => {
-  const topic = 'reused';
+  const topic = 'reused-messages';
   await broker.createTopic({ topic, partitions: 1 });
   const producer = openLibrary(ours, broker).producer();
   await producer.connect();
