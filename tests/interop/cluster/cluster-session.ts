@@ -3,13 +3,11 @@
  *
  * The script chooses the node for each call, which often has to forward it.
  */
-import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import type { NodeProcess } from '../../harness/cluster/node-process.ts';
 import type { ClusterPlan, ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import type { Distribution } from '../../harness/kafka-jvm/jvm.ts';
-import { recordedFromJvm } from '../../harness/recordings.ts';
-import { type CallOptions, type Entry, Session } from '../jvm-tools/transcript.ts';
+import { assertLikeJvm, type CallOptions, type Entry, Session } from '../jvm-tools/transcript.ts';
 import { requireTools, startCluster, type Tools, until } from './harness.ts';
 
 /** Replaces text that differs between any two clusters. */
@@ -110,5 +108,5 @@ export async function compareClusters(
     return session.entries;
   };
   const actual = await transcriptOf(tools.ours);
-  assert.deepEqual(actual, await recordedFromJvm(t, [script, plan], () => transcriptOf(tools.jvm)));
+  await assertLikeJvm(t, actual, [script, plan], () => transcriptOf(tools.jvm));
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { type BrokerProcess, scratchDirectory } from '../harness.ts';
+import { scratchDirectory } from '../harness.ts';
 import { compareWithJvm, type Session } from './transcript.ts';
 
 /** Waits until a new partition has a log directory, which the broker creates shortly after the partition appears in the metadata. */
@@ -137,17 +137,10 @@ test('kafka-dump-log prints the same for the log files of both brokers', (t) =>
     });
   }));
 
-test('every supported API has the versions of JVM Kafka', async (t) => {
-  const versions = new Map<BrokerProcess, readonly string[]>();
-  await compareWithJvm(t, async (s) => {
-    const { stdout } = await s.tool('broker-api-versions', '', { unrecorded: true });
-    versions.set(s.broker, stdout.match(/^\t\w+\(\d+\): .*?(?=,?$)/gm) ?? []);
-  });
-  if (versions.size === 0) return;
-  const [theirs = [], ours = []] = versions.values();
-  const nameOf = (line: string): string => line.split(':')[0] ?? '';
-  const unserved = new Set(ours.filter((line) => line.endsWith('UNSUPPORTED')).map(nameOf));
-  const served = (lines: readonly string[]) => lines.filter((line) => !unserved.has(nameOf(line)));
-  assert.ok(served(theirs).length > 30);
-  assert.deepEqual(served(ours), served(theirs));
-});
+test('every supported API has the versions of JVM Kafka', (t) =>
+  compareWithJvm(t, async (s) => {
+    const result = await s.tool('broker-api-versions', '', { unrecorded: true });
+    const apis = result.stdout.match(/^\t\w+\(\d+\): .*?(?=,?$)/gm) ?? [];
+    assert.ok(apis.length > 30);
+    s.record('broker-api-versions', { ...result, stdout: apis.join('\n') });
+  }));

@@ -7,6 +7,7 @@
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import { type Distribution, type KafkaJvm, requireKafkaJvm, type ToolServer } from '../../harness/kafka-jvm/jvm.ts';
 import { recordedFromJvm } from '../../harness/recordings.ts';
 import { type BrokerProcess, skarab, startBroker, type ToolResult } from '../harness.ts';
@@ -83,6 +84,9 @@ export class Session {
       [/\tat [\w.$/<>]+\(.*\)$/gm, '\tat …'],
       [/^(\tat …\n?)+/gm, '\tat …\n'],
       [/^\t\.\.\. \d+ more$/gm, '\t… more'],
+      // kafka-acls prints sets in an order that differs from one JVM to the next, and indents their first line differently.
+      [/^ \t(?=\(principal=)/gm, '\t'],
+      [/(?<=only supports operations \[).*(?=\])/g, '…'],
     ];
     const masked = usual.reduce((rest, [pattern, word]) => rest.replace(pattern, word), text);
     return masked.replace(/(?<=\tConfigs: ).*/g, (list) => list.split(',').sort().join(','));
@@ -133,11 +137,24 @@ export async function compareWithJvm(
   t.after(() => tools.close());
   const sessions = (of: readonly BrokerProcess[], entries: Entry[] = []): Session[] =>
     of.map((broker) => new Session(broker, jvm, tools, entries));
-  const expected = await recordedFromJvm(t, [script, properties, brokers], async () =>
-    transcriptOf(script, sessions(await start(jvm))),
-  );
   const actual = await transcriptOf(script, sessions(ours));
-  assert.deepEqual(actual, expected);
+  const ask = async (): Promise<readonly Entry[]> => transcriptOf(script, sessions(await start(jvm)));
+  await assertLikeJvm(t, actual, [script, properties, brokers], ask);
+}
+
+/**
+ * Asserts that a transcript equals the recorded one, or else the one that `ask` gets from JVM Kafka now. Tools print some sets in an order that differs
+ * from one JVM to the next, so only a run of the same tool process can prove a difference.
+ */
+export async function assertLikeJvm(
+  t: TestContext,
+  actual: readonly Entry[],
+  inputs: readonly unknown[],
+  ask: () => Promise<readonly Entry[]>,
+): Promise<void> {
+  if (isDeepStrictEqual(actual, await recordedFromJvm(t, inputs, ask))) return;
+  t.diagnostic('the transcript differs from the recording, and is compared with a running JVM Kafka');
+  assert.deepEqual(actual, await ask());
 }
 
 async function transcriptOf(script: Script, sessions: readonly Session[]): Promise<readonly Entry[]> {
