@@ -6,6 +6,17 @@ import type { LogManager, PartitionLog } from '@skarab/log';
 import { DirectoryMover } from './directory-mover.ts';
 import type { Partition } from './partition.ts';
 
+function moverOf(logs: object): DirectoryMover {
+  return new DirectoryMover({
+    logs: logs as LogManager,
+    assign: () => {},
+    quota: { record: () => {}, isExceeded: () => false },
+    backoffMs: () => 1,
+    clock: new ManualClock(0),
+    logger: silentLogger,
+  });
+}
+
 test('starts the next move after one that can be neither completed nor cancelled', async () => {
   const futureOf = (index: number) => ({ topicPartition: { topic: 't', partition: index } }) as PartitionLog;
   const futures = [futureOf(0), futureOf(1)];
@@ -21,14 +32,7 @@ test('starts the next move after one that can be neither completed nor cancelled
     },
     directoryId: () => null,
   };
-  const mover = new DirectoryMover({
-    logs: logs as unknown as LogManager,
-    assign: () => {},
-    quota: { record: () => {}, isExceeded: () => false },
-    backoffMs: () => 1,
-    clock: new ManualClock(0),
-    logger: silentLogger,
-  });
+  const mover = moverOf(logs);
   for (const [index, future] of futures.entries())
     mover.resume({ topic: 't', index, isOffline: false, log: { logEndOffset: 0 } } as Partition, future);
   await new Promise((resolve) => setImmediate(resolve));
@@ -47,14 +51,7 @@ test('a move to a hanging disk delays only the moves between the same directorie
       return new Promise(() => {});
     },
   };
-  const mover = new DirectoryMover({
-    logs: logs as unknown as LogManager,
-    assign: () => {},
-    quota: { record: () => {}, isExceeded: () => false },
-    backoffMs: () => 1,
-    clock: new ManualClock(0),
-    logger: silentLogger,
-  });
+  const mover = moverOf(logs);
   for (const [index, future] of futures.entries())
     mover.resume({ topic: 't', index, isOffline: false, log: { logDir: '/a', logEndOffset: 0 } } as Partition, future);
   assert.deepEqual(copied, [0, 2]);
