@@ -150,7 +150,7 @@ testOnBoth('a partition continues at once after a seek', async (broker) => {
     await again;
   }
   assert.equal(received, 4);
-  assertFasterThan(limitMs(4000), performance.now() - startMs, 'three seeks');
+  assertFasterThan(limitMs(1300), performance.now() - startMs, 'three seeks');
   await consumer.disconnect();
 });
 
