@@ -81,7 +81,8 @@ function testFileOf(t: TestContext): string {
 
 /** The directory is named after the package or tier, and the file after the test. */
 function recordingOf(t: TestContext): string {
-  const [, area = ''] = testFileOf(t).split('/');
+  const [top, tier = '', pkg = ''] = testFileOf(t).split('/');
+  const area = top === 'packages' ? pkg : tier;
   const name = t.fullName
     .toLowerCase()
     .match(/[a-z0-9]+/g)!

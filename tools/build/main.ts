@@ -34,7 +34,7 @@ async function build(name: string, entry: string): Promise<void> {
       groups: [
         {
           name: 'shared',
-          test: /packages[\\/](base|protocol)[\\/]/,
+          test: /packages[\\/]shared[\\/](base|protocol)[\\/]/,
           minShareCount: 2,
           entriesAware: true,
           entriesAwareMergeThreshold: 20_000,
@@ -47,8 +47,8 @@ async function build(name: string, entry: string): Promise<void> {
 }
 
 rmSync(directory, { recursive: true, force: true });
-await build('skarab', 'packages/cli/src/main.ts');
-await build('cleaner-thread', 'packages/log/src/host/cleaner/cleaner-thread.ts');
-await build('writer-thread', 'packages/storage/src/write-behind/writer-thread.ts');
-await build('launch', 'packages/cli/src/launch.ts');
+await build('skarab', 'packages/programs/cli/src/main.ts');
+await build('cleaner-thread', 'packages/server/log/src/host/cleaner/cleaner-thread.ts');
+await build('writer-thread', 'packages/shared/storage/src/write-behind/writer-thread.ts');
+await build('launch', 'packages/programs/cli/src/launch.ts');
 chmodSync(join(directory, 'launch.mjs'), 0o755);

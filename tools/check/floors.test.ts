@@ -5,19 +5,20 @@ import { forbiddenImport } from './floors.ts';
 const allowed = (from: string, to: string): boolean => forbiddenImport(from, to) === undefined;
 
 test('services use clients, never the broker', () => {
-  assert(allowed('schema-registry', 'client'));
-  assert(allowed('gateway', 'http'));
-  assert.equal(forbiddenImport('gateway', 'broker'), 'gateway (service tower) may not import broker (server tower)');
-  assert.equal(forbiddenImport('console', 'log'), 'console (service tower) may not import log (server tower)');
+  assert(allowed('services/schema-registry', 'clients/client'));
+  assert(allowed('services/gateway', 'shared/http'));
+  assert.equal(
+    forbiddenImport('services/gateway', 'server/broker'),
+    'services/gateway may not import from the tower of server/broker',
+  );
 });
 
-test('streams use serdes, and replicator and connectors use connect', () => {
-  assert(allowed('streams', 'serde') && !allowed('serde', 'streams'));
-  assert(allowed('replicator', 'connect') && !allowed('connect', 'replicator'));
-  assert(allowed('connect-jdbc', 'connect') && !allowed('connect', 'connect-jdbc'));
+test('a package uses only lower floors of its tower', () => {
+  assert(allowed('clients/serde', 'clients/client') && !allowed('clients/client', 'clients/serde'));
+  assert(!allowed('clients/serde', 'clients/kafkajs'));
 });
 
-test('programs use both towers, and nothing uses a program', () => {
-  assert(allowed('cli', 'broker') && allowed('cli', 'gateway') && allowed('testing', 'client'));
-  assert(!allowed('broker', 'cli') && !allowed('gateway', 'testing'));
+test('programs use all towers, and nothing uses a program', () => {
+  for (const used of ['server/broker', 'services/gateway', 'clients/client']) assert(allowed('programs/cli', used));
+  assert(!allowed('server/broker', 'programs/cli') && !allowed('services/gateway', 'programs/testing'));
 });

@@ -2,19 +2,19 @@ import assert from 'node:assert/strict';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { findingsOf } from './layers.ts';
-import type { Manifest, Workspace } from './workspace.ts';
+import { type Manifest, packageDirectoryOf, type Workspace } from './workspace.ts';
 
-/** Returns a valid workspace with these files. `manifests` overrides fields of the manifests, by package directory. */
+/** Returns a valid workspace with these files. `manifests` overrides fields of the manifests, by the last part of the package's directory. */
 function tree(files: Record<string, string>, manifests: Record<string, Manifest> = {}): Workspace {
   const directories = [
-    ...new Set(Object.keys({ ...files }).flatMap((path) => /^packages\/([^/]+)\//.exec(path)?.[1] ?? [])),
+    ...new Set(Object.keys({ ...files }).flatMap((path) => packageDirectoryOf(path) ?? [])),
   ];
   const validManifest = (directory: string): Manifest => ({
-    name: directory === 'cli' ? 'skarab' : `@skarab/${directory}`,
+    name: `@skarab/${basename(directory)}`,
     description: 'x',
     license: 'Apache-2.0',
     exports: { '.': './src/index.ts' },
@@ -25,7 +25,7 @@ function tree(files: Record<string, string>, manifests: Record<string, Manifest>
     manifest: { devDependencies: { kafkajs: '1' } },
     packages: directories.map((directory) => ({
       directory,
-      manifest: { ...validManifest(directory), ...manifests[directory] },
+      manifest: { ...validManifest(directory), ...manifests[basename(directory)] },
     })),
     files: Object.entries({ ...readmes, ...files }).map(([path, text]) => ({ path, text })),
   };
@@ -41,13 +41,13 @@ const needs = (...names: string[]): Manifest => ({
 test('a valid workspace has no findings', () => {
   const workspace = tree(
     {
-      'packages/base/src/index.ts': 'export const a = 1;\n',
-      'packages/log/src/core/log.ts':
+      'packages/shared/base/src/index.ts': 'export const a = 1;\n',
+      'packages/server/log/src/core/log.ts':
         "import { a } from '@skarab/base';\nimport { Buffer } from 'node:buffer';\nexport const b = [a, Buffer];\n",
-      'packages/log/src/host/disk.ts':
+      'packages/server/log/src/host/disk.ts':
         "import { open } from 'node:fs/promises';\nexport const c = async () => await open('x');\n",
-      'packages/log/src/core/log.test.ts':
-        "import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';\nimport 'kafkajs';\n",
+      'packages/server/log/src/core/log.test.ts':
+        "import { requireKafkaJvm } from '../../../../../tests/harness/kafka-jvm/jvm.ts';\nimport 'kafkajs';\n",
       'tests/harness/kafka-jvm/jvm.ts': "import { a } from '@skarab/base';\n",
     },
     { log: needs('@skarab/base') },
@@ -56,63 +56,63 @@ test('a valid workspace has no findings', () => {
 });
 
 test('a package must have a floor, a README and a complete manifest', () => {
-  const workspace = tree({ 'packages/zoo/src/index.ts': '' }, { zoo: { name: 'zoo', license: '' } });
+  const workspace = tree({ 'packages/shared/zoo/src/index.ts': '' }, { zoo: { name: 'zoo', license: '' } });
   const without = { ...workspace, files: workspace.files.filter(({ path }) => !path.endsWith('README.md')) };
   assert.deepEqual(findingLines(without), [
-    'error: packages/zoo: has no floor in tools/check/floors.ts',
-    'error: packages/zoo: has no README.md',
-    'error: packages/zoo: package.json "name" must be @skarab/zoo',
-    'error: packages/zoo: package.json has no "license"',
+    'error: packages/shared/zoo: has no floor in tools/check/floors.ts',
+    'error: packages/shared/zoo: has no README.md',
+    'error: packages/shared/zoo: package.json "name" must be @skarab/zoo',
+    'error: packages/shared/zoo: package.json has no "license"',
   ]);
 });
 
 test('imports from a higher floor or the other tower are errors', () => {
   const workspace = tree(
     {
-      'packages/base/src/index.ts': '',
-      'packages/log/src/index.ts': "import '@skarab/raft';\n",
-      'packages/raft/src/index.ts': '',
-      'packages/client/src/index.ts': "import '@skarab/log';\n",
+      'packages/shared/base/src/index.ts': '',
+      'packages/server/log/src/index.ts': "import '@skarab/raft';\n",
+      'packages/server/raft/src/index.ts': '',
+      'packages/clients/client/src/index.ts': "import '@skarab/log';\n",
     },
     { log: needs('@skarab/raft'), client: needs('@skarab/log') },
   );
   assert.deepEqual(findingLines(workspace), [
-    'error: packages/log/package.json: log (floor 2) may not import raft (floor 3)',
-    'error: packages/client/package.json: client (client tower) may not import log (server tower)',
-    'error: packages/log/src/index.ts:1: log (floor 2) may not import raft (floor 3)',
-    'error: packages/client/src/index.ts:1: client (client tower) may not import log (server tower)',
+    'error: packages/server/log/package.json: server/log (floor 2) may not import server/raft (floor 3)',
+    'error: packages/clients/client/package.json: clients/client may not import from the tower of server/log',
+    'error: packages/server/log/src/index.ts:1: server/log (floor 2) may not import server/raft (floor 3)',
+    'error: packages/clients/client/src/index.ts:1: clients/client may not import from the tower of server/log',
   ]);
 });
 
 test('relative imports out of a package are errors', () => {
   const workspace = tree({
-    'packages/base/src/index.ts': "import '../../log/src/index.ts';\nimport '../../../tools/x.ts';\n",
-    'packages/base/src/a.test.ts': "import '../../../tools/x.ts';\n",
-    'packages/log/src/index.ts': '',
-    'tests/interop/a.test.ts': "import '../../packages/log/src/index.ts';\n",
+    'packages/shared/base/src/index.ts': "import '../../../server/log/src/index.ts';\nimport '../../../../tools/x.ts';\n",
+    'packages/shared/base/src/a.test.ts': "import '../../../../tools/x.ts';\n",
+    'packages/server/log/src/index.ts': '',
+    'tests/interop/a.test.ts': "import '../../packages/server/log/src/index.ts';\n",
     'tools/x.ts': '',
   });
   assert.deepEqual(findingLines(workspace), [
-    'error: packages/base/src/index.ts:1: reaches into packages/log by a relative path',
-    'error: packages/base/src/index.ts:2: relative import leaves the package: ../../../tools/x.ts',
-    'error: tests/interop/a.test.ts:1: reaches into packages/log by a relative path',
+    'error: packages/shared/base/src/index.ts:1: reaches into packages/server/log by a relative path',
+    'error: packages/shared/base/src/index.ts:2: relative import leaves the package: ../../../../tools/x.ts',
+    'error: tests/interop/a.test.ts:1: reaches into packages/server/log by a relative path',
   ]);
 });
 
 test('undeclared or unexported imports and unused dependencies are errors', () => {
   const workspace = tree(
     {
-      'packages/base/src/index.ts': '',
-      'packages/log/src/index.ts': "import '@skarab/base/deep';\nimport 'left-pad/x';\n",
-      'packages/log/src/a.test.ts': "import '@skarab/base';\nimport 'tested';\n",
+      'packages/shared/base/src/index.ts': '',
+      'packages/server/log/src/index.ts': "import '@skarab/base/deep';\nimport 'left-pad/x';\n",
+      'packages/server/log/src/a.test.ts': "import '@skarab/base';\nimport 'tested';\n",
     },
     { log: needs('@skarab/base', 'tested', 'unused') },
   );
   assert.deepEqual(findingLines(workspace), [
-    'error: packages/log/src/index.ts:1: @skarab/base/deep is not in the "exports" of @skarab/base',
-    'error: packages/log/src/index.ts:2: left-pad is not declared in packages/log/package.json',
-    'error: packages/log/package.json: declares tested, which only tests import',
-    'error: packages/log/package.json: declares unused, which nothing imports',
+    'error: packages/server/log/src/index.ts:1: @skarab/base/deep is not in the "exports" of @skarab/base',
+    'error: packages/server/log/src/index.ts:2: left-pad is not declared in packages/server/log/package.json',
+    'error: packages/server/log/package.json: declares tested, which only tests import',
+    'error: packages/server/log/package.json: declares unused, which nothing imports',
   ]);
 });
 
@@ -120,17 +120,17 @@ test('asynchrony, clocks, randomness and I/O in pure code are errors', () => {
   const impure =
     "import 'node:fs';\nimport 'node:zlib';\nexport const a = async () => await b(Date.now()); // Promise\nconst s = 'await';\n";
   const workspace = tree({
-    'packages/log/src/core/a.ts': impure,
-    'packages/records/src/a.ts': "import 'node:zlib';\nMath.random();\n",
-    'packages/network/src/a.ts': impure,
+    'packages/server/log/src/core/a.ts': impure,
+    'packages/shared/records/src/a.ts': "import 'node:zlib';\nMath.random();\n",
+    'packages/shared/network/src/a.ts': impure,
   });
   assert.deepEqual(findingLines(workspace), [
-    'error: packages/log/src/core/a.ts:3: pure code uses await',
-    'error: packages/log/src/core/a.ts:3: pure code uses async',
-    'error: packages/log/src/core/a.ts:3: pure code uses Date.now',
-    'error: packages/log/src/core/a.ts:1: pure code imports node:fs',
-    'error: packages/log/src/core/a.ts:2: pure code imports node:zlib',
-    'error: packages/records/src/a.ts:2: pure code uses Math.random',
+    'error: packages/server/log/src/core/a.ts:3: pure code uses await',
+    'error: packages/server/log/src/core/a.ts:3: pure code uses async',
+    'error: packages/server/log/src/core/a.ts:3: pure code uses Date.now',
+    'error: packages/server/log/src/core/a.ts:1: pure code imports node:fs',
+    'error: packages/server/log/src/core/a.ts:2: pure code imports node:zlib',
+    'error: packages/shared/records/src/a.ts:2: pure code uses Math.random',
   ]);
 });
 
@@ -150,13 +150,13 @@ test('registry hosts and local paths are errors', () => {
 test('long files and functions are warnings', () => {
   const long = `export function f(): void {\n${'  a();\n'.repeat(70)}}\n`;
   const workspace = tree({
-    'packages/log/src/index.ts': long,
-    'packages/log/src/generated/x.ts': long.repeat(10),
-    'packages/log/src/b.ts': 'a;\n'.repeat(500),
+    'packages/server/log/src/index.ts': long,
+    'packages/server/log/src/generated/x.ts': long.repeat(10),
+    'packages/server/log/src/b.ts': 'a;\n'.repeat(500),
   });
   assert.deepEqual(findingLines(workspace), [
-    'warning: packages/log/src/index.ts:1: function of 72 lines',
-    'warning: packages/log/src/b.ts: has 501 lines',
+    'warning: packages/server/log/src/index.ts:1: function of 72 lines',
+    'warning: packages/server/log/src/b.ts: has 501 lines',
   ]);
 });
 
@@ -164,10 +164,10 @@ test('the program checks a git working tree and exits with code 1 if there are e
   const root = mkdtempSync(join(tmpdir(), 'layers-'));
   t.after(() => rmSync(root, { recursive: true }));
   execFileSync('git', ['init', '-q', root]);
-  mkdirSync(join(root, 'packages/base/src'), { recursive: true });
+  mkdirSync(join(root, 'packages/shared/base/src'), { recursive: true });
   writeFileSync(join(root, 'package.json'), '{}');
   writeFileSync(
-    join(root, 'packages/base/package.json'),
+    join(root, 'packages/shared/base/package.json'),
     '{"name":"@skarab/base","description":"x","license":"x","exports":"./a.ts"}',
   );
   const program = join(dirname(fileURLToPath(import.meta.url)), 'layers.ts');
@@ -175,10 +175,10 @@ test('the program checks a git working tree and exits with code 1 if there are e
   const bad = check();
   assert.equal(
     bad.stdout,
-    'error: packages/base: has no README.md\nlayers: 2 files, 1 packages, 1 errors, 0 warnings\n',
+    'error: packages/shared/base: has no README.md\nlayers: 2 files, 1 packages, 1 errors, 0 warnings\n',
   );
   assert.equal(bad.status, 1);
-  writeFileSync(join(root, 'packages/base/README.md'), '# base');
+  writeFileSync(join(root, 'packages/shared/base/README.md'), '# base');
   const good = check();
   assert.equal(good.stdout, 'layers: 3 files, 1 packages, 0 errors, 0 warnings\n');
   assert.equal(good.status, 0);

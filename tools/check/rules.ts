@@ -1,14 +1,15 @@
 /**
  * Rules for packages, their imports and pure code, as functions from the workspace to findings. layers.ts runs them.
  */
-import { dirname, join, normalize } from 'node:path/posix';
-import { forbiddenImport, type Place, placeOf } from './floors.ts';
+import { basename, dirname, join, normalize } from 'node:path/posix';
+import { floors, forbiddenImport } from './floors.ts';
 import { blankLiterals, type Import, importsOf, lineOf } from './source-text.ts';
 import {
   type Finding,
   isTest,
   type Manifest,
   type Package,
+  packageDirectoryOf,
   projectManifestOf,
   type SourceFile,
   typeScriptFiles,
@@ -19,8 +20,6 @@ export type Rule = (workspace: Workspace) => Finding[];
 
 const error = (where: string, what: string): Finding => ({ level: 'error', where, what });
 
-const packageDirectoryOf = (path: string): string | undefined => /^packages\/([^/]+)\//.exec(path)?.[1];
-
 /** Returns `@scope/name` or `name` of a bare specifier. */
 const packageNameOf = (specifier: string): string => specifier.split('/', specifier.startsWith('@') ? 2 : 1).join('/');
 
@@ -30,10 +29,10 @@ export const checkPackages: Rule = (workspace) => {
   return workspace.packages.flatMap(({ directory, manifest }) => {
     const where = `packages/${directory}`;
     const wrong: string[] = [];
-    if (placeOf(directory) === undefined) wrong.push('has no floor in tools/check/floors.ts');
+    if (floors[directory] === undefined) wrong.push('has no floor in tools/check/floors.ts');
     if (!paths.has(`${where}/README.md`)) wrong.push('has no README.md');
-    const names = directory === 'cli' ? ['skarab'] : [`@skarab/${directory}`];
-    if (!names.includes(manifest.name ?? '')) wrong.push(`package.json "name" must be ${names.join(' or ')}`);
+    const name = directory === 'programs/cli' ? 'skarab' : `@skarab/${basename(directory)}`;
+    if (manifest.name !== name) wrong.push(`package.json "name" must be ${name}`);
     for (const field of ['description', 'license'] as const)
       if (!manifest[field]) wrong.push(`package.json has no "${field}"`);
     if (manifest.exports === undefined && manifest.bin === undefined)
@@ -160,7 +159,7 @@ export const checkPurity: Rule = (workspace) =>
   typeScriptFiles(workspace, true)
     .filter((file) => isPure(file.path))
     .flatMap((file) => {
-      const { nodeModules = [] } = placeOf(packageDirectoryOf(file.path) as string) as Place;
+      const { nodeModules = [] } = floors[packageDirectoryOf(file.path)!] ?? {};
       const code = blankLiterals(file.text);
       const used = IMPURE.flatMap(([pattern, name]) =>
         [...code.matchAll(pattern)].map((match) =>
@@ -180,6 +179,6 @@ function isPure(path: string): boolean {
   const directory = packageDirectoryOf(path);
   if (directory === undefined || isTest(path)) return false;
   if (path.startsWith(`packages/${directory}/src/core/`)) return true;
-  const pure = placeOf(directory)?.pure === true && path.startsWith(`packages/${directory}/src/`);
+  const pure = floors[directory]?.pure === true && path.startsWith(`packages/${directory}/src/`);
   return pure && !/\/src\/(?:host|testing)\//.test(path);
 }

@@ -18,7 +18,7 @@ export interface Manifest {
 }
 
 export interface Package {
-  /** Name of the directory under packages/. */
+  /** The directory below packages/, such as `server/log`. */
   readonly directory: string;
   readonly manifest: Manifest;
 }
@@ -61,12 +61,17 @@ export function readWorkspace(root: string): Workspace {
     return bytes.subarray(0, 8000).includes(0) ? [] : [{ path, text: bytes.toString() }];
   });
   const manifestAt = (path: string): Manifest => JSON.parse(readFileSync(join(root, path), 'utf8')) as Manifest;
-  const directories = new Set(paths.flatMap((path) => /^packages\/([^/]+)\//.exec(path)?.[1] ?? []));
+  const directories = new Set(paths.flatMap((path) => packageDirectoryOf(path) ?? []));
   const packages = [...directories].map((directory) => {
     const path = `packages/${directory}/package.json`;
     return { directory, manifest: existsSync(join(root, path)) ? manifestAt(path) : {} };
   });
   return { root, manifest: manifestAt('package.json'), packages, files };
+}
+
+/** Returns the directory below packages/ of the package that holds a file. */
+export function packageDirectoryOf(path: string): string | undefined {
+  return /^packages\/([^/]+\/[^/]+)\//.exec(path)?.[1];
 }
 
 /** Returns the TypeScript files; generated ones only with `includeGenerated`. */
@@ -86,5 +91,5 @@ export function projectManifestOf(workspace: Workspace, path: string): Manifest 
 
 /** True for tests and tools, which may import development dependencies and from any floor. */
 export function isTest(path: string): boolean {
-  return path.endsWith('.test.ts') || /^packages\/[^/]+\/test\//.test(path) || /^(?:tools|tests|examples)\//.test(path);
+  return path.endsWith('.test.ts') || /^packages\/[^/]+\/[^/]+\/test\//.test(path) || /^(?:tools|tests|examples)\//.test(path);
 }

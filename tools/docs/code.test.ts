@@ -5,7 +5,7 @@ import { renderCode, withoutOtherCode } from './code.ts';
 const place = (text: string): string => `# Title\n\n<!-- code package.json -->\n${text}<!-- end code -->\n`;
 
 test('replaces the text between the markers by the file', () => {
-  const rendered = renderCode(`${import.meta.dirname}/../../packages/base`, place('old\n'));
+  const rendered = renderCode(`${import.meta.dirname}/../../packages/shared/base`, place('old\n'));
   assert.match(
     rendered,
     /^# Title\n\n<!-- code package\.json -->\n`package\.json`:\n\n```json\n\{\n {2}"name": "@skarab\/base",/,

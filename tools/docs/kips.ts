@@ -29,7 +29,7 @@ export function renderKips(root: string): string {
 /** Returns up to three files per KIP, shortest paths first. */
 function mentions(root: string): Map<number, string[]> {
   const found = new Map<number, string[]>();
-  for (const file of globSync('packages/*/src/**/*.ts', { cwd: root }).sort()) {
+  for (const file of globSync('packages/*/*/src/**/*.ts', { cwd: root }).sort()) {
     if (file.includes('/generated/')) continue;
     for (const [, digits] of readFileSync(join(root, file), 'utf8').matchAll(/KIP-(\d+)/g)) {
       const files = found.get(Number(digits)) ?? [];

@@ -12,7 +12,7 @@ import { renderMetrics } from './metrics.ts';
 import { renderWalks } from './walks.ts';
 
 const root = join(import.meta.dirname, '..', '..');
-const nodes = join(root, 'packages/broker/src/node');
+const nodes = join(root, 'packages/server/broker/src/node');
 const check = process.argv.includes('--check');
 
 /** Its examples are files that tests run. */
@@ -40,8 +40,8 @@ const documents: Readonly<Record<string, (old: string) => string>> = {
   'docs/metrics.md': renderMetrics,
   'docs/monitoring/dashboard.json': renderDashboard,
   'docs/testing/README.md': renderRunCode,
-  'packages/client/README.md': (old) => renderCode(root, old),
-  'packages/testing/README.md': (old) => renderCode(root, old),
+  'packages/clients/client/README.md': (old) => renderCode(root, old),
+  'packages/programs/testing/README.md': (old) => renderCode(root, old),
   'ARCHITECTURE.md': (old) => renderWalks(root, old),
 };
 

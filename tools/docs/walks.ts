@@ -26,7 +26,7 @@ const PLACE = /(<!-- walk ([a-z-]+) -->\n)[\s\S]*?(<!-- end walk -->)/g;
 
 /** Replaces the table between the markers of each walk in `document`. Errors: throws, listing every gap, duplicate or unreadable mark. */
 export function renderWalks(root: string, document: string): string {
-  const steps = globSync('packages/*/src/**/*.ts', { cwd: root })
+  const steps = globSync('packages/*/*/src/**/*.ts', { cwd: root })
     .sort()
     .filter((file) => !file.includes('/generated/') && !file.endsWith('.test.ts'))
     .flatMap((file) => stepsOf(file, readFileSync(join(root, file), 'utf8')));

@@ -1,5 +1,5 @@
 /**
- * Generates the files of `packages/protocol/src/generated`.
+ * Generates the files of `packages/shared/protocol/src/generated`.
  */
 import type { KafkaJvm } from '../../tests/harness/kafka-jvm/jvm.ts';
 import { apisOf, emitApiCodecs, emitApis, emitDescriptor, emitRequests } from './emit-apis.ts';

@@ -1,7 +1,7 @@
 /**
  * `node tools/generate/main.ts [--check]`: writes all generated files, or checks that they are up to date.
  *
- * Exits with code 1 if files are out of date. If Kafka's jars cannot be installed, `--check` skips the messages of packages/protocol, or fails if
+ * Exits with code 1 if files are out of date. If Kafka's jars cannot be installed, `--check` skips the messages of packages/shared/protocol, or fails if
  * CI=true.
  */
 import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -14,7 +14,7 @@ import { generate } from './generate.ts';
 import { generateProtobuf } from './protobuf.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
-const messageDirectory = 'packages/protocol/src/generated';
+const messageDirectory = 'packages/shared/protocol/src/generated';
 
 /** Returns the text of a file, or undefined if it does not exist. */
 function textAt(path: string): string | undefined {

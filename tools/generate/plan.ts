@@ -1,5 +1,5 @@
 /**
- * Assigns messages to the files of `packages/protocol/src/generated`.
+ * Assigns messages to the files of `packages/shared/protocol/src/generated`.
  */
 import { apiName, fileName } from './names.ts';
 import type { Message } from './schema.ts';

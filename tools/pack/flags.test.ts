@@ -6,7 +6,7 @@ import { test } from 'node:test';
 const root = join(import.meta.dirname, '..', '..');
 
 test('the published program has the same Node flags as bin/skarab', () => {
-  const launcher = readFileSync(join(root, 'packages/cli/src/launch.ts'), 'utf8');
+  const launcher = readFileSync(join(root, 'packages/programs/cli/src/launch.ts'), 'utf8');
   const flags = [...launcher.matchAll(/^ {2}'(--.*)',$/gm)].map(([, flag]) => flag).join(' ');
   assert.match(flags, /^--/);
   const script = readFileSync(join(root, 'bin/skarab'), 'utf8').replaceAll(/ \\\n\s*/g, ' ');
@@ -14,6 +14,6 @@ test('the published program has the same Node flags as bin/skarab', () => {
 });
 
 test('the first line of the published program passes no arguments to env, which BusyBox does not support', () => {
-  const [line] = readFileSync(join(root, 'packages/cli/src/launch.ts'), 'utf8').split('\n');
+  const [line] = readFileSync(join(root, 'packages/programs/cli/src/launch.ts'), 'utf8').split('\n');
   assert.equal(line, '#!/usr/bin/env node');
 });

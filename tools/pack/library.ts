@@ -17,6 +17,7 @@ const SYNTAX = 'es2022';
 const BUNDLE_MARK = '"use strict";"skarab";';
 /** Declares the types that `await using` needs. */
 const DISPOSABLE = '/// <reference lib="esnext.disposable" />\n';
+import { workspaceOf } from './workspaces.ts';
 
 export interface Library {
   readonly name: string;
@@ -122,8 +123,9 @@ function workspaceDeclarations(packages: string, compiled: string): Plugin {
       // Before the plugin for declarations, which would find the sources if the directory is inside this repository.
       order: 'pre',
       handler(id) {
-        const [, workspace, entry] = /^@skarab\/([^/]+)(\/.+)?$/.exec(id) ?? [];
-        if (workspace === undefined) return null;
+        const [, name, entry] = /^(@skarab\/[^/]+)(\/.+)?$/.exec(id) ?? [];
+        if (name === undefined) return null;
+        const workspace = workspaceOf(name);
         const { exports } = JSON.parse(readFileSync(join(packages, workspace, 'package.json'), 'utf8'));
         return join(compiled, workspace, exports[`.${entry ?? ''}`].replace(/\.ts$/, '.d.ts'));
       },

@@ -12,10 +12,11 @@
 
 import { execFileSync } from 'node:child_process';
 import { chmodSync, cpSync, globSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join, resolve } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { withKafkajsLayout } from './kafkajs-layout.ts';
 import { bundleLibrary } from './library.ts';
 import { libraryManifest, type Manifest, publishedManifest, withJavaScriptImports } from './manifest.ts';
+import { manifestOf, workspaceOf, workspaces } from './workspaces.ts';
 
 const root = join(import.meta.dirname, '..', '..');
 const bundle = resolve(process.argv[3] ?? join(root, 'dist'));
@@ -50,8 +51,8 @@ function compile(to: string): void {
     outDir: to,
     typeRoots: [join(root, 'node_modules', '@types')],
   };
-  const include = [join(root, 'packages/*/src/**/*.ts')];
-  const exclude = [join(root, 'packages/*/src/**/*.test.ts'), join(root, 'packages/bench'), join(root, 'packages/sim')];
+  const include = [join(root, 'packages/*/*/src/**/*.ts')];
+  const exclude = [join(root, 'packages/*/*/src/**/*.test.ts'), join(root, 'packages/programs/bench'), join(root, 'packages/programs/sim')];
   const project = { extends: join(root, 'tsconfig.json'), compilerOptions, include, exclude };
   writeFileSync(config, JSON.stringify(project));
   execFileSync(join(root, 'node_modules/.bin/tsc'), ['-p', config], { stdio: 'inherit' });
@@ -65,10 +66,10 @@ function compile(to: string): void {
 async function assemble(stage: string, compiled: string, workspace: string): Promise<string> {
   const source = join(root, 'packages', workspace);
   const manifest = manifestOf(workspace);
-  const target = join(stage, workspace);
+  const target = join(stage, basename(workspace));
   mkdirSync(target, { recursive: true });
   const [readme] = readFileSync(join(source, 'README.md'), 'utf8').split('\n## Files\n');
-  writeFileSync(join(target, 'README.md'), `${readme!.trimEnd().replaceAll('](../../', '](./')}\n`);
+  writeFileSync(join(target, 'README.md'), `${readme!.trimEnd().replaceAll('](../../../', '](./')}\n`);
   const filter = (path: string): boolean => basename(path) !== 'node_modules';
   for (const linked of LIBRARIES[manifest.name] ?? [])
     cpSync(join(root, linked), join(target, linked), { recursive: true, filter });
@@ -117,14 +118,10 @@ function externalDependencies({ dependencies = {} }: Manifest): Record<string, s
   const found: Record<string, string> = {};
   for (const [name, version] of Object.entries(dependencies)) {
     if (name.startsWith('@skarab/'))
-      Object.assign(found, externalDependencies(manifestOf(name.slice('@skarab/'.length))));
+      Object.assign(found, externalDependencies(manifestOf(workspaceOf(name))));
     else found[name] = version;
   }
   return found;
-}
-
-function manifestOf(workspace: string): Manifest {
-  return JSON.parse(readFileSync(join(root, 'packages', workspace, 'package.json'), 'utf8')) as Manifest;
 }
 
 async function main(): Promise<void> {
@@ -134,8 +131,7 @@ async function main(): Promise<void> {
   mkdirSync(stage, { recursive: true });
   mkdirSync(compiled, { recursive: true });
   compile(compiled);
-  for (const path of globSync('packages/*/package.json', { cwd: root }).sort()) {
-    const workspace = basename(dirname(path));
+  for (const workspace of workspaces) {
     if (manifestOf(workspace).private === true) continue;
     const target = await assemble(stage, compiled, workspace);
     const printed = execFileSync('npm', ['pack', '--silent', '--pack-destination', directory], { cwd: target, env });

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { globSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 
-/** The directory of a package, such as `packages/log`, with the directories of the packages that it depends on. */
+/** The directory of a package, such as `packages/server/log`, with the directories of the packages that it depends on. */
 export type Dependencies = ReadonlyMap<string, readonly string[]>;
 
 /** Returns the files that differ from a commit, including new ones. */
@@ -15,7 +15,7 @@ export function changedFiles(root: string, commit: string): string[] {
 
 /** Reads the dependencies of the workspace's packages, including those of their tests. */
 export function readDependencies(root: string): Dependencies {
-  const manifests = globSync('packages/*/package.json', { cwd: root }).map((path) => {
+  const manifests = globSync('packages/*/*/package.json', { cwd: root }).map((path) => {
     const { name, dependencies, devDependencies } = JSON.parse(readFileSync(join(root, path), 'utf8'));
     return { directory: dirname(path).replaceAll('\\', '/'), name, uses: { ...dependencies, ...devDependencies } };
   });

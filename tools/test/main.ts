@@ -75,7 +75,7 @@ async function runFiles(files: readonly string[], concurrency: number): Promise<
     concurrency,
     watch: options.watch,
     coverage: options.coverage,
-    coverageIncludeGlobs: ['packages/*/src/**'],
+    coverageIncludeGlobs: ['packages/*/*/src/**'],
     coverageExcludeGlobs: ['**/*.test.ts', '**/generated/**'],
     timeout: options.tier === 'long' ? Number.POSITIVE_INFINITY : FILE_TIMEOUT_MS,
     execArgv: [`--test-timeout=${TEST_TIMEOUT_MS}`],

@@ -4,10 +4,10 @@ import { test } from 'node:test';
 import { selectFiles, testFiles, tierOf } from './tiers.ts';
 
 const tiers = {
-  'packages/log/src/core/a.test.ts': 'quick',
-  'packages/log/test/b.jvm.test.ts': 'interop',
-  'packages/log/test/c.system.test.ts': 'system',
-  'packages/log/test/d.long.test.ts': 'long',
+  'packages/server/log/src/core/a.test.ts': 'quick',
+  'packages/server/log/test/b.jvm.test.ts': 'interop',
+  'packages/server/log/test/c.system.test.ts': 'system',
+  'packages/server/log/test/d.long.test.ts': 'long',
   'tests/harness/e.test.ts': 'quick',
   'tests/interop/f.test.ts': 'interop',
   'tests/long/g.test.ts': 'long',
@@ -21,9 +21,9 @@ test('the end of a name decides the tier, and otherwise the directory', () => {
 });
 
 test('a filter selects from the tier, and from all tiers if nothing in the tier matches', () => {
-  assert.deepEqual(selectFiles(files, 'system', []), ['packages/log/test/c.system.test.ts', 'tests/system/i.test.ts']);
+  assert.deepEqual(selectFiles(files, 'system', []), ['packages/server/log/test/c.system.test.ts', 'tests/system/i.test.ts']);
   assert.deepEqual(selectFiles(files, 'long', []), files);
-  assert.deepEqual(selectFiles(files, 'quick', ['./packages/log']), ['packages/log/src/core/a.test.ts']);
+  assert.deepEqual(selectFiles(files, 'quick', ['./packages/server/log']), ['packages/server/log/src/core/a.test.ts']);
   assert.deepEqual(selectFiles(files, 'quick', ['interop/f', 'f.test']), ['tests/interop/f.test.ts']);
   assert.deepEqual(selectFiles(files, 'quick', ['nothing']), []);
 });

@@ -4,7 +4,7 @@ import { globSync } from 'node:fs';
 export const TIERS = ['quick', 'system', 'interop', 'long'] as const;
 export type Tier = (typeof TIERS)[number];
 
-const PATTERNS = ['packages/*/{src,test}/**/*.test.ts', '{tools,tests,examples}/**/*.test.ts'];
+const PATTERNS = ['packages/*/*/{src,test}/**/*.test.ts', '{tools,tests,examples}/**/*.test.ts'];
 
 /** Returns the tier of a test file. The end of its name decides, and otherwise its directory. `path` is relative to the root. */
 export function tierOf(path: string): Tier {

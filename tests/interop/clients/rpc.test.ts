@@ -10,7 +10,7 @@ import { startBroker } from '@skarab/testing';
 import { requireForeign, runProgram, scratchDirectory } from '../harness.ts';
 import { ProgramProcess } from '../program-process.ts';
 
-const conformanceServer = join(import.meta.dirname, '../../../packages/gateway/test/conformance-server.ts');
+const conformanceServer = join(import.meta.dirname, '../../../packages/services/gateway/test/conformance-server.ts');
 const documentation = join(import.meta.dirname, '../../../docs/gateway/grpc.md');
 
 const FEATURES = `

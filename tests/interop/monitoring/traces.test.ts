@@ -10,7 +10,7 @@ import { type KafkaJvm, requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { skarab, startBroker } from '../../harness/raw-client/brokers.ts';
 import { ProgramProcess } from '../program-process.ts';
 
-const decoder = new URL('../../../packages/telemetry/test/java/OtlpText.java', import.meta.url);
+const decoder = new URL('../../../packages/shared/telemetry/test/java/OtlpText.java', import.meta.url);
 const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
 const traceparent = (spanId: string, flags: string): string => `00-${traceId}-${spanId}-${flags}`;
 

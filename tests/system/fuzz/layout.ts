@@ -30,7 +30,7 @@ export interface RequestLayout {
   readonly structs: ReadonlyMap<string, readonly FieldLayout[]>;
 }
 
-const GENERATED = fileURLToPath(new URL('../../../packages/protocol/src/generated/', import.meta.url));
+const GENERATED = fileURLToPath(new URL('../../../packages/shared/protocol/src/generated/', import.meta.url));
 const LAYOUT = /^\/\*\n \* \w+Request: api key (\d+), versions (\S+),.*\n((?: \* {3}.*\n)*) \*\//m;
 const FIELD = /^ \* {3}( *)(\w+) +(\[?)(\w+)\]? *(.*)$/;
 

@@ -1,5 +1,5 @@
 /**
- * Generates the configuration catalogue of packages/config from the snapshot of Kafka's definitions.
+ * Generates the configuration catalogue of packages/shared/config from the snapshot of Kafka's definitions.
  */
 import type { ConfigSnapshot, KeySnapshot, ValidatorSnapshot } from './snapshot.ts';
 
@@ -16,7 +16,7 @@ interface RelatedFacts {
   synonyms(name: string): readonly Synonym[];
 }
 
-/** Returns the generated files of packages/config by path. */
+/** Returns the generated files of packages/shared/config by path. */
 export function catalogueFiles(snapshot: ConfigSnapshot): Map<string, string> {
   const files = {
     'topic-configs': topicParts(snapshot),
@@ -40,7 +40,7 @@ export function catalogueFiles(snapshot: ConfigSnapshot): Map<string, string> {
     ],
   };
   return new Map(
-    Object.entries(files).map(([name, parts]) => [`packages/config/src/generated/${name}.ts`, file(parts)]),
+    Object.entries(files).map(([name, parts]) => [`packages/shared/config/src/generated/${name}.ts`, file(parts)]),
   );
 }
 

@@ -1,7 +1,7 @@
 /**
  * Renders docs/configuration.md: each configuration's purpose, type, default, valid values, update mode and effect.
  *
- * The purposes are those in DescribeConfigs responses. The effects come from the tables in packages/config that the server itself uses.
+ * The purposes are those in DescribeConfigs responses. The effects come from the tables in packages/shared/config that the server itself uses.
  */
 import { inertReason, refusedReason, servedTopicConfigs } from '@skarab/config';
 import {

@@ -1,5 +1,5 @@
 /**
- * Generates the configuration catalogue of packages/config and docs/configuration.md.
+ * Generates the configuration catalogue of packages/shared/config and docs/configuration.md.
  *
  *   node tools/generate/configs/main.ts            write the files
  *   node tools/generate/configs/main.ts --check    fail if a file is out of date

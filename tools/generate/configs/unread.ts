@@ -13,7 +13,7 @@ import { brokerConfigDef, groupConfigDef, inertReason, refusedReason, topicConfi
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const notReading =
-  /\.test\.ts$|\/(generated|testing|documentation)\/|packages\/(cli|bench)\/|packages\/config\/src\/(broker\/(validate|inert|refused|broker-warnings)|topic\/served)/;
+  /\.test\.ts$|\/(generated|testing|documentation)\/|packages\/programs\/(cli|bench)\/|packages\/shared\/config\/src\/(broker\/(validate|inert|refused|broker-warnings)|topic\/served)/;
 
 /** Returns the broker configurations that are defaults of topic or group configurations, and are read through these. */
 export function inheritedNames(): Set<string> {
@@ -22,7 +22,7 @@ export function inheritedNames(): Set<string> {
 }
 
 function unreadBrokerConfigs(): string[] {
-  const paths = globSync('packages/*/src/**/*.ts', { cwd: root }).filter((path) => !notReading.test(path));
+  const paths = globSync('packages/*/*/src/**/*.ts', { cwd: root }).filter((path) => !notReading.test(path));
   const text = paths.map((path) => readFileSync(join(root, path), 'utf8')).join('\n');
   const inherited = inheritedNames();
   const isDeclared = (name: string): boolean => (inertReason(name) ?? refusedReason(name)) !== undefined;
@@ -36,7 +36,7 @@ if (import.meta.main) {
   const unread = unreadBrokerConfigs();
   for (const name of unread) {
     console.error(
-      `${name} is neither read nor declared as having no effect (packages/config/src/broker/inert-broker-configs.ts)`,
+      `${name} is neither read nor declared as having no effect (packages/shared/config/src/broker/inert-broker-configs.ts)`,
     );
   }
   process.exitCode = unread.length === 0 ? 0 : 1;

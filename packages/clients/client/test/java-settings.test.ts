@@ -1,0 +1,23 @@
+/** The properties of Java's clients and their defaults, compared with ours. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Kafka } from '@skarab/client';
+import { recordedOutput } from '../../../../tests/harness/recordings.ts';
+import { connectionSettings, consumerSettings, producerSettings, type SettingTable } from '../src/settings/index.ts';
+
+const TABLES: readonly SettingTable[] = [connectionSettings, producerSettings, consumerSettings];
+/** Defaults that differ on purpose. */
+const OWN_DEFAULTS = new Set(['client.id', 'group.protocol']);
+
+test('every property of Java clients is known, with the same default', async (t) => {
+  const configs = await recordedOutput(t, new URL('java/ClientConfigs.java', import.meta.url));
+  assert.ok(configs.length > 100);
+  const settings = new Map(TABLES.flatMap((table) => Object.values(table)).map((one) => [one.kafkaName, one]));
+  for (const [name = '', value = ''] of configs.map((line) => line.split('\t'))) {
+    // The file of an application contains no property without a value.
+    if (value !== '') Kafka.fromProperties({ 'bootstrap.servers': 'localhost:9092', [name]: value });
+    const setting = settings.get(name);
+    if (setting === undefined || OWN_DEFAULTS.has(name)) continue;
+    assert.deepEqual(value === '' ? (setting.fallback ?? '') : setting.parse(value), setting.fallback ?? '', name);
+  }
+});

@@ -1,0 +1,36 @@
+/**
+ * Paths in this repository. The package is never installed elsewhere.
+ */
+import { existsSync, statSync } from 'node:fs';
+import { join, relative } from 'node:path';
+
+const root = join(import.meta.dirname, '../../../../..');
+
+/** The replacements of Kafka's scripts. They run the bundle if it is newer than all sources, and otherwise the sources. */
+export const skarabScripts = {
+  storage: join(root, 'bin/kafka-storage.sh'),
+  serverStart: join(root, 'bin/kafka-server-start.sh'),
+};
+
+/** Runs like the scripts. */
+export const skarabProgram = join(root, 'bin/skarab');
+
+/** Describes what the scripts run, with the build time of the bundle. */
+export function describeSkarab(): string {
+  const bundle = join(root, 'dist/skarab.mjs');
+  if (!existsSync(bundle)) return 'the sources';
+  return `${relative(root, bundle)}, built ${statSync(bundle).mtime.toISOString()}, unless a source is newer`;
+}
+
+export const kafkaJvmScript = join(root, 'tests/harness/kafka-jvm/kafka-jvm');
+export const javaSources = join(root, 'packages/programs/bench/java');
+export const nullBrokerProgram = join(root, 'packages/programs/bench/src/null-broker/main.ts');
+export const rawLoadProgram = join(root, 'packages/programs/bench/src/load/main.ts');
+export const clientDriverProgram = join(root, 'packages/programs/bench/src/clients/driver-process.ts');
+export const confluentInstaller = join(root, 'packages/programs/bench/install-confluent');
+export const clientSource = join(root, 'packages/clients/client/src/index.ts');
+export const clientLoader = join(root, 'tools/pack/load-bundle.cjs');
+export const clientBundleDirectory = join(root, 'dist/bench-client');
+export const bundler = join(root, 'node_modules/.bin/rolldown');
+export const failoverProgram = join(root, 'tests/system/durability/failover/main.ts');
+export const resultsDirectory = join(root, 'bench-results');

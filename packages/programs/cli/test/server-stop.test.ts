@@ -1,0 +1,50 @@
+/** Which of several nodes kafka-server-stop.sh stops. Sleeping processes stand in for them, and a script for `ps`, so that other nodes are safe. */
+import assert from 'node:assert/strict';
+import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { type TestContext, test } from 'node:test';
+import { promisify } from 'node:util';
+
+const script = join(import.meta.dirname, '../../../..', 'bin', 'kafka-server-stop.sh');
+
+/** Starts a broker with ID 1, a controller with ID 2, and a node with both roles and ID 3; returns how to stop some of them. */
+function startNodes(t: TestContext) {
+  const directory = mkdtempSync(join(tmpdir(), 'server-stop-'));
+  const nodes = new Map<number, ChildProcess>();
+  t.after(() => {
+    for (const node of nodes.values()) node.kill('SIGKILL');
+    rmSync(directory, { recursive: true });
+  });
+  const lines = ['broker', 'controller', 'broker, controller'].map((roles, i) => {
+    writeFileSync(join(directory, `${i + 1}.properties`), `process.roles = ${roles}\nnode.id=${i === 2 ? 9 : i + 1}`);
+    const node = spawn('sleep', ['60'], { cwd: directory });
+    nodes.set(i + 1, node);
+    const override = i === 2 ? ' --override node.id=3' : '';
+    return `echo '${node.pid} node /opt/skarab.mjs kafka-server-start ${i + 1}.properties${override}'\n`;
+  });
+  const ps = join(directory, 'ps');
+  writeFileSync(ps, `#!/bin/sh\n${lines.join('')}`);
+  chmodSync(ps, 0o755);
+  const env = { ...process.env, PATH: `${directory}:${process.env['PATH']}` };
+  return async (...args: string[]): Promise<{ stdout: string; stopped: number[] }> => {
+    const { stdout } = await promisify(execFile)(script, args, { env }).catch((error) => error as { stdout: string });
+    // The signal has been sent, but the process may still exist.
+    const ended = Array.from(nodes, async ([id, node]) => {
+      const exit = node.exitCode !== null || node.signalCode !== null || once(node, 'exit').then(() => true);
+      return (await Promise.race([exit, new Promise((resolve) => setTimeout(resolve, 300, false))])) ? [id] : [];
+    });
+    return { stdout, stopped: (await Promise.all(ended)).flat() };
+  };
+}
+
+test('kafka-server-stop.sh stops nodes by ID, by role, or all', { skip: process.platform !== 'linux' }, async (t) => {
+  const stop = startNodes(t);
+  assert.deepEqual(await stop('--node-id=7'), { stdout: 'No kafka server to stop\n', stopped: [] });
+  assert.deepEqual((await stop('--process-role=controller', '--node-id=1')).stopped, [1]);
+  const others = startNodes(t);
+  assert.deepEqual((await others('--process-role=controller')).stopped, [2, 3]);
+  assert.deepEqual((await others()).stopped, [1, 2, 3]);
+});
