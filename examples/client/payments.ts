@@ -8,8 +8,12 @@ interface Order {
 export async function requestPayments(kafka: Kafka, signal: AbortSignal): Promise<void> {
   await using producer = kafka.producer({ value: json<{ euros: number }>() });
   await using consumer = kafka.consumer({
-    ...{ groupId: 'payments', topics: 'orders', autoOffsetReset: 'earliest', signal },
-    ...{ key: text, value: json<Order>() },
+    groupId: 'payments',
+    topics: 'orders',
+    autoOffsetReset: 'earliest',
+    signal,
+    key: text,
+    value: json<Order>(),
   });
   for await (const { key, value } of consumer)
     await producer.send({ topic: 'payments', key, value: { euros: 3 * (value?.amount ?? 0) } });

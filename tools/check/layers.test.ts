@@ -10,9 +10,7 @@ import { type Manifest, packageDirectoryOf, type Workspace } from './workspace.t
 
 /** Returns a valid workspace with these files. `manifests` overrides fields of the manifests, by the last part of the package's directory. */
 function tree(files: Record<string, string>, manifests: Record<string, Manifest> = {}): Workspace {
-  const directories = [
-    ...new Set(Object.keys({ ...files }).flatMap((path) => packageDirectoryOf(path) ?? [])),
-  ];
+  const directories = [...new Set(Object.keys({ ...files }).flatMap((path) => packageDirectoryOf(path) ?? []))];
   const validManifest = (directory: string): Manifest => ({
     name: `@skarab/${basename(directory)}`,
     description: 'x',
@@ -86,7 +84,8 @@ test('imports from a higher floor or the other tower are errors', () => {
 
 test('relative imports out of a package are errors', () => {
   const workspace = tree({
-    'packages/shared/base/src/index.ts': "import '../../../server/log/src/index.ts';\nimport '../../../../tools/x.ts';\n",
+    'packages/shared/base/src/index.ts':
+      "import '../../../server/log/src/index.ts';\nimport '../../../../tools/x.ts';\n",
     'packages/shared/base/src/a.test.ts': "import '../../../../tools/x.ts';\n",
     'packages/server/log/src/index.ts': '',
     'tests/interop/a.test.ts': "import '../../packages/server/log/src/index.ts';\n",
@@ -132,6 +131,11 @@ test('asynchrony, clocks, randomness and I/O in pure code are errors', () => {
     'error: packages/server/log/src/core/a.ts:2: pure code imports node:zlib',
     'error: packages/shared/records/src/a.ts:2: pure code uses Math.random',
   ]);
+});
+
+test('a spread object literal is an error', () => {
+  const workspace = tree({ 'tools/a.ts': 'f({ ...a, ...(b && { c }) });\nf({ ...{ d, e } });\n' });
+  assert.deepEqual(findingLines(workspace), ['error: tools/a.ts:2: spreads an object literal: write its fields']);
 });
 
 test('registry hosts and local paths are errors', () => {

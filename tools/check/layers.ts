@@ -13,6 +13,7 @@ import {
   checkPackages,
   checkPurity,
   checkRelativeImports,
+  checkSpreadLiterals,
   checkUnusedDependencies,
   type Rule,
 } from './rules.ts';
@@ -26,6 +27,7 @@ const rules: readonly Rule[] = [
   checkDeclaredImports,
   checkUnusedDependencies,
   checkPurity,
+  checkSpreadLiterals,
   checkMentions,
   checkLock,
   checkSizes,

@@ -142,6 +142,14 @@ export const checkFloors: Rule = (workspace) => {
   return [...workspace.packages.flatMap(ofManifest), ...typeScriptFiles(workspace, true).flatMap(ofFile)];
 };
 
+/** A spread object literal only keeps the formatter from giving each field its own line. */
+export const checkSpreadLiterals: Rule = (workspace) =>
+  typeScriptFiles(workspace).flatMap(({ path, text }) =>
+    [...blankLiterals(text).matchAll(/\.\.\.\{/g)].map(({ index }) =>
+      error(`${path}:${lineOf(text, index)}`, 'spreads an object literal: write its fields'),
+    ),
+  );
+
 const IMPURE: readonly (readonly [RegExp, string])[] = [
   [/\bawait\b/g, 'await'],
   [/\basync\b(?!\s*:)/g, 'async'],

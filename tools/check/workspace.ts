@@ -91,5 +91,9 @@ export function projectManifestOf(workspace: Workspace, path: string): Manifest 
 
 /** True for tests and tools, which may import development dependencies and from any floor. */
 export function isTest(path: string): boolean {
-  return path.endsWith('.test.ts') || /^packages\/[^/]+\/[^/]+\/test\//.test(path) || /^(?:tools|tests|examples)\//.test(path);
+  return (
+    path.endsWith('.test.ts') ||
+    /^packages\/[^/]+\/[^/]+\/test\//.test(path) ||
+    /^(?:tools|tests|examples)\//.test(path)
+  );
 }

@@ -39,7 +39,8 @@ export async function generateAssembly(): Promise<Map<string, string>> {
       },
     },
   );
-  if (error !== null || wasm === undefined) throw new Error(`packages/shared/records/assembly does not compile\n${stderr}`);
+  if (error !== null || wasm === undefined)
+    throw new Error(`packages/shared/records/assembly does not compile\n${stderr}`);
   return new Map([['packages/shared/records/src/codec/generated/block-codec.ts', asModule(wasm)]]);
 }
 

@@ -52,7 +52,11 @@ function compile(to: string): void {
     typeRoots: [join(root, 'node_modules', '@types')],
   };
   const include = [join(root, 'packages/*/*/src/**/*.ts')];
-  const exclude = [join(root, 'packages/*/*/src/**/*.test.ts'), join(root, 'packages/programs/bench'), join(root, 'packages/programs/sim')];
+  const exclude = [
+    join(root, 'packages/*/*/src/**/*.test.ts'),
+    join(root, 'packages/programs/bench'),
+    join(root, 'packages/programs/sim'),
+  ];
   const project = { extends: join(root, 'tsconfig.json'), compilerOptions, include, exclude };
   writeFileSync(config, JSON.stringify(project));
   execFileSync(join(root, 'node_modules/.bin/tsc'), ['-p', config], { stdio: 'inherit' });
@@ -117,8 +121,7 @@ async function addCode(manifest: Manifest, workspace: string, compiled: string, 
 function externalDependencies({ dependencies = {} }: Manifest): Record<string, string> {
   const found: Record<string, string> = {};
   for (const [name, version] of Object.entries(dependencies)) {
-    if (name.startsWith('@skarab/'))
-      Object.assign(found, externalDependencies(manifestOf(workspaceOf(name))));
+    if (name.startsWith('@skarab/')) Object.assign(found, externalDependencies(manifestOf(workspaceOf(name))));
     else found[name] = version;
   }
   return found;

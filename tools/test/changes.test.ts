@@ -7,7 +7,12 @@ const dependencies = new Map([
   ['packages/server/log', ['packages/shared/base']],
   ['packages/shared/base', []],
 ]);
-const tests = ['packages/shared/base/a.test.ts', 'packages/server/log/b.test.ts', 'packages/server/broker/c.test.ts', 'tools/d.test.ts'];
+const tests = [
+  'packages/shared/base/a.test.ts',
+  'packages/server/log/b.test.ts',
+  'packages/server/broker/c.test.ts',
+  'tools/d.test.ts',
+];
 const affectedBy = (...changed: string[]): string[] => affectedTests(tests, changed, dependencies);
 
 test('a change of a package affects it, the packages above it, and the tests outside of packages', () => {

@@ -21,7 +21,10 @@ test('the end of a name decides the tier, and otherwise the directory', () => {
 });
 
 test('a filter selects from the tier, and from all tiers if nothing in the tier matches', () => {
-  assert.deepEqual(selectFiles(files, 'system', []), ['packages/server/log/test/c.system.test.ts', 'tests/system/i.test.ts']);
+  assert.deepEqual(selectFiles(files, 'system', []), [
+    'packages/server/log/test/c.system.test.ts',
+    'tests/system/i.test.ts',
+  ]);
   assert.deepEqual(selectFiles(files, 'long', []), files);
   assert.deepEqual(selectFiles(files, 'quick', ['./packages/server/log']), ['packages/server/log/src/core/a.test.ts']);
   assert.deepEqual(selectFiles(files, 'quick', ['interop/f', 'f.test']), ['tests/interop/f.test.ts']);

@@ -15,7 +15,8 @@ const PAUSE_MS = 60;
 const [bootstrap, bank, slot, life, ...settings] = process.argv.slice(2) as [string, string, string, string];
 const transactionalId = `${bank}-${slot}`;
 const kafka = Kafka.fromProperties({
-  ...{ 'bootstrap.servers': bootstrap, 'request.timeout.ms': 5000 },
+  'bootstrap.servers': bootstrap,
+  'request.timeout.ms': 5000,
   ...Object.fromEntries(settings.map((setting: string) => setting.split('=') as [string, string])),
 });
 const stop = new AbortController();
@@ -64,8 +65,14 @@ async function run(): Promise<void> {
   const timeouts = { transactionTimeoutMs: 10_000, deliveryTimeoutMs: 10_000, maxBlockMs: 10_000 };
   await using producer = kafka.producer({ transactionalId, ...timeouts });
   await using consumer = kafka.consumer({
-    ...{ groupId: bank, topics: `orders-${bank}`, value: text, signal: stop.signal, maxPollRecords: BATCH },
-    ...{ autoCommit: false, autoOffsetReset: 'earliest', isolationLevel: 'read_committed' },
+    groupId: bank,
+    topics: `orders-${bank}`,
+    value: text,
+    signal: stop.signal,
+    maxPollRecords: BATCH,
+    autoCommit: false,
+    autoOffsetReset: 'earliest',
+    isolationLevel: 'read_committed',
   });
   const partitions = await partitionCount();
   while (!stop.signal.aborted) {

@@ -15,7 +15,9 @@ const root = join(import.meta.dirname, '../../..');
 /** Returns the files in which the pattern matches, and the number of all matches. */
 function testsLike(pattern: RegExp): { files: string[]; count: number } {
   const countIn = (file: string): number => readFileSync(file, 'utf8').match(pattern)?.length ?? 0;
-  const files = globSync(join(root, 'packages/clients/{client,kafkajs}/test/*.test.ts')).filter((file) => countIn(file) > 0);
+  const files = globSync(join(root, 'packages/clients/{client,kafkajs}/test/*.test.ts')).filter(
+    (file) => countIn(file) > 0,
+  );
   return { files, count: files.reduce((sum, file) => sum + countIn(file), 0) };
 }
 

@@ -12,7 +12,11 @@ const COMMIT_INTERVAL_MS = 200;
 const LOOK_INTERVAL_MS = 50;
 /** The group does not accept commits of this member now. */
 const REFUSALS: ReadonlySet<string> = new Set([
-  ...['ILLEGAL_GENERATION', 'UNKNOWN_MEMBER_ID', 'REBALANCE_IN_PROGRESS', 'STALE_MEMBER_EPOCH', 'FENCED_MEMBER_EPOCH'],
+  'ILLEGAL_GENERATION',
+  'UNKNOWN_MEMBER_ID',
+  'REBALANCE_IN_PROGRESS',
+  'STALE_MEMBER_EPOCH',
+  'FENCED_MEMBER_EPOCH',
   'FENCED_INSTANCE_ID',
 ]);
 /** The group has removed this member, whose partitions may have another owner. */
@@ -40,8 +44,12 @@ class Member {
     this.#name = name!;
     this.#topic = topic;
     const kafka = Kafka.fromProperties({
-      ...{ 'bootstrap.servers': bootstrap, 'group.id': group!, 'client.id': name!, 'enable.auto.commit': 'false' },
-      ...{ 'auto.offset.reset': 'earliest', 'max.poll.records': '100' },
+      'bootstrap.servers': bootstrap,
+      'group.id': group!,
+      'client.id': name!,
+      'enable.auto.commit': 'false',
+      'auto.offset.reset': 'earliest',
+      'max.poll.records': '100',
       // How long the consumer protocol refuses a second member with the same instance ID until that counts as an error.
       'session.timeout.ms': '6000',
       ...Object.fromEntries(settings.map((setting) => setting.split('=') as [string, string])),

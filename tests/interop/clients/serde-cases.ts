@@ -25,7 +25,10 @@ const avro = (
   values: readonly unknown[],
   others: Partial<SerdeCase> = {},
 ): SerdeCase => ({
-  ...{ name, type: 'AVRO', schema: JSON.stringify(schema), values },
+  name,
+  type: 'AVRO',
+  schema: JSON.stringify(schema),
+  values,
   ...others,
 });
 
@@ -43,7 +46,10 @@ const avroCases: readonly SerdeCase[] = [
   avro('boolean', 'boolean', [true, false]),
   avro('int', 'int', [0, -1, 63, 64, 2147483647, -2147483648]),
   avro('long', 'long', [
-    ...[0, -65, 4294967296, -9007199254740991],
+    0,
+    -65,
+    4294967296,
+    -9007199254740991,
     ...['9007199254740993', '-9223372036854775808', '9223372036854775807'].map(($long) => ({ $long })),
   ]),
   avro('float', 'float', [0.5, -1.25]),
@@ -120,7 +126,10 @@ const json = (
   values: readonly unknown[],
   others: Partial<SerdeCase> = {},
 ): SerdeCase => ({
-  ...{ name, type: 'JSON', schema: JSON.stringify(schema), values },
+  name,
+  type: 'JSON',
+  schema: JSON.stringify(schema),
+  values,
   ...others,
 });
 
@@ -146,7 +155,10 @@ const jsonCases: readonly SerdeCase[] = [
 ];
 
 const proto = (name: string, text: string, values: readonly unknown[], others: Partial<SerdeCase> = {}): SerdeCase => ({
-  ...{ name, type: 'PROTOBUF', message: 'acme.M', values },
+  name,
+  type: 'PROTOBUF',
+  message: 'acme.M',
+  values,
   files: [['main.proto', `syntax = "proto3"; package acme; ${text}`]],
   ...others,
 });
@@ -189,7 +201,10 @@ const protobufCases: readonly SerdeCase[] = [
     { a: 'L', b: ['S', 'M_'] },
   ]),
   proto('oneof', 'message M { oneof one { string a = 1; int32 b = 2; M c = 3; } optional int32 d = 4; }', [
-    ...[{ a: '' }, { b: 0 }, { c: { a: 'x' } }, { d: 0 }],
+    { a: '' },
+    { b: 0 },
+    { c: { a: 'x' } },
+    { d: 0 },
   ]),
   proto('maps', 'message M { map<string, int32> a = 1; map<int64, M> b = 2; }', [
     { a: { x: 1 } },

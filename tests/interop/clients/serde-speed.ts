@@ -45,8 +45,13 @@ const text = { type: 'string' };
 const jsonText = JSON.stringify({
   type: 'object',
   properties: {
-    ...{ id: { type: 'integer' }, customer: text, product: text, price: { type: 'number' }, paid: { type: 'boolean' } },
-    ...{ tags: { type: 'array', items: text }, note: text },
+    id: { type: 'integer' },
+    customer: text,
+    product: text,
+    price: { type: 'number' },
+    paid: { type: 'boolean' },
+    tags: { type: 'array', items: text },
+    note: text,
   },
   required: ['id', 'customer'],
 });

@@ -99,8 +99,11 @@ async function churnGroups(t: TestContext, client: 'java' | 'skarab'): Promise<v
   t.diagnostic(`seed ${SEED}`);
   const { bootstrapServers } = broker;
   const churn = new GroupChurn(t, {
-    ...{ client, jvm, bootstrapServers },
-    ...{ partitions: PARTITIONS, maxMembers: MAX_MEMBERS },
+    client,
+    jvm,
+    bootstrapServers,
+    partitions: PARTITIONS,
+    maxMembers: MAX_MEMBERS,
     groups,
     random: seededRandom(SEED),
     stallMs: STALL_MS,

@@ -178,7 +178,8 @@ testOnBoth('clients log in with delegation tokens', async (t, start) => {
   const broker =
     jvm &&
     (await start({
-      ...{ ...properties, 'delegation.token.secret.key': 'key' },
+      ...properties,
+      'delegation.token.secret.key': 'key',
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'super.users': 'User:admin;User:ANONYMOUS',
       'allow.everyone.if.no.acl.found': 'true',

@@ -50,7 +50,8 @@ class Client {
 
   async #write(key: string, values: readonly string[]): Promise<string[]> {
     const request = {
-      ...{ method: 'POST', body: JSON.stringify(values.map((value) => ({ text: value }))) },
+      method: 'POST',
+      body: JSON.stringify(values.map((value) => ({ text: value }))),
       headers: { 'content-type': 'application/json', 'idempotency-key': key },
     };
     for (let attempt = 0; ; attempt++) {

@@ -13,8 +13,11 @@ const SEED = Number(process.env['SEED'] ?? 1);
 const DURATION_MS = 50_000;
 /** APIs whose largest requests have blocked the event loop for a second or more. `--largest` tests all. */
 const ONCE_BLOCKING = [
-  ...[ApiKey.LIST_GROUPS, ApiKey.DESCRIBE_GROUPS, ApiKey.DELETE_RECORDS],
-  ...[ApiKey.ALTER_CONFIGS, ApiKey.ALTER_USER_SCRAM_CREDENTIALS],
+  ApiKey.LIST_GROUPS,
+  ApiKey.DESCRIBE_GROUPS,
+  ApiKey.DELETE_RECORDS,
+  ApiKey.ALTER_CONFIGS,
+  ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
 ];
 
 for (const nodes of [1, 3]) {

@@ -7,8 +7,12 @@ import { INTERNAL_TOPICS } from './values.ts';
 
 /** APIs that change or delete topics. */
 const CHANGES_TOPICS: readonly number[] = [
-  ...[ApiKey.DELETE_TOPICS, ApiKey.DELETE_RECORDS, ApiKey.CREATE_PARTITIONS, ApiKey.ALTER_PARTITION_REASSIGNMENTS],
-  ...[ApiKey.ALTER_CONFIGS, ApiKey.INCREMENTAL_ALTER_CONFIGS],
+  ApiKey.DELETE_TOPICS,
+  ApiKey.DELETE_RECORDS,
+  ApiKey.CREATE_PARTITIONS,
+  ApiKey.ALTER_PARTITION_REASSIGNMENTS,
+  ApiKey.ALTER_CONFIGS,
+  ApiKey.INCREMENTAL_ALTER_CONFIGS,
 ];
 /** APIs of quorum elections. */
 const OF_QUORUM: readonly number[] = [ApiKey.VOTE, ApiKey.BEGIN_QUORUM_EPOCH, ApiKey.END_QUORUM_EPOCH];
@@ -16,7 +20,10 @@ const OF_QUORUM: readonly number[] = [ApiKey.VOTE, ApiKey.BEGIN_QUORUM_EPOCH, Ap
 const LAST_PAST_EPOCH = 0;
 /** APIs that register nodes or report their state. */
 const OF_NODES: readonly number[] = [
-  ...[ApiKey.BROKER_REGISTRATION, ApiKey.BROKER_HEARTBEAT, ApiKey.UNREGISTER_BROKER, ApiKey.CONTROLLER_REGISTRATION],
+  ApiKey.BROKER_REGISTRATION,
+  ApiKey.BROKER_HEARTBEAT,
+  ApiKey.UNREGISTER_BROKER,
+  ApiKey.CONTROLLER_REGISTRATION,
 ];
 const LIVE_IDS: readonly unknown[] = [1, 2, 3];
 

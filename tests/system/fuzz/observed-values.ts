@@ -38,8 +38,19 @@ const NAMES: Readonly<Record<string, string>> = {
 
 const KEPT = new Set([
   ...Object.values(NAMES),
-  ...['topicId', 'memberId', 'generationId', 'sessionId', 'brokerEpoch', 'partitionEpoch', 'replicaDirectoryId'],
-  ...['clientInstanceId', 'subscriptionId', 'clusterId', 'logStartOffset', 'baseOffset', 'stateEpoch'],
+  'topicId',
+  'memberId',
+  'generationId',
+  'sessionId',
+  'brokerEpoch',
+  'partitionEpoch',
+  'replicaDirectoryId',
+  'clientInstanceId',
+  'subscriptionId',
+  'clusterId',
+  'logStartOffset',
+  'baseOffset',
+  'stateEpoch',
 ]);
 const MAX_BACK = 8;
 /** Elements of an array that are searched for values. */

@@ -183,8 +183,11 @@ export async function testKafkajs(t: TestContext, tarballs: Tarballs): Promise<v
     const tracers = await createProject(t, TRACERS, { '.npmrc': 'omit=optional' });
     const own = { kafkajs: tarballs['@skarab/kafkajs']!, '@skarab/testing': tarballs['@skarab/testing']! };
     const files = {
-      ...{ 'nest.cjs': NEST, 'registry.cjs': REGISTRY, 'files.cjs': FILES },
-      ...{ 'datadog.cjs': DATADOG, 'new-relic.cjs': NEW_RELIC },
+      'nest.cjs': NEST,
+      'registry.cjs': REGISTRY,
+      'files.cjs': FILES,
+      'datadog.cjs': DATADOG,
+      'new-relic.cjs': NEW_RELIC,
     };
     const project = await createProject(t, { ...DEPENDENCIES, ...own }, files);
     const options = { timeoutMs: 60_000, env: { NODE_PATH: join(tracers, 'node_modules') } };

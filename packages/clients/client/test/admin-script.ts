@@ -214,7 +214,8 @@ const CLUSTER: Calls = {
   },
   addRaftVoter: (admin) =>
     admin.addRaftVoter({
-      ...{ nodeId: 1, directoryId: 'AAAAAAAAAAAAAAAAAAAAAQ' },
+      nodeId: 1,
+      directoryId: 'AAAAAAAAAAAAAAAAAAAAAQ',
       endpoints: [{ name: 'CONTROLLER', host: '127.0.0.1', port: 9 }],
     }),
   removeRaftVoter: (admin) => admin.removeRaftVoter({ nodeId: 9, directoryId: 'AAAAAAAAAAAAAAAAAAAAAQ' }),

@@ -68,7 +68,9 @@ testWithFaults('a consumer commits while its group waits for a member that has c
   const options = {
     ...(await new Scene(kafka).filled('waiting', 3, 3)),
     partitionAssignmentStrategy: ['cooperative-sticky'],
-    ...{ sessionTimeoutMs: limitMs(5000), heartbeatIntervalMs: 50, autoCommit: false },
+    sessionTimeoutMs: limitMs(5000),
+    heartbeatIntervalMs: 50,
+    autoCommit: false,
   } satisfies ConsumerOptions<Buffer, string>;
   await using survivor = kafka.consumer({ ...options, clientId: 'survivor' });
   await using crashed = kafka.consumer({ ...options, clientId: 'crashed' });

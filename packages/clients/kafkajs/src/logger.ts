@@ -58,7 +58,10 @@ export function createLogger(level: logLevel, creator: logCreator): Logger {
         write({ namespace: namespace as string, level: logLevel[label], label, log });
       };
     return {
-      ...{ info: at('INFO'), error: at('ERROR'), warn: at('WARN'), debug: at('DEBUG') },
+      info: at('INFO'),
+      error: at('ERROR'),
+      warn: at('WARN'),
+      debug: at('DEBUG'),
       namespace: (name, namespaceLevel) => create(name, effectiveLevel(namespaceLevel)),
       setLogLevel: (newLevel) => {
         rootLevel = newLevel;
@@ -89,7 +92,10 @@ export function clientLogger(logger: Logger, common: LogFields = {}): ClientLogg
     (fields: LogFields, message: string): void =>
       logger[label](message, { ...common, ...fields });
   return {
-    ...{ debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error') },
+    debug: at('debug'),
+    info: at('info'),
+    warn: at('warn'),
+    error: at('error'),
     child: (fields) => clientLogger(logger, { ...common, ...fields }),
   };
 }

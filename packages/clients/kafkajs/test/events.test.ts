@@ -53,7 +53,9 @@ testWithFaults('emits each event with the fields of kafkajs', async (broker) => 
     await broker.createTopic({ topic, partitions: 1 });
     const consumer = kafka.consumer({
       groupId: topic,
-      ...{ heartbeatInterval: 20, maxWaitTimeInMs: 50, partitionAssigners: [generous] },
+      heartbeatInterval: 20,
+      maxWaitTimeInMs: 50,
+      partitionAssigners: [generous],
     });
     /** By event, without the kind of client. */
     const fields: Record<string, string> = {};

@@ -258,14 +258,15 @@ test('Protobuf rejects what would be lost', async () => {
     }`;
   const serde = protobuf<object>({ registry, schema });
   const value = {
-    ...{ sensorId: 'a', at: { seconds: 5n }, parts: [{ sensorId: 'b' }], byName: { x: { sensorId: 'c' } } },
-    ...{
-      reading: { case: 'rawValue', value: 0 },
-      count: 5,
-      extra: { any: [1] },
-      counts: [{ value: 1 }],
-      none: undefined,
-    },
+    sensorId: 'a',
+    at: { seconds: 5n },
+    parts: [{ sensorId: 'b' }],
+    byName: { x: { sensorId: 'c' } },
+    reading: { case: 'rawValue', value: 0 },
+    count: 5,
+    extra: { any: [1] },
+    counts: [{ value: 1 }],
+    none: undefined,
   };
   const message = await roundTrip(serde, value);
   assert.partialDeepStrictEqual(message, {

@@ -73,8 +73,16 @@ const TEST_DEFAULTS: Readonly<Record<string, string>> = {
 };
 
 const OPTIONS = [
-  ...['topics', 'config', 'listeners', 'topicsOnDemand', 'schemaRegistry', 'logger', 'from'],
-  ...['host', 'advertisedHost', 'port'],
+  'topics',
+  'config',
+  'listeners',
+  'topicsOnDemand',
+  'schemaRegistry',
+  'logger',
+  'from',
+  'host',
+  'advertisedHost',
+  'port',
 ];
 const NODE_ID = 1;
 const LOG_DIR = '/memory';

@@ -185,7 +185,9 @@ export class GroupScript {
         host.send(
           'joinGroup',
           newJoinGroupRequest({
-            ...{ groupId, groupInstanceId, memberId },
+            groupId,
+            groupInstanceId,
+            memberId,
             sessionTimeoutMs: command.number('session', 10_000),
             rebalanceTimeoutMs: command.number('rebalance', 60_000),
             protocolType: command.text('type', 'consumer'),
@@ -380,8 +382,18 @@ function ownedOf(word: string): ConsumerGroupHeartbeatRequestTopicPartitions {
 }
 
 const latest: Readonly<Record<string, number>> = {
-  ...{ join: 9, sync: 5, heartbeat: 4, leave: 5, commit: 10, 'txn-commit': 5, fetch: 10 },
-  ...{ beat: 1, 'describe-consumers': 1, describe: 6, list: 5, 'delete-groups': 2 },
+  join: 9,
+  sync: 5,
+  heartbeat: 4,
+  leave: 5,
+  commit: 10,
+  'txn-commit': 5,
+  fetch: 10,
+  beat: 1,
+  'describe-consumers': 1,
+  describe: 6,
+  list: 5,
+  'delete-groups': 2,
 };
 
 function configOf(named: ReadonlyMap<string, string>): Partial<GroupCoordinatorConfig> {

@@ -160,8 +160,12 @@ test('reads legacy offset commits and skips unknown record types', () => {
 
 test('a loaded group that exceeds group.max.size starts a rebalance', () => {
   const members = ['m1', 'm2', 'm3'].map((memberId) => ({
-    ...{ memberId, groupInstanceId: null, clientId: memberId, clientHost: '/1.2.3.4' },
-    ...{ rebalanceTimeoutMs: 5000, sessionTimeoutMs: 10_000 },
+    memberId,
+    groupInstanceId: null,
+    clientId: memberId,
+    clientHost: '/1.2.3.4',
+    rebalanceTimeoutMs: 5000,
+    sessionTimeoutMs: 10_000,
     subscription: Uint8Array.of(1),
     assignment: Uint8Array.of(2),
   }));

@@ -63,8 +63,13 @@ export class ConsumerWorld {
     this.random = seededRandom(seed);
     this.#hasMigrations = hasMigrations;
     const config = {
-      ...{ initialRebalanceDelayMs: 500, maxSize: 4, offsetsRetentionMinutes: 1, appendLingerMs: 0 },
-      ...{ consumerMaxSize: 5, consumerAssignors: assignors, consumerRegexRefreshIntervalMs: 20_000 },
+      initialRebalanceDelayMs: 500,
+      maxSize: 4,
+      offsetsRetentionMinutes: 1,
+      appendLingerMs: 0,
+      consumerMaxSize: 5,
+      consumerAssignors: assignors,
+      consumerRegexRefreshIntervalMs: 20_000,
       consumerAssignmentIntervalMs: this.random.int(3) * 1000,
       consumerMigrationPolicy: hasMigrations ? this.#pick(['bidirectional', 'bidirectional', 'upgrade']) : 'disabled',
       offsetsRetentionCheckIntervalMs: 30_000,

@@ -59,8 +59,11 @@ export class StreamsWorld {
     this.host = new GroupHost({
       random,
       config: {
-        ...{ appendLingerMs: 0, offsetsRetentionMinutes: 1, offsetsRetentionCheckIntervalMs: 30_000 },
-        ...{ streamsMaxSize: 6, streamsNumStandbyReplicas: this.random.int(3) },
+        appendLingerMs: 0,
+        offsetsRetentionMinutes: 1,
+        offsetsRetentionCheckIntervalMs: 30_000,
+        streamsMaxSize: 6,
+        streamsNumStandbyReplicas: this.random.int(3),
         streamsInitialRebalanceDelayMs: this.random.int(3) * 1000,
         streamsAssignmentIntervalMs: this.random.int(3) * 1000,
       },
@@ -98,7 +101,10 @@ export class StreamsWorld {
       memberId: randomUuid(this.random.bytes),
       topology,
       hasEndpoint: this.random.int(2) === 0,
-      ...{ epoch: 0, endpointEpoch: 0, active: [], standby: [] },
+      epoch: 0,
+      endpointEpoch: 0,
+      active: [],
+      standby: [],
     };
     this.#clients.push(client);
     this.#beat(client);
@@ -120,7 +126,10 @@ export class StreamsWorld {
     const { response } = this.host.ask(
       'streamsGroupHeartbeat',
       newStreamsGroupHeartbeatRequest({
-        ...{ groupId, memberId, memberEpoch, endpointInformationEpoch: endpointEpoch },
+        groupId,
+        memberId,
+        memberEpoch,
+        endpointInformationEpoch: endpointEpoch,
         rebalanceTimeoutMs: isJoining ? 5000 + this.random.int(3) * 5000 : -1,
         topology: isJoining ? streamsTopologyOf(topology, this.random.int(20) === 0 ? 1 : 0) : null,
         activeTasks: hasTasks ? owned(client.active) : null,
@@ -150,7 +159,9 @@ export class StreamsWorld {
     const name = this.#pick(['t1', 't2']);
     const partitions = [newOffsetCommitRequestPartition({ partitionIndex: this.random.int(4) })];
     const request = newOffsetCommitRequest({
-      ...{ groupId, memberId, generationIdOrMemberEpoch: Math.max(epoch - this.random.int(3), 0) },
+      groupId,
+      memberId,
+      generationIdOrMemberEpoch: Math.max(epoch - this.random.int(3), 0),
       topics: [newOffsetCommitRequestTopic({ name, topicId: topicIdOf(name), partitions })],
     });
     this.host.ask('offsetCommit', request, { apiVersion: 9 });

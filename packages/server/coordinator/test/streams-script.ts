@@ -40,7 +40,9 @@ export function streamsBeatOf(command: Named, groupId: string): StreamsGroupHear
   const standby = command.optional('standby');
   const hasTasks = isJoining || owned !== null || standby !== null;
   return newStreamsGroupHeartbeatRequest({
-    ...{ groupId, memberId, memberEpoch },
+    groupId,
+    memberId,
+    memberEpoch,
     endpointInformationEpoch: command.number('endpoints', 0),
     instanceId: command.optional('instance'),
     rackId: command.optional('rack'),
@@ -91,7 +93,9 @@ function subtopologyOf(text: string): StreamsGroupHeartbeatRequestSubtopology {
   const indexes = (topics: readonly string[]): number[] =>
     copartitioned.filter((topic) => topics.includes(topic)).map((topic) => topics.indexOf(topic));
   return newStreamsGroupHeartbeatRequestSubtopology({
-    ...{ subtopologyId, sourceTopics, repartitionSourceTopics },
+    subtopologyId,
+    sourceTopics,
+    repartitionSourceTopics,
     repartitionSinkTopics: list('sink'),
     stateChangelogTopics: list('log').map(topicInfoOf),
     copartitionGroups:

@@ -13,7 +13,11 @@ import { RandomLog } from './cleaner-random-log.ts';
 import { readCommitted, stateOf } from './cleaner-view.ts';
 
 const config: Partial<LogConfig> = {
-  ...{ compact: true, delete: false, minCleanableDirtyRatio: 0, segmentBytes: 6000, indexIntervalBytes: 500 },
+  compact: true,
+  delete: false,
+  minCleanableDirtyRatio: 0,
+  segmentBytes: 6000,
+  indexIntervalBytes: 500,
 };
 
 /** A log whose records are all durable. */
@@ -67,7 +71,10 @@ async function failAt(operation: StorageOperation, n: number, seed: number): Pro
 }
 
 const readAt = (startOffset: number) => ({
-  ...{ startOffset, maxBytes: 1, minOneMessage: true, upperBound: 'logEnd' as const },
+  startOffset,
+  maxBytes: 1,
+  minOneMessage: true,
+  upperBound: 'logEnd' as const,
 });
 
 for (const operation of ['write', 'truncate', 'sync', 'rename', 'delete', 'create', 'read'] as const) {

@@ -21,7 +21,9 @@ export function cleanerOf(
 ): LogCleaner {
   return new LogCleaner(
     {
-      ...{ clock, storage, logger: logger ?? host.logger },
+      clock,
+      storage,
+      logger: logger ?? host.logger,
       logs: () => logs.filter((log) => !log.state.isClosed),
       onlineDirectories: () => (host.isOnline(LOG_DIR) ? [LOG_DIR] : []),
       onStorageError: (logDir, error) => host.onStorageError(logDir, error),

@@ -107,7 +107,11 @@ async function runOne(seed: number): Promise<void> {
   const logs = [log];
   const cleaner = new LogCleaner(
     {
-      ...{ clock, storage, logger: host.logger, logs: () => logs, onlineDirectories: () => [LOG_DIR] },
+      clock,
+      storage,
+      logger: host.logger,
+      logs: () => logs,
+      onlineDirectories: () => [LOG_DIR],
       onStorageError: (_logDir, error) => assert.fail(error),
     },
     { settings: randomSettings(random), random, runner: new LoopRunner(storage, clock) },
@@ -145,7 +149,11 @@ function checkReload(fixture: LogFixture, log: PartitionLog): void {
       .activeProducers()
       .filter(({ lastDataOffset }) => lastDataOffset >= 0)
       .map(({ producerId, producerEpoch, lastSequence, lastDataOffset, currentTxnStartOffset }) => ({
-        ...{ producerId, producerEpoch, lastSequence, lastDataOffset, currentTxnStartOffset },
+        producerId,
+        producerEpoch,
+        lastSequence,
+        lastDataOffset,
+        currentTxnStartOffset,
       }))
       .sort((a, b) => a.producerId - b.producerId);
   const [producersBefore, endOffset] = [producers(log), log.logEndOffset];

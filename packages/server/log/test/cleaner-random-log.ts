@@ -60,7 +60,11 @@ export class RandomLog {
     this.log = log;
     this.#options = options;
     this.#producers = Array.from({ length: 6 }, (_, i) => ({
-      ...{ producerId: i < 1 ? -1 : i, isTransactional: i > 2, epoch: i < 1 ? -1 : 0, sequence: 0, open: [] },
+      producerId: i < 1 ? -1 : i,
+      isTransactional: i > 2,
+      epoch: i < 1 ? -1 : 0,
+      sequence: 0,
+      open: [],
     }));
   }
 
@@ -87,7 +91,10 @@ export class RandomLog {
     const count = 1 + this.#random.int(6);
     const records = Array.from({ length: count }, () => this.#record());
     const bytes = buildBatch({
-      ...{ producerId, producerEpoch: epoch, baseSequence: producerId < 0 ? -1 : sequence, isTransactional },
+      producerId,
+      producerEpoch: epoch,
+      baseSequence: producerId < 0 ? -1 : sequence,
+      isTransactional,
       compression: this.#pick(this.#options.compressions ?? compressionTypes),
       records: records.map(({ key, value, ...record }) => ({
         ...record,
@@ -99,7 +106,10 @@ export class RandomLog {
     producer.sequence += count;
     records.forEach(({ key, value, timestamp }, i) => {
       const written: WrittenRecord = {
-        ...{ offset: firstOffset + i, producerId, key, value },
+        offset: firstOffset + i,
+        producerId,
+        key,
+        value,
         timestamp: logAppendTimeMs >= 0 ? logAppendTimeMs : timestamp,
         status: isTransactional ? 'open' : 'plain',
       };
@@ -111,7 +121,9 @@ export class RandomLog {
   #end(producer: Producer): void {
     const isCommit = this.#random.int(2) === 0 || this.#options.aborts === false;
     const bytes = buildEndTransactionMarkerBatch({
-      ...{ producerId: producer.producerId, producerEpoch: producer.epoch, coordinatorEpoch: 0 },
+      producerId: producer.producerId,
+      producerEpoch: producer.epoch,
+      coordinatorEpoch: 0,
       type: isCommit ? ControlRecordType.COMMIT : ControlRecordType.ABORT,
       timestamp: this.#options.nowMs(),
     });

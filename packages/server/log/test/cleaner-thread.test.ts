@@ -53,7 +53,9 @@ function cleanerOf(
 ): LogCleaner {
   return new LogCleaner(
     {
-      ...{ clock: systemClock, storage: host.storage, logger },
+      clock: systemClock,
+      storage: host.storage,
+      logger,
       logs: () => [log],
       onlineDirectories: () => [logDir],
       onStorageError: (dir, error) => host.onStorageError(dir, error),

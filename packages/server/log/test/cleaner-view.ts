@@ -33,7 +33,11 @@ export function recordsOf(batches: readonly RecordBatch[]): SeenRecord[] {
     if (batch.isControlBatch) return [];
     const { producerId } = batch;
     return [...batch.records()].map(({ offset, timestamp, key, value }) => ({
-      ...{ offset, timestamp, producerId, key: textOf(key), value: textOf(value) },
+      offset,
+      timestamp,
+      producerId,
+      key: textOf(key),
+      value: textOf(value),
     }));
   });
 }

@@ -110,7 +110,11 @@ class TwinLog {
     };
     const cleaner = new LogCleaner(
       {
-        ...{ clock, storage, logger: host.logger, logs: () => [reopened], onlineDirectories: () => [this.ours] },
+        clock,
+        storage,
+        logger: host.logger,
+        logs: () => [reopened],
+        onlineDirectories: () => [this.ours],
         onStorageError: (_logDir, error) => assert.fail(error),
       },
       {
@@ -159,10 +163,21 @@ function describeBatches(bytes: Uint8Array): unknown[] {
     const { baseOffset, lastOffset, attributes, baseTimestamp, maxTimestamp, producerId, producerEpoch } = batch;
     const { baseSequence, recordCount, partitionLeaderEpoch } = batch;
     return {
-      ...{ baseOffset, lastOffset, attributes, baseTimestamp, maxTimestamp, producerId, producerEpoch },
-      ...{ baseSequence, recordCount, partitionLeaderEpoch },
+      baseOffset,
+      lastOffset,
+      attributes,
+      baseTimestamp,
+      maxTimestamp,
+      producerId,
+      producerEpoch,
+      baseSequence,
+      recordCount,
+      partitionLeaderEpoch,
       records: [...batch.records()].map(({ offset, timestamp, key, value, headers }) => ({
-        ...{ offset, timestamp, key: key && Buffer.from(key), value: value && Buffer.from(value) },
+        offset,
+        timestamp,
+        key: key && Buffer.from(key),
+        value: value && Buffer.from(value),
         headers: headers.map((header) => [header.key, header.value && Buffer.from(header.value)]),
       })),
     };
@@ -276,7 +291,11 @@ test('both cleaners convert messages of older formats to the same batches', asyn
   log.updateHighWatermark(20);
   const cleaner = new LogCleaner(
     {
-      ...{ clock, storage, logger: host.logger, logs: () => [log], onlineDirectories: () => [ours] },
+      clock,
+      storage,
+      logger: host.logger,
+      logs: () => [log],
+      onlineDirectories: () => [ours],
       onStorageError: (_logDir, error) => assert.fail(error),
     },
     { settings: defaultCleanerSettings },

@@ -130,7 +130,10 @@ class RandomRun {
     const values = this.#someValues();
     const baseSequence = this.#sequences.get(producerId) ?? 0;
     const bytes = batchOf(values, {
-      ...{ producerId, producerEpoch: 0, baseSequence, isTransactional: true },
+      producerId,
+      producerEpoch: 0,
+      baseSequence,
+      isTransactional: true,
       timestamp: this.clock.nowMs(),
     });
     const result = this.log.appendAsLeader(bytes, { leaderEpoch: this.leaderEpoch });
@@ -143,7 +146,10 @@ class RandomRun {
   endTransaction(): void {
     for (const producerId of this.#open) {
       const marker = buildEndTransactionMarkerBatch({
-        ...{ producerId, producerEpoch: 0, coordinatorEpoch: 0, timestamp: this.clock.nowMs() },
+        producerId,
+        producerEpoch: 0,
+        coordinatorEpoch: 0,
+        timestamp: this.clock.nowMs(),
         type: this.random.int(2) === 0 ? 0 : 1,
       });
       this.log.appendAsLeader(marker, { leaderEpoch: this.leaderEpoch, origin: 'coordinator' });
@@ -165,7 +171,10 @@ class RandomRun {
     // Truncation removes whole batches, so the target must be the start of the batch that contains the offset.
     this.fixture.endTurn();
     const { offset: cut } = this.log.read({
-      ...{ startOffset: offset, maxBytes: 1, minOneMessage: true, upperBound: 'logEnd' },
+      startOffset: offset,
+      maxBytes: 1,
+      minOneMessage: true,
+      upperBound: 'logEnd',
     } as const).fetchOffset;
     const end = Math.max(cut, this.logStartOffset);
     this.#truncationTarget = end;
@@ -248,7 +257,9 @@ class RandomRun {
     const found: string[] = [];
     for (let offset = log.logStartOffset; offset < log.logEndOffset; ) {
       const { records, errorCode } = log.read({
-        ...{ startOffset: offset, maxBytes: 1 + this.random.int(2000), minOneMessage: true },
+        startOffset: offset,
+        maxBytes: 1 + this.random.int(2000),
+        minOneMessage: true,
         upperBound: 'logEnd',
       });
       assert.equal(errorCode, ErrorCode.NONE);

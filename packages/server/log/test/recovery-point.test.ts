@@ -24,7 +24,10 @@ test('a start corrects the checkpointed recovery point of a log that was truncat
   const clock = new ManualClock(START_MS);
   const open = (): Promise<LogManager> =>
     LogManager.open({
-      ...{ storage: storage.openForProcess(), clock, logDirs: ['/a'], tailCacheBytes: 0 },
+      storage: storage.openForProcess(),
+      clock,
+      logDirs: ['/a'],
+      tailCacheBytes: 0,
       configFor: () => defaultLogConfig,
     });
   const manager = await open();

@@ -12,8 +12,14 @@ const { OPERATIONS, PATTERN_TYPES, PERMISSION_TYPES, RESOURCE_TYPES } = aclNames
 const WORLDS = 400;
 const ACTIONS = 25;
 const request: RequestDetails = {
-  ...{ apiKey: 0, apiVersion: 0, correlationId: 0, clientId: 'client', listenerName: 'PLAINTEXT' },
-  ...{ securityProtocol: 'PLAINTEXT', connectionId: '1', clientSoftware: { name: 'unknown', version: 'unknown' } },
+  apiKey: 0,
+  apiVersion: 0,
+  correlationId: 0,
+  clientId: 'client',
+  listenerName: 'PLAINTEXT',
+  securityProtocol: 'PLAINTEXT',
+  connectionId: '1',
+  clientSoftware: { name: 'unknown', version: 'unknown' },
 };
 
 test('decides like Kafka’s StandardAuthorizer', async (t) => {

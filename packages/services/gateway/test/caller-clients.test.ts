@@ -38,7 +38,10 @@ before(async () => {
   });
   await using admin = (await broker.client()).admin();
   await admin.createAcls({
-    ...{ resourceType: 'TOPIC', resourceName: 'orders', principal: 'User:alice', operation: 'WRITE' },
+    resourceType: 'TOPIC',
+    resourceName: 'orders',
+    principal: 'User:alice',
+    operation: 'WRITE',
   });
   kafka = new Kafka({
     bootstrapServers: broker.addressOf('LOGIN'),
@@ -180,8 +183,11 @@ test('no log line contains a password or token, whatever fails', async (t) => {
   const token = await signed.setIssuedAt().setExpirationTime('5m').sign(privateKey);
   const gateway = await startGateway(t, logger, bearer);
   const lost = await startGateway(t, logger, {
-    ...{ ...bearer, 'bootstrap.servers': 'localhost:1' },
-    ...{ 'client.max.block.ms': '300', 'client.default.api.timeout.ms': '300', 'client.request.timeout.ms': '200' },
+    ...bearer,
+    'bootstrap.servers': 'localhost:1',
+    'client.max.block.ms': '300',
+    'client.default.api.timeout.ms': '300',
+    'client.request.timeout.ms': '200',
   });
   const path = '/topics/orders?access_token=query-secret';
   const logins = ['alice:alice-secret', 'bob:bob-secret', 'carol:carol-secret', 'alice:wrong-secret'].map(basic);

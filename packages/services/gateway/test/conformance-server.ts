@@ -173,7 +173,10 @@ for (const method of service.methods) {
 const byPath = new Map(router.handlers.map((handler) => [handler.requestPath, handler]));
 const dispatcher = new CallDispatcher({ handlers: byPath, logger: silentLogger });
 const server = new HttpServer({
-  ...{ host: '127.0.0.1', port: 0, routes: [], logger: silentLogger },
+  host: '127.0.0.1',
+  port: 0,
+  routes: [],
+  logger: silentLogger,
   nodeRoutes: [
     {
       prefix: '/',

@@ -27,7 +27,12 @@ export async function exchange(baseUrl: string, expected: Exchange): Promise<unk
   });
   assert.equal(received.status, status, `${call}: ${received.text}`);
   await compareWithDescription({
-    ...{ method, url, contentType: type, request: text, status: received.status, response: received.text },
+    method,
+    url,
+    contentType: type,
+    request: text,
+    status: received.status,
+    response: received.text,
   });
   if (response instanceof RegExp) assert.match(received.text, response, call);
   const value: unknown = received.text === '' ? undefined : JSON.parse(received.text);

@@ -16,7 +16,9 @@ const broker = await startBroker({ topics: ['orders'] });
 const kafka = await broker.client();
 const authentication = new Authentication({
   tokens: (_, onChecked) => onChecked({ user: 'alice', expiresAtMs: Date.now() }),
-  ...{ allowsAnonymous: false, realm: 'test', clock: systemClock },
+  allowsAnonymous: false,
+  realm: 'test',
+  clock: systemClock,
 });
 const gateway = await GatewayServer.start({ kafka, http: { authentication }, port: 0 });
 after(async () => {

@@ -35,7 +35,9 @@ const gateway = await GatewayServer.start({
     authentication: new Authentication({
       // The gateway still accepts tokens that have expired for the broker.
       tokens: (token, onChecked) => onChecked(checkUnsecuredToken(token, new Map(), Date.now() - 600_000)),
-      ...{ allowsAnonymous: false, realm: 'test', clock: systemClock },
+      allowsAnonymous: false,
+      realm: 'test',
+      clock: systemClock,
     }),
   },
   passesTokens: true,

@@ -41,7 +41,8 @@ before(async () => {
     },
   };
   gateway = await GatewayServer.start({
-    ...{ kafka: await broker.client(), port: 0 },
+    kafka: await broker.client(),
+    port: 0,
     webhooks: parseWebhooks(JSON.stringify(webhooks), { SHOP_SECRET: 'x' }),
   });
 });
@@ -102,7 +103,11 @@ test('pauses longer after each failure', async (t) => {
   await broker.produce('down', { value: 'x' });
   const webhook = { topic: 'down', url: `http://127.0.0.1:${(failing.address() as AddressInfo).port}` } as const;
   const sender = new OutgoingWebhookSender({
-    ...{ name: 'down', kafka: await broker.client(), records: new StreamRecords(undefined), clock, logger },
+    name: 'down',
+    kafka: await broker.client(),
+    records: new StreamRecords(undefined),
+    clock,
+    logger,
     webhook: { ...webhook, from: 'earliest', allowPrivateNetworks: true },
   });
   await delivered;

@@ -75,7 +75,9 @@ export function parseRegistryProperties(
     client,
     ignored,
     options: {
-      ...{ host, port, security },
+      host,
+      port,
+      security,
       accessRules: accessFile === undefined ? undefined : new AccessRules(accessFile, clock, logger),
       advertisedHost: values['host.name'],
       topic: values['kafkastore.topic'],

@@ -21,7 +21,11 @@ await once(http, 'listening');
 const broker = await startBroker();
 const kafka = await broker.client();
 const leader = await RegistryNode.open({
-  ...{ kafka, topic: '_schemas', groupId: 'schema-registry', compatibilityLevel: undefined, logger: silentLogger },
+  kafka,
+  topic: '_schemas',
+  groupId: 'schema-registry',
+  compatibilityLevel: undefined,
+  logger: silentLogger,
   identity: { scheme: 'http', host: '127.0.0.1', port: (http.address() as AddressInfo).port, isEligible: true },
 });
 const follower = await SchemaRegistryServer.start({ kafka, port: 0, isEligible: false });

@@ -8,7 +8,10 @@ import { LeaderElection } from '../src/host/leader-election.ts';
 test('a leader stops if its coordinator only responds to heartbeats', async () => {
   await using broker = await startBroker({ topics: ['_schemas'] });
   const election = new LeaderElection({
-    ...{ kafka: await broker.client(), groupId: 'schema-registry', topic: '_schemas', logger: silentLogger },
+    kafka: await broker.client(),
+    groupId: 'schema-registry',
+    topic: '_schemas',
+    logger: silentLogger,
     identity: { scheme: 'http', host: 'localhost', port: 1, isEligible: true },
     onResign: async () => {},
   });

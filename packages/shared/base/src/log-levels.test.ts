@@ -36,8 +36,15 @@ test('loggers without a level use that of root, and changes take effect immediat
   root.error({}, 'logged');
   assert.deepEqual(lines, ['debug logged', 'debug still logged', 'error logged']);
   assert.deepEqual(levels.names(), [
-    ...['root', 'kafka.request.logger', 'kafka.request', 'kafka'],
-    ...['raft', 'org.apache.kafka.raft', 'org.apache.kafka', 'org.apache', 'org'],
+    'root',
+    'kafka.request.logger',
+    'kafka.request',
+    'kafka',
+    'raft',
+    'org.apache.kafka.raft',
+    'org.apache.kafka',
+    'org.apache',
+    'org',
   ]);
   levels.set('root', undefined);
   assert.equal(levels.levelOf('root'), 'ERROR', 'root keeps its level');
@@ -55,7 +62,7 @@ test("the names of Kafka's loggers and their parents apply too", () => {
   const all = (): string[] => ['raft', 'network', 'kafka.server.KafkaRaftServer'].map((name) => levels.levelOf(name));
   assert.deepEqual(
     ['kafka', 'org.apache.kafka', 'kafka.server', 'kafka.log', 'nonsense'].map((name) => levels.has(name)),
-    [...[true, true, true, false, false]],
+    [true, true, true, false, false],
   );
   levels.set('kafka', 'DEBUG');
   assert.deepEqual(all(), ['INFO', 'DEBUG', 'DEBUG']);

@@ -11,6 +11,7 @@ export function parseSecurityConfigs(properties: ReadonlyMap<string, string>): C
 
 /** The names of all properties by which Java's clients are secured. */
 export const SECURITY_PROPERTIES: ReadonlySet<string> = new Set([
-  ...['security.protocol', 'sasl.mechanism'],
+  'security.protocol',
+  'sasl.mechanism',
   ...securityConfigKeys.map(({ name }) => name),
 ]);

@@ -16,8 +16,12 @@ import {
 export type Respond = (apiKey: number, port: number, request: never) => object | undefined;
 
 const SUPPORTED = [
-  ...[ApiKey.METADATA, ApiKey.FIND_COORDINATOR, ApiKey.LIST_GROUPS, ApiKey.HEARTBEAT],
-  ...[ApiKey.SASL_HANDSHAKE, ApiKey.SASL_AUTHENTICATE],
+  ApiKey.METADATA,
+  ApiKey.FIND_COORDINATOR,
+  ApiKey.LIST_GROUPS,
+  ApiKey.HEARTBEAT,
+  ApiKey.SASL_HANDSHAKE,
+  ApiKey.SASL_AUTHENTICATE,
 ];
 
 export class FakeCluster implements Dialer {

@@ -16,18 +16,26 @@ export function healthRoutes(
 ): readonly Route[] {
   return [
     {
-      ...{ method: 'GET', path: '/healthz', summary: 'Returns whether the process responds', isPublic: true },
+      method: 'GET',
+      path: '/healthz',
+      summary: 'Returns whether the process responds',
+      isPublic: true,
       handle: () => text(200, 'ok\n'),
     },
     {
-      ...{ method: 'GET', path: READINESS_PATH, summary: 'Returns whether clients are served', isPublic: true },
+      method: 'GET',
+      path: READINESS_PATH,
+      summary: 'Returns whether clients are served',
+      isPublic: true,
       handle: async () => {
         const reason = await reasonNotReady();
         return reason === undefined ? text(200, 'ready\n') : text(503, `${reason}\n`);
       },
     },
     {
-      ...{ method: 'GET', path: '/metrics', summary: "Returns metrics in Prometheus' format" },
+      method: 'GET',
+      path: '/metrics',
+      summary: "Returns metrics in Prometheus' format",
       handle: async () => {
         await metrics.prepare();
         return text(200, renderPrometheus(metrics, realTimers.monotonicNow), PROMETHEUS_CONTENT_TYPE);

@@ -175,7 +175,8 @@ function authenticationOf(
     certificates: usesCertificates ? certificatePrincipal(configs.get('ssl.principal.mapping.rules')) : undefined,
     nodes: secret === undefined ? undefined : new NodeTrust(secret, clock),
     allowsAnonymous: methods.length === 0 && !isCertificateRequired,
-    ...{ realm, clock },
+    realm,
+    clock,
   });
 }
 

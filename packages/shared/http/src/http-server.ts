@@ -114,11 +114,17 @@ export class HttpServer {
     this.#log = new RequestLog(logger, options.metrics);
     if (sockets.length > 0)
       this.#sockets = new SocketServer(sockets, {
-        ...{ admission: this.#admission, cors: this.#cors, limits: this.#limits, log: this.#log },
+        admission: this.#admission,
+        cors: this.#cors,
+        limits: this.#limits,
+        log: this.#log,
         onError: (exchange, error) => this.#errorResponse(exchange, error),
       });
     this.#port = new HttpPort({
-      ...{ limits: this.#limits, tls: certificates?.options, keepsProcessAlive, logger },
+      limits: this.#limits,
+      tls: certificates?.options,
+      keepsProcessAlive,
+      logger,
       onRequest: (incoming, outgoing) => void this.#serve(incoming, outgoing),
       onUpgrade: this.#sockets?.onUpgrade,
     });

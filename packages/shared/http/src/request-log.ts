@@ -25,8 +25,13 @@ export class RequestLog {
   add({ incoming, address, path, route, caller }: Exchange, status: number, isSent: boolean, durationMs: number): void {
     const { method = '' } = incoming;
     const fields = {
-      ...{ method, path, status, isSent, durationMs: Math.round(durationMs) },
-      ...{ caller: formatPrincipal(caller.principal), address },
+      method,
+      path,
+      status,
+      isSent,
+      durationMs: Math.round(durationMs),
+      caller: formatPrincipal(caller.principal),
+      address,
     };
     // 503 is the readiness probe's normal response while the service starts or stops.
     if (status >= 500 && !(status === 503 && route === READINESS_PATH))

@@ -89,9 +89,17 @@ function benchBatches(): void {
   const withHeaders = plain.map((record) => ({ ...record, headers: [{ key: 'trace-id', value: Buffer.alloc(16) }] }));
   const json = jsonRecords(5000);
   const options: AppendOptions = {
-    ...{ offsetStart: 5, nowMs: 1_700_000_000_000, timestampType: 'CreateTime', compactedTopic: true },
-    ...{ timestampBeforeMaxMs: 2 ** 53, timestampAfterMaxMs: 2 ** 53, topicPartition: 'topic-0', leaderEpoch: 1 },
-    ...{ origin: 'coordinator', targetCompression: 'producer', maxMessageBytes: 2 ** 31 },
+    offsetStart: 5,
+    nowMs: 1_700_000_000_000,
+    timestampType: 'CreateTime',
+    compactedTopic: true,
+    timestampBeforeMaxMs: 2 ** 53,
+    timestampAfterMaxMs: 2 ** 53,
+    topicPartition: 'topic-0',
+    leaderEpoch: 1,
+    origin: 'coordinator',
+    targetCompression: 'producer',
+    maxMessageBytes: 2 ** 31,
   };
   const sets: readonly (readonly [string, readonly SimpleRecord[]])[] = [
     ['1 x 100 B', plain.slice(0, 1)],

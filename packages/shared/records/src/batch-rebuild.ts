@@ -48,8 +48,13 @@ export function reencode(
 ): RecordBatch {
   const { producerId, producerEpoch, baseSequence, isTransactional, isControlBatch, recordCount } = batch;
   const builder = new BatchBuilder({
-    ...{ producerId, producerEpoch, baseSequence, isTransactional, isControlBatch },
-    ...{ compression, compressionLevel: level },
+    producerId,
+    producerEpoch,
+    baseSequence,
+    isTransactional,
+    isControlBatch,
+    compression,
+    compressionLevel: level,
   });
   const cursor = new RecordCursor(records);
   const context = batch.recordContext();

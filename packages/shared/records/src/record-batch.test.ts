@@ -27,10 +27,26 @@ function header(batch: RecordBatch): Record<string, unknown> {
   const { lastOffsetDelta, baseTimestamp, maxTimestamp, producerId, producerEpoch } = batch;
   const { baseSequence, lastSequence, recordCount } = batch;
   return {
-    ...{ baseOffset, lastOffset, nextOffset, sizeInBytes, partitionLeaderEpoch, magic, attributes },
-    ...{ compressionType, timestampType, isTransactional, isControlBatch, deleteHorizonMs },
-    ...{ lastOffsetDelta, baseTimestamp, maxTimestamp, producerId, producerEpoch },
-    ...{ baseSequence, lastSequence, recordCount },
+    baseOffset,
+    lastOffset,
+    nextOffset,
+    sizeInBytes,
+    partitionLeaderEpoch,
+    magic,
+    attributes,
+    compressionType,
+    timestampType,
+    isTransactional,
+    isControlBatch,
+    deleteHorizonMs,
+    lastOffsetDelta,
+    baseTimestamp,
+    maxTimestamp,
+    producerId,
+    producerEpoch,
+    baseSequence,
+    lastSequence,
+    recordCount,
   };
 }
 
@@ -120,15 +136,28 @@ test('offsets may have gaps, even after the last record', () => {
 test('a batch without records keeps its offsets, producer and maximum timestamp', () => {
   const batch = new RecordBatch(
     buildBatch({
-      ...{ records: [], baseOffset: 10, lastOffset: 14, compression: 'lz4', maxTimestamp: 77, partitionLeaderEpoch: 3 },
-      ...{ producerId: 5, producerEpoch: 1, baseSequence: 6, isTransactional: true },
+      records: [],
+      baseOffset: 10,
+      lastOffset: 14,
+      compression: 'lz4',
+      maxTimestamp: 77,
+      partitionLeaderEpoch: 3,
+      producerId: 5,
+      producerEpoch: 1,
+      baseSequence: 6,
+      isTransactional: true,
     }),
   );
   const { sizeInBytes, baseOffset, lastOffset, recordCount, baseTimestamp, maxTimestamp, compressionType } = batch;
   assert.deepEqual(
     { sizeInBytes, baseOffset, lastOffset, recordCount, baseTimestamp, maxTimestamp, compressionType },
     {
-      ...{ sizeInBytes: 61, baseOffset: 10, lastOffset: 14, recordCount: 0, baseTimestamp: -1, maxTimestamp: 77 },
+      sizeInBytes: 61,
+      baseOffset: 10,
+      lastOffset: 14,
+      recordCount: 0,
+      baseTimestamp: -1,
+      maxTimestamp: 77,
       compressionType: 'none',
     },
   );

@@ -33,9 +33,23 @@ export function headerText(batch: RecordBatch): string {
   const { isTransactional, isControlBatch, deleteHorizonMs, baseTimestamp, maxTimestamp, producerId } = batch;
   const { producerEpoch, baseSequence, lastSequence, recordCount } = batch;
   const fields = [
-    ...[baseOffset, lastOffset, nextOffset, partitionLeaderEpoch, magic, compressionType, timestampType],
-    ...[isTransactional, isControlBatch, deleteHorizonMs, baseTimestamp, maxTimestamp, producerId],
-    ...[producerEpoch, baseSequence, lastSequence, recordCount],
+    baseOffset,
+    lastOffset,
+    nextOffset,
+    partitionLeaderEpoch,
+    magic,
+    compressionType,
+    timestampType,
+    isTransactional,
+    isControlBatch,
+    deleteHorizonMs,
+    baseTimestamp,
+    maxTimestamp,
+    producerId,
+    producerEpoch,
+    baseSequence,
+    lastSequence,
+    recordCount,
   ];
   return `batch ${fields.map(String).join(' ')}`;
 }

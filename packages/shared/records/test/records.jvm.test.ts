@@ -53,7 +53,11 @@ function randomBatch(
     records.push({ ...record, offset: offset++ });
   }
   return buildBatch({
-    ...{ records, baseOffset, compression, compressionLevel: level, partitionLeaderEpoch: random.int(1000) - 1 },
+    records,
+    baseOffset,
+    compression,
+    compressionLevel: level,
+    partitionLeaderEpoch: random.int(1000) - 1,
     ...(random.int(4) ? {} : { logAppendTimeMs: NOW }),
     ...(random.int(5) ? {} : { deleteHorizonMs: NOW - 50 }),
     ...(random.int(5) ? {} : { lastOffset: offset + 10 }),
@@ -87,11 +91,9 @@ function randomAppend(random: Random): { bytes: Uint8Array; options: AppendOptio
   const bytes = buildBatch({
     records: hasGaps ? records.map((record, i) => ({ ...record, offset: i * 2 })) : records,
     ...(hasGaps ? { lastOffset: records.length - 1 } : {}),
-    ...{
-      compression,
-      isControlBatch: compression === 'none' && random.int(4) === 0,
-      partitionLeaderEpoch: random.int(3),
-    },
+    compression,
+    isControlBatch: compression === 'none' && random.int(4) === 0,
+    partitionLeaderEpoch: random.int(3),
     ...(random.int(12) ? {} : { logAppendTimeMs: NOW - 7 }),
     ...(random.int(3)
       ? {}

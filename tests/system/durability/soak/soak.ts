@@ -166,8 +166,12 @@ export class Soak {
   #join(protocol: (typeof PROTOCOLS)[number]): void {
     const { members, received } = this.#groups.find((group) => group.protocol === protocol)!;
     const consumer = this.#kafka.consumer({
-      ...{ groupId: protocol, groupProtocol: protocol, topics: TOPIC, value: text },
-      ...{ autoOffsetReset: 'earliest', autoCommitIntervalMs: 1000 },
+      groupId: protocol,
+      groupProtocol: protocol,
+      topics: TOPIC,
+      value: text,
+      autoOffsetReset: 'earliest',
+      autoCommitIntervalMs: 1000,
     });
     const consume = async (): Promise<void> => {
       for await (const { partition, value } of consumer) received.take(partition, Number(value));

@@ -31,7 +31,8 @@ export async function describeCluster(
 ): Promise<ClusterDescription> {
   const { clusterId, controllerId, brokers, clusterAuthorizedOperations } = await access.describeCluster(options);
   return {
-    ...{ clusterId, controllerId },
+    clusterId,
+    controllerId,
     nodes: brokers.map(({ brokerId: nodeId, host, port, rack, isFenced }) => ({ nodeId, host, port, rack, isFenced })),
     authorizedOperations: authorizedOperations(clusterAuthorizedOperations),
   };

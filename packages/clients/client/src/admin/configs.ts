@@ -113,7 +113,9 @@ interface EntryFields {
 export function configEntry(fields: EntryFields): ConfigEntry {
   const { name, value, readOnly, configSource, isSensitive, synonyms = [], documentation } = fields;
   return {
-    ...{ name, value, isSensitive },
+    name,
+    value,
+    isSensitive,
     source: CONFIG_SOURCES[configSource] ?? 'UNKNOWN',
     isReadOnly: readOnly,
     ...(synonyms.length > 0 && {
@@ -131,9 +133,11 @@ export function describeConfigs(
 ): Promise<Outcomes<DescribedResource>> {
   return requestFromOwners(access, resources, async (send, those) => {
     const request = newDescribeConfigsRequest({
-      ...{ includeSynonyms, includeDocumentation },
+      includeSynonyms,
+      includeDocumentation,
       resources: those.map(({ type, name, configs }) => ({
-        ...{ resourceType: ConfigResourceType[type], resourceName: name },
+        resourceType: ConfigResourceType[type],
+        resourceName: name,
         configurationKeys: configs === undefined ? null : [...configs],
       })),
     });
@@ -156,7 +160,8 @@ export function alterConfigs(
     const request = newIncrementalAlterConfigsRequest({
       validateOnly,
       resources: those.map((change) => ({
-        ...{ resourceType: ConfigResourceType[change.type], resourceName: change.name },
+        resourceType: ConfigResourceType[change.type],
+        resourceName: change.name,
         configs: operationsOf(change),
       })),
     });

@@ -123,7 +123,10 @@ function describeByConsumerProtocol(
     return new Map(
       groups.map((group) => {
         const description: ConsumerGroupDescription = {
-          ...{ groupId: group.groupId, type: 'Consumer', state: group.groupState, assignor: group.assignorName },
+          groupId: group.groupId,
+          type: 'Consumer',
+          state: group.groupState,
+          assignor: group.assignorName,
           coordinator: coordinatorAt(access.cluster, nodeId),
           epoch: group.groupEpoch,
           assignmentEpoch: group.assignmentEpoch,
@@ -139,7 +142,12 @@ function describeByConsumerProtocol(
 function consumerMember(member: ConsumerGroupDescribeResponseMember): ConsumerGroupMember {
   const { memberId, instanceId, rackId, clientId, clientHost: host, memberEpoch: epoch, memberType } = member;
   return {
-    ...{ memberId, instanceId, rackId, clientId, host, epoch },
+    memberId,
+    instanceId,
+    rackId,
+    clientId,
+    host,
+    epoch,
     assignment: partitionsOf(member.assignment.topicPartitions),
     targetAssignment: partitionsOf(member.targetAssignment.topicPartitions),
     ...(memberType !== -1 && { isUpgraded: memberType === 1 }),
@@ -166,7 +174,11 @@ function classicGroup(
 ): ClassicGroupDescription {
   const { groupId, groupState: state, protocolType, protocolData: protocol, members } = group;
   return {
-    ...{ groupId, state, protocolType, protocol, coordinator: coordinatorAt(cluster, nodeId) },
+    groupId,
+    state,
+    protocolType,
+    protocol,
+    coordinator: coordinatorAt(cluster, nodeId),
     members: members.map(classicMember),
     authorizedOperations: authorizedOperations(group.authorizedOperations),
   };
@@ -186,7 +198,10 @@ function ofConsumers(group: ClassicGroupDescription): ConsumerGroupDescription |
     type: 'Classic',
     assignor: protocol,
     members: members.map(({ memberId, instanceId, clientId, host, assignment }) => ({
-      ...{ memberId, instanceId, clientId, host },
+      memberId,
+      instanceId,
+      clientId,
+      host,
       assignment: readAssignment(assignment),
       targetAssignment: [],
     })),

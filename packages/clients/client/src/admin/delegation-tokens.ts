@@ -105,7 +105,8 @@ const fieldsOf = ({ type, name }: Principal) => ({ principalType: type, principa
 function tokenOf(fields: Omit<DescribedDelegationToken, 'unknownTaggedFields'>): DelegationToken {
   const { tokenId, hmac, principalType, principalName, renewers } = fields;
   return {
-    ...{ tokenId, hmac: Buffer.from(hmac) },
+    tokenId,
+    hmac: Buffer.from(hmac),
     owner: formatPrincipal({ type: principalType, name: principalName }),
     requester: formatPrincipal({ type: fields.tokenRequesterPrincipalType, name: fields.tokenRequesterPrincipalName }),
     renewers: renewers.map((renewer) => formatPrincipal({ type: renewer.principalType, name: renewer.principalName })),

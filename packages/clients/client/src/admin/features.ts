@@ -68,9 +68,12 @@ export async function updateFeatures(
   { validateOnly = false }: { readonly validateOnly?: boolean | undefined } = {},
 ): Promise<Outcomes<true>> {
   const request = newUpdateFeaturesRequest({
-    ...{ validateOnly, timeoutMs: access.requestTimeoutMs },
+    validateOnly,
+    timeoutMs: access.requestTimeoutMs,
     featureUpdates: updates.map(({ name: feature, level: maxVersionLevel, type = 'upgrade' }) => ({
-      ...{ feature, maxVersionLevel, upgradeType: UPGRADE_TYPES[type] },
+      feature,
+      maxVersionLevel,
+      upgradeType: UPGRADE_TYPES[type],
       // Brokers since Kafka 3.3 have `upgradeType` instead.
       allowDowngrade: false,
     })),

@@ -71,7 +71,9 @@ export function listGroupOffsets(
     return new Map(
       response.groups.map((group) => {
         const outcomes = partitionOutcomes(group.topics, (fields, partition) => ({
-          ...{ ...partition, offset: Number(fields.committedOffset), leaderEpoch: fields.committedLeaderEpoch },
+          ...partition,
+          offset: Number(fields.committedOffset),
+          leaderEpoch: fields.committedLeaderEpoch,
           metadata: fields.metadata ?? '',
         }));
         const results = [...outcomes.values()];

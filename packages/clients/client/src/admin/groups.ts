@@ -60,7 +60,9 @@ export async function listGroups(access: AdminCluster, filter: GroupFilter = {})
     .flatMap(({ groups }) => groups)
     .filter(({ protocolType }) => protocolTypes?.includes(protocolType) ?? true)
     .map(({ groupId, groupType, protocolType, groupState }) => ({
-      ...{ groupId, protocolType, state: groupState },
+      groupId,
+      protocolType,
+      state: groupState,
       // Brokers report the type in lower case.
       type: TYPES.find((type) => type.toLowerCase() === groupType.toLowerCase()),
     }))

@@ -94,8 +94,13 @@ export function describeReplicaLogDirs(
         const current = own.find(({ isFuture }) => !isFuture);
         const future = own.find(({ isFuture }) => isFuture);
         const location = {
-          ...{ topic, partition, brokerId, logDir: current?.path, offsetLag: current?.offsetLag },
-          ...{ futureLogDir: future?.path, futureOffsetLag: future?.offsetLag },
+          topic,
+          partition,
+          brokerId,
+          logDir: current?.path,
+          offsetLag: current?.offsetLag,
+          futureLogDir: future?.path,
+          futureOffsetLag: future?.offsetLag,
         };
         return [replicaName(location), location];
       }),
@@ -156,12 +161,18 @@ async function logDirsOf(
 function logDirOf(result: DescribeLogDirsResult): LogDir {
   const { logDir: path, totalBytes, usableBytes, isCordoned, topics } = result;
   return {
-    ...{ path, isCordoned, error: errorIn(result) },
+    path,
+    isCordoned,
+    error: errorIn(result),
     totalBytes: totalBytes < 0n ? undefined : Number(totalBytes),
     usableBytes: usableBytes < 0n ? undefined : Number(usableBytes),
     replicas: topics.flatMap(({ name: topic, partitions }) =>
       partitions.map(({ partitionIndex: partition, partitionSize, offsetLag, isFutureKey }) => ({
-        ...{ topic, partition, size: Number(partitionSize), offsetLag: Number(offsetLag), isFuture: isFutureKey },
+        topic,
+        partition,
+        size: Number(partitionSize),
+        offsetLag: Number(offsetLag),
+        isFuture: isFutureKey,
       })),
     ),
   };

@@ -79,7 +79,8 @@ export function listOffsets(
 ): Promise<Outcomes<ListedOffset>> {
   return requestFromLeaders(access, partitions, async (nodeId, those) => {
     const request = newListOffsetsRequest({
-      ...{ replicaId: -1, isolationLevel: isolationLevel === 'read_committed' ? 1 : 0 },
+      replicaId: -1,
+      isolationLevel: isolationLevel === 'read_committed' ? 1 : 0,
       timeoutMs: access.requestTimeoutMs,
       topics: topicsOf(those, ({ partition, at = 'latest' }) => {
         const timestamp = BigInt(at instanceof Date ? at.getTime() : TIMESTAMPS[at]);

@@ -70,7 +70,9 @@ export async function describeQuorum(access: AdminCluster): Promise<QuorumDescri
   checkResponse(partition.errorCode, partition.errorMessage);
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = partition;
   return {
-    ...{ leaderId, leaderEpoch, highWatermark: Number(highWatermark) },
+    leaderId,
+    leaderEpoch,
+    highWatermark: Number(highWatermark),
     voters: currentVoters.map(replicaOf),
     observers: observers.map(replicaOf),
     nodes: nodes.map(({ nodeId, listeners }) => ({
@@ -84,7 +86,9 @@ function replicaOf(state: DescribeQuorumResponseReplicaState): QuorumReplica {
   const { replicaId: nodeId, replicaDirectoryId: directoryId, logEndOffset } = state;
   const timeOf = (timestamp: bigint): number | undefined => (timestamp < 0n ? undefined : Number(timestamp));
   return {
-    ...{ nodeId, directoryId, logEndOffset: Number(logEndOffset) },
+    nodeId,
+    directoryId,
+    logEndOffset: Number(logEndOffset),
     lastFetchTimestamp: timeOf(state.lastFetchTimestamp),
     lastCaughtUpTimestamp: timeOf(state.lastCaughtUpTimestamp),
   };
@@ -93,7 +97,9 @@ function replicaOf(state: DescribeQuorumResponseReplicaState): QuorumReplica {
 /** Adds a controller to the voters of the metadata quorum. */
 export async function addVoter(access: AdminCluster, voter: NewVoter): Promise<void> {
   const request = newAddRaftVoterRequest({
-    ...{ clusterId: voter.clusterId ?? null, voterId: voter.nodeId, voterDirectoryId: voter.directoryId },
+    clusterId: voter.clusterId ?? null,
+    voterId: voter.nodeId,
+    voterDirectoryId: voter.directoryId,
     listeners: [...voter.endpoints],
     timeoutMs: access.requestTimeoutMs,
   });

@@ -77,7 +77,8 @@ export async function describeQuotas(
 ): Promise<DescribedQuota[]> {
   const components = [
     ...partsOf(entity).map(({ entityType, entityName }) => ({
-      ...{ entityType, match: entityName },
+      entityType,
+      match: entityName,
       matchType: entityName === null ? Match.DEFAULT : Match.EXACT,
     })),
     ...anyOf.map((type) => ({ entityType: TYPES[type], match: null, matchType: Match.SPECIFIED })),

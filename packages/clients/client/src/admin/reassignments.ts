@@ -48,7 +48,8 @@ export async function alterReassignments(
   { allowReplicationFactorChange = true }: ReassignmentOptions = {},
 ): Promise<Outcomes<true>> {
   const request = newAlterPartitionReassignmentsRequest({
-    ...{ allowReplicationFactorChange, timeoutMs: access.requestTimeoutMs },
+    allowReplicationFactorChange,
+    timeoutMs: access.requestTimeoutMs,
     topics: topicsOf(reassignments, ({ partition, replicas }) => {
       return { partitionIndex: partition, replicas: replicas && [...replicas] };
     }),
@@ -85,7 +86,8 @@ export async function electLeaders(
 ): Promise<Outcomes<boolean>> {
   const wanted = partitions && topicsOf(partitions, partitionIndex);
   const request = newElectLeadersRequest({
-    ...{ electionType: ELECTION_TYPES.indexOf(type), timeoutMs: access.requestTimeoutMs },
+    electionType: ELECTION_TYPES.indexOf(type),
+    timeoutMs: access.requestTimeoutMs,
     topicPartitions: wanted?.map(({ name: topic, partitions: indexes }) => ({ topic, partitions: indexes })) ?? null,
   });
   const { errorCode, replicaElectionResults } = await access.send(electLeadersApi, request);

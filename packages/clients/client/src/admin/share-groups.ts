@@ -66,10 +66,18 @@ export function describeShareGroups(
       groups.map((group) => {
         const { groupId, groupState: state, groupEpoch: epoch, assignmentEpoch, assignorName: assignor } = group;
         const description = {
-          ...{ groupId, state, epoch, assignmentEpoch, assignor },
+          groupId,
+          state,
+          epoch,
+          assignmentEpoch,
+          assignor,
           coordinator: coordinatorAt(access.cluster, nodeId),
           members: group.members.map(({ memberId, rackId, clientId, clientHost: host, ...member }) => ({
-            ...{ memberId, rackId, clientId, host, epoch: member.memberEpoch },
+            memberId,
+            rackId,
+            clientId,
+            host,
+            epoch: member.memberEpoch,
             subscribedTopics: member.subscribedTopicNames,
             assignment: partitionsOf(member.assignment.topicPartitions),
           })),
@@ -121,7 +129,8 @@ function shareOffset(
 ): SharePartitionOffset {
   const isKnown = fields.startOffset >= 0n;
   return {
-    ...{ topic, partition: fields.partitionIndex },
+    topic,
+    partition: fields.partitionIndex,
     startOffset: isKnown ? Number(fields.startOffset) : null,
     leaderEpoch: isKnown && fields.leaderEpoch >= 0 ? fields.leaderEpoch : null,
     lag: isKnown && fields.lag >= 0n ? Number(fields.lag) : null,

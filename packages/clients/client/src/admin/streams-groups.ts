@@ -108,7 +108,11 @@ function descriptionOf(
   const { groupId, groupState: state, groupEpoch: epoch, assignmentEpoch, topology, members } = group;
   if (topology === null) return new StateError('Topology information is missing');
   return {
-    ...{ groupId, state, epoch, assignmentEpoch, topologyEpoch: topology.epoch },
+    groupId,
+    state,
+    epoch,
+    assignmentEpoch,
+    topologyEpoch: topology.epoch,
     coordinator: coordinatorAt(cluster, nodeId),
     subtopologies: (topology.subtopologies ?? []).map(subtopologyOf),
     members: members.map(memberOf),
@@ -119,7 +123,9 @@ function descriptionOf(
 function subtopologyOf(fields: StreamsGroupDescribeResponseSubtopology): StreamsSubtopology {
   const { subtopologyId, sourceTopics, repartitionSinkTopics } = fields;
   return {
-    ...{ subtopologyId, sourceTopics, repartitionSinkTopics },
+    subtopologyId,
+    sourceTopics,
+    repartitionSinkTopics,
     repartitionSourceTopics: fields.repartitionSourceTopics.map(internalTopic),
     stateChangelogTopics: fields.stateChangelogTopics.map(internalTopic),
   };
@@ -134,7 +140,15 @@ function memberOf(member: StreamsGroupDescribeResponseMember): StreamsGroupMembe
   const { memberId, instanceId, rackId, clientId, clientHost: host, memberEpoch: epoch, topologyEpoch } = member;
   const { processId, userEndpoint, isClassic } = member;
   return {
-    ...{ memberId, instanceId, rackId, clientId, host, epoch, topologyEpoch, processId, isClassic },
+    memberId,
+    instanceId,
+    rackId,
+    clientId,
+    host,
+    epoch,
+    topologyEpoch,
+    processId,
+    isClassic,
     userEndpoint: userEndpoint && { host: userEndpoint.host, port: userEndpoint.port },
     clientTags: recordOf(member.clientTags),
     taskOffsets: member.taskOffsets.map(taskOffset),

@@ -108,9 +108,12 @@ export function createTopics(
 ): Promise<Outcomes<CreatedTopic>> {
   const send = async (those: readonly NewTopic[]) => {
     const request = newCreateTopicsRequest({
-      ...{ validateOnly, timeoutMs: access.requestTimeoutMs },
+      validateOnly,
+      timeoutMs: access.requestTimeoutMs,
       topics: those.map(({ name, partitions = -1, replicationFactor = -1, assignment = [], configs = {} }) => ({
-        ...{ name, numPartitions: partitions, replicationFactor },
+        name,
+        numPartitions: partitions,
+        replicationFactor,
         assignments: assignment.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds: [...brokerIds] })),
         configs: Object.entries(configs).map(([config, value]) => ({ name: config, value: String(value) })),
       })),
@@ -120,7 +123,8 @@ export function createTopics(
       response.topics.map((result) => {
         const { name, topicId, numPartitions, replicationFactor, configs } = result;
         const created: CreatedTopic = {
-          ...{ name, topicId },
+          name,
+          topicId,
           partitions: numPartitions < 0 ? undefined : numPartitions,
           replicationFactor: replicationFactor < 0 ? undefined : replicationFactor,
           configs: configs?.map(configEntry),
@@ -167,9 +171,11 @@ export function createPartitions(
 ): Promise<Outcomes<true>> {
   const send = async (those: readonly NewPartitions[]) => {
     const request = newCreatePartitionsRequest({
-      ...{ validateOnly, timeoutMs: access.requestTimeoutMs },
+      validateOnly,
+      timeoutMs: access.requestTimeoutMs,
       topics: those.map(({ topic: name, total: count, assignment }) => ({
-        ...{ name, count },
+        name,
+        count,
         assignments: assignment?.map((brokerIds) => ({ brokerIds: [...brokerIds] })) ?? null,
       })),
     });
@@ -239,7 +245,9 @@ async function describeByName(
     [...described].map(([name, topic]) => {
       const { topicId, isInternal, partitions, topicAuthorizedOperations } = topic;
       const description = {
-        ...{ name, topicId, isInternal },
+        name,
+        topicId,
+        isInternal,
         partitions: partitions.map(partitionDescription).sort((a, b) => a.partition - b.partition),
         authorizedOperations: includeAuthorizedOperations ? authorizedOperations(topicAuthorizedOperations) : undefined,
       };
@@ -255,7 +263,8 @@ async function describeByMetadata(
 ): Promise<Outcomes<TopicDescription>> {
   if (references.length === 0) return new Map();
   const request = newMetadataRequest({
-    ...{ includeTopicAuthorizedOperations, allowAutoTopicCreation: false },
+    includeTopicAuthorizedOperations,
+    allowAutoTopicCreation: false,
     topics: references.map((topic) =>
       typeof topic === 'string' ? { name: topic, topicId: ZERO_UUID } : { name: null, topicId: topic.topicId },
     ),
@@ -273,7 +282,9 @@ async function describeByMetadata(
 function topicDescription(topic: MetadataResponseTopic, includesOperations: boolean): TopicDescription {
   const { name, topicId, isInternal, partitions, topicAuthorizedOperations } = topic;
   return {
-    ...{ name: name!, topicId, isInternal },
+    name: name!,
+    topicId,
+    isInternal,
     partitions: partitions.map(partitionDescription).sort((a, b) => a.partition - b.partition),
     authorizedOperations: includesOperations ? authorizedOperations(topicAuthorizedOperations) : undefined,
   };

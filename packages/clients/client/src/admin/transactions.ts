@@ -95,7 +95,9 @@ export async function listTransactions(
 ): Promise<TransactionListing[]> {
   const { states = [], producerIds = [], minDurationMs = -1, transactionalIdPattern = null } = filter;
   const request = newListTransactionsRequest({
-    ...{ stateFilters: [...states], producerIdFilters: producerIds.map(BigInt), transactionalIdPattern },
+    stateFilters: [...states],
+    producerIdFilters: producerIds.map(BigInt),
+    transactionalIdPattern,
     durationFilter: BigInt(minDurationMs),
   });
   access.checkEndpoint(listTransactionsApi);
@@ -124,7 +126,11 @@ export function describeTransactions(
       transactionStates.map(({ errorCode, transactionalId, ...fields }) => {
         const { transactionState: state, producerEpoch, transactionTimeoutMs, transactionStartTimeMs } = fields;
         const description = {
-          ...{ transactionalId, state, coordinatorId: nodeId, producerEpoch, timeoutMs: transactionTimeoutMs },
+          transactionalId,
+          state,
+          coordinatorId: nodeId,
+          producerEpoch,
+          timeoutMs: transactionTimeoutMs,
           producerId: Number(fields.producerId),
           startTimestamp: transactionStartTimeMs < 0n ? undefined : Number(transactionStartTimeMs),
           partitions: partitionsOf(
@@ -152,7 +158,9 @@ export function fenceProducers(
   return requestFromCoordinators(access, CoordinatorType.TRANSACTION, transactionalIds, async (nodeId, those) => {
     const outcomes = those.map(async (transactionalId) => {
       const request = newInitProducerIdRequest({
-        ...{ transactionalId, producerId: -1n, producerEpoch: -1 },
+        transactionalId,
+        producerId: -1n,
+        producerEpoch: -1,
         transactionTimeoutMs: access.requestTimeoutMs,
       });
       const response = await access.sendOnce(nodeId, initProducerIdApi, request);
@@ -194,7 +202,8 @@ export function describeProducers(
   };
   if (brokerId === undefined) return requestFromLeaders(access, partitions, send);
   return outcomesOf(access, partitions, {
-    ...{ nameOf, send },
+    nameOf,
+    send,
     locate: (those) => Promise.resolve(those.map(() => brokerId)),
     forget: () => {},
     isTemporary: (error) => error.name === 'TransportError',
@@ -209,7 +218,9 @@ function failureText(topic: string, result: PartitionResponse, brokerId: number 
 function producerOf(state: ProducerState): ActiveProducer {
   const { producerEpoch, lastSequence, coordinatorEpoch, currentTxnStartOffset } = state;
   return {
-    ...{ producerId: Number(state.producerId), producerEpoch, lastSequence },
+    producerId: Number(state.producerId),
+    producerEpoch,
+    lastSequence,
     lastTimestamp: Number(state.lastTimestamp),
     coordinatorEpoch: coordinatorEpoch < 0 ? undefined : coordinatorEpoch,
     transactionStartOffset: currentTxnStartOffset < 0n ? undefined : Number(currentTxnStartOffset),
@@ -220,8 +231,12 @@ function producerOf(state: ProducerState): ActiveProducer {
 export async function abortTransaction(access: AdminCluster, transaction: HangingTransaction): Promise<void> {
   const { topic, partition, producerId, producerEpoch, coordinatorEpoch } = transaction;
   const marker = {
-    ...{ producerId: BigInt(producerId), producerEpoch, coordinatorEpoch, transactionVersion: 0 },
-    ...{ transactionResult: false, topics: [{ name: topic, partitionIndexes: [partition] }] },
+    producerId: BigInt(producerId),
+    producerEpoch,
+    coordinatorEpoch,
+    transactionVersion: 0,
+    transactionResult: false,
+    topics: [{ name: topic, partitionIndexes: [partition] }],
   };
   const request = newWriteTxnMarkersRequest({ markers: [marker] });
   const outcomes = await requestFromLeaders(access, [transaction], async (nodeId) => {

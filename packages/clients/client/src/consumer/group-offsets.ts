@@ -145,9 +145,13 @@ export class GroupOffsets {
     const hasIds = offsets.every(({ topicId }) => topicId !== ZERO_UUID);
     const byTopic = Map.groupBy(offsets, ({ topic, topicId }) => (hasIds ? topicId : topic));
     const request = newOffsetCommitRequest({
-      ...{ groupId: this.#coordinator.key, memberId, generationIdOrMemberEpoch: epoch, groupInstanceId },
+      groupId: this.#coordinator.key,
+      memberId,
+      generationIdOrMemberEpoch: epoch,
+      groupInstanceId,
       topics: [...byTopic.values()].map((those) => ({
-        ...{ name: those[0]!.topic, topicId: hasIds ? those[0]!.topicId : ZERO_UUID },
+        name: those[0]!.topic,
+        topicId: hasIds ? those[0]!.topicId : ZERO_UUID,
         partitions: those.map(({ partition, offset, leaderEpoch = -1, metadata = '' }) =>
           newOffsetCommitRequestPartition({
             partitionIndex: partition,
@@ -169,7 +173,8 @@ export class GroupOffsets {
     const { memberId, epoch: memberEpoch } = this.#identity();
     const byTopic = Map.groupBy(partitions, ({ topic }) => topic);
     const topics = [...byTopic].map(([name, those]) => ({
-      ...{ name, topicId: ZERO_UUID },
+      name,
+      topicId: ZERO_UUID,
       partitionIndexes: those.map(({ partition }) => partition),
     }));
     const groups = [{ groupId: this.#coordinator.key, memberId: memberId || null, memberEpoch, topics }];

@@ -6,7 +6,8 @@ import { prepare } from './record-preparation.ts';
 test('a deserializer that throws rejects the preparation, also if another one rejects', async () => {
   const deserialize = (bytes: Uint8Array): Uint8Array => bytes;
   const source = {
-    ...{ topic: 't', partition: 0 },
+    topic: 't',
+    partition: 0,
     key: { deserialize, prepare: () => Promise.reject(new Error('no schema')) },
     value: {
       deserialize,

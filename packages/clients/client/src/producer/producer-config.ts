@@ -62,11 +62,16 @@ export function producerConfig(
       acks: settings.acks === 'all' ? -1 : settings.acks,
       isIdempotent,
       isEager: options['lingerMs'] === undefined,
-      ...{ deliveryTimeoutMs, transactionalId, requestTimeoutMs, retryBackoffMs, retryBackoffMaxMs },
+      deliveryTimeoutMs,
+      transactionalId,
+      requestTimeoutMs,
+      retryBackoffMs,
+      retryBackoffMaxMs,
     },
     intake: {
       ...settings,
-      ...{ batchSize, maxRequestSize },
+      batchSize,
+      maxRequestSize,
       maxBatchSize: isIdempotent ? maxBatchSizeOf(settings, options) : batchSize,
       // Records without an outcome need the leader of their partition.
       topicMaxIdleMs: Math.max(settings.metadataMaxIdleMs, settings.maxBlockMs, deliveryTimeoutMs),

@@ -6,10 +6,21 @@ import type { SettingTable } from './setting.ts';
 
 /** Properties whose values are Java classes or concern the JVM or Java's interfaces. They have no effect here. */
 const JAVA_ONLY = new Set([
-  ...['key.serializer', 'value.serializer', 'key.deserializer', 'value.deserializer', 'interceptor.classes'],
-  ...['metric.reporters', 'metrics.num.samples', 'metrics.recording.level', 'metrics.sample.window.ms'],
-  ...['auto.include.jmx.reporter', 'security.providers', 'share.acknowledgement.mode'],
-  ...['send.buffer.bytes', 'receive.buffer.bytes', 'internal.throw.on.fetch.stable.offset.unsupported'],
+  'key.serializer',
+  'value.serializer',
+  'key.deserializer',
+  'value.deserializer',
+  'interceptor.classes',
+  'metric.reporters',
+  'metrics.num.samples',
+  'metrics.recording.level',
+  'metrics.sample.window.ms',
+  'auto.include.jmx.reporter',
+  'security.providers',
+  'share.acknowledgement.mode',
+  'send.buffer.bytes',
+  'receive.buffer.bytes',
+  'internal.throw.on.fetch.stable.offset.unsupported',
 ]);
 /** The properties of config providers, which only serve to replace variables in other values. */
 const PROVIDERS = /^config\.providers(\.|$)/;

@@ -9,8 +9,15 @@ const { groupId, clientRack, fetchMinBytes, fetchMaxBytes, fetchMaxWaitMs, check
 const { allowAutoTopicCreation, maxPollIntervalMs } = consumerSettings;
 
 export const shareConsumerSettings = {
-  ...{ groupId, clientRack, fetchMinBytes, fetchMaxBytes, fetchMaxWaitMs, checkCrcs, maxPollRecords },
-  ...{ allowAutoTopicCreation, maxPollIntervalMs },
+  groupId,
+  clientRack,
+  fetchMinBytes,
+  fetchMaxBytes,
+  fetchMaxWaitMs,
+  checkCrcs,
+  maxPollRecords,
+  allowAutoTopicCreation,
+  maxPollIntervalMs,
 };
 
 export type ShareConsumerSettings = SettingsOf<typeof shareConsumerSettings>;

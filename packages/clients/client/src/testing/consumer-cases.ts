@@ -170,8 +170,14 @@ export const consumerCases: Readonly<Record<string, Case>> = {
       const join = (groupInstanceId: string): Consumer => {
         const change = (what: string) => (): void => void changes.push(`${groupInstanceId} ${what}`);
         const consumer = kafka.consumer({
-          ...{ groupId, topics: groupId, groupProtocol, groupInstanceId, heartbeatIntervalMs: 100 },
-          ...{ onAssigned: change('assigned'), onRevoked: change('revoked'), onLost: change('lost') },
+          groupId,
+          topics: groupId,
+          groupProtocol,
+          groupInstanceId,
+          heartbeatIntervalMs: 100,
+          onAssigned: change('assigned'),
+          onRevoked: change('revoked'),
+          onLost: change('lost'),
         });
         void consumer[Symbol.asyncIterator]().next();
         return consumer;

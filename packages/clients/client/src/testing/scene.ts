@@ -45,7 +45,9 @@ export class Scene {
   /** Creates a topic with the texts 0, 1, 2 … and returns the options of a group that reads it from the start. */
   readonly filled = async (topic: string, partitions: number, count: number) => {
     const messages = Array.from({ length: count }, (_, i) => ({
-      ...{ key: `k${i % 10}`, value: String(i), partition: i % partitions },
+      key: `k${i % 10}`,
+      value: String(i),
+      partition: i % partitions,
     }));
     await this.write(topic, partitions, messages);
     return { groupId: topic, topics: topic, autoOffsetReset: 'earliest', value: text } satisfies ConsumerOptions<

@@ -67,7 +67,8 @@ export class ScriptedPartitions {
   /** Processes a request at the broker it was sent to. */
   respond({ nodeId, build }: ProduceCall): ProduceResponse {
     const responses = build().request.topicData.map(({ name, topicId, partitionData }) => ({
-      ...{ name, topicId },
+      name,
+      topicId,
       partitionResponses: partitionData.map(({ index, records }) => {
         const partition = this.partitions[index]!;
         const result =

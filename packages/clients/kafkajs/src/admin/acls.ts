@@ -101,9 +101,13 @@ function checkFilter(filter: AclFilter): void {
 
 function filterOf({ resourceType, resourceName, resourcePatternType, principal, host, ...rest }: AclFilter) {
   return {
-    ...{ resourceTypeFilter: resourceType, resourceNameFilter: resourceName ?? null },
-    ...{ patternTypeFilter: resourcePatternType, principalFilter: principal ?? null, hostFilter: host ?? null },
-    ...{ operation: rest.operation, permissionType: rest.permissionType },
+    resourceTypeFilter: resourceType,
+    resourceNameFilter: resourceName ?? null,
+    patternTypeFilter: resourcePatternType,
+    principalFilter: principal ?? null,
+    hostFilter: host ?? null,
+    operation: rest.operation,
+    permissionType: rest.permissionType,
   };
 }
 

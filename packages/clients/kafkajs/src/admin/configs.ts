@@ -99,9 +99,16 @@ export async function describeConfigs(
   const described = resultsOf(await describeThem(await access.open(), queries, { includeSynonyms }));
   return {
     resources: described.map(({ type, name: resourceName, configs }) => ({
-      ...{ errorCode: 0, errorMessage: '', resourceName, resourceType: ConfigResourceTypes[type as ResourceType] },
+      errorCode: 0,
+      errorMessage: '',
+      resourceName,
+      resourceType: ConfigResourceTypes[type as ResourceType],
       configEntries: configs.map(({ name, value, isReadOnly: readOnly, source, isSensitive, synonyms = [] }) => ({
-        ...{ configName: name, configValue: value!, readOnly, isSensitive, configSource: sourceOf(source) },
+        configName: name,
+        configValue: value!,
+        readOnly,
+        isSensitive,
+        configSource: sourceOf(source),
         isDefault: source === 'DEFAULT_CONFIG',
         configSynonyms: synonyms.map((synonym) => {
           return { configName: synonym.name, configValue: synonym.value!, configSource: sourceOf(synonym.source) };

@@ -61,7 +61,9 @@ export async function describeGroups(access: AdminAccess, groupIds: readonly str
     protocolType,
     protocol,
     members: members.map(({ memberId, clientId, host: clientHost, metadata, assignment }) => ({
-      ...{ memberId, clientId, clientHost },
+      memberId,
+      clientId,
+      clientHost,
       memberMetadata: Buffer.from(metadata),
       memberAssignment: Buffer.from(assignment),
     })),

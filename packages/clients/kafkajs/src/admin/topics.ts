@@ -136,7 +136,8 @@ export async function createPartitions(access: AdminAccess, options: CreateParti
   checkTopics(topicPartitions, 'topic partitions array');
   if (topicPartitions.length === 0) throw new KafkaJSNonRetriableError('Empty topic partitions array');
   const wanted = topicPartitions.map(({ topic, count: total, assignments }) => ({
-    ...{ topic, total },
+    topic,
+    total,
     assignment: assignments?.length ? assignments : undefined,
   }));
   resultsOf(await addPartitions(await access.open(timeout), wanted, { validateOnly }));

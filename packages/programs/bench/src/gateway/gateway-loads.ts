@@ -80,7 +80,8 @@ export const version2Loads: readonly GatewayLoad[] = [
 export const gatewayLoads: readonly GatewayLoad[] = [
   { name: "Kafka's protocol", records: 1, isDirect: true, open: kafkaProtocol },
   {
-    ...{ name: 'POST /v1/…/records', records: 1 },
+    name: 'POST /v1/…/records',
+    records: 1,
     open: requests((topic) => `/v1/topics/${topic}/records`, 'application/octet-stream', JSON_VALUE),
   },
   ...version2Loads,

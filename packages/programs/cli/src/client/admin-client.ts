@@ -54,7 +54,8 @@ export class AdminClient extends AdminCluster {
     const timeoutMs = Number(properties.get('default.api.timeout.ms') ?? 60_000);
     let hasWarned = false;
     super({
-      ...{ timeoutMs, usesControllers },
+      timeoutMs,
+      usesControllers,
       cluster: new ClusterClient({
         bootstrap,
         clientId: properties.get('client.id') ?? 'skarab-admin',

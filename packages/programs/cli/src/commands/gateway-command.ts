@@ -65,7 +65,9 @@ export const gatewayCommand: Command = {
       options: fromFile,
       ignored,
     } = parseGatewayProperties(properties, {
-      ...{ env: context.env, clock: systemClock, logger },
+      env: context.env,
+      clock: systemClock,
+      logger,
     });
     for (const name of ignored) logger.warn({ name }, `${name} has no effect`);
     const address = values['listen-addr'];

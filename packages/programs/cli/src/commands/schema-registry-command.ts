@@ -68,7 +68,8 @@ export const schemaRegistryCommand: Command = {
       ...fromFile,
       ...(address !== undefined && parseAddress('listen-addr', address)),
       ...(values['advertised-host'] !== undefined && { advertisedHost: values['advertised-host'] }),
-      ...{ kafka: Kafka.fromProperties(client), logger },
+      kafka: Kafka.fromProperties(client),
+      logger,
       tracing: serviceTraces('schema-registry', env, logger)?.requests,
     });
     return runService('Schema registry', starting, context, logger);

@@ -20,7 +20,7 @@ test('full files are renamed, and the sixth is deleted', (t) => {
     readFileSync(path + suffix, 'utf8')
       .replace(/\s+/g, ' ')
       .trim();
-  assert.deepEqual(['', '.1', '.2', '.5'].map(read), [...['14', '12 13', '10 11', '4 5']]);
+  assert.deepEqual(['', '.1', '.2', '.5'].map(read), ['14', '12 13', '10 11', '4 5']);
   assert.equal(existsSync(`${path}.6`), false);
 });
 

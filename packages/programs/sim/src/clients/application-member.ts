@@ -28,8 +28,13 @@ export class ApplicationMember extends RunningClient implements Owner {
     this.name = `application ${process}`;
     this.#owners = owners;
     this.#consumer = this.client.kafka().consumer({
-      ...{ groupId, topics: topic, value: text, autoOffsetReset: 'earliest', groupProtocol: 'consumer' },
-      ...{ signal: this.#stop.signal, autoCommitIntervalMs: 1000 },
+      groupId,
+      topics: topic,
+      value: text,
+      autoOffsetReset: 'earliest',
+      groupProtocol: 'consumer',
+      signal: this.#stop.signal,
+      autoCommitIntervalMs: 1000,
       sessionTimeoutMs: sessionTimeoutMs - REQUEST_TIMEOUT_MS,
       maxPollIntervalMs: REBALANCE_TIMEOUT_MS,
       onAssigned: (those) => {

@@ -40,7 +40,10 @@ export class ClientMetrics {
     this.#manager = new ClientMetricsManager(maxBytes);
     this.#counts = countClientMetrics(metrics, () => this.#manager.instanceCount);
     this.#exporter = new OtlpExporter({
-      ...{ url, clock, logger, what: 'the metrics of clients' },
+      url,
+      clock,
+      logger,
+      what: 'the metrics of clients',
       onDropped: () => this.#counts.dropped.add(),
     });
   }

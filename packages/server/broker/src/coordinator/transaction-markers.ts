@@ -13,7 +13,10 @@ export function markerBatchOf(end: TransactionEnd, timestamp: number, partitionL
   const { isCommit, producerId, producerEpoch, coordinatorEpoch } = end;
   return buildEndTransactionMarkerBatch({
     type: isCommit ? ControlRecordType.COMMIT : ControlRecordType.ABORT,
-    ...{ producerId, producerEpoch, coordinatorEpoch, timestamp },
+    producerId,
+    producerEpoch,
+    coordinatorEpoch,
+    timestamp,
     ...(partitionLeaderEpoch !== undefined && { partitionLeaderEpoch }),
   });
 }

@@ -7,7 +7,9 @@ const traceId = '4bf92f3577b34da6a3ce929d0e0e4736';
 const spanId = '00f067aa0ba902b7';
 
 const record = (value: string, traceparent?: string, tracestate?: string) => ({
-  ...{ timestamp: 0, key: null, value: Buffer.from(value) },
+  timestamp: 0,
+  key: null,
+  value: Buffer.from(value),
   headers: Object.entries({ traceparent, tracestate }).flatMap(([key, text]) =>
     text === undefined ? [] : [{ key, value: Buffer.from(text) }],
   ),

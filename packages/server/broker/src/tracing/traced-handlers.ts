@@ -111,7 +111,8 @@ function addAppends(
     const stored = baseOffset < 0n ? undefined : Number(baseOffset) + offset;
     spans.add({
       ...spanOf('append', parent, context, batch, stored),
-      ...{ startMs, endMs },
+      startMs,
+      endMs,
       events: appendedMs === undefined ? [] : [{ name: 'appended', timeMs: appendedMs }],
       error: errorCode === ErrorCode.NONE ? undefined : errorName(errorCode),
     });
@@ -148,7 +149,10 @@ function addFetches(
       for (const { offset, ...parent } of recordContexts(records, MAX_SPANS_PER_BATCH))
         spans.add({
           ...spanOf('fetch', parent, context, { topic, partition }, offset),
-          ...{ startMs, endMs, events: [], error: undefined },
+          startMs,
+          endMs,
+          events: [],
+          error: undefined,
         });
     }
   }
@@ -162,7 +166,11 @@ function spanOf(
   offset: number | undefined,
 ): Omit<Parameters<SpanQueue['add']>[0], 'startMs' | 'endMs' | 'events' | 'error'> {
   return {
-    ...{ traceId, parentSpanId, traceState, name: `${operation} ${topic}`, kind: 'server' },
+    traceId,
+    parentSpanId,
+    traceState,
+    name: `${operation} ${topic}`,
+    kind: 'server',
     attributes: {
       'messaging.system': 'kafka',
       'messaging.operation.name': operation,

@@ -21,8 +21,15 @@ const READ_EVERY_MS = 25;
 const AMBUSH_MS = 4000;
 /** Fields of a registration that DEBUG=1 prints. */
 const TRACED_FIELDS = [
-  ...['leader', 'leaderEpoch', 'partitionEpoch', 'isr', 'elr', 'lastKnownElr'],
-  ...['replicas', 'addingReplicas', 'removingReplicas'],
+  'leader',
+  'leaderEpoch',
+  'partitionEpoch',
+  'isr',
+  'elr',
+  'lastKnownElr',
+  'replicas',
+  'addingReplicas',
+  'removingReplicas',
 ];
 const ROUNDS = Number(process.env['ROUNDS'] ?? 12);
 const SEEDS =

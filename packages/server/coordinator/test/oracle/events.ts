@@ -33,10 +33,18 @@ const forms: Readonly<Record<GroupRequestKind, readonly [apiKey: ApiKey, version
 };
 
 const sortedLists: ReadonlySet<string> = new Set([
-  ...['members', 'topics', 'partitions', 'groups', 'results'],
-  ...['topicPartitions', 'subscribedTopicNames', 'assignedPartitions', 'partitionsPendingRevocation'],
+  'members',
+  'topics',
+  'partitions',
+  'groups',
+  'results',
+  'topicPartitions',
+  'subscribedTopicNames',
+  'assignedPartitions',
+  'partitionsPendingRevocation',
   // Java's immutable maps have a different iteration order in each run.
-  ...['activePartitions', 'standbyPartitions'],
+  'activePartitions',
+  'standbyPartitions',
 ]);
 
 /** Pairs partitions with their epochs, which records hold in two parallel lists. */

@@ -76,7 +76,10 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   state.snapshots.deleteStray(segments.all().map((segment) => segment.baseOffset));
   rebuildProducers(
     {
-      ...{ segments, producers: state.producers, snapshots: state.snapshots, logStartOffset: state.logStartOffset },
+      segments,
+      producers: state.producers,
+      snapshots: state.snapshots,
+      logStartOffset: state.logStartOffset,
       nowMs: environment.clock.nowMs(),
       producerIdExpirationMs: environment.settings.producerIdExpirationMs,
       isCleanReload: options.isClean,
@@ -288,7 +291,12 @@ function* recoverOne(
     const producers = new ProducerState(state.name);
     rebuildProducers(
       {
-        ...{ segments, producers, snapshots, logStartOffset, nowMs, isCleanReload: false },
+        segments,
+        producers,
+        snapshots,
+        logStartOffset,
+        nowMs,
+        isCleanReload: false,
         producerIdExpirationMs: environment.settings.producerIdExpirationMs,
         onDamage: (error) => state.reportDamage(error),
       },

@@ -87,7 +87,10 @@ export function recordToEvent(record: ConsumerRecord, source: string, decoded: D
   if (givenType?.startsWith(EVENT_TYPE) && value !== null && isUtf8(value) && isJson(value.toString()))
     return onOneLine(value.toString());
   const attributes = attributesOf(record) ?? {
-    ...{ specversion: '1.0', id: `${record.partition}-${record.offset}`, source, type: 'kafka.record' },
+    specversion: '1.0',
+    id: `${record.partition}-${record.offset}`,
+    source,
+    type: 'kafka.record',
     time: new Date(record.timestamp).toISOString(),
     ...(key !== null && isUtf8(key) && { partitionkey: key.toString() }),
   };

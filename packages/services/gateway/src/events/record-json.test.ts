@@ -8,13 +8,11 @@ const bytes = Buffer.from([0xff, 0]);
 
 function toJson(value: string | Uint8Array | null, headers: readonly [string, string][] = []): string {
   const record = {
-    ...{
-      partition: 1,
-      offset: 2,
-      timestamp: 3,
-      keyBytes: null,
-      valueBytes: value === null ? null : Buffer.from(value),
-    },
+    partition: 1,
+    offset: 2,
+    timestamp: 3,
+    keyBytes: null,
+    valueBytes: value === null ? null : Buffer.from(value),
     headers: headers.map(([key, text]) => ({ key, value: Buffer.from(text) })),
   };
   return recordToJson(record as unknown as ConsumerRecord);

@@ -30,7 +30,9 @@ test('the gateway describes all its routes', async () => {
   const { paths } = (await (await fetch(`${gateway.url}/openapi.json`)).json()) as Document;
   const operations = Object.entries(paths).flatMap(([path, methods]) =>
     Object.entries(methods).map(([method, { summary, operationId }]) => ({
-      ...{ call: `${method.toUpperCase()} ${path}`, summary, operationId },
+      call: `${method.toUpperCase()} ${path}`,
+      summary,
+      operationId,
     })),
   );
   assert.deepEqual(operations.map(({ call }) => call).sort(), Object.keys(OPERATIONS).sort());

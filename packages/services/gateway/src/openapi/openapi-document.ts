@@ -30,7 +30,9 @@ const NUMBERS = new Set(['partition', 'broker']);
 /** Returns the route that serves the description of `routes` and of itself. */
 export function openApiRoute(routes: readonly Route[]): Route {
   const route: Route = {
-    ...{ method: 'GET', path: '/openapi.json', summary: 'Returns this description' },
+    method: 'GET',
+    path: '/openapi.json',
+    summary: 'Returns this description',
     handle: () => json(200, openApiDocument([...routes, route])),
   };
   return route;
@@ -87,7 +89,9 @@ function operationOf({ method, path, summary }: Described, template: string, ope
 
 function optional(place: 'query' | 'header', schemas: Readonly<Record<string, Schema>>): object[] {
   return Object.entries(schemas).map(([name, { description, ...schema }]) => ({
-    ...{ name, in: place, schema },
+    name,
+    in: place,
+    schema,
     ...(description !== undefined && { description }),
   }));
 }

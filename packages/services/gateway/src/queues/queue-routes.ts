@@ -32,7 +32,10 @@ export function queues(context: FeatureContext): Feature {
     'Acquires records of a share group',
     async ({ caller, params, query, signal }) => {
       const acquired = await all.acquire({
-        ...{ caller, topic: params['topic']!, group: params['group']!, signal },
+        caller,
+        topic: params['topic']!,
+        group: params['group']!,
+        signal,
         max: countIn(query),
         waitMs: 1000 * numberIn(query, 'wait', DEFAULT_SECONDS.wait, MAX_SECONDS.wait),
         lockMs: 1000 * numberIn(query, 'lock', DEFAULT_SECONDS.lock, MAX_SECONDS.lock),

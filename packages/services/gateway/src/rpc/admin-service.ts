@@ -56,7 +56,10 @@ export function adminService({ clients }: GatewayContext): ServiceImpl<typeof Ad
       const { configs } = await adminOf(call).describeConfigs(resourceOf(type, name), { signal: call.signal });
       return {
         configs: configs.map(({ name, value, source, isReadOnly: readOnly, isSensitive: sensitive }) => ({
-          ...{ name, source, readOnly, sensitive },
+          name,
+          source,
+          readOnly,
+          sensitive,
           ...(value !== null && { value }),
         })),
       };
@@ -88,11 +91,16 @@ async function describeTopic(
   };
   const [earliest, latest] = await Promise.all([offsetsAt('earliest'), offsetsAt('latest')]);
   return {
-    ...{ name, topicId, internal: isInternal },
+    name,
+    topicId,
+    internal: isInternal,
     partitions: partitions.map(({ partition, leader, replicas, inSyncReplicas }) => ({
-      ...{ partition, replicas: [...replicas], inSyncReplicas: [...inSyncReplicas] },
+      partition,
+      replicas: [...replicas],
+      inSyncReplicas: [...inSyncReplicas],
       ...(leader !== null && { leader }),
-      ...{ earliestOffset: earliest.get(partition), latestOffset: latest.get(partition) },
+      earliestOffset: earliest.get(partition),
+      latestOffset: latest.get(partition),
     })),
   };
 }
@@ -113,9 +121,15 @@ async function describeGroup(
   const { members, state } = await describeMembers(admin, listed, signal);
   const lags = await (listed.type === 'Share' ? shareLags : consumerLags)(admin, groupId, signal);
   return {
-    ...{ groupId, type: listed.type ?? CLASSIC, state, members: members.map(memberOf) },
+    groupId,
+    type: listed.type ?? CLASSIC,
+    state,
+    members: members.map(memberOf),
     offsets: lags.map(({ topic, partition, offset, lag }) => ({
-      ...{ topic, partition, offset: BigInt(offset), lag: BigInt(lag) },
+      topic,
+      partition,
+      offset: BigInt(offset),
+      lag: BigInt(lag),
     })),
     lag: BigInt(lags.reduce((sum, { lag }) => sum + lag, 0)),
   };
@@ -146,7 +160,10 @@ async function consumerLags(admin: Admin, groupId: string, signal: AbortSignal):
     { signal },
   );
   return offsets.map(({ topic, partition, offset }, i) => ({
-    ...{ topic, partition, offset, lag: Math.max(0, ends[i]!.offset - offset) },
+    topic,
+    partition,
+    offset,
+    lag: Math.max(0, ends[i]!.offset - offset),
   }));
 }
 

@@ -18,7 +18,10 @@ async function start(
   const byPath = new Map(handlers.map((handler) => [handler.requestPath, handler]));
   const dispatcher = new CallDispatcher({ handlers: byPath, logger: silentLogger, stallMs: 200 });
   const server = new HttpServer({
-    ...{ host: '127.0.0.1', port: 0, routes: [], logger: silentLogger },
+    host: '127.0.0.1',
+    port: 0,
+    routes: [],
+    logger: silentLogger,
     nodeRoutes: [
       {
         prefix: '/',

@@ -26,7 +26,11 @@ export function queueService({ queues }: FeatureContext): ServiceImpl<typeof Que
       if (topic === '' || groupId === '') throw invalid('topic and group_id are required');
       if (maxRecords < 1 || maxRecords > MAX_RECORDS) throw invalid(`max_records must be 1 to ${MAX_RECORDS}`);
       const acquired = await queues.acquire({
-        ...{ caller, topic, group: groupId, max: maxRecords, signal },
+        caller,
+        topic,
+        group: groupId,
+        max: maxRecords,
+        signal,
         waitMs: Math.min(millisecondsOf('wait', wait), timeoutMs() ?? Number.POSITIVE_INFINITY),
         lockMs: millisecondsOf('lock', lock),
       });
@@ -36,7 +40,9 @@ export function queueService({ queues }: FeatureContext): ServiceImpl<typeof Que
         throw signal.reason;
       }
       const records = acquired.map(({ record, receipt }) => ({
-        ...{ record: recordMessage(record), receipt, deliveryCount: record.deliveryCount },
+        record: recordMessage(record),
+        receipt,
+        deliveryCount: record.deliveryCount,
       }));
       return { records };
     },

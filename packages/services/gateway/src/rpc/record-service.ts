@@ -148,7 +148,9 @@ async function startWrite(
 
 function recordToWrite({ key, value, headers, partition, timestamp }: NewRecord): RecordToWrite {
   return {
-    ...{ key, value: value ?? null, partition },
+    key,
+    value: value ?? null,
+    partition,
     headers: headers.map((header) => [header.name, header.value ?? null]),
     timestamp: timestamp && timestampMs(timestamp),
   };

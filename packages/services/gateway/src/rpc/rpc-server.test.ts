@@ -16,7 +16,10 @@ test('a call uses the Kafka clients of its caller', async (t) => {
   const rpc = new RpcServer(context, new AbortController().signal);
   const caller: Caller = { ...ANONYMOUS_CALLER, credentials: { kind: 'token', token: 'secret' } };
   const server = new HttpServer({
-    ...{ host: '127.0.0.1', port: 0, routes: [], logger: silentLogger },
+    host: '127.0.0.1',
+    port: 0,
+    routes: [],
+    logger: silentLogger,
     nodeRoutes: [
       { prefix: '/', handle: (incoming, outgoing, details) => rpc.serve(incoming, outgoing, { ...details, caller }) },
     ],

@@ -54,8 +54,11 @@ export class CallerTokens {
       const token = await admin().createDelegationToken({ owner, renewers, maxLifetimeMs: LIFETIME_MS });
       const { tokenId, hmac, issueTimestamp, expiryTimestamp } = token;
       const client = scramClient({
-        ...{ mechanism: scramMechanism(mechanism)!, user: tokenId, password: hmac.toString('base64') },
-        ...{ isToken: true, random: systemRandom },
+        mechanism: scramMechanism(mechanism)!,
+        user: tokenId,
+        password: hmac.toString('base64'),
+        isToken: true,
+        random: systemRandom,
       });
       await this.#untilKnown(client).catch(async (error: unknown) => {
         await this.expire(token);

@@ -33,16 +33,22 @@ test("reads Confluent's property file", () => {
   const { http, ...others } = options;
   assert.deepEqual(http?.cors?.origins, ['*']);
   const common = {
-    ...{ 'client.id': 'gateway', 'bootstrap.servers': 'kafka:9092' },
-    ...{ 'security.protocol': 'SASL_SSL', 'sasl.mechanism': 'SCRAM-SHA-512' },
+    'client.id': 'gateway',
+    'bootstrap.servers': 'kafka:9092',
+    'security.protocol': 'SASL_SSL',
+    'sasl.mechanism': 'SCRAM-SHA-512',
   };
   assert.deepEqual(Object.fromEntries(consumers), { ...common, 'fetch.max.wait.ms': '100' });
   assert.deepEqual(Object.fromEntries(producers), { ...common, 'compression.type': 'zstd' });
   assert.deepEqual(ignored, ['id', 'consumer.threads']);
   assert.deepEqual(others, {
-    ...{ host: '0.0.0.0', port: 8085, advertisedUrl: 'http://rest1:8085', restProxy: { requestTimeoutMs: 500 } },
+    host: '0.0.0.0',
+    port: 8085,
+    advertisedUrl: 'http://rest1:8085',
+    restProxy: { requestTimeoutMs: 500 },
     schemaRegistry: { url: 'http://registry:8081', auth: { username: 'user', password: 'pass:word' } },
-    ...{ passwordMechanism: 'SCRAM-SHA-512', passesTokens: false },
+    passwordMechanism: 'SCRAM-SHA-512',
+    passesTokens: false,
   });
 });
 

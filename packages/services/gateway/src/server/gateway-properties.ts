@@ -37,8 +37,13 @@ const REGISTRY_TLS = /^schema\.registry\.(ssl\.(?:keystore\..+|truststore\..+|ke
 const DELEGATION = 'delegation.token.mechanism';
 const RESTRICTING = ['confluent.rest.auth.propagate.method', DELEGATION];
 const OTHERS = new Set([
-  ...['bootstrap.servers', 'advertised.listeners', 'host.name'],
-  ...['schema.registry.url', REGISTRY_USER, 'confluent.rest.auth.propagate.method', DELEGATION],
+  'bootstrap.servers',
+  'advertised.listeners',
+  'host.name',
+  'schema.registry.url',
+  REGISTRY_USER,
+  'confluent.rest.auth.propagate.method',
+  DELEGATION,
 ]);
 /** Settings of Confluent's proxy that the gateway ignores. They have the prefix of client properties, but must not be passed to Kafka clients. */
 const WITHOUT_EFFECT =
@@ -92,7 +97,10 @@ export function parseGatewayProperties(properties: Properties, environment: Http
     admins: merged('admin'),
     ignored,
     options: {
-      ...{ host, port, http, advertisedUrl: advertisedUrlOf(properties, port) },
+      host,
+      port,
+      http,
+      advertisedUrl: advertisedUrlOf(properties, port),
       schemaRegistry: registryOf(properties),
       restProxy: settings,
       ...delegationOf(properties.get(DELEGATION)),
@@ -125,7 +133,8 @@ function registryOf(properties: Properties): SchemaRegistryOptions | undefined {
   });
   const hasStores = ssl.length > 0 && /^https:/i.test(url);
   return {
-    ...{ url, auth: username === undefined ? undefined : { username, password } },
+    url,
+    auth: username === undefined ? undefined : { username, password },
     ...(hasStores && { tls: { secureContext: parseClientTls(new Map(ssl)) } }),
   };
 }

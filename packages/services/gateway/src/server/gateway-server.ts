@@ -108,12 +108,20 @@ export class GatewayServer implements AsyncDisposable {
     this.#host = host;
     this.#clients = new CallerClients({
       cluster: { kafka, producers, admins },
-      ...{ passwordMechanism, passesTokens, tokenMechanism, clock, logger },
+      passwordMechanism,
+      passesTokens,
+      tokenMechanism,
+      clock,
+      logger,
     });
     const schemas = schemaRegistry && new SchemaRegistry({ latestTtlMs: LATEST_SCHEMA_MS, ...schemaRegistry });
     this.#nodes = new GatewayNodes({ kafka, clock, logger });
     const context: GatewayContext = {
-      ...{ clients: this.#clients, nodes: this.#nodes, schemas, clock, logger },
+      clients: this.#clients,
+      nodes: this.#nodes,
+      schemas,
+      clock,
+      logger,
       topicSchemas: schemas && new TopicSchemas(schemas, clock),
       restProxy: { ...restProxyDefaults, ...options.restProxy },
       webhooks: options.webhooks ?? {},
@@ -136,9 +144,15 @@ export class GatewayServer implements AsyncDisposable {
       indexRoute(featureRoutes),
     ];
     this.#http = new HttpServer({
-      ...{ host, port, keepsProcessAlive, logger, renderError },
+      host,
+      port,
+      keepsProcessAlive,
+      logger,
+      renderError,
       limits: { maxBodyBytes: MAX_BODY_BYTES, maxMessageBytes: MAX_MESSAGE_BYTES, maxConnections: MAX_CONNECTIONS },
-      ...{ ...options.http, metrics, tracing: options.tracing },
+      ...options.http,
+      metrics,
+      tracing: options.tracing,
       routes: [...routes, openApiRoute(routes)],
       sockets: this.#features.flatMap(({ sockets = [] }) => sockets),
       nodeRoutes: this.#features.flatMap(({ nodeRoutes = [] }) => nodeRoutes),

@@ -62,8 +62,12 @@ export class NodeLink {
     const { kafka, logger } = options;
     this.#options = options;
     this.#producer = kafka.producer({
-      ...{ key: text, value: json<unknown>(), lingerMs: 0, maxBlockMs: WRITE_TIMEOUT_MS },
-      ...{ deliveryTimeoutMs: WRITE_TIMEOUT_MS, requestTimeoutMs: WRITE_TIMEOUT_MS },
+      key: text,
+      value: json<unknown>(),
+      lingerMs: 0,
+      maxBlockMs: WRITE_TIMEOUT_MS,
+      deliveryTimeoutMs: WRITE_TIMEOUT_MS,
+      requestTimeoutMs: WRITE_TIMEOUT_MS,
     });
     this.#consumer = kafka.consumer({ key: text, value: { deserialize: parseMessage } });
     this.#consumer.assign([{ topic: TOPIC.name, partition: 0, offset }]);

@@ -60,8 +60,12 @@ export class OutgoingWebhookSender {
     const { signal } = this.#stop;
     while (!signal.aborted) {
       const consumer = kafka.consumer({
-        ...{ groupId: `webhook-${name}`, topics: webhook.topic, signal, allowAutoTopicCreation: false },
-        ...{ autoOffsetReset: webhook.from ?? 'latest', isolationLevel: 'read_committed' as const },
+        groupId: `webhook-${name}`,
+        topics: webhook.topic,
+        signal,
+        allowAutoTopicCreation: false,
+        autoOffsetReset: webhook.from ?? 'latest',
+        isolationLevel: 'read_committed' as const,
       });
       try {
         await Promise.all(Array.from({ length: PARALLEL }, () => this.#sendBatches(consumer)));

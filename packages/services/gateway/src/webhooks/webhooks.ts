@@ -36,9 +36,12 @@ export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites): Fea
       // The signature has already authorized the sender. Only the value is serialized: the key is the message's ID, whatever the topic's key schema.
       const [encoded] = (await topicSchemas?.encode(topic, [{ value }], async () => {})) ?? [];
       const { records: written } = await keyedWrites.write({
-        ...{ caller: ANONYMOUS_CALLER, topic, idempotencyKey: `webhook ${params['name']} ${id}` },
+        caller: ANONYMOUS_CALLER,
+        topic,
+        idempotencyKey: `webhook ${params['name']} ${id}`,
         // The ID alone identifies the request, because a sender may change details of a message when it retries.
-        ...{ request: id, records: [{ key: id, value: encoded?.value ?? value, headers: kept as [string, string][] }] },
+        request: id,
+        records: [{ key: id, value: encoded?.value ?? value, headers: kept as [string, string][] }],
       });
       return json(200, written[0]);
     },

@@ -13,5 +13,15 @@ import { topics } from './requests/topics.ts';
 import type { Step } from './step.ts';
 
 export const script: Readonly<Record<string, readonly Step[]>> = {
-  ...{ cluster, topics, configs, acls, metadata, groups, produce, schemas, consumers, records, denied },
+  cluster,
+  topics,
+  configs,
+  acls,
+  metadata,
+  groups,
+  produce,
+  schemas,
+  consumers,
+  records,
+  denied,
 };

@@ -132,9 +132,15 @@ function keyText(fields: object): string {
 function schemaValue(record: SchemaRecord): string {
   const { subject, version, id, schemaType, references, metadata, ruleSet, schema, deleted } = record;
   return JSON.stringify({
-    ...{ subject, version, id, schemaType },
+    subject,
+    version,
+    id,
+    schemaType,
     ...(references.length > 0 && { references }),
-    ...{ metadata, ruleSet, schema, deleted },
+    metadata,
+    ruleSet,
+    schema,
+    deleted,
   });
 }
 

@@ -41,7 +41,10 @@ export async function forward(
   let response: HttpResponse;
   try {
     const received = await requestNode(leaderUrl, {
-      ...{ method: request.method, path: request.url, headers, timeoutMs: TIMEOUT_MS },
+      method: request.method,
+      path: request.url,
+      headers,
+      timeoutMs: TIMEOUT_MS,
       body: body === undefined ? undefined : JSON.stringify(body),
       secureContext: certificates?.clientContext,
     });

@@ -159,8 +159,11 @@ export class LeaderElection {
     const joined = await this.#coordinator.send(
       joinGroupApi,
       newJoinGroupRequest({
-        ...{ groupId, memberId: this.#memberId, protocolType: PROTOCOL_TYPE },
-        ...{ sessionTimeoutMs: SESSION_TIMEOUT_MS, rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS },
+        groupId,
+        memberId: this.#memberId,
+        protocolType: PROTOCOL_TYPE,
+        sessionTimeoutMs: SESSION_TIMEOUT_MS,
+        rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS,
         protocols: [{ name: PROTOCOL, metadata: encodeIdentity(identity) }],
       }),
       REBALANCE_TIMEOUT_MS + SESSION_TIMEOUT_MS,
@@ -175,7 +178,11 @@ export class LeaderElection {
     const synced = await this.#coordinator.send(
       syncGroupApi,
       newSyncGroupRequest({
-        ...{ groupId, memberId, generationId, protocolType: PROTOCOL_TYPE, protocolName: PROTOCOL },
+        groupId,
+        memberId,
+        generationId,
+        protocolType: PROTOCOL_TYPE,
+        protocolName: PROTOCOL,
         assignments:
           assignment === undefined ? [] : members.map((member) => ({ memberId: member.memberId, assignment })),
       }),
@@ -252,7 +259,9 @@ export class LeaderElection {
       newOffsetCommitRequestPartition({ committedOffset: 0n, committedMetadata: encodeEpoch(writer) }),
     ];
     const request = newOffsetCommitRequest({
-      ...{ groupId, memberId: this.#memberId, generationIdOrMemberEpoch: this.#generationId },
+      groupId,
+      memberId: this.#memberId,
+      generationIdOrMemberEpoch: this.#generationId,
       topics: [{ name, topicId: ZERO_UUID, partitions }],
     });
     const { topics } = await this.#coordinator.send(commitByName, request, SESSION_TIMEOUT_MS);

@@ -41,7 +41,8 @@ export class RegistryNode {
     const { groupId } = options;
     this.log = log;
     this.parts = {
-      ...{ state, parser: new SchemaParser(state) },
+      state,
+      parser: new SchemaParser(state),
       clusters: { kafka: log.clusterId, registry: groupId },
     };
     this.election = new LeaderElection({ ...options, onResign: () => this.writer.idle() });

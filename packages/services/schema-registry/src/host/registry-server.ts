@@ -109,7 +109,14 @@ export class SchemaRegistryServer implements AsyncDisposable {
     // The handlers use `server`, which is assigned before the first request can arrive.
     let server: SchemaRegistryServer;
     const http = new HttpServer({
-      ...{ host, port, keepsProcessAlive, logger, renderError, metrics, tracing, ...options.security },
+      host,
+      port,
+      keepsProcessAlive,
+      logger,
+      renderError,
+      metrics,
+      tracing,
+      ...options.security,
       routes: [
         ...healthRoutes(metrics, () => server.#reasonNotReady),
         ...endpoints.map((endpoint): Route => {

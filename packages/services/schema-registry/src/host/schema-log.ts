@@ -87,7 +87,9 @@ export class SchemaLog {
     this.#appender = new TopicAppender(kafka, options.topic);
     this.#consumer = kafka.consumer({
       // Without an offset reset, the consumer fails when records are lost, so the loss is detected.
-      ...{ key: text, value: text, autoOffsetReset: 'none' },
+      key: text,
+      value: text,
+      autoOffsetReset: 'none',
       // A broker would create the topic without compaction.
       allowAutoTopicCreation: false,
     });

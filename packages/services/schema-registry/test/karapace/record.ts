@@ -10,7 +10,8 @@ for (const [request, body] of requests) {
   const [method = '', path = ''] = request.split(' ');
   const headers = { 'content-type': 'application/vnd.schemaregistry.v1+json' };
   const response = await fetch(`${url}${path}`, {
-    ...{ method, headers },
+    method,
+    headers,
     ...(body !== undefined && { body: JSON.stringify(body) }),
   });
   responses.push(`  [${response.status}, ${JSON.stringify(await response.json())}]`);

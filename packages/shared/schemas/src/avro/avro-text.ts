@@ -58,7 +58,10 @@ export function formatAvro(root: AvroType, { known, isNormalized, isSorted = isN
 
   function fieldNodeOf({ name, type, doc, default: value, order, aliases, properties }: AvroField, namespace: string) {
     const members: Members = {
-      ...{ name, type: nodeOf(type, namespace), doc, default: isNormalized ? withFraction(type, value) : value },
+      name,
+      type: nodeOf(type, namespace),
+      doc,
+      default: isNormalized ? withFraction(type, value) : value,
       order: order === 'ascending' ? undefined : order,
       aliases: listOf(aliases, (alias) => alias),
     };

@@ -147,7 +147,11 @@ class ProtoWriter {
   ): Members {
     const { field: fields, extension: extensions, nestedType: messages, oneofDecl: oneofs } = message;
     return {
-      ...{ fields, extensions, messages, oneofs, scope },
+      fields,
+      extensions,
+      messages,
+      oneofs,
+      scope,
       byOneof: Map.groupBy(fields, (field) => this.#oneofOf(field)),
       mapEntries: this.#mapEntriesOf(fields, messages, scope),
       groups: this.#groupsOf([...extensions, ...fields], messages),

@@ -115,7 +115,13 @@ export function integerOf(token: string): bigint {
 }
 
 const ESCAPES: Readonly<Record<string, string>> = {
-  ...{ a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' },
+  a: '\x07',
+  b: '\b',
+  f: '\f',
+  n: '\n',
+  r: '\r',
+  t: '\t',
+  v: '\v',
 };
 
 /** Returns the bytes of a string literal. Errors: SchemaError. */
@@ -141,7 +147,12 @@ function characterOf(hex: string): string {
 }
 
 const QUOTED: Readonly<Record<string, string>> = {
-  ...{ '\n': '\\n', '\r': '\\r', '\t': '\\t', '"': '\\"', "'": "\\'", '\\': '\\\\' },
+  '\n': '\\n',
+  '\r': '\\r',
+  '\t': '\\t',
+  '"': '\\"',
+  "'": "\\'",
+  '\\': '\\\\',
 };
 
 /** Escapes bytes as protoc does. */

@@ -4,8 +4,18 @@ type FieldType = import('@bufbuild/protobuf/wkt').FieldDescriptorProto_Type;
 
 /** The types that the key of a map may have. */
 export const MAP_KEYS: ReadonlySet<string> = new Set([
-  ...['int32', 'int64', 'uint32', 'uint64', 'sint32', 'sint64'],
-  ...['fixed32', 'fixed64', 'sfixed32', 'sfixed64', 'bool', 'string'],
+  'int32',
+  'int64',
+  'uint32',
+  'uint64',
+  'sint32',
+  'sint64',
+  'fixed32',
+  'fixed64',
+  'sfixed32',
+  'sfixed64',
+  'bool',
+  'string',
 ]);
 
 const SCALARS: ReadonlySet<string> = new Set([...MAP_KEYS, 'double', 'float', 'bytes', 'group']);

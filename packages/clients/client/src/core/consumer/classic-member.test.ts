@@ -32,8 +32,14 @@ class Scene {
     const random = seededRandom(1);
     const backoff = new ExponentialBackoff({ initialMs: 100, maxMs: 1000 }, random);
     const settings = {
-      ...{ groupId: 'g', groupInstanceId: undefined, partitionAssignmentStrategy: [assignor], clientRack: '' },
-      ...{ sessionTimeoutMs: 10_000, heartbeatIntervalMs: 3000, maxPollIntervalMs: 60_000, metadataMaxAgeMs: 300_000 },
+      groupId: 'g',
+      groupInstanceId: undefined,
+      partitionAssignmentStrategy: [assignor],
+      clientRack: '',
+      sessionTimeoutMs: 10_000,
+      heartbeatIntervalMs: 3000,
+      maxPollIntervalMs: 60_000,
+      metadataMaxAgeMs: 300_000,
       allowAutoTopicCreation: true,
     };
     this.id = id;

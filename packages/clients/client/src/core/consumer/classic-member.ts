@@ -185,7 +185,10 @@ export class ClassicMember implements GroupMember {
       api: joinGroupApi,
       timeoutMs: maxPollIntervalMs + JOIN_MARGIN_MS,
       request: newJoinGroupRequest({
-        ...{ groupId, sessionTimeoutMs, memberId: this.#memberId, protocolType: PROTOCOL_TYPE },
+        groupId,
+        sessionTimeoutMs,
+        memberId: this.#memberId,
+        protocolType: PROTOCOL_TYPE,
         rebalanceTimeoutMs: maxPollIntervalMs,
         groupInstanceId: groupInstanceId ?? null,
         protocols: this.#settings.partitionAssignmentStrategy.map((assignor) =>
@@ -283,8 +286,12 @@ export class ClassicMember implements GroupMember {
       api: syncGroupApi,
       timeoutMs: this.#settings.maxPollIntervalMs + JOIN_MARGIN_MS,
       request: newSyncGroupRequest({
-        ...{ groupId, generationId: this.#generation, memberId: this.#memberId },
-        ...{ groupInstanceId: groupInstanceId ?? null, protocolType: PROTOCOL_TYPE, protocolName: this.#protocolName },
+        groupId,
+        generationId: this.#generation,
+        memberId: this.#memberId,
+        groupInstanceId: groupInstanceId ?? null,
+        protocolType: PROTOCOL_TYPE,
+        protocolName: this.#protocolName,
         assignments: [...assignments],
       }),
       onResponse: ({ errorCode, assignment: bytes }, nowMs) => {
@@ -311,7 +318,10 @@ export class ClassicMember implements GroupMember {
     const call: Call<HeartbeatRequest, HeartbeatResponse> = {
       api: heartbeatApi,
       request: newHeartbeatRequest({
-        ...{ groupId, memberId: this.#memberId, generationId: generation, groupInstanceId: groupInstanceId ?? null },
+        groupId,
+        memberId: this.#memberId,
+        generationId: generation,
+        groupInstanceId: groupInstanceId ?? null,
       }),
       onResponse: ({ errorCode }, nowMs) => {
         this.#isHeartbeatInFlight = false;

@@ -145,7 +145,11 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     const { offset, timestamp, leaderEpoch } = this;
     const positions: RecordPositions = {
       bytes: Buffer.from(this.#bytes.subarray(start, this.#end)),
-      ...{ offset, timestamp, keyStart: 0, keySize: this.#keySize, valueSize: this.#valueSize },
+      offset,
+      timestamp,
+      keyStart: 0,
+      keySize: this.#keySize,
+      valueSize: this.#valueSize,
       valueStart: this.#valueStart - start,
       headersStart: this.#headersStart - start,
       end: this.#end - start,

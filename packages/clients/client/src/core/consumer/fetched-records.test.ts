@@ -57,8 +57,13 @@ test('starts in the middle of a batch and ignores an incomplete one', () => {
 test('skips markers, and the records of aborted transactions', () => {
   const { ABORT, COMMIT } = ControlRecordType;
   const log = [
-    ...[batch(0, 2, 1), batch(2, 2, 2), batch(4, 1), marker(5, 1, ABORT), marker(6, 2, COMMIT)],
-    ...[batch(7, 2, 1), marker(9, 1, COMMIT)],
+    batch(0, 2, 1),
+    batch(2, 2, 2),
+    batch(4, 1),
+    marker(5, 1, ABORT),
+    marker(6, 2, COMMIT),
+    batch(7, 2, 1),
+    marker(9, 1, COMMIT),
   ];
   assert.deepEqual(offsetsIn(log, 0), [0, 1, 2, 3, 4, 7, 8]);
   assert.deepEqual(offsetsIn(log, 0, [{ producerId: 1n, firstOffset: 0n }]), [2, 3, 4, 7, 8]);

@@ -27,9 +27,16 @@ type FetchCall = BrokerCall<FetchRequest, FetchResponse>;
 
 const TOPIC_ID = 'AAAAAAAAAAAAAAAAAAAAAQ' as Uuid;
 const settings: FetcherSettings = {
-  ...{ fetchMinBytes: 1, fetchMaxBytes: 10_000, fetchMaxWaitMs: 500, maxPartitionFetchBytes: 1000 },
-  ...{ isolation: 'read_uncommitted', checkCrcs: true, rack: '', metadataMaxAgeMs: 1000 },
-  ...{ retryBackoffMs: 100, retryBackoffMaxMs: 1000 },
+  fetchMinBytes: 1,
+  fetchMaxBytes: 10_000,
+  fetchMaxWaitMs: 500,
+  maxPartitionFetchBytes: 1000,
+  isolation: 'read_uncommitted',
+  checkCrcs: true,
+  rack: '',
+  metadataMaxAgeMs: 1000,
+  retryBackoffMs: 100,
+  retryBackoffMaxMs: 1000,
 };
 
 /** A topic whose partitions are led by broker 1, with a follower 2. */
@@ -99,7 +106,8 @@ function asked({ request }: FetchCall): string[] {
 function records(baseOffset: number, count: number, size = 10): Uint8Array {
   const value = Buffer.alloc(size);
   return buildBatch({
-    ...{ baseOffset, partitionLeaderEpoch: 5 },
+    baseOffset,
+    partitionLeaderEpoch: 5,
     records: Array.from({ length: count }, () => ({ timestamp: 0, key: null, value })),
   });
 }

@@ -186,7 +186,10 @@ export class Fetcher {
       const { topic, partition } = one.partition;
       const { leaderEpoch: currentLeaderEpoch, topicId } = one.leader;
       wanted.set(nameOf(one.partition), {
-        ...{ topic, topicId, partition, currentLeaderEpoch },
+        topic,
+        topicId,
+        partition,
+        currentLeaderEpoch,
         fetchOffset: one.position.offset,
         // A follower that lags refuses an epoch that it has not reached.
         lastFetchedEpoch: broker.nodeId === one.leader.nodeId ? one.position.epoch : -1,

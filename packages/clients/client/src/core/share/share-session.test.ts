@@ -32,7 +32,10 @@ function shared(partition: number): SharedPartition {
 test('acknowledges the records of partitions that were reassigned', () => {
   const records: AnyShareRecord[] = [];
   const settings = {
-    ...{ groupId: 'g', memberId: 'm', fetchMinBytes: 1, fetchMaxBytes: 1000 },
+    groupId: 'g',
+    memberId: 'm',
+    fetchMinBytes: 1,
+    fetchMaxBytes: 1000,
     checkCrcs: true,
   };
   const limit = { maxRecords: 10, maxWaitMs: 500, isStrict: false };

@@ -150,8 +150,14 @@ export class ShareSession {
       }),
     );
     const request = newShareFetchRequest({
-      ...{ groupId, memberId, shareSessionEpoch: this.#epoch, maxWaitMs, minBytes },
-      ...{ maxBytes, maxRecords, batchSize: maxRecords },
+      groupId,
+      memberId,
+      shareSessionEpoch: this.#epoch,
+      maxWaitMs,
+      minBytes,
+      maxBytes,
+      maxRecords,
+      batchSize: maxRecords,
       shareAcquireMode: isStrict ? AcquireMode.RECORD_LIMIT : AcquireMode.BATCH_OPTIMIZED,
       topics,
       forgottenTopicsData: this.#epoch === 0 ? [] : byTopic(forgotten, ({ source }) => source.partition),
@@ -185,7 +191,10 @@ export class ShareSession {
     const { groupId, memberId } = this.#settings;
     const partitions = [...this.#known.values()].filter((partition) => sent.has(nameOf(partition.source)));
     const request = newShareAcknowledgeRequest({
-      ...{ groupId, memberId, shareSessionEpoch: isLast ? FINAL_EPOCH : this.#epoch, isRenewAck: isRenewal },
+      groupId,
+      memberId,
+      shareSessionEpoch: isLast ? FINAL_EPOCH : this.#epoch,
+      isRenewAck: isRenewal,
       topics: byTopic(partitions, (partition) =>
         newAcknowledgePartition({
           partitionIndex: partition.source.partition,
@@ -195,7 +204,9 @@ export class ShareSession {
     });
     this.#isBusy = true;
     return {
-      ...{ nodeId: this.nodeId, api: isRenewal ? withRenewal : shareAcknowledgeApi, request },
+      nodeId: this.nodeId,
+      api: isRenewal ? withRenewal : shareAcknowledgeApi,
+      request,
       onResponse: ({ errorCode, responses }, nowMs) => {
         if (!this.#accept(errorCode, nowMs)) return;
         const results = responses.flatMap(({ topicId, partitions: those }) =>

@@ -18,7 +18,9 @@ import type { AclsContext } from './acls-tool.ts';
 const entryLines = (entries: readonly AclEntry[]): string => entries.map((entry) => `\t${entryText(entry)}`).join('\n');
 
 const filterOf = ({ resourceType, name, patternType }: AclResource): object => ({
-  ...{ resourceType, resourceName: name, patternType },
+  resourceType,
+  resourceName: name,
+  patternType,
 });
 
 /** Returns the ACLs of the resources that match, or of all resources. */

@@ -66,7 +66,10 @@ function jsonParser(): LineParser {
       const message = toNewMessage(fields);
       const { key, value, headers, timestamp } = toRecord(message, Date.now());
       return {
-        ...{ key, value, partition: message.partition, timestamp: Number(timestamp) },
+        key,
+        value,
+        partition: message.partition,
+        timestamp: Number(timestamp),
         headers: headers?.map((header) => [header.key, header.value] as const) ?? [],
       };
     } catch (error) {

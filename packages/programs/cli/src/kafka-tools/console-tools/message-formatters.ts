@@ -74,7 +74,11 @@ function formatterOf(className: string): CreateFormatter | undefined {
 function recordJson(record: PrintedRecord): string {
   const { topic, partition, offset, timestamp, keyBytes, valueBytes, headers, deliveryCount } = record;
   return JSON.stringify({
-    ...{ topic, partition, offset, timestamp, deliveryCount },
+    topic,
+    partition,
+    offset,
+    timestamp,
+    deliveryCount,
     key: keyBytes?.toString() ?? null,
     value: valueBytes?.toString() ?? null,
     headers: Object.fromEntries(headers.map(({ key, value }) => [key, value?.toString() ?? null])),

@@ -86,7 +86,8 @@ function rates(from: Progress, to: Progress): string {
     perSecond(megabytes, elapsedMs),
     to.records,
     perSecond(records, elapsedMs),
-    ...[joinMs, fetchMs],
+    joinMs,
+    fetchMs,
     perSecond(megabytes, fetchMs),
     perSecond(records, fetchMs),
   ].join(', ');

@@ -28,7 +28,10 @@ export async function createTopic({ args, stdout, connect }: TopicsContext): Pro
     throw new StateError(`The replication factor must be between 1 and ${MAX_REPLICATION_FACTOR} inclusive`);
   if (partitions !== undefined && partitions < 1) throw new StateError('The partitions must be greater than 0');
   const topic = {
-    ...{ name, partitions, replicationFactor, configs: Object.fromEntries(configs) },
+    name,
+    partitions,
+    replicationFactor,
+    configs: Object.fromEntries(configs),
     assignment: assignments.length === 0 ? undefined : assignments,
   };
   const outcome = (await createTopics(await connect(), [topic], OPTIONS)).get(name);
@@ -43,7 +46,8 @@ export async function alterTopics({ args, connect }: TopicsContext): Promise<voi
   const names = await findTopics(client, args);
   if (names.length === 0) return;
   const changes = allResults(await describeTopics(client, names)).map(({ name: topic, partitions }) => ({
-    ...{ topic, total },
+    topic,
+    total,
     // The assignment also lists the partitions that exist.
     assignment: assignments.length === 0 ? undefined : assignments.slice(partitions.length),
   }));

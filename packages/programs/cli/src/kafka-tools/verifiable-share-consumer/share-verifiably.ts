@@ -20,7 +20,11 @@ export async function shareVerifiably(context: VerifiableShareConsumerContext): 
 
   let acknowledged = 0;
   const consumer = kafka.shareConsumer({
-    ...{ groupId, topics: args.value('topic')!, key: text, value: text, signal: stop.signal },
+    groupId,
+    topics: args.value('topic')!,
+    key: text,
+    value: text,
+    signal: stop.signal,
     onAcknowledged: ({ topic, partition, offsets, error }) => {
       const count = offsets.length;
       print('offsets_acknowledged', {

@@ -48,7 +48,13 @@ export function describeConsumerGroup(
 function describeMember(member: ConsumerMember, target: Assignment, image: ClusterImage): DescribedMember {
   const { memberId, instanceId, rackId, memberEpoch, clientId, clientHost, subscribedTopicRegex } = member;
   return newDescribedMember({
-    ...{ memberId, instanceId, rackId, memberEpoch, clientId, clientHost, subscribedTopicRegex },
+    memberId,
+    instanceId,
+    rackId,
+    memberEpoch,
+    clientId,
+    clientHost,
+    subscribedTopicRegex,
     subscribedTopicNames: [...member.subscribedTopicNames],
     assignment: describeAssignment(responsibility(member), image),
     targetAssignment: describeAssignment(target, image),

@@ -24,8 +24,12 @@ const offset = {
 };
 
 const member = {
-  ...{ memberId: 'm', groupInstanceId: 'i', clientId: 'c', clientHost: '/1.2.3.4' },
-  ...{ rebalanceTimeoutMs: 1, sessionTimeoutMs: 2 },
+  memberId: 'm',
+  groupInstanceId: 'i',
+  clientId: 'c',
+  clientHost: '/1.2.3.4',
+  rebalanceTimeoutMs: 1,
+  sessionTimeoutMs: 2,
   subscription: Uint8Array.of(1),
   assignment: Uint8Array.of(2, 3),
 };
@@ -109,16 +113,27 @@ test('all record types of Kafka are known', () => {
   assert.deepEqual(
     Object.fromEntries([...Map.groupBy(types, (type) => type)].map(([type, all]) => [type, all.length])),
     {
-      ...{ offsetCommit: 2, groupMetadata: 1 },
-      ...{ consumerGroupMetadata: 1, consumerGroupPartitionMetadata: 1, consumerGroupMemberMetadata: 1 },
-      ...{ consumerGroupTargetAssignmentMetadata: 1, consumerGroupTargetAssignmentMember: 1 },
-      ...{ consumerGroupCurrentMemberAssignment: 1, consumerGroupRegularExpression: 1 },
-      ...{ shareGroupMetadata: 1, shareGroupMemberMetadata: 1, shareGroupStatePartitionMetadata: 1 },
-      ...{ shareGroupTargetAssignmentMetadata: 1, shareGroupTargetAssignmentMember: 1 },
+      offsetCommit: 2,
+      groupMetadata: 1,
+      consumerGroupMetadata: 1,
+      consumerGroupPartitionMetadata: 1,
+      consumerGroupMemberMetadata: 1,
+      consumerGroupTargetAssignmentMetadata: 1,
+      consumerGroupTargetAssignmentMember: 1,
+      consumerGroupCurrentMemberAssignment: 1,
+      consumerGroupRegularExpression: 1,
+      shareGroupMetadata: 1,
+      shareGroupMemberMetadata: 1,
+      shareGroupStatePartitionMetadata: 1,
+      shareGroupTargetAssignmentMetadata: 1,
+      shareGroupTargetAssignmentMember: 1,
       shareGroupCurrentMemberAssignment: 1,
-      ...{ streamsGroupMetadata: 1, streamsGroupTopology: 1, streamsGroupMemberMetadata: 1 },
-      ...{ streamsGroupTargetAssignmentMetadata: 1, streamsGroupTargetAssignmentMember: 1 },
-      ...{ streamsGroupCurrentMemberAssignment: 1 },
+      streamsGroupMetadata: 1,
+      streamsGroupTopology: 1,
+      streamsGroupMemberMetadata: 1,
+      streamsGroupTargetAssignmentMetadata: 1,
+      streamsGroupTargetAssignmentMember: 1,
+      streamsGroupCurrentMemberAssignment: 1,
     },
   );
   assert.equal(groupRecordSerde.decode(Uint8Array.of(0, 9), null), 9);

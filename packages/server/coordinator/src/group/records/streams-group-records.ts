@@ -175,7 +175,9 @@ export function streamsCurrentRecord(groupId: string, member: StreamsMember): St
     type: 'streamsGroupCurrentMemberAssignment',
     key: { groupId, memberId },
     value: newStreamsGroupCurrentMemberAssignmentValue({
-      ...{ memberEpoch, previousMemberEpoch, state },
+      memberEpoch,
+      previousMemberEpoch,
+      state,
       activeTasks: storedWithEpochs(assigned.active),
       standbyTasks: storedTasks(assigned.standby),
       warmupTasks: storedTasks(assigned.warmup),

@@ -43,7 +43,11 @@ function describeMember(member: ShareMember, image: ClusterImage): DescribedMemb
     return topic === undefined ? [] : [{ topicId, topicName: topic.name, partitions: [...partitions] }];
   });
   return newDescribedMember({
-    ...{ memberId, rackId, memberEpoch, clientId, clientHost },
+    memberId,
+    rackId,
+    memberEpoch,
+    clientId,
+    clientHost,
     subscribedTopicNames: [...subscribedTopicNames],
     assignment: { topicPartitions },
   });

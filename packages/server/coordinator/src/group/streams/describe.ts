@@ -87,7 +87,14 @@ function describeMember(member: StreamsMember, target: Tasks | undefined): Descr
   const { memberId, memberEpoch, instanceId, rackId, clientId, clientHost, processId, topologyEpoch } = member;
   const { assigned, userEndpoint, clientTags } = member;
   return newDescribedMember({
-    ...{ memberId, memberEpoch, instanceId, rackId, clientId, clientHost, processId, topologyEpoch },
+    memberId,
+    memberEpoch,
+    instanceId,
+    rackId,
+    clientId,
+    clientHost,
+    processId,
+    topologyEpoch,
     userEndpoint: userEndpoint && newEndpoint({ ...userEndpoint }),
     clientTags: inHashOrder([...clientTags.keys()]).map((key) => newKeyValue({ key, value: clientTags.get(key)! })),
     assignment: describeTasks({ ...assigned, active: withoutEpochs(assigned.active) }),

@@ -96,15 +96,21 @@ export function isSameTopology(a: Topology, b: Topology): boolean {
 function textOf(subtopology: Subtopology): string {
   const topics = (infos: readonly TopicInfo[]) =>
     infos.map(({ name, partitions, replicationFactor, topicConfigs }) => [
-      ...[name, partitions, replicationFactor],
+      name,
+      partitions,
+      replicationFactor,
       topicConfigs.map(({ key, value }) => [key, value]),
     ]);
   return JSON.stringify([
-    ...[subtopology.sourceTopics, subtopology.sourceTopicRegex, subtopology.repartitionSinkTopics],
+    subtopology.sourceTopics,
+    subtopology.sourceTopicRegex,
+    subtopology.repartitionSinkTopics,
     topics(subtopology.repartitionSourceTopics),
     topics(subtopology.stateChangelogTopics),
     subtopology.copartitionGroups.map((group) => [
-      ...[group.sourceTopics, group.sourceTopicRegex, group.repartitionSourceTopics],
+      group.sourceTopics,
+      group.sourceTopicRegex,
+      group.repartitionSourceTopics,
     ]),
   ]);
 }

@@ -67,7 +67,12 @@ function batchOf(texts: readonly Text[], options: BatchOptions = {}): RecordBatc
 const marker = (type: 0 | 1, baseOffset: number): RecordBatch =>
   new RecordBatch(
     buildEndTransactionMarkerBatch({
-      ...{ type, baseOffset, producerId: 7, producerEpoch: 2, coordinatorEpoch: 0, timestamp: NOW_MS - 50 },
+      type,
+      baseOffset,
+      producerId: 7,
+      producerEpoch: 2,
+      coordinatorEpoch: 0,
+      timestamp: NOW_MS - 50,
     }),
   );
 

@@ -64,8 +64,14 @@ function headerOf(batch: RecordBatch): BatchOptions {
   const { baseOffset, lastOffset, partitionLeaderEpoch, producerId, producerEpoch, baseSequence } = batch;
   const { isTransactional, isControlBatch, timestampType, maxTimestamp } = batch;
   return {
-    ...{ baseOffset, lastOffset, partitionLeaderEpoch, producerId, producerEpoch, baseSequence },
-    ...{ isTransactional, isControlBatch },
+    baseOffset,
+    lastOffset,
+    partitionLeaderEpoch,
+    producerId,
+    producerEpoch,
+    baseSequence,
+    isTransactional,
+    isControlBatch,
     ...(timestampType === 'LogAppendTime' ? { logAppendTimeMs: maxTimestamp } : {}),
   };
 }

@@ -35,7 +35,10 @@ export class CleanedSegmentWriter {
       storage.delete(`${directory}/${segmentFileName(baseOffset, suffix, CLEANED_SUFFIX)}`);
     }
     this.#segment = new LogSegment({
-      ...{ storage, directory, baseOffset, nowMs },
+      storage,
+      directory,
+      baseOffset,
+      nowMs,
       config: { ...config, preallocate: false },
       rollJitterMs: 0,
       writesBefore: 0,

@@ -14,13 +14,21 @@ function data(baseOffset: number, producerId: number, isTransactional = true): R
 function marker(baseOffset: number, producerId: number, type: 0 | 1): RecordBatch {
   return new RecordBatch(
     buildEndTransactionMarkerBatch({
-      ...{ baseOffset, producerId, producerEpoch: 0, type, coordinatorEpoch: 0, timestamp: 1 },
+      baseOffset,
+      producerId,
+      producerEpoch: 0,
+      type,
+      coordinatorEpoch: 0,
+      timestamp: 1,
     }),
   );
 }
 
 const aborted = (producerId: number, firstOffset: number, lastOffset: number): AbortedTxn => ({
-  ...{ producerId, firstOffset, lastOffset, lastStableOffset: lastOffset + 1 },
+  producerId,
+  firstOffset,
+  lastOffset,
+  lastStableOffset: lastOffset + 1,
 });
 
 const { ABORT, COMMIT } = ControlRecordType;

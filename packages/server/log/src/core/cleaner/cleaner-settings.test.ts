@@ -33,7 +33,10 @@ test('divides buffers and bandwidth among the threads, within the limits of the 
     maxIoBytesPerSecond: 250,
   });
   const { dedupeBufferBytes, readBufferBytes } = limitsOf({
-    ...{ ...defaultCleanerSettings, threads: 0, dedupeBufferSize: 2 ** 33, ioBufferSize: 0 },
+    ...defaultCleanerSettings,
+    threads: 0,
+    dedupeBufferSize: 2 ** 33,
+    ioBufferSize: 0,
   });
   assert.deepEqual([dedupeBufferBytes, readBufferBytes], [2 ** 31 - 1, 4096]);
 });

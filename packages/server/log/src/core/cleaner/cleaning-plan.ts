@@ -41,7 +41,8 @@ export class CleaningPlan {
       name: log.name,
       directory: log.directory,
       config: log.config,
-      ...{ firstDirtyOffset, upperBoundOffset },
+      firstDirtyOffset,
+      upperBoundOffset,
       firstDirtyPosition: firstDirty?.scanFrom(firstDirtyOffset).end ?? 0,
       segments: segments.map(describe),
       abortedTransactions: collectAborted(state, segments[0]!, segments[0]!.baseOffset, upperBoundOffset),
@@ -91,7 +92,10 @@ export class CleaningPlan {
 function openCleaned(state: LogState, { baseOffset, size, hasTxnIndex }: Omit<CleanedSegment, 'replaces'>): LogSegment {
   const { storage, clock, recentWrites } = state.environment;
   return new LogSegment({
-    ...{ storage, directory: state.directory, config: state.config, baseOffset },
+    storage,
+    directory: state.directory,
+    config: state.config,
+    baseOffset,
     nowMs: clock.nowMs(),
     rollJitterMs: state.rollJitterMs(),
     writesBefore: recentWrites.total,
@@ -129,6 +133,8 @@ function describe({ baseOffset, size, modifiedMs, offsetIndex, timeIndex }: LogS
 
 function lastRecordsOf({ producers }: LogState): LastRecord[] {
   return [...producers.producers.values()].map(({ producerId, producerEpoch, lastDataOffset }) => ({
-    ...{ producerId, producerEpoch, lastDataOffset },
+    producerId,
+    producerEpoch,
+    lastDataOffset,
   }));
 }

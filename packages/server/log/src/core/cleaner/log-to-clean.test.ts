@@ -63,7 +63,10 @@ test('does not clean segments at or after the last stable offset', () => {
   assert.equal(bound(), 0);
   const open = logOf();
   appendValues(open.fixture, open.log, ['x'], {
-    ...{ producerId: 1, producerEpoch: 0, baseSequence: 0, isTransactional: true },
+    producerId: 1,
+    producerEpoch: 0,
+    baseSequence: 0,
+    isTransactional: true,
   });
   open.log.roll();
   appendValues(open.fixture, open.log, ['y']);

@@ -38,7 +38,11 @@ export function assessLog(log: PartitionLog, checkpoint: number | null, nowMs: n
   const cleanableBytes = sizeOf(segments.range(Math.min(firstDirtyOffset, upperBoundOffset), upperBoundOffset));
   const totalBytes = cleanBytes + cleanableBytes;
   return {
-    ...{ log, firstDirtyOffset, upperBoundOffset, cleanBytes, cleanableBytes },
+    log,
+    firstDirtyOffset,
+    upperBoundOffset,
+    cleanBytes,
+    cleanableBytes,
     cleanableRatio: totalBytes === 0 ? 0 : cleanableBytes / totalBytes,
     compactionDelayMs: compactionDelayMs(log, firstDirtyOffset, nowMs),
     isCheckpointInvalid,

@@ -4,7 +4,11 @@ import type { SegmentToClean } from './cleaning-task.ts';
 import { groupSegments } from './segment-groups.ts';
 
 const segment = (baseOffset: number, size: number, offsetIndexSize = 8, timeIndexSize = 12): SegmentToClean => ({
-  ...{ baseOffset, size, offsetIndexSize, timeIndexSize, modifiedMs: 0 },
+  baseOffset,
+  size,
+  offsetIndexSize,
+  timeIndexSize,
+  modifiedMs: 0,
 });
 
 function group(segments: SegmentToClean[], segmentBytes = 100, segmentIndexBytes = 1000, upperBoundOffset?: number) {

@@ -89,7 +89,9 @@ export class MutationQuotas {
       const [user, clientId] = JSON.parse(key) as [string | null, string | null];
       const tokens = bucket.tokens(bucket.limit, nowMs);
       yield {
-        ...{ user, clientId, tokens },
+        user,
+        clientId,
+        tokens,
         perSecond: bucket.taken.perSecond(nowMs),
         throttleMs: bucket.averageThrottleMs(nowMs),
       };

@@ -47,7 +47,8 @@ export class KeyLog {
     const admin = kafka.admin();
     try {
       const { partitions } = await admin.ensureTopic({
-        ...{ name: KEY_TOPIC, partitions: PARTITIONS },
+        name: KEY_TOPIC,
+        partitions: PARTITIONS,
         configs: { 'cleanup.policy': 'delete', 'retention.ms': String(DEFAULT_WINDOW_MS), 'segment.ms': '600000' },
       });
       const { configs } = await admin.describeConfigs({ type: 'TOPIC', name: KEY_TOPIC, configs: ['retention.ms'] });
@@ -65,7 +66,10 @@ export class KeyLog {
     this.#windowMs = windowMs;
     this.#outcomes = Array.from({ length: partitions }, () => new Map());
     this.#consumer = kafka.consumer({
-      ...{ key: text, value: text, isolationLevel: 'read_committed', autoOffsetReset: 'earliest' },
+      key: text,
+      value: text,
+      isolationLevel: 'read_committed',
+      autoOffsetReset: 'earliest',
     });
     this.#consumer.assign(this.#outcomes.map((_, partition) => ({ topic: KEY_TOPIC, partition })));
     void this.#read().catch((error: unknown) => {

@@ -49,8 +49,13 @@ const BACKOFF_MS = 20;
 const MAX_BACKOFF_MS = 1000;
 /** Errors that are not the fault of the records: they mean that another node has ended the transaction or taken the slot over. */
 const INTERRUPTIONS = new Set([
-  ...['PRODUCER_FENCED', 'INVALID_PRODUCER_EPOCH', 'INVALID_PRODUCER_ID_MAPPING', 'INVALID_TXN_STATE'],
-  ...['UNKNOWN_PRODUCER_ID', 'OUT_OF_ORDER_SEQUENCE_NUMBER', 'STATE'],
+  'PRODUCER_FENCED',
+  'INVALID_PRODUCER_EPOCH',
+  'INVALID_PRODUCER_ID_MAPPING',
+  'INVALID_TXN_STATE',
+  'UNKNOWN_PRODUCER_ID',
+  'OUT_OF_ORDER_SEQUENCE_NUMBER',
+  'STATE',
 ]);
 
 /** These options override the operator's options for producers, which may not allow transactions. */
@@ -157,8 +162,11 @@ export class KeySlot {
     this.#producer = this.#producers.producer<Bytes, Bytes>({
       transactionalId: `${KEY_TOPIC}-${this.#partition}`,
       ...NEEDED_FOR_TRANSACTIONS,
-      ...{ transactionTimeoutMs: TRANSACTION_TIMEOUT_MS, deliveryTimeoutMs: TRANSACTION_TIMEOUT_MS, lingerMs: 0 },
-      ...{ maxBlockMs: TRANSACTION_TIMEOUT_MS, requestTimeoutMs: TRANSACTION_TIMEOUT_MS / 2 },
+      transactionTimeoutMs: TRANSACTION_TIMEOUT_MS,
+      deliveryTimeoutMs: TRANSACTION_TIMEOUT_MS,
+      lingerMs: 0,
+      maxBlockMs: TRANSACTION_TIMEOUT_MS,
+      requestTimeoutMs: TRANSACTION_TIMEOUT_MS / 2,
     });
     const transaction = await this.#producer.beginTransaction();
     await this.#log.catchUp(this.#partition);

@@ -77,7 +77,11 @@ export class TopicStreams {
     // New streams open a new tail, while the current streams end with the error.
     const onFailed = (): void => this.#forget(client, topic, shared);
     const opening = TopicTail.open({
-      ...{ topic, kafka: client.kafka, records: this.#records, clock, onFailed },
+      topic,
+      kafka: client.kafka,
+      records: this.#records,
+      clock,
+      onFailed,
       // Looking the client up each time also keeps it from being closed as idle.
       admin: () => clients.of(caller).admin(),
     });

@@ -18,17 +18,16 @@ export interface InstanceSurroundings {
 }
 
 const KNOWN = [
-  ...[
-    'id',
-    'name',
-    'format',
-    'auto.offset.reset',
-    'auto.commit.enable',
-    'fetch.min.bytes',
-    'consumer.request.timeout.ms',
-  ],
+  'id',
+  'name',
+  'format',
+  'auto.offset.reset',
+  'auto.commit.enable',
+  'fetch.min.bytes',
+  'consumer.request.timeout.ms',
   // Kafka's own names for consumer settings, which other HTTP bridges accept.
-  ...['enable.auto.commit', 'isolation.level'],
+  'enable.auto.commit',
+  'isolation.level',
 ];
 const MAX_NAME_LENGTH = 255;
 /** Limits how many bytes an instance prefetches while its client sends no requests. */
@@ -52,7 +51,9 @@ export function createInstance(
   const autoCommit = text('auto.commit.enable') ?? text('enable.auto.commit');
   if (!/^(true|false)$/i.test(autoCommit ?? 'true')) refuse('auto.commit.enable must be true or false');
   const options: ConsumerOptions = {
-    ...{ groupId, fetchMaxBytes: FETCH_MAX_BYTES, maxPartitionFetchBytes: FETCH_MAX_BYTES },
+    groupId,
+    fetchMaxBytes: FETCH_MAX_BYTES,
+    maxPartitionFetchBytes: FETCH_MAX_BYTES,
     autoCommit: autoCommit === undefined ? undefined : autoCommit.toLowerCase() === 'true',
     autoOffsetReset: text('auto.offset.reset')?.toLowerCase() as ConsumerOptions['autoOffsetReset'],
     isolationLevel: text('isolation.level')?.toLowerCase() as ConsumerOptions['isolationLevel'],

@@ -58,7 +58,10 @@ export async function findBroker(call: V3Call): Promise<DescribedNode> {
 
 function brokerResource(resources: Resources, { nodeId, host, port, rack }: DescribedNode): Resource {
   return resources.one('KafkaBroker', ['brokers', nodeId], {
-    ...{ broker_id: nodeId, host, port, rack },
+    broker_id: nodeId,
+    host,
+    port,
+    rack,
     configs: resources.related('brokers', nodeId, 'configs'),
     partition_replicas: resources.related('brokers', nodeId, 'partition-replicas'),
   });

@@ -128,8 +128,13 @@ function configResource(
 ): Resource {
   return resources.one(kind, [...path(resource), name], {
     ...fields(resource),
-    ...{ name, value, is_default: source === 'DEFAULT_CONFIG', is_read_only: isReadOnly, is_sensitive: isSensitive },
-    ...{ source, synonyms },
+    name,
+    value,
+    is_default: source === 'DEFAULT_CONFIG',
+    is_read_only: isReadOnly,
+    is_sensitive: isSensitive,
+    source,
+    synonyms,
   });
 }
 

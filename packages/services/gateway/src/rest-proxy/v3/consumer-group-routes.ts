@@ -132,7 +132,9 @@ function groupResource(
 ): Resource {
   const path = ['consumer-groups', groupId];
   return resources.one('KafkaConsumerGroup', path, {
-    ...{ consumer_group_id: groupId, is_simple: simple, partition_assignor: assignor },
+    consumer_group_id: groupId,
+    is_simple: simple,
+    partition_assignor: assignor,
     state: state.replace(/(?<=[a-z])(?=[A-Z])/g, '_').toUpperCase(),
     type: type.toUpperCase(),
     is_mixed_consumer_group: type === 'Consumer' && members.some(({ isUpgraded }) => isUpgraded === false),
@@ -145,7 +147,8 @@ function groupResource(
 function memberResource(resources: Resources, group: string, member: ConsumerGroupMember): Resource {
   const path = pathOf(group, member);
   return resources.one('KafkaConsumer', path, {
-    ...{ consumer_group_id: group, ...memberFields(member) },
+    consumer_group_id: group,
+    ...memberFields(member),
     assignments: resources.related(...path, 'assignments'),
   });
 }
@@ -166,7 +169,10 @@ function assignmentResource(
 ): Resource {
   const place = [topic, 'partitions', partition] as const;
   return resources.one('KafkaConsumerAssignment', [...pathOf(group, member), 'assignments', ...place], {
-    ...{ consumer_group_id: group, consumer_id: member.memberId, topic_name: topic, partition_id: partition },
+    consumer_group_id: group,
+    consumer_id: member.memberId,
+    topic_name: topic,
+    partition_id: partition,
     partition: resources.related('topics', ...place),
     lag: resources.related('consumer-groups', group, 'lags', ...place),
   });
@@ -174,8 +180,13 @@ function assignmentResource(
 
 function lagResource(resources: Resources, group: string, { topic, partition, member, ...lag }: Lag): Resource {
   return resources.one('KafkaConsumerLag', ['consumer-groups', group, 'lags', topic, 'partitions', partition], {
-    ...{ consumer_group_id: group, topic_name: topic, partition_id: partition, ...memberFields(member) },
-    ...{ current_offset: lag.current, log_end_offset: lag.end, lag: lag.lag },
+    consumer_group_id: group,
+    topic_name: topic,
+    partition_id: partition,
+    ...memberFields(member),
+    current_offset: lag.current,
+    log_end_offset: lag.end,
+    lag: lag.lag,
   });
 }
 
@@ -185,7 +196,9 @@ function summaryResource(resources: Resources, group: string, lags: readonly Lag
   return resources.one('KafkaConsumerGroupLagSummary', ['consumer-groups', group, 'lag-summary'], {
     consumer_group_id: group,
     ...Object.fromEntries(Object.entries(memberFields(member)).map(([name, value]) => [`max_lag_${name}`, value])),
-    ...{ max_lag_topic_name: topic, max_lag_partition_id: partition, max_lag: max.lag },
+    max_lag_topic_name: topic,
+    max_lag_partition_id: partition,
+    max_lag: max.lag,
     total_lag: lags.reduce((sum, { lag }) => sum + lag, 0),
     max_lag_consumer: resources.related(
       ...(member === undefined ? ['consumer-groups', group, 'consumers'] : pathOf(group, member)),

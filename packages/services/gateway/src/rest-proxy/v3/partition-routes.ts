@@ -36,7 +36,10 @@ export function addPartitionRoutes(routes: V3Routes): void {
       (await call.admin.listOffsets({ topic, partition, at })).offset;
     const [earliest, latest] = await Promise.all([offsetAt('earliest'), offsetAt('latest')]);
     return call.resources.one('KafkaPartitionWithOffsets', ['topics', topic, 'partitions', partition, 'offset'], {
-      ...{ topic_name: topic, partition_id: partition, earliest_offset: earliest, latest_offset: latest },
+      topic_name: topic,
+      partition_id: partition,
+      earliest_offset: earliest,
+      latest_offset: latest,
     });
   });
   routes.add('GET', `${PARTITION}/replicas`, 'Lists the replicas of a partition', async (call) => {
@@ -85,7 +88,8 @@ async function findPartition({ admin, param }: V3Call, errorCode = 404): Promise
 function partitionResource(resources: Resources, topic: string, { partition, leader }: PartitionDescription): Resource {
   const path = ['topics', topic, 'partitions', partition] as const;
   return resources.one('KafkaPartition', path, {
-    ...{ topic_name: topic, partition_id: partition },
+    topic_name: topic,
+    partition_id: partition,
     leader: leader === null ? null : resources.related(...path, 'replicas', leader),
     replicas: resources.related(...path, 'replicas'),
     reassignment: resources.related(...path, 'reassignment'),
@@ -99,8 +103,11 @@ export function replicaResource(
   broker: number,
 ): Resource {
   return resources.one('KafkaReplica', ['topics', topic, 'partitions', partition, 'replicas', broker], {
-    ...{ topic_name: topic, partition_id: partition, broker_id: broker },
-    ...{ is_leader: broker === leader, is_in_sync: inSyncReplicas.includes(broker) },
+    topic_name: topic,
+    partition_id: partition,
+    broker_id: broker,
+    is_leader: broker === leader,
+    is_in_sync: inSyncReplicas.includes(broker),
     broker: resources.related('brokers', broker),
   });
 }
@@ -111,8 +118,10 @@ function reassignmentResource(
 ): Resource {
   const path = ['topics', topic, 'partitions', partition] as const;
   return resources.one('KafkaReassignment', [...path, 'reassignment'], {
-    ...{ topic_name: topic, partition_id: partition },
-    ...{ adding_replicas: addingReplicas, removing_replicas: removingReplicas },
+    topic_name: topic,
+    partition_id: partition,
+    adding_replicas: addingReplicas,
+    removing_replicas: removingReplicas,
     replicas: resources.related(...path, 'replicas'),
   });
 }

@@ -53,12 +53,14 @@ export class RecordWriter {
         .send(record, { signal: this.#signal })
         .then(
           ({ topic, partition, offset, timestamp }) => ({
-            ...{ error_code: 200, cluster_id: resources.clusterId, topic_name: topic, partition_id: partition, offset },
-            ...{
-              timestamp: new Date(timestamp).toISOString().replace('.000Z', 'Z'),
-              key: key?.view,
-              value: value?.view,
-            },
+            error_code: 200,
+            cluster_id: resources.clusterId,
+            topic_name: topic,
+            partition_id: partition,
+            offset,
+            timestamp: new Date(timestamp).toISOString().replace('.000Z', 'Z'),
+            key: key?.view,
+            value: value?.view,
           }),
           failureReport,
         );

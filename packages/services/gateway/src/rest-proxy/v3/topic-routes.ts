@@ -99,12 +99,10 @@ function topicResourceOf(
   isInternal: boolean,
 ): Resource {
   return resources.one('KafkaTopic', ['topics', name], {
-    ...{
-      topic_name: name,
-      is_internal: isInternal,
-      replication_factor: replicationFactor,
-      partitions_count: partitions,
-    },
+    topic_name: name,
+    is_internal: isInternal,
+    replication_factor: replicationFactor,
+    partitions_count: partitions,
     partitions: resources.related('topics', name, 'partitions'),
     configs: resources.related('topics', name, 'configs'),
     partition_reassignments: resources.related('topics', name, 'partitions', '-', 'reassignment'),

@@ -69,7 +69,8 @@ export class V3Routes {
     const { cluster = this.#clusterId } = request.params;
     if (cluster !== this.#clusterId) throw new RestError(404, `Cluster ${cluster} cannot be found.`);
     return {
-      ...{ request, admin },
+      request,
+      admin,
       // Look the client up on each use. Otherwise it would count as idle during a long stream of records, and be closed.
       get client() {
         return clients.of(request.caller);

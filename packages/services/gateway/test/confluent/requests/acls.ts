@@ -2,8 +2,13 @@
 import type { Step } from '../step.ts';
 
 const acl = {
-  ...{ resource_type: 'TOPIC', resource_name: 'topic-', pattern_type: 'PREFIXED', principal: 'User:alice' },
-  ...{ host: '*', operation: 'READ', permission: 'ALLOW' },
+  resource_type: 'TOPIC',
+  resource_name: 'topic-',
+  pattern_type: 'PREFIXED',
+  principal: 'User:alice',
+  host: '*',
+  operation: 'READ',
+  permission: 'ALLOW',
 };
 const create = (changes: object): Step => ['POST ~/acls', { ...acl, ...changes }];
 const group = {

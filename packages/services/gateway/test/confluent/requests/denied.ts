@@ -5,8 +5,13 @@ const INSTANCE = '/consumers/secret/instances/one';
 const deny = (type: string): Step => [
   'POST ~/acls',
   {
-    ...{ resource_type: type, resource_name: 'secret', pattern_type: 'PREFIXED', principal: 'User:ANONYMOUS' },
-    ...{ host: '*', operation: 'ALL', permission: 'DENY' },
+    resource_type: type,
+    resource_name: 'secret',
+    pattern_type: 'PREFIXED',
+    principal: 'User:ANONYMOUS',
+    host: '*',
+    operation: 'ALL',
+    permission: 'DENY',
   },
 ];
 

@@ -13,8 +13,11 @@ const user = { name: 'a', age: null };
 export const records: Step[] = [
   newTopic('v3'),
   write({
-    ...{ partition_id: 0, headers: [{ name: 'a', value: 'YQ==' }, { name: 'b' }], timestamp: '2019-01-01T00:00:00Z' },
-    ...{ key: { type: 'BINARY', data: 'Zm9vYmFy' }, value: { type: 'JSON', data: { foo: 1 } } },
+    partition_id: 0,
+    headers: [{ name: 'a', value: 'YQ==' }, { name: 'b' }],
+    timestamp: '2019-01-01T00:00:00Z',
+    key: { type: 'BINARY', data: 'Zm9vYmFy' },
+    value: { type: 'JSON', data: { foo: 1 } },
   }),
   write({ ...text, timestamp: '2019-01-01T01:00:00+01:00' }),
   write({ ...text, timestamp: '2019-01-01T00:00:00.120Z' }),

@@ -1,6 +1,8 @@
 /** Schemas, and values that they allow. */
 export const AVRO = JSON.stringify({
-  ...{ type: 'record', name: 'User', namespace: 'shop' },
+  type: 'record',
+  name: 'User',
+  namespace: 'shop',
   fields: [
     { name: 'name', type: 'string' },
     { name: 'age', type: ['null', 'int'], default: null },
@@ -11,9 +13,15 @@ export const JSON_SCHEMA =
 export const PROTOBUF = 'syntax = "proto3"; package shop; message User { string name = 1; int32 age = 2; }';
 
 export const RICH_AVRO = JSON.stringify({
-  ...{ type: 'record', name: 'Rich', namespace: 'shop' },
+  type: 'record',
+  name: 'Rich',
+  namespace: 'shop',
   fields: Object.entries({
-    ...{ long: 'long', double: 'double', float: 'float', bytes: 'bytes', flag: 'boolean' },
+    long: 'long',
+    double: 'double',
+    float: 'float',
+    bytes: 'bytes',
+    flag: 'boolean',
     fixed: { type: 'fixed', name: 'Two', size: 2 },
     color: { type: 'enum', name: 'Color', symbols: ['RED', 'BLUE'] },
     list: { type: 'array', items: ['null', 'string', 'Color'] },
@@ -30,6 +38,14 @@ export const RICH_PROTOBUF = `syntax = "proto3"; import "google/protobuf/timesta
     oneof choice { string text = 7; bool flag = 8; } google.protobuf.Timestamp time = 9; float float = 10; optional int32 maybe = 11;
     message Inner { double x = 1; } enum Color { RED = 0; BLUE = 1; } }`;
 export const RICH_PROTOBUF_VALUE = {
-  ...{ big_number: '9007199254740993', bytes: 'AP8=', color: 'BLUE', list: ['a'], map: { a: 1 }, inner: { x: 1.5 } },
-  ...{ flag: false, time: '2020-01-01T00:00:00Z', float: 0.1, maybe: 0 },
+  big_number: '9007199254740993',
+  bytes: 'AP8=',
+  color: 'BLUE',
+  list: ['a'],
+  map: { a: 1 },
+  inner: { x: 1.5 },
+  flag: false,
+  time: '2020-01-01T00:00:00Z',
+  float: 0.1,
+  maybe: 0,
 };

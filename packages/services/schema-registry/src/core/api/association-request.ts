@@ -41,7 +41,9 @@ export function associationsIn(call: ApiCall): RequestedAssociation[] {
     types.add(associationType);
     const schema = objectIn('schema', fields['schema']);
     return {
-      ...{ associationType, schema, hasSchema: schema !== undefined },
+      associationType,
+      schema,
+      hasSchema: schema !== undefined,
       subject: subject && call.about(inContext(context, subject)).subject,
       lifecycle: lifecycleIn('lifecycle', fields['lifecycle']),
       frozen: booleanIn('frozen', fields['frozen']),

@@ -4,7 +4,9 @@ import { int, one, type RegistryRequest, three, two } from './samples.ts';
 
 /** The body for a topic, whose ID is its name after `id-`. */
 export const topic = (name: string, ...associations: object[]) => ({
-  ...{ resourceName: name, resourceNamespace: 'n', resourceId: `id-${name}` },
+  resourceName: name,
+  resourceNamespace: 'n',
+  resourceId: `id-${name}`,
   associations,
 });
 const post = (body: object, query = ''): RegistryRequest => [`POST /associations${query}`, body];

@@ -12,16 +12,19 @@ const principal = (realm: string, ...names: readonly string[]): Buffer =>
   Buffer.concat([number(1), number(names.length), counted(realm), ...names.map(counted)]);
 const entry = (service: Buffer, ticket: string): Buffer =>
   Buffer.concat([
-    ...[
-      principal('R', 'alice'),
-      service,
-      Buffer.of(0, 18),
-      counted('key'),
-      Buffer.alloc(8),
-      number(7),
-      Buffer.alloc(9),
-    ],
-    ...[number(1), Buffer.of(0, 2), counted('address'), number(0), counted(ticket), counted('')],
+    principal('R', 'alice'),
+    service,
+    Buffer.of(0, 18),
+    counted('key'),
+    Buffer.alloc(8),
+    number(7),
+    Buffer.alloc(9),
+    number(1),
+    Buffer.of(0, 2),
+    counted('address'),
+    number(0),
+    counted(ticket),
+    counted(''),
   ]);
 const cache = Buffer.concat([
   Buffer.of(5, 4, 0, 2, 0, 0),

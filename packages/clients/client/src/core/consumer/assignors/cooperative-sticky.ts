@@ -24,7 +24,9 @@ export const assignCooperatively: PartitionAssignor = (counts, members) => {
   const partitions = subscribedPartitions(counts, members);
   const owners = ownersOf(members, counts);
   const shares: Share[] = inOrder(members).map((member) => ({
-    ...{ member, topics: new Set(member.topics), partitions: new Set<TopicPartition>() },
+    member,
+    topics: new Set(member.topics),
+    partitions: new Set<TopicPartition>(),
   }));
   const byMember = new Map(shares.map((share) => [share.member.memberId, share]));
   const free: TopicPartition[] = [];
