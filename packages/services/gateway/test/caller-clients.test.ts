@@ -14,8 +14,8 @@ import type { Caller } from '@skarab/http';
 import { USER_TYPE } from '@skarab/security';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
-import { restErrorOf } from '../src/rest-proxy/kafka-failure.ts';
-import { CallerClients, type CallerClientsOptions } from '../src/server/caller-clients.ts';
+import { CallerClients, type CallerClientsOptions } from '../src/callers/caller-clients.ts';
+import { restErrorOf } from '../src/requests/kafka-failure.ts';
 
 let broker: TestBroker;
 let kafka: Kafka;

@@ -7,11 +7,11 @@ import { Kafka } from '@skarab/client';
 import { GatewayServer } from '@skarab/gateway';
 import { ANONYMOUS_CALLER } from '@skarab/http';
 import { startBroker, type TestBroker } from '@skarab/testing';
+import { CallerClients } from '../src/callers/caller-clients.ts';
 import { KeyLog } from '../src/events/idempotency/key-log.ts';
 import { KeyedWrites } from '../src/events/idempotency/keyed-writes.ts';
-import { CallerClients } from '../src/server/caller-clients.ts';
+import { GatewayNodes } from '../src/nodes/gateway-nodes.ts';
 import type { GatewayContext } from '../src/server/gateway-context.ts';
-import { GatewayNodes } from '../src/server/gateway-nodes.ts';
 import { compareWithDescription } from './described-api.ts';
 import { eventReader } from './event-reader.ts';
 

@@ -1,8 +1,8 @@
 /** A registry without a server and without Kafka: its records are in a list. */
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import { RouteTable } from '@skarab/http';
 import { ApiCall } from '../src/core/api/api-call.ts';
-import { RawText, turnsOf } from '../src/core/api/endpoint.ts';
+import { RawText, stepsOf } from '../src/core/api/endpoint.ts';
 import { endpoints } from '../src/core/api/endpoints.ts';
 import { checkAccess, fullAccess, type SubjectAccess } from '../src/core/api/subject-access.ts';
 import { decodeRecord, type EncodedRecord, encodeRecord } from '../src/core/registry-record.ts';
@@ -38,8 +38,8 @@ export class MemoryRegistry {
     const call = new ApiCall(params, searchParams, body, this.#state, this.access);
     try {
       checkAccess(route, call);
-      const decision = this.#finish(turnsOf(route.write?.(parts, call)));
-      const { records, result } = decision ?? { records: [], result: this.#finish(turnsOf(route.read?.(parts, call))) };
+      const decision = this.#finish(stepsOf(route.write?.(parts, call)));
+      const { records, result } = decision ?? { records: [], result: this.#finish(stepsOf(route.read?.(parts, call))) };
       for (const record of records) this.#append(encodeRecord(record));
       return result instanceof RawText ? result.text : JSON.parse(JSON.stringify(result ?? ''));
     } catch (error) {
@@ -48,7 +48,7 @@ export class MemoryRegistry {
     }
   }
 
-  #finish<Result>(work: Turns<Result>): Result {
+  #finish<Result>(work: Steps<Result>): Result {
     for (let step = work.next(); ; step = work.next()) {
       if (step.done) return step.value;
       this.turns++;

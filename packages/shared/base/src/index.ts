@@ -23,6 +23,7 @@ export {
   stackOf,
   TransportError,
 } from './errors.ts';
+export { type BackoffSettings, backoffMs, ExponentialBackoff } from './exponential-backoff.ts';
 export { keepingAlive } from './keeping-alive.ts';
 export { listed } from './listed.ts';
 export { listenError } from './listen-error.ts';
@@ -33,7 +34,9 @@ export { crypto } from './node-crypto.ts';
 export { type Random, seededRandom } from './random.ts';
 export { realTimers } from './real-timers.ts';
 export { holdMemory, ReusedMemory, releaseMemory } from './reused-memory.ts';
+export { finishInTurns, finishNow, type Steps } from './steps.ts';
 export { systemRandom } from './system-random.ts';
-export { finishInTurns, finishNow, type Turns } from './turns.ts';
+export { mapSliced, TimeSlice } from './time-slice.ts';
 export { isUuid, METADATA_TOPIC_ID, randomUuid, type Uuid, uuidFromBytes, uuidToBytes, ZERO_UUID } from './uuid.ts';
+export { nextTurn, sleep, withDeadline } from './waiting.ts';
 export { withinTime } from './within-time.ts';

@@ -1,12 +1,11 @@
 import type { Buffer } from 'node:buffer';
-import { StateError } from '@skarab/base';
+import { StateError, type TimeSlice } from '@skarab/base';
 import type { Delivery } from '../core/consumer/assigned-partition.ts';
 import type { ConsumerRecord } from '../core/consumer/consumer-record.ts';
 import type { Lifetime } from '../core/consumer/lifetime.ts';
 import type { GroupMetadata, OffsetToCommit } from '../producer/transaction.ts';
 import { checkInteger } from './check-integer.ts';
 import type { RecordSupply } from './record-supply.ts';
-import type { TimeSlice } from './time-slice.ts';
 
 /** Consecutive records of one partition, as `Consumer.batches` returns them. A batch contains at least one record. */
 export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<ConsumerRecord<Key, Value>> {

@@ -2,7 +2,7 @@
  * Provides the loops of a consumer with records, and runs its parts beside them: `Subscription` joins, `StartingPositions` and `Fetcher` read ahead,
  * `Commits` commits, and `ConsumerWatch` notices stalls.
  */
-import { StateError } from '@skarab/base';
+import { StateError, TimeSlice } from '@skarab/base';
 import { CoordinatorChannel, CoordinatorType } from '@skarab/connections';
 import { type ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
@@ -24,8 +24,10 @@ import { positionResets } from './position-resets.ts';
 import { prepare } from './record-preparation.ts';
 import { StartingPositions } from './starting-positions.ts';
 import { Subscription } from './subscription.ts';
-import { TimeSlice } from './time-slice.ts';
 import { type Worker, WorkInHand } from './work-in-hand.ts';
+
+/** How long the application may work on fetched records before heartbeats and responses get a turn of the event loop. */
+const SLICE_MS = 20;
 
 export class RecordSupply {
   readonly assignment: Assignment = new Assignment();
@@ -67,7 +69,7 @@ export class RecordSupply {
     this.#loop = loop;
     this.#keepAlive = new KeepAlive(clock);
     this.life = new ClientLife('consumer', clock);
-    this.slice = new TimeSlice(clock);
+    this.slice = new TimeSlice(clock, SLICE_MS);
     this.lookup = new OffsetLookup(context, { isolationLevel, timeoutMs });
     this.commits = new Commits(settings, { context, assignment, telemetry, offsets });
     this.listeners = new PartitionListeners(config.events, (error) =>

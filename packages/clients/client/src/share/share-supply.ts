@@ -1,14 +1,14 @@
 /**
  * Provides a share consumer with records: joins the group, acquires records, extends their locks and acknowledges them.
  */
-import { CoordinatorChannel, CoordinatorType, ExponentialBackoff } from '@skarab/connections';
+import { ExponentialBackoff, TimeSlice } from '@skarab/base';
+import { CoordinatorChannel, CoordinatorType } from '@skarab/connections';
 import { type ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import { ClientLife } from '../cluster/client-life.ts';
 import { KeepAlive } from '../cluster/keep-alive.ts';
 import { ConsumeLoop } from '../consumer/consume-loop.ts';
 import { prepare } from '../consumer/record-preparation.ts';
-import { TimeSlice } from '../consumer/time-slice.ts';
 import { type Worker, WorkInHand } from '../consumer/work-in-hand.ts';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { RecordSource } from '../core/consumer/consumer-record.ts';
@@ -25,6 +25,9 @@ import type { Deserializer } from '../serde/serde.ts';
 import type { ShareConsumerSettings } from '../settings/share-consumer-settings.ts';
 import { type AcknowledgedRecords, HeldRecords } from './held-records.ts';
 import { type ShareStallConfig, ShareStalls } from './share-stalls.ts';
+
+/** How long the application may work on fetched records before heartbeats and responses get a turn of the event loop. */
+const SLICE_MS = 20;
 
 export interface ShareConfig extends ShareConsumerSettings, ShareStallConfig {
   readonly groupId: string;
@@ -73,7 +76,7 @@ export class ShareSupply {
   constructor(context: ClientContext, config: ShareConfig, signal: AbortSignal | undefined) {
     const { cluster, random, clock, logger } = context;
     this.life = new ClientLife('consumer', clock);
-    this.slice = new TimeSlice(clock);
+    this.slice = new TimeSlice(clock, SLICE_MS);
     this.#signal = signal;
     this.#held = new HeldRecords(logger, config.onAcknowledged);
     this.#context = context;

@@ -6,7 +6,7 @@
  *
  * A delayed fetch always re-reads before it responds. A consumer above consumer_byte_rate gets no records and is throttled (KIP-13, KIP-219).
  */
-import { type Clock, finishInTurns, finishNow, type Turns } from '@skarab/base';
+import { type Clock, finishInTurns, finishNow, type Steps } from '@skarab/base';
 import type { UpperBound } from '@skarab/log';
 import {
   ApiError,
@@ -242,7 +242,7 @@ class FetchCall implements FetchWatcher {
   }
 
   /** Reads the partitions in order under a shared byte budget, one slice at a time. */
-  *#readAll(isFirstRead: boolean): Turns<PartitionReadResult[]> {
+  *#readAll(isFirstRead: boolean): Steps<PartitionReadResult[]> {
     let budget = this.#maxBytes;
     let withRecords = 0;
     const results: PartitionReadResult[] = [];

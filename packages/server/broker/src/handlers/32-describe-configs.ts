@@ -4,7 +4,7 @@
  * v3 types and documentation; v4 flexible. Resources: topics, this broker, the defaults of all brokers, client metrics subscriptions, groups, and the
  * loggers of this broker (KIP-412). A request can name at most 20,000 resources.
  */
-import { type Clock, ConfigError, finishInTurns, type LogLevels, type Turns } from '@skarab/base';
+import { type Clock, ConfigError, finishInTurns, type LogLevels, type Steps } from '@skarab/base';
 import {
   ConfigResourceType,
   type DescribedConfig,
@@ -102,7 +102,7 @@ function* describeAll(
   resources: readonly DescribeConfigsResource[],
   describe: (resource: DescribeConfigsResource) => DescribeConfigsResult,
   clock: Pick<Clock, 'monotonicMs'>,
-): Turns<DescribeConfigsResult[]> {
+): Steps<DescribeConfigsResult[]> {
   const results: DescribeConfigsResult[] = [];
   let startMs = clock.monotonicMs();
   for (const resource of resources) {

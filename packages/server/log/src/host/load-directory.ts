@@ -4,7 +4,7 @@
  * After a clean shutdown, a thousand logs are loaded in a fraction of a second, in slices. Otherwise the logs are recovered one after the other, with
  * asynchronous reads. Source: kafka.log.LogManager (loadLogs).
  */
-import { finishInTurns } from '@skarab/base';
+import { finishInTurns, mapSliced } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
 import { parseLogDirectoryName, type TopicPartition } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
@@ -13,7 +13,6 @@ import { type CheckpointedOffsets, type LogDirectory, NOT_CHECKPOINTED } from '.
 import type { LogHost } from './log-host.ts';
 import type { LoadProgress } from './log-manager-options.ts';
 import { openPartitionLog, openPartitionLogNow } from './open-log.ts';
-import { forEachSliced } from './sliced.ts';
 import { markerOf } from './stale-checkpoints.ts';
 
 interface LoadDirectoryOptions {
@@ -72,7 +71,7 @@ export async function loadDirectory(
   };
   const slow: PartitionDirectory[] = directory.wasClean ? [] : toLoad;
   if (directory.wasClean) {
-    await forEachSliced(host.clock, toLoad, (entry) => {
+    await mapSliced(host.clock, toLoad, (entry) => {
       const prepared = prepare(entry);
       try {
         add(openPartitionLogNow(host, prepared.path, prepared.options));

@@ -3,7 +3,7 @@
  *
  * Source: kafka.log.LogManager (the parts about directories).
  */
-import { CorruptDataError, type Logger, StateError, type Turns, type Uuid } from '@skarab/base';
+import { CorruptDataError, type Logger, StateError, type Steps, type Uuid } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import { decodeCleanShutdown, encodeCleanShutdown, type PartitionOffset } from '../core/checkpoint-text.ts';
 import {
@@ -116,7 +116,7 @@ export class LogDirectory {
   }
 
   /** Returns a function that looks up the checkpointed state of a log. An unreadable checkpoint counts as empty, so that everything is recovered. */
-  *readCheckpoints(): Turns<(log: string) => CheckpointedOffsets> {
+  *readCheckpoints(): Steps<(log: string) => CheckpointedOffsets> {
     const recoveryPoints = this.#read(this.recoveryPoints);
     const isLong = recoveryPoints !== null && recoveryPoints.size > MAX_LOGS_PER_TURN;
     if (isLong) yield;

@@ -8,7 +8,7 @@
  * Loading deletes no records because of a topic's configuration. Only retention and compaction do, and they wait for `start`.
  * Excludes KRaft's metadata log. Source: kafka.log.LogManager.
  */
-import { CorruptDataError, StorageError, type Uuid } from '@skarab/base';
+import { CorruptDataError, mapSliced, StorageError, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
 import type { Storage } from '@skarab/storage';
 import { defaultCleanerSettings } from '../core/cleaner/cleaner-settings.ts';
@@ -25,7 +25,6 @@ import { LogTable } from './log-table.ts';
 import { defaultUpkeepIntervals, LogUpkeep, type UpkeepOwner } from './log-upkeep.ts';
 import { closePartitionLog } from './open-log.ts';
 import { PartitionDirectories } from './partition-directories.ts';
-import { forEachSliced } from './sliced.ts';
 
 export class LogManager implements UpkeepOwner {
   readonly host: LogHost;
@@ -372,7 +371,7 @@ export class LogManager implements UpkeepOwner {
     try {
       const closing: Promise<void>[] = [];
       await this.#partitionDirectories.settled(this.logsIn(directory.path));
-      await forEachSliced(this.host.clock, this.logsIn(directory.path), (log) => {
+      await mapSliced(this.host.clock, this.logsIn(directory.path), (log) => {
         closing.push(closePartitionLog(this.host, log));
       });
       await Promise.all(closing);

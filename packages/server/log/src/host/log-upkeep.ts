@@ -3,12 +3,11 @@
  *
  * Each task is scheduled again after it has completed, so it never overlaps itself. Source: kafka.log.LogManager (startup).
  */
-import { type Clock, type Logger, StorageError, type Timer } from '@skarab/base';
+import { type Clock, type Logger, mapSliced, StorageError, type Timer } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import type { PartitionLog } from '../core/partition-log.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { OffsetCheckpoint } from './offset-checkpoint.ts';
-import { forEachSliced } from './sliced.ts';
 
 /** The intervals of the tasks, with Kafka's configuration names in comments. */
 export interface UpkeepIntervals {
@@ -153,8 +152,8 @@ export class LogUpkeep {
   }
 
   /** Visits logs in slices. Continues after a storage failure, which has taken that log directory offline. */
-  #forEachLog(visit: (log: PartitionLog) => void, logs = this.#owner.logs()): Promise<void> {
-    return forEachSliced(this.#owner.clock, logs, (log) => {
+  async #forEachLog(visit: (log: PartitionLog) => void, logs = this.#owner.logs()): Promise<void> {
+    await mapSliced(this.#owner.clock, logs, (log) => {
       if (this.#isStopped || log.state.isClosed) return;
       try {
         visit(log);

@@ -11,7 +11,7 @@
  * `revert` drops the uncommitted steps; as images are immutable, there is nothing to undo.
  * Shape: replayer. Source: org.apache.kafka.image.loader.MetadataBatchLoader, org.apache.kafka.controller.OffsetControlManager.
  */
-import { assert, CorruptDataError, type Turns } from '@skarab/base';
+import { assert, CorruptDataError, type Steps } from '@skarab/base';
 import { MetadataDelta } from './delta/metadata-delta.ts';
 import { EMPTY_IMAGE, type MetadataImage } from './image/metadata-image.ts';
 import type { MetadataProvenance } from './image/provenance.ts';
@@ -83,7 +83,7 @@ export class MetadataStateMachine {
   }
 
   /** Replaces all metadata with the contents of a snapshot; yields between records and changes the images at the end. */
-  *loadSnapshot(records: Iterable<MetadataRecord>, provenance: MetadataProvenance): Turns<MetadataUpdate> {
+  *loadSnapshot(records: Iterable<MetadataRecord>, provenance: MetadataProvenance): Steps<MetadataUpdate> {
     const delta = new MetadataDelta(this.#stable);
     let count = 0;
     for (const record of records) {

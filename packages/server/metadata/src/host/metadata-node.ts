@@ -7,7 +7,7 @@
  * Shape: host; all work runs on one event loop. Source: kafka.server.SharedServer, kafka.server.ControllerServer,
  * org.apache.kafka.image.loader.MetadataLoader.
  */
-import { type Clock, type Logger, type Random, StateError, type Turns, type Uuid } from '@skarab/base';
+import { type Clock, type Logger, type Random, StateError, type Steps, type Uuid } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
 import {
   type CommittedBatch,
@@ -307,7 +307,7 @@ export class MetadataNode implements RaftListener {
     return this.#state.stableImage.provenance.lastContainedOffset + 1;
   }
 
-  *handleSnapshot({ id, lastContainedLogTimestampMs, batches }: SnapshotContents): Turns<void> {
+  *handleSnapshot({ id, lastContainedLogTimestampMs, batches }: SnapshotContents): Steps<void> {
     if (this.#fault !== null) return;
     try {
       const update = yield* this.#state.loadSnapshot(recordsOf(batches), {
@@ -323,11 +323,11 @@ export class MetadataNode implements RaftListener {
   }
 
   /** Walk: metadata-record 6 — decodes committed batches and applies them to the image. */
-  *handleBatches(batches: readonly CommittedBatch[]): Turns<void> {
+  *handleBatches(batches: readonly CommittedBatch[]): Steps<void> {
     if (this.#fault !== null) return;
     try {
       for (const { values, ...batch } of batches) {
-        this.#state.apply({ ...batch, records: yield* decodeInTurns(values) });
+        this.#state.apply({ ...batch, records: yield* decodeInSteps(values) });
         if (this.#isLoaded) continue;
         this.#state.commitTo(batch.lastOffset);
         this.#loadedBytes += batch.sizeInBytes;
@@ -459,7 +459,7 @@ export class MetadataNode implements RaftListener {
   }
 }
 
-function* decodeInTurns(values: readonly Uint8Array[]): Turns<MetadataRecord[]> {
+function* decodeInSteps(values: readonly Uint8Array[]): Steps<MetadataRecord[]> {
   const records: MetadataRecord[] = [];
   for (const value of values) {
     if (records.length > 0 && records.length % RECORDS_PER_TURN === 0) yield;

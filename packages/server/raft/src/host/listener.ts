@@ -3,7 +3,7 @@
  *
  * Source: org.apache.kafka.raft.RaftClient.Listener.
  */
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import type { CommittedBatch } from '../core/committed-batch.ts';
 import type { OffsetAndEpoch } from '../core/offset-and-epoch.ts';
 
@@ -25,9 +25,9 @@ export interface SnapshotContents {
 /** Called in log order; must not throw. Large snapshots and batches yield to the event loop, and the next call waits for them. */
 export interface RaftListener {
   /** Replaces the state by a snapshot. */
-  handleSnapshot(snapshot: SnapshotContents): Turns<void>;
+  handleSnapshot(snapshot: SnapshotContents): Steps<void>;
   /** Applies the next committed batches. A leader's own batches are not delivered to it; its control batches are, before they are committed. */
-  handleBatches(batches: readonly CommittedBatch[]): Turns<void>;
+  handleBatches(batches: readonly CommittedBatch[]): Steps<void>;
   /** Everything before `offset` is committed and has been delivered, or appended by the listener itself. */
   handleHighWatermark(offset: number): void;
   /** The leader changed. If this node leads, everything committed before has been delivered. */

@@ -3,7 +3,7 @@
  *
  * `nextOffset` also advances with the listener's own appends while it leads. Source: KafkaRaftClient (updateListenersProgress).
  */
-import { finishNow, type Logger, type Turns } from '@skarab/base';
+import { finishNow, type Logger, type Steps } from '@skarab/base';
 import { iterateBatches } from '@skarab/records';
 import { type CommittedBatch, committedBatch } from '../core/committed-batch.ts';
 import { BOOTSTRAP_SNAPSHOT_ID, compareOffsetAndEpoch, snapshotName } from '../core/offset-and-epoch.ts';
@@ -34,7 +34,7 @@ export class LogDelivery {
   }
 
   /** Delivers the newest snapshot, if any. The formatting snapshot has no records. */
-  *deliverSnapshot(): Turns<void> {
+  *deliverSnapshot(): Steps<void> {
     const id = this.#snapshots.latest;
     if (id === null || compareOffsetAndEpoch(id, BOOTSTRAP_SNAPSHOT_ID) === 0) return;
     this.#logger.info({ snapshot: snapshotName(id) }, 'loading metadata snapshot');
@@ -47,7 +47,7 @@ export class LogDelivery {
   }
 
   /** Delivers everything before `end()`, which may grow in the meantime; yields after each chunk. */
-  *deliverTo(end: () => number): Turns<void> {
+  *deliverTo(end: () => number): Steps<void> {
     for (let offset = end(); this.#nextOffset < offset; offset = end()) {
       if (this.#nextOffset < this.#log.startOffset) {
         yield* this.deliverSnapshot();
@@ -71,7 +71,7 @@ export class LogDelivery {
     finishNow(this.#deliver([batch]));
   }
 
-  *#deliver(batches: readonly CommittedBatch[]): Turns<void> {
+  *#deliver(batches: readonly CommittedBatch[]): Steps<void> {
     const last = batches.at(-1);
     if (last === undefined) return;
     yield* this.#listener.handleBatches(batches);

@@ -1,7 +1,7 @@
 /**
  * Progress of the replica and its listener: the high watermark, the delivered offset, and the leader as reported to the listener.
  */
-import type { Clock, Turns } from '@skarab/base';
+import type { Clock, Steps } from '@skarab/base';
 import type { RaftLog } from '../ports.ts';
 import { CommitWaiters } from './commit-waiters.ts';
 import type { LeaderNotifier } from './leader-notifier.ts';
@@ -78,7 +78,7 @@ export class Progress {
     this.leaderNotifier.fail(error);
   }
 
-  #chunks(): Turns<void> {
+  #chunks(): Steps<void> {
     return this.delivery.deliverTo(() => this.#highWatermark ?? 0);
   }
 
@@ -96,7 +96,7 @@ export class Progress {
     this.#finish(chunks).catch(this.#onFailed);
   }
 
-  async #finish(chunks: Turns<void>): Promise<void> {
+  async #finish(chunks: Steps<void>): Promise<void> {
     for (const _ of chunks) {
       await new Promise<void>((resolve) => this.#clock.soon(resolve));
       if (this.#isEnded) return;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { type Clock, StorageError, seededRandom, silentLogger, type Turns } from '@skarab/base';
+import { type Clock, type Steps, StorageError, seededRandom, silentLogger } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
 import { iterateBatches } from '@skarab/records';
 import { MemoryStorage } from '@skarab/storage';
@@ -23,13 +23,13 @@ class RecordingListener implements RaftListener {
   readonly events: string[] = [];
   nextOffset = 0;
 
-  *handleSnapshot({ id, batches }: Parameters<RaftListener['handleSnapshot']>[0]): Turns<void> {
+  *handleSnapshot({ id, batches }: Parameters<RaftListener['handleSnapshot']>[0]): Steps<void> {
     const values = [...batches].flatMap((batch) => batch.values.map(textOf));
     this.events.push(`snapshot ${snapshotName(id)} [${values}]`);
   }
 
   // biome-ignore lint/correctness/useYield: finishes in one event-loop turn
-  *handleBatches(batches: Parameters<RaftListener['handleBatches']>[0]): Turns<void> {
+  *handleBatches(batches: Parameters<RaftListener['handleBatches']>[0]): Steps<void> {
     for (const { baseOffset, lastOffset, epoch, values } of batches) {
       this.events.push(`batch ${baseOffset}-${lastOffset} epoch ${epoch} [${values.map(textOf)}]`);
     }

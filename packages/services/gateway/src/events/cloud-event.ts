@@ -8,13 +8,14 @@
  *
  * Source: CloudEvents 1.0.2, HTTP Protocol Binding, Kafka Protocol Binding, JSON Event Format.
  */
+
 import { Buffer, isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders } from 'node:http';
+import { mapSliced, systemClock } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import { HttpError } from '@skarab/http';
-import { jsonIn } from '../server/json-body.ts';
-import { fieldsOf, listIn } from '../server/json-fields.ts';
-import { mapInTurns } from '../server/map-in-turns.ts';
+import { jsonIn } from '../requests/json-body.ts';
+import { fieldsOf, listIn } from '../requests/json-fields.ts';
 import { type DecodedFields, isJson, keyTextOf, onOneLine } from './record-json.ts';
 import type { RecordToWrite } from './record-to-write.ts';
 
@@ -34,7 +35,7 @@ export async function cloudEventsIn(
   if (type.startsWith(BATCH_TYPE)) {
     const events = listIn('the request body', await jsonIn(body)) ?? [];
     if (events.length === 0) throw new HttpError(400, 'the request body must be a list of CloudEvents');
-    return mapInTurns(events, (event) => structured(event, JSON.stringify(event)));
+    return mapSliced(systemClock, events, (event) => structured(event, JSON.stringify(event)));
   }
   if (type.startsWith(EVENT_TYPE)) return [structured(await jsonIn(body, true), body)];
   return headers['ce-specversion'] === undefined ? undefined : [binary(headers, body)];

@@ -1,6 +1,6 @@
 import { json } from '@skarab/http';
+import { kafkaRoute } from '../requests/kafka-route.ts';
 import type { Feature, FeatureContext } from '../server/gateway-context.ts';
-import { kafkaRoute } from '../server/kafka-route.ts';
 import { webhooks } from '../webhooks/webhooks.ts';
 import { produceRoutes } from './produce-routes.ts';
 import { streamRoutes } from './streams/stream-routes.ts';

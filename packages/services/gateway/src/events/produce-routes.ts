@@ -6,16 +6,15 @@
  * POST /v1/topics/TOPIC/batch               the body is a list of records
  * ```
  */
-import { finishInTurns } from '@skarab/base';
+import { finishInTurns, mapSliced, systemClock } from '@skarab/base';
 import { AdminError } from '@skarab/client';
 import { HttpError, type HttpRequest, type HttpResponse, json, type Route } from '@skarab/http';
-import { restErrorOf } from '../rest-proxy/kafka-failure.ts';
-import { PartitionCheck } from '../rest-proxy/partition-check.ts';
-import { WritePermission } from '../rest-proxy/write-permission.ts';
+import { jsonIn } from '../requests/json-body.ts';
+import { restErrorOf } from '../requests/kafka-failure.ts';
+import { kafkaRoute } from '../requests/kafka-route.ts';
+import { PartitionCheck } from '../requests/partition-check.ts';
+import { WritePermission } from '../requests/write-permission.ts';
 import type { GatewayContext } from '../server/gateway-context.ts';
-import { jsonIn } from '../server/json-body.ts';
-import { kafkaRoute } from '../server/kafka-route.ts';
-import { mapInTurns } from '../server/map-in-turns.ts';
 import { cloudEventsIn } from './cloud-event.ts';
 import type { KeyedWrites } from './idempotency/keyed-writes.ts';
 import { requestHash } from './idempotency/request-hash.ts';
@@ -85,7 +84,9 @@ async function writeEach(
   const { signal } = dropping;
   if (leaving.aborted) dropping.abort(leaving.reason);
   else leaving.addEventListener('abort', () => dropping.abort(leaving.reason), { once: true });
-  const sent = await mapInTurns(records, (record) => settled(producer.send({ ...record, topic }, { signal })));
+  const sent = await mapSliced(systemClock, records, (record) =>
+    settled(producer.send({ ...record, topic }, { signal })),
+  );
   const onMissing = (error: unknown): void => {
     if (error instanceof AdminError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION') dropping.abort(error);
   };

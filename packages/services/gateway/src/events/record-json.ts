@@ -6,11 +6,12 @@
  * ```
  * Bytes that are JSON are the `value`, with all digits of their numbers. Other text is `text`, and anything else `base64`.
  */
+
 import { Buffer, isUtf8 } from 'node:buffer';
+import { mapSliced, systemClock } from '@skarab/base';
 import type { ConsumerRecord, HeaderValue } from '@skarab/client';
 import { HttpError } from '@skarab/http';
-import { type Fields, fieldsOf, listIn, textIn } from '../server/json-fields.ts';
-import { mapInTurns } from '../server/map-in-turns.ts';
+import { type Fields, fieldsOf, listIn, textIn } from '../requests/json-fields.ts';
 import type { RecordToWrite } from './record-to-write.ts';
 
 /** Matches the characters with which JSON can begin. This check avoids an expensive exception for most other texts. */
@@ -116,5 +117,5 @@ function wholeNumber(name: string, value: unknown): number | undefined {
 export async function recordsFromJson(value: unknown): Promise<RecordToWrite[]> {
   const list = listIn('the request body', value);
   if (list === undefined || list.length === 0) throw new HttpError(400, 'the request body must be a list of records');
-  return mapInTurns(list, recordFromJson);
+  return mapSliced(systemClock, list, recordFromJson);
 }

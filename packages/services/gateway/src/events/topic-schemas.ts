@@ -3,7 +3,7 @@
  * The calls below /v1 convert in both directions. The calls of gRPC convert only the records that they produce.
  */
 import { Buffer, isUtf8 } from 'node:buffer';
-import type { Clock } from '@skarab/base';
+import { type Clock, mapSliced, systemClock } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import { HttpError } from '@skarab/http';
 import {
@@ -15,9 +15,8 @@ import {
   type SchemaRegistry,
   schemaHeader,
 } from '@skarab/serde';
-import { MAX_JSON_BYTES } from '../server/json-body.ts';
-import { withinJsonLimits } from '../server/json-limits.ts';
-import { mapInTurns } from '../server/map-in-turns.ts';
+import { MAX_JSON_BYTES } from '../requests/json-body.ts';
+import { withinJsonLimits } from '../requests/json-limits.ts';
 import { packRecord } from './packed-record.ts';
 import { isJson } from './record-json.ts';
 import type { RecordToWrite } from './record-to-write.ts';
@@ -79,7 +78,7 @@ export class TopicSchemas {
     if (schemas.every((schema) => schema === undefined)) return records;
     if (isKnown) await checkRight();
     const [writeKey, writeValue] = await Promise.all(schemas.map((schema) => schema && this.#codec.writer(schema)));
-    return mapInTurns(records, (record, index) => {
+    return mapSliced(systemClock, records, (record, index) => {
       const encoded = (part: Part, write: JsonWriter | undefined): Field => {
         try {
           return write === undefined ? record[part] : encodeField(record, part, write);

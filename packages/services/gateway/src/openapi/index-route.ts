@@ -1,5 +1,5 @@
 import { json, type Route } from '@skarab/http';
-import { kafkaRoute } from '../server/kafka-route.ts';
+import { kafkaRoute } from '../requests/kafka-route.ts';
 import { parametersOf, templateOf } from './v1-operations.ts';
 
 /** Returns the route `GET /v1`, which lists the calls below it with their parameters. */

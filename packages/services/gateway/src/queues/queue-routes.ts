@@ -8,10 +8,10 @@
  */
 import { HttpError, json, type Route } from '@skarab/http';
 import { StreamRecords } from '../events/streams/stream-record.ts';
+import { jsonIn } from '../requests/json-body.ts';
+import { listIn } from '../requests/json-fields.ts';
+import { kafkaRoute } from '../requests/kafka-route.ts';
 import type { Feature, FeatureContext } from '../server/gateway-context.ts';
-import { jsonIn } from '../server/json-body.ts';
-import { listIn } from '../server/json-fields.ts';
-import { kafkaRoute } from '../server/kafka-route.ts';
 import type { LeaseAction } from './leases.ts';
 import { DEFAULT_SECONDS, MAX_RECORDS, MAX_SECONDS } from './queue-limits.ts';
 import { isReceipt } from './queues.ts';

@@ -13,9 +13,9 @@ import type { Timer } from '@skarab/base';
 import type { ShareConsumer, ShareRecord } from '@skarab/client';
 import { ANONYMOUS_CALLER, type Caller, HttpError } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
-import type { CallerClient } from '../server/caller-client.ts';
+import type { CallerClient } from '../callers/caller-client.ts';
+import { hasPlace } from '../callers/reserved-places.ts';
 import type { GatewayContext } from '../server/gateway-context.ts';
-import { hasPlace } from '../server/reserved-places.ts';
 import { type LeaseAction, Leases } from './leases.ts';
 import { openQueue, type QueueName } from './open-queue.ts';
 

@@ -4,8 +4,8 @@
  * Errors: RestError 400 for invalid JSON or a value of the wrong type, 415 for another content type, 422 for an unknown field.
  */
 import type { HttpRequest } from '@skarab/http';
-import { jsonIn } from '../server/json-body.ts';
-import { type Fields, isFields } from '../server/json-fields.ts';
+import { jsonIn } from '../requests/json-body.ts';
+import { type Fields, isFields } from '../requests/json-fields.ts';
 import { RestError } from './rest-error.ts';
 
 export type { Fields };

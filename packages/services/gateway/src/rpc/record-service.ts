@@ -8,11 +8,11 @@ import { requestHash } from '../events/idempotency/request-hash.ts';
 import type { RecordToWrite, WrittenRecord } from '../events/record-to-write.ts';
 import { positionsFromText } from '../events/streams/positions.ts';
 import type { StreamRecord } from '../events/streams/stream-record.ts';
-import { PartitionCheck } from '../rest-proxy/partition-check.ts';
-import { WritePermission } from '../rest-proxy/write-permission.ts';
+import { OrderedResults, type StartedWork } from '../requests/ordered-results.ts';
+import { PartitionCheck } from '../requests/partition-check.ts';
+import { untilAborted, untilExpired, untilStopped } from '../requests/stream-ends.ts';
+import { WritePermission } from '../requests/write-permission.ts';
 import type { FeatureContext } from '../server/gateway-context.ts';
-import { OrderedResults, type StartedWork } from '../server/ordered-results.ts';
-import { untilAborted, untilExpired, untilStopped } from '../server/stream-ends.ts';
 import { callerIn } from './caller-value.ts';
 import type {
   NewRecord,

@@ -4,7 +4,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { Code, ConnectError } from '@connectrpc/connect';
 import { KafkaError, type Logger, stackOf } from '@skarab/base';
-import { httpErrorIn, reasonOf } from '../rest-proxy/kafka-failure.ts';
+import { httpErrorIn, reasonOf } from '../requests/kafka-failure.ts';
 import { FailureSchema } from './generated/skarab/v1/skarab_pb.ts';
 
 /** Maps the names of Kafka's errors to gRPC status codes. The first match decides. */

@@ -1,14 +1,14 @@
 import type { Clock, Logger } from '@skarab/base';
 import type { HttpRequest, NodeRoute, Route, SocketRoute } from '@skarab/http';
 import type { SchemaRegistry } from '@skarab/serde';
+import type { CallerClients } from '../callers/caller-clients.ts';
 import type { KeyedWrites } from '../events/idempotency/keyed-writes.ts';
 import type { TopicStreams } from '../events/streams/topic-streams.ts';
 import type { TopicSchemas } from '../events/topic-schemas.ts';
+import type { GatewayNodes } from '../nodes/gateway-nodes.ts';
 import type { Queues } from '../queues/queues.ts';
 import type { RestProxySettings } from '../rest-proxy/rest-proxy-settings.ts';
 import type { WebhookOptions } from '../webhooks/webhook-options.ts';
-import type { CallerClients } from './caller-clients.ts';
-import type { GatewayNodes } from './gateway-nodes.ts';
 
 /** The services and settings that all parts of the gateway share. */
 export interface GatewayContext {

@@ -4,20 +4,20 @@ import type { Kafka } from '@skarab/client';
 import { ANONYMOUS_CALLER, type HttpSecurity, HttpServer, healthRoutes, type RequestTracing } from '@skarab/http';
 import { SchemaRegistry, type SchemaRegistryOptions } from '@skarab/serde';
 import { MetricsRegistry } from '@skarab/telemetry';
+import { CallerClients, type PasswordMechanism } from '../callers/caller-clients.ts';
+import type { TokenMechanism } from '../callers/caller-tokens.ts';
 import { KeyedWrites } from '../events/idempotency/keyed-writes.ts';
 import { TopicStreams } from '../events/streams/topic-streams.ts';
 import { TopicSchemas } from '../events/topic-schemas.ts';
-import { FEATURES } from '../features.ts';
+import { GatewayNodes } from '../nodes/gateway-nodes.ts';
 import { indexRoute } from '../openapi/index-route.ts';
 import { openApiRoute } from '../openapi/openapi-document.ts';
 import { Queues } from '../queues/queues.ts';
 import { renderError } from '../rest-proxy/rest-error.ts';
 import { type RestProxySettings, restProxyDefaults } from '../rest-proxy/rest-proxy-settings.ts';
 import type { WebhookOptions } from '../webhooks/webhook-options.ts';
-import { CallerClients, type PasswordMechanism } from './caller-clients.ts';
-import type { TokenMechanism } from './caller-tokens.ts';
+import { FEATURES } from './features.ts';
 import type { Feature, GatewayContext } from './gateway-context.ts';
-import { GatewayNodes } from './gateway-nodes.ts';
 import { KafkaHealth } from './kafka-health.ts';
 
 /** The options of `GatewayServer.start`. */

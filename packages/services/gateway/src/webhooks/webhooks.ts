@@ -4,8 +4,8 @@
 import { ANONYMOUS_CALLER, HttpError, json } from '@skarab/http';
 import type { KeyedWrites } from '../events/idempotency/keyed-writes.ts';
 import { StreamRecords } from '../events/streams/stream-record.ts';
+import { kafkaRoute } from '../requests/kafka-route.ts';
 import type { Feature, GatewayContext } from '../server/gateway-context.ts';
-import { kafkaRoute } from '../server/kafka-route.ts';
 import { OutgoingWebhookSender } from './outgoing-webhook.ts';
 import { checkSignature, checkSignatureHeaders } from './webhook-signatures.ts';
 

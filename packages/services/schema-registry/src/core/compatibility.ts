@@ -1,7 +1,7 @@
 /**
  * Compares a new schema with earlier versions, as the compatibility level of a subject demands.
  */
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import { type Incompatibility, SchemaError, type SchemaType, verdictOn } from '@skarab/schemas';
 import { contextOf } from './qualified-subject.ts';
 import type { SchemaContent, SubjectConfig } from './registry-record.ts';
@@ -47,7 +47,7 @@ export function* findIncompatibilities(
   subject: string,
   content: SchemaContent,
   versions: readonly SubjectVersion[],
-): Turns<Findings> {
+): Steps<Findings> {
   const { compatibilityLevel = 'NONE', validateFields = false, failOnWarnings = false } = config;
   const context = contextOf(subject);
   const schema = yield* parser.parseNew(context, content, config);
@@ -74,7 +74,7 @@ export function* findIncompatibilities(
 }
 
 /** An old schema that this registry cannot parse gives only a warning. An error would keep the subject from ever getting a corrected version. */
-function* compare(config: SubjectConfig, schema: Schema, parsing: Turns<Schema>): Turns<Findings> {
+function* compare(config: SubjectConfig, schema: Schema, parsing: Steps<Schema>): Steps<Findings> {
   const { compatibilityLevel: level = 'NONE', compatibilityPolicy } = config;
   const options = { isLenient: compatibilityPolicy === 'LENIENT' };
   const texts = (found: readonly Incompatibility[]): string[] => found.map((one) => describe(schema.type, one));

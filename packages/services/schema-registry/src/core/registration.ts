@@ -1,7 +1,7 @@
 /**
  * Decides on new schemas: whether they may be registered, and with which ID and version.
  */
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import { findIncompatibilities, versionsToCheck } from './compatibility.ts';
 import { hasVersionProperty, inheriting, isSameContract, withContract, withVersionProperty } from './data-contract.ts';
 import { isLastId } from './last-id.ts';
@@ -48,7 +48,7 @@ export function* findRegistered(
   subject: string,
   { id, version, ...given }: NewSchema,
   normalize: boolean,
-): Turns<RegisteredSchema | undefined> {
+): Steps<RegisteredSchema | undefined> {
   const { state } = parts;
   const same = yield* versionsWithSchema(parts, subject, given, { normalize, withDeleted: false });
   const latest = state.versionsOf(subject).findLast(({ isDeleted }) => !isDeleted);
@@ -92,7 +92,7 @@ export function* register(
   schema: NewSchema,
   normalize: boolean,
   earlier: readonly RegistryRecord[] = [],
-): Turns<RegistryDecision & { readonly result: RegisteredSchema }> {
+): Steps<RegistryDecision & { readonly result: RegisteredSchema }> {
   const registered = yield* findRegistered(parts, subject, schema, normalize);
   if (registered !== undefined) return { records: [], result: registered };
 
@@ -175,7 +175,7 @@ export function checkWritable(state: RegistryState, subject: string): void {
   if (state.mode(subject).startsWith('READONLY')) throw wrongMode(subject, 'in read-only mode');
 }
 
-function* checkCompatibility({ state, parser }: RegistryParts, subject: string, content: SchemaContent): Turns<void> {
+function* checkCompatibility({ state, parser }: RegistryParts, subject: string, content: SchemaContent): Steps<void> {
   const config = state.config(subject);
   const versions = versionsToCheck(config, state.versionsOf(subject), content);
   const { messages } = yield* findIncompatibilities(parser, config, subject, content, versions);

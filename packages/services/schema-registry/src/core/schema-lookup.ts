@@ -1,7 +1,7 @@
 /**
  * Finds versions by their number and by their schema.
  */
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import { isSameContract, withContract } from './data-contract.ts';
 import { contextOf, inContext } from './qualified-subject.ts';
 import type { SchemaContent } from './registry-record.ts';
@@ -65,7 +65,7 @@ export function* versionsWithSchema(
   subject: string,
   content: SchemaContent,
   { normalize, withDeleted }: LookupOptions,
-): Turns<SubjectVersion[]> {
+): Steps<SubjectVersion[]> {
   const context = contextOf(subject);
   const versions = state.versionsOf(subject).filter(({ isDeleted }) => withDeleted || !isDeleted);
   const references = referencesKey(content);
@@ -108,7 +108,7 @@ export function* findSchema(
   subject: string,
   content: SchemaContent,
   options: LookupOptions,
-): Turns<SubjectVersion | undefined> {
+): Steps<SubjectVersion | undefined> {
   const versions = yield* versionsWithSchema(parts, subject, content, options);
   const wanted = withContract(parts.state.config(subject), content);
   const givenParts = (of: SchemaContent): SchemaContent => {

@@ -1,5 +1,5 @@
 /** Parses and caches the schemas of requests and of the registry, together with the schemas that they reference. */
-import { crypto, type Turns } from '@skarab/base';
+import { crypto, type Steps } from '@skarab/base';
 import {
   AvroSchema,
   collectReferences,
@@ -62,7 +62,7 @@ export class SchemaParser {
   }
 
   /** Like `parse`, but also links a long Protobuf schema in steps. Use it before you compare or convert a schema. */
-  *parseWhole(context: string, content: SchemaContent): Turns<Schema> {
+  *parseWhole(context: string, content: SchemaContent): Steps<Schema> {
     const schema = this.parse(context, content);
     yield* pauseAfter(schema);
     yield* link(schema);
@@ -72,7 +72,7 @@ export class SchemaParser {
   /**
    * Like `parseWhole`, but also validates the schema. Stored schemas skip this, so that what other registries accepted stays readable. Errors: RestError 42201.
    */
-  *parseNew(context: string, content: SchemaContent, { validateNewSchemas = true }: SubjectConfig): Turns<Schema> {
+  *parseNew(context: string, content: SchemaContent, { validateNewSchemas = true }: SubjectConfig): Steps<Schema> {
     const schema = yield* this.parseWhole(context, content);
     if (validateNewSchemas || !(schema instanceof AvroSchema)) asRestError(content, () => schema.validate());
     yield* pauseAfter(schema);
@@ -80,7 +80,7 @@ export class SchemaParser {
   }
 
   /** Returns the text to store: the normalized text with `normalize`, or else the canonical text. Errors: RestError 42201. */
-  *text(context: string, content: SchemaContent, normalize: boolean): Turns<string> {
+  *text(context: string, content: SchemaContent, normalize: boolean): Steps<string> {
     const schema = this.parse(context, content);
     const texts = textsBySchema.get(schema) ?? new Map<boolean, string>();
     let text = texts.get(normalize);
@@ -100,7 +100,7 @@ export class SchemaParser {
    * Returns a digest that is the same for equal schemas, whatever the names and versions of their references. Two Avro schemas are also equal if one writes out
    * a type that the other references, or if their attributes are in a different order. Errors: RestError 42201.
    */
-  *identify(context: string, content: SchemaContent, normalize: boolean): Turns<string> {
+  *identify(context: string, content: SchemaContent, normalize: boolean): Steps<string> {
     const schema = this.parse(context, content);
     const identities = identitiesBySchema.get(schema) ?? new Map<boolean, string>();
     let identity = identities.get(normalize);
@@ -116,7 +116,7 @@ export class SchemaParser {
    * Like `identify`, but cached for each stored schema. As in Confluent's registry, a stored schema is never normalized. Returns undefined if this registry
    * cannot parse the schema. Yields after parsing, because the first lookup after a start parses all versions of its subject.
    */
-  *identifyStored(context: string, stored: StoredSchema): Turns<string | undefined> {
+  *identifyStored(context: string, stored: StoredSchema): Steps<string | undefined> {
     if (!this.#identities.has(stored)) {
       let identity: string | undefined;
       try {
@@ -176,12 +176,12 @@ export class SchemaParser {
 }
 
 /** Yields to the event loop if the schema is long. Call it between the phases of the work on a schema. */
-export function* pauseAfter(schema: Schema): Turns<void> {
+export function* pauseAfter(schema: Schema): Steps<void> {
   if (longSchemas.has(schema)) yield;
 }
 
 /** Links a long Protobuf schema in steps. A short schema links itself on demand. */
-function* link(schema: Schema): Turns<void> {
+function* link(schema: Schema): Steps<void> {
   if (!(schema instanceof ProtobufSchema && longSchemas.has(schema))) return;
   yield* schema.prepare();
   yield;
@@ -210,9 +210,9 @@ function restErrorOf({ schemaType }: SchemaContent, error: unknown): unknown {
 const textsBySchema = new WeakMap<Schema, Map<boolean, string>>();
 const identitiesBySchema = new WeakMap<Schema, Map<boolean, string>>();
 
-function* textOf(schema: Schema, normalize: boolean): Turns<string> {
+function* textOf(schema: Schema, normalize: boolean): Steps<string> {
   if (schema instanceof ProtobufSchema && longSchemas.has(schema)) {
-    if (normalize) return yield* schema.normalizeInTurns();
+    if (normalize) return yield* schema.normalizeInSteps();
     if (schema.isSerialized) yield* link(schema);
   }
   return normalize ? schema.normalizedText() : schema.canonicalText();

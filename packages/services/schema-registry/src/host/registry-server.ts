@@ -3,7 +3,7 @@
  */
 
 import { hostname } from 'node:os';
-import { finishInTurns, KafkaError, type Logger, silentLogger, systemClock, type Turns } from '@skarab/base';
+import { finishInTurns, KafkaError, type Logger, type Steps, silentLogger, systemClock } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import {
   HttpError,
@@ -19,7 +19,7 @@ import {
 import { MetricsRegistry } from '@skarab/telemetry';
 import { ApiCall } from '../core/api/api-call.ts';
 import { acceptedType, DEFAULT_CONTENT_TYPE } from '../core/api/content-type.ts';
-import { type Endpoint, RawText, turnsOf } from '../core/api/endpoint.ts';
+import { type Endpoint, RawText, stepsOf } from '../core/api/endpoint.ts';
 import { endpoints } from '../core/api/endpoints.ts';
 import { checkAccess, fullAccess } from '../core/api/subject-access.ts';
 import type { RegistryDecision } from '../core/registry-decision.ts';
@@ -208,9 +208,9 @@ export class SchemaRegistryServer implements AsyncDisposable {
     const access = this.#accessRules?.accessOf(request.caller) ?? fullAccess;
     const call = new ApiCall(request.params, request.query, body, parts.state, access);
     // Check access again before each action, because the subject may have become an alias while the request waited.
-    const permitted = async <Result>(act: (parts: RegistryParts, call: ApiCall) => Result | Turns<Result>) => {
+    const permitted = async <Result>(act: (parts: RegistryParts, call: ApiCall) => Result | Steps<Result>) => {
       checkAccess(endpoint, call);
-      return finishInTurns(turnsOf(act(parts, call)), systemClock);
+      return finishInTurns(stepsOf(act(parts, call)), systemClock);
     };
     // A pure change needs no refresh here, because the leader catches up before it decides.
     if (known !== undefined || (read !== undefined && !endpoint.isLasting?.(parts, call))) await node.reads.ready();

@@ -3,8 +3,7 @@
  *
  * Shape: host around `ExponentialBackoff`; the caller reports the outcome of each attempt.
  */
-import { type Clock, KafkaError, type Random } from '@skarab/base';
-import { type BackoffSettings, ExponentialBackoff } from '../core/exponential-backoff.ts';
+import { type BackoffSettings, type Clock, ExponentialBackoff, KafkaError, type Random } from '@skarab/base';
 
 export class Attempts {
   readonly #backoff: ExponentialBackoff;

@@ -5,7 +5,15 @@
  * contain nothing new, the delay between requests increases.
  * Shape: host around `ClusterMetadata`. Source: org.apache.kafka.clients.NetworkClient, KIP-899 (return to the bootstrap servers).
  */
-import { ConfigError, KafkaError, StateError, systemClock, systemRandom, TransportError } from '@skarab/base';
+import {
+  type BackoffSettings,
+  ConfigError,
+  KafkaError,
+  StateError,
+  systemClock,
+  systemRandom,
+  TransportError,
+} from '@skarab/base';
 import {
   type Api,
   ApiError,
@@ -19,7 +27,6 @@ import {
 } from '@skarab/protocol';
 import { ClusterMetadata, type PartitionLeader } from '../core/cluster-metadata.ts';
 import { hasErrorCode } from '../core/error-codes.ts';
-import type { BackoffSettings } from '../core/exponential-backoff.ts';
 import { FinalizedFeatures } from '../core/finalized-features.ts';
 import type { Address } from '../ports.ts';
 import { Attempts } from './attempts.ts';

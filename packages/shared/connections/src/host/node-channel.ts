@@ -5,10 +5,16 @@
  * The address is looked up for every attempt, so a node that moves is found.
  * Shape: host around `ClientConnection`. Source: org.apache.kafka.server.network.BrokerBlockingSender, ClusterConnectionStates.
  */
-import { type Clock, type Random, StateError, TransportError } from '@skarab/base';
+import {
+  type BackoffSettings,
+  type Clock,
+  ExponentialBackoff,
+  type Random,
+  StateError,
+  TransportError,
+} from '@skarab/base';
 import type { Api, ApiVersionsResponse, FrameMemory } from '@skarab/protocol';
 import type { SaslClient } from '@skarab/security';
-import { type BackoffSettings, ExponentialBackoff } from '../core/exponential-backoff.ts';
 import type { Address, ConnectionObserver, Dialer } from '../ports.ts';
 import { Attempts } from './attempts.ts';
 import { ClientConnection } from './client-connection.ts';

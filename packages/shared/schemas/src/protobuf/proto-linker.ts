@@ -12,7 +12,7 @@ import type {
   FileDescriptorProto,
   UninterpretedOption,
 } from '@bufbuild/protobuf/wkt';
-import { finishNow, type Turns } from '@skarab/base';
+import { finishNow, type Steps } from '@skarab/base';
 import { SchemaError } from '../schema.ts';
 import { deepCopy, shallowCopy } from './descriptor-copy.ts';
 import { withJsonNames } from './json-names.ts';
@@ -42,15 +42,15 @@ export interface LinkedProto {
 
 /** Errors: SchemaError. */
 export function linkProto(parsed: FileDescriptorProto, imports: Imports): LinkedProto {
-  return finishNow(linkInTurns(parsed, imports));
+  return finishNow(linkInSteps(parsed, imports));
 }
 
 /** Like `linkProto`. Yields between its phases. `available` returns the paths of the files to search for a type that no import has. */
-export function* linkInTurns(
+export function* linkInSteps(
   parsed: FileDescriptorProto,
   imports: Imports,
   available: () => readonly string[] = () => [],
-): Turns<LinkedProto> {
+): Steps<LinkedProto> {
   const file = deepCopy(parsed);
   yield;
   const linker = new ProtoLinker(file, imports, available);
@@ -172,7 +172,7 @@ class ProtoLinker {
   }
 
   /** Interprets the options of all declarations, and returns them. */
-  *interpretOptions(): Turns<Options[]> {
+  *interpretOptions(): Steps<Options[]> {
     this.#collectOptions();
     let count = OPTIONS_PER_TURN;
     for (const [options, scope] of this.#declared) {

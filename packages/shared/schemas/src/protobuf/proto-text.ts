@@ -16,7 +16,7 @@ import type {
   OneofDescriptorProto,
   ServiceDescriptorProto,
 } from '@bufbuild/protobuf/wkt';
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import { SchemaError } from '../schema.ts';
 import { type OptionStyle, type Options, OptionTexts, sortedOptions } from './option-texts.ts';
 import type { ProtoLayout, Range } from './proto-layout.ts';
@@ -58,7 +58,7 @@ export function formatProto(file: FileDescriptorProto, options: ProtoTextOptions
 }
 
 /** Returns the normalized text. It yields while it formats options, because decoding each interpreted option is slow. */
-export function* formatNormalized({ file, registry, options }: LinkedProto): Turns<string> {
+export function* formatNormalized({ file, registry, options }: LinkedProto): Steps<string> {
   const writer = new ProtoWriter(file, { registry, isNormalized: true });
   yield* writer.prepare(options);
   return writer.text();
@@ -80,7 +80,7 @@ class ProtoWriter {
     this.#withoutExtensions = options.withoutExtensions ?? false;
   }
 
-  *prepare(declared: readonly Options[]): Turns<void> {
+  *prepare(declared: readonly Options[]): Steps<void> {
     for (const [i, options] of declared.entries()) {
       if (i % OPTIONS_PER_TURN === 0) yield;
       this.#texts.prepare(options);

@@ -1,14 +1,14 @@
 import { Buffer } from 'node:buffer';
 import type { DescFile, DescMessage, Registry } from '@bufbuild/protobuf';
 import type { DescriptorProto, FileDescriptorProto } from '@bufbuild/protobuf/wkt';
-import { finishNow, type Turns } from '@skarab/base';
+import { finishNow, type Steps } from '@skarab/base';
 import { type NamedSchema, type ParsedSchema, SchemaError } from '../schema.ts';
 import { COMMON_PATHS, commonImport } from './common-imports.ts';
 import { withoutJsonNames } from './json-names.ts';
 import { checkDeclarations } from './proto-checks.ts';
 import { ProtoLayout } from './proto-layout.ts';
 import { checkLimits } from './proto-limits.ts';
-import { type LinkedProto, linkInTurns } from './proto-linker.ts';
+import { type LinkedProto, linkInSteps } from './proto-linker.ts';
 import { parseProto } from './proto-parser.ts';
 import { formatNormalized, formatProto, type ProtoTextOptions } from './proto-text.ts';
 import { protobufRuntime } from './runtime.ts';
@@ -54,7 +54,7 @@ export class ProtobufSchema implements ParsedSchema {
   }
 
   /** Links the schema in steps, so that later calls do not block the event loop for long. If linking fails, those calls throw the SchemaError. */
-  *prepare(): Turns<void> {
+  *prepare(): Steps<void> {
     try {
       this.#linked ??= yield* this.#linkWithReferences();
     } catch (error) {
@@ -70,11 +70,11 @@ export class ProtobufSchema implements ParsedSchema {
 
   /** Errors: SchemaError if a type is missing. */
   normalizedText(): string {
-    return finishNow(this.normalizeInTurns());
+    return finishNow(this.normalizeInSteps());
   }
 
   /** Like `normalizedText`, in steps. */
-  *normalizeInTurns(): Turns<string> {
+  *normalizeInSteps(): Steps<string> {
     yield* this.prepare();
     return yield* formatNormalized(this.#link());
   }
@@ -150,7 +150,7 @@ export class ProtobufSchema implements ParsedSchema {
     return this.#linked;
   }
 
-  *#linkWithReferences(): Turns<LinkedProto> {
+  *#linkWithReferences(): Steps<LinkedProto> {
     const files = new Map<string, DescFile>();
     const imports = (path: string): DescFile | undefined => commonImport(path) ?? files.get(path);
     const available = (): string[] => [...COMMON_PATHS, ...files.keys()];
@@ -158,10 +158,10 @@ export class ProtobufSchema implements ParsedSchema {
       if (commonImport(name) !== undefined) continue;
       const { file } = new ProtobufSchema(text, [], name);
       yield;
-      files.set(name, (yield* linkInTurns(file, imports, available)).registry.getFile(name)!);
+      files.set(name, (yield* linkInSteps(file, imports, available)).registry.getFile(name)!);
       yield;
     }
-    return yield* linkInTurns(this.file, imports, available);
+    return yield* linkInSteps(this.file, imports, available);
   }
 }
 

@@ -1,8 +1,7 @@
 /** Members of one group with the protocol `classic`, with a coordinator that is only what the test says. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom } from '@skarab/base';
-import { ExponentialBackoff } from '@skarab/connections';
+import { ExponentialBackoff, seededRandom } from '@skarab/base';
 import {
   ErrorCode,
   type JoinGroupRequest,

@@ -1,8 +1,7 @@
 /** A member of a group with the protocol `consumer` against scripted responses of its coordinator. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom, type Uuid } from '@skarab/base';
-import { ExponentialBackoff } from '@skarab/connections';
+import { ExponentialBackoff, seededRandom, type Uuid } from '@skarab/base';
 import {
   type ConsumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatResponse,

@@ -11,10 +11,9 @@
  * same holds if the topic was created again: its offsets start from the beginning, so Java's consumers skip as many records as they had read before.
  * Shape: pure state, with the time as an argument. Source: org.apache.kafka.clients.consumer.internals.AbstractFetch, KIP-227, KIP-320, KIP-392.
  */
-import { type KafkaError, type Random, type Uuid, ZERO_UUID } from '@skarab/base';
+import { ExponentialBackoff, type KafkaError, type Random, type Uuid, ZERO_UUID } from '@skarab/base';
 import {
   type ClusterMetadata,
-  ExponentialBackoff,
   type FetchPosition,
   FetchSessionHandler,
   type PartitionLeader,

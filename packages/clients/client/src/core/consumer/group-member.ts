@@ -4,8 +4,7 @@
  * The host sends the calls that `step` returns, carries out each `rebalance` and then calls `onRebalanced`. Shape: pure state, with the time as an
  * argument.
  */
-import type { Random } from '@skarab/base';
-import type { ExponentialBackoff } from '@skarab/connections';
+import { type ExponentialBackoff, type Random } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
 import type { ClientError } from '../../client-error.ts';
 import type { Call } from '../call.ts';

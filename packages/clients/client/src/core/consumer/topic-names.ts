@@ -1,8 +1,7 @@
 /**
  * The names of topics that a coordinator has assigned by their IDs.
  */
-import type { Uuid } from '@skarab/base';
-import type { ExponentialBackoff } from '@skarab/connections';
+import { type ExponentialBackoff, type Uuid } from '@skarab/base';
 import {
   ErrorCode,
   type MetadataRequest,

@@ -5,8 +5,8 @@
  * `settled`. Shape: pure state, with the time as an argument.
  * Source: org.apache.kafka.clients.producer.internals.Sender, RecordAccumulator.
  */
-import { type KafkaError, type Random, TransportError } from '@skarab/base';
-import { type ClusterMetadata, ExponentialBackoff, type PartitionLeader } from '@skarab/connections';
+import { ExponentialBackoff, type KafkaError, type Random, TransportError } from '@skarab/base';
+import { type ClusterMetadata, type PartitionLeader } from '@skarab/connections';
 import { ApiError, type PartitionProduceResponse, type ProduceResponse } from '@skarab/protocol';
 import { type ClientError, clientError } from '../../client-error.ts';
 import type { PartitionQueue } from './partition-queue.ts';

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
-import { seededRandom, type Uuid } from '@skarab/base';
-import { ClusterMetadata, ExponentialBackoff } from '@skarab/connections';
+import { ExponentialBackoff, seededRandom, type Uuid } from '@skarab/base';
+import { ClusterMetadata } from '@skarab/connections';
 import {
   newAcquiredRecords,
   newShareAcknowledgeResponse,

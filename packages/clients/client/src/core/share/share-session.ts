@@ -6,8 +6,8 @@
  * acquired. Shape: pure state, with the time as an argument.
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareSessionHandler, ShareConsumeRequestManager.
  */
-import type { KafkaError, Uuid } from '@skarab/base';
-import type { ClusterMetadata, ExponentialBackoff, PartitionLeader } from '@skarab/connections';
+import { type ExponentialBackoff, type KafkaError, type Uuid } from '@skarab/base';
+import type { ClusterMetadata, PartitionLeader } from '@skarab/connections';
 import {
   ApiError,
   ErrorCode,

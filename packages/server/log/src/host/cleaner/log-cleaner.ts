@@ -12,6 +12,7 @@ import {
   type Clock,
   CorruptDataError,
   type Logger,
+  mapSliced,
   type Random,
   StorageError,
   systemRandom,
@@ -27,7 +28,6 @@ import { logDirectoryName, type TopicPartition } from '../../core/file-names.ts'
 import type { LogSegment } from '../../core/log-segment.ts';
 import type { PartitionLog } from '../../core/partition-log.ts';
 import { hasOverflow } from '../../core/segment-split.ts';
-import { forEachSliced } from '../sliced.ts';
 import { discardSplit, writeSplit } from '../split-segment.ts';
 import { CleanerCheckpoints } from './cleaner-checkpoints.ts';
 import { CleanerMetrics } from './cleaner-metrics.ts';
@@ -370,8 +370,8 @@ export class LogCleaner {
   }
 
   /** Visits the compacted logs that are not being cleaned, in slices. */
-  #forEachFree(visit: (log: PartitionLog) => void): Promise<void> {
-    return forEachSliced(this.#owner.clock, this.#owner.logs(), (log) => {
+  async #forEachFree(visit: (log: PartitionLog) => void): Promise<void> {
+    await mapSliced(this.#owner.clock, this.#owner.logs(), (log) => {
       if (!log.config.compact || !this.#isCleanable(log)) return;
       try {
         visit(log);

@@ -3,7 +3,7 @@
  *
  * Deciders never change the image; only `apply`, `loadSnapshot` and `deactivate` do. Shape: replayer.
  */
-import { assert, type Turns } from '@skarab/base';
+import { assert, type Steps } from '@skarab/base';
 import { isElrEnabled, metadataVersionOrThrow } from '../image/features-image.ts';
 import type { MetadataImage } from '../image/metadata-image.ts';
 import type { MetadataProvenance } from '../image/provenance.ts';
@@ -97,7 +97,7 @@ export class ControllerState {
   }
 
   /** Replaces all metadata with the contents of a snapshot; yields between records and changes the state at the end. */
-  *loadSnapshot(records: Iterable<MetadataRecord>, provenance: MetadataProvenance): Turns<MetadataUpdate> {
+  *loadSnapshot(records: Iterable<MetadataRecord>, provenance: MetadataProvenance): Steps<MetadataUpdate> {
     const update = yield* this.#metadata.loadSnapshot(records, provenance);
     this.#rebuild();
     return update;

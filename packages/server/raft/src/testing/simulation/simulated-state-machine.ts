@@ -3,7 +3,7 @@
  *
  * All replicas enter their committed states into one shared book, which detects differences.
  */
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import type { CommittedBatch } from '../../core/committed-batch.ts';
 import type { LeaderAndEpoch, RaftListener, SnapshotContents } from '../../host/listener.ts';
 import { Violation } from './violation.ts';
@@ -78,7 +78,7 @@ export class SimulatedStateMachine implements RaftListener {
     this.#pending.push(this.#next(batch));
   }
 
-  *handleSnapshot({ id, batches }: SnapshotContents): Turns<void> {
+  *handleSnapshot({ id, batches }: SnapshotContents): Steps<void> {
     const first = [...batches].flatMap(({ values }) => values)[0];
     const hash = Number(Buffer.from(first!).toString().split(' ')[1]);
     this.#stable = { endOffset: id.offset, state: { hash, epoch: id.epoch } };
@@ -88,7 +88,7 @@ export class SimulatedStateMachine implements RaftListener {
   }
 
   // biome-ignore lint/correctness/useYield: finishes in one event-loop turn
-  *handleBatches(batches: readonly CommittedBatch[]): Turns<void> {
+  *handleBatches(batches: readonly CommittedBatch[]): Steps<void> {
     for (const batch of batches) this.#pending.push(this.#next(batch));
   }
 

@@ -1,12 +1,11 @@
 /** Produces the records of a request with an `Idempotency-Key` only once, even if the client retries at another node of the gateway. */
 import { createHash } from 'node:crypto';
-import { finishInTurns } from '@skarab/base';
+import { finishInTurns, mapSliced, systemClock } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import { ANONYMOUS_CALLER, type Caller, HttpError } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
-import { checkPartitions } from '../../rest-proxy/partition-check.ts';
+import { checkPartitions } from '../../requests/partition-check.ts';
 import type { GatewayContext } from '../../server/gateway-context.ts';
-import { mapInTurns } from '../../server/map-in-turns.ts';
 import { type PackedRecord, packRecord, unpackRecord } from '../packed-record.ts';
 import type { RecordToWrite } from '../record-to-write.ts';
 import { KeyLog } from './key-log.ts';
@@ -102,7 +101,7 @@ export class KeyedWrites {
     const { records, ...others } = keyed;
     if (isKnown || writer === nodes.ownId || isAvoided || sizeOf(records) > MAX_FORWARDED_BYTES)
       return slots[slot]!.write(keyed);
-    const message: WriteMessage = { slot, keyed: others, records: await mapInTurns(records, packRecord) };
+    const message: WriteMessage = { slot, keyed: others, records: await mapSliced(systemClock, records, packRecord) };
     try {
       return (await nodes.send(writer, MESSAGE, message, FORWARD_TIMEOUT_MS)) as KeyedResponse;
     } catch (error) {

@@ -1,6 +1,6 @@
 /** Hashes the records of a request, so that the reuse of an idempotency key for a different request is detected. Pure. */
 import { createHash } from 'node:crypto';
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import { packRecord } from '../packed-record.ts';
 import type { RecordToWrite } from '../record-to-write.ts';
 
@@ -8,7 +8,7 @@ import type { RecordToWrite } from '../record-to-write.ts';
 export const TURN_BYTES = 256 << 10;
 
 /** Returns a SHA-256 in Base64url. The hash of short records must not change between releases, because clients retry requests during an upgrade. */
-export function* requestHash(records: readonly RecordToWrite[]): Turns<string> {
+export function* requestHash(records: readonly RecordToWrite[]): Steps<string> {
   const hash = createHash('sha256').update('[');
   let size = 0;
   for (const [i, record] of records.entries()) {

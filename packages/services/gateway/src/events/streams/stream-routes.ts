@@ -7,10 +7,10 @@
  * Each event has an ID with which another request continues exactly there.
  */
 import { HttpError, type HttpRequest, type HttpResponse, type SocketRoute, type WebSocketChannel } from '@skarab/http';
-import { restErrorOf } from '../../rest-proxy/kafka-failure.ts';
+import { restErrorOf } from '../../requests/kafka-failure.ts';
+import { checkParameters, kafkaRoute, v1ErrorOf } from '../../requests/kafka-route.ts';
+import { untilExpired } from '../../requests/stream-ends.ts';
 import type { Feature, GatewayContext } from '../../server/gateway-context.ts';
-import { checkParameters, kafkaRoute, v1ErrorOf } from '../../server/kafka-route.ts';
-import { untilExpired } from '../../server/stream-ends.ts';
 import { recordToEvent } from '../cloud-event.ts';
 import { recordFilter } from './record-filter.ts';
 import type { StreamRecord } from './stream-record.ts';

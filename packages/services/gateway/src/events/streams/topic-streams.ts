@@ -3,7 +3,7 @@
  */
 import type { Admin } from '@skarab/client';
 import { type Caller, HttpError } from '@skarab/http';
-import type { CallerClient } from '../../server/caller-client.ts';
+import type { CallerClient } from '../../callers/caller-client.ts';
 import type { GatewayContext } from '../../server/gateway-context.ts';
 import { LogReader } from './log-reader.ts';
 import { type Positions, positionsFromText } from './positions.ts';

@@ -3,7 +3,7 @@
  */
 import type { HttpRequest, Route } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
-import type { LastingLogin } from '../../server/caller-clients.ts';
+import type { LastingLogin } from '../../callers/caller-clients.ts';
 import type { GatewayContext } from '../../server/gateway-context.ts';
 import { readBody, textIn } from '../body.ts';
 import type { ConsumerInstance } from '../consumers/consumer-instance.ts';

@@ -2,16 +2,15 @@
  * `POST /topics/TOPIC`: writes records, and responds with the partition and offset or the error of each.
  */
 
-import { KafkaError } from '@skarab/base';
+import { KafkaError, mapSliced, systemClock } from '@skarab/base';
 import type { HttpRequest } from '@skarab/http';
-import type { CallerClient } from '../../server/caller-client.ts';
-import { mapInTurns } from '../../server/map-in-turns.ts';
+import type { CallerClient } from '../../callers/caller-client.ts';
+import { PartitionCheck } from '../../requests/partition-check.ts';
+import { WritePermission } from '../../requests/write-permission.ts';
 import { countIn, type Fields, fieldsOf, listIn, pathNumber, readBody, textIn } from '../body.ts';
-import { PartitionCheck } from '../partition-check.ts';
 import { type Encode, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';
 import { findSchema } from '../schema-choice.ts';
-import { WritePermission } from '../write-permission.ts';
 import { requestFormat } from './content-type.ts';
 import { bodyFields } from './partition-fields.ts';
 import { Refusal } from './v2-route.ts';
@@ -56,7 +55,7 @@ export async function produce(client: CallerClient, formats: RecordFormats, requ
       records.some((record) => record[field] != null),
     );
   const [key, value] = [await encoderOf('key'), await encoderOf('value')];
-  const encoded = await mapInTurns(records, (record, i) => ({
+  const encoded = await mapSliced(systemClock, records, (record, i) => ({
     topic,
     key: record['key'] == null ? null : key.encode(record['key']),
     value: record['value'] == null ? null : value.encode(record['value']),
@@ -65,7 +64,7 @@ export async function produce(client: CallerClient, formats: RecordFormats, requ
   await new PartitionCheck(client.admin(), topic).check(encoded);
   const producer = client.producer();
   // The signal drops records that are still queued when their client leaves. Otherwise they could fill the memory.
-  const sent = await mapInTurns(encoded, (record) => {
+  const sent = await mapSliced(systemClock, encoded, (record) => {
     const result = producer.send(record, { signal: request.signal }).then(written, failed);
     // Avoid an unhandled rejection: the promise may reject while later records are still being sent.
     result.catch(() => {});

@@ -1,6 +1,6 @@
 import type { PartitionDescription } from '@skarab/client';
 import type { HttpRequest, Route } from '@skarab/http';
-import type { CallerClient } from '../../server/caller-client.ts';
+import type { CallerClient } from '../../callers/caller-client.ts';
 import type { GatewayContext } from '../../server/gateway-context.ts';
 import { pathNumber } from '../body.ts';
 import type { RecordFormats } from '../record-format.ts';

@@ -1,5 +1,5 @@
 import { type HttpRequest, type HttpResponse, type Route, text } from '@skarab/http';
-import { restErrorOf } from '../kafka-failure.ts';
+import { restErrorOf } from '../../requests/kafka-failure.ts';
 import { renderError } from '../rest-error.ts';
 import { responseType } from './content-type.ts';
 

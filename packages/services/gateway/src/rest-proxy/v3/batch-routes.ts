@@ -1,7 +1,7 @@
 /**
  * `POST …/topics/TOPIC/records:batch`: writes a list of records, each with an ID by which the response names it.
  */
-import { mapInTurns } from '../../server/map-in-turns.ts';
+import { mapSliced, systemClock } from '@skarab/base';
 import { fieldsOf, listIn, readBody, required } from '../body.ts';
 import type { RecordFormats } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';
@@ -48,7 +48,7 @@ async function entriesIn(topic: string, body: unknown): Promise<Entry[]> {
   const items = listIn('entries', fieldsOf('The request body', body, ['entries'])['entries']) ?? [];
   if (items.length === 0) throw new RestError(42208, 'Empty batch.');
   if (items.length > MAX_ENTRIES) throw new RestError(42208, 'Too many entries in batch.');
-  const entries = await mapInTurns(items, (item, i) => {
+  const entries = await mapSliced(systemClock, items, (item, i) => {
     const fields = fieldsOf(`entries[${i}]`, item, ENTRY_FIELDS);
     const id = required(`entries[${i}].id`, fields['id'], (_, value) => value);
     if (typeof id !== 'string' || !/^[\w-]{1,80}$/.test(id))

@@ -6,10 +6,10 @@
 
 import type { Clock } from '@skarab/base';
 import { parseExactJson } from '@skarab/serde';
-import { MAX_JSON_BYTES } from '../../server/json-body.ts';
-import { withinJsonLimits } from '../../server/json-limits.ts';
-import { OrderedResults, type StartedWork } from '../../server/ordered-results.ts';
-import { untilExpired } from '../../server/stream-ends.ts';
+import { MAX_JSON_BYTES } from '../../requests/json-body.ts';
+import { withinJsonLimits } from '../../requests/json-limits.ts';
+import { OrderedResults, type StartedWork } from '../../requests/ordered-results.ts';
+import { untilExpired } from '../../requests/stream-ends.ts';
 import { checkType, fieldsOf } from '../body.ts';
 import type { RecordFormats } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';

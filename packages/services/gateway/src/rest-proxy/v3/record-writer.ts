@@ -1,11 +1,11 @@
 /** Produces the records of a request of version 3, and reports the outcome of each. */
 
 import { KafkaError } from '@skarab/base';
-import { reasonOf, restErrorOf } from '../kafka-failure.ts';
-import { PartitionCheck } from '../partition-check.ts';
+import { reasonOf, restErrorOf } from '../../requests/kafka-failure.ts';
+import { PartitionCheck } from '../../requests/partition-check.ts';
+import { WritePermission } from '../../requests/write-permission.ts';
 import type { RecordFormats } from '../record-format.ts';
 import { RestError } from '../rest-error.ts';
-import { WritePermission } from '../write-permission.ts';
 import type { NewRecord } from './new-record.ts';
 import { encodeField } from './record-fields.ts';
 import type { V3Call } from './v3-route.ts';

@@ -1,6 +1,6 @@
 import type { NewTopic, TopicDescription } from '@skarab/client';
 import { json } from '@skarab/http';
-import { isFields } from '../../server/json-fields.ts';
+import { isFields } from '../../requests/json-fields.ts';
 import { countIn, type Fields, fieldsOf, flagIn, integerFrom, integerIn, listIn, required, textIn } from '../body.ts';
 import { remainingResults } from '../remaining-results.ts';
 import { RestError } from '../rest-error.ts';

@@ -3,10 +3,10 @@
  */
 import type { Admin } from '@skarab/client';
 import { type HttpRequest, type HttpResponse, json, type Route } from '@skarab/http';
-import type { CallerClient } from '../../server/caller-client.ts';
+import type { CallerClient } from '../../callers/caller-client.ts';
+import { restErrorOf } from '../../requests/kafka-failure.ts';
 import type { GatewayContext } from '../../server/gateway-context.ts';
 import { type Fields, fieldsOf, readBody } from '../body.ts';
-import { restErrorOf } from '../kafka-failure.ts';
 import { RestError } from '../rest-error.ts';
 import { Resources } from './resources.ts';
 

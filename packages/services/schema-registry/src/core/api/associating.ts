@@ -1,5 +1,5 @@
 /** Requests that create or change the associations of a resource, and register the schemas that come with them. */
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import {
   changedAssociation,
   checkChangeable,
@@ -28,7 +28,7 @@ interface Change {
 }
 
 /** With `isCreate`, changing an existing association is an error. The response lists the new and changed associations. Errors: RestError. */
-export function* associate(parts: RegistryParts, call: ApiCall, isCreate: boolean): Turns<RegistryDecision> {
+export function* associate(parts: RegistryParts, call: ApiCall, isCreate: boolean): Steps<RegistryDecision> {
   const resource = resourceIn(call);
   if (!isCreate && resource.resourceId !== call.pathPart('resourceId')) {
     const detail = 'Resource ID in the path parameter does not match the resource ID in the request body';
@@ -60,7 +60,7 @@ function* changeFor(
   resource: Resource,
   wish: RequestedAssociation,
   isCreate: boolean,
-): Turns<Change> {
+): Steps<Change> {
   const { state } = parts;
   const present = state.associations.with('resourceId', resource.resourceId);
   const old = present.find(({ associationType }) => associationType === wish.associationType);
@@ -107,7 +107,7 @@ function schemaFor(parts: RegistryParts, registration: ApiCall): NewSchema {
 }
 
 /** Adds the records that register the schema to `records`, and returns the schema as the response shows it. */
-function* addSchema(parts: RegistryParts, change: Change, records: RegistryRecord[]): Turns<object | undefined> {
+function* addSchema(parts: RegistryParts, change: Change, records: RegistryRecord[]): Steps<object | undefined> {
   if (change.schema === undefined) return undefined;
   const { subject } = change.association;
   const { records: own, result } = yield* register(parts, subject, change.schema, change.normalize, records);

@@ -1,5 +1,5 @@
 /** The endpoints below `/compatibility`, which check a schema without registering it. */
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import { type Findings, findIncompatibilities, versionsToCheck } from '../compatibility.ts';
 import { inheriting, withContract } from '../data-contract.ts';
 import type { SubjectVersion } from '../registry-state.ts';
@@ -35,7 +35,7 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
 ];
 
 /** `versions` defaults to all versions of the subject. With the parameter `verbose`, an invalid schema is reported as incompatible instead of as an error. */
-function* check(parts: RegistryParts, call: ApiCall, versions?: readonly SubjectVersion[]): Turns<object> {
+function* check(parts: RegistryParts, call: ApiCall, versions?: readonly SubjectVersion[]): Steps<object> {
   const isVerbose = call.flag('verbose');
   try {
     const { messages, warnings } = yield* reasons(parts, call, versions);
@@ -52,7 +52,7 @@ function reasons(
   { state, parser }: RegistryParts,
   call: ApiCall,
   versions?: readonly SubjectVersion[],
-): Turns<Findings> {
+): Steps<Findings> {
   const { subject } = call;
   const config = state.config(subject);
   const content = withContract(config, inheriting(state.latestSchema(subject), schemaIn(state, call)));

@@ -1,12 +1,12 @@
 /**
  * One call of the REST API, as a function of the registry's state.
  */
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import type { RegistryDecision } from '../registry-decision.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
 
-/** The functions throw a `RestError` to send the client an error. A function that may run long returns `Turns`, so that it can yield to the event loop. */
+/** The functions throw a `RestError` to send the client an error. A function that may run long returns `Steps`, so that it can yield to the event loop. */
 export interface Endpoint {
   readonly method: string;
   /** The path, with parameters such as `:subject`. */
@@ -20,7 +20,7 @@ export interface Endpoint {
   /** Returns true if the request is not idempotent, so that a node must not retry it when its outcome is unknown. */
   readonly isUnrepeatable?: (call: ApiCall) => boolean;
   /** Decides on a change. It runs only on the leader. An undefined result gives a response without a body. */
-  readonly write?: (parts: RegistryParts, call: ApiCall) => RegistryDecision | Turns<RegistryDecision>;
+  readonly write?: (parts: RegistryParts, call: ApiCall) => RegistryDecision | Steps<RegistryDecision>;
 }
 
 /** A response that is sent as it is. */
@@ -33,6 +33,6 @@ export class RawText {
 }
 
 /** Wraps the return value of an endpoint's function as a task, whether it is a plain value or already a task. */
-export function* turnsOf<Result>(returned: Result | Turns<Result>): Turns<Result> {
-  return returned instanceof Iterator ? yield* returned as Turns<Result> : (returned as Result);
+export function* stepsOf<Result>(returned: Result | Steps<Result>): Steps<Result> {
+  return returned instanceof Iterator ? yield* returned as Steps<Result> : (returned as Result);
 }

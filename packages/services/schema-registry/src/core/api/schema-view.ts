@@ -1,5 +1,5 @@
 /** Builds the JSON by which responses represent schemas. */
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import { AvroSchema, ProtobufSchema, tagsOf } from '@skarab/schemas';
 import { contextOf, inContext } from '../qualified-subject.ts';
 import type { RegisteredSchema } from '../registration.ts';
@@ -25,7 +25,7 @@ export function schemaText({ parser }: RegistryParts, context: string, stored: S
 }
 
 /** Parses the version's schema in steps if the query parameter `format` will need it, and returns `found` unchanged. */
-export function* parsedForView({ parser }: RegistryParts, found: SubjectVersion, call: ApiCall): Turns<SubjectVersion> {
+export function* parsedForView({ parser }: RegistryParts, found: SubjectVersion, call: ApiCall): Steps<SubjectVersion> {
   const { subject, stored } = found;
   if (FORMATS.get(call.parameter('format')?.trim() ?? '') === stored.schemaType)
     yield* parser.parseWhole(contextOf(subject), stored);

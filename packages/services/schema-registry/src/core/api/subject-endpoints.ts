@@ -1,6 +1,6 @@
 /** `/subjects`: registration, lookup and deletion. */
 
-import type { Turns } from '@skarab/base';
+import type { Steps } from '@skarab/base';
 import type { Metadata } from '../data-contract.ts';
 import { deleteSubject, deleteVersion } from '../deletion.ts';
 import { contextOf } from '../qualified-subject.ts';
@@ -120,7 +120,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
   },
 ];
 
-function* registration(parts: RegistryParts, call: ApiCall, schema: NewSchema): Turns<RegistryDecision> {
+function* registration(parts: RegistryParts, call: ApiCall, schema: NewSchema): Steps<RegistryDecision> {
   const { records, result } = yield* register(parts, call.subject, schema, isNormalizing(parts.state, call));
   return { records, result: registeredView(parts, result, call) };
 }
@@ -138,7 +138,7 @@ function foundVersion(state: RegistryState, call: ApiCall, withDeleted = call.fl
 }
 
 /** Errors: RestError 42201, 40401, 40403. */
-function* foundSchema(parts: RegistryParts, call: ApiCall): Turns<SubjectVersion> {
+function* foundSchema(parts: RegistryParts, call: ApiCall): Steps<SubjectVersion> {
   const { state } = parts;
   const options = { normalize: isNormalizing(state, call), withDeleted: call.flag('deleted') };
   let invalid: RestError | undefined;

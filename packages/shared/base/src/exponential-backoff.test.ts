@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { seededRandom } from '@skarab/base';
 import { type BackoffSettings, ExponentialBackoff } from './exponential-backoff.ts';
+import { seededRandom } from './random.ts';
 
 /** Checks 50 delays after each number of failures against the delay without jitter. */
 function checkDelays(settings: BackoffSettings, expected: readonly number[]): void {

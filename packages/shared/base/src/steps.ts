@@ -2,12 +2,13 @@
  * Long tasks that yield to the event loop: generators that yield wherever they may be interrupted.
  */
 import type { Clock } from './clock.ts';
+import { nextTurn } from './waiting.ts';
 
 /** A task that yields between steps and returns its result. */
-export type Turns<Result> = Generator<void, Result>;
+export type Steps<Result> = Generator<void, Result>;
 
 /** Runs the task to completion without yielding to the event loop. Errors: those of the task. */
-export function finishNow<Result>(work: Turns<Result>): Result {
+export function finishNow<Result>(work: Steps<Result>): Result {
   for (;;) {
     const step = work.next();
     if (step.done) return step.value;
@@ -15,10 +16,10 @@ export function finishNow<Result>(work: Turns<Result>): Result {
 }
 
 /** Runs the task one step per turn of the event loop, starting immediately. Errors: rejects with those of the task. */
-export async function finishInTurns<Result>(work: Turns<Result>, clock: Pick<Clock, 'soon'>): Promise<Result> {
+export async function finishInTurns<Result>(work: Steps<Result>, clock: Pick<Clock, 'soon'>): Promise<Result> {
   for (;;) {
     const step = work.next();
     if (step.done) return step.value;
-    await new Promise<void>((resolve) => clock.soon(resolve));
+    await nextTurn(clock);
   }
 }

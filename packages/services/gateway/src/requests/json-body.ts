@@ -1,7 +1,7 @@
 /** Parses JSON request bodies without blocking the event loop. In a large body, the records of a list are parsed one by one, with yields in between. */
 
 import { Buffer } from 'node:buffer';
-import { finishInTurns, systemClock, type Turns } from '@skarab/base';
+import { finishInTurns, type Steps, systemClock } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import { parseExactJson } from '@skarab/serde';
 import { withinJsonLimits } from './json-limits.ts';
@@ -24,7 +24,7 @@ const [OPEN_OBJECT, OPEN_LIST, CLOSE_OBJECT, CLOSE_LIST, QUOTE, BACKSLASH] = Buf
  */
 export async function jsonIn(body: Uint8Array, isRecord = false): Promise<unknown> {
   try {
-    return isRecord || body.length <= SHORT_BYTES ? parse(body) : await finishInTurns(parseInTurns(body), systemClock);
+    return isRecord || body.length <= SHORT_BYTES ? parse(body) : await finishInTurns(parseInSteps(body), systemClock);
   } catch (error) {
     throw error instanceof HttpError ? error : new HttpError(400, 'The request body is not valid JSON');
   }
@@ -41,7 +41,7 @@ function textOf(bytes: Uint8Array): string {
 }
 
 /** Parses each record separately and replaces it by a placeholder, then parses the remaining text and puts the records back. */
-function* parseInTurns(body: Uint8Array): Turns<unknown> {
+function* parseInSteps(body: Uint8Array): Steps<unknown> {
   const records: unknown[] = [];
   const rest: string[] = [];
   let restAt = 0;

@@ -2,8 +2,8 @@
 import { KafkaError, nearest } from '@skarab/base';
 import { HttpError, type HttpRequest, type HttpResponse, type Route } from '@skarab/http';
 import { parametersOf } from '../openapi/v1-operations.ts';
-import { restErrorOf } from '../rest-proxy/kafka-failure.ts';
 import { RestError } from '../rest-proxy/rest-error.ts';
+import { restErrorOf } from './kafka-failure.ts';
 
 /** The content types that a page of another origin can send without a preflight. Source: Fetch Standard, CORS-safelisted request-header. */
 const PAGE_TYPES = /^\s*(text\/plain|application\/x-www-form-urlencoded|multipart\/form-data)\s*(;|$)/i;

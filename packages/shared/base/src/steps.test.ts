@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { finishInTurns, finishNow, type Turns } from './turns.ts';
+import { finishInTurns, finishNow, type Steps } from './steps.ts';
 
-function* counting(seen: number[]): Turns<string> {
+function* counting(seen: number[]): Steps<string> {
   for (let i = 1; i <= 3; i++) {
     seen.push(i);
     if (i < 3) yield;

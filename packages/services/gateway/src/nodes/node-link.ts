@@ -4,7 +4,7 @@
 import type { Clock, Logger } from '@skarab/base';
 import { type Consumer, json, type Kafka, type Producer, text } from '@skarab/client';
 import { HttpError } from '@skarab/http';
-import { restErrorOf } from '../rest-proxy/kafka-failure.ts';
+import { restErrorOf } from '../requests/kafka-failure.ts';
 
 interface Request {
   readonly id: string;

@@ -3,7 +3,7 @@
  *
  * Source: org.apache.kafka.common.utils.ExponentialBackoff; multiplier and jitter of CommonClientConfigs.
  */
-import type { Random } from '@skarab/base';
+import type { Random } from './random.ts';
 
 export interface BackoffSettings {
   /** 0 for no delays at all. */
@@ -14,6 +14,11 @@ export interface BackoffSettings {
 const MULTIPLIER = 2;
 /** Fraction by which a delay may be shorter or longer. */
 const JITTER = 0.2;
+
+/** Returns the delay after `failures` failed attempts before this one, without jitter. */
+export function backoffMs({ initialMs, maxMs }: BackoffSettings, failures: number): number {
+  return Math.min(initialMs * MULTIPLIER ** Math.min(failures, 64), Math.max(initialMs, maxMs));
+}
 
 export class ExponentialBackoff {
   readonly #settings: BackoffSettings;
@@ -26,9 +31,7 @@ export class ExponentialBackoff {
 
   /** Returns the delay after `failures` failed attempts before this one. */
   delayMs(failures: number): number {
-    const { initialMs, maxMs } = this.#settings;
-    if (initialMs <= 0) return 0;
-    const grown = Math.min(initialMs * MULTIPLIER ** Math.min(failures, 64), Math.max(initialMs, maxMs));
-    return Math.floor(grown * (1 + JITTER * (2 * this.#random.next() - 1)));
+    if (this.#settings.initialMs <= 0) return 0;
+    return Math.floor(backoffMs(this.#settings, failures) * (1 + JITTER * (2 * this.#random.next() - 1)));
   }
 }
