@@ -31,16 +31,9 @@ const EMPTY_BY_DEFAULT: ReadonlySet<number> = new Set([
   ApiKey.REMOVE_RAFT_VOTER,
 ]);
 
-/** Errors for which JVM Kafka sends an empty text too, by API. None of them refuses access. */
-const EMPTY_IN_KAFKA: ReadonlyMap<number, ErrorCode> = new Map([
-  [ApiKey.DESCRIBE_CONFIGS, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION],
-  [ApiKey.FIND_COORDINATOR, ErrorCode.INVALID_REQUEST],
-]);
-
 /** Replaces the empty texts of errors in a response by null, and returns the response. */
 export function withoutEmptyReasons(api: AnyApi, response: object): object {
   if (!EMPTY_BY_DEFAULT.has(api.key)) return response;
-  const keptCode = EMPTY_IN_KAFKA.get(api.key);
   /** `path` has the names of the fields that lead to an error code. */
   const replaceBelow = (value: unknown, path: readonly string[], depth: number): void => {
     if (Array.isArray(value)) for (const element of value) replaceBelow(element, path, depth);
@@ -48,7 +41,7 @@ export function withoutEmptyReasons(api: AnyApi, response: object): object {
       const fields = value as Fields;
       const field = fields[path[depth]!];
       if (depth < path.length - 1) replaceBelow(field, path, depth + 1);
-      else if (field !== ErrorCode.NONE && field !== keptCode && fields['errorMessage'] === '')
+      else if (field !== ErrorCode.NONE && fields['errorMessage'] === '')
         fields['errorMessage'] = null;
     }
   };

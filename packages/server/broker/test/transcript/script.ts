@@ -77,7 +77,9 @@ export function expectAsRecorded(script: Script, blocks: Transcript): void {
 /** Compares Skarab with JVM Kafka's transcript, except for the script's `differences`. */
 export function expectAsJvm(script: Script, blocks: Transcript): void {
   const jvm = recorded(script);
-  const expected = new Map(jvm);
+  // JVM Kafka leaves the text of a few errors empty, which Java's tools print as an empty reason. Skarab sends null.
+  const withoutEmptyTexts = (text: string) => text.replace(/(errorCode: [1-9]\d*, errorMessage: )""/g, '$1null');
+  const expected = new Map([...jvm].map(([title, text]) => [title, withoutEmptyTexts(text)]));
   for (const { title, ours } of script.differences ?? []) {
     assert(jvm.has(title), `${script.name}: 'differences' names an unknown block '${title}'`);
     assert.notEqual(ours.trim(), jvm.get(title), `${script.name}: '${title}' does not differ any more`);
