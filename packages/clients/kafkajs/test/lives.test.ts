@@ -104,10 +104,8 @@ testOnBoth('a group that starts at the end skips nothing if it restarts before i
     await consumer.run({ autoCommit, eachMessage: async () => {} });
     await consumer.disconnect();
     await broker.produce(topic, 'meanwhile');
-    if (autoCommit) {
-      consumer = openLibrary(ours, broker).consumer({ groupId: topic });
-      await consumer.subscribe({ topic });
-    }
+    consumer = openLibrary(ours, broker).consumer({ groupId: topic });
+    await consumer.subscribe({ topic });
     const values: string[] = [];
     await consumer.run({ autoCommit, eachMessage: async ({ message }) => void values.push(String(message.value)) });
     await broker.produce(topic, 'later');
@@ -115,6 +113,24 @@ testOnBoth('a group that starts at the end skips nothing if it restarts before i
     await consumer.disconnect();
     assert.deepEqual(values, ['meanwhile', 'later']);
   }
+});
+
+testOnBoth('with commitFirstOffsets: false, only the same consumer remembers where it has started', async (broker) => {
+  const topic = 'never-committed';
+  const read = async (consumer: Consumer, last: string): Promise<string[]> => {
+    const values: string[] = [];
+    const config = { autoCommit: false, commitFirstOffsets: false };
+    await consumer.run({ ...config, eachMessage: async ({ message }) => void values.push(String(message.value)) });
+    await broker.produce(topic, last);
+    await until(() => values.includes(last));
+    await consumer.disconnect();
+    return values;
+  };
+  const first = await consumerOf(broker, topic, {}, false);
+  assert.deepEqual([await read(first, 'd'), await read(first, 'e')], [['d'], ['d', 'e']]);
+  const second = openLibrary(ours, broker).consumer({ groupId: topic });
+  await second.subscribe({ topic });
+  assert.deepEqual(await read(second, 'f'), ['f']);
 });
 
 testOnBoth('a handler can stop its consumer, and other calls of stop wait for the handler', async (broker) => {

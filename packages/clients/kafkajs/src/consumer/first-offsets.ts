@@ -2,7 +2,7 @@
  * Where a consumer starts in partitions without a committed offset.
  *
  * kafkajs looks for the end again after each restart until it has committed something, and so skips the messages in between. Here the end that was found
- * first is committed. With `autoCommit: false`, only this consumer remembers it, because the application may want to start at the end each time.
+ * first is committed. This consumer also remembers it, because the commit may fail or be turned off.
  */
 import type { Consumer, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { Subscriptions } from './subscriptions.ts';

@@ -192,7 +192,7 @@ export class GroupRun implements LocalMember {
     for (const partition of partitions) this.#positioning.add(nameOf(partition));
     try {
       const ends = await firstOffsets.apply(this.client, partitions);
-      if (config.autoCommit === false) return;
+      if (config.commitFirstOffsets === false) return;
       await this.client.commit(ends, POSITION_LIMITS).catch((error: Error) => {
         warn(error);
         // The next commit includes them.
