@@ -4,40 +4,7 @@ import { test } from 'node:test';
 import { Admin, Consumer, Kafka, Producer, ShareConsumer, text } from '@skarab/client';
 import { FAST_GROUPS, Scene, take } from '@skarab/client/testing';
 import { startBroker } from '@skarab/testing';
-
-/** A call, and its outcome in each state: `ok`, or `no` for a StateError. */
-type Calls<Handle> = Record<string, readonly [call: (handle: Handle) => unknown, outcomes: string]>;
-
-interface Prepared<Handle> {
-  readonly handle: Handle;
-  /** Lets a closing consumer go on. */
-  readonly release?: (() => void) | undefined;
-  readonly end: () => Promise<unknown>;
-}
-
-/** Makes each call on a handle of its own in each state. */
-async function check<Handle>(
-  states: string[],
-  prepare: (state: string) => Promise<Prepared<Handle>>,
-  calls: Calls<Handle>,
-): Promise<void> {
-  const actual: Record<string, string> = {};
-  for (const [name, [call]] of Object.entries(calls)) {
-    const outcomes = states.map(async (state) => {
-      const { handle, release, end } = await prepare(state);
-      const outcome = (async () => call(handle))().then(
-        () => 'ok',
-        (error: Error) => (error.name === 'StateError' ? 'no' : ((error as { code?: string }).code ?? String(error))),
-      );
-      if (name !== 'close') await outcome;
-      release?.();
-      await end();
-      return outcome;
-    });
-    actual[name] = (await Promise.all(outcomes)).join(' ');
-  }
-  assert.deepEqual(actual, Object.fromEntries(Object.entries(calls).map(([name, [, outcomes]]) => [name, outcomes])));
-}
+import { type Calls, checkStates } from '../../../../tests/harness/client-tests/state-table.ts';
 
 function methodsOf({ prototype }: { readonly prototype: object }): string[] {
   const all = Object.entries(Object.getOwnPropertyDescriptors(prototype));
@@ -86,8 +53,8 @@ test('a producer', async () => {
     beginTransaction: [(p) => p.beginTransaction(), 'ok no no'],
   };
   assert.deepEqual(Object.keys({ ...plain, ...transactional }).sort(), methodsOf(Producer));
-  await check(states, prepare(false), plain);
-  await check(states, prepare(true), transactional);
+  await checkStates(states, prepare(false), plain);
+  await checkStates(states, prepare(true), transactional);
 });
 
 test('a transaction', async () => {
@@ -121,7 +88,7 @@ test('a transaction', async () => {
   const { handle, end } = await prepare('open');
   assert.deepEqual(Object.keys(calls).sort(), Object.keys(handle).sort());
   await end();
-  await check(['open', 'failed', 'ending', 'committed', 'aborted', 'succeeded', 'closed'], prepare, calls);
+  await checkStates(['open', 'failed', 'ending', 'committed', 'aborted', 'succeeded', 'closed'], prepare, calls);
 });
 
 test('a consumer', async () => {
@@ -161,7 +128,7 @@ test('a consumer', async () => {
   };
   assert.deepEqual(Object.keys(calls).sort(), methodsOf(Consumer));
   calls['for await'] = [(c) => take(c, 1), 'ok ok ok no no'];
-  await check(['new', 'reading', 'stopped', 'closing', 'closed'], prepare, calls);
+  await checkStates(['new', 'reading', 'stopped', 'closing', 'closed'], prepare, calls);
 });
 
 test('a share consumer', async () => {
@@ -201,7 +168,7 @@ test('a share consumer', async () => {
   assert.throws(() => stranger!.release(), /has its outcome already/);
   assert.deepEqual(Object.keys(calls).sort(), methodsOf(ShareConsumer));
   calls['for await'] = [(c) => take(c, 1), 'ok ok no no'];
-  await check(['open', 'stopped', 'closing', 'closed'], prepare, calls);
+  await checkStates(['open', 'stopped', 'closing', 'closed'], prepare, calls);
 });
 
 test('an iterator', async () => {
@@ -219,7 +186,7 @@ test('an iterator', async () => {
     };
     const isDone = async (result: Promise<IteratorResult<unknown>>) =>
       (await result).done ? Promise.reject({ code: 'done' }) : undefined;
-    await check(['new', 'waiting', 'holding', 'ended'], prepare, {
+    await checkStates(['new', 'waiting', 'holding', 'ended'], prepare, {
       next: [(i) => isDone(i.next()), 'ok no ok done'],
       return: [(i) => i.return!().then(() => isDone(i.next())), 'done done done done'],
       throw: [(i) => i.throw!(new Error()).catch(() => isDone(i.next())), 'done done done done'],

@@ -1,7 +1,7 @@
 /**
  * The cluster as one producer, consumer or admin client sees it: the client that does the work, and metadata in the form of kafkajs.
  */
-import { keepingAlive } from '@skarab/base';
+import { keepingAlive, type Clock } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import type { ClusterClient } from '@skarab/connections';
 import {
@@ -32,6 +32,7 @@ export interface PartitionMetadata {
 
 export interface ClusterOptions {
   readonly openKafka: (observe: NetworkObserver) => Kafka;
+  readonly clock: Clock;
   /** The SASL mechanism, for error messages. */
   readonly mechanism?: string | undefined;
   readonly retry: RetryOptions | undefined;
@@ -55,18 +56,20 @@ export class Cluster implements AssignerCluster {
   } = { metadata: undefined, versions: { 0: { minVersion: 3, maxVersion: 7 } } };
   /** Called with the events of all connections. */
   observe: NetworkObserver = () => {};
+  readonly clock: Clock;
   readonly #options: ClusterOptions;
   readonly #topics = new Map<string, KnownTopic>();
   readonly #partitions = new Map<string, PartitionMetadata[]>();
   /** Topics whose partitions are being requested by `refresh`. */
   readonly #refreshed = new Set<string>();
   #nodeIds: number[] = [];
-  #disconnects = 0;
+  #cancellations = 0;
   #kafka: Kafka | undefined;
   #client: ClusterClient | undefined;
 
   constructor(options: ClusterOptions) {
     this.#options = options;
+    this.clock = options.clock;
   }
 
   get metadataMaxAgeMs(): number {
@@ -83,13 +86,19 @@ export class Cluster implements AssignerCluster {
     return this.#kafka;
   }
 
-  /** Connects to a broker. Errors: KafkaJSNumberOfRetriesExceeded, KafkaJSSASLAuthenticationError; KafkaJSNonRetriableError after `disconnect`. */
-  async connect(): Promise<void> {
-    const disconnects = this.#disconnects;
+  /**
+   * Connects to a broker, once `disconnecting` has resolved.
+   * Errors: KafkaJSNumberOfRetriesExceeded, KafkaJSSASLAuthenticationError; KafkaJSNonRetriableError after `cancelConnects`.
+   */
+  async connect(disconnecting?: Promise<void>): Promise<void> {
+    const cancellations = this.#cancellations;
+    const checkWanted = () => ensure(cancellations === this.#cancellations, 'Failed to connect: disconnect was called meanwhile');
+    if (disconnecting !== undefined) await disconnecting;
     try {
-      await retrying(this.#options.retry, async () => {
-        ensure(disconnects === this.#disconnects, 'Failed to connect: disconnect was called meanwhile');
+      await retrying(this.#options.retry, this.clock, async () => {
+        checkWanted();
         await this.metadata([]);
+        checkWanted();
       });
     } catch (error) {
       const { cause } = error as Error;
@@ -102,8 +111,12 @@ export class Cluster implements AssignerCluster {
     }
   }
 
+  /** Fails the calls of `connect` so far. Call this as soon as the application calls `disconnect`, so that the later call wins. */
+  cancelConnects(): void {
+    this.#cancellations++;
+  }
+
   disconnect(): void {
-    this.#disconnects++;
     this.#client?.close();
     this.#client = undefined;
     this.#topics.clear();
@@ -148,9 +161,9 @@ export class Cluster implements AssignerCluster {
   /** Returns the partitions of a topic, from memory while they are recent. Errors: KafkaJSNumberOfRetriesExceeded if there is no such topic. */
   partitionsOf(name: string): Promise<PartitionMetadata[]> {
     const known = this.#topics.get(name);
-    const nowMs = Date.now();
+    const nowMs = this.clock.monotonicMs();
     if (known !== undefined && nowMs < known.untilMs) return known.partitions;
-    const partitions = retrying(this.#options.retry, async () => {
+    const partitions = retrying(this.#options.retry, this.clock, async () => {
       const { topics } = await this.metadata([name]);
       const { errorCode } = topics[0]!;
       if (errorCode !== ErrorCode.NONE) throw new KafkaJSProtocolError(protocolFailure(errorCode));
@@ -170,7 +183,7 @@ export class Cluster implements AssignerCluster {
       const { topics } = await this.metadata([name]);
       const isCurrent = topics[0]!.errorCode === ErrorCode.NONE && this.#topics.get(name) === known;
       const partitions = Promise.resolve(this.findTopicPartitionMetadata(name));
-      if (isCurrent) this.#topics.set(name, { partitions, untilMs: Date.now() + this.metadataMaxAgeMs });
+      if (isCurrent) this.#topics.set(name, { partitions, untilMs: this.clock.monotonicMs() + this.metadataMaxAgeMs });
     } catch {
       // Without a broker, the known partitions are the best guess.
     } finally {

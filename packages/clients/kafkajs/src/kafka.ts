@@ -1,6 +1,7 @@
 /**
  * The entry point of kafkajs. Tracing libraries recognize the class by its name.
  */
+import { foregroundClock } from '@skarab/base';
 import type { SeenBrokers } from '@skarab/connections';
 import { type Admin, type AdminConfig, createAdmin } from './admin/admin.ts';
 import { Cluster, type ClusterOptions } from './cluster.ts';
@@ -69,9 +70,10 @@ export class Client {
     return this.#logger;
   }
 
-  #cluster({ retry, allowAutoTopicCreation, metadataMaxAge }: Omit<ClusterOptions, 'openKafka'>): Cluster {
+  #cluster({ retry, allowAutoTopicCreation, metadataMaxAge }: Omit<ClusterOptions, 'openKafka' | 'clock'>): Cluster {
     return new Cluster({
       openKafka: (observe) => openKafka(this.#config, this.#logger, observe).shareBrokers(this.#seen),
+      clock: this.#config.surroundings?.clock ?? foregroundClock,
       mechanism: this.#config.sasl?.mechanism,
       retry,
       allowAutoTopicCreation,

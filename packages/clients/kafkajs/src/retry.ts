@@ -1,7 +1,7 @@
 /**
  * Repeats failed calls with growing pauses.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { type Clock, sleep } from '@skarab/base';
 import { KafkaJSNonRetriableError, KafkaJSNumberOfRetriesExceeded } from './errors.ts';
 
 /** How often failed calls are retried, and how the pauses between attempts grow. */
@@ -56,10 +56,12 @@ export function retryBudgetMs(options: RetryOptions | undefined): number {
 /** Counts the failures of one activity. */
 export class Retries {
   readonly #options: ResolvedRetry;
+  readonly #clock: Clock;
   #count = 0;
   #time: number;
 
-  constructor(options: RetryOptions | undefined) {
+  constructor(options: RetryOptions | undefined, clock: Clock) {
+    this.#clock = clock;
     this.#options = resolvedRetry(options);
     this.#time = this.#jittered(this.#options.initialRetryTime);
   }
@@ -80,7 +82,7 @@ export class Retries {
     if (this.#count >= retries) throw new KafkaJSNumberOfRetriesExceeded(error, { retryCount: this.#count, retryTime });
     this.#count++;
     this.#time = Math.min(this.#jittered(retryTime) * multiplier, maxRetryTime);
-    await sleep(retryTime, undefined, signal === undefined ? {} : { signal }).catch(() => {});
+    await sleep(this.#clock, retryTime, signal);
   }
 
   #jittered(time: number): number {
@@ -92,9 +94,10 @@ export class Retries {
 /** Repeats `attempt` while its errors are retriable. Errors: the last one, wrapped. */
 export async function retrying<Result>(
   options: RetryOptions | undefined,
+  clock: Clock,
   attempt: () => Promise<Result>,
 ): Promise<Result> {
-  const retries = new Retries(options);
+  const retries = new Retries(options, clock);
   for (;;) {
     try {
       return await attempt();

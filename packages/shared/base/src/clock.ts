@@ -19,16 +19,23 @@ export interface Clock {
   soon(callback: () => void): void;
 }
 
+function realClock(keepsProcessAlive: boolean): Clock {
+  return {
+    nowMs: realTimers.now,
+    monotonicMs: realTimers.monotonicNow,
+    after: (delayMs, callback) => {
+      const timer = realTimers.setTimeout(callback, Math.min(delayMs, 0x7fffffff));
+      if (!keepsProcessAlive) timer.unref();
+      return { cancel: () => realTimers.clearTimeout(timer) };
+    },
+    soon: (callback) => {
+      realTimers.setImmediate(callback);
+    },
+  };
+}
+
 /** The system's clock. Its timers do not keep the process alive. */
-export const systemClock: Clock = {
-  nowMs: realTimers.now,
-  monotonicMs: realTimers.monotonicNow,
-  after: (delayMs, callback) => {
-    const timer = realTimers.setTimeout(callback, Math.min(delayMs, 0x7fffffff));
-    timer.unref();
-    return { cancel: () => realTimers.clearTimeout(timer) };
-  },
-  soon: (callback) => {
-    realTimers.setImmediate(callback);
-  },
-};
+export const systemClock: Clock = realClock(false);
+
+/** The system's clock, for waits that a user's program depends on. Its timers keep the process alive. */
+export const foregroundClock: Clock = realClock(true);

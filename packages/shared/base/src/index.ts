@@ -11,7 +11,7 @@ export {
   writeInt64,
 } from './big-endian.ts';
 export { type ByteSource, type FileRegion, readBytes, releaseBytes, toBytes } from './byte-source.ts';
-export { type Clock, systemClock, type Timer } from './clock.ts';
+export { type Clock, foregroundClock, systemClock, type Timer } from './clock.ts';
 export { ConcurrencyLimit, ConcurrencyLimits } from './concurrency-limit.ts';
 export { doubleToText } from './double-to-text.ts';
 export {

@@ -28,12 +28,12 @@ export class AdminAccess {
 
   /** Like `Cluster.metadata`, but with retries, because the broker may be shutting down. */
   metadata(names: readonly string[] | null): Promise<MetadataResponse> {
-    return retrying(this.#retry, () => this.cluster.metadata(names));
+    return retrying(this.#retry, this.cluster.clock, () => this.cluster.metadata(names));
   }
 
   /** Retries `attempt` after protocol errors of this type. Errors: any other error, unwrapped; the error of `Retries.next` when the retries run out. */
   async repeat<Result>(type: string, attempt: () => Promise<Result>): Promise<Result> {
-    const retries = new Retries(this.#retry);
+    const retries = new Retries(this.#retry, this.cluster.clock);
     for (;;) {
       try {
         return await attempt();

@@ -108,6 +108,7 @@ export function createAdmin({ cluster, retry, logger: rootLogger }: AdminParts):
       instrumentation.emit('CONNECT');
     },
     disconnect: async () => {
+      cluster.cancelConnects();
       cluster.disconnect();
       instrumentation.emit('DISCONNECT');
     },

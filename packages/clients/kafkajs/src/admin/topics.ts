@@ -1,7 +1,7 @@
 /**
  * Creates, changes, deletes and describes topics.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+import { sleep } from '@skarab/base';
 import {
   createPartitions as addPartitions,
   createTopics as createThem,
@@ -118,7 +118,7 @@ const byPartition = (a: { readonly partition: number }, b: { readonly partition:
   a.partition - b.partition;
 
 async function untilLed({ cluster }: AdminAccess, topics: readonly ITopicConfig[], timeoutMs: number): Promise<void> {
-  const deadlineMs = Date.now() + timeoutMs;
+  const deadlineMs = cluster.clock.monotonicMs() + timeoutMs;
   const names = topics.map(({ topic }) => topic);
   for (;;) {
     const metadata = await cluster.metadata(names);
@@ -126,8 +126,8 @@ async function untilLed({ cluster }: AdminAccess, topics: readonly ITopicConfig[
       ({ errorCode, partitions }) => errorCode === ErrorCode.NONE && partitions.every(({ leaderId }) => leaderId >= 0),
     );
     if (hasLeaders) return;
-    if (Date.now() >= deadlineMs) throw new KafkaJSTimeout('Timed out while waiting for topic leaders');
-    await sleep(LEADER_POLL_MS);
+    if (cluster.clock.monotonicMs() >= deadlineMs) throw new KafkaJSTimeout('Timed out while waiting for topic leaders');
+    await sleep(cluster.clock, LEADER_POLL_MS);
   }
 }
 

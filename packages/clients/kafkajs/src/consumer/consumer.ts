@@ -77,6 +77,8 @@ export function createConsumer(parts: ConsumerParts): Consumer {
     { consumer: parts, cluster, assigners, subscriptions, firstOffsets, logger, emit },
     members,
   );
+  /** The last call of `disconnect`. */
+  let disconnecting: Promise<void> | undefined;
 
   /** Errors: KafkaJSNonRetriableError unless the consumer runs. */
   const current = (): GroupRun => {
@@ -87,17 +89,19 @@ export function createConsumer(parts: ConsumerParts): Consumer {
 
   return {
     connect: async () => {
-      await cluster.connect();
+      // A handler cannot wait for the end of its own run.
+      await cluster.connect(runs.current?.isCaller === true ? undefined : disconnecting);
       emit('CONNECT');
     },
     disconnect: async () => {
+      cluster.cancelConnects();
       const stopped = runs.stop();
-      const disconnected = (runs.ending ?? stopped).then(() => {
+      disconnecting = (runs.ending ?? stopped).then(() => {
         // The application may have called `run` again meanwhile.
         if (!runs.isStarted) cluster.disconnect();
         emit('DISCONNECT');
       });
-      if (runs.current?.isCaller !== true) await disconnected;
+      if (runs.current?.isCaller !== true) await disconnecting;
     },
     stop: () => runs.stop(),
     subscribe: async (subscription) => {

@@ -1,6 +1,7 @@
 /**
  * One run of a consumer, from joining the group until it stops or crashes: the client, its handlers, commits and pauses.
  */
+import { sleep } from '@skarab/base';
 import type { Consumer, ConsumerOptions, GroupMetadata, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { Cluster } from '../cluster.ts';
 import type { LocalMember } from '../local-members.ts';
@@ -51,7 +52,6 @@ export class GroupRun implements LocalMember {
   readonly commits: OffsetCommits;
   readonly #parts: GroupRunParts;
   readonly #runner: Runner;
-  readonly #heartbeats: NodeJS.Timeout;
   readonly #paused = new PausedPartitions();
   /** The pauses that handlers have requested. Each is removed when its partition is resumed. */
   readonly #pauses = new Set<TopicPartition>();
@@ -70,17 +70,14 @@ export class GroupRun implements LocalMember {
     const { cluster, consumer, config, emit, logger, onCrash } = parts;
     this.#parts = parts;
     this.client = cluster.kafka.consumer(this.#options());
-    this.commits = new OffsetCommits(this.client, config, ({ topics }) =>
+    this.commits = new OffsetCommits(this.client, config, cluster.clock, ({ topics }) =>
       emit('COMMIT_OFFSETS', { ...this.#member(), topics }),
     );
-    // Timers may fire a millisecond early.
-    this.#heartbeats = setInterval(
-      () => this.#onHeartbeat(),
-      (consumer.heartbeatInterval ?? HEARTBEAT_INTERVAL_MS) + 1,
-    );
+    void this.#emitHeartbeats();
     this.#runner = new Runner({
       client: this.client,
       config,
+      clock: cluster.clock,
       retry: consumer.retry,
       commits: this.commits,
       logger,
@@ -166,10 +163,20 @@ export class GroupRun implements LocalMember {
   async #end(): Promise<void> {
     this.#stopping.abort();
     this.#joined.resolve();
-    clearInterval(this.#heartbeats);
     await this.#runner.settled();
     this.#isClosed = true;
     await this.client.close();
+  }
+
+  async #emitHeartbeats(): Promise<void> {
+    const { cluster, consumer } = this.#parts;
+    const { signal } = this.#stopping;
+    for (;;) {
+      // Timers may fire a millisecond early.
+      await sleep(cluster.clock, (consumer.heartbeatInterval ?? HEARTBEAT_INTERVAL_MS) + 1, signal);
+      if (signal.aborted) return;
+      this.#onHeartbeat();
+    }
   }
 
   #onHeartbeat(): void {

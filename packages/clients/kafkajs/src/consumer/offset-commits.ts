@@ -1,6 +1,7 @@
 /**
  * Commits the offsets of messages that a handler has processed.
  */
+import { type Clock } from '@skarab/base';
 import type { Consumer, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { TopicOffsets } from '../producer/transaction.ts';
 import type { ConsumerRunConfig, OffsetsByTopicPartition } from './consumer-config.ts';
@@ -17,12 +18,15 @@ export class OffsetCommits {
   readonly #onCommitted: (notice: CommitNotice) => void;
   /** The last committed offset of each partition with processed messages; -1 before the first commit. */
   readonly #committed = new Map<string, number>();
-  #lastMs = Date.now();
+  readonly #clock: Clock;
+  #lastMs: number;
   #resolvedCount = 0;
 
-  constructor(consumer: Consumer, config: ConsumerRunConfig, onCommitted: (notice: CommitNotice) => void) {
+  constructor(consumer: Consumer, config: ConsumerRunConfig, clock: Clock, onCommitted: (notice: CommitNotice) => void) {
     this.#consumer = consumer;
     this.#config = config;
+    this.#clock = clock;
+    this.#lastMs = clock.monotonicMs();
     this.#onCommitted = onCommitted;
   }
 
@@ -56,7 +60,7 @@ export class OffsetCommits {
   /** Commits after `autoCommitInterval` or `autoCommitThreshold`. */
   async commitIfDue(): Promise<void> {
     const { autoCommitInterval, autoCommitThreshold } = this.#config;
-    const isLate = autoCommitInterval != null && Date.now() - this.#lastMs >= autoCommitInterval;
+    const isLate = autoCommitInterval != null && this.#clock.monotonicMs() - this.#lastMs >= autoCommitInterval;
     const isMany = autoCommitThreshold != null && this.#resolvedCount >= autoCommitThreshold;
     if (isLate || isMany) await this.commit();
   }
@@ -64,7 +68,7 @@ export class OffsetCommits {
   /** Commits all processed messages. */
   async commit(): Promise<void> {
     const pending = this.#pending();
-    this.#lastMs = Date.now();
+    this.#lastMs = this.#clock.monotonicMs();
     this.#resolvedCount = 0;
     if (pending.length === 0) return;
     const notice = this.uncommitted();

@@ -1,6 +1,7 @@
 /**
  * Starts, stops and restarts the runs of a consumer. It is `idle`, `running`, `restarting` after a crash, or `stopping` while a run waits for its handlers.
  */
+import { type Timer } from '@skarab/base';
 import type { LocalMembers } from '../local-members.ts';
 import { resolvedRetry } from '../retry.ts';
 import { translatedError } from '../translated-error.ts';
@@ -22,7 +23,7 @@ export class RunSupervisor {
   #ending: Promise<void> | undefined;
   /** Whether `run` was called while the last run was still ending. */
   #isQueued = false;
-  #restart: NodeJS.Timeout | undefined;
+  #restart: Timer | undefined;
 
   constructor(parts: Omit<GroupRunParts, 'config' | 'onCrash'>, members: LocalMembers) {
     this.#parts = parts;
@@ -54,7 +55,7 @@ export class RunSupervisor {
     const isCaller = this.#run?.isCaller === true;
     this.#order = undefined;
     this.#isQueued = false;
-    clearTimeout(this.#restart);
+    this.#restart?.cancel();
     const ended = this.#end();
     if (!isCaller) await ended;
   }
@@ -103,7 +104,7 @@ export class RunSupervisor {
   }
 
   async #crash(error: Error, order: Order): Promise<void> {
-    const { logger, emit, consumer } = this.#parts;
+    const { logger, emit, consumer, cluster } = this.#parts;
     const { groupId, retry } = consumer;
     const { retryCount, retryTime = resolvedRetry(retry).initialRetryTime } = error as {
       readonly retryCount?: number;
@@ -116,7 +117,7 @@ export class RunSupervisor {
     const restart = mayRestart && (await this.#wantsRestart(error)) && this.#order === order;
     if (restart) {
       logger.error(`Restarting the consumer in ${retryTime}ms`, { retryCount, retryTime, groupId });
-      this.#restart = setTimeout(() => void this.#start(order), retryTime);
+      this.#restart = cluster.clock.after(retryTime, () => void this.#start(order));
     } else if (this.#order === order) {
       // Clear the order before emitting the event, because its listeners may call `run`.
       this.#order = undefined;

@@ -1,6 +1,7 @@
 /**
  * Passes batches to the handler of the application: takes them from the client, marks messages as done, commits, and repeats after errors.
  */
+import { type Clock } from '@skarab/base';
 import { AsyncLocalStorage } from 'node:async_hooks';
 import type { Consumer, ConsumerBatch, TopicPartition } from '@skarab/client';
 import { ErrorCode } from '@skarab/protocol';
@@ -17,6 +18,7 @@ import type { OffsetCommits } from './offset-commits.ts';
 export interface RunnerParts {
   readonly client: Consumer;
   readonly config: ConsumerRunConfig;
+  readonly clock: Clock;
   readonly retry: RetryOptions | undefined;
   readonly commits: OffsetCommits;
   readonly logger: Logger;
@@ -100,7 +102,7 @@ export class Runner {
   }
 
   async #work(): Promise<void> {
-    const { client, retry, signal, logger, onCrash } = this.#parts;
+    const { client, clock, retry, signal, logger, onCrash } = this.#parts;
     while (this.isRunning) {
       const batches = client.batches();
       let name = '';
@@ -117,7 +119,7 @@ export class Runner {
           logger.warn('The group is rebalancing', { error: error.message });
           continue;
         }
-        const retries = this.#retries.get(name) ?? new Retries(retry);
+        const retries = this.#retries.get(name) ?? new Retries(retry, clock);
         this.#retries.set(name, retries);
         try {
           await retries.next(error, signal);

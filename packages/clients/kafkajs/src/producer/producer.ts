@@ -175,12 +175,12 @@ export function createProducer(parts: ProducerParts): Producer {
 
   return {
     connect: async () => {
-      if (disconnecting !== undefined) await disconnecting;
-      await cluster.connect();
+      await cluster.connect(disconnecting);
       connection ??= { producers: new Map(), calls: new PendingCalls(), isInTransaction: false };
       instrumentation.emit('CONNECT');
     },
     disconnect: () => {
+      cluster.cancelConnects();
       disconnecting ??= disconnect();
       return disconnecting;
     },

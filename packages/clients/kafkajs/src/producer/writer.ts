@@ -88,9 +88,9 @@ export class MessageWriter {
       })),
     );
     // A slow send may mean that its partition is gone or has no leader. Refresh the metadata, so that later messages avoid that partition.
-    const late = setTimeout(() => {
+    const late = cluster.clock.after(LATE_MS, () => {
       for (const { topic } of topicMessages) void cluster.refresh(topic);
-    }, LATE_MS);
+    });
     try {
       const written = await target.sendTogether(records, timeout);
       if (acks === 0) return [];
@@ -106,7 +106,7 @@ export class MessageWriter {
       for (const { topic } of topicMessages) cluster.forget(topic);
       throw finalError(error);
     } finally {
-      clearTimeout(late);
+      late.cancel();
     }
   }
 }

@@ -2,7 +2,7 @@
  * A client process of the simulation: a `ClusterClient` on the simulated network, with a clock that stops when the process dies.
  */
 import { ProcessClock } from '@skarab/broker/testing';
-import { Kafka } from '@skarab/client';
+import { Kafka, type KafkaOptions } from '@skarab/client';
 // An admin client loads this with its first call, which would take real time in the middle of a run.
 import '@skarab/client/admin';
 import { ClusterClient } from '@skarab/connections';
@@ -42,16 +42,23 @@ export class SimClient {
     return new Promise((resolve) => this.#clock.after(ms, resolve));
   }
 
+  get bootstrapServers(): string[] {
+    return this.simulation.nodes.map(({ id }) => `127.0.0.1:${portOf(id, 0)}`);
+  }
+
+  /** The network, time and randomness of this process. */
+  get surroundings(): Pick<KafkaOptions, 'dialer' | 'clock' | 'random'> {
+    const { network, random } = this.simulation;
+    return { dialer: network.dialerOf(this.#process), clock: this.#clock, random };
+  }
+
   /** Returns the client for applications, in this process. */
   kafka(): Kafka {
-    const { nodes, network, random } = this.simulation;
     const { maxMs, initialMs } = BACKOFF;
     return new Kafka({
-      bootstrapServers: nodes.map(({ id }) => `127.0.0.1:${portOf(id, 0)}`),
+      ...this.surroundings,
+      bootstrapServers: this.bootstrapServers,
       clientId: `client-${this.#process}`,
-      dialer: network.dialerOf(this.#process),
-      clock: this.#clock,
-      random,
       requestTimeoutMs: REQUEST_TIMEOUT_MS,
       connectionSetupTimeoutMs: SETUP_TIMEOUT_MS,
       connectionSetupTimeoutMaxMs: SETUP_TIMEOUT_MS,
