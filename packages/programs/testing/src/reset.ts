@@ -3,7 +3,7 @@
  *
  * Transactions and share states are deleted with their internal topics. `__consumer_offsets` stays, so that consumers can stay in their groups.
  */
-import { systemClock } from '@skarab/base';
+import { systemClock, sleep } from '@skarab/base';
 import type { LocalClient } from '@skarab/broker';
 import { ConfigResourceType } from '@skarab/config';
 import type { MetadataImage, TopicImage } from '@skarab/metadata';
@@ -76,7 +76,7 @@ async function idleGroups(brokers: LocalBrokers): Promise<ReadonlySet<string>> {
     const idle = active.filter((group) => group.state === 'Stable' && fetches.include(group, groups));
     if (idle.length === active.length || systemClock.monotonicMs() >= deadlineMs)
       return new Set(idle.map(({ groupId }) => groupId));
-    await new Promise<void>((resolve) => systemClock.after(INTERVAL_MS, resolve));
+    await sleep(systemClock, INTERVAL_MS);
   }
 }
 

@@ -15,9 +15,9 @@ const MULTIPLIER = 2;
 /** Fraction by which a delay may be shorter or longer. */
 const JITTER = 0.2;
 
-/** Returns the delay after `failures` failed attempts before this one, without jitter. */
+/** Returns the delay after `failures` failed attempts before this one, without jitter and at most `maxMs`. */
 export function backoffMs({ initialMs, maxMs }: BackoffSettings, failures: number): number {
-  return Math.min(initialMs * MULTIPLIER ** Math.min(failures, 64), Math.max(initialMs, maxMs));
+  return Math.min(initialMs * MULTIPLIER ** Math.min(failures, 64), maxMs);
 }
 
 export class ExponentialBackoff {
@@ -31,7 +31,8 @@ export class ExponentialBackoff {
 
   /** Returns the delay after `failures` failed attempts before this one. */
   delayMs(failures: number): number {
-    if (this.#settings.initialMs <= 0) return 0;
-    return Math.floor(backoffMs(this.#settings, failures) * (1 + JITTER * (2 * this.#random.next() - 1)));
+    const { initialMs, maxMs } = this.#settings;
+    if (initialMs <= 0) return 0;
+    return Math.floor(Math.max(initialMs, backoffMs({ initialMs, maxMs }, failures)) * (1 + JITTER * (2 * this.#random.next() - 1)));
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Compresses the batches of a produce request before it is built, if that would block the event loop.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, nextTurn } from '@skarab/base';
 import { compressInBackground } from '@skarab/records';
 import type { ProducerBatch } from '../core/producer/producer-batch.ts';
 
@@ -22,7 +22,6 @@ async function compressInTurns(
   batches: readonly { readonly batch: ProducerBatch }[],
   clock: Pick<Clock, 'soon'>,
 ): Promise<void> {
-  const pause = (): Promise<void> => new Promise((resolve) => clock.soon(resolve));
   for (const { batch } of batches)
-    if (batch.uncompressed !== undefined) await compressInBackground(batch.uncompressed, pause);
+    if (batch.uncompressed !== undefined) await compressInBackground(batch.uncompressed, () => nextTurn(clock));
 }

@@ -1,6 +1,7 @@
 /**
  * A client process of the simulation: a `ClusterClient` on the simulated network, with a clock that stops when the process dies.
  */
+import { sleep } from '@skarab/base';
 import { ProcessClock } from '@skarab/broker/testing';
 import { Kafka, type KafkaOptions } from '@skarab/client';
 // An admin client loads this with its first call, which would take real time in the middle of a run.
@@ -39,7 +40,7 @@ export class SimClient {
   }
 
   pause(ms: number): Promise<void> {
-    return new Promise((resolve) => this.#clock.after(ms, resolve));
+    return sleep(this.#clock, ms);
   }
 
   get bootstrapServers(): string[] {

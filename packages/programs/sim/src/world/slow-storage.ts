@@ -3,7 +3,7 @@
  *
  * A sync covers only the writes before the middle of its duration. While the latency is high, writes are throttled too.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, sleep } from '@skarab/base';
 import type { DirectoryEntry, FileStatus, Storage, StorageFile } from '@skarab/storage';
 
 export class SlowStorage implements Storage {
@@ -107,6 +107,6 @@ export class SlowStorage implements Storage {
   }
 
   #wait(): Promise<void> {
-    return new Promise((resolve) => this.#clock.after(this.#latencyMs() / 2, resolve));
+    return sleep(this.#clock, this.#latencyMs() / 2);
   }
 }

@@ -1,5 +1,5 @@
 /** The writer of one directory of a node that has several. Each change reaches the disk at its own time, so a kill can fall between any two. */
-import type { Clock } from '@skarab/base';
+import { type Clock, sleep } from '@skarab/base';
 import { type Change, ChangeApplier, type ChangeWriter, type Storage } from '@skarab/storage';
 
 export class SlowWriter implements ChangeWriter {
@@ -16,7 +16,7 @@ export class SlowWriter implements ChangeWriter {
 
   async apply(changes: readonly Change[]): Promise<void> {
     for (const change of changes) {
-      await new Promise<void>((resolve) => this.#clock.after(this.#delayMs(), resolve));
+      await sleep(this.#clock, this.#delayMs());
       this.#applier.apply(change);
     }
   }

@@ -4,7 +4,7 @@
  * Only records, groups, transactions and delayed requests live by this time. Connections, heartbeats of brokers and replication use the real one, so that
  * a jump does not disconnect anything.
  */
-import { keepingAlive, systemClock } from '@skarab/base';
+import { keepingAlive, systemClock, sleep } from '@skarab/base';
 import type { LocalClient } from '@skarab/broker';
 import type { LogManager, PartitionLog } from '@skarab/log';
 import {
@@ -90,7 +90,7 @@ export class ClockControl implements BrokerClock {
 }
 
 function pause(): Promise<void> {
-  return new Promise((resolve) => systemClock.after(2, resolve));
+  return sleep(systemClock, 2);
 }
 
 /** Resolves once everything that the coordinators have written so far is committed. */

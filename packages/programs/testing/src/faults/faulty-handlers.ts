@@ -1,6 +1,7 @@
 /**
  * Handlers that respond late, with an error, or not at all.
  */
+import { sleep } from '@skarab/base';
 import type { AnyApiHandler, RequestContext } from '@skarab/broker';
 import type { ErrorCode } from '@skarab/protocol';
 import { mergeResponses, respondsPerTopic } from './partial-response.ts';
@@ -15,7 +16,7 @@ export function delayedHandler(handler: AnyApiHandler, delayMs: number): AnyApiH
   return {
     ...handler,
     handle: async (context, request) => {
-      await new Promise<void>((resolve) => context.clock.after(delayMs, resolve));
+      await sleep(context.clock, delayMs);
       return handler.handle(context, request);
     },
   };

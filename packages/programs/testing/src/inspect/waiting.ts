@@ -1,5 +1,5 @@
 /** Bounded waits on the real clock, which work while a test mocks the global timers. */
-import { keepingAlive, systemClock } from '@skarab/base';
+import { keepingAlive, systemClock, sleep } from '@skarab/base';
 import { checkFields } from '../options/known-fields.ts';
 
 export interface WaitOptions {
@@ -27,7 +27,7 @@ export function waitFor<T>(
       const result = await attempt();
       if (result !== undefined) return result;
       if (systemClock.monotonicMs() >= deadlineMs) throw new Error(await explain(`within ${timeoutMs} ms`));
-      await new Promise<void>((resolve) => systemClock.after(INTERVAL_MS, resolve));
+      await sleep(systemClock, INTERVAL_MS);
     }
   });
 }

@@ -5,7 +5,7 @@
  * whose response was lost may therefore be processed twice, as with any request between nodes.
  * Source: kafka.server.NodeToControllerChannelManagerImpl, NodeToControllerRequestThread.
  */
-import { type Clock, KafkaError, type Logger } from '@skarab/base';
+import { type Clock, KafkaError, type Logger, sleep } from '@skarab/base';
 import type { Address, NodeChannel } from '@skarab/connections';
 import { type Api, ApiError, ErrorCode } from '@skarab/protocol';
 import type { ControllerChannel } from './controller-channel.ts';
@@ -104,7 +104,7 @@ export class ActiveControllerChannel implements ControllerChannel {
           );
         }
       }
-      await new Promise<void>((resolve) => clock.after(Math.min(retryBackoffMs, Math.max(0, remainingMs)), resolve));
+      await sleep(clock, Math.min(retryBackoffMs, Math.max(0, remainingMs)));
     }
   }
 

@@ -5,7 +5,7 @@
  * receives no heartbeat from it. The check ends with the broker's next heartbeat, which a live broker sends immediately over a new connection. A live
  * broker that is too busy for that does not refuse connections, because the operating system accepts them. Shape: host over the dialer port.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, sleep } from '@skarab/base';
 import { type Dialer, presenceAt } from '@skarab/connections';
 import type { BrokerIdAndEpoch, MetadataImage } from '@skarab/metadata';
 
@@ -56,7 +56,7 @@ export class BrokerFailureDetector {
     const contactMs = controller.lastContactMs(broker);
     if (contactMs === undefined) return;
     controller.suspect(broker);
-    await this.#pause(INITIAL_DELAY_MS);
+    await sleep(this.#clock, INITIAL_DELAY_MS);
     let refusals = 0;
     while (controller.lastContactMs(broker) === contactMs) {
       refusals = (await this.#refuses(broker)) ? refusals + 1 : 0;
@@ -64,7 +64,7 @@ export class BrokerFailureDetector {
         if (controller.lastContactMs(broker) === contactMs) controller.endSession(broker);
         return;
       }
-      await this.#pause(INTERVAL_MS);
+      await sleep(this.#clock, INTERVAL_MS);
     }
   }
 
@@ -75,9 +75,5 @@ export class BrokerFailureDetector {
       listeners.map((address) => presenceAt(address, this.#dialer, this.#clock, CONNECT_TIMEOUT_MS)),
     );
     return presences.length > 0 && presences.every((presence) => presence === 'absent');
-  }
-
-  #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.#clock.after(delayMs, resolve));
   }
 }

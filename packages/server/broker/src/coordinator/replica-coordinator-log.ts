@@ -1,7 +1,7 @@
 /**
  * Implements a coordinator's log with the replicas of its internal topic on this broker.
  */
-import { type Clock, StateError, toBytes } from '@skarab/base';
+import { type Clock, StateError, toBytes, sleep, nextTurn } from '@skarab/base';
 import type { PartitionLog } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';
 import { iterateBatches, type RecordBatch } from '@skarab/records';
@@ -53,7 +53,7 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
       if (partition.log.state.isClosed) throw new StateError(`partition ${this.topic}-${index} is closed`);
       await flush(partition.log);
       // The log is paused for the end of a move to another log directory.
-      if (isBehind()) await new Promise<void>((resolve) => this.#clock.after(PAUSED_RETRY_MS, resolve));
+      if (isBehind()) await sleep(this.#clock, PAUSED_RETRY_MS);
     }
     let offset = partition.log.logStartOffset;
     while (offset < partition.log.logEndOffset) {
@@ -76,7 +76,7 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
         if (!onBatch(batch, log.highWatermark)) return { highWatermark: log.highWatermark, logEndOffset: offset };
       }
       if (offset === previous) throw new StateError(`no batch at offset ${offset} of ${this.topic}-${index}`);
-      await this.#yield();
+      await nextTurn(this.#clock);
     }
     return { highWatermark: partition.log.highWatermark, logEndOffset: partition.log.logEndOffset };
   }
@@ -89,10 +89,6 @@ export class ReplicaCoordinatorLog implements CoordinatorLog {
 
   maxBatchBytes(): number {
     return this.#replicas.ofTopic(this.topic)[0]?.log.config.maxMessageBytes ?? MAX_READ_BYTES;
-  }
-
-  #yield(): Promise<void> {
-    return new Promise((resolve) => this.#clock.soon(resolve));
   }
 }
 

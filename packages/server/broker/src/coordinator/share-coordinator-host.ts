@@ -3,7 +3,7 @@
  *
  * Source: org.apache.kafka.coordinator.share.ShareCoordinatorService.
  */
-import type { Clock, Logger, Uuid } from '@skarab/base';
+import { type Clock, type Logger, type Uuid, nextTurn } from '@skarab/base';
 import {
   type PruneEffect,
   type ShareCoordinator,
@@ -62,7 +62,7 @@ export class ShareCoordinatorHost {
     const pieces = shareStatePieces(kind, request, MAX_PARTITIONS_PER_TURN);
     const responses: Promise<ShareStateResponse<K>>[] = [];
     for (const piece of pieces) {
-      if (responses.length > 0) await new Promise<void>((resolve) => this.#clock.soon(resolve));
+      if (responses.length > 0) await nextTurn(this.#clock);
       responses.push(this.driver.request((token, nowMs) => this.#shares.handleRequest(kind, piece, token, nowMs)));
     }
     return responses.length === 1 ? responses[0]! : merge(await Promise.all(responses));

@@ -5,7 +5,7 @@
  * Requests for one transactional ID are sent one at a time. Concurrent ones could fail with CONCURRENT_TRANSACTIONS.
  * Source: org.apache.kafka.server.transaction.AddPartitionsToTxnManager, ReplicaManager.maybeSendPartitionsToTransactionCoordinator.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, backoffMs, sleep } from '@skarab/base';
 import type { ProducerIdAndEpoch, TopicPartition } from '@skarab/coordinator';
 import { VerificationGuard } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';
@@ -81,11 +81,11 @@ export class TransactionVerification {
     const { clock, retryBackoffMs, retryMaxMs } = this.#options;
     const deadlineMs = clock.monotonicMs() + retryMaxMs();
     // Starts below the configured backoff, because the previous transaction is usually completed within milliseconds.
-    for (let backoffMs = INITIAL_BACKOFF_MS; ; backoffMs *= 2) {
+    for (let failures = 0; ; failures++) {
       const verified = await this.verify(producer, batches, support);
       const isConcurrent = verified.some(({ errorCode }) => errorCode === ErrorCode.CONCURRENT_TRANSACTIONS);
       if (support !== 'addPartitions' || !isConcurrent || clock.monotonicMs() >= deadlineMs) return verified;
-      await new Promise<void>((resolve) => clock.after(Math.min(backoffMs, retryBackoffMs()), resolve));
+      await sleep(clock, backoffMs({ initialMs: INITIAL_BACKOFF_MS, maxMs: retryBackoffMs() }, failures));
     }
   }
 

@@ -2,7 +2,7 @@
  * Handles the elements of a batched request independently: an error affects only the result of its element, and long batches yield to the event
  * loop.
  */
-import { KafkaError, stackOf } from '@skarab/base';
+import { KafkaError, stackOf, TimeSlice } from '@skarab/base';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { RequestContext } from './request-context.ts';
 import { DecisionPending } from './request-decisions.ts';
@@ -29,14 +29,13 @@ export async function handleEach<Element, Result>(
       return failed(element, ErrorCode.UNKNOWN_SERVER_ERROR);
     }
   };
-  const { clock } = context;
+  const slice = new TimeSlice(context.clock, SLICE_MS);
   const results: Result[] = [];
   for (let next = 0; next < elements.length; ) {
-    if (next > 0) await new Promise<void>((resolve) => clock.soon(resolve));
-    const endMs = clock.monotonicMs() + SLICE_MS;
+    if (next > 0) await slice.renew();
     const begun: Promise<Result>[] = [];
     do begun.push(handleOne(elements[next++]!));
-    while (next < elements.length && clock.monotonicMs() < endMs);
+    while (next < elements.length && !slice.isOver);
     for (const each of await Promise.all(begun)) results.push(each);
   }
   return results;

@@ -1,3 +1,4 @@
+import { nextTurn } from '@skarab/base';
 import type { RequestContext } from './request-context.ts';
 
 const SLICE_SIZE = 1000;
@@ -10,7 +11,7 @@ export async function handleSlices<Element, Result>(
 ): Promise<Result[]> {
   const results: Result[] = [];
   for (let start = 0; start === 0 || start < elements.length; start += SLICE_SIZE) {
-    if (start > 0) await new Promise<void>((resolve) => clock.soon(resolve));
+    if (start > 0) await nextTurn(clock);
     for (const result of await handle(elements.slice(start, start + SLICE_SIZE))) results.push(result);
   }
   return results;

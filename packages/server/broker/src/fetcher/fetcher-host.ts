@@ -3,7 +3,7 @@
  *
  * Shape: host around `ReplicaFetcher`; one request in flight. Source: kafka.server.ReplicaFetcherThread, RemoteLeaderEndPoint.
  */
-import { type Clock, type Logger, StateError, stackOf, type Timer, TransportError } from '@skarab/base';
+import { type Clock, type Logger, StateError, stackOf, type Timer, TransportError, sleep, nextTurn } from '@skarab/base';
 import type { NodeChannel, SessionRequest } from '@skarab/connections';
 import {
   ApiError,
@@ -90,7 +90,7 @@ export class FetcherHost {
   async #run(): Promise<void> {
     const { clock, logger } = this.#options;
     // Partitions that are added in the same turn of the event loop share the first request.
-    await new Promise<void>((resolve) => clock.soon(resolve));
+    await nextTurn(clock);
     while (!this.#isStopped) {
       try {
         const step = this.#fetcher.next(clock.monotonicMs());
@@ -100,7 +100,7 @@ export class FetcherHost {
         // A fault must not end the replication of all partitions of this leader.
         logger.error({ error: stackOf(error) }, 'replica fetcher failed, retrying');
         this.#fetcher.onFailure(clock.monotonicMs());
-        await new Promise<void>((resolve) => clock.after(FAULT_BACKOFF_MS, resolve));
+        await sleep(clock, FAULT_BACKOFF_MS);
       }
     }
   }

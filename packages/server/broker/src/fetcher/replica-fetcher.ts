@@ -11,7 +11,7 @@
  * A response counts for a partition only if its fetch offset and leader epoch are still those of the request. Shape: reactor over the logs of its
  * partitions, times as arguments; the host sends. Source: kafka.server.AbstractFetcherThread, ReplicaFetcherThread.
  */
-import { CorruptDataError, type LogFields, type Logger, StorageError, toBytes } from '@skarab/base';
+import { CorruptDataError, type LogFields, type Logger, StorageError, toBytes, backoffMs } from '@skarab/base';
 import { type FetchPosition, FetchSessionHandler, type SessionRequest } from '@skarab/connections';
 import type { AppendResult } from '@skarab/log';
 import { ErrorCode, errorName, type FetchResponse, type FetchResponsePartitionData } from '@skarab/protocol';
@@ -339,8 +339,8 @@ export class ReplicaFetcher {
     // The leader has a newer epoch. The metadata will report it.
     if (errorCode === ErrorCode.FENCED_LEADER_EPOCH) this.#followed.delete(key);
     else if (STALE_LEADER_ERRORS.has(errorCode)) {
-      const delayMs = FIRST_DELAY_MS * 2 ** followed.staleLeaderErrors++;
-      this.#delay(followed, nowMs, Math.min(delayMs, this.#options.backoffMs()));
+      const maxMs = this.#options.backoffMs();
+      this.#delay(followed, nowMs, backoffMs({ initialMs: FIRST_DELAY_MS, maxMs }, followed.staleLeaderErrors++));
     } else this.#delay(followed, nowMs, this.#options.backoffMs());
   }
 

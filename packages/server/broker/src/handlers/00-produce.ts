@@ -10,7 +10,7 @@
  * connection wait. If 500 requests or 256 MiB are waiting for that, the next fails with NOT_ENOUGH_REPLICAS, which producers retry.
  * A client above producer_byte_rate is throttled after its records are appended (KIP-13, KIP-219).
  */
-import { type Clock, toBytes, ZERO_UUID } from '@skarab/base';
+import { type Clock, toBytes, ZERO_UUID, nextTurn } from '@skarab/base';
 import type { BatchInspector, Inspection } from '@skarab/log';
 import {
   ErrorCode,
@@ -239,7 +239,7 @@ class ProduceCall {
     const { clock, inspector } = this.#parts;
     for (const { topic, result, records, partition } of this.#delayed) {
       if (this.#isSliceOver) {
-        await new Promise<void>((resolve) => clock.soon(resolve));
+        await nextTurn(clock);
         this.#beginSlice();
       }
       let uninspected = partition ?? this.#appendPartition(topic, result, records, null);

@@ -3,7 +3,7 @@
  *
  * Shape: host around a small state machine. Source: KIP-631, kafka.server.BrokerLifecycleManager.
  */
-import { type Clock, type Logger, StateError, type Timer, type Uuid } from '@skarab/base';
+import { type Clock, type Logger, StateError, type Timer, type Uuid, sleep } from '@skarab/base';
 import {
   type BrokerHeartbeatRequest,
   type BrokerHeartbeatResponse,
@@ -114,7 +114,7 @@ export class BrokerLifecycle {
         throw new StateError(
           `unable to register with the controller quorum within ${registrationTimeoutMs} ms: ${reason}`,
         );
-      await new Promise<void>((resolve) => clock.after(RETRY_MS, resolve));
+      await sleep(clock, RETRY_MS);
     }
     this.#enter('registered');
     this.#sendNow();
@@ -168,7 +168,7 @@ export class BrokerLifecycle {
     const { clock, isQuorumPossible, logger } = this.#options;
     let lastPossibleMs = clock.monotonicMs();
     while (this.#state === 'shuttingDown') {
-      await new Promise<void>((resolve) => clock.after(QUORUM_CHECK_INTERVAL_MS, resolve));
+      await sleep(clock, QUORUM_CHECK_INTERVAL_MS);
       if (await isQuorumPossible()) lastPossibleMs = clock.monotonicMs();
       const lostMs = clock.monotonicMs() - Math.max(lastPossibleMs, this.#lastResponseMs);
       if (lostMs < QUORUM_LOST_MS) continue;

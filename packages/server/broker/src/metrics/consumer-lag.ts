@@ -4,7 +4,7 @@
  * Looks up the ends of the partitions before each scrape, at their leaders if necessary, and remembers them, as nothing else tells how old an offset
  * is. So it takes no memory or time unless metrics are scraped.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, withDeadline, nextTurn } from '@skarab/base';
 import type { CommittedOffset, TopicPartition } from '@skarab/coordinator';
 import { OffsetHistory } from './offset-history.ts';
 
@@ -56,16 +56,10 @@ export class ConsumerLag {
           end.history.record(found.offset, clock.monotonicMs());
         }),
       );
-      if (ends.size % PARTITIONS_PER_TURN === 0) await new Promise<void>((resolve) => clock.soon(resolve));
+      if (ends.size % PARTITIONS_PER_TURN === 0) await nextTurn(clock);
     }
     this.#ends = ends;
-    await new Promise<void>((resolve) => {
-      const timeout = clock.after(MAX_WAIT_MS, resolve);
-      void Promise.all(lookups).then(() => {
-        timeout.cancel();
-        resolve();
-      });
-    });
+    await withDeadline(clock, MAX_WAIT_MS, Promise.all(lookups), () => {});
   }
 
   /** Yields the positions in partitions whose end is known. */

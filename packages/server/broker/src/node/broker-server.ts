@@ -7,7 +7,7 @@
  * ```
  * Source: kafka.server.BrokerServer.
  */
-import { randomUuid, StateError } from '@skarab/base';
+import { randomUuid, StateError, sleep } from '@skarab/base';
 import { cleanerSettingsOf, type LogManager } from '@skarab/log';
 import { logSettingsOf } from '../config/log-settings.ts';
 import type { LocalClient } from '../dispatch/local-client.ts';
@@ -174,7 +174,7 @@ export class BrokerServer {
   async #whenUnfenced(): Promise<void> {
     const { nodeId } = this.#options.config.current;
     while (this.#parts.metadata.image.cluster.brokers.get(nodeId)?.fenced !== false) {
-      await new Promise<void>((resolve) => this.#options.clock.after(1, resolve));
+      await sleep(this.#options.clock, 1);
     }
   }
 }

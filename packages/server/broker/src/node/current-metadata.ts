@@ -4,7 +4,7 @@
  * The local metadata log may be out of date, or may have lost its end in a power loss. With such metadata, the broker would set aside the logs of new
  * topics as strays and apply outdated configurations. Therefore the active controller determines the offset to wait for.
  */
-import { type Clock, type Logger, StateError } from '@skarab/base';
+import { type Clock, type Logger, StateError, sleep } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';
 import type { MetadataImage } from '@skarab/metadata';
 
@@ -33,6 +33,6 @@ export async function currentMetadata(options: CurrentMetadataOptions): Promise<
       throw new StateError(
         `unable to determine the committed metadata offset within ${timeoutMs} ms: no controller responds`,
       );
-    await new Promise<void>((resolve) => clock.after(RETRY_MS, resolve));
+    await sleep(clock, RETRY_MS);
   }
 }

@@ -11,7 +11,7 @@
  * pauses while the quota is exceeded. A move interrupted by a restart is resumed.
  * Source: kafka.server.ReplicaAlterLogDirsThread, kafka.server.ReplicaManager (alterReplicaLogDirs).
  */
-import { type Clock, type Logger, StateError, StorageError, stackOf, type Uuid } from '@skarab/base';
+import { type Clock, type Logger, StateError, StorageError, stackOf, type Uuid, sleep, nextTurn } from '@skarab/base';
 import type { LogManager, PartitionLog } from '@skarab/log';
 import type { Partition } from './partition.ts';
 import type { ReplicationQuota } from './replication-quota.ts';
@@ -145,7 +145,7 @@ export class DirectoryMover {
     if (partition.log.logEndOffset > future.logEndOffset && quota.isExceeded(clock.monotonicMs())) {
       move.chunkBytes = CHUNK_BYTES;
       move.lag = Number.POSITIVE_INFINITY;
-      await this.#pause(backoffMs());
+      await sleep(this.#options.clock, backoffMs());
       return false;
     }
     const { logEndOffset } = partition.log;
@@ -154,12 +154,12 @@ export class DirectoryMover {
     move.lag = lag;
     quota.record(await this.#track(logs.copyToFuture(topicPartition, move.chunkBytes)), clock.monotonicMs());
     if (future.logEndOffset < logEndOffset) {
-      await new Promise<void>((resolve) => clock.soon(resolve));
+      await nextTurn(clock);
       return false;
     }
     if (move.assignment !== 'accepted') {
       this.#assign(move);
-      await this.#pause(ASSIGNMENT_WAIT_MS);
+      await sleep(this.#options.clock, ASSIGNMENT_WAIT_MS);
       return false;
     }
     if (!move.isSettled) {
@@ -205,10 +205,6 @@ export class DirectoryMover {
     this.#operations.add(work);
     work.then(onEnd, onEnd);
     return work;
-  }
-
-  #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.#options.clock.after(delayMs, resolve));
   }
 }
 

@@ -4,7 +4,7 @@
  * Retries with exponential backoff while the coordinator is unavailable, moving or loading.
  * Source: org.apache.kafka.server.share.persister.DefaultStatePersister, PersisterStateManager.
  */
-import { type Clock, type Logger, stackOf } from '@skarab/base';
+import { type Clock, type Logger, stackOf, backoffMs, sleep } from '@skarab/base';
 import {
   type PersistedState,
   refuseShareStateRequest,
@@ -38,8 +38,7 @@ interface SharePersisterOptions {
 }
 
 const MAX_ATTEMPTS = 8;
-const INITIAL_BACKOFF_MS = 50;
-const MAX_BACKOFF_MS = 1000;
+const BACKOFF = { initialMs: 50, maxMs: 1000 };
 const RETRIABLE: ReadonlySet<number> = new Set([
   ErrorCode.NOT_COORDINATOR,
   ErrorCode.COORDINATOR_NOT_AVAILABLE,
@@ -130,8 +129,7 @@ export class SharePersister {
       ensureTopic();
       const result = await this.#requestOnce(kind, key, data);
       if (!RETRIABLE.has(result.errorCode) || attempt === MAX_ATTEMPTS) return result;
-      const backoffMs = Math.min(MAX_BACKOFF_MS, INITIAL_BACKOFF_MS * 2 ** (attempt - 1));
-      await new Promise<void>((resolve) => void clock.after(backoffMs, resolve));
+      await sleep(clock, backoffMs(BACKOFF, attempt - 1));
     }
   }
 

@@ -5,15 +5,7 @@
  * called directly and never fails.
  */
 
-import {
-  type Clock,
-  type Logger,
-  type Random,
-  randomUuid,
-  silentLogger,
-  systemClock,
-  systemRandom,
-} from '@skarab/base';
+import { type Clock, type Logger, type Random, randomUuid, silentLogger, systemClock, systemRandom, sleep } from '@skarab/base';
 import { type Dialer, tcpDialer } from '@skarab/connections';
 import type { MetadataNode, PartitionRegistration } from '@skarab/metadata';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
@@ -212,7 +204,7 @@ export class BrokerCluster {
     const deadlineMs = this.#clock.monotonicMs() + timeoutMs;
     while (!condition()) {
       if (this.#clock.monotonicMs() > deadlineMs) throw new Error(`not true within ${timeoutMs} ms: ${condition}`);
-      await new Promise<void>((resolve) => this.#clock.after(5, resolve));
+      await sleep(this.#clock, 5);
     }
   }
 

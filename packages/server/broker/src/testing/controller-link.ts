@@ -3,6 +3,7 @@
  *
  * While the link is cut, calls fail, including those in flight, and metadata is held until `heal`. After `kill`, calls in flight never settle.
  */
+import { sleep } from '@skarab/base';
 import type { ControllerApi, MetadataImage, MetadataPublisher } from '@skarab/metadata';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import { DelayLine, type Latency } from './delay-line.ts';
@@ -90,7 +91,7 @@ export class ControllerLink {
 
   async #delay(): Promise<void> {
     const latency = this.#latency;
-    if (latency !== undefined) await new Promise<void>((resolve) => latency.clock.after(latency.latencyMs(), resolve));
+    if (latency !== undefined) await sleep(latency.clock, latency.latencyMs());
   }
 
   #deliver(update: () => void): void {

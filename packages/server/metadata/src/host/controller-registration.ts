@@ -3,7 +3,7 @@
  *
  * Source: kafka.server.ControllerRegistrationManager; KIP-919.
  */
-import { type Clock, type Logger, type Random, randomUuid, type Timer } from '@skarab/base';
+import { type Clock, type Logger, type Random, randomUuid, type Timer, backoffMs } from '@skarab/base';
 import { newControllerRegistrationRequest } from '@skarab/protocol';
 import { isControllerRegistrationSupported } from '../core/feature/metadata-version.ts';
 import type { VersionRange } from '../core/feature/version-range.ts';
@@ -21,8 +21,7 @@ interface ControllerRegistrationOptions {
   readonly logger: Logger;
 }
 
-const FIRST_RETRY_MS = 100;
-const MAX_RETRY_MS = 120_000;
+const BACKOFF = { initialMs: 100, maxMs: 120_000 };
 
 /** Registers the controller whenever the image doesn't contain this incarnation. */
 export class ControllerRegistrar {
@@ -80,7 +79,7 @@ export class ControllerRegistrar {
       },
       (error: unknown) => {
         this.#isPending = false;
-        const delayMs = Math.min(FIRST_RETRY_MS * 2 ** this.#failures++, MAX_RETRY_MS);
+        const delayMs = backoffMs(BACKOFF, this.#failures++);
         logger.info({ error: String(error), delayMs }, 'cannot register this controller');
         this.#retry = clock.after(delayMs, () => this.#registerIfNeeded());
       },

@@ -5,7 +5,7 @@
  * Thousands of records are written over several event-loop turns. The controller makes no other decision until then, so each decision sees all
  * earlier records. Source: org.apache.kafka.controller.QuorumController (appendRecords).
  */
-import { type Clock, type Logger, StateError } from '@skarab/base';
+import { type Clock, type Logger, StateError, nextTurn } from '@skarab/base';
 import type { ControllerState } from '../core/controller/controller-state.ts';
 import { MAX_RECORDS_PER_BATCH } from '../core/controller/decision.ts';
 import type { MetadataRecord } from '../core/record/metadata-record.ts';
@@ -52,7 +52,7 @@ export class RecordWriter {
     const values: Uint8Array[] = [];
     for (const record of records) {
       values.push(encodeMetadataRecord(record));
-      if (values.length % MAX_RECORDS_PER_TURN === 0) await this.#nextTurn();
+      if (values.length % MAX_RECORDS_PER_TURN === 0) await nextTurn(this.#parts.clock);
     }
     return this.#append(epoch, records, values);
   }
@@ -94,14 +94,10 @@ export class RecordWriter {
     return appended;
   }
 
-  #nextTurn(): Promise<void> {
-    return new Promise((resolve) => this.#parts.clock.soon(resolve));
-  }
-
   async #appendInTurns(epoch: number, records: readonly MetadataRecord[]): Promise<number> {
     let lastOffset = -1;
     for (let start = 0; start < records.length; start += MAX_RECORDS_PER_TURN) {
-      if (start > 0) await this.#nextTurn();
+      if (start > 0) await nextTurn(this.#parts.clock);
       lastOffset = this.append(epoch, records.slice(start, start + MAX_RECORDS_PER_TURN));
     }
     return lastOffset;

@@ -3,7 +3,7 @@
  *
  * Source: org.apache.kafka.image.publisher.SnapshotGenerator, org.apache.kafka.image.publisher.SnapshotEmitter.
  */
-import type { Clock, Logger } from '@skarab/base';
+import { type Clock, type Logger, nextTurn } from '@skarab/base';
 import type { SnapshotBuilder } from '@skarab/raft';
 import { imageRecords, type MetadataImage } from '../core/image/metadata-image.ts';
 import { encodeMetadataRecord } from '../core/record/serde.ts';
@@ -73,7 +73,7 @@ export class SnapshotGenerator {
       if (builder === null) return;
       for (const values of chunks(image)) {
         builder.append(values);
-        await new Promise<void>((resolve) => this.#clock.soon(resolve));
+        await nextTurn(this.#clock);
         if (this.#isStopped) {
           builder.abort();
           return;

@@ -1,7 +1,7 @@
 /**
  * Progress of the replica and its listener: the high watermark, the delivered offset, and the leader as reported to the listener.
  */
-import type { Clock, Steps } from '@skarab/base';
+import { type Clock, type Steps, nextTurn } from '@skarab/base';
 import type { RaftLog } from '../ports.ts';
 import { CommitWaiters } from './commit-waiters.ts';
 import type { LeaderNotifier } from './leader-notifier.ts';
@@ -98,7 +98,7 @@ export class Progress {
 
   async #finish(chunks: Steps<void>): Promise<void> {
     for (const _ of chunks) {
-      await new Promise<void>((resolve) => this.#clock.soon(resolve));
+      await nextTurn(this.#clock);
       if (this.#isEnded) return;
     }
     this.#isCatchingUp = false;

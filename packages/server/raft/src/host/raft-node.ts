@@ -4,7 +4,7 @@
  * Appends of one event-loop turn are staged, flushed together, and then committed. A failure of the log is final: it is reported once, and
  * nothing more is appended. Source: org.apache.kafka.raft.KafkaRaftClient.
  */
-import { finishInTurns, StateError, type Timer } from '@skarab/base';
+import { finishInTurns, StateError, type Timer, withDeadline, nextTurn } from '@skarab/base';
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
 import { ControlHistory } from '../core/control-history.ts';
@@ -179,7 +179,7 @@ export class RaftNode {
     const { log, storage, directory } = this.#options;
     storage.makeDirectory(directory);
     this.#snapshots.recover(log.startOffset);
-    await this.#replica.load(() => this.#nextTurn());
+    await this.#replica.load(() => nextTurn(this.#options.clock));
     await finishInTurns(this.#progress.delivery.deliverSnapshot(), this.#options.clock);
     const { canBecomeVoter, nodeId, logger } = this.#options;
     const isAlone = this.voters.size === 1 && this.voters.ids[0] === nodeId;
@@ -357,15 +357,6 @@ export class RaftNode {
 
   /** Waits until the promise settles, but at most `timeoutMs`. */
   async #waitAtMost(timeoutMs: number, promise: Promise<unknown>): Promise<void> {
-    let timer: Timer | null = null;
-    const timeout = new Promise<void>((resolve) => {
-      timer = this.#options.clock.after(timeoutMs, resolve);
-    });
-    await Promise.race([promise.catch(() => {}), timeout]);
-    (timer as Timer | null)?.cancel();
-  }
-
-  #nextTurn(): Promise<void> {
-    return new Promise((resolve) => this.#options.clock.soon(resolve));
+    await withDeadline(this.#options.clock, timeoutMs, promise, () => {}).catch(() => {});
   }
 }

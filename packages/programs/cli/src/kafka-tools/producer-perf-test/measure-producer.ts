@@ -1,8 +1,7 @@
 /** Writes records at a given rate and prints how long they took. Source: org.apache.kafka.tools.ProducerPerformance. */
 import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { StateError } from '@skarab/base';
+import { StateError, sleep, foregroundClock } from '@skarab/base';
 import { Kafka, type OpenTransaction } from '@skarab/client';
 import { errorText } from '../../error-text.ts';
 import type { Output } from '../../program.ts';
@@ -65,7 +64,7 @@ export async function measureProducer(context: ProducerPerfTestContext): Promise
     }
     await producer.drained();
     const aheadMs = pauseMs(i, rate, Date.now() - startMs);
-    if (aheadMs >= 1) await sleep(aheadMs, undefined, { signal: stop.signal }).catch(() => {});
+    if (aheadMs >= 1) await sleep(foregroundClock, aheadMs, stop.signal);
   }
   await transaction?.commit();
   await producer.close();

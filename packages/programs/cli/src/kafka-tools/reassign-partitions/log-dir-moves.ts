@@ -1,6 +1,5 @@
 /** Moves of replicas between the log directories of their broker. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { KafkaError, StateError } from '@skarab/base';
+import { KafkaError, StateError, sleep, foregroundClock } from '@skarab/base';
 import type { ReplicaLocation } from '@skarab/client';
 import { alterReplicaLogDirs } from '@skarab/client/admin';
 import type { AdminClient } from '../../client/admin-client.ts';
@@ -38,7 +37,7 @@ export async function startMoves(
       throw new TerseFailure(
         `Timed out before log directory move${pending.length === 1 ? '' : 's'} could be started for: ${pending.map(replicaName).join(',')}`,
       );
-    if (pending.length > 0) await sleep(RETRY_MS);
+    if (pending.length > 0) await sleep(foregroundClock, RETRY_MS);
   }
 }
 

@@ -3,7 +3,7 @@
  *
  * A broker that does not respond delays the verification of its partitions. Source: org.apache.kafka.tools.ReplicaVerificationTool.
  */
-import { StateError } from '@skarab/base';
+import { StateError, sleep, foregroundClock } from '@skarab/base';
 import type { AdminClient } from '../../client/admin-client.ts';
 import { partitionName } from '../../client/leader-requests.ts';
 import { offsetsAt } from '../group-tools/new-offsets.ts';
@@ -71,7 +71,7 @@ export async function verifyReplicas(context: ReplicaVerificationContext): Promi
       printJson({ ...placeOf(partition), maxLag: lag, partitions: partitions.length });
       reportedMs = Date.now();
     }
-    if (!isComplete) await Promise.race([ended, new Promise((resolve) => setTimeout(resolve, RETRY_MS))]);
+    if (!isComplete) await sleep(foregroundClock, RETRY_MS, stop.signal);
   }
 }
 

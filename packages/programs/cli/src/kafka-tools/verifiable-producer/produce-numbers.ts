@@ -1,6 +1,5 @@
 /** Writes increasing numbers and reports the outcome of each. Source: org.apache.kafka.tools.VerifiableProducer. */
-import { setTimeout as sleep } from 'node:timers/promises';
-import { KafkaError } from '@skarab/base';
+import { KafkaError, sleep, foregroundClock } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { exceptionClass } from '../../client/api-exception.ts';
 import { errorText } from '../../error-text.ts';
@@ -40,7 +39,7 @@ export async function produceNumbers({ args, stdout, endRequested }: VerifiableP
     );
     await producer.drained();
     const aheadMs = pauseMs(i, rate, Date.now() - startMs);
-    if (aheadMs >= 1) await sleep(aheadMs, undefined, { signal: stop.signal }).catch(() => {});
+    if (aheadMs >= 1) await sleep(foregroundClock, aheadMs, stop.signal);
   }
   await producer.close();
   print('shutdown_complete');

@@ -3,7 +3,7 @@
  *
  * Used on the event loop, to which it yields every few milliseconds, and in worker threads.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, nextTurn } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import type { CleanedSegmentWriter } from '../../core/cleaner/cleaned-segment-writer.ts';
 import { ioBytesOf } from '../../core/cleaner/cleaner-stats.ts';
@@ -135,7 +135,7 @@ class CleaningRun {
       this.#throttle.onWaited(this.#nowMs());
       this.#sliceStartMs = this.#nowMs();
     } else if (this.#nowMs() - this.#sliceStartMs >= sliceMs) {
-      await new Promise<void>((resolve) => clock.soon(resolve));
+      await nextTurn(clock);
       this.#sliceStartMs = this.#nowMs();
     }
     if (this.#signal.aborted) throw new CleaningAborted();

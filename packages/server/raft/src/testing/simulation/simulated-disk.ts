@@ -1,7 +1,7 @@
 /**
  * The disk of a simulated node: flushes take time, and unflushed data is lost when the process dies.
  */
-import type { Random } from '@skarab/base';
+import { type Random, sleep } from '@skarab/base';
 import { MemoryStorage, type StorageFile } from '@skarab/storage';
 import { MemoryRaftLog } from '../memory-raft-log.ts';
 import type { ProcessClock } from './simulated-clock.ts';
@@ -61,6 +61,6 @@ export class SimulatedStorage extends MemoryStorage {
   override async syncDirectory(): Promise<void> {}
 
   #waitForDevice(): Promise<void> {
-    return new Promise((resolve) => this.#clock.after(flushTimeMs(this.#random), resolve));
+    return sleep(this.#clock, flushTimeMs(this.#random));
   }
 }
