@@ -2,7 +2,7 @@
 import { StateError } from '@skarab/base';
 import { aclNames, CLUSTER_NAME, formatPrincipal, parsePrincipal } from '@skarab/security';
 import { UsageError } from '../../options/usage-error.ts';
-import type { AclsContext } from './acls-tool.ts';
+import type { AclsContext } from './acls-options.ts';
 
 type Arguments = AclsContext['args'];
 

@@ -13,7 +13,7 @@ import {
   selectedResources,
   selectedRules,
 } from './acl-rules.ts';
-import type { AclsContext } from './acls-tool.ts';
+import type { AclsContext } from './acls-options.ts';
 
 const entryLines = (entries: readonly AclEntry[]): string => entries.map((entry) => `\t${entryText(entry)}`).join('\n');
 

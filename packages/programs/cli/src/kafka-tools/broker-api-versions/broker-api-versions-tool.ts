@@ -1,9 +1,6 @@
 /** `skarab broker-api-versions` and `kafka-broker-api-versions.sh`. Source: org.apache.kafka.tools.BrokerApiVersionsCommand. */
-import { CONNECTION_OPTIONS, type KafkaTool, type ToolContext } from '../kafka-tool.ts';
-
-const options = { ...CONNECTION_OPTIONS, json: { help: 'Print one JSON object per broker.' } } as const;
-
-export type BrokerApiVersionsContext = ToolContext<keyof typeof options>;
+import { options } from './broker-api-versions-options.ts';
+import { type KafkaTool } from '../kafka-tool.ts';
 
 export const brokerApiVersionsTool: KafkaTool<keyof typeof options> = {
   name: 'broker-api-versions',

@@ -2,7 +2,7 @@
 import { KafkaError } from '@skarab/base';
 import { checkResponse } from '@skarab/client/admin';
 import { type ApiInfo, type ApiVersion, apis, apiVersionsApi, newApiVersionsRequest } from '@skarab/protocol';
-import type { BrokerApiVersionsContext } from './broker-api-versions-tool.ts';
+import type { BrokerApiVersionsContext } from './broker-api-versions-options.ts';
 
 export async function showApiVersions({ args, stdout, connect }: BrokerApiVersionsContext): Promise<void> {
   const client = await connect();

@@ -2,7 +2,7 @@
 import { randomUuid, systemRandom } from '@skarab/base';
 import type { ConfigResource } from '@skarab/client';
 import { allResults, alterConfigs, describeConfigs, listConfigResources, onlyResult } from '@skarab/client/admin';
-import type { ClientMetricsContext } from './client-metrics-tool.ts';
+import type { ClientMetricsContext } from './client-metrics-options.ts';
 
 const type = 'CLIENT_METRICS';
 

@@ -1,7 +1,7 @@
 /** `skarab cluster` and `kafka-cluster.sh`. Source: org.apache.kafka.tools.ClusterTool. */
 import { StateError } from '@skarab/base';
 import { apiException } from '../../client/api-exception.ts';
-import type { KafkaTool, ToolContext } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
 
 const connection = {
   'bootstrap-server': {
@@ -40,8 +40,6 @@ const commands = {
     },
   },
 } as const;
-
-export type ClusterContext = ToolContext;
 
 export const clusterTool: KafkaTool = {
   name: 'cluster',

@@ -3,7 +3,7 @@ import { StateError } from '@skarab/base';
 import { unregisterBroker } from '@skarab/client/admin';
 import type { AdminClient } from '../../client/admin-client.ts';
 import { columns } from '../columns.ts';
-import type { ClusterContext } from './cluster-tool.ts';
+import type { ClusterContext } from './cluster-options.ts';
 
 export async function manageCluster(context: ClusterContext): Promise<void> {
   const { args, stdout, connect } = context;

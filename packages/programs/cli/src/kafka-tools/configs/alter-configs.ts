@@ -16,7 +16,7 @@ import { parseProperties } from '@skarab/config';
 import { MIN_SCRAM_ITERATIONS, scramMechanism } from '@skarab/security';
 import type { AdminClient } from '../../client/admin-client.ts';
 import { readTextFile } from '../input-file.ts';
-import type { ConfigsContext } from './configs-tool.ts';
+import type { ConfigsContext } from './configs-options.ts';
 import { type ConfigsArguments, type SelectedEntities, selectedEntities } from './entities.ts';
 import { QUOTA_ENTITIES, RESOURCE_TYPES } from './entity-types.ts';
 

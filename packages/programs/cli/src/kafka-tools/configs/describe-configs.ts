@@ -12,7 +12,7 @@ import {
 import { formatValue } from '@skarab/config';
 import type { AdminClient } from '../../client/admin-client.ts';
 import { allTopics } from '../topics/find-topics.ts';
-import type { ConfigsContext } from './configs-tool.ts';
+import type { ConfigsContext } from './configs-options.ts';
 import { selectedEntities } from './entities.ts';
 import { QUOTA_ENTITIES, RESOURCE_TYPES } from './entity-types.ts';
 

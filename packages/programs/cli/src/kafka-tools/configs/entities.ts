@@ -1,7 +1,7 @@
 /** The entities that the options of `skarab configs` select. */
 import { UsageError } from '../../options/usage-error.ts';
 import type { ToolArguments } from '../tool-arguments.ts';
-import type { ConfigsOption } from './configs-tool.ts';
+import type { ConfigsOption } from './configs-options.ts';
 
 export type ConfigsArguments = ToolArguments<ConfigsOption>;
 

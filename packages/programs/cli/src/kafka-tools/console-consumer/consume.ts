@@ -3,7 +3,7 @@ import { type ConsumerRecord, Kafka } from '@skarab/client';
 import { errorText } from '../../error-text.ts';
 import { type MessageFormatter, messageFormatter } from '../console-tools/message-formatters.ts';
 import { printRecords } from '../console-tools/print-records.ts';
-import type { ConsoleConsumerContext } from './console-consumer-tool.ts';
+import type { ConsoleConsumerContext } from './console-consumer-options.ts';
 import { consumerProperties } from './consumer-properties.ts';
 
 export async function consume(context: ConsoleConsumerContext): Promise<number> {

@@ -3,7 +3,7 @@ import { UsageError } from '../../options/usage-error.ts';
 import { mergedProperties } from '../client-options.ts';
 import { selectedGroup } from '../console-tools/group-id.ts';
 import { renamedValues } from '../console-tools/renamed-options.ts';
-import { CONSUMER_CONFIG, CONSUMER_PROPERTY, type ConsoleConsumerContext } from './console-consumer-tool.ts';
+import { CONSUMER_CONFIG, CONSUMER_PROPERTY, type ConsoleConsumerContext } from './console-consumer-options.ts';
 
 const MAX_GENERATED_GROUP = 100_000;
 

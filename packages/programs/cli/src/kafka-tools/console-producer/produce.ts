@@ -5,7 +5,7 @@ import { toNewMessage, toRecord } from '@skarab/testing/new-message';
 import { mergedProperties } from '../client-options.ts';
 import { renamedValues } from '../console-tools/renamed-options.ts';
 import { StopRequest } from '../stop-request.ts';
-import { type ConsoleProducerContext, READER_PROPERTY, RECORDS_LOST } from './console-producer-tool.ts';
+import { type ConsoleProducerContext, READER_PROPERTY, RECORDS_LOST } from './console-producer-options.ts';
 import { LineReader } from './line-reader.ts';
 import { producerProperties } from './producer-properties.ts';
 

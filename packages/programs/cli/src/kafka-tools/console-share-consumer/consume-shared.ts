@@ -6,7 +6,7 @@ import { selectedGroup } from '../console-tools/group-id.ts';
 import { type MessageFormatter, messageFormatter } from '../console-tools/message-formatters.ts';
 import { printRecords } from '../console-tools/print-records.ts';
 import { renamedValues } from '../console-tools/renamed-options.ts';
-import { CONSUMER_CONFIG, CONSUMER_PROPERTY, type ConsoleShareConsumerContext } from './console-share-consumer-tool.ts';
+import { CONSUMER_CONFIG, CONSUMER_PROPERTY, type ConsoleShareConsumerContext } from './console-share-consumer-options.ts';
 
 export async function consumeShared(context: ConsoleShareConsumerContext): Promise<number> {
   const { args, stderr } = context;

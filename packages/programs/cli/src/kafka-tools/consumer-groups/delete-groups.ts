@@ -5,7 +5,7 @@ import { apiException } from '../../client/api-exception.ts';
 import { listConsumerGroups } from '../../client/group-requests.ts';
 import { deleteGroupOffsets } from '../group-tools/delete-offsets.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
-import type { ConsumerGroupsContext } from './consumer-groups-tool.ts';
+import type { ConsumerGroupsContext } from './consumer-groups-options.ts';
 
 const quoted = (groups: readonly string[]): string => groups.map((group) => `'${group}'`).join(', ');
 

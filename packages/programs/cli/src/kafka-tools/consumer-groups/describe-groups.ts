@@ -8,7 +8,7 @@ import { leadersOf, partitionName } from '../../client/leader-requests.ts';
 import { columns, widthOf } from '../columns.ts';
 import { offsetsAt } from '../group-tools/new-offsets.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
-import type { ConsumerGroupsContext } from './consumer-groups-tool.ts';
+import type { ConsumerGroupsContext } from './consumer-groups-options.ts';
 
 const MISSING = '-';
 const MIN_WIDTH = 15;

@@ -2,7 +2,7 @@
 import { CONSUMER_GROUP_TYPES, listConsumerGroups } from '../../client/group-requests.ts';
 import { columns, widthOf } from '../columns.ts';
 import { connectWithTimeout, parseNames } from '../group-tools/select-groups.ts';
-import type { ConsumerGroupsContext } from './consumer-groups-tool.ts';
+import type { ConsumerGroupsContext } from './consumer-groups-options.ts';
 
 const STATES = [
   'PreparingRebalance',

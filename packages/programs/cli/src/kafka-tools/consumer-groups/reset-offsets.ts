@@ -15,7 +15,7 @@ import {
 } from '../group-tools/new-offsets.ts';
 import { formatOffsets, type NewOffset } from '../group-tools/offsets-csv.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
-import type { ConsumerGroupsContext } from './consumer-groups-tool.ts';
+import type { ConsumerGroupsContext } from './consumer-groups-options.ts';
 
 export async function resetOffsets(context: ConsumerGroupsContext): Promise<void> {
   const { args, stdout } = context;

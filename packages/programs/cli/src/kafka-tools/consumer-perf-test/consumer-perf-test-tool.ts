@@ -1,17 +1,7 @@
 /** `skarab consumer-perf-test` and `kafka-consumer-perf-test.sh`. Source: org.apache.kafka.tools.ConsumerPerformance. */
-import type { KafkaTool, ToolContext } from '../kafka-tool.ts';
-import { checkPerfOptions, PERF_OPTIONS, requireOne } from '../perf-tools/perf-options.ts';
-
-const options = {
-  ...PERF_OPTIONS,
-  include: { value: 'REGEX', help: 'Read all topics whose names match this regular expression.' },
-  group: { value: 'GROUP', help: 'The consumer group. Default: a new one.' },
-  'from-latest': { help: 'Start with new records if the group has not committed an offset. Default: the first one.' },
-  'fetch-size': { value: 'BYTES', help: 'How many bytes of a partition a response may contain. Default: 1048576.' },
-  'show-detailed-stats': { help: 'Print a line for each interval instead of one for the whole test.' },
-} as const;
-
-export type ConsumerPerfTestContext = ToolContext<keyof typeof options>;
+import { options } from './consumer-perf-test-options.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { checkPerfOptions, requireOne } from '../perf-tools/perf-options.ts';
 
 export const consumerPerfTestTool: KafkaTool<keyof typeof options> = {
   name: 'consumer-perf-test',

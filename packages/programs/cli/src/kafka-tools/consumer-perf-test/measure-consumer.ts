@@ -4,7 +4,7 @@ import { outputsOf } from '../json-output.ts';
 import { metricsTable } from '../perf-tools/metrics-table.ts';
 import { BYTES_PER_MB, perfRun, timeoutWarning } from '../perf-tools/perf-run.ts';
 import { StopRequest } from '../stop-request.ts';
-import type { ConsumerPerfTestContext } from './consumer-perf-test-tool.ts';
+import type { ConsumerPerfTestContext } from './consumer-perf-test-options.ts';
 import { JoinTime } from './join-time.ts';
 
 const MAX_GENERATED_GROUP = 100_000;

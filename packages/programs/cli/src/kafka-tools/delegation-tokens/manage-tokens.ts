@@ -10,7 +10,7 @@ import {
 import { formatPrincipal, parsePrincipal } from '@skarab/security';
 import type { Output } from '../../program.ts';
 import { columns } from '../columns.ts';
-import type { DelegationTokensContext } from './delegation-tokens-tool.ts';
+import type { DelegationTokensContext } from './delegation-tokens-options.ts';
 
 const HEADER = ['TOKENID', 'HMAC', 'OWNER', 'REQUESTER', 'RENEWERS', 'ISSUEDATE', 'EXPIRYDATE', 'MAXDATE'];
 const WIDTHS = [15, 30, 15, 15, 25, 15, 15, 15];

@@ -1,16 +1,6 @@
 /** `skarab delete-records` and `kafka-delete-records.sh`. Source: org.apache.kafka.tools.DeleteRecordsCommand. */
-import { CONNECTION_OPTIONS, type KafkaTool, type ToolContext } from '../kafka-tool.ts';
-
-const options = {
-  ...CONNECTION_OPTIONS,
-  'offset-json-file': {
-    value: 'FILE',
-    help: 'The new first offset of each partition: {"partitions": [{"topic": "orders", "partition": 1, "offset": 100}], "version": 1}. An offset of -1 deletes all records.',
-  },
-  json: { help: 'Print one JSON object per partition.' },
-} as const;
-
-export type DeleteRecordsContext = ToolContext<keyof typeof options>;
+import { options } from './delete-records-options.ts';
+import { type KafkaTool } from '../kafka-tool.ts';
 
 export const deleteRecordsTool: KafkaTool<keyof typeof options> = {
   name: 'delete-records',

@@ -5,7 +5,7 @@ import { deleteRecords as deleteThem } from '@skarab/client/admin';
 import { apiException } from '../../client/api-exception.ts';
 import { partitionName } from '../../client/leader-requests.ts';
 import { readTextFile } from '../input-file.ts';
-import type { DeleteRecordsContext } from './delete-records-tool.ts';
+import type { DeleteRecordsContext } from './delete-records-options.ts';
 
 export async function deleteRecords({ args, stdout, connect }: DeleteRecordsContext): Promise<void> {
   const partitions = parseOffsets(readTextFile(args.value('offset-json-file')!));

@@ -7,7 +7,7 @@ import { decrementSequence } from '@skarab/records';
 import type { Output } from '../../program.ts';
 import { type Outputs, outputsOf } from '../json-output.ts';
 import { dumpOffsetIndex, dumpTimeIndex, dumpTransactionIndex } from './dump-indexes.ts';
-import type { DumpLogContext } from './dump-log-tool.ts';
+import type { DumpLogContext } from './dump-log-options.ts';
 import { dumpSegment } from './dump-segment.ts';
 
 /** Problems by their title and file, printed after everything else. */

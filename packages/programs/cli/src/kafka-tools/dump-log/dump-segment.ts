@@ -21,7 +21,7 @@ import {
 } from '@skarab/records';
 import { SegmentFile } from '../segment-file.ts';
 import { type Findings, fieldTexts, optionalText } from './dump-files.ts';
-import type { DumpLogContext } from './dump-log-tool.ts';
+import type { DumpLogContext } from './dump-log-options.ts';
 import { type RecordText, recordTexts } from './record-texts.ts';
 
 export function dumpSegment(

@@ -14,7 +14,7 @@ import {
 import { recordJson } from '@skarab/protocol/record-json';
 import type { DecodedRecord } from '@skarab/records';
 import { remoteLogMetadataText } from '../remote-log-metadata-text.ts';
-import type { DumpLogContext } from './dump-log-tool.ts';
+import type { DumpLogContext } from './dump-log-options.ts';
 
 type RecordContent = Pick<DecodedRecord, 'offset' | 'key' | 'value'>;
 

@@ -10,7 +10,7 @@ import { mergedProperties } from '../client-options.ts';
 import { javaDouble } from '../console-tools/deserializers.ts';
 import { outputsOf } from '../json-output.ts';
 import { StopRequest } from '../stop-request.ts';
-import type { E2eLatencyContext } from './e2e-latency-tool.ts';
+import type { E2eLatencyContext } from './e2e-latency-options.ts';
 
 const TIMEOUT_MS = 60_000;
 const PROGRESS_INTERVAL = 1000;

@@ -3,7 +3,7 @@
 import { apiException } from '../../client/api-exception.ts';
 import { UsageError } from '../../options/usage-error.ts';
 import { JSON_RESULT_OPTION } from '../json-output.ts';
-import type { KafkaTool, ToolContext } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
 
 const feature = {
   value: 'FEATURE=LEVEL',
@@ -16,8 +16,6 @@ const releaseVersion = {
 } as const;
 const metadata = { value: 'VERSION', help: 'The former way to set metadata.version, such as 4.3-IV0.' } as const;
 const dryRun = { help: 'Only check whether this is possible.' } as const;
-
-export type FeaturesContext = ToolContext;
 
 export const featuresTool: KafkaTool = {
   name: 'features',

@@ -10,7 +10,7 @@ import {
 } from '@skarab/metadata';
 import { parseLevel, printFeatureDependencies, printVersionMapping } from '../../kafka-storage/feature-tables.ts';
 import { outputsOf } from '../json-output.ts';
-import type { FeaturesContext } from './features-tool.ts';
+import type { FeaturesContext } from './features-options.ts';
 
 export async function manageFeatures(context: FeaturesContext): Promise<void> {
   const { args } = context;

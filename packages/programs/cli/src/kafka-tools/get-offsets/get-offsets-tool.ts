@@ -1,25 +1,8 @@
 /** `skarab get-offsets` and `kafka-get-offsets.sh`. Source: org.apache.kafka.tools.GetOffsetShell. */
+import { options } from './get-offsets-options.ts';
 import { errorText } from '../../error-text.ts';
 import { UsageError } from '../../options/usage-error.ts';
-import { CONNECTION_OPTIONS, type KafkaTool, type ToolContext } from '../kafka-tool.ts';
-
-const options = {
-  ...CONNECTION_OPTIONS,
-  topic: { value: 'TOPIC', help: 'A regular expression for the topics; all topics by default.' },
-  partitions: { value: 'IDS', help: 'Partitions, separated by commas; all partitions by default.' },
-  'topic-partitions': {
-    value: 'LIST',
-    help: 'Topics with partitions, such as orders:0,logs:2-5,.*:-3. The upper end of a range is exclusive.',
-  },
-  time: {
-    value: 'TIME',
-    help: 'latest, earliest, max-timestamp, earliest-local, latest-tiered, earliest-pending-upload, or a timestamp in ms; latest by default.',
-  },
-  'exclude-internal-topics': { help: "Omit Kafka's internal topics." },
-  json: { help: 'Print one JSON object per partition.' },
-} as const;
-
-export type GetOffsetsContext = ToolContext<keyof typeof options>;
+import { type KafkaTool } from '../kafka-tool.ts';
 
 export const getOffsetsTool: KafkaTool<keyof typeof options> = {
   name: 'get-offsets',

@@ -6,7 +6,7 @@ import { apiException } from '../../client/api-exception.ts';
 import { partitionName } from '../../client/leader-requests.ts';
 import { topicPattern } from '../topic-pattern.ts';
 import { allTopics } from '../topics/find-topics.ts';
-import type { GetOffsetsContext } from './get-offsets-tool.ts';
+import type { GetOffsetsContext } from './get-offsets-options.ts';
 
 /** By their timestamps, from -1 on. */
 const NAMED_TIMES = [

@@ -1,7 +1,7 @@
 /** `--list` of `skarab groups`. */
 import { listGroups } from '@skarab/client/admin';
 import { columns, widthOf } from '../columns.ts';
-import type { GroupsContext } from './groups-tool.ts';
+import type { GroupsContext } from './groups-options.ts';
 
 const MIN_WIDTH = 20;
 

@@ -6,7 +6,7 @@ import { ApiError, ErrorCode } from '@skarab/protocol';
 import { apiException } from '../../client/api-exception.ts';
 import { partitionName } from '../../client/leader-requests.ts';
 import { readJsonFile } from '../input-file.ts';
-import type { LeaderElectionContext } from './leader-election-tool.ts';
+import type { LeaderElectionContext } from './leader-election-options.ts';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 

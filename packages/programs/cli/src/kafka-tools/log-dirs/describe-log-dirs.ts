@@ -3,7 +3,7 @@ import { StateError } from '@skarab/base';
 import type { LogDir } from '@skarab/client';
 import { allResults, describeLogDirs as describeThem } from '@skarab/client/admin';
 import { exceptionClass } from '../../client/api-exception.ts';
-import type { LogDirsContext } from './log-dirs-tool.ts';
+import type { LogDirsContext } from './log-dirs-options.ts';
 
 export async function describeLogDirs({ args, stdout, connect }: LogDirsContext): Promise<void> {
   const topics = namesIn(args.value('topic-list'));

@@ -1,15 +1,6 @@
 /** `skarab log-dirs` and `kafka-log-dirs.sh`. Source: org.apache.kafka.tools.LogDirsCommand. */
-import { CONNECTION_OPTIONS, type KafkaTool, type ToolContext } from '../kafka-tool.ts';
-
-const options = {
-  ...CONNECTION_OPTIONS,
-  describe: { help: 'Show the log directories with the sizes of their partitions.' },
-  'topic-list': { value: 'TOPICS', help: 'Only these topics, separated by commas.' },
-  'broker-list': { value: 'IDS', help: 'Only these brokers, separated by commas.' },
-  json: { help: 'Print only the line of JSON.' },
-} as const;
-
-export type LogDirsContext = ToolContext<keyof typeof options>;
+import { options } from './log-dirs-options.ts';
+import { type KafkaTool } from '../kafka-tool.ts';
 
 export const logDirsTool: KafkaTool<keyof typeof options> = {
   name: 'log-dirs',

@@ -8,7 +8,7 @@ import { parseProperties } from '@skarab/config';
 import { decodeMetaProperties, META_PROPERTIES } from '@skarab/log';
 import { readTextFile } from '../input-file.ts';
 import { checkUuidText } from '../uuid-text.ts';
-import type { MetadataQuorumContext } from './metadata-quorum-tool.ts';
+import type { MetadataQuorumContext } from './metadata-quorum-options.ts';
 
 const HINT = 'Is this a valid controller configuration file?';
 

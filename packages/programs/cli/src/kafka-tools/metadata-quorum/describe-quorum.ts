@@ -4,7 +4,7 @@ import type { QuorumDescription, QuorumReplica } from '@skarab/client';
 import { describeQuorum } from '@skarab/client/admin';
 import { printTable } from '../table.ts';
 import { endpointText } from './change-voters.ts';
-import type { MetadataQuorumContext } from './metadata-quorum-tool.ts';
+import type { MetadataQuorumContext } from './metadata-quorum-options.ts';
 
 export async function describeQuorumState(context: MetadataQuorumContext): Promise<void> {
   const { args, stdout, connect } = context;

@@ -1,10 +1,8 @@
 /** `skarab metadata-quorum` and `kafka-metadata-quorum.sh`. Source: org.apache.kafka.tools.MetadataQuorumCommand. */
 import { apiException } from '../../client/api-exception.ts';
-import type { KafkaTool, ToolContext } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
 
 const dryRun = { help: 'Only show what would be done.' } as const;
-
-export type MetadataQuorumContext = ToolContext;
 
 export const metadataQuorumTool: KafkaTool = {
   name: 'metadata-quorum',

@@ -12,7 +12,7 @@ import { metricsTable } from '../perf-tools/metrics-table.ts';
 import { pauseMs } from '../perf-tools/send-pace.ts';
 import { StopRequest } from '../stop-request.ts';
 import { LatencyReport } from './latency-report.ts';
-import type { ProducerPerfTestContext } from './producer-perf-test-tool.ts';
+import type { ProducerPerfTestContext } from './producer-perf-test-options.ts';
 
 const LETTERS = 26;
 const FIRST_LETTER = 65;

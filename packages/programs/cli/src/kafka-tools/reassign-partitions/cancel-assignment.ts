@@ -5,7 +5,7 @@ import { TerseFailure } from '../../terse-failure.ts';
 import { placesOf } from './current-assignment.ts';
 import { DEFAULT_MOVE_TIMEOUT_MS, refusalsIn } from './execute-assignment.ts';
 import { isMoving, startMoves } from './log-dir-moves.ts';
-import type { ReassignContext } from './reassign-partitions-tool.ts';
+import type { ReassignContext } from './reassign-partitions-options.ts';
 import { byPartition, readReassignment, replicaName } from './reassignment-file.ts';
 import { clearThrottles } from './throttles.ts';
 

@@ -7,7 +7,7 @@ import { partitionName } from '../../client/leader-requests.ts';
 import { TerseFailure } from '../../terse-failure.ts';
 import { directoriesOf, partitionsOfExisting } from './current-assignment.ts';
 import { startMoves } from './log-dir-moves.ts';
-import type { ReassignContext } from './reassign-partitions-tool.ts';
+import type { ReassignContext } from './reassign-partitions-options.ts';
 import {
   byPartition,
   duplicatesIn,

@@ -4,7 +4,7 @@ import { placeReplicas } from '@skarab/metadata';
 import type { AdminClient } from '../../client/admin-client.ts';
 import { readJsonFile } from '../input-file.ts';
 import { directoriesOf, partitionsOfExisting } from './current-assignment.ts';
-import type { ReassignContext } from './reassign-partitions-tool.ts';
+import type { ReassignContext } from './reassign-partitions-options.ts';
 import { duplicatesIn, formatReassignment, type PartitionReplicas } from './reassignment-file.ts';
 
 type Broker = Parameters<typeof placeReplicas>[2] extends Iterable<infer T> ? T : never;

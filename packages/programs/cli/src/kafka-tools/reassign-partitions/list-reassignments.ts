@@ -1,7 +1,7 @@
 /** `--list` of `skarab reassign-partitions`. */
 import { listReassignments } from '@skarab/client/admin';
 import { partitionName } from '../../client/leader-requests.ts';
-import type { ReassignContext } from './reassign-partitions-tool.ts';
+import type { ReassignContext } from './reassign-partitions-options.ts';
 import { byPartition } from './reassignment-file.ts';
 
 export async function printReassignments({ args, stdout, connect }: ReassignContext): Promise<void> {

@@ -5,7 +5,7 @@ import { partitionName } from '../../client/leader-requests.ts';
 import type { Output } from '../../program.ts';
 import { partitionsOf, placesOf } from './current-assignment.ts';
 import { isMoving, moveState } from './log-dir-moves.ts';
-import type { ReassignContext } from './reassign-partitions-tool.ts';
+import type { ReassignContext } from './reassign-partitions-options.ts';
 import { byPartition, byReplica, readReassignment, replicaName } from './reassignment-file.ts';
 import { clearThrottles } from './throttles.ts';
 

@@ -14,7 +14,7 @@ import { topicPattern } from '../topic-pattern.ts';
 import { allTopics } from '../topics/find-topics.ts';
 import { compareReplicas } from './compare-replicas.ts';
 import { type FetchLimits, fetchReplicas, type VerifiedPartition } from './fetch-replicas.ts';
-import type { ReplicaVerificationContext } from './replica-verification-tool.ts';
+import type { ReplicaVerificationContext } from './replica-verification-options.ts';
 
 /** Values of `--time` with a meaning of their own. */
 const [LATEST, EARLIEST] = [-1n, -2n];

@@ -5,7 +5,7 @@ import { outputsOf } from '../json-output.ts';
 import { metricsTable } from '../perf-tools/metrics-table.ts';
 import { BYTES_PER_MB, perfRun, timeoutWarning } from '../perf-tools/perf-run.ts';
 import { StopRequest } from '../stop-request.ts';
-import type { ShareConsumerPerfTestContext } from './share-consumer-perf-test-tool.ts';
+import type { ShareConsumerPerfTestContext } from './share-consumer-perf-test-options.ts';
 
 const HEADER = 'start.time, end.time, data.consumed.in.MB, MB.sec, nMsg.sec, data.consumed.in.nMsg, fetch.time.ms\n';
 

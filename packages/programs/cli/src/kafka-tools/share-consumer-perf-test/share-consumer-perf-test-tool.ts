@@ -1,17 +1,7 @@
 /** `skarab share-consumer-perf-test` and `kafka-share-consumer-perf-test.sh`. Source: org.apache.kafka.tools.ShareConsumerPerformance. */
-import type { KafkaTool, ToolContext } from '../kafka-tool.ts';
-import { checkPerfOptions, PERF_OPTIONS } from '../perf-tools/perf-options.ts';
-
-const options = {
-  ...PERF_OPTIONS,
-  group: { value: 'GROUP', help: 'The share group. Default: perf-share-consumer.' },
-  'fetch-size': { value: 'BYTES', help: 'How many bytes a response may contain. Default: 1048576.' },
-  threads: { value: 'COUNT', help: 'How many members of the group share the work. Default: 1.' },
-  'show-detailed-stats': { help: 'Also print a line for each member and interval.' },
-  'show-consumer-stats': { help: 'Also print a line for each member.' },
-} as const;
-
-export type ShareConsumerPerfTestContext = ToolContext<keyof typeof options>;
+import { options } from './share-consumer-perf-test-options.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { checkPerfOptions } from '../perf-tools/perf-options.ts';
 
 export const shareConsumerPerfTestTool: KafkaTool<keyof typeof options> = {
   name: 'share-consumer-perf-test',

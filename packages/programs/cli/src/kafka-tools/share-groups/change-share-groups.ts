@@ -19,7 +19,7 @@ import { deletePresentGroups, type GroupKind } from '../group-tools/delete-group
 import { checkPartitions, namedPartitions, newOffsets, printNewOffsets } from '../group-tools/new-offsets.ts';
 import type { NewOffset } from '../group-tools/offsets-csv.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
-import type { ShareGroupsContext } from './share-groups-tool.ts';
+import type { ShareGroupsContext } from './share-groups-options.ts';
 
 const KIND: GroupKind = {
   name: 'Share',

@@ -11,7 +11,7 @@ import {
 import { columns, widthOf } from '../columns.ts';
 import { printGroupList } from '../group-tools/print-group-list.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
-import type { ShareGroupsContext } from './share-groups-tool.ts';
+import type { ShareGroupsContext } from './share-groups-options.ts';
 
 const STATES = ['Stable', 'Dead', 'Empty'] as const;
 const MIN_WIDTH = 15;

@@ -1,38 +1,10 @@
 /** `skarab share-groups` and `kafka-share-groups.sh`. Source: org.apache.kafka.tools.consumer.group.ShareGroupCommand. */
+import { type OptionName, options } from './share-groups-options.ts';
 import { apiException } from '../../client/api-exception.ts';
 import { UsageError } from '../../options/usage-error.ts';
 import { TerseFailure } from '../../terse-failure.ts';
-import {
-  checkDescribe,
-  checkExecution,
-  checkScenarios,
-  GROUP_OPTIONS,
-  requireOneAction,
-} from '../group-tools/group-options.ts';
-import { CONNECTION_OPTIONS, type KafkaTool, type ToolContext } from '../kafka-tool.ts';
-
-const options = {
-  ...CONNECTION_OPTIONS,
-  list: { help: 'List share groups.' },
-  describe: { help: 'Show the start offsets and the lag of share groups, or their members or state.' },
-  delete: { help: 'Delete share groups without members.' },
-  'reset-offsets': {
-    help: 'Change the start offsets of a share group without members. Needs --group, topics, a new position, and --execute or --dry-run.',
-  },
-  'delete-offsets': { help: 'Delete the start offsets of topics. Needs --group and --topic.' },
-  group: { value: 'GROUP', help: 'The share group; may be repeated.' },
-  'all-groups': { help: 'All share groups.' },
-  topic: {
-    value: 'TOPIC',
-    help: 'With --delete-offsets and --reset-offsets: a topic, or with the latter some of its partitions such as orders:0,1; may be repeated.',
-  },
-  'all-topics': { help: 'With --reset-offsets: all topics of the group.' },
-  verbose: { availableIf: ['describe'], help: 'With --describe: show epochs too.' },
-  ...GROUP_OPTIONS,
-} as const;
-
-type OptionName = keyof typeof options;
-export type ShareGroupsContext = ToolContext<OptionName>;
+import { checkDescribe, checkExecution, checkScenarios, requireOneAction } from '../group-tools/group-options.ts';
+import { type KafkaTool } from '../kafka-tool.ts';
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const;
 const SCENARIOS = ['to-datetime', 'to-earliest', 'to-latest'] as const;

@@ -8,7 +8,7 @@ import { offsetsAt } from '../group-tools/new-offsets.ts';
 import type { NewOffset } from '../group-tools/offsets-csv.ts';
 import { parseDateTime, parseDuration } from '../group-tools/reset-time.ts';
 import { readTextFile } from '../input-file.ts';
-import type { StreamsApplicationResetContext } from './streams-application-reset-tool.ts';
+import type { StreamsApplicationResetContext } from './streams-application-reset-options.ts';
 
 type OffsetOf = (partition: TopicPartition) => number;
 

@@ -13,7 +13,7 @@ import type { NewOffset } from '../group-tools/offsets-csv.ts';
 import { outputsOf } from '../json-output.ts';
 import { allTopics } from '../topics/find-topics.ts';
 import { inputOffsets } from './input-offsets.ts';
-import type { StreamsApplicationResetContext } from './streams-application-reset-tool.ts';
+import type { StreamsApplicationResetContext } from './streams-application-reset-options.ts';
 
 const list = (names: readonly string[]): string => `[${names.join(', ')}]`;
 

@@ -7,7 +7,7 @@ import { deleteGroupOffsets } from '../group-tools/delete-offsets.ts';
 import { deleteTopics, internalTopicsOf } from '../group-tools/internal-topics.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
 import { committedInputs } from './committed-inputs.ts';
-import type { StreamsGroupsContext } from './streams-groups-tool.ts';
+import type { StreamsGroupsContext } from './streams-groups-options.ts';
 
 const KIND: GroupKind = {
   name: 'Streams',

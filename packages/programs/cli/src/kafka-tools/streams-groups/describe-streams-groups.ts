@@ -9,7 +9,7 @@ import { columns, widthOf } from '../columns.ts';
 import { offsetsAt, sortPartitions } from '../group-tools/new-offsets.ts';
 import { printGroupList } from '../group-tools/print-group-list.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
-import type { StreamsGroupsContext } from './streams-groups-tool.ts';
+import type { StreamsGroupsContext } from './streams-groups-options.ts';
 
 const STATES = ['Stable', 'Dead', 'Empty', 'Assigning', 'Reconciling', 'NotReady'] as const;
 const MIN_WIDTH = 15;

@@ -14,7 +14,7 @@ import { checkPartitions, namedPartitions, newOffsets, sortPartitions } from '..
 import { formatOffsets, type NewOffset } from '../group-tools/offsets-csv.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
 import { committedInputs } from './committed-inputs.ts';
-import type { StreamsGroupsContext } from './streams-groups-tool.ts';
+import type { StreamsGroupsContext } from './streams-groups-options.ts';
 
 const WIDTHS = [30, 30, 10, 15];
 

@@ -8,7 +8,7 @@ import {
   describeTopics,
 } from '@skarab/client/admin';
 import { findTopics } from './find-topics.ts';
-import type { TopicsContext } from './topics-tool.ts';
+import type { TopicsContext } from './topics-options.ts';
 
 const MAX_REPLICATION_FACTOR = 32_767;
 /** As Kafka's tool. */

@@ -19,7 +19,7 @@ import {
 import type { AdminClient } from '../../client/admin-client.ts';
 import { checkUuidText } from '../uuid-text.ts';
 import { allTopics, findTopics } from './find-topics.ts';
-import type { TopicsArguments, TopicsContext } from './topics-tool.ts';
+import type { TopicsArguments, TopicsContext } from './topics-options.ts';
 
 const TOPIC_RESOURCE = 2;
 const PARTITIONS_PER_RESPONSE = 2000;

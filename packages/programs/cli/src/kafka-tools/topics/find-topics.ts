@@ -3,7 +3,7 @@ import { StateError } from '@skarab/base';
 import { type MetadataResponseTopic, metadataApi, newMetadataRequest } from '@skarab/protocol';
 import type { AdminClient } from '../../client/admin-client.ts';
 import { topicPattern } from '../topic-pattern.ts';
-import type { TopicsArguments } from './topics-tool.ts';
+import type { TopicsArguments } from './topics-options.ts';
 
 /** Returns the topics of a cluster, sorted by name. */
 export async function allTopics(client: AdminClient): Promise<(MetadataResponseTopic & { name: string })[]> {

@@ -13,7 +13,7 @@ import type { AdminClient } from '../../client/admin-client.ts';
 import { partitionName } from '../../client/leader-requests.ts';
 import { printTable } from '../table.ts';
 import { explained } from './explained.ts';
-import type { TransactionsContext } from './transactions-tool.ts';
+import type { TransactionsContext } from './transactions-options.ts';
 
 const PARTITIONS_PER_REQUEST = 500;
 const DEFAULT_TIMEOUT_MINUTES = 15;

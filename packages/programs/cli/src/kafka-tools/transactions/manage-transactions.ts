@@ -3,7 +3,7 @@ import { describeTransactions, fenceProducers, listTransactions, onlyResult } fr
 import { partitionName } from '../../client/leader-requests.ts';
 import { printTable } from '../table.ts';
 import { explained } from './explained.ts';
-import type { TransactionsContext } from './transactions-tool.ts';
+import type { TransactionsContext } from './transactions-options.ts';
 
 export async function manageTransactions(context: TransactionsContext): Promise<void> {
   const { args, connect } = context;

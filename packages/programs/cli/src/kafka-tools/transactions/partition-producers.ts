@@ -6,7 +6,7 @@ import type { AdminClient } from '../../client/admin-client.ts';
 import { partitionName } from '../../client/leader-requests.ts';
 import { printTable } from '../table.ts';
 import { explained } from './explained.ts';
-import type { TransactionsContext } from './transactions-tool.ts';
+import type { TransactionsContext } from './transactions-options.ts';
 
 export async function managePartitionProducers(context: TransactionsContext): Promise<void> {
   const { args, connect } = context;

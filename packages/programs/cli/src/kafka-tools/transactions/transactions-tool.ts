@@ -1,13 +1,11 @@
 /** `skarab transactions` and `kafka-transactions.sh`. Source: org.apache.kafka.tools.TransactionsCommand. */
 import { errorText } from '../../error-text.ts';
-import type { KafkaTool, ToolContext } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
 
 const topic = { value: 'TOPIC', required: true, help: 'The topic.' } as const;
 const partition = { value: 'ID', required: true, bits: 32, help: 'The partition.' } as const;
 const transactionalId = { value: 'ID', required: true, help: 'The transactional ID.' } as const;
 const json = { help: 'Print one JSON object per line.' } as const;
-
-export type TransactionsContext = ToolContext;
 
 export const transactionsTool: KafkaTool = {
   name: 'transactions',

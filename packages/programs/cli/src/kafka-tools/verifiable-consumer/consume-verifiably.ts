@@ -4,7 +4,7 @@ import { errorText } from '../../error-text.ts';
 import { mergedProperties } from '../client-options.ts';
 import { StopRequest } from '../stop-request.ts';
 import { eventPrinter } from '../verifiable-tools/events.ts';
-import type { VerifiableConsumerContext } from './verifiable-consumer-tool.ts';
+import type { VerifiableConsumerContext } from './verifiable-consumer-options.ts';
 
 const partitionsOf = (partitions: readonly TopicPartition[]) => ({
   partitions: partitions.map(({ topic, partition }) => ({ topic, partition })),

@@ -7,7 +7,7 @@ import { mergedProperties } from '../client-options.ts';
 import { pauseMs } from '../perf-tools/send-pace.ts';
 import { StopRequest } from '../stop-request.ts';
 import { eventPrinter } from '../verifiable-tools/events.ts';
-import type { VerifiableProducerContext } from './verifiable-producer-tool.ts';
+import type { VerifiableProducerContext } from './verifiable-producer-options.ts';
 
 export async function produceNumbers({ args, stdout, endRequested }: VerifiableProducerContext): Promise<number> {
   const print = eventPrinter(stdout);

@@ -5,7 +5,7 @@ import { errorText } from '../../error-text.ts';
 import { mergedProperties } from '../client-options.ts';
 import { StopRequest } from '../stop-request.ts';
 import { eventPrinter } from '../verifiable-tools/events.ts';
-import type { VerifiableShareConsumerContext } from './verifiable-share-consumer-tool.ts';
+import type { VerifiableShareConsumerContext } from './verifiable-share-consumer-options.ts';
 
 type TextRecord = ShareRecord<string, string>;
 

@@ -1,23 +1,7 @@
 /** `skarab verifiable-share-consumer` and `kafka-verifiable-share-consumer.sh`. Source: org.apache.kafka.tools.VerifiableShareConsumer. */
+import { options } from './verifiable-share-consumer-options.ts';
 import { UsageError } from '../../options/usage-error.ts';
-import type { KafkaTool, ToolContext } from '../kafka-tool.ts';
-import { VERIFIABLE_OPTIONS } from '../verifiable-tools/verifiable-options.ts';
-
-const options = {
-  ...VERIFIABLE_OPTIONS,
-  'group-id': { value: 'GROUP', required: true, help: 'The share group.' },
-  'acknowledgement-mode': {
-    value: 'MODE',
-    help: 'auto (the default), sync or async. The client acknowledges records in the background with all of them.',
-  },
-  'offset-reset-strategy': {
-    value: 'STRATEGY',
-    help: 'First set where the group starts without an offset: earliest or latest.',
-  },
-  verbose: { help: 'Also print each record.' },
-} as const;
-
-export type VerifiableShareConsumerContext = ToolContext<keyof typeof options>;
+import type { KafkaTool } from '../kafka-tool.ts';
 
 export const verifiableShareConsumerTool: KafkaTool<keyof typeof options> = {
   name: 'verifiable-share-consumer',

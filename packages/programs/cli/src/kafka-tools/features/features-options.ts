@@ -1,0 +1,5 @@
+/** The options of `kafka-features.sh`. */
+import { type ToolContext } from '../kafka-tool.ts';
+
+
+export type FeaturesContext = ToolContext;

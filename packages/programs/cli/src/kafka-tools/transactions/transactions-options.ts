@@ -1,0 +1,5 @@
+/** The options of `kafka-transactions.sh`. */
+import { type ToolContext } from '../kafka-tool.ts';
+
+
+export type TransactionsContext = ToolContext;

@@ -1,0 +1,20 @@
+/** The options of `kafka-verifiable-share-consumer.sh`. */
+import { VERIFIABLE_OPTIONS } from '../verifiable-tools/verifiable-options.ts';
+import { type ToolContext } from '../kafka-tool.ts';
+
+
+export const options = {
+  ...VERIFIABLE_OPTIONS,
+  'group-id': { value: 'GROUP', required: true, help: 'The share group.' },
+  'acknowledgement-mode': {
+    value: 'MODE',
+    help: 'auto (the default), sync or async. The client acknowledges records in the background with all of them.',
+  },
+  'offset-reset-strategy': {
+    value: 'STRATEGY',
+    help: 'First set where the group starts without an offset: earliest or latest.',
+  },
+  verbose: { help: 'Also print each record.' },
+} as const;
+
+export type VerifiableShareConsumerContext = ToolContext<keyof typeof options>;
