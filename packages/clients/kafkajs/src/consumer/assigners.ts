@@ -60,11 +60,11 @@ export const roundRobin: PartitionAssigner = ({ cluster }) => ({
         assignment: {} as Record<string, number[]>,
       }))
       .sort((a, b) => (a.memberId < b.memberId ? -1 : 1));
-    let turn = 0;
+    let next = 0;
     for (const topic of topics) {
       for (const { partitionId } of cluster.findTopicPartitionMetadata(topic)) {
-        while (!sorted[turn % sorted.length]!.topics.includes(topic)) turn++;
-        const { assignment } = sorted[turn++ % sorted.length]!;
+        while (!sorted[next % sorted.length]!.topics.includes(topic)) next++;
+        const { assignment } = sorted[next++ % sorted.length]!;
         assignment[topic] = [...(assignment[topic] ?? []), partitionId];
       }
     }

@@ -62,7 +62,7 @@ export class ObservedFetches {
     const partitions = assignedPartitions(group);
     for (const { topic, partition } of partitions) {
       const groupCount = [...groups.values()].filter((other) => isAssigned(other, topic, partition)).length;
-      const waiting = replicas.map((replica) => replica.get(topic, partition)?.waitingConsumers ?? 0);
+      const waiting = replicas.map((replica) => replica.get(topic, partition)?.watchers.consumerCount ?? 0);
       if (waiting.reduce((sum, count) => sum + count, 0) >= groupCount) this.#partitions.add(`${topic}-${partition}`);
     }
     return partitions.every(({ topic, partition }) => this.#partitions.has(`${topic}-${partition}`));

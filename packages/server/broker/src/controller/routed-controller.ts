@@ -10,22 +10,22 @@ interface ControllerRoutes {
   /** The active controller on another node; waits until there is one. Errors: ApiError NOT_CONTROLLER when this node leads. */
   readonly remote: ControllerApi;
   /** Maximum number of attempts per request. */
-  readonly maxTurns: number;
+  readonly maxAttempts: number;
 }
 
 /**
- * Chooses the controller at every call, and again when the leadership moves during the call. Errors: ApiError NOT_CONTROLLER after `maxTurns`.
+ * Chooses the controller at every call, and again when the leadership moves during the call. Errors: ApiError NOT_CONTROLLER after `maxAttempts`.
  * Walk: create-topics 3 — uses the controller of this node if it is active, otherwise the remote one.
  */
-export function routedController({ own, remote, maxTurns }: ControllerRoutes): ControllerApi {
+export function routedController({ own, remote, maxAttempts }: ControllerRoutes): ControllerApi {
   return controllerOf((name) => async (...args) => {
-    for (let turn = 1; ; turn++) {
+    for (let attempt = 1; ; attempt++) {
       const call = (own() ?? remote)[name] as AnyControllerCall;
       try {
         return await call(...args);
       } catch (error) {
         const hasMoved = error instanceof ApiError && error.errorCode === ErrorCode.NOT_CONTROLLER;
-        if (!hasMoved || turn >= maxTurns) throw error;
+        if (!hasMoved || attempt >= maxAttempts) throw error;
       }
     }
   });

@@ -407,7 +407,7 @@ test('drops only the partition whose damaged log cannot be truncated', () => {
   scene.leader.write('<a>');
   scene.round();
   const response = scene.serve(scene.fetcher.next(0));
-  scene.follower.partition.truncateTo = () => {
+  scene.follower.partition.log.truncateTo = () => {
     throw new CorruptDataError('a segment is damaged');
   };
   const data = newFetchResponsePartitionData({ divergingEpoch: { epoch: 1, endOffset: 0n } });

@@ -11,6 +11,7 @@
  * A response counts for a partition only if its fetch offset and leader epoch are still those of the request. Shape: reactor over the logs of its
  * partitions, times as arguments; the host sends. Source: kafka.server.AbstractFetcherThread, ReplicaFetcherThread.
  */
+import { appendAsFollower } from '../replica/partition-append.ts';
 import { CorruptDataError, type LogFields, type Logger, StorageError, toBytes, backoffMs } from '@skarab/base';
 import { type FetchPosition, FetchSessionHandler, type SessionRequest } from '@skarab/connections';
 import type { AppendResult } from '@skarab/log';
@@ -248,7 +249,7 @@ export class ReplicaFetcher {
     if (log.isBeingWritten) return;
     this.#guarded(key, followed, () => {
       if (bounds.endOffset < log.stagedEndOffset) this.#truncate(followed, bounds.endOffset);
-      else if (bounds.startOffset > log.stagedEndOffset) partition.truncateFullyAndStartAt(bounds.startOffset);
+      else if (bounds.startOffset > log.stagedEndOffset) log.truncateFullyAndStartAt(bounds.startOffset);
       followed.fetchOffset = log.stagedEndOffset;
       followed.lastFetchedEpoch = log.latestEpoch ?? -1;
       this.#options.logger.info(
@@ -294,7 +295,7 @@ export class ReplicaFetcher {
     }
     if (data.records === null || data.records.byteLength === 0) return true;
     const bytes = toBytes(data.records);
-    const result = partition.appendAsFollower(bytes, followed.leaderEpoch);
+    const result = appendAsFollower(partition.log, bytes, followed.leaderEpoch);
     if (result.errorCode !== ErrorCode.NONE) {
       this.#onBadData(key, followed, result, nowMs);
       return false;
@@ -318,7 +319,7 @@ export class ReplicaFetcher {
         'truncating a replica that diverges from its leader',
       );
     }
-    partition.truncateTo(offset);
+    partition.log.truncateTo(offset);
     followed.fetchOffset = log.stagedEndOffset;
   }
 

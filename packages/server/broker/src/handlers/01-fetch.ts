@@ -201,12 +201,12 @@ class FetchCall implements FetchWatcher {
       const local = topic === null ? undefined : this.#parts.replicas.get(topic, partition);
       if (local === undefined || this.#isThrottled(local)) continue;
       this.#watched.push(local);
-      local.watch(this, this.#isFollower);
+      local.watchers.add(this, this.#isFollower);
     }
   }
 
   #unwatch(): void {
-    for (const partition of this.#watched) partition.unwatch(this);
+    for (const partition of this.#watched) partition.watchers.remove(this);
     this.#watched = [];
   }
 

@@ -113,7 +113,7 @@ function deleteBefore(
   if (offset < 0) return failed(requested, ErrorCode.OFFSET_OUT_OF_RANGE);
   const refusal = partition.deleteRecordsBefore(offset);
   if (refusal !== ErrorCode.NONE) return failed(requested, refusal);
-  const { lowWatermark } = partition;
+  const lowWatermark = partition.lowWatermark.offset;
   const isPending = lowWatermark < offset;
   const result = {
     partitionIndex: requested.partitionIndex,
@@ -135,9 +135,9 @@ function whenAllDeleted(pending: readonly Deletion[], timeoutMs: number, purgato
       resolve();
     });
     for (const { partition, offset, result } of pending) {
-      const cancel = partition.whenDeleted(offset, (errorCode) => {
+      const cancel = partition.lowWatermark.whenReached(offset, (errorCode) => {
         result.errorCode = errorCode;
-        result.lowWatermark = BigInt(errorCode === ErrorCode.NONE ? partition.lowWatermark : -1);
+        result.lowWatermark = BigInt(errorCode === ErrorCode.NONE ? partition.lowWatermark.offset : -1);
         remaining--;
         if (remaining === 0 && parked.complete()) resolve();
       });

@@ -31,7 +31,7 @@ interface ChannelSettings {
 
 const RETRY_BACKOFF_MS = 50;
 /** How often one request may follow the leadership to another node. */
-const MAX_TURNS = 10;
+const MAX_ATTEMPTS = 10;
 const RECONNECT = { initialMs: 50, maxMs: 1000 };
 
 export class NodeController implements MetadataPublisher {
@@ -62,7 +62,7 @@ export class NodeController implements MetadataPublisher {
     this.api = routedController({
       own: () => (isActive() ? local : undefined),
       remote: remoteController({ lifecycle, replicas, forwarding }),
-      maxTurns: MAX_TURNS,
+      maxAttempts: MAX_ATTEMPTS,
     });
   }
 

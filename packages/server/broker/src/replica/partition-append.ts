@@ -1,19 +1,22 @@
 /**
- * The result of an append to a partition, and the checks before it. Source: kafka.cluster.Partition.
+ * Appends to the log of a partition, as leader or as follower, and the checks before that. Source: kafka.cluster.Partition.
  */
-import type { AppendOptions } from '@skarab/log';
+import type { AppendOptions, AppendResult, PartitionLog } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';
 import type { RecordError } from '@skarab/records';
 import type { Leadership } from './leadership.ts';
+import { orStorageError } from './storage-error.ts';
+
+export interface AppendedBatch {
+  readonly errorCode: 0;
+  readonly baseOffset: number;
+  readonly nextOffset: number;
+  readonly logAppendTimeMs: number;
+  readonly logStartOffset: number;
+}
 
 export type PartitionAppendResult =
-  | {
-      readonly errorCode: 0;
-      readonly baseOffset: number;
-      readonly nextOffset: number;
-      readonly logAppendTimeMs: number;
-      readonly logStartOffset: number;
-    }
+  | AppendedBatch
   | {
       readonly errorCode: ErrorCode;
       readonly errorMessage: string | null;
@@ -57,4 +60,27 @@ export function checkAppend(
     `${leadership.effectiveMinIsr(minInsyncReplicas)} for partition ${topic}-${partition}, ` +
     `live replica(s) broker.id are : Set(${isr.join(', ')})`;
   return rejectedAppend(ErrorCode.NOT_ENOUGH_REPLICAS, errorMessage);
+}
+
+/** Stages a batch in the leader's log. Returns null, without any change, if the log must inspect the batch first. */
+export function appendAsLeader(log: PartitionLog, bytes: Uint8Array, options: AppendOptions): PartitionAppendResult | null {
+  const result = orStorageError(() => log.appendAsLeader(bytes, options));
+  if (typeof result === 'number') return rejectedAppend(result, null);
+  if (result.needsInspection) return null;
+  const { logStartOffset } = log;
+  const { errorCode, errorMessage, recordErrors, firstOffset, lastOffset, logAppendTimeMs } = result;
+  if (errorCode !== ErrorCode.NONE) return { errorCode, errorMessage, recordErrors, logStartOffset };
+  return { errorCode: 0, baseOffset: firstOffset, nextOffset: lastOffset + 1, logAppendTimeMs, logStartOffset };
+}
+
+/** Stages records fetched from the leader of epoch `leaderEpoch`. Errors: StorageError. */
+export function appendAsFollower(log: PartitionLog, bytes: Uint8Array, leaderEpoch: number): AppendResult {
+  const result = log.appendAsFollower(bytes, { leaderEpoch });
+  const { errorCode, firstOffset, lastOffset } = result;
+  const end = log.stagedEndOffset;
+  const containsEnd = errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && firstOffset < end && lastOffset >= end;
+  if (!containsEnd || !log.isEmpty) return result;
+  // The leader's log start offset is in the middle of this batch, the first one of this replica.
+  log.truncateFullyAndStartAt(firstOffset);
+  return log.appendAsFollower(bytes, { leaderEpoch });
 }

@@ -1,6 +1,7 @@
 /**
  * Tests one partition with its log in memory, mostly as the leader of two followers.
  */
+import { appendAsFollower } from './partition-append.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
@@ -112,8 +113,8 @@ test('notifies followers after the write, then acknowledges and notifies consume
     onReadable: () => notified.push(name),
     onInvalidated: () => notified.push(`${name} invalidated`),
   });
-  scene.partition.watch(watcher('follower'), true);
-  scene.partition.watch(watcher('consumer'), false);
+  scene.partition.watchers.add(watcher('follower'), true);
+  scene.partition.watchers.add(watcher('consumer'), false);
   const codes = scene.produce();
   assert.deepEqual(notified, ['follower']);
   scene.fetch(2, 1);
@@ -247,7 +248,7 @@ test('a follower advances its high watermark once the records of the fetch respo
   const scene = new Scene({ leader: 2 }, 2, { flushMessages: 1 });
   const { partition } = scene;
   const records = [{ key: null, value: Buffer.from('v'), timestamp: 1, headers: [] }];
-  partition.appendAsFollower(buildBatch({ records, partitionLeaderEpoch: 1 }), 1);
+  appendAsFollower(partition.log, buildBatch({ records, partitionLeaderEpoch: 1 }), 1);
   scene.flushStaged();
   partition.onLeaderOffsets(1, 0);
   assert.deepEqual([partition.log.logEndOffset, partition.log.highWatermark], [0, 0]);
@@ -285,8 +286,8 @@ test('fails all waiting requests when the leader changes, the log directory fail
     const codes = scene.produce();
     const deleted: number[] = [];
     let invalidations = 0;
-    scene.partition.whenDeleted(1, (code) => deleted.push(code));
-    scene.partition.watch({ onReadable: () => {}, onInvalidated: () => invalidations++ }, true);
+    scene.partition.lowWatermark.whenReached(1, (code) => deleted.push(code));
+    scene.partition.watchers.add({ onReadable: () => {}, onInvalidated: () => invalidations++ }, true);
     end(scene);
     assert.deepEqual([codes, deleted, invalidations], [[expected], [expected], 1]);
   }

@@ -4,32 +4,19 @@
  * `PartitionLog` owns the records and offsets; `Leadership` owns the state of the followers while this broker is the leader. Expected failures are
  * returned as error codes. Invariant: logStartOffset <= lastStableOffset <= highWatermark <= logEndOffset. Source: kafka.cluster.Partition.
  */
+import { proposeIsr } from './propose-isr.ts';
 import { assert } from '@skarab/base';
-import type {
-  AppendOptions,
-  AppendResult,
-  Inspection,
-  PartitionLog,
-  TimestampAndOffset,
-  VerificationGuard,
-} from '@skarab/log';
+import type { AppendOptions, Inspection, PartitionLog, TimestampAndOffset, VerificationGuard } from '@skarab/log';
 import type { LocalReplica, PartitionRegistration } from '@skarab/metadata';
 import { ErrorCode } from '@skarab/protocol';
 import { DurableLogStart } from './durable-log-start.ts';
-import { type FetchWatcher, FetchWatchers } from './fetch-watchers.ts';
+import { FetchWatchers } from './fetch-watchers.ts';
 import type { FollowerState } from './follower-state.ts';
 import type { IsrProposal } from './isr-state.ts';
 import { Leadership } from './leadership.ts';
-import { LowWatermarkWaiters } from './low-watermark-waiters.ts';
+import { LowWatermark } from './low-watermark.ts';
 import { type OffsetWaiter, OffsetWaiters } from './offset-waiters.ts';
-import {
-  type AppendSource,
-  checkAppend,
-  type PartitionAppendResult,
-  type ReplicaName,
-  rejectedAppend,
-  type TransactionalAppend,
-} from './partition-append.ts';
+import { type AppendSource, checkAppend, type PartitionAppendResult, type ReplicaName, rejectedAppend, type TransactionalAppend, appendAsLeader } from './partition-append.ts';
 import { failedRead, type PartitionReadRequest, type PartitionReadResult, readLog } from './partition-read.ts';
 import type { ReplicationEnvironment } from './replication-environment.ts';
 import { orStorageError } from './storage-error.ts';
@@ -40,6 +27,9 @@ export class Partition {
   readonly topicId: string;
   readonly index: number;
   readonly traffic = new Traffic();
+  /** The fetch requests that wait for records of this partition. */
+  readonly watchers = new FetchWatchers();
+  readonly lowWatermark: LowWatermark;
   readonly #name: ReplicaName;
   #log: PartitionLog;
   readonly #environment: ReplicationEnvironment;
@@ -48,8 +38,6 @@ export class Partition {
   #leadership: Leadership | undefined;
   readonly #written = new OffsetWaiters();
   readonly #replicated = new OffsetWaiters();
-  readonly #deleted = new LowWatermarkWaiters();
-  readonly #watchers = new FetchWatchers();
   /** The high watermark last received from the leader; it may be above the log end offset of this replica. */
   #leaderHighWatermark = 0;
   #durableLogStart: DurableLogStart;
@@ -72,6 +60,7 @@ export class Partition {
     this.topicId = replica.topicId;
     this.index = replica.partition;
     this.#name = { topic: replica.topic, partition: replica.partition, nodeId: environment.nodeId };
+    this.lowWatermark = new LowWatermark(this, environment);
     this.#log = log;
     this.#registration = replica.registration;
     this.#lastSize = log.size;
@@ -160,30 +149,10 @@ export class Partition {
     const rejection = this.#isOffline
       ? rejectedAppend(ErrorCode.KAFKA_STORAGE_ERROR, null)
       : checkAppend(this.#leadership, acks, this.minInsyncReplicas, this.#name);
-    if (rejection !== undefined) return this.#rejected(rejection);
-    const { log, leaderEpoch } = this;
-    const result = orStorageError(() => log.appendAsLeader(bytes, { leaderEpoch, ...options }));
-    if (typeof result === 'number') return this.#rejected(rejectedAppend(result, null));
-    if (result.needsInspection) return null;
-    const { logStartOffset } = log;
-    if (result.errorCode !== ErrorCode.NONE) {
-      const { errorCode, errorMessage, recordErrors } = result;
-      return this.#rejected({ errorCode, errorMessage, recordErrors, logStartOffset });
-    }
-    this.traffic.produceRequests++;
-    this.traffic.messagesIn += result.lastOffset - result.firstOffset + 1;
-    this.traffic.bytesIn += bytes.byteLength;
-    return {
-      errorCode: 0,
-      baseOffset: result.firstOffset,
-      nextOffset: result.lastOffset + 1,
-      logAppendTimeMs: result.logAppendTimeMs,
-      logStartOffset,
-    };
-  }
-
-  #rejected(result: PartitionAppendResult): PartitionAppendResult {
-    this.traffic.onRejectedProduce(result.errorCode);
+    const result = rejection ?? appendAsLeader(this.log, bytes, { leaderEpoch: this.leaderEpoch, ...options });
+    if (result === null) return null;
+    if ('errorMessage' in result) this.traffic.onRejectedProduce(result.errorCode);
+    else this.traffic.onProduced(result.nextOffset - result.baseOffset, bytes.byteLength);
     return result;
   }
 
@@ -212,29 +181,6 @@ export class Partition {
     return undefined;
   }
 
-  /** Stages records fetched from the leader of epoch `leaderEpoch`. Errors: StorageError. */
-  appendAsFollower(bytes: Uint8Array, leaderEpoch: number): AppendResult {
-    const { log } = this;
-    const result = log.appendAsFollower(bytes, { leaderEpoch });
-    const { errorCode, firstOffset, lastOffset } = result;
-    const end = log.stagedEndOffset;
-    const containsEnd = errorCode === ErrorCode.OFFSET_OUT_OF_RANGE && firstOffset < end && lastOffset >= end;
-    if (!containsEnd || !log.isEmpty) return result;
-    // The leader's log start offset is in the middle of this batch, the first one of this replica.
-    this.truncateFullyAndStartAt(firstOffset);
-    return log.appendAsFollower(bytes, { leaderEpoch });
-  }
-
-  /** Removes all records from `offset` on. Errors: StorageError. */
-  truncateTo(offset: number): void {
-    this.log.truncateTo(offset);
-  }
-
-  /** Removes all records; the next one gets `offset`. Errors: StorageError. */
-  truncateFullyAndStartAt(offset: number): void {
-    this.log.truncateFullyAndStartAt(offset);
-  }
-
   /** Removes all records of a leader without followers; offsets start at 0 again. For tests. Errors: StorageError. */
   restartAtZero(): void {
     this.log.truncateFullyAndStartAt(0);
@@ -250,7 +196,7 @@ export class Partition {
     const { log } = this;
     this.#leaderHighWatermark = highWatermark;
     const previous = log.highWatermark;
-    if (log.updateHighWatermark(highWatermark) !== previous) this.#watchers.onFollowerHighWatermark();
+    if (log.updateHighWatermark(highWatermark) !== previous) this.watchers.onFollowerHighWatermark();
     log.maybeIncrementLogStartOffset(Math.min(logStartOffset, log.highWatermark));
   }
 
@@ -272,12 +218,12 @@ export class Partition {
       return;
     }
     const hasAdvanced = this.#advanceHighWatermark();
-    if (log.highWatermark === log.logEndOffset && !this.#watchers.hasUnreplicated) {
-      this.#watchers.onWrittenAndReplicated(bytes);
+    if (log.highWatermark === log.logEndOffset && !this.watchers.hasUnreplicated) {
+      this.watchers.onWrittenAndReplicated(bytes);
       return;
     }
-    this.#watchers.onWritten(log.logEndOffset, bytes);
-    if (hasAdvanced) this.#watchers.onReplicated(log.highWatermark);
+    this.watchers.onWritten(log.logEndOffset, bytes);
+    if (hasAdvanced) this.watchers.onReplicated(log.highWatermark);
   }
 
   /**
@@ -376,44 +322,11 @@ export class Partition {
     return (this.#leadership?.epochStartOffset ?? 0) > this.log.highWatermark;
   }
 
-  /** The number of consumers that wait for new records. */
-  get waitingConsumers(): number {
-    return this.#watchers.consumerCount;
-  }
-
-  /** Notifies `watcher` when more can be read: for followers once it is written, for consumers once it is replicated. */
-  watch(watcher: FetchWatcher, isFollower: boolean): void {
-    this.#watchers.add(watcher, isFollower);
-  }
-
-  unwatch(watcher: FetchWatcher): void {
-    this.#watchers.remove(watcher);
-  }
-
-  /**
-   * Raises the leader's log start offset for a DeleteRecords request. `whenDeleted` reports when the followers have done the same.
-   */
+  /** Raises the leader's log start offset for a DeleteRecords request. `lowWatermark` reports when the followers have done the same. */
   deleteRecordsBefore(offset: number): ErrorCode {
     const errorCode = orStorageError(() => this.log.maybeIncrementLogStartOffset(offset));
-    if (errorCode === ErrorCode.NONE) this.#watchers.recheck();
+    if (errorCode === ErrorCode.NONE) this.watchers.recheck();
     return errorCode;
-  }
-
-  /** The lowest log start offset of the replicas on unfenced brokers. */
-  get lowWatermark(): number {
-    let lowest = this.log.logStartOffset;
-    for (const { brokerId, logStartOffset } of this.#leadership?.followers ?? [])
-      if (this.#environment.aliveBrokerEpoch(brokerId) !== undefined) lowest = Math.min(lowest, logStartOffset);
-    return lowest;
-  }
-
-  /** Calls `waiter` once the low watermark is at least `offset`. Returns a function that cancels the wait. */
-  whenDeleted(offset: number, waiter: OffsetWaiter): () => void {
-    if (this.lowWatermark >= offset) {
-      waiter(ErrorCode.NONE);
-      return () => {};
-    }
-    return this.#deleted.add(offset, waiter);
   }
 
   #durableLogStartFrom(offset: number): DurableLogStart {
@@ -428,7 +341,7 @@ export class Partition {
     this.#leadership ??= new Leadership(this.topicId, this.index, this.#environment);
     const epochStartOffset = isElected ? this.log.startLeaderEpoch(this.leaderEpoch) : this.log.stagedEndOffset;
     this.#leadership.apply(this.#registration, epochStartOffset, isNewLeader);
-    if (isNewLeader) this.#watchers.invalidate();
+    if (isNewLeader) this.watchers.invalidate();
     this.#onReplicationChanged();
   }
 
@@ -447,24 +360,16 @@ export class Partition {
     const proposal = leadership.proposeExpansion(follower, this.log);
     if (proposal !== undefined) this.#propose(proposal);
     if (hasProgressed) this.#onReplicationChanged();
-    if (this.#deleted.size > 0) this.#deleted.reach(this.lowWatermark, ErrorCode.NONE);
+    this.lowWatermark.onFollowerFetch();
   }
 
   #propose(proposal: IsrProposal): void {
-    this.#environment.proposeIsr(proposal, (result) => {
-      const previousSize = this.leadership?.isr.length ?? 0;
-      const outcome = this.leadership?.onResult(proposal, result) ?? 'superseded';
-      if (outcome === 'committed')
-        this.#environment.onIsrUpdate(proposal.isr.length > previousSize ? 'expanded' : 'shrunk');
-      else if (outcome !== 'superseded') this.#environment.onIsrUpdate('failed');
-      if (outcome === 'retry') this.#propose(proposal);
-      else if (outcome === 'committed') this.#onReplicationChanged();
-    });
+    proposeIsr(this.#environment, this, proposal, () => this.#onReplicationChanged());
   }
 
   /** Called when followers or the ISR have changed: the high watermark may advance. */
   #onReplicationChanged(): void {
-    if (this.#advanceHighWatermark()) this.#watchers.onReplicated(this.log.highWatermark);
+    if (this.#advanceHighWatermark()) this.watchers.onReplicated(this.log.highWatermark);
   }
 
   /** Advances the leader's high watermark as far as possible; returns whether it changed. */
@@ -485,7 +390,7 @@ export class Partition {
   #failWaiters(errorCode: ErrorCode): void {
     this.#written.fail(errorCode);
     this.#replicated.fail(errorCode);
-    this.#deleted.fail(errorCode);
-    this.#watchers.invalidate();
+    this.lowWatermark.fail(errorCode);
+    this.watchers.invalidate();
   }
 }

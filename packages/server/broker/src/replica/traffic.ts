@@ -20,6 +20,12 @@ export class Traffic {
     this.failedFetchRequests += other.failedFetchRequests;
   }
 
+  onProduced(records: number, bytes: number): void {
+    this.produceRequests++;
+    this.messagesIn += records;
+    this.bytesIn += bytes;
+  }
+
   onRejectedProduce(errorCode: ErrorCode): void {
     this.produceRequests++;
     if (!EXPECTED.has(errorCode)) this.failedProduceRequests++;

@@ -90,7 +90,7 @@ export class ShareFetch implements FetchWatcher {
     this.#parked = this.#purgatory.park(maxWaitMs, () => this.#complete(this.#read()));
     for (const host of this.#hosts.values()) {
       host.watch(this.#onWake);
-      host.replica.watch(this, false);
+      host.replica.watchers.add(this, false);
     }
   }
 
@@ -119,7 +119,7 @@ export class ShareFetch implements FetchWatcher {
       if (problem === null) continue;
       this.#hosts.delete(at);
       host.unwatch(this.#onWake);
-      host.replica.unwatch(this);
+      host.replica.watchers.remove(this);
       this.#failed.push({ at, errorCode: problem, records: EMPTY_BYTES, acquired: [] });
     }
   }
@@ -145,7 +145,7 @@ export class ShareFetch implements FetchWatcher {
     this.#parked?.complete();
     for (const host of this.#hosts.values()) {
       host.unwatch(this.#onWake);
-      host.replica.unwatch(this);
+      host.replica.watchers.remove(this);
     }
     let remaining = this.#options.maxRecords;
     const results = reads.map((read) => {

@@ -181,7 +181,7 @@ export class ClientConnection {
     request: Request,
     timeoutMs = this.#options.requestTimeoutMs,
   ): Promise<Response> {
-    return this.#sendInTurn(api, request, timeoutMs);
+    return this.#sendInOrder(api, request, timeoutMs);
   }
 
   /**
@@ -194,7 +194,7 @@ export class ClientConnection {
     timeoutMs: number,
     use: (response: Response) => Result,
   ): Promise<Result> {
-    return this.#sendInTurn(api, request, timeoutMs, use);
+    return this.#sendInOrder(api, request, timeoutMs, use);
   }
 
   /** Sends a request that has no response. Resolves once the bytes have left this process. Errors: as of `send`. */
@@ -246,7 +246,7 @@ export class ClientConnection {
   }
 
   /** Sends a request of the caller, after a pending authentication. */
-  #sendInTurn<Request, Response, Result = Response>(
+  #sendInOrder<Request, Response, Result = Response>(
     api: Api<Request, Response>,
     request: Request,
     timeoutMs: number,
@@ -254,7 +254,7 @@ export class ClientConnection {
   ): Promise<Result> {
     const pending = this.#session?.pending();
     if (pending !== undefined) {
-      return this.#ended(pending).then(() => this.#sendInTurn(api, request, timeoutMs, use));
+      return this.#ended(pending).then(() => this.#sendInOrder(api, request, timeoutMs, use));
     }
     if (this.#failure === undefined && this.#requests.isFull) {
       const text = `${this.#requests.size} requests to ${this.#name} are in flight already`;

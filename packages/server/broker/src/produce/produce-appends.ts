@@ -1,0 +1,205 @@
+/** Appends the batches of one produce request, and builds its response. Source: kafka.server.KafkaApis.handleProduceRequest. */
+import { type Clock, toBytes, ZERO_UUID, TimeSlice } from '@skarab/base';
+import type { BatchInspector, Inspection } from '@skarab/log';
+import { ErrorCode, newPartitionProduceResponse, newProduceResponse, type PartitionProduceResponse, type ProduceRequest, type TopicProduceData, type TopicProduceResponse } from '@skarab/protocol';
+import { validateProduceBatches } from '@skarab/records';
+import { keyOf, type ProduceVerdict } from '../coordinator/produce-verification.ts';
+import type { RequestContext } from '../dispatch/request-context.ts';
+import { isInternalTopic } from '../metadata/internal-topics.ts';
+import type { MetadataCache } from '../metadata/metadata-cache.ts';
+import type { Partition } from '../replica/partition.ts';
+import type { ReplicaSet } from '../replica/replica-set.ts';
+
+import { Acknowledgements } from './acknowledgements.ts';
+
+export interface AppendParts {
+  readonly metadata: MetadataCache;
+  readonly replicas: ReplicaSet;
+  readonly inspector: BatchInspector;
+  readonly clock: Clock;
+}
+
+export const TOPIC_IDS_VERSION = 13;
+/** Errors that Kafka reports without the log start offset. */
+const WITHOUT_LOG_START: ReadonlySet<number> = new Set([
+  ErrorCode.CORRUPT_MESSAGE,
+  ErrorCode.MESSAGE_TOO_LARGE,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+]);
+/** The only client that can write to internal topics. */
+const ADMIN_CLIENT_ID = '__admin_client';
+
+/** The key of a topic in the response: its ID, if the request uses IDs. */
+const topicOf = ({ name, topicId }: TopicProduceResponse): string => (topicId === ZERO_UUID ? name : topicId);
+
+/** The ID is zero if the request names topics by name. */
+type RequestedTopic = Pick<TopicProduceResponse, 'name' | 'topicId'>;
+
+/** A batch that could not be appended immediately. */
+interface Delayed {
+  readonly topic: RequestedTopic;
+  readonly result: PartitionProduceResponse;
+  readonly records: Uint8Array | null;
+  /** The partition whose log must inspect the batch; undefined if no append was tried yet. */
+  readonly partition: Partition | undefined;
+}
+
+export class ProduceAppends {
+  readonly response = newProduceResponse();
+  readonly acknowledgements: Acknowledgements;
+  readonly #parts: AppendParts;
+  readonly #context: RequestContext;
+  readonly #request: ProduceRequest;
+  /** Used once the response has more than one topic. */
+  #resultsByTopic: Map<string, TopicProduceResponse> | undefined;
+  /** Results of the verification of transactional batches, by partition. */
+  #verdicts: ReadonlyMap<string, ProduceVerdict> | undefined;
+  readonly #delayed: Delayed[] = [];
+  /** Only a request for several partitions reads the clock. */
+  #slice: TimeSlice | undefined;
+
+  constructor(parts: AppendParts, context: RequestContext, request: ProduceRequest) {
+    this.#parts = parts;
+    this.#context = context;
+    this.#request = request;
+    this.acknowledgements = new Acknowledgements(request.acks);
+  }
+
+  /** True if `begin` has left batches for `finish`. */
+  get hasDelayed(): boolean {
+    return this.#delayed.length > 0;
+  }
+
+  /** Appends the batches that need no inspection, until it must yield to the event loop. */
+  begin(verdicts?: ReadonlyMap<string, ProduceVerdict>): void {
+    const { topicData } = this.#request;
+    this.#verdicts = verdicts;
+    if (topicData.length > 1 || (topicData[0]?.partitionData.length ?? 0) > 1) this.#slice = new TimeSlice(this.#parts.clock);
+    for (const topic of topicData) this.#appendTopic(topic);
+  }
+
+  /** Appends delayed batches. Checks each partition again, because it may have changed since. */
+  async finish(): Promise<void> {
+    const { inspector } = this.#parts;
+    for (const { topic, result, records, partition } of this.#delayed) {
+      if (this.#slice?.isOver) await this.#slice.renew();
+      let uninspected = partition ?? this.#appendPartition(topic, result, records, null);
+      while (uninspected !== undefined) {
+        const inspection = await inspector.inspect(uninspected.log, records!, this.#context.frameBytes);
+        if (inspection === null) fail(result, ErrorCode.NOT_ENOUGH_REPLICAS);
+        uninspected = inspection === null ? undefined : this.#appendPartition(topic, result, records, inspection);
+      }
+    }
+  }
+
+  #appendTopic(topic: TopicProduceData): void {
+    const usesIds = this.#context.apiVersion >= TOPIC_IDS_VERSION;
+    const name = usesIds ? (this.#parts.metadata.topicById(topic.topicId)?.name ?? '') : topic.name;
+    const topicError = topicErrorOf(this.#context, name);
+    const response = this.#entryOf(name, usesIds ? topic.topicId : ZERO_UUID);
+    for (const { index, records } of topic.partitionData) {
+      const result = newPartitionProduceResponse({ index, baseOffset: -1n });
+      response.partitionResponses.push(result);
+      if (topicError !== ErrorCode.NONE) fail(result, topicError);
+      else this.#appendOrDelay(response, result, records && toBytes(records));
+    }
+  }
+
+  /** Returns the topic's entry in the response. A topic that the request names twice has one entry. */
+  #entryOf(name: string, topicId: string): TopicProduceResponse {
+    const { responses } = this.response;
+    const added = { name, topicId, partitionResponses: [] };
+    if (responses.length > 0) {
+      this.#resultsByTopic ??= new Map(responses.map((response) => [topicOf(response), response]));
+      const known = this.#resultsByTopic.get(topicOf(added));
+      if (known !== undefined) return known;
+      this.#resultsByTopic.set(topicOf(added), added);
+    }
+    responses.push(added);
+    return added;
+  }
+
+  #appendOrDelay(topic: RequestedTopic, result: PartitionProduceResponse, records: Uint8Array | null): void {
+    const isDelayed = this.#slice?.isOver === true;
+    const partition = isDelayed ? undefined : this.#appendPartition(topic, result, records, null);
+    if (isDelayed || partition !== undefined) this.#delayed.push({ topic, result, records, partition });
+  }
+
+  /** Appends a batch or fails it. Returns the partition, without doing either, if its log must inspect the batch first. */
+  #appendPartition(
+    { name: topic, topicId }: RequestedTopic,
+    result: PartitionProduceResponse,
+    records: Uint8Array | null,
+    inspection: Inspection | null,
+  ): Partition | undefined {
+    const { metadata, replicas } = this.#parts;
+    const { acks } = this.#request;
+    if (metadata.topic(topic)?.partitions[result.index] === undefined) {
+      fail(result, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+      return undefined;
+    }
+    const malformed = validateProduceBatches(records, this.#context.apiVersion);
+    if (malformed !== null) {
+      // As in Kafka, only unreadable batches have a message.
+      fail(result, malformed.error, malformed.error === ErrorCode.CORRUPT_MESSAGE ? malformed.message : null);
+      return undefined;
+    }
+    const verdict = this.#verdicts?.get(keyOf(topic, result.index));
+    if (verdict !== undefined && 'message' in verdict) {
+      fail(result, verdict.errorCode, verdict.message);
+      return undefined;
+    }
+    if (acks !== 0 && acks !== 1 && acks !== -1) {
+      fail(result, ErrorCode.INVALID_REQUIRED_ACKS);
+      return undefined;
+    }
+    if (isInternalTopic(topic) && this.#context.clientId !== ADMIN_CLIENT_ID) {
+      fail(result, ErrorCode.INVALID_TOPIC_EXCEPTION);
+      return undefined;
+    }
+    const partition = replicas.get(topic, result.index);
+    if (partition === undefined) {
+      fail(result, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      return undefined;
+    }
+    // The topic was deleted and recreated; the published metadata or this request is older.
+    if (topicId !== ZERO_UUID && partition.topicId !== topicId) {
+      fail(result, ErrorCode.UNKNOWN_TOPIC_ID);
+      return undefined;
+    }
+    const guard = verdict?.guard ?? null;
+    const transaction = guard === null ? {} : { verificationGuard: guard };
+    const appended = partition.tryAppend(records!, acks, inspection, transaction);
+    if (appended === null) return partition;
+    result.logStartOffset = BigInt(WITHOUT_LOG_START.has(appended.errorCode) ? -1 : appended.logStartOffset);
+    if ('errorMessage' in appended) {
+      // As in Kafka, only errors of single records have a message.
+      fail(result, appended.errorCode, appended.recordErrors.length > 0 ? appended.errorMessage : null);
+      result.recordErrors = appended.recordErrors.map(({ batchIndex, message }) => ({
+        batchIndex,
+        batchIndexErrorMessage: message,
+      }));
+      return undefined;
+    }
+    this.acknowledgements.add(partition, appended, result);
+    return undefined;
+  }
+}
+
+/** Returns why the client cannot write to a topic, or NONE. `name` is empty for an unknown topic ID. */
+export function topicErrorOf(context: RequestContext, name: string): ErrorCode {
+    if (context.apiVersion >= TOPIC_IDS_VERSION && name === '') return ErrorCode.UNKNOWN_TOPIC_ID;
+    // The topic was created since the decisions were requested. Running again would append other batches twice.
+    if (context.isRemotelyAuthorized && context.whenDecided('WRITE', 'TOPIC', () => [name]) !== undefined)
+      return ErrorCode.UNKNOWN_TOPIC_ID;
+    if (!context.isAuthorized('WRITE', 'TOPIC', name)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+    return ErrorCode.NONE;
+  }
+
+
+function fail(result: PartitionProduceResponse, errorCode: ErrorCode, message: string | null = null): void {
+  result.errorCode = errorCode;
+  result.errorMessage = message;
+}
