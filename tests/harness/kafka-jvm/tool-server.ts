@@ -7,7 +7,6 @@
 import { type ChildProcessWithoutNullStreams, spawn } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { createInterface, type Interface } from 'node:readline';
-import type { KafkaJvm } from './jvm.ts';
 import type { ToolResult } from './program.ts';
 
 export interface ToolCallOptions {
@@ -21,11 +20,11 @@ interface Running {
 }
 
 export class ToolServer {
-  readonly #jvm: KafkaJvm;
+  readonly #jvm: { bin(name: string): string };
   #running: Running | undefined;
   #last: Promise<unknown> = Promise.resolve();
 
-  constructor(jvm: KafkaJvm) {
+  constructor(jvm: { bin(name: string): string }) {
     this.#jvm = jvm;
   }
 

@@ -1,6 +1,7 @@
 /**
  * The cluster as one producer, consumer or admin client sees it: the client that does the work, and metadata in the form of kafkajs.
  */
+import { type PartitionMetadata } from './partition-metadata.ts';
 import { keepingAlive, type Clock } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import type { ClusterClient } from '@skarab/connections';
@@ -14,21 +15,11 @@ import {
   newMetadataRequestTopic,
 } from '@skarab/protocol';
 import { ensure } from './checks.ts';
-import type { AssignerCluster } from './consumer/assigners.ts';
+import type { AssignerCluster } from './partition-metadata.ts';
 import { KafkaJSProtocolError, KafkaJSSASLAuthenticationError } from './errors.ts';
 import type { NetworkObserver } from './observed-requests.ts';
 import { type RetryOptions, retrying } from './retry.ts';
 import { protocolFailure, translatedError } from './translated-error.ts';
-
-/** The leader, replicas and in-sync replicas of a partition, as broker IDs. `leader` is -1 if the partition has none. */
-export interface PartitionMetadata {
-  partitionErrorCode: number;
-  partitionId: number;
-  leader: number;
-  replicas: number[];
-  isr: number[];
-  offlineReplicas?: number[];
-}
 
 export interface ClusterOptions {
   readonly openKafka: (observe: NetworkObserver) => Kafka;

@@ -1,7 +1,7 @@
 /**
  * The errors of kafkajs. Applications recognize them by `name`, `type`, `code` and `retriable`.
  */
-import type { PartitionMetadata } from './cluster.ts';
+import type { PartitionMetadata } from './partition-metadata.ts';
 
 /** Details that can be passed to the constructor of an error. */
 export interface KafkaJSErrorMetadata {

@@ -1,7 +1,6 @@
 /**
  * The payloads of the events that producers, consumers and admin clients emit.
  */
-import type { InstrumentationEvent } from './instrumentation.ts';
 import type { TopicOffsets } from './producer/transaction.ts';
 
 interface SentRequest {
@@ -99,4 +98,14 @@ export interface EventsByKey {
   CRASH: ConsumerCrashEvent;
   REBALANCING: ConsumerRebalancingEvent;
   RECEIVED_UNSUBSCRIBED_TOPICS: ConsumerReceivedUnsubcribedTopicsEvent;
+}
+
+
+/** An event that a listener of `on` receives. `timestamp` is in milliseconds since the epoch. */
+export interface InstrumentationEvent<Payload> {
+  /** A counter of events. As in kafkajs, it is declared as a string but is a number. */
+  id: string;
+  type: string;
+  timestamp: number;
+  payload: Payload;
 }

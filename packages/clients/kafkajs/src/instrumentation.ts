@@ -3,18 +3,9 @@
  */
 import { EventEmitter } from 'node:events';
 import { KafkaJSNonRetriableError } from './errors.ts';
-import type { EventsByKey } from './events.ts';
+import { type EventsByKey, type InstrumentationEvent } from './events.ts';
 import type { Logger } from './logger.ts';
 import type { NetworkObserver } from './observed-requests.ts';
-
-/** An event that a listener of `on` receives. `timestamp` is in milliseconds since the epoch. */
-export interface InstrumentationEvent<Payload> {
-  /** A counter of events. As in kafkajs, it is declared as a string but is a number. */
-  id: string;
-  type: string;
-  timestamp: number;
-  payload: Payload;
-}
 
 /** The function that `on` returns. Calling it removes the listener. */
 export type RemoveInstrumentationEventListener<_EventName = unknown> = () => void;

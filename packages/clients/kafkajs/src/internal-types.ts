@@ -1,7 +1,7 @@
 /**
  * Types that kafkajs exports for its own connections. No call of its public API returns them, but declarations and test doubles of applications name them.
  */
-import type { PartitionMetadata } from './cluster.ts';
+import type { PartitionMetadata } from './partition-metadata.ts';
 
 /** The metadata that a `Broker` of kafkajs returns. No call of this package returns it. */
 export interface BrokerMetadata {

@@ -3,7 +3,7 @@
  *
  * main.ts connects a program to the process; tests call it directly and read its output.
  */
-import type { Environment } from './options/options.ts';
+import type { Environment } from './options/environment.ts';
 
 export interface ProgramContext {
   readonly args: readonly string[];

@@ -11,7 +11,7 @@ import {
 } from '@skarab/protocol';
 import { processorTimer } from '../../../../tests/harness/time-limits.ts';
 import { GroupHost } from './group-host.ts';
-import { topicIdOf } from './group-script.ts';
+import { topicIdOf } from './group-text.ts';
 
 function join(memberId: string, fields: { subscribedTopicNames?: string[]; subscribedTopicRegex?: string }) {
   const joining = { rebalanceTimeoutMs: 60_000, topicPartitions: [] };

@@ -5,7 +5,6 @@
  * the generated UUID. `#n` is the token of the n-th request.
  */
 import { Buffer } from 'node:buffer';
-import { randomUuid, seededRandom, type Uuid, ZERO_UUID } from '@skarab/base';
 import {
   type ConsumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatRequestTopicPartitions,
@@ -44,7 +43,7 @@ import type { GroupCoordinatorEffect } from '../src/group/group-coordinator.ts';
 import { groupCoordinatorOptions, type OptionValue } from '../src/group/group-coordinator-config.ts';
 import type { GroupCoordinatorConfig } from '../src/index.ts';
 import { GroupHost, type TestTopic } from './group-host.ts';
-import { describeAppend, describeResponse, expandMemberId } from './group-text.ts';
+import { describeAppend, describeResponse, expandMemberId, topicIdOf } from './group-text.ts';
 import { streamsBeatOf } from './streams-script.ts';
 
 class Arguments {
@@ -90,12 +89,6 @@ class Arguments {
   get named(): ReadonlyMap<string, string> {
     return this.#named;
   }
-}
-
-/** Returns the topic ID that the transcripts use for a topic name. */
-export function topicIdOf(name: string): Uuid {
-  if (name === '') return ZERO_UUID;
-  return randomUuid(seededRandom([...name].reduce((sum, character) => sum * 31 + character.charCodeAt(0), 7)).bytes);
 }
 
 export class GroupScript {

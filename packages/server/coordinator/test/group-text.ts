@@ -2,7 +2,7 @@
  * Formats the effects of the group coordinator for the transcripts.
  */
 import { Buffer } from 'node:buffer';
-import { ZERO_UUID } from '@skarab/base';
+import { ZERO_UUID, randomUuid, seededRandom, type Uuid } from '@skarab/base';
 import { errorName } from '@skarab/protocol';
 import type { SimpleRecord } from '@skarab/records';
 import type { RespondEffect } from '../src/group/group-coordinator.ts';
@@ -12,7 +12,6 @@ import { groupRecordSerde } from '../src/group/records/group-record-serde.ts';
 import type { ShareGroupRecord } from '../src/group/records/share-group-records.ts';
 import { isStreamsGroupRecord } from '../src/group/records/streams-group-records.ts';
 import type { AppendEffect, GroupResponse } from '../src/index.ts';
-import { topicIdOf } from './group-script.ts';
 import { describeStreamsGroupText, describeStreamsRecord, streamsBeatText } from './streams-text.ts';
 
 /** Expands `c~3` to the member ID with the third generated UUID. */
@@ -214,4 +213,11 @@ function describeConsumerGroupText(group: GroupResponse<'consumerGroupDescribe'>
     return `${it.memberId}/${it.instanceId} type ${it.memberType} epoch ${it.memberEpoch} [${it.subscribedTopicNames}] '${it.subscribedTopicRegex}' has [${assigned}] target [${target}]`;
   });
   return [head, ...people].join('\n  ');
+}
+
+
+/** Returns the topic ID that the transcripts use for a topic name. */
+export function topicIdOf(name: string): Uuid {
+  if (name === '') return ZERO_UUID;
+  return randomUuid(seededRandom([...name].reduce((sum, character) => sum * 31 + character.charCodeAt(0), 7)).bytes);
 }

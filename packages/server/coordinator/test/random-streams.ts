@@ -18,7 +18,7 @@ import {
   type StreamsGroupHeartbeatResponseTaskIds as TaskIds,
 } from '@skarab/protocol';
 import { GroupHost } from './group-host.ts';
-import { topicIdOf } from './group-script.ts';
+import { topicIdOf } from './group-text.ts';
 import { streamsTopologyOf } from './streams-script.ts';
 
 const groupIds = ['g', 'h'];

@@ -9,7 +9,8 @@ import {
 } from '@skarab/client/admin';
 import { ErrorCode } from '@skarab/protocol';
 import { ensure } from '../checks.ts';
-import { type PartitionMetadata, partitionsOf } from '../cluster.ts';
+import { partitionsOf } from '../cluster.ts';
+import { type PartitionMetadata } from '../partition-metadata.ts';
 import {
   KafkaJSAggregateError,
   KafkaJSCreateTopicError,

@@ -1,7 +1,7 @@
 /** Assigners, which distribute the partitions of a group among its members. */
+import { type AssignerCluster } from '../partition-metadata.ts';
 import { Buffer } from 'node:buffer';
 import type { CustomAssignor, EncodedAssignment, EncodedSubscription } from '@skarab/client';
-import type { Cluster, PartitionMetadata } from '../cluster.ts';
 import type { Logger } from '../logger.ts';
 import { AssignerProtocol } from './assigner-protocol.ts';
 
@@ -29,18 +29,6 @@ export interface Assigner {
   version: number;
   assign(group: { members: GroupMember[]; topics: string[] }): Promise<GroupMemberAssignment[]>;
   protocol(subscription: { topics: string[] }): GroupState;
-}
-
-/** What assigners can learn about the cluster. kafkajs calls this type `Cluster`, and also has its connections in it. */
-export interface AssignerCluster {
-  findTopicPartitionMetadata(topic: string): PartitionMetadata[];
-  /** Returns the partitions by the ID of their leader. */
-  findLeaderForPartitions(topic: string, partitions: number[]): { [leader: string]: number[] };
-  getNodeIds(): number[];
-  addTargetTopic(topic: string): Promise<void>;
-  addMultipleTargetTopics(topics: string[]): Promise<void>;
-  refreshMetadata(): Promise<void>;
-  refreshMetadataIfNecessary(): Promise<void>;
 }
 
 /** Creates an assigner. Pass such functions in the consumer's option `partitionAssigners`. */
@@ -90,7 +78,7 @@ export const PartitionAssigners = {
 } as const;
 
 /** Adapts an assigner to the client. */
-export function customAssignorOf(assigner: Assigner, cluster: Cluster): CustomAssignor {
+export function customAssignorOf(assigner: Assigner, cluster: AssignerCluster & { metadata(topics: readonly string[]): Promise<unknown> }): CustomAssignor {
   const assign = async (
     members: readonly EncodedSubscription[],
     topics: readonly string[],

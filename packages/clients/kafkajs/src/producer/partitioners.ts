@@ -1,7 +1,7 @@
 /** Partitioners, which select the partition of a message by its key, or in rotation if it has none. */
 import { Buffer } from 'node:buffer';
 import { murmur2 } from '@skarab/records';
-import type { PartitionMetadata } from '../cluster.ts';
+import type { PartitionMetadata } from '../partition-metadata.ts';
 import type { Message } from './message.ts';
 
 /** What a partitioner receives for each message. */

@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
 import { configProviders } from '../config/config-providers.ts';
-import type { Environment } from '../options/options.ts';
+import type { Environment } from '../options/environment.ts';
 import { type NodeOptionValues, nodeProperties } from './node-options.ts';
 
 /** Errors: UsageError for an option, ConfigError with Kafka's text for a configuration, Node's error if the file cannot be read. */

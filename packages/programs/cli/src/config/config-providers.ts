@@ -1,6 +1,6 @@
 /** The configuration providers of server.properties files: Kafka's own, and those of Strimzi. */
 import { type ConfigProviderFactory, kafkaProviders } from '@skarab/config';
-import type { Environment } from '../options/options.ts';
+import type { Environment } from '../options/environment.ts';
 import { kubernetesProvider } from './kubernetes-provider.ts';
 
 const STRIMZI = 'io.strimzi.kafka.Kubernetes';

@@ -9,7 +9,7 @@ import { readFileSync } from 'node:fs';
 import { matchesGlob } from 'node:path';
 import { ConfigError } from '@skarab/base';
 import type { ConfigProvider } from '@skarab/config';
-import type { Environment } from '../options/options.ts';
+import type { Environment } from '../options/environment.ts';
 
 type Kind = 'Secret' | 'ConfigMap';
 

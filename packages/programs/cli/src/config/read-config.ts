@@ -1,7 +1,7 @@
 /** Reads a node's server.properties file for Kafka's own programs. */
 import { readFileSync } from 'node:fs';
 import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
-import type { Environment } from '../options/options.ts';
+import type { Environment } from '../options/environment.ts';
 import { configProviders } from './config-providers.ts';
 
 /** Errors: ConfigError with Kafka's text, Node's error if the file cannot be read. */

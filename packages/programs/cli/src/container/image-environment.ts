@@ -7,7 +7,7 @@
 
 import { join } from 'node:path';
 import { parseProperties } from '@skarab/config';
-import type { Environment } from '../options/options.ts';
+import type { Environment } from '../options/environment.ts';
 import { withoutServiceLinks } from '../options/service-links.ts';
 
 /** Variables of the image that are not configurations. */

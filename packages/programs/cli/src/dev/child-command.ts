@@ -2,7 +2,7 @@
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { StateError } from '@skarab/base';
-import type { Environment } from '../options/options.ts';
+import type { Environment } from '../options/environment.ts';
 import type { DevServices } from './dev-services.ts';
 
 export interface ChildCommandOptions {

@@ -5,6 +5,7 @@
  * variable (`SKARAB_LOG_DIR` for `--log-dir`) unless it has `noEnv`. Pure.
  */
 
+import { type Environment } from './environment.ts';
 import { parseArgs } from 'node:util';
 import { nearest } from '@skarab/base';
 import { isServiceLink } from './service-links.ts';
@@ -34,8 +35,6 @@ type ValueOf<O extends Option> = O extends { value: string }
   : boolean;
 
 export type OptionValues<T extends Options> = { readonly [K in keyof T]: ValueOf<T[K]> };
-
-export type Environment = Readonly<Record<string, string | undefined>>;
 
 /** Returns the environment variable of an option: `log-dir` → `SKARAB_LOG_DIR`. */
 export function envName(option: string): string {

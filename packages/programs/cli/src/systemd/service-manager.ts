@@ -5,7 +5,7 @@
  * event loop runs, the node extends these limits.
  */
 import { type Clock, systemClock } from '@skarab/base';
-import type { Environment } from '../options/options.ts';
+import type { Environment } from '../options/environment.ts';
 import { notificationSocket, type SendNotification } from './notification-socket.ts';
 
 const EXTENSION_INTERVAL_MS = 10_000;

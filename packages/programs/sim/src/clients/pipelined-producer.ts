@@ -3,7 +3,8 @@
  */
 import type { Producer as KafkaProducer } from '@skarab/client';
 import type { Simulation } from '../cluster/simulation.ts';
-import type { AcknowledgedRecord, Writer } from './producer.ts';
+import type { Writer } from './producer.ts';
+import type { AcknowledgedRecord } from '../cluster/acknowledged-record.ts';
 import { RunningClient } from './running-client.ts';
 
 /** Longer than all faults, so that every record is written in the end. */

@@ -1,15 +1,10 @@
 /**
  * A process that writes to one partition until it is stopped, and remembers what was acknowledged and where.
  */
+import { type AcknowledgedRecord } from '../cluster/acknowledged-record.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { IdempotentProducer, type SentRecord } from './idempotent-producer.ts';
 import { RunningClient } from './running-client.ts';
-
-export interface AcknowledgedRecord extends SentRecord {
-  readonly offset: number;
-  /** Time of the first attempt. */
-  readonly sentMs: number;
-}
 
 /** What a producer has written to one partition. */
 export interface Writer {

@@ -7,7 +7,7 @@
 import assert from 'node:assert/strict';
 import { ConfigResourceType } from '@skarab/config';
 import type { MetadataImage } from '@skarab/metadata';
-import type { AcknowledgedRecord } from '../clients/producer.ts';
+import type { AcknowledgedRecord } from './acknowledged-record.ts';
 import type { SimNode } from './sim-node.ts';
 
 /** A change of the log start offset, on the first node where it happened. */

@@ -1,19 +1,32 @@
 /**
  * A connection of the simulated network, from the dialing process to the listening one.
  */
+import { type Trace } from './trace.ts';
+import { type Clock, type Random } from '@skarab/base';
 import { Buffer } from 'node:buffer';
-import type { MemoryConnection } from '@skarab/broker/testing';
+import { type MemoryConnection, type MemoryListener } from '@skarab/broker/testing';
 import type { Conversation, ConversationEvents } from '@skarab/connections';
-import { Lane, type Link } from './lane.ts';
-import type { SimNetwork } from './network.ts';
+import { Lane, type Link, type NetworkConditions } from './lane.ts';
 
 /** Probability that bytes arrive in two parts. */
 const SPLIT_SHARE = 0.1;
 
+/** What a connection needs of the `SimNetwork`. */
+interface Network {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly trace: Trace;
+  readonly conditions: NetworkConditions;
+  isBlocked(from: number, to: number): boolean;
+  isPaused(process: number): boolean;
+  listenerAt(port: number): MemoryListener | undefined;
+  forget(wire: Wire): void;
+}
+
 export class Wire implements Conversation {
   readonly from: number;
   readonly to: number;
-  readonly #network: SimNetwork;
+  readonly #network: Network;
   readonly #events: ConversationEvents;
   readonly #there: Lane;
   readonly #back: Lane;
@@ -22,7 +35,7 @@ export class Wire implements Conversation {
   #isServerOver = false;
 
   constructor(
-    network: SimNetwork,
+    network: Network,
     { from, to, port }: { readonly from: number; readonly to: number; readonly port: number },
     events: ConversationEvents,
   ) {

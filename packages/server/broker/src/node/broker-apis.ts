@@ -13,7 +13,7 @@ import { ClientQuotas } from '../quota/client-quotas.ts';
 import { quotaWindowsOf } from '../quota/quota-windows.ts';
 import { withTracing } from '../tracing/traced-handlers.ts';
 import { brokerHandlers } from './broker-handlers.ts';
-import type { BrokerOptions, CoordinatorParts } from './broker-parts.ts';
+import type { BrokerOptions, CoordinatorParts } from './broker-stages.ts';
 
 const FETCH_SESSION_EVICTION_MS = 120_000;
 

@@ -7,22 +7,14 @@
  * So no part refers to one that does not exist yet. A part that needs another one belongs into the same or a later stage.
  */
 
-import type { Clock, LevelledLogger, Random, Uuid } from '@skarab/base';
-import type { DynamicBrokerConfig } from '@skarab/config';
-import {
-  type ControllerApi,
-  isCordonedLogDirsSupported,
-  type MetadataImage,
-  type MetadataPublisher,
-} from '@skarab/metadata';
-import { type FramePool, type ListenerOptions, openFramePool, type ServerListener } from '@skarab/network';
-import type { Storage } from '@skarab/storage';
-import type { MetricsRegistry } from '@skarab/telemetry';
-import { SpanQueue, type TraceSettings } from '@skarab/telemetry/export';
+import { type BrokerOptions, type CoordinatorParts, type ReplicaParts } from './broker-stages.ts';
+import type { Uuid } from '@skarab/base';
+import { isCordonedLogDirsSupported } from '@skarab/metadata';
+import { openFramePool } from '@skarab/network';
+import { SpanQueue } from '@skarab/telemetry/export';
 import { ClientMetrics } from '../client-metrics/client-metrics.ts';
 import { BrokerRequests } from '../controller/broker-requests.ts';
 import { ProducerIds } from '../controller/producer-ids.ts';
-import type { RequestInterceptor } from '../dispatch/dispatcher.ts';
 import { BrokerLifecycle } from '../lifecycle/broker-lifecycle.ts';
 import { AutoTopicCreation } from '../metadata/auto-topic-creation.ts';
 import { autoTopicSettings } from '../metadata/auto-topic-settings.ts';
@@ -30,76 +22,12 @@ import { BrokerMetadataPublisher } from '../metadata/broker-metadata-publisher.t
 import { addBrokerMetrics } from '../metrics/broker-metrics.ts';
 import { Purgatory } from '../replica/purgatory.ts';
 import { LoginContexts } from '../security/login-contexts.ts';
-import type { NodeTls } from '../security/node-tls.ts';
 import { type BrokerApis, createBrokerApis } from './broker-apis.ts';
 import { BrokerCoordinators } from './broker-coordinators.ts';
 import { type BrokerLogs, openBrokerLogs } from './broker-logs.ts';
 import { BrokerReplication } from './broker-replication.ts';
 import { NodeLinks } from './node-links.ts';
 import { NodeListeners } from './node-listeners.ts';
-
-export interface BrokerOptions {
-  readonly clusterId: string;
-  readonly config: DynamicBrokerConfig;
-  readonly storage: Storage;
-  readonly controller: ControllerApi;
-  /** Resolves with the high watermark of the metadata log, according to the active controller. */
-  readonly committedOffset: () => Promise<number>;
-  /** Resolves with an image that contains all records below an offset. */
-  readonly committedImage: (offset: number) => Promise<MetadataImage>;
-  /** Subscribes to committed metadata. The first update contains the whole image. */
-  readonly subscribe: (publisher: MetadataPublisher) => void;
-  readonly unsubscribe: (publisher: MetadataPublisher) => void;
-  /** Default: only those in `config`. */
-  readonly logins?: LoginContexts;
-  /** Secures the listeners, and the connections to other brokers. */
-  readonly tls: NodeTls;
-  /** Creates the listeners. Default: TCP. */
-  readonly listen?: (options: ListenerOptions) => ServerListener;
-  readonly kraftVersion: () => number;
-  /** Resolves with false if too few voters are running for a controller to be active. */
-  readonly isQuorumPossible: () => Promise<boolean>;
-  readonly metrics: MetricsRegistry;
-  /** See `KafkaNodeOptions`. */
-  readonly clientMetricsUrl?: URL;
-  /** See `KafkaNodeOptions`. */
-  readonly traces?: TraceSettings | undefined;
-  readonly clock: Clock;
-  /** The time of records, groups, transactions and delayed requests, which tests can advance. Default: `clock`. */
-  readonly dataClock?: Clock;
-  readonly random: Random;
-  readonly logger: LevelledLogger;
-  /** Called when all log directories or the metadata log directory have failed. */
-  readonly onFatal: (error: unknown) => void;
-  readonly intercept?: RequestInterceptor;
-  /**
-   * Responds to requests for missing topics only once these have been created, for tests. Kafka responds with an error, and clients retry.
-   * Default: false.
-   */
-  readonly topicsOnDemand?: boolean;
-}
-
-/** Stage 2: the replicas, and the broker's registration and heartbeats. */
-interface ReplicaParts extends BrokerLogs {
-  readonly framePool: FramePool;
-  readonly requests: BrokerRequests;
-  readonly links: NodeLinks;
-  readonly lifecycle: BrokerLifecycle;
-  readonly replication: BrokerReplication;
-}
-
-/** Stage 3: the coordinators, and the publisher of metadata to replicas and coordinators. */
-export interface CoordinatorParts extends ReplicaParts {
-  readonly purgatory: Purgatory;
-  readonly producerIds: ProducerIds;
-  readonly autoTopicCreation: AutoTopicCreation;
-  readonly coordinators: BrokerCoordinators;
-  /** undefined if the metrics of clients are not exported. */
-  readonly clientMetrics: ClientMetrics | undefined;
-  /** undefined if there is no collector for traces. */
-  readonly spans: SpanQueue | undefined;
-  readonly publisher: BrokerMetadataPublisher;
-}
 
 /** Stage 4: the APIs and listeners for clients. */
 export interface BrokerParts extends CoordinatorParts, BrokerApis {

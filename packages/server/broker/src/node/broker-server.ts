@@ -13,7 +13,8 @@ import { logSettingsOf } from '../config/log-settings.ts';
 import type { LocalClient } from '../dispatch/local-client.ts';
 import { brokerRegistration } from '../lifecycle/broker-registration.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
-import { type BrokerOptions, type BrokerParts, createBrokerParts } from './broker-parts.ts';
+import { type BrokerParts, createBrokerParts } from './broker-parts.ts';
+import { type BrokerOptions } from './broker-stages.ts';
 import type { NodeListeners } from './node-listeners.ts';
 
 /** Time for pending requests when the broker stops. */

@@ -4,7 +4,7 @@
 import type { BrokerConfig } from '@skarab/config';
 import { type ClientTls, type Dialer, tlsDialer } from '@skarab/connections';
 import { clientTlsContext, type FileReader } from '@skarab/security';
-import type { TlsUse } from './node-tls.ts';
+import type { TlsUse } from './tls-use.ts';
 
 export class LinkTls implements TlsUse {
   readonly dialer: Dialer = tlsDialer(() => this.#settings);

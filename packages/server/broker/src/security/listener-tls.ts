@@ -14,7 +14,7 @@ import {
 } from '@skarab/security';
 import type { OnAuthenticated } from '../dispatch/authentication-step.ts';
 import { meaningOfHandshakeFailure } from './handshake-failure.ts';
-import type { TlsUse } from './node-tls.ts';
+import type { TlsUse } from './tls-use.ts';
 
 const HANDSHAKE_TIMEOUT_MS = 30_000;
 

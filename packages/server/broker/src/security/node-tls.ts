@@ -5,6 +5,7 @@
  * Certificates are read again when an `ssl.*` configuration changes, and when a store's file does. Kafka notices the latter only when the broker's
  * configuration is altered.
  */
+import { type TlsUse } from './tls-use.ts';
 import { type Clock, ConfigError, type Logger, type Timer } from '@skarab/base';
 import type { BrokerConfig, DynamicBrokerConfig, Endpoint, SecurityProtocol } from '@skarab/config';
 import type { Dialer } from '@skarab/connections';
@@ -13,15 +14,6 @@ import { loadKeyStore, loadTrustStore, StoreFiles, stateOfFile } from '@skarab/s
 import type { OnAuthenticated } from '../dispatch/authentication-step.ts';
 import { LinkTls } from './link-tls.ts';
 import { ListenerTls } from './listener-tls.ts';
-
-/** One use of the `ssl.*` configurations of a listener. */
-export interface TlsUse {
-  readonly listener: string;
-  /** When the first certificate that this node presents expires; undefined if another use has the same ones. */
-  readonly validUntilMs?: number;
-  /** Reads keys and certificates. Returns a function that applies them to new connections. Errors: ConfigError if they cannot be used. */
-  prepare(next: BrokerConfig): () => void;
-}
 
 interface NodeTlsOptions {
   readonly config: DynamicBrokerConfig;

@@ -8,15 +8,8 @@
  * An overtaken write ends later, and has the same bytes for the same place. So the log must not be truncated before it has ended.
  */
 import { holdMemory, releaseMemory } from '@skarab/base';
-import type { StorageFile } from '@skarab/storage';
-import type { LogState } from './log-state.ts';
+import { type LogState, type BackgroundWrite } from './log-state.ts';
 import { onWritten } from './writing.ts';
-
-export interface BackgroundWrite {
-  readonly file: StorageFile;
-  readonly chunks: readonly Uint8Array[];
-  readonly position: number;
-}
 
 /** Returns what to write, or null if nothing is staged. `endWrite` must follow. */
 export function beginWrite(state: LogState): BackgroundWrite | null {

@@ -9,8 +9,7 @@
  */
 import { assert, type CorruptDataError, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
-import { baseName, parentOf } from '@skarab/storage';
-import type { BackgroundWrite } from './background-write.ts';
+import { baseName, parentOf, type StorageFile } from '@skarab/storage';
 import type { TopicPartition } from './file-names.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { LogEnvironment } from './log-environment.ts';
@@ -163,4 +162,11 @@ export class LogState {
     const bound = Math.min(segmentJitterMs, segmentMs);
     return bound === 0 ? 0 : Math.floor(this.environment.random.next() * bound);
   }
+}
+
+
+export interface BackgroundWrite {
+  readonly file: StorageFile;
+  readonly chunks: readonly Uint8Array[];
+  readonly position: number;
 }

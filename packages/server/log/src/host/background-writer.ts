@@ -5,7 +5,8 @@
  */
 import { ConcurrencyLimit, StorageError } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
-import { type BackgroundWrite, beginWrite, endWrite } from '../core/background-write.ts';
+import { beginWrite, endWrite } from '../core/background-write.ts';
+import { type BackgroundWrite } from '../core/log-state.ts';
 import type { LogState } from '../core/log-state.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 

@@ -24,8 +24,6 @@ import { ProspectiveRole } from './roles/prospective.ts';
 import { ResignedRole } from './roles/resigned.ts';
 import { electionOf, type Role } from './roles/role.ts';
 import { UnattachedRole } from './roles/unattached.ts';
-import { rejectParkedFetches } from './rpc/01-fetch.ts';
-import { failVoterChange } from './voter-change.ts';
 import type { VoterEndpoint, VoterNode } from './voter-set.ts';
 
 export interface ReplicaOptions {
@@ -59,17 +57,20 @@ export class Quorum {
   highWatermark: number | null = null;
   /** When a graceful shutdown must be complete; null if none was requested. */
   shutdownDeadlineMs: number | null = null;
+  readonly #onLeadershipEnded: (role: LeaderRole) => void;
   #role: Role = new UnattachedRole(0, null, null, Number.POSITIVE_INFINITY);
   #effects: RaftEffect[] = [];
   #nextRequestId = 1;
   #reportedLeader: { readonly leaderId: number | null; readonly epoch: number } = { leaderId: null, epoch: 0 };
 
-  constructor(options: ReplicaOptions, history: ControlHistory, log: LogView) {
+  /** `onLeadershipEnded` must fail the requests that wait for the former leader. */
+  constructor(options: ReplicaOptions, history: ControlHistory, log: LogView, onLeadershipEnded: (role: LeaderRole) => void) {
     const { config, bootstrapServers, random } = options;
     this.options = options;
     this.local = options.local;
     this.history = history;
     this.log = log;
+    this.#onLeadershipEnded = onLeadershipEnded;
     this.connections = new Connections(bootstrapServers, config.retryBackoffMs, config.requestTimeoutMs, random);
   }
 
@@ -310,10 +311,7 @@ export class Quorum {
     if (before.kind === 'follower' && before.fetchingSnapshot !== null) this.emit({ kind: 'abortSnapshot' });
     if (before.kind === 'leader') this.#changeLeader(null, before.epoch, this.log.endOffset);
     if (isRemembered) this.#storeElection();
-    if (before.kind === 'leader') {
-      failVoterChange(this, before, ErrorCode.NOT_LEADER_OR_FOLLOWER);
-      rejectParkedFetches(this);
-    }
+    if (before.kind === 'leader') this.#onLeadershipEnded(before);
     this.connections.resetAll();
   }
 

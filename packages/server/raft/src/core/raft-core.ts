@@ -16,7 +16,7 @@ import type { RaftEffect } from './raft-effect.ts';
 import type { RaftInput } from './raft-input.ts';
 import { errorResponse, type RaftRequest, type RaftResponse, type RequestContext } from './raft-messages.ts';
 import type { Role } from './roles/role.ts';
-import { handleFetchRequest, onLeaderHighWatermark } from './rpc/01-fetch.ts';
+import { handleFetchRequest, onLeaderHighWatermark, rejectParkedFetches } from './rpc/01-fetch.ts';
 import { handleVoteRequest } from './rpc/52-vote.ts';
 import { handleBeginQuorumEpochRequest } from './rpc/53-begin-quorum-epoch.ts';
 import { handleEndQuorumEpochRequest } from './rpc/54-end-quorum-epoch.ts';
@@ -25,7 +25,7 @@ import { handleAddRaftVoterRequest } from './rpc/80-add-raft-voter.ts';
 import { handleRemoveRaftVoterRequest } from './rpc/81-remove-raft-voter.ts';
 import { handleUpdateRaftVoterRequest } from './rpc/82-update-raft-voter.ts';
 import { handleResponse } from './rpc/response.ts';
-import { onVotersAppended } from './voter-change.ts';
+import { onVotersAppended, failVoterChange } from './voter-change.ts';
 
 export class RaftCore {
   readonly #quorum: Quorum;
@@ -33,7 +33,10 @@ export class RaftCore {
 
   /** The core only reads `history` and `log`; the host updates them. */
   constructor(options: ReplicaOptions, history: ControlHistory, log: LogView) {
-    this.#quorum = new Quorum(options, history, log);
+    this.#quorum = new Quorum(options, history, log, (role) => {
+      failVoterChange(this.#quorum, role, ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      rejectParkedFetches(this.#quorum);
+    });
   }
 
   get role(): Role {

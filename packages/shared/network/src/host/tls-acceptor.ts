@@ -9,25 +9,10 @@
  * connect at once, the requests of other clients are delayed by about a millisecond, not by a second. A `tls.Server` that never listens runs the handshakes,
  * because Node verifies client certificates only there.
  */
-import type { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
-import type { Clock } from '@skarab/base';
-import type { Principal } from '@skarab/security';
 import type { TransportFactory } from '../transport.ts';
-import { TlsTransport } from './tls-transport.ts';
-
-export interface TlsSettings {
-  /** Keys, certificates, and whether clients need a certificate. */
-  readonly options: TlsOptions;
-  /** Returns the principal of a verified client certificate, or undefined to close the connection; must not throw. */
-  readonly principalOf: (certificate: X509Certificate) => Principal | undefined;
-  /** The connection is closed if its handshake takes longer than this. */
-  readonly handshakeTimeoutMs: number;
-  /** Called after each handshake. Clients that connect and send nothing, as health checks do, are not reported. */
-  readonly onHandshake?: (remoteAddress: string, failure: Error | undefined) => void;
-  readonly clock: Clock;
-}
+import { TlsTransport, type TlsSettings } from './tls-transport.ts';
 
 /** Connections whose handshake has not started. Each has received at most 64 KiB. */
 const MAX_WAITING = 5_000;

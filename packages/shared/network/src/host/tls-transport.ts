@@ -1,21 +1,30 @@
 /**
  * One connection over TLS as a transport. `TlsAcceptor` decides when its handshake runs.
  */
+import { type X509Certificate } from 'node:crypto';
 import type { Buffer } from 'node:buffer';
 import type { Socket } from 'node:net';
-import type { Server, TLSSocket } from 'node:tls';
-import type { Timer } from '@skarab/base';
-import { ANONYMOUS } from '@skarab/security';
+import { type Server, type TLSSocket, type TlsOptions } from 'node:tls';
+import { type Timer, type Clock } from '@skarab/base';
+import { ANONYMOUS, type Principal } from '@skarab/security';
 import type { TlsSession, TransportEvents } from '../transport.ts';
 import { readInto } from './read-into.ts';
 import { SocketTransport, sharedReceiveBuffer } from './socket-transport.ts';
-import type { TlsAcceptor } from './tls-acceptor.ts';
 
 /** The first byte of a TLS connection: a record of the handshake. */
 const HANDSHAKE_RECORD = 22;
 
+/** What a connection reports to its `TlsAcceptor`. */
+interface Acceptor {
+  readonly settings: TlsSettings;
+  onAccepted(transport: TlsTransport): void;
+  onHello(transport: TlsTransport): void;
+  onEnded(transport: TlsTransport): void;
+  errorWithoutEvent(): Error;
+}
+
 export class TlsTransport extends SocketTransport {
-  readonly #acceptor: TlsAcceptor;
+  readonly #acceptor: Acceptor;
   readonly #accepted: Socket;
   #deadline: Timer | undefined;
   #events: TransportEvents | undefined;
@@ -23,7 +32,7 @@ export class TlsTransport extends SocketTransport {
   #failure: Error | undefined;
   #isHandshaking = false;
 
-  constructor(accepted: Socket, acceptor: TlsAcceptor) {
+  constructor(accepted: Socket, acceptor: Acceptor) {
     super(accepted);
     this.#accepted = accepted;
     this.#acceptor = acceptor;
@@ -119,4 +128,17 @@ export class TlsTransport extends SocketTransport {
       this.#acceptor.settings.onHandshake?.(this.remoteAddress, this.#failure);
     this.#events?.onClosed(this.#failure);
   }
+}
+
+
+export interface TlsSettings {
+  /** Keys, certificates, and whether clients need a certificate. */
+  readonly options: TlsOptions;
+  /** Returns the principal of a verified client certificate, or undefined to close the connection; must not throw. */
+  readonly principalOf: (certificate: X509Certificate) => Principal | undefined;
+  /** The connection is closed if its handshake takes longer than this. */
+  readonly handshakeTimeoutMs: number;
+  /** Called after each handshake. Clients that connect and send nothing, as health checks do, are not reported. */
+  readonly onHandshake?: (remoteAddress: string, failure: Error | undefined) => void;
+  readonly clock: Clock;
 }

@@ -1,4 +1,7 @@
 /** Builds Produce requests from batches, and finds the result of each partition in the responses. */
+import { type ProducerBatch } from './producer-batch.ts';
+import { type PartitionQueue } from './partition-queue.ts';
+import { type PartitionLeader } from '@skarab/connections';
 import { type Uuid, ZERO_UUID } from '@skarab/base';
 import {
   type Api,
@@ -9,7 +12,6 @@ import {
   type TopicProduceData,
   withVersions,
 } from '@skarab/protocol';
-import type { SentBatch } from './sender.ts';
 
 /** The versions of Produce that identify topics by name instead of by ID. */
 const withNames = withVersions(produceApi, { max: 12 });
@@ -61,4 +63,14 @@ export function responsesByPartition({ responses }: ProduceResponse): ResultOf {
     topics.set(name === '' ? topicId : name, results);
   }
   return (topic, topicId, partition) => (topics.get(topic) ?? topics.get(topicId))?.get(partition);
+}
+
+
+export interface PartitionBatch {
+  readonly queue: PartitionQueue;
+  readonly batch: ProducerBatch;
+}
+
+export interface SentBatch extends PartitionBatch {
+  readonly leader: PartitionLeader;
 }

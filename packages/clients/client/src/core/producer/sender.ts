@@ -6,11 +6,11 @@
  * Source: org.apache.kafka.clients.producer.internals.Sender, RecordAccumulator.
  */
 import { ExponentialBackoff, type KafkaError, type Random, TransportError } from '@skarab/base';
-import { type ClusterMetadata, type PartitionLeader } from '@skarab/connections';
+import { type ClusterMetadata } from '@skarab/connections';
 import { ApiError, type PartitionProduceResponse, type ProduceResponse } from '@skarab/protocol';
 import { type ClientError, clientError } from '../../client-error.ts';
 import type { PartitionQueue } from './partition-queue.ts';
-import { buildProduceRequest, type ProduceMessage, responsesByPartition } from './produce-messages.ts';
+import { buildProduceRequest, type ProduceMessage, responsesByPartition, type PartitionBatch, type SentBatch } from './produce-messages.ts';
 import { isStaleLeader, outcomeOf } from './produce-outcome.ts';
 import type { ProducerBatch } from './producer-batch.ts';
 import { NO_IDENTITY, type ProducerIdentity } from './producer-identity.ts';
@@ -31,15 +31,6 @@ export interface SenderSettings {
   readonly maxInFlightRequests: number;
   readonly retryBackoffMs: number;
   readonly retryBackoffMaxMs: number;
-}
-
-export interface PartitionBatch {
-  readonly queue: PartitionQueue;
-  readonly batch: ProducerBatch;
-}
-
-export interface SentBatch extends PartitionBatch {
-  readonly leader: PartitionLeader;
 }
 
 /** A request to send. */

@@ -1,7 +1,8 @@
 /** Prints the records of topics or of a partition. Source: org.apache.kafka.tools.consumer.ConsoleConsumer. */
 import { type ConsumerRecord, Kafka } from '@skarab/client';
 import { errorText } from '../../error-text.ts';
-import { type MessageFormatter, messageFormatter } from '../console-tools/message-formatters.ts';
+import { messageFormatter } from '../console-tools/message-formatters.ts';
+import { type MessageFormatter } from '../console-tools/message-formatter.ts';
 import { printRecords } from '../console-tools/print-records.ts';
 import type { ConsoleConsumerContext } from './console-consumer-options.ts';
 import { consumerProperties } from './consumer-properties.ts';

@@ -2,7 +2,7 @@
 import { KafkaError, StateError } from '@skarab/base';
 import { groupRecordCodecs, Reader, transactionRecordCodecs } from '@skarab/protocol';
 import { recordJson } from '@skarab/protocol/record-json';
-import type { MessageFormatter } from './message-formatters.ts';
+import type { MessageFormatter } from './message-formatter.ts';
 
 const ANY = /^/;
 /** The codecs of a topic, and which of its records a formatter prints. */

@@ -1,5 +1,5 @@
 /** How records are printed, by the names of Kafka's formatter classes. */
-import type { ConsumerRecord } from '@skarab/client';
+import { type MessageFormatter, type PrintedRecord } from './message-formatter.ts';
 import { UsageError } from '../../options/usage-error.ts';
 import { mergedProperties } from '../client-options.ts';
 import type { ToolArguments } from '../tool-arguments.ts';
@@ -7,18 +7,6 @@ import type { CoordinatorRecords } from './coordinator-formatter.ts';
 import { defaultFormatter } from './default-formatter.ts';
 import { FORMATTER_PROPERTY, type PrintOption } from './print-options.ts';
 import { renamedValues } from './renamed-options.ts';
-
-export interface RecordSink {
-  write(chunk: string | Buffer): void;
-}
-
-export type PrintedRecord = ConsumerRecord & {
-  /** Undefined outside of share groups. */
-  readonly deliveryCount?: number;
-};
-
-/** Errors: `StateError` if the record cannot be decoded. */
-export type MessageFormatter<Printed = PrintedRecord> = (record: Printed, output: RecordSink) => void;
 
 const PACKAGE = 'org.apache.kafka.tools.consumer.';
 type CreateFormatter = (properties: ReadonlyMap<string, string>) => MessageFormatter | Promise<MessageFormatter>;

@@ -5,7 +5,7 @@
  */
 import type { ToolContext } from '../kafka-tool.ts';
 import { MAX_TIMER_MS, StopRequest } from '../stop-request.ts';
-import type { MessageFormatter, PrintedRecord } from './message-formatters.ts';
+import type { MessageFormatter, PrintedRecord } from './message-formatter.ts';
 import type { PrintOption } from './print-options.ts';
 import { RecordOutput } from './record-output.ts';
 

@@ -1,33 +1,13 @@
 /** Dumps each file by its type, and reports at the end what was wrong. */
-import { readFileSync } from 'node:fs';
-import { basename, normalize, resolve } from 'node:path';
-import { CorruptDataError, StateError } from '@skarab/base';
+import { Findings, type PrintEntry, fieldTexts, optionalText, readBytes } from './findings.ts';
+import { basename, normalize } from 'node:path';
+import { CorruptDataError } from '@skarab/base';
 import { decodeSnapshot } from '@skarab/log';
 import { decrementSequence } from '@skarab/records';
-import type { Output } from '../../program.ts';
 import { type Outputs, outputsOf } from '../json-output.ts';
 import { dumpOffsetIndex, dumpTimeIndex, dumpTransactionIndex } from './dump-indexes.ts';
 import type { DumpLogContext } from './dump-log-options.ts';
 import { dumpSegment } from './dump-segment.ts';
-
-/** Problems by their title and file, printed after everything else. */
-export class Findings {
-  readonly #lines = new Map<string, string[]>();
-
-  add(title: string, file: string, line: string): void {
-    const heading = `${title}${resolve(file)}`;
-    const lines = this.#lines.get(heading) ?? [];
-    this.#lines.set(heading, lines);
-    lines.push(line);
-  }
-
-  print(stderr: Output): void {
-    for (const [heading, lines] of this.#lines) stderr.write(`${[heading, ...lines].join('\n')}\n`);
-  }
-}
-
-/** Prints an entry of an index. */
-export type PrintEntry = (fields: Readonly<Record<string, unknown>>) => void;
 
 export function dumpFiles(given: DumpLogContext): void {
   const { text, printJson } = outputsOf(given);
@@ -64,18 +44,6 @@ export function dumpFiles(given: DumpLogContext): void {
   }
   findings.print(stderr);
 }
-
-export function readBytes(file: string): Uint8Array {
-  try {
-    return readFileSync(file);
-  } catch (error) {
-    throw new StateError(`cannot read ${file}: ${(error as NodeJS.ErrnoException).code}`);
-  }
-}
-
-export const optionalText = (value: number | null): string =>
-  value === null ? 'OptionalLong.empty' : `OptionalLong[${value}]`;
-
 function dumpProducers(file: string, { stdout, stderr }: DumpLogContext, printJson: Outputs['printJson']): void {
   try {
     for (const producer of decodeSnapshot(readBytes(file), file)) {
@@ -102,11 +70,4 @@ function dumpProducers(file: string, { stdout, stderr }: DumpLogContext, printJs
     if (!(error instanceof CorruptDataError)) throw error;
     stderr.write(`${error.message}\n`);
   }
-}
-
-/** Returns `name: value name: value …`. */
-export function fieldTexts(fields: Readonly<Record<string, unknown>>): string {
-  return Object.entries(fields)
-    .map(([name, value]) => `${name}: ${String(value)}`)
-    .join(' ');
 }

@@ -2,7 +2,7 @@
 import { CorruptDataError } from '@skarab/base';
 import { Reader } from '@skarab/protocol';
 import { SegmentFile } from '../segment-file.ts';
-import { type Findings, type PrintEntry, readBytes } from './dump-files.ts';
+import { type Findings, type PrintEntry, readBytes } from './findings.ts';
 import type { DumpLogContext } from './dump-log-options.ts';
 
 const OFFSET_ENTRY_BYTES = 8;

@@ -4,7 +4,7 @@
 import { EpochElection } from '../epoch-election.ts';
 import type { ReplicaKey } from '../replica-key.ts';
 import type { VoterSet } from '../voter-set.ts';
-import type { RoleBase } from './role.ts';
+import type { RoleBase } from './role-base.ts';
 
 export class CandidateRole implements RoleBase {
   readonly kind = 'candidate';

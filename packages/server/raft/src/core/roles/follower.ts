@@ -7,7 +7,7 @@
 import type { OffsetAndEpoch } from '../offset-and-epoch.ts';
 import type { ReplicaKey } from '../replica-key.ts';
 import type { VoterEndpoint } from '../voter-set.ts';
-import type { RoleBase } from './role.ts';
+import type { RoleBase } from './role-base.ts';
 
 /** A snapshot that is being fetched. */
 export interface FetchingSnapshot {

@@ -11,7 +11,7 @@ import type { PendingVoterChange } from '../pending-voter-change.ts';
 import { isSameReplica, matchesReplica, type ReplicaKey } from '../replica-key.ts';
 import type { VoterEndpoint, VoterNode, VoterSet } from '../voter-set.ts';
 import { ReplicaState } from './replica-state.ts';
-import type { RoleBase } from './role.ts';
+import type { RoleBase } from './role-base.ts';
 
 /** How long an observer is kept after its last fetch. */
 const OBSERVER_SESSION_TIMEOUT_MS = 300_000;

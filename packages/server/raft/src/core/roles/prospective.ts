@@ -6,7 +6,7 @@
 import { EpochElection } from '../epoch-election.ts';
 import type { ReplicaKey } from '../replica-key.ts';
 import type { VoterEndpoint, VoterSet } from '../voter-set.ts';
-import type { RoleBase } from './role.ts';
+import type { RoleBase } from './role-base.ts';
 import { canGrantVoteWithoutLeader } from './unattached.ts';
 
 /** State of the epoch that a prospective candidate keeps from its previous role. */

@@ -5,7 +5,7 @@
  */
 import type { ReplicaKey } from '../replica-key.ts';
 import type { VoterEndpoint, VoterNode } from '../voter-set.ts';
-import type { RoleBase } from './role.ts';
+import type { RoleBase } from './role-base.ts';
 
 export class ResignedRole implements RoleBase {
   readonly kind = 'resigned';

@@ -13,25 +13,12 @@
  * lead the same epoch twice. Observers are unattached or followers. Source: org.apache.kafka.raft.QuorumState; KIP-595, KIP-996.
  */
 import type { ElectionState } from '../election-state.ts';
-import type { ReplicaKey } from '../replica-key.ts';
-import type { VoterEndpoint } from '../voter-set.ts';
 import type { CandidateRole } from './candidate.ts';
 import type { FollowerRole } from './follower.ts';
 import type { LeaderRole } from './leader.ts';
 import type { ProspectiveRole } from './prospective.ts';
 import type { ResignedRole } from './resigned.ts';
 import type { UnattachedRole } from './unattached.ts';
-
-export interface RoleBase {
-  readonly epoch: number;
-  /** The leader of this epoch, possibly this replica; null if unknown. */
-  readonly leaderId: number | null;
-  readonly leaderEndpoints: readonly VoterEndpoint[];
-  /** The replica that this one voted for in this epoch, where that must survive a restart. */
-  readonly votedKey: ReplicaKey | null;
-  /** Whether to grant `replica` a vote; `isUpToDate` tells whether its log is at least as long as the local one. */
-  canGrantVote(replica: ReplicaKey, isUpToDate: boolean, isPreVote: boolean): boolean;
-}
 
 export type Role = UnattachedRole | ProspectiveRole | CandidateRole | FollowerRole | LeaderRole | ResignedRole;
 

@@ -4,7 +4,7 @@
  * Source: org.apache.kafka.raft.UnattachedState, QuorumState (unattachedOrProspectiveCanGrantVote).
  */
 import { matchesReplica, type ReplicaKey } from '../replica-key.ts';
-import type { RoleBase } from './role.ts';
+import type { RoleBase } from './role-base.ts';
 
 export class UnattachedRole implements RoleBase {
   readonly kind = 'unattached';

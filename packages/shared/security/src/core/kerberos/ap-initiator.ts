@@ -27,7 +27,6 @@ import {
   readEncrypted,
   readKey,
 } from './messages.ts';
-import type { ServiceTicket } from './ticket-request.ts';
 
 /** What both sides use after the authentication. */
 export interface InitiatedContext {
@@ -98,4 +97,20 @@ export function readServiceResponse(bytes: Uint8Array, { key }: ServiceTicket, n
 
 function microsecondsOf(ms: number): number {
   return (ms % 1000) * 1000;
+}
+
+
+/** A client with its key. */
+export interface KeyCredential {
+  /** `kafka/host`, without the realm. */
+  readonly client: string;
+  readonly realm: string;
+  readonly key: KerberosKey;
+}
+
+/** A ticket with the key that only the client and the service know. */
+export interface ServiceTicket extends KeyCredential {
+  /** The encoded ticket, which only the service can read. */
+  readonly ticket: Uint8Array;
+  readonly endMs: number;
 }

@@ -12,7 +12,7 @@ import { encrypt } from './encryption.ts';
 import { ContextToken, contextToken, readContextToken, unwrap, wrap } from './gss-token.ts';
 import { gssapiExchange, RequestReplays } from './gssapi-exchange.ts';
 import { Application, encodeEncrypted, encodeMessage, encodeName, KeyUsage } from './messages.ts';
-import type { ServiceTicket } from './ticket-request.ts';
+import type { ServiceTicket } from './ap-initiator.ts';
 
 const NOW_MS = 1_700_000_000_000;
 const random = seededRandom(1);

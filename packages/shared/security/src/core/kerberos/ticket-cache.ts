@@ -5,7 +5,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
-import type { ServiceTicket } from './ticket-request.ts';
+import type { ServiceTicket } from './ap-initiator.ts';
 
 const FORMAT = 0x0504;
 

@@ -5,7 +5,7 @@
  * ticket-granting ticket, as after kinit, uses that (TGS-REQ).
  */
 import { StateError } from '@skarab/base';
-import { apRequest } from './ap-initiator.ts';
+import { apRequest, type KeyCredential, type ServiceTicket } from './ap-initiator.ts';
 import {
   DerTag,
   encodeDer,
@@ -20,7 +20,7 @@ import {
   textOf,
   timeOf,
 } from './der.ts';
-import { CHECKSUM_TYPES, checksum, decrypt, ENCRYPTION_TYPES, encrypt, type KerberosKey } from './encryption.ts';
+import { CHECKSUM_TYPES, checksum, decrypt, ENCRYPTION_TYPES, encrypt } from './encryption.ts';
 import {
   Application,
   encoded,
@@ -33,21 +33,6 @@ import {
   readKey,
   readName,
 } from './messages.ts';
-
-/** A client with its key. */
-export interface KeyCredential {
-  /** `kafka/host`, without the realm. */
-  readonly client: string;
-  readonly realm: string;
-  readonly key: KerberosKey;
-}
-
-/** A ticket with the key that only the client and the service know. */
-export interface ServiceTicket extends KeyCredential {
-  /** The encoded ticket, which only the service can read. */
-  readonly ticket: Uint8Array;
-  readonly endMs: number;
-}
 
 export interface TicketRequestOptions {
   /** A `ServiceTicket` must be a ticket-granting ticket. */

@@ -1,0 +1,15 @@
+/** The interface of the formatters that print records. */
+import { type ConsumerRecord } from '@skarab/client';
+
+
+export interface RecordSink {
+  write(chunk: string | Buffer): void;
+}
+
+export type PrintedRecord = ConsumerRecord & {
+  /** Undefined outside of share groups. */
+  readonly deliveryCount?: number;
+};
+
+/** Errors: `StateError` if the record cannot be decoded. */
+export type MessageFormatter<Printed = PrintedRecord> = (record: Printed, output: RecordSink) => void;

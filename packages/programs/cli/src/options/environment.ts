@@ -1,0 +1,4 @@
+/** The environment of a process. */
+
+
+export type Environment = Readonly<Record<string, string | undefined>>;
