@@ -40,7 +40,9 @@ export const floors: Readonly<Record<string, Place>> = {
   'services/schema-registry': { floor: 7 },
   'services/gateway': { floor: 7 },
 
+  'programs/command-line': { floor: 8 },
   'programs/testing': { floor: 9 },
+  'programs/kafka-tools': { floor: 9 },
   'programs/cli': { floor: 10 },
   'programs/bench': { floor: 10 },
   'programs/sim': { floor: 10 },

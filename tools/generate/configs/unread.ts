@@ -13,7 +13,7 @@ import { brokerConfigDef, groupConfigDef, inertReason, refusedReason, topicConfi
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
 const notReading =
-  /\.test\.ts$|\/(generated|testing|documentation)\/|packages\/programs\/(cli|bench)\/|packages\/shared\/config\/src\/(broker\/(validate|inert|refused|broker-warnings)|topic\/served)/;
+  /\.test\.ts$|\/(generated|testing|documentation)\/|packages\/programs\/(cli|command-line|kafka-tools|bench)\/|packages\/shared\/config\/src\/(broker\/(validate|inert|refused|broker-warnings)|topic\/served)/;
 
 /** Returns the broker configurations that are defaults of topic or group configurations, and are read through these. */
 export function inheritedNames(): Set<string> {

@@ -3,6 +3,8 @@
  *
  * The file is written after every scenario, so an interrupted benchmark keeps its results. Exit code 1 if a run failed.
  */
+import { runLine } from './report/run-line.ts';
+import { Progress } from '@skarab/command-line';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { ClientBench } from './clients/client-bench.ts';
@@ -15,7 +17,6 @@ import { renderOverview, renderScenario } from './report/table.ts';
 import { Fleet } from './runner/fleet.ts';
 import { type RunningLoads, startLoads, warmUp } from './runner/load-processes.ts';
 import { describeMachine } from './runner/machine.ts';
-import { Progress } from './runner/progress.ts';
 import { runLifecycle } from './runner/run-lifecycle.ts';
 import { runLoad } from './runner/run-load.ts';
 import { scenarios, selectByName, selectScenarios } from './scenarios/catalogue.ts';
@@ -83,7 +84,7 @@ class Bench {
     const capable = systems.filter(({ storesRecords }) => storesRecords || !scenario.needsStorage);
     const onRun = (run: Run): void => {
       this.#runs.push(run);
-      this.#progress.printRun(scenario, run);
+      this.#progress.print(runLine(scenario, run));
     };
     if (scenario.kind === 'load') {
       const onWarm = ({ name }: SystemUnderTest, runs: number, hasSettled: boolean): void =>
@@ -130,7 +131,7 @@ async function main(): Promise<void> {
     return;
   }
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));
-  const progress = new Progress((line) => void process.stderr.write(line));
+  const progress = new Progress(process.stderr);
   if (options.comparesClients) {
     const cases = selectByName(clientCases, options.scenarios ?? ['*']);
     print(await ClientBench.run(cases, options, progress, createWorkDirectory(options)));

@@ -3,8 +3,7 @@
  *
  * Acknowledged records survive, as after kill -9. Source: org.apache.kafka.server.fault.ProcessTerminatingFaultHandler.
  */
-import { errorPlace, errorText } from './error-text.ts';
-import type { Output } from './program.ts';
+import { errorPlace, errorText, type Output } from '@skarab/command-line';
 
 /** Writes the error, with its location unless the output is a terminal. */
 export function reportFault(error: unknown, output: Output): void {

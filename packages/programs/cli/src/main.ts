@@ -5,14 +5,14 @@
  * bin/skarab and, in a published package, launch.ts start it with the same Node flags.
  * Commands load the server's packages on demand, and Node caches the compiled code between starts.
  */
+import { type Dialog, type Program } from '@skarab/command-line';
+import { KAFKA_TOOLS } from '@skarab/kafka-tools';
 import { enableCompileCache } from 'node:module';
 import manifest from '../package.json' with { type: 'json' };
 import { loadCommands } from './commands/load-commands.ts';
 import { reportFault } from './fault-handler.ts';
 import { splitLines } from './input-lines.ts';
-import { KAFKA_TOOLS } from './kafka-tools/tools.ts';
 import { loadStartNode } from './node/load-on-demand.ts';
-import type { Dialog, Program } from './program.ts';
 
 enableCompileCache();
 process.on('uncaughtException', (error) => {
@@ -28,7 +28,7 @@ async function chooseProgram(name: string | undefined): Promise<Program> {
   }
   const loadTool = name?.startsWith('kafka-') ? KAFKA_TOOLS[name] : undefined;
   if (loadTool !== undefined) {
-    const [{ toolScript }, tool] = await Promise.all([import('./kafka-tools/kafka-tool.ts'), loadTool()]);
+    const [{ toolScript }, tool] = await Promise.all([import('@skarab/kafka-tools/kafka-tool'), loadTool()]);
     return toolScript(tool);
   }
   const [{ skarab }, commands] = await Promise.all([import('./skarab.ts'), loadCommands(name)]);

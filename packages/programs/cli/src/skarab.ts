@@ -1,12 +1,8 @@
 /**
  * `skarab COMMAND`: finds the command, prints help, and reports failures in one sentence.
  */
+import { type Command, errorText, renderHelp, renderTable, UsageError, type Program } from '@skarab/command-line';
 import { nearest } from '@skarab/base';
-import type { Command } from './commands/command.ts';
-import { errorText } from './error-text.ts';
-import { renderHelp, renderTable } from './options/help.ts';
-import { UsageError } from './options/usage-error.ts';
-import type { Program } from './program.ts';
 
 const shortName = (command: Command): string => command.name.replace(/^skarab /, '');
 

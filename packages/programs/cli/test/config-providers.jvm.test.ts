@@ -1,6 +1,7 @@
 /**
  * Compares the values and errors of variables in server.properties with those of the JVM's configuration providers.
  */
+import { configProviders } from '@skarab/command-line/config-providers';
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,7 +11,6 @@ import { fileURLToPath } from 'node:url';
 import { ConfigError } from '@skarab/base';
 import { BrokerConfig, resolveConfigVariables } from '@skarab/config';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
-import { configProviders } from '../src/config/config-providers.ts';
 
 /** Java program that builds a broker configuration with Kafka's own classes. */
 const oracle = fileURLToPath(new URL('../../../shared/config/test/ConfigOracle.java', import.meta.url));

@@ -1,11 +1,12 @@
+import { runProgram } from '@skarab/command-line/testing';
+import { toolCommand } from '@skarab/kafka-tools/kafka-tool';
+import { KAFKA_TOOLS } from '@skarab/kafka-tools';
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { startBroker, type TestBroker } from '@skarab/testing';
-import { consumerGroupsTool } from '../src/kafka-tools/consumer-groups/consumer-groups-tool.ts';
-import { toolCommand } from '../src/kafka-tools/kafka-tool.ts';
 import { skarab } from '../src/skarab.ts';
-import { runProgram } from './run-program.ts';
 
+const consumerGroupsTool = await KAFKA_TOOLS['kafka-consumer-groups']!();
 const program = skarab([toolCommand(consumerGroupsTool)], '1.2.3');
 let broker: TestBroker;
 

@@ -1,3 +1,4 @@
+import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
@@ -9,7 +10,6 @@ import { CertificateAuthority, type Identity } from '@skarab/network/testing';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { doctorCommand } from '../src/commands/doctor-command.ts';
 import { skarab } from '../src/skarab.ts';
-import { runProgram } from './run-program.ts';
 
 const program = skarab([doctorCommand], '1.2.3');
 const directory = mkdtempSync(join(tmpdir(), 'doctor-'));

@@ -1,9 +1,10 @@
 /** A fake server for tests of commands. It records every call and starts nothing. */
+import { type FormatDirectories } from '@skarab/kafka-tools';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BrokerConfig } from '@skarab/config';
 import type { FormatRequest } from '@skarab/metadata';
-import type { FormatDirectories, RunningNode, StartNode, StartNodeOptions } from '../src/node/running-node.ts';
+import type { RunningNode, StartNode, StartNodeOptions } from '../src/node/running-node.ts';
 
 export class FakeServer {
   readonly started: BrokerConfig[] = [];

@@ -1,3 +1,4 @@
+import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -5,7 +6,6 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { gatewayCommand } from '../src/commands/gateway-command.ts';
 import { skarab } from '../src/skarab.ts';
-import { runProgram } from './run-program.ts';
 
 const program = skarab([gatewayCommand], '1.2.3');
 

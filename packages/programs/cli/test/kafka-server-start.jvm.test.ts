@@ -1,4 +1,5 @@
 /** Compares the errors of kafka-server-start for invalid configurations with the JVM's. */
+import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,7 +8,6 @@ import { test } from 'node:test';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { kafkaServerStart } from '../src/kafka-server-start/kafka-server-start.ts';
 import { FakeServer } from './fake-node.ts';
-import { runProgram } from './run-program.ts';
 
 const valid: Readonly<Record<string, string>> = {
   'process.roles': 'broker,controller',

@@ -1,3 +1,4 @@
+import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,7 +8,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { startBroker } from '@skarab/testing';
 import { schemaRegistryCommand } from '../src/commands/schema-registry-command.ts';
 import { skarab } from '../src/skarab.ts';
-import { runProgram } from './run-program.ts';
 
 test('options override variables, which override the file', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'registry-'));

@@ -1,14 +1,15 @@
+import { runProgram } from '@skarab/command-line/testing';
+import { toolCommand } from '@skarab/kafka-tools/kafka-tool';
+import { KAFKA_TOOLS } from '@skarab/kafka-tools';
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { startBroker, type TestBroker } from '@skarab/testing';
-import { toolCommand } from '../src/kafka-tools/kafka-tool.ts';
-import { topicsTool } from '../src/kafka-tools/topics/topics-tool.ts';
 import { skarab } from '../src/skarab.ts';
-import { runProgram } from './run-program.ts';
 
+const topicsTool = await KAFKA_TOOLS['kafka-topics']!();
 const program = skarab([toolCommand(topicsTool)], '1.2.3');
 let broker: TestBroker;
 

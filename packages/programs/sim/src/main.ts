@@ -1,6 +1,7 @@
 /**
  * `npm run sim`: runs scenarios and prints a line per run. Options: `options.ts`, or `npm run sim -- --help`.
  */
+import { Progress } from '@skarab/command-line';
 import { parseOptions, type SimOptions, usage } from './options.ts';
 import { run } from './run.ts';
 
@@ -23,9 +24,15 @@ async function runAll({
 }: SimOptions): Promise<Total> {
   const total: Total = { passed: 0, failed: 0, events: 0, virtualMs: 0, acknowledged: 0 };
   const endMs = performance.now() + seconds * 1000;
-  for (let seed = firstSeed; seed < firstSeed + seeds; seed++) {
+  const progress = new Progress(process.stderr);
+  const print = (line: string): void => {
+    progress.clear();
+    console.log(line);
+  };
+  for (let seed = firstSeed; performance.now() <= endMs && seed < firstSeed + seeds; seed++) {
     for (const scenario of scenarios) {
-      if (performance.now() > endMs) return total;
+      if (performance.now() > endMs) break;
+      progress.update('Runs', total.passed + total.failed, seeds * scenarios.length);
       const { name } = scenario;
       try {
         const result = await run(scenario, seed, printsNodeLogs);
@@ -34,14 +41,15 @@ async function runAll({
         total.virtualMs += result.virtualMs;
         total.acknowledged += result.acknowledged;
         if (!printsRuns) continue;
-        console.log(json ? JSON.stringify({ scenario: name, seed, ...result }) : `${name} ${seed}: ${textOf(result)}`);
+        print(json ? JSON.stringify({ scenario: name, seed, ...result }) : `${name} ${seed}: ${textOf(result)}`);
       } catch (error) {
         total.failed++;
         const why = error instanceof Error ? error.stack : String(error);
-        console.log(json ? JSON.stringify({ scenario: name, seed, error: why }) : `${name} ${seed}: FAILED ${why}`);
+        print(json ? JSON.stringify({ scenario: name, seed, error: why }) : `${name} ${seed}: FAILED ${why}`);
       }
     }
   }
+  progress.clear();
   return total;
 }
 

@@ -1,13 +1,13 @@
 /**
  * `npm run bench -- --gateway`: measures `skarab gateway` in front of one broker.
  */
+import { type Progress } from '@skarab/command-line';
 import { join } from 'node:path';
 import { Kafka } from '@skarab/client';
 import type { BenchOptions } from '../options.ts';
 import { ServerProcess } from '../process/server-process.ts';
 import { retry } from '../process/time.ts';
 import { renderGrid } from '../report/grid.ts';
-import type { Progress } from '../runner/progress.ts';
 import { skarabSystem } from '../systems/catalogue.ts';
 import { skarabProgram } from '../systems/repository.ts';
 import { Server } from '../systems/server.ts';

@@ -1,8 +1,8 @@
 /** `skarab broker`: runs one node, configured by a few options or by a server.properties file. */
+import { parseOptions, type Command } from '@skarab/command-line';
+import { type FormatDirectories } from '@skarab/kafka-tools';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
-import type { FormatDirectories, StartNode } from '../node/running-node.ts';
-import { parseOptions } from '../options/options.ts';
-import type { Command } from './command.ts';
+import type { StartNode } from '../node/running-node.ts';
 import { loadConfig } from './load-config.ts';
 import { nodeOptions, observabilityOptions } from './node-options.ts';
 import { checkCluster, formatAlone, isFormatted, notFormatted } from './prepare-directory.ts';

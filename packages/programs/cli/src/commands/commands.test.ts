@@ -1,3 +1,4 @@
+import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -5,7 +6,6 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { isUuid, StorageError } from '@skarab/base';
 import { FakeServer } from '../../test/fake-node.ts';
-import { runProgram } from '../../test/run-program.ts';
 import { skarab } from '../skarab.ts';
 import { brokerCommand } from './broker-command.ts';
 import { devCommand } from './dev-command.ts';

@@ -1,11 +1,10 @@
 /** `skarab completion`: prints a script with which a shell completes commands and options. */
+import { UsageError, type Command } from '@skarab/command-line';
+import { KAFKA_TOOLS, scriptOf } from '@skarab/kafka-tools';
 import { bashCompletion } from '../completion/bash.ts';
 import { completionWords } from '../completion/completion-words.ts';
 import { fishCompletion } from '../completion/fish.ts';
 import { zshCompletion } from '../completion/zsh.ts';
-import { KAFKA_TOOLS, scriptOf } from '../kafka-tools/tools.ts';
-import { UsageError } from '../options/usage-error.ts';
-import type { Command } from './command.ts';
 
 const SHELLS = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion } as const;
 

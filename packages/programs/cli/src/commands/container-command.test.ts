@@ -1,10 +1,10 @@
+import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { FakeServer } from '../../test/fake-node.ts';
-import { runProgram } from '../../test/run-program.ts';
 import { skarab } from '../skarab.ts';
 import { containerCommand } from './container-command.ts';
 

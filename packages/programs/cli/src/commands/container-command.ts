@@ -1,17 +1,16 @@
 /** `skarab container`: runs one node that is configured like the Docker image of Apache Kafka. */
+import { type OptionValues, parseOptions, type Environment, type Command } from '@skarab/command-line';
+import { type FormatDirectories } from '@skarab/kafka-tools';
+import { configProviders } from '@skarab/command-line/config-providers';
 import { existsSync, readFileSync } from 'node:fs';
 import { StateError } from '@skarab/base';
 import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
-import { configProviders } from '../config/config-providers.ts';
 import { IMAGE_CLUSTER_ID, IMAGE_DEFAULTS } from '../container/image-defaults.ts';
 import { imageProperties } from '../container/image-environment.ts';
 import { applyLog4jLevels } from '../container/log4j-levels.ts';
 import { jvmSettings } from '../kafka-server-start/jvm-settings.ts';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
-import type { FormatDirectories, StartNode } from '../node/running-node.ts';
-import { type OptionValues, parseOptions } from '../options/options.ts';
-import { type Environment } from '../options/environment.ts';
-import type { Command } from './command.ts';
+import type { StartNode } from '../node/running-node.ts';
 import { nodeOptions, observabilityOptions, withSettings } from './node-options.ts';
 import { formatAlone, isFormatted } from './prepare-directory.ts';
 import { runService } from './run-service.ts';

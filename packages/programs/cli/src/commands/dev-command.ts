@@ -1,4 +1,6 @@
 /** `skarab dev`: starts a single-node cluster for development, for a command or until it is stopped. */
+import { type OptionValues, parseOptions, UsageError, type Command } from '@skarab/command-line';
+import { type FormatDirectories } from '@skarab/kafka-tools';
 import { rmSync } from 'node:fs';
 import { mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -7,10 +9,7 @@ import { runDev } from '../dev/dev-run.ts';
 import { parseTopics } from '../dev/initial-topics.ts';
 import { parseSeedFile, type SeedMessage } from '../dev/seed-file.ts';
 import { loggingOptions, openLogger } from '../logging/logging-options.ts';
-import type { FormatDirectories, StartNode } from '../node/running-node.ts';
-import { type OptionValues, parseOptions } from '../options/options.ts';
-import { UsageError } from '../options/usage-error.ts';
-import type { Command } from './command.ts';
+import type { StartNode } from '../node/running-node.ts';
 import { loadConfig } from './load-config.ts';
 import { nodeOptions, observabilityAddresses, observabilityOptions } from './node-options.ts';
 import { formatAlone, isFormatted } from './prepare-directory.ts';

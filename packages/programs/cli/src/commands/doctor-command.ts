@@ -1,8 +1,6 @@
 /** `skarab doctor`: explains a connection to a cluster step by step. */
+import { parseOptions, UsageError, type Command } from '@skarab/command-line';
 import type { Finding } from '../doctor/finding.ts';
-import { parseOptions } from '../options/options.ts';
-import { UsageError } from '../options/usage-error.ts';
-import type { Command } from './command.ts';
 
 const options = {
   'command-config': {
@@ -34,8 +32,8 @@ export const doctorCommand: Command = {
     if (!(timeoutMs > 0)) throw new UsageError(`invalid value '${timeout}' for --timeout; expected seconds`);
     // The other commands start faster without these.
     const { clientSecurity } = await import('@skarab/connections/client-security');
-    const { readClientProperties } = await import('../client/client-properties.ts');
-    const { parseBootstrapServers } = await import('../client/admin-client.ts');
+    const { readClientProperties } = await import('@skarab/command-line/client-properties');
+    const { parseBootstrapServers } = await import('@skarab/kafka-tools/admin-client');
     const { examine } = await import('../doctor/examine.ts');
     const [address] = parseBootstrapServers(text);
     const client = clientSecurity(readClientProperties(file));

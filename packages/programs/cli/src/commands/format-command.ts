@@ -1,8 +1,7 @@
 /** `skarab format`: formats the log directories of a node. */
+import { parseOptions, type Command } from '@skarab/command-line';
+import { type FormatDirectories } from '@skarab/kafka-tools';
 import { StateError } from '@skarab/base';
-import type { FormatDirectories } from '../node/running-node.ts';
-import { parseOptions } from '../options/options.ts';
-import type { Command } from './command.ts';
 import { loadConfig } from './load-config.ts';
 import { nodeOptions } from './node-options.ts';
 import { checkCluster, formatAlone, formattedClusterId } from './prepare-directory.ts';

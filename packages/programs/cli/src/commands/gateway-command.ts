@@ -1,12 +1,10 @@
 /** `skarab gateway`: serves a Kafka cluster over HTTP. */
 
+import { parseOptions, withoutServiceLinks, type Command } from '@skarab/command-line';
 import { readFileSync } from 'node:fs';
 import { systemClock } from '@skarab/base';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
-import { parseOptions } from '../options/options.ts';
-import { withoutServiceLinks } from '../options/service-links.ts';
 import { runService } from '../service/run-service.ts';
-import type { Command } from './command.ts';
 import { parseAddress } from './node-options.ts';
 
 const options = {
@@ -49,7 +47,7 @@ export const gatewayCommand: Command = {
     ] = await Promise.all([
       import('@skarab/client'),
       import('@skarab/gateway'),
-      import('../client/client-properties.ts'),
+      import('@skarab/command-line/client-properties'),
       import('../service/service-traces.ts'),
     ]);
     const traces = serviceTraces('kafka-gateway', context.env, logger);

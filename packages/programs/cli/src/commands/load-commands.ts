@@ -1,7 +1,7 @@
 /** The commands of `skarab`, loaded on demand, since most starts need a single one. */
-import { KAFKA_TOOLS, scriptOf } from '../kafka-tools/tools.ts';
-import { loadFormatter, loadStartNode } from '../node/load-on-demand.ts';
-import type { Command } from './command.ts';
+import { type Command } from '@skarab/command-line';
+import { KAFKA_TOOLS, scriptOf, loadFormatter } from '@skarab/kafka-tools';
+import { loadStartNode } from '../node/load-on-demand.ts';
 
 /** Those that are not tools of Kafka, in the order of the help. */
 const OWN_COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
@@ -25,13 +25,13 @@ export async function loadCommands(name: string | undefined): Promise<readonly C
   if (own !== undefined) return [await own()];
   const loadTool = KAFKA_TOOLS[scriptOf(name)];
   if (loadTool === undefined) return loadAllCommands();
-  const [{ toolCommand }, tool] = await Promise.all([import('../kafka-tools/kafka-tool.ts'), loadTool()]);
+  const [{ toolCommand }, tool] = await Promise.all([import('@skarab/kafka-tools/kafka-tool'), loadTool()]);
   return [toolCommand(tool)];
 }
 
 /** Resolves with all commands, in the order of the help. */
 export async function loadAllCommands(): Promise<readonly Command[]> {
-  const { toolCommand } = await import('../kafka-tools/kafka-tool.ts');
+  const { toolCommand } = await import('@skarab/kafka-tools/kafka-tool');
   const tools = await Promise.all(Object.values(KAFKA_TOOLS).map((load) => load()));
   const own = await Promise.all(Object.values(OWN_COMMANDS).map((load) => load()));
   return [...own, ...tools.map(toolCommand)];

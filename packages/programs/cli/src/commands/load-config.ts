@@ -1,8 +1,8 @@
 /** Builds a node's configuration from a command's options and its server.properties file, if any. */
+import { type Environment } from '@skarab/command-line';
+import { configProviders } from '@skarab/command-line/config-providers';
 import { readFileSync } from 'node:fs';
 import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
-import { configProviders } from '../config/config-providers.ts';
-import type { Environment } from '../options/environment.ts';
 import { type NodeOptionValues, nodeProperties } from './node-options.ts';
 
 /** Errors: UsageError for an option, ConfigError with Kafka's text for a configuration, Node's error if the file cannot be read. */

@@ -3,7 +3,7 @@
  *
  * Options override the file given with --config, and --set overrides both. Pure.
  */
-import { UsageError } from '../options/usage-error.ts';
+import { UsageError } from '@skarab/command-line';
 
 export const nodeOptions = {
   config: { value: 'FILE', help: 'A server.properties file; options override it.' },

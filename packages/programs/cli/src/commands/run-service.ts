@@ -1,9 +1,9 @@
 /** Runs the node of a command that only a signal ends, and reports to systemd. */
+import { type ProgramContext } from '@skarab/command-line';
 import type { Logger } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
 import { runNode } from '../node/run-node.ts';
 import type { StartNode } from '../node/running-node.ts';
-import type { ProgramContext } from '../program.ts';
 import { ServiceManager } from '../systemd/service-manager.ts';
 import { type ObservabilityValues, observabilityAddresses } from './node-options.ts';
 

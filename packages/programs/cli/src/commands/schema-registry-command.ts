@@ -1,11 +1,9 @@
 /** `skarab schema-registry`: runs one node of a schema registry on any Kafka cluster. */
 
+import { parseOptions, withoutServiceLinks, type Command } from '@skarab/command-line';
 import { systemClock } from '@skarab/base';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
-import { parseOptions } from '../options/options.ts';
-import { withoutServiceLinks } from '../options/service-links.ts';
 import { runService } from '../service/run-service.ts';
-import type { Command } from './command.ts';
 import { parseAddress } from './node-options.ts';
 
 const options = {
@@ -49,7 +47,7 @@ export const schemaRegistryCommand: Command = {
     const { parseRegistryProperties, registryVariables, SchemaRegistryServer } = await import(
       '@skarab/schema-registry'
     );
-    const { readClientProperties } = await import('../client/client-properties.ts');
+    const { readClientProperties } = await import('@skarab/command-line/client-properties');
     const { serviceTraces } = await import('../service/service-traces.ts');
     const properties = readClientProperties(values.config);
     for (const [name, value] of registryVariables(withoutServiceLinks(env))) properties.set(name, value);

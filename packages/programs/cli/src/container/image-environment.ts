@@ -5,10 +5,9 @@
  * Source: KafkaDockerWrapper and the script `configure` of the image.
  */
 
+import { type Environment, withoutServiceLinks } from '@skarab/command-line';
 import { join } from 'node:path';
 import { parseProperties } from '@skarab/config';
-import type { Environment } from '../options/environment.ts';
-import { withoutServiceLinks } from '../options/service-links.ts';
 
 /** Variables of the image that are not configurations. */
 const NOT_CONFIGS: ReadonlySet<string> = new Set([

@@ -1,8 +1,7 @@
 /** One run of `skarab dev`: starts the node, fills it, and serves until the command ends or a signal arrives. */
-import { errorText } from '../error-text.ts';
+import { Progress, errorText, type ProgramContext } from '@skarab/command-line';
 import { type RunNodeOptions, runNode } from '../node/run-node.ts';
 import type { RunningNode } from '../node/running-node.ts';
-import type { ProgramContext } from '../program.ts';
 import { runCommand } from './child-command.ts';
 import { addDevNode, findDevNode } from './dev-nodes.ts';
 import { DevServices, type ServicePorts } from './dev-services.ts';
@@ -48,7 +47,8 @@ export async function runDev(options: DevRunOptions, context: ProgramContext): P
 async function serve(node: RunningNode, options: DevRunOptions, context: ProgramContext): Promise<number> {
   const { config, command, topics, messages, isTemporary, logger } = options;
   const { bootstrapServers } = node;
-  await createInitialTopics(node, topics, messages);
+  const progress = new Progress(context.stderr);
+  await createInitialTopics(node, topics, messages, progress).finally(() => progress.clear());
   const services = await DevServices.start(bootstrapServers, options.services, logger);
   try {
     if (command !== undefined) return await runCommand({ ...context, command, bootstrapServers, services });

@@ -1,6 +1,6 @@
 /** Creates the topics of `skarab dev --topic` and produces the messages of `--seed`. */
+import { type Progress, UsageError } from '@skarab/command-line';
 import type { RunningNode } from '../node/running-node.ts';
-import { UsageError } from '../options/usage-error.ts';
 import { type SeedMessage, seedError } from './seed-file.ts';
 
 export interface InitialTopic {
@@ -33,12 +33,14 @@ export async function createInitialTopics(
   node: RunningNode,
   topics: readonly InitialTopic[],
   messages: readonly SeedMessage[],
+  progress: Progress,
 ): Promise<void> {
   const seeded = new Set(messages.map(({ topic }) => topic));
   for (const { name } of topics) seeded.delete(name);
   const others = [...seeded].map((name) => ({ name, partitions: DEFAULT_PARTITIONS }));
   for (const { name, partitions } of [...topics, ...others]) await node.createTopic(name, partitions, {});
   for (let i = 0; i < messages.length; i += MESSAGES_AT_ONCE) {
+    progress.update('Producing the messages of --seed', i, messages.length);
     const next = messages.slice(i, i + MESSAGES_AT_ONCE);
     await Promise.all(
       next.map(({ topic, message, place }) =>

@@ -1,10 +1,10 @@
+import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { FakeServer } from '../../test/fake-node.ts';
-import { runProgram } from '../../test/run-program.ts';
 import { kafkaServerStart } from './kafka-server-start.ts';
 
 test('starts a node from server.properties with overrides and reports errors as Kafka does', async (t) => {

@@ -3,13 +3,13 @@
  *
  * The shell script handles `-daemon`. Exit codes and the log lines that scripts match are Kafka's.
  */
+import { type Program } from '@skarab/command-line';
+import { javaException } from '@skarab/kafka-tools';
+import { readConfig } from '@skarab/command-line/read-config';
 import { runService } from '../commands/run-service.ts';
-import { readConfig } from '../config/read-config.ts';
-import { javaException } from '../java-exception.ts';
 import { logOutput, openLogger } from '../logging/logging-options.ts';
 import { KAFKA_VERSION } from '../node/run-node.ts';
 import type { StartNode } from '../node/running-node.ts';
-import type { Program } from '../program.ts';
 import { jvmSettings } from './jvm-settings.ts';
 
 const USAGE = `USAGE: kafka-server-start.sh [-daemon] server.properties [--override property=value]*

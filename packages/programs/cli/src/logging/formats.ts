@@ -4,7 +4,7 @@
  * The field `component` names the source of a line. An Error in the field `error` is printed on the next line, followed by its location if it
  * is a bug and the output is not a terminal. Pure.
  */
-import { errorPlace, errorText } from '../error-text.ts';
+import { errorPlace, errorText } from '@skarab/command-line';
 import type { LogEvent, LogFormat } from './line-logger.ts';
 
 const COLOURS = { debug: '\u001b[2m', info: '\u001b[32m', warn: '\u001b[33m', error: '\u001b[31m' } as const;

@@ -1,10 +1,9 @@
 /**
- * The port through which this package formats log directories and starts nodes. The implementations load the server's packages on demand, so
- * that `--help` and the storage tool start fast.
+ * The port through which this package starts nodes. The implementation loads the server's packages on demand, so that `--help` and the tools
+ * start fast.
  */
 import type { Logger } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
-import type { FormatRequest } from '@skarab/metadata';
 import type { NewMessage } from '@skarab/testing/new-message';
 
 /** A started broker, controller, or both. */
@@ -38,6 +37,3 @@ export interface StartNodeOptions {
 
 /** Starts a node. Errors: rejects if the start fails; nothing is left running. */
 export type StartNode = (config: BrokerConfig, logger: Logger, options?: StartNodeOptions) => Promise<RunningNode>;
-
-/** Formats directories and prints a line for each. Errors: rejects with Kafka's text; directories formatted before the error stay formatted. */
-export type FormatDirectories = (request: FormatRequest, print: (line: string) => void) => Promise<void>;

@@ -1,11 +1,11 @@
 /** Implements `StartNode` with @skarab/broker, on this machine's disks. */
 
+import { configProviders } from '@skarab/command-line/config-providers';
 import { StateError, systemClock } from '@skarab/base';
 import { KafkaNode } from '@skarab/broker';
 import { allowedProviders } from '@skarab/config';
 import { systemProperties } from '@skarab/security';
 import type { MessageWriter } from '@skarab/testing/message-writer';
-import { configProviders } from '../config/config-providers.ts';
 import type { StartNode } from './running-node.ts';
 import { traceSettings } from './trace-settings.ts';
 

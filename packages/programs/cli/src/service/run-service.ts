@@ -1,7 +1,7 @@
 /** Runs a service until a signal arrives or it fails. */
+import { type ProgramContext } from '@skarab/command-line';
 import type { Logger } from '@skarab/base';
 import { watchStrayFaults } from '../node/stray-faults.ts';
-import type { ProgramContext } from '../program.ts';
 import { ServiceManager } from '../systemd/service-manager.ts';
 
 export interface RunningService {

@@ -1,13 +1,13 @@
 /** Compares tools with the JVM's: each runs the same calls, in order, against a cluster of its own. */
+import { type Outcome, runProgram } from '@skarab/command-line/testing';
+import { KAFKA_TOOLS } from '@skarab/kafka-tools';
+import { toolScript } from '@skarab/kafka-tools/kafka-tool';
+import { connectAdminClient } from '@skarab/kafka-tools/admin-client';
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { describeQuorum } from '@skarab/client/admin';
 import { type StartBrokerOptions, startBroker, type TestBroker, type TestCluster } from '@skarab/testing';
 import type { ToolServer } from '../../../../../tests/harness/kafka-jvm/tool-server.ts';
-import { connectAdminClient } from '../../src/client/admin-client.ts';
-import { toolScript } from '../../src/kafka-tools/kafka-tool.ts';
-import { KAFKA_TOOLS } from '../../src/kafka-tools/tools.ts';
-import { type Outcome, runProgram } from '../run-program.ts';
 import { jvmTools } from './jvm-tools.ts';
 
 export type Cluster = TestBroker | TestCluster;

@@ -1,3 +1,7 @@
+import { type Outcome, runProgram } from '@skarab/command-line/testing';
+import { KAFKA_TOOLS } from '@skarab/kafka-tools';
+import { toolScript } from '@skarab/kafka-tools/kafka-tool';
+import { readConfig } from '@skarab/command-line/read-config';
 import assert from 'node:assert/strict';
 import { copyFileSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -7,11 +11,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { silentLogger, type Uuid } from '@skarab/base';
 import { storageRecordCodecs, Writer } from '@skarab/protocol';
 import { CompressionTypes, Kafka, logLevel } from 'kafkajs';
-import { readConfig } from '../../src/config/read-config.ts';
-import { toolScript } from '../../src/kafka-tools/kafka-tool.ts';
-import { KAFKA_TOOLS } from '../../src/kafka-tools/tools.ts';
 import { startNode } from '../../src/node/start-node.ts';
-import { type Outcome, runProgram } from '../run-program.ts';
 import { withoutLog } from './compare-tool.ts';
 import { jvmTools } from './jvm-tools.ts';
 

@@ -1,7 +1,7 @@
+import { connectAdminClient } from '@skarab/kafka-tools/admin-client';
 import { test } from 'node:test';
 import { allResults, alterGroupOffsets, sendToGroup } from '@skarab/client/admin';
 import { newStreamsGroupHeartbeatRequest, streamsGroupHeartbeatApi } from '@skarab/protocol';
-import { connectAdminClient } from '../../src/client/admin-client.ts';
 import { type Cluster, compareTool } from './compare-tool.ts';
 
 const reset = (options: string): string => `--reset-offsets --group idle ${options}`;

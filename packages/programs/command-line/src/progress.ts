@@ -1,0 +1,73 @@
+/** Shows the progress of long work to a person. */
+import { type Clock, systemClock } from '@skarab/base';
+import type { Output } from './program.ts';
+
+/** Work that ends sooner shows no progress. */
+const FIRST_UPDATE_MS = 1000;
+const TERMINAL_UPDATE_MS = 100;
+const LOG_UPDATE_MS = 10_000;
+const BAR_WIDTH = 20;
+const CLEAR_LINE = '\r\x1b[K';
+
+/**
+ * On a terminal, progress is one line that is redrawn. Elsewhere it is a line every ten seconds, so that logs stay short.
+ *
+ * @example
+ * const progress = new Progress(stderr);
+ * for (const [index, file] of files.entries()) {
+ *   progress.update('Copying', index, files.length);
+ *   await copy(file);
+ * }
+ * progress.clear();
+ */
+export class Progress {
+  readonly #output: Output;
+  readonly #clock: Pick<Clock, 'monotonicMs'>;
+  readonly #startMs: number;
+  #nextUpdateMs = FIRST_UPDATE_MS;
+  #isDrawn = false;
+
+  constructor(output: Output, clock: Pick<Clock, 'monotonicMs'> = systemClock) {
+    this.#output = output;
+    this.#clock = clock;
+    this.#startMs = clock.monotonicMs();
+  }
+
+  /** Prints a line that stays, with the time since the start. */
+  print(text: string): void {
+    this.clear();
+    this.#output.write(`[${timeText(this.#elapsedMs).padStart(6)}] ${text}\n`);
+  }
+
+  /** Shows that `done` of `total` items are done, and estimates the time left. Most calls print nothing, so it may be called for every item. */
+  update(what: string, done: number, total: number): void {
+    const elapsedMs = this.#elapsedMs;
+    if (elapsedMs < this.#nextUpdateMs) return;
+    const { isTTY = false, columns = 80 } = this.#output;
+    this.#nextUpdateMs = elapsedMs + (isTTY ? TERMINAL_UPDATE_MS : LOG_UPDATE_MS);
+    const left = done === 0 ? '' : `, about ${timeText((elapsedMs * (total - done)) / done)} left`;
+    const text = `${what}: ${done} of ${total}${left}`;
+    if (isTTY) {
+      const bar = '#'.repeat((BAR_WIDTH * done) / Math.max(total, 1)).padEnd(BAR_WIDTH, '-');
+      // A line that wraps could not be redrawn.
+      this.#output.write(CLEAR_LINE + `[${bar}] ${text}`.slice(0, columns - 1));
+      this.#isDrawn = true;
+    } else this.print(text);
+  }
+
+  /** Removes the redrawn line. Call this before other output, and when the work has ended. */
+  clear(): void {
+    if (this.#isDrawn) this.#output.write(CLEAR_LINE);
+    this.#isDrawn = false;
+  }
+
+  get #elapsedMs(): number {
+    return this.#clock.monotonicMs() - this.#startMs;
+  }
+}
+
+/** Returns MINUTES:SECONDS. */
+function timeText(ms: number): string {
+  const seconds = Math.round(ms / 1000);
+  return `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`;
+}

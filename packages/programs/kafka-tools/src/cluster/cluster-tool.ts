@@ -1,0 +1,59 @@
+/** `skarab cluster` and `kafka-cluster.sh`. Source: org.apache.kafka.tools.ClusterTool. */
+import { StateError } from '@skarab/base';
+import { apiException } from '../client/api-exception.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+
+const connection = {
+  'bootstrap-server': {
+    short: 'b',
+    value: 'HOST:PORT',
+    group: 'connection',
+    required: true,
+    help: 'Brokers to connect to, separated by commas.',
+  },
+  'bootstrap-controller': {
+    short: 'C',
+    value: 'HOST:PORT',
+    group: 'connection',
+    required: true,
+    help: 'Controllers to connect to instead of brokers.',
+  },
+  config: { value: 'FILE', help: 'The former name of --command-config.' },
+  'command-config': { short: 'c', value: 'FILE', help: "Properties of Kafka's clients, such as security.protocol." },
+} as const;
+
+const commands = {
+  'cluster-id': { help: 'Show the ID of the cluster.', options: connection },
+  unregister: {
+    help: 'Remove a broker that has been shut down for good.',
+    options: {
+      id: { short: 'i', value: 'ID', required: true, bits: 32, help: 'The broker.' },
+      ...connection,
+    },
+  },
+  'list-endpoints': {
+    help: 'Show the addresses of the brokers or controllers.',
+    options: {
+      ...connection,
+      'include-fenced-brokers': { help: 'Also show brokers that are shut down or cannot be reached.' },
+      json: { help: 'Print one JSON object per node.' },
+    },
+  },
+} as const;
+
+export const clusterTool: KafkaTool = {
+  name: 'cluster',
+  summary: 'show the ID and the nodes of the cluster, and unregister brokers',
+  description: ['For the state of the cluster, see skarab doctor.'],
+  examples: ['skarab cluster list-endpoints --bootstrap-server localhost:9092 --include-fenced-brokers'],
+  intro: 'The Kafka cluster tool.',
+  options: {},
+  commands,
+  async run(context) {
+    if (context.args.has('config') && context.args.has('command-config'))
+      throw new StateError('--config and --command-config cannot be specified together.');
+    await (await import('./manage-cluster.ts')).manageCluster(context);
+    return 0;
+  },
+  failure: (error) => ({ stderr: `${apiException(error)}\n`, code: 1 }),
+};

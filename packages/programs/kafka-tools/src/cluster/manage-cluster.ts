@@ -1,0 +1,44 @@
+/** The subcommands of `skarab cluster`. */
+import { StateError } from '@skarab/base';
+import { unregisterBroker } from '@skarab/client/admin';
+import type { AdminClient } from '../client/admin-client.ts';
+import { columns } from '../columns.ts';
+import type { ClusterContext } from './cluster-options.ts';
+
+export async function manageCluster(context: ClusterContext): Promise<void> {
+  const { args, stdout, connect } = context;
+  if (args.has('config'))
+    stdout.write(
+      'Option --config has been deprecated and will be removed in a future version. Use --command-config instead.\n',
+    );
+  const client = await connect({ configFile: args.value('config') });
+  if (args.command === 'cluster-id') stdout.write(`Cluster ID: ${(await client.describeCluster()).clusterId}\n`);
+  else if (args.command === 'list-endpoints') await listEndpoints(client, context);
+  else {
+    const brokerId = args.integer('id')!;
+    await unregisterBroker(client, brokerId);
+    stdout.write(`Broker ${brokerId} is no longer registered.\n`);
+  }
+}
+
+async function listEndpoints(client: AdminClient, { args, stdout }: ClusterContext): Promise<void> {
+  const isIncludingFenced = args.has('include-fenced-brokers');
+  if (isIncludingFenced && client.usesControllers)
+    throw new StateError('The option --include-fenced-brokers is only supported with --bootstrap-server option');
+  const { brokers } = await client.describeCluster({ includeFencedBrokers: isIncludingFenced });
+  const type = client.usesControllers ? 'controller' : 'broker';
+  if (args.has('json')) {
+    for (const { brokerId, host, port, rack, isFenced } of brokers)
+      stdout.write(`${JSON.stringify({ type, id: brokerId, host, port, rack, isFenced })}\n`);
+    return;
+  }
+  const hostWidth = Math.max(...brokers.map(({ host }) => host.length));
+  const racks = brokers.flatMap(({ rack }) => (rack === null ? [] : [rack.length]));
+  const ifBroker = <T>(value: T): T[] => (client.usesControllers ? [] : [value]);
+  const widths = [10, hostWidth, 10, racks.length === 0 ? 10 : Math.max(...racks), ...ifBroker(10), 15];
+  stdout.write(`${columns(['ID', 'HOST', 'PORT', 'RACK', ...ifBroker('STATE'), 'ENDPOINT_TYPE'], widths)}\n`);
+  for (const { brokerId, host, port, rack, isFenced } of brokers) {
+    const state = ifBroker(isFenced ? 'fenced' : 'unfenced');
+    stdout.write(`${columns([brokerId, host, port, String(rack), ...state, type], widths)}\n`);
+  }
+}

@@ -1,0 +1,43 @@
+/** Kafka's Java deserializers, which turn bytes into the texts that Java prints. Source: org.apache.kafka.common.serialization. */
+import { UsageError } from '@skarab/command-line';
+import { StateError } from '@skarab/base';
+
+type ToText = (bytes: Buffer) => string | Buffer;
+
+const asItIs: ToText = (bytes) => bytes;
+
+const DESERIALIZERS: Readonly<Record<string, ToText>> = {
+  StringDeserializer: asItIs,
+  ByteArrayDeserializer: asItIs,
+  BytesDeserializer: asItIs,
+  UUIDDeserializer: asItIs,
+  ShortDeserializer: fixed('ShortDeserializer', 2, (bytes) => String(bytes.readInt16BE())),
+  IntegerDeserializer: fixed('IntegerDeserializer', 4, (bytes) => String(bytes.readInt32BE())),
+  LongDeserializer: fixed('LongDeserializer', 8, (bytes) => String(bytes.readBigInt64BE())),
+  DoubleDeserializer: fixed('DoubleDeserializer', 8, (bytes) => javaDouble(bytes.readDoubleBE())),
+};
+
+/** Errors: `UsageError` for an unknown class. */
+export function deserializer(className: string | undefined): ToText {
+  if (className === undefined) return asItIs;
+  const found = DESERIALIZERS[className.replace(/^org\.apache\.kafka\.common\.serialization\./, '')];
+  if (found !== undefined) return found;
+  throw new UsageError(`unknown deserializer ${className}; use one of ${Object.keys(DESERIALIZERS).join(', ')}`);
+}
+
+function fixed(name: string, size: number, read: ToText): ToText {
+  return (bytes) => {
+    if (bytes.length !== size) throw new StateError(`Size of data received by ${name} is not ${size}`);
+    return read(bytes);
+  };
+}
+
+/** Source: java.lang.Double.toString. */
+export function javaDouble(value: number): string {
+  const size = Math.abs(value);
+  if (Object.is(value, -0)) return '-0.0';
+  if (!Number.isFinite(value) || value === 0 || (size >= 1e-3 && size < 1e7))
+    return Number.isInteger(value) ? value.toFixed(1) : String(value);
+  const [digits = '', exponent = ''] = value.toExponential().split('e');
+  return `${digits.includes('.') ? digits : `${digits}.0`}E${Number(exponent)}`;
+}

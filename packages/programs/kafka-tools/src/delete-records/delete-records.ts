@@ -1,0 +1,61 @@
+/** Deletes records before the offsets in a file. */
+import { KafkaError, StateError } from '@skarab/base';
+import type { DeletionPoint } from '@skarab/client';
+import { deleteRecords as deleteThem } from '@skarab/client/admin';
+import { apiException } from '../client/api-exception.ts';
+import { partitionName } from '../client/leader-requests.ts';
+import { readTextFile } from '../input-file.ts';
+import type { DeleteRecordsContext } from './delete-records-options.ts';
+
+export async function deleteRecords({ args, stdout, connect }: DeleteRecordsContext): Promise<void> {
+  const partitions = parseOffsets(readTextFile(args.value('offset-json-file')!));
+  const client = await connect();
+  if (!args.has('json')) stdout.write('Executing records delete operation\n');
+  const outcomes = await deleteThem(client, partitions);
+  if (args.has('json')) {
+    for (const { topic, partition } of partitions) {
+      const outcome = outcomes.get(partitionName({ topic, partition }))!;
+      const result =
+        outcome instanceof KafkaError ? { error: outcome.message } : { lowWatermark: outcome.lowWatermark };
+      stdout.write(`${JSON.stringify({ topic, partition, ...result })}\n`);
+    }
+    return;
+  }
+  stdout.write('Records delete operation completed:\n');
+  for (const [name, outcome] of outcomes) {
+    const result =
+      outcome instanceof KafkaError ? `error: ${apiException(outcome)}` : `low_watermark: ${outcome.lowWatermark}`;
+    stdout.write(`partition: ${name}\t${result}\n`);
+  }
+}
+
+/** Errors: `StateError`. */
+function parseOffsets(text: string): DeletionPoint[] {
+  const { version = 1, partitions } = parseObject(text);
+  if (version !== 1) throw new StateError(`Not supported version field value ${String(version)}`);
+  if (partitions === undefined) throw new StateError('Missing partitions field');
+  if (!Array.isArray(partitions)) throw new StateError('partitions must be a list');
+  const offsets = partitions.map((entry: Record<string, unknown>) => {
+    for (const field of ['topic', 'partition', 'offset'])
+      if (entry[field] === undefined) throw new StateError(`No such field exists: \`${field}\``);
+    const { topic, partition, offset } = entry;
+    if (typeof topic !== 'string' || !Number.isInteger(partition) || !Number.isSafeInteger(offset))
+      throw new StateError(`expected a topic, a partition and an offset, got ${JSON.stringify(entry)}`);
+    return { topic, partition: partition as number, before: offset as number };
+  });
+  const names = offsets.map(partitionName);
+  const duplicates = new Set(names.filter((name, at) => names.indexOf(name) !== at));
+  if (duplicates.size > 0)
+    throw new StateError(`Offset json file contains duplicate topic partitions: ${[...duplicates].join(',')}`);
+  return offsets;
+}
+
+function parseObject(text: string): Record<string, unknown> {
+  try {
+    const value: unknown = JSON.parse(text);
+    if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
+  } catch {
+    // Reported below.
+  }
+  throw new StateError('The input string is not a valid JSON');
+}

@@ -1,0 +1,44 @@
+/** What the dumps of all kinds of files share: their findings, and the texts of their entries. */
+import { type Output } from '@skarab/command-line';
+import { StateError } from '@skarab/base';
+import { resolve } from 'node:path';
+import { readFileSync } from 'node:fs';
+
+
+/** Problems by their title and file, printed after everything else. */
+export class Findings {
+  readonly #lines = new Map<string, string[]>();
+
+  add(title: string, file: string, line: string): void {
+    const heading = `${title}${resolve(file)}`;
+    const lines = this.#lines.get(heading) ?? [];
+    this.#lines.set(heading, lines);
+    lines.push(line);
+  }
+
+  print(stderr: Output): void {
+    for (const [heading, lines] of this.#lines) stderr.write(`${[heading, ...lines].join('\n')}\n`);
+  }
+}
+
+/** Prints an entry of an index. */
+export type PrintEntry = (fields: Readonly<Record<string, unknown>>) => void;
+
+export function readBytes(file: string): Uint8Array {
+  try {
+    return readFileSync(file);
+  } catch (error) {
+    throw new StateError(`cannot read ${file}: ${(error as NodeJS.ErrnoException).code}`);
+  }
+}
+
+export const optionalText = (value: number | null): string =>
+  value === null ? 'OptionalLong.empty' : `OptionalLong[${value}]`;
+
+
+/** Returns `name: value name: value …`. */
+export function fieldTexts(fields: Readonly<Record<string, unknown>>): string {
+  return Object.entries(fields)
+    .map(([name, value]) => `${name}: ${String(value)}`)
+    .join(' ');
+}

@@ -1,0 +1,105 @@
+/** `--delete-offsets` of the tools for consumer groups and streams groups. */
+
+import { type Output } from '@skarab/command-line';
+import type { TopicPartition } from '@skarab/client';
+import { deleteGroupOffsets as deleteThem } from '@skarab/client/admin';
+import { ApiError, ErrorCode } from '@skarab/protocol';
+import type { AdminClient } from '../client/admin-client.ts';
+import { apiException } from '../client/api-exception.ts';
+import { leadersOf, partitionName } from '../client/leader-requests.ts';
+import { columns, widthOf } from '../columns.ts';
+import { parseTopicPartitions } from './topic-partitions.ts';
+
+/** Errors that concern the whole group; their texts are Kafka's default ones. */
+const GROUP_ERRORS: readonly ErrorCode[] = [
+  ErrorCode.INVALID_GROUP_ID,
+  ErrorCode.GROUP_ID_NOT_FOUND,
+  ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  ErrorCode.NON_EMPTY_GROUP,
+];
+const PARTITION_ERRORS: readonly ErrorCode[] = [
+  ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC,
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+];
+
+/** By `partitionName`, or by topic if it does not exist. */
+type Results = Map<string, { readonly partition: TopicPartition; readonly error: ApiError | undefined }>;
+
+/** Deletes the offsets of topics such as `orders` and `orders:0,1`, and prints the outcome. Errors: `UsageError`, `TransportError`. */
+export async function deleteGroupOffsets(
+  client: AdminClient,
+  groupId: string,
+  texts: readonly string[],
+  stdout: Output,
+): Promise<void> {
+  const results: Results = new Map();
+  const partitions = new Map<string, TopicPartition>();
+  for (const text of texts) {
+    for (const partition of await partitionsOfTopic(client, text, results))
+      partitions.set(partitionName(partition), partition);
+  }
+  const groupError = await deleteCommittedOffsets(client, groupId, [...partitions.values()], results);
+  const first =
+    groupError ??
+    partitions
+      .keys()
+      .map((name) => results.get(name)!.error)
+      .find(Boolean);
+  if (first === undefined) stdout.write(`Request succeeded for deleting offsets from group ${groupId}.\n`);
+  else if (GROUP_ERRORS.includes(first.errorCode)) stdout.write(`\nError: ${first.message}\n`);
+  else if (PARTITION_ERRORS.includes(first.errorCode))
+    stdout.write('\nError: Encountered some partition-level error, see the follow-up details.\n');
+  else stdout.write(`\nError: Encountered some unknown error: ${first.code}\n`);
+  const rows = [...results.values()].sort((a, b) => (sortKey(a.partition) < sortKey(b.partition) ? -1 : 1));
+  const widths = [
+    widthOf(
+      rows.map(({ partition }) => partition.topic),
+      15,
+    ),
+    10,
+    15,
+  ];
+  stdout.write(`\n${columns(['TOPIC', 'PARTITION', 'STATUS'], widths)}`);
+  for (const { partition, error } of rows) {
+    const id = partition.partition < 0 ? '-' : partition.partition;
+    const status = error === undefined ? 'Successful' : `Error: ${apiException(error)}`;
+    stdout.write(`\n${columns([partition.topic, id, status], widths)}`);
+  }
+  stdout.write('\n');
+}
+
+const sortKey = ({ topic, partition }: TopicPartition): string => `${topic}${partition}`;
+
+/** Returns the partitions of `orders` or `orders:0,1`. A topic that does not exist becomes a result. */
+async function partitionsOfTopic(client: AdminClient, text: string, results: Results): Promise<TopicPartition[]> {
+  if (text.includes(':')) return parseTopicPartitions(text);
+  try {
+    return [...(await leadersOf(client, [text])).values()];
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    results.set(text, { partition: { topic: text, partition: -1 }, error });
+    return [];
+  }
+}
+
+/** Returns the error of the group; those of its partitions become results. */
+async function deleteCommittedOffsets(
+  client: AdminClient,
+  groupId: string,
+  partitions: readonly TopicPartition[],
+  results: Results,
+): Promise<ApiError | undefined> {
+  try {
+    const outcomes = await deleteThem(client, groupId, partitions);
+    for (const partition of partitions) {
+      const outcome = outcomes.get(partitionName(partition));
+      results.set(partitionName(partition), { partition, error: outcome instanceof ApiError ? outcome : undefined });
+    }
+    return undefined;
+  } catch (error) {
+    if (!(error instanceof ApiError)) throw error;
+    for (const partition of partitions) results.set(partitionName(partition), { partition, error });
+    return error;
+  }
+}

@@ -1,0 +1,214 @@
+/**
+ * Kafka's command-line tools. Each one is both a command, `skarab topics`, and a script, `bin/kafka-topics.sh`.
+ *
+ * Both take the same options and print the same results. They differ in help and failures: the script's are those of Kafka's script, and the command's
+ * those of `skarab`.
+ */
+import { type Command, errorText, renderTable, type Options, UsageError, type Output, type Program, type ProgramContext } from '@skarab/command-line';
+import type { AdminClient } from './client/admin-client.ts';
+import {
+  type CommandLine,
+  commandLineHelp,
+  parseCommandLine,
+  type ToolCommand,
+  type ToolWords,
+  usageLines,
+} from './command-line.ts';
+import { parseToolArguments, type ToolArguments, type ToolOptions } from './tool-arguments.ts';
+
+/** The release whose tools these are. */
+export const KAFKA_VERSION = '4.3.1';
+
+export interface ConnectOptions {
+  /** Replaces `default.api.timeout.ms`. */
+  readonly timeoutMs?: number;
+  /** Replaces `--bootstrap-server`. */
+  readonly brokers?: string | undefined;
+  /** Replaces `--command-config`. */
+  readonly configFile?: string | undefined;
+}
+
+export interface ToolContext<Name extends string = string>
+  extends Pick<ProgramContext, 'env' | 'stdout' | 'stderr' | 'readLines' | 'endRequested'> {
+  readonly args: ToolArguments<Name>;
+  /** Returns a client for `--bootstrap-server` or `--bootstrap-controller`, which is closed when the tool ends. */
+  readonly connect: (options?: ConnectOptions) => Promise<AdminClient>;
+}
+
+/** What a script prints after a failure, and its exit code. */
+export interface ToolFailure {
+  readonly stdout?: string;
+  readonly stderr?: string;
+  readonly code: number;
+}
+
+export interface KafkaTool<Name extends string = string> {
+  /** Of the command. `tools.ts` lists the names of the scripts. */
+  readonly name: string;
+  readonly summary: string;
+  readonly description: readonly string[];
+  readonly examples: readonly string[];
+  /** What the script prints above its options. */
+  readonly intro: string;
+  readonly options: ToolOptions<Name>;
+  /** The subcommands, if the tool has any. Its options then stand before the subcommand. */
+  readonly commands?: Readonly<Record<string, ToolCommand>>;
+  /** The words that the tool takes besides its options, if it has no subcommands. */
+  readonly words?: ToolWords;
+  /** Turns the arguments of former versions of the script into present ones. Errors: `TerseFailure`. */
+  modernize?(words: readonly string[], stdout: Output): readonly string[];
+  /** Errors: `UsageError` if the options don't fit together. */
+  check?(args: ToolArguments<Name>, output: { readonly stdout: Output; readonly stderr: Output }): void;
+  /** Resolves with the exit code. */
+  run(context: ToolContext<Name>): Promise<number>;
+  /** Describes a failure of `run` as Kafka's script does, given its arguments; undefined to print the message and, after a `UsageError`, the options. */
+  failure?(error: unknown, words: readonly string[]): ToolFailure | undefined;
+  /** Describes an invalid command line, if Kafka's script does not print the options. */
+  usageFailure?(message: string): ToolFailure;
+}
+
+/** Options of all tools without subcommands. */
+export const CONNECTION_OPTIONS = {
+  'bootstrap-server': { value: 'HOST:PORT', help: 'Brokers to connect to, separated by commas.' },
+  'command-config': {
+    value: 'FILE',
+    help: "Properties of Kafka's clients, such as security.protocol, ssl.truststore.location and sasl.jaas.config.",
+  },
+  help: { help: 'Show this help.' },
+  version: { help: 'Show the version of Kafka.' },
+} as const;
+
+/** For tools that can also connect to controllers. */
+export const CONTROLLER_OPTION = {
+  'bootstrap-controller': { value: 'HOST:PORT', help: 'Controllers to connect to instead of brokers.' },
+} as const;
+
+export function toolCommand(tool: KafkaTool): Command {
+  const { commands, words } = tool;
+  return {
+    name: `skarab ${tool.name}`,
+    summary: tool.summary,
+    usage:
+      commands !== undefined
+        ? '[options] COMMAND [options]'
+        : words
+          ? `[options] [${words.name.toUpperCase()} …]`
+          : '[options]',
+    description: tool.description,
+    options: documentedOptions(tool.options),
+    ...(commands && {
+      commands: Object.entries(commands).map(([name, { help, options }]) => ({
+        name,
+        summary: help,
+        options: documentedOptions(options),
+      })),
+    }),
+    examples: tool.examples,
+    run: async (context) => {
+      const args = parse(tool, context.args);
+      if (args.has('version')) return printVersion(context);
+      tool.check?.(args, context);
+      return runTool(tool, args, context);
+    },
+  };
+}
+
+function documentedOptions(options: ToolOptions): Options {
+  return Object.fromEntries(
+    Object.entries(options).map(([name, { value, short, required, help }]) => [
+      name,
+      {
+        ...(value !== undefined && { value }),
+        ...(short !== undefined && { short }),
+        ...(required && { required }),
+        help,
+        noEnv: true,
+      } as const,
+    ]),
+  );
+}
+
+function parse(tool: KafkaTool, args: readonly string[]): ToolArguments {
+  const line = commandLineOf(tool);
+  return line === undefined ? parseToolArguments(tool.options, args) : parseCommandLine(line, args);
+}
+
+/** Returns undefined for tools whose command line `parseToolArguments` reads. */
+function commandLineOf({ name, intro, options, commands, words }: KafkaTool): CommandLine | undefined {
+  if (commands === undefined && words === undefined) return undefined;
+  return { script: `kafka-${name}`, intro, options, commands: commands ?? {}, ...(words && { words }) };
+}
+
+export function toolScript(tool: KafkaTool): Program {
+  return async (context) => {
+    const { stdout, stderr } = context;
+    const line = commandLineOf(tool);
+    let isRunning = false;
+    try {
+      const args = parse(tool, tool.modernize?.(context.args, stdout) ?? context.args);
+      if (line !== undefined && args.has('help')) {
+        stdout.write(commandLineHelp(line, args.command));
+        return 0;
+      }
+      if (line === undefined && (context.args.length === 0 || args.has('help'))) throw new UsageError(tool.intro);
+      if (args.has('version')) return printVersion(context);
+      tool.check?.(args, context);
+      isRunning = true;
+      return await runTool(tool, args, context);
+    } catch (error) {
+      const isUsage = error instanceof UsageError;
+      const failure = isRunning
+        ? tool.failure?.(error, context.args)
+        : isUsage
+          ? tool.usageFailure?.(error.message)
+          : undefined;
+      if (failure !== undefined) {
+        stdout.write(failure.stdout ?? '');
+        stderr.write(failure.stderr ?? '');
+        return failure.code;
+      }
+      if (isUsage && line !== undefined) {
+        const command = context.args.find((word) => Object.hasOwn(line.commands, word));
+        stderr.write(`${usageLines(line, command)}${line.script}: error: ${error.message}\n`);
+        return 1;
+      }
+      stderr.write(`${errorText(error)}\n`);
+      if (isUsage) stderr.write(optionTable(tool.options));
+      return 1;
+    }
+  };
+}
+
+function printVersion({ stdout }: ProgramContext): number {
+  stdout.write(`${KAFKA_VERSION}\n`);
+  return 0;
+}
+
+async function runTool(tool: KafkaTool, args: ToolArguments, context: ProgramContext): Promise<number> {
+  const { env, stdout, stderr, readLines, endRequested } = context;
+  let client: AdminClient | undefined;
+  const connect = async ({ timeoutMs, brokers, configFile }: ConnectOptions = {}): Promise<AdminClient> => {
+    // Only loaded for commands that connect, because it takes most of their start.
+    const { connectAdminClient } = await import('./client/admin-client.ts');
+    client ??= connectAdminClient({
+      brokers: brokers ?? args.value('bootstrap-server'),
+      controllers: args.value('bootstrap-controller'),
+      configFile: configFile ?? args.value('command-config'),
+      stderr,
+      timeoutMs,
+    });
+    return client;
+  };
+  try {
+    return await tool.run({ args, env, stdout, stderr, readLines, endRequested, connect });
+  } finally {
+    client?.close();
+  }
+}
+
+function optionTable(options: ToolOptions): string {
+  const rows = Object.entries(options)
+    .sort(([a], [b]) => (a < b ? -1 : 1))
+    .map(([name, { value, help }]): [string, string] => [`--${name}${value === undefined ? '' : ` <${value}>`}`, help]);
+  return `${renderTable([['Option', 'Description'], ['------', '-----------'], ...rows]).join('\n')}\n`;
+}

@@ -1,0 +1,112 @@
+/** `--delete`, `--delete-offsets` and `--reset-offsets` of `skarab share-groups`. */
+import { KafkaError, StateError } from '@skarab/base';
+import {
+  alterShareGroupOffsets,
+  deleteShareGroupOffsets,
+  describeShareGroups,
+  listGroups,
+  listShareGroupOffsets,
+  type Outcomes,
+  onlyResult,
+} from '@skarab/client/admin';
+import { ApiError, ErrorCode } from '@skarab/protocol';
+import type { AdminClient } from '../client/admin-client.ts';
+import { apiException } from '../client/api-exception.ts';
+import { partitionName } from '../client/leader-requests.ts';
+import { TerseFailure } from '../terse-failure.ts';
+import { columns, widthOf } from '../columns.ts';
+import { deletePresentGroups, type GroupKind } from '../group-tools/delete-groups.ts';
+import { checkPartitions, namedPartitions, newOffsets, printNewOffsets } from '../group-tools/new-offsets.ts';
+import type { NewOffset } from '../group-tools/offsets-csv.ts';
+import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
+import type { ShareGroupsContext } from './share-groups-options.ts';
+
+const KIND: GroupKind = {
+  name: 'Share',
+  missing: (groupId) => `Group '${groupId}' is not a share group.`,
+  end: '',
+};
+
+export async function deleteShareGroups(context: ShareGroupsContext): Promise<void> {
+  const client = await connectWithTimeout(context);
+  const present = await listGroups(client, { types: ['Share'] });
+  const groupIds = await selectGroups(context, async () => present);
+  await deletePresentGroups(client, groupIds, present, KIND, context.stdout);
+}
+
+/** Errors that concern the whole group. */
+const GROUP_ERRORS: readonly ErrorCode[] = [
+  ErrorCode.INVALID_GROUP_ID,
+  ErrorCode.GROUP_ID_NOT_FOUND,
+  ErrorCode.GROUP_AUTHORIZATION_FAILED,
+  ErrorCode.NON_EMPTY_GROUP,
+];
+const TOPIC_ERRORS: readonly ErrorCode[] = [ErrorCode.TOPIC_AUTHORIZATION_FAILED, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION];
+
+export async function deleteTopicOffsets(context: ShareGroupsContext): Promise<void> {
+  const { args, stdout } = context;
+  const topics = [...new Set(args.values('topic'))].sort();
+  const client = await connectWithTimeout(context);
+  const failed = (error: unknown): Outcomes<true> => {
+    if (!(error instanceof KafkaError)) throw error;
+    return new Map(topics.map((topic) => [topic, error]));
+  };
+  const results = await deleteShareGroupOffsets(client, args.value('group')!, topics).catch(failed);
+  for (const topic of topics.filter((name) => !results.has(name)))
+    results.set(topic, new StateError(`Offset deletion result for topic "${topic}" was not included in the response`));
+  const error = results.values().find((result) => result instanceof KafkaError);
+  const errorCode = error instanceof ApiError ? error.errorCode : ErrorCode.NONE;
+  if (GROUP_ERRORS.includes(errorCode)) stdout.write(`\nError: ${error!.message}\n`);
+  else if (error !== undefined && !TOPIC_ERRORS.includes(errorCode))
+    stdout.write(`\nError: Encounter some unknown error: ${apiException(error)}\n`);
+  const width = widthOf(topics, 15);
+  stdout.write(`\n${columns(['TOPIC', 'STATUS'], [width])}`);
+  for (const topic of topics) {
+    const failure = results.get(topic);
+    const status = failure instanceof KafkaError ? `Error: ${failure.message}` : 'Successful';
+    stdout.write(`\n${columns([topic, status], [width])}`);
+  }
+  stdout.write('\n');
+}
+
+export async function resetShareOffsets(context: ShareGroupsContext): Promise<void> {
+  const { args, stdout } = context;
+  const groupId = args.value('group')!;
+  const client = await connectWithTimeout(context);
+  await checkInactive(client, groupId);
+  const partitions = args.has('topic')
+    ? await namedPartitions(client, args.values('topic'))
+    : onlyResult(await listShareGroupOffsets(client, [{ groupId }])).offsets;
+  await checkPartitions(client, partitions);
+  const offsets = await newOffsets(client, groupId, partitions, new Map(), context);
+  if (args.has('execute')) await alterOffsets(client, groupId, offsets);
+  printNewOffsets(
+    [groupId],
+    offsets.map((offset) => ({ group: groupId, ...offset })),
+    stdout,
+  );
+}
+
+/** Errors: `ApiError` that names all partitions that were refused. */
+async function alterOffsets(client: AdminClient, groupId: string, offsets: readonly NewOffset[]): Promise<void> {
+  const outcomes = await alterShareGroupOffsets(client, groupId, offsets).catch((error: unknown) => {
+    if (!(error instanceof ApiError)) throw error;
+    return new Map(offsets.map((offset) => [partitionName(offset), error]));
+  });
+  const failed = [...outcomes].filter(([, outcome]) => outcome instanceof ApiError);
+  if (failed.length === 0) return;
+  const names = failed.map(([name]) => name).join(', ');
+  const { errorCode } = failed[0]![1] as ApiError;
+  throw new ApiError(errorCode, `Failed altering group offsets for the following partitions: [${names}]`);
+}
+
+/** Offsets can also be set for a group that does not exist yet. Errors: `TerseFailure`. */
+async function checkInactive(client: AdminClient, groupId: string): Promise<void> {
+  try {
+    const { state } = onlyResult(await describeShareGroups(client, [groupId]));
+    if (state !== 'Empty' && state !== 'Dead') throw new TerseFailure(`Share group '${groupId}' is not empty.`);
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error;
+    if (error.code !== 'GROUP_ID_NOT_FOUND') throw new TerseFailure(error.message);
+  }
+}

@@ -1,0 +1,7 @@
+/** Implements `FormatDirectories` with @skarab/metadata, on this machine's disks. */
+import { systemClock, systemRandom } from '@skarab/base';
+import { formatDirectories as format, type FormatRequest } from '@skarab/metadata';
+import { DiskStorage } from '@skarab/storage';
+
+export const formatDirectories = (request: FormatRequest, print: (line: string) => void): Promise<void> =>
+  format({ storage: new DiskStorage(), clock: systemClock, random: systemRandom }, request, print);

@@ -1,0 +1,83 @@
+/** The new offsets of the input topics of a Kafka Streams application. Source: org.apache.kafka.tools.StreamsResetter. */
+import { type Output } from '@skarab/command-line';
+import { StateError } from '@skarab/base';
+import type { CommittedOffset, TopicPartition } from '@skarab/client';
+import type { AdminClient } from '../client/admin-client.ts';
+import { partitionName } from '../client/leader-requests.ts';
+import { offsetsAt } from '../group-tools/new-offsets.ts';
+import type { NewOffset } from '../group-tools/offsets-csv.ts';
+import { parseDateTime, parseDuration } from '../group-tools/reset-time.ts';
+import { readTextFile } from '../input-file.ts';
+import type { StreamsApplicationResetContext } from './streams-application-reset-options.ts';
+
+type OffsetOf = (partition: TopicPartition) => number;
+
+/** `committed` has the present offsets by `partitionName`. Errors: `StateError`, `ApiError`. */
+export async function inputOffsets(
+  client: AdminClient,
+  partitions: readonly TopicPartition[],
+  committed: ReadonlyMap<string, CommittedOffset>,
+  { args, stdout }: StreamsApplicationResetContext,
+): Promise<NewOffset[]> {
+  const at = (offsetOf: OffsetOf): NewOffset[] =>
+    partitions.map(({ topic, partition }) => ({ topic, partition, offset: offsetOf({ topic, partition }) }));
+  const startOf = await offsetsAt(client, partitions, 'earliest');
+  if (args.has('to-latest')) return at(await offsetsAt(client, partitions, 'latest'));
+  const since = args.has('by-duration')
+    ? Date.now() - parseDuration(args.value('by-duration')!)
+    : args.has('to-datetime')
+      ? parseDateTime(args.value('to-datetime')!)
+      : undefined;
+  const wanted = args.has('to-offset') || args.has('shift-by') || args.has('from-file');
+  if (since === undefined && !wanted) return at(startOf);
+
+  const endOf = await offsetsAt(client, partitions, 'latest');
+  if (since !== undefined) {
+    const found = await offsetsAt(client, partitions, new Date(since));
+    return at((partition) => {
+      if (found(partition) >= 0) return found(partition);
+      stdout.write(
+        `Partition ${partition.partition} from topic ${partition.topic} is empty, without a committed record. Falling back to latest known offset.\n`,
+      );
+      return endOf(partition);
+    });
+  }
+  const shift = args.has('shift-by') ? Number(args.long('shift-by')) : undefined;
+  const plan = args.has('from-file') ? resetPlan(readTextFile(args.value('from-file')!)) : undefined;
+  const offsets = at((partition) => {
+    if (shift !== undefined) return (committed.get(partitionName(partition))?.offset ?? endOf(partition)) + shift;
+    return plan === undefined ? Number(args.long('to-offset')) : plan(partition);
+  });
+  return offsets.map((offset) => withinLog(offset, startOf(offset), endOf(offset), stdout));
+}
+
+function withinLog(wanted: NewOffset, start: number, end: number, stdout: Output): NewOffset {
+  // Kafka's tool also warns of offsets that are equal to the first or last one.
+  if (wanted.offset > start && wanted.offset < end) return wanted;
+  const isBeyond = wanted.offset >= end;
+  const offset = isBeyond ? end : start;
+  const reason = isBeyond ? 'higher than latest' : 'lower than earliest';
+  stdout.write(`New offset (${wanted.offset}) is ${reason} offset. Value will be set to ${offset}\n`);
+  return { ...wanted, offset };
+}
+
+/** Errors: `StateError`, also from the returned function for a partition without an offset. */
+function resetPlan(text: string): OffsetOf {
+  if (text === '') throw new StateError('Error parsing reset plan CSV file. It is empty,');
+  const offsets = new Map(
+    text
+      .split('\n')
+      .filter(Boolean)
+      .map((line) => {
+        const [, topic, partition, offset] = /^([^,]+),(\d+),(-?\d+)\r?$/.exec(line) ?? [];
+        if (topic === undefined)
+          throw new StateError('Reset plan CSV file is not following the format `TOPIC,PARTITION,OFFSET`.');
+        return [`${topic}-${Number(partition)}`, Number(offset)];
+      }),
+  );
+  return (partition) => {
+    const offset = offsets.get(partitionName(partition));
+    if (offset === undefined) throw new StateError(`the reset plan has no offset for ${partitionName(partition)}`);
+    return offset;
+  };
+}

@@ -1,0 +1,184 @@
+/** `--list` and `--describe` of `skarab streams-groups`. */
+
+import type { StreamsAssignment, StreamsGroupDescription, TopicPartition } from '@skarab/client';
+import { describeStreamsGroups as describeThem, listGroups, onlyResult } from '@skarab/client/admin';
+import type { AdminClient } from '../client/admin-client.ts';
+import { committedOffsets } from '../client/group-requests.ts';
+import { partitionName } from '../client/leader-requests.ts';
+import { columns, widthOf } from '../columns.ts';
+import { offsetsAt, sortPartitions } from '../group-tools/new-offsets.ts';
+import { printGroupList } from '../group-tools/print-group-list.ts';
+import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
+import type { StreamsGroupsContext } from './streams-groups-options.ts';
+
+const STATES = ['Stable', 'Dead', 'Empty', 'Assigning', 'Reconciling', 'NotReady'] as const;
+const MIN_WIDTH = 15;
+
+export const listStreamsGroups = (context: StreamsGroupsContext): Promise<void> =>
+  printGroupList(context, 'Streams', STATES);
+
+export async function describeStreamsGroups(context: StreamsGroupsContext): Promise<void> {
+  const { args, stdout } = context;
+  const client = await connectWithTimeout(context);
+  for (const groupId of await selectGroups(context, () => listGroups(client, { types: ['Streams'] }))) {
+    const group = onlyResult(await describeThem(client, [groupId]));
+    if (args.has('json')) {
+      for (const value of await groupJson(client, group, context)) stdout.write(`${JSON.stringify(value)}\n`);
+    } else if (args.has('state')) printState(group, context);
+    else if (group.state === 'Dead' || group.members.length === 0) continue;
+    else if (args.has('members')) printMembers(group, context);
+    else printOffsets(group, await readOffsets(client, group), context);
+  }
+}
+
+async function groupJson(
+  client: AdminClient,
+  group: StreamsGroupDescription,
+  { args }: StreamsGroupsContext,
+): Promise<unknown[]> {
+  const { groupId, state, epoch: groupEpoch, assignmentEpoch, topologyEpoch, coordinator, members } = group;
+  if (args.has('state')) {
+    const epochs = { groupEpoch, assignmentEpoch, topologyEpoch };
+    return [{ group: groupId, state, coordinator, ...epochs, members: members.length }];
+  }
+  if (args.has('members'))
+    return members.map(({ memberId, processId, clientId, epoch, assignment, targetAssignment }) => ({
+      group: groupId,
+      memberId,
+      processId,
+      clientId,
+      epoch,
+      assignment,
+      targetAssignment,
+    }));
+  return (await readOffsets(client, group)).map(({ topic, partition, current, end, lag }) => ({
+    group: groupId,
+    topic,
+    partition,
+    currentOffset: current ?? null,
+    logEndOffset: end,
+    lag,
+  }));
+}
+
+interface PartitionOffsets extends TopicPartition {
+  /** Undefined if the group has not committed an offset. */
+  readonly current: number | undefined;
+  /** -1 if unknown. */
+  readonly leaderEpoch: number;
+  readonly end: number;
+  readonly lag: number;
+}
+
+/** Returns the offsets of the partitions that active tasks read. */
+async function readOffsets(
+  client: AdminClient,
+  { groupId, members, subtopologies }: StreamsGroupDescription,
+): Promise<PartitionOffsets[]> {
+  const topicsOf = new Map(
+    subtopologies.map(({ subtopologyId, sourceTopics, repartitionSourceTopics }) => [
+      subtopologyId,
+      [...sourceTopics, ...repartitionSourceTopics.map(({ name }) => name)],
+    ]),
+  );
+  const partitions = new Map<string, TopicPartition>();
+  for (const { assignment } of members) {
+    for (const { subtopologyId, partitions: ids } of assignment.activeTasks) {
+      for (const topic of topicsOf.get(subtopologyId) ?? [])
+        for (const partition of ids) partitions.set(`${topic}-${partition}`, { topic, partition });
+    }
+  }
+  const all = sortPartitions([...partitions.values()]);
+  const committed = await committedOffsets(client, groupId);
+  const startOf = await offsetsAt(client, all, 'earliest');
+  const endOf = await offsetsAt(client, all, 'latest');
+  return all.map((partition) => {
+    const known = committed.get(partitionName(partition));
+    const end = endOf(partition);
+    const lag = end - (known?.offset ?? startOf(partition));
+    return { ...partition, current: known?.offset, leaderEpoch: known?.leaderEpoch ?? -1, end, lag };
+  });
+}
+
+function printOffsets(
+  { groupId }: StreamsGroupDescription,
+  offsets: readonly PartitionOffsets[],
+  { args, stdout }: StreamsGroupsContext,
+): void {
+  const isVerbose = args.has('verbose');
+  const topics = offsets.map(({ topic }) => topic);
+  const widths = [
+    widthOf([groupId], MIN_WIDTH),
+    widthOf(topics, MIN_WIDTH),
+    10,
+    ...(isVerbose ? [15, 15, 15, 15] : []),
+  ];
+  const details = isVerbose ? ['CURRENT-OFFSET', 'LEADER-EPOCH', 'LOG-END-OFFSET'] : [];
+  stdout.write(`${columns(['GROUP', 'TOPIC', 'PARTITION', ...details, 'OFFSET-LAG'], widths)}\n`);
+  for (const { topic, partition, current, leaderEpoch, end, lag } of offsets) {
+    const values = isVerbose ? [current ?? '-', leaderEpoch < 0 ? '-' : leaderEpoch, end] : [];
+    stdout.write(`${columns([groupId, topic, partition, ...values, lag], widths)}\n`);
+  }
+}
+
+function printState(group: StreamsGroupDescription, { args, stdout }: StreamsGroupsContext): void {
+  const { groupId, state, epoch: groupEpoch, assignmentEpoch, members } = group;
+  if (state === 'Dead') stdout.write(`\nError: Streams group '${groupId}' does not exist.\n`);
+  if (state === 'Empty') stdout.write(`\nError: Streams group '${groupId}' has no active members.\n`);
+  const { host, port, nodeId } = group.coordinator;
+  const coordinator = `${host}:${port} (${nodeId})`;
+  const ifVerbose = <T>(...values: T[]): T[] => (args.has('verbose') ? values : []);
+  const widths = [widthOf([groupId], MIN_WIDTH), widthOf([coordinator], 25), 25, ...ifVerbose(15, 25)];
+  const epochs = ifVerbose('GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH');
+  stdout.write(`${columns(['GROUP', 'COORDINATOR (ID)', 'STATE', ...epochs, '#MEMBERS'], widths)}\n`);
+  const values = [groupId, coordinator, state, ...ifVerbose(groupEpoch, assignmentEpoch), members.length];
+  stdout.write(`${columns(values, widths)}\n`);
+}
+
+function printMembers(
+  { groupId, members, assignmentEpoch, topologyEpoch }: StreamsGroupDescription,
+  { args, stdout }: StreamsGroupsContext,
+): void {
+  const group = widthOf([groupId], MIN_WIDTH);
+  const id = widthOf(
+    members.map(({ memberId }) => memberId),
+    MIN_WIDTH,
+  );
+  const process = widthOf(
+    members.map(({ processId }) => processId),
+    MIN_WIDTH,
+  );
+  const client = widthOf(
+    members.map(({ clientId }) => clientId),
+    MIN_WIDTH,
+  );
+  if (!args.has('verbose')) {
+    const widths = [group, id, process, client];
+    stdout.write(`${columns(['GROUP', 'MEMBER', 'PROCESS', 'CLIENT-ID', 'ASSIGNMENTS'], widths)}\n`);
+    for (const { memberId, processId, clientId, assignment } of members)
+      stdout.write(`${columns([groupId, memberId, processId, clientId, tasksText(assignment, '')], widths)}\n`);
+    return;
+  }
+  // Kafka's tool prints no space between the epoch of the topology and the member.
+  const epochAndMember = (epoch: string | number, member: string): string => `${String(epoch).padEnd(15)}${member}`;
+  const widths = [group, 25, 15 + id, 15, 15, process, client];
+  const header = ['GROUP', 'TARGET-ASSIGNMENT-EPOCH', epochAndMember('TOPOLOGY-EPOCH', 'MEMBER'), 'MEMBER-PROTOCOL'];
+  stdout.write(`${columns([...header, 'MEMBER-EPOCH', 'PROCESS', 'CLIENT-ID', 'ASSIGNMENTS'], widths)}\n`);
+  for (const { memberId, epoch, processId, clientId, isClassic, assignment, targetAssignment } of members) {
+    const tasks = `${tasksText(assignment, '')}${tasksText(targetAssignment, 'TARGET-')}`;
+    const protocol = isClassic ? 'classic' : 'streams';
+    const epochs = [assignmentEpoch, epochAndMember(topologyEpoch, memberId), protocol, epoch];
+    stdout.write(`${columns([groupId, ...epochs, processId, clientId, tasks], widths)}\n`);
+  }
+}
+
+function tasksText(assignment: StreamsAssignment, prefix: string): string {
+  const { activeTasks, standbyTasks, warmupTasks } = assignment;
+  return Object.entries({ ACTIVE: activeTasks, STANDBY: standbyTasks, WARMUP: warmupTasks })
+    .filter(([, tasks]) => tasks.length > 0)
+    .map(([type, tasks]) => {
+      const ids = tasks.map(({ subtopologyId, partitions }) => `${subtopologyId}:[${partitions.join(',')}]; `);
+      return `${prefix}${type}: ${ids.join('')}`;
+    })
+    .join('');
+}
