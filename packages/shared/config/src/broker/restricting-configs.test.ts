@@ -37,6 +37,24 @@ test('refuses a misspelled restriction, and names the right spelling', () => {
     assert.throws(() => check(given), { message: new RegExp(`Write ${meant},`) }, given);
 });
 
+test('refuses a misspelled switch only if it is meant to turn something off', () => {
+  assert.throws(() => check('delete.topic.enabled', 'False'), /Write delete.topic.enable,/);
+  assert.throws(() => check('KAFKA_AUTO_CREATE_TOPICS_ENABLE', 'false'), /Write auto.create.topics.enable,/);
+  check('auto.create.topics.enabled', 'true');
+});
+
+test('refuses misspelled listeners if the node would listen on all addresses instead', () => {
+  const properties = new Map([
+    ['process.roles', 'broker'],
+    ['node.id', '2'],
+    ['controller.listener.names', 'CONTROLLER'],
+    ['controller.quorum.voters', '1@localhost:9093'],
+    ['Listeners', 'SSL://127.0.0.1:9092'],
+  ]);
+  assert.throws(() => checkRestrictions(BrokerConfig.fromProperties(properties)), /Write listeners,/);
+  check('Listeners', 'SSL://127.0.0.1:9092');
+});
+
 test('refuses classes for a single listener as for all', () => {
   assert.throws(() => check('listener.name.plaintext.principal.builder.class', 'my.Builder'), /cannot be loaded/);
   assert.throws(() => check('listener.name.plaintext.ssl.engine.factory.class', 'my.Factory'), /cannot be loaded/);

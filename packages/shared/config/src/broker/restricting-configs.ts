@@ -48,6 +48,8 @@ const RESTRICTING = [
   'ssl.truststore.certificates',
   'ssl.truststore.location',
 ];
+/** These restrict what clients may do only if they are false. Many files misspell them with the value true, which is harmless. */
+const RESTRICTING_IF_FALSE = ['auto.create.topics.enable', 'delete.topic.enable'];
 /** Names that are too far from the right one for a typing error. The last one is that of Confluent's HTTP services. */
 const MISTAKEN: ReadonlyMap<string, string> = new Map([
   ['authorizer', AUTHORIZER],
@@ -65,7 +67,7 @@ const OF_VARIABLE = /^(kafka[._])?(cfg[._])?/i;
 /** Errors: ConfigError. */
 export function checkRestrictions(config: ParsedBrokerConfig): void {
   for (const [name, value] of config.originals) {
-    const meant = meantName(config, name);
+    const meant = meantName(config, name) ?? meantDefault(config, name, value);
     if (meant !== undefined && meant !== name) {
       const text = `${name} would have no effect, and access would be less restricted than it seems. Write ${meant}, or remove it.`;
       throw new ConfigError(name, null, text, text);
@@ -94,6 +96,15 @@ function meantName(config: ParsedBrokerConfig, name: string): string | undefined
   const near = nearest(listener.toLowerCase(), listeners, 2);
   const isMeant = near !== undefined && !config.originals.has(nameFor(near));
   return nameFor(isMeant ? near : listener.toLowerCase());
+}
+
+/** Returns the right spelling of a name that was meant to replace an open default. Without `listeners`, a node serves plain text on all addresses. */
+function meantDefault(config: ParsedBrokerConfig, name: string, value: string): string | undefined {
+  if (isBrokerConfig(name)) return undefined;
+  const names = value.trim().toLowerCase() === 'false' ? RESTRICTING_IF_FALSE : value.includes('://') ? ['listeners'] : [];
+  const unset = names.filter((known) => !config.originals.has(known));
+  const bare = name.replace(OF_VARIABLE, '');
+  return unset.includes(bare) ? bare : misspelledName(bare, unset);
 }
 
 /** Completes `listener.external.…` and `external.…`, and removes a `listener.name.` that no listener follows. */
