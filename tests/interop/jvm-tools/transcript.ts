@@ -86,10 +86,11 @@ export class Session {
       [/^\t\.\.\. \d+ more$/gm, '\t… more'],
       // kafka-acls prints sets in an order that differs from one JVM to the next, and indents their first line differently.
       [/^ \t(?=\(principal=)/gm, '\t'],
-      [/(?<=only supports operations \[).*(?=\])/g, '…'],
     ];
     const masked = usual.reduce((rest, [pattern, word]) => rest.replace(pattern, word), text);
-    return masked.replace(/(?<=\tConfigs: ).*/g, (list) => list.split(',').sort().join(','));
+    return masked
+      .replace(/(?<=\tConfigs: ).*/g, (list) => list.split(',').sort().join(','))
+      .replace(/(?<=only supports operations \[).*(?=\])/g, (list) => list.split(', ').sort().join(', '));
   }
 }
 
