@@ -32,9 +32,10 @@ async function build(name: string, entry: string): Promise<void> {
     // Hundreds of small chunks would take time to find, and make V8 optimize that search, which costs 5 MiB.
     codeSplitting: {
       groups: [
+        { name: 'base', test: /packages[\\/]shared[\\/]base[\\/]/ },
         {
           name: 'shared',
-          test: /packages[\\/]shared[\\/](base|protocol)[\\/]/,
+          test: /packages[\\/]shared[\\/]protocol[\\/]/,
           minShareCount: 2,
           entriesAware: true,
           entriesAwareMergeThreshold: 20_000,

@@ -41,7 +41,7 @@ export const floors: Readonly<Record<string, Place>> = {
   'services/gateway': { floor: 7 },
 
   'programs/command-line': { floor: 8 },
-  'programs/testing': { floor: 9 },
+  'programs/testing': { floor: 8 },
   'programs/kafka-tools': { floor: 9 },
   'programs/cli': { floor: 10 },
   'programs/bench': { floor: 10 },

@@ -1,8 +1,8 @@
 /**
  * The cluster as one producer, consumer or admin client sees it: the client that does the work, and metadata in the form of kafkajs.
  */
-import { type PartitionMetadata } from './partition-metadata.ts';
-import { keepingAlive, type Clock } from '@skarab/base';
+
+import { type Clock, keepingAlive } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import type { ClusterClient } from '@skarab/connections';
 import {
@@ -15,9 +15,9 @@ import {
   newMetadataRequestTopic,
 } from '@skarab/protocol';
 import { ensure } from './checks.ts';
-import type { AssignerCluster } from './partition-metadata.ts';
 import { KafkaJSProtocolError, KafkaJSSASLAuthenticationError } from './errors.ts';
 import type { NetworkObserver } from './observed-requests.ts';
+import type { AssignerCluster, PartitionMetadata } from './partition-metadata.ts';
 import { type RetryOptions, retrying } from './retry.ts';
 import { protocolFailure, translatedError } from './translated-error.ts';
 
@@ -83,7 +83,8 @@ export class Cluster implements AssignerCluster {
    */
   async connect(disconnecting?: Promise<void>): Promise<void> {
     const cancellations = this.#cancellations;
-    const checkWanted = () => ensure(cancellations === this.#cancellations, 'Failed to connect: disconnect was called meanwhile');
+    const checkWanted = () =>
+      ensure(cancellations === this.#cancellations, 'Failed to connect: disconnect was called meanwhile');
     if (disconnecting !== undefined) await disconnecting;
     try {
       await retrying(this.#options.retry, this.clock, async () => {

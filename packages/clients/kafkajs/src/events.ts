@@ -100,7 +100,6 @@ export interface EventsByKey {
   RECEIVED_UNSUBSCRIBED_TOPICS: ConsumerReceivedUnsubcribedTopicsEvent;
 }
 
-
 /** An event that a listener of `on` receives. `timestamp` is in milliseconds since the epoch. */
 export interface InstrumentationEvent<Payload> {
   /** A counter of events. As in kafkajs, it is declared as a string but is a number. */

@@ -40,7 +40,6 @@ export type {
   ITopicPartitionConfig,
   ReplicaAssignment,
 } from './admin/topics.ts';
-export type { PartitionMetadata } from './partition-metadata.ts';
 export {
   AssignerProtocol,
   type Assignment,
@@ -48,8 +47,14 @@ export {
   type MemberAssignment,
   type MemberMetadata,
 } from './consumer/assigner-protocol.ts';
-export { type Assigner, type GroupMember, type GroupMemberAssignment, type GroupState, type PartitionAssigner, PartitionAssigners } from './consumer/assigners.ts';
-export { type AssignerCluster as Cluster } from './partition-metadata.ts';
+export {
+  type Assigner,
+  type GroupMember,
+  type GroupMemberAssignment,
+  type GroupState,
+  type PartitionAssigner,
+  PartitionAssigners,
+} from './consumer/assigners.ts';
 export type { Batch, KafkaMessage } from './consumer/batch.ts';
 export type { Consumer, TopicPartitionOffsetAndMetadata } from './consumer/consumer.ts';
 export type {
@@ -69,8 +74,8 @@ export type { TopicPartition, TopicPartitions } from './consumer/paused-partitio
 export type { ConsumerSubscribeTopic, ConsumerSubscribeTopics } from './consumer/subscriptions.ts';
 export * from './errors.ts';
 export type * from './events.ts';
-export type { RemoveInstrumentationEventListener } from './instrumentation.ts';
 export type { InstrumentationEvent } from './events.ts';
+export type { RemoveInstrumentationEventListener } from './instrumentation.ts';
 export type * from './internal-types.ts';
 export { Client as Kafka } from './kafka.ts';
 export type {
@@ -81,6 +86,7 @@ export type {
   SASLOptions,
 } from './kafka-config.ts';
 export { type LogEntry, type Logger, type LoggerEntryContent, type logCreator, logLevel } from './logger.ts';
+export type { AssignerCluster as Cluster, PartitionMetadata } from './partition-metadata.ts';
 export { CompressionCodecs, CompressionTypes } from './producer/compression.ts';
 export type { IHeaders, Message } from './producer/message.ts';
 export {

@@ -3,7 +3,7 @@
  */
 import { EventEmitter } from 'node:events';
 import { KafkaJSNonRetriableError } from './errors.ts';
-import { type EventsByKey, type InstrumentationEvent } from './events.ts';
+import type { EventsByKey, InstrumentationEvent } from './events.ts';
 import type { Logger } from './logger.ts';
 import type { NetworkObserver } from './observed-requests.ts';
 

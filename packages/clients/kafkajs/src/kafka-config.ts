@@ -60,7 +60,8 @@ export interface KafkaConfig {
 /** Creates the client. `observe` is called with the events of its connections. Errors: ConfigError, KafkaJSNonRetriableError. */
 export function openKafka(config: KafkaConfig, logger: Logger, observe: NetworkObserver): Kafka {
   const { brokers, ssl, sasl, clientId = 'kafkajs', connectionTimeout = 1000, requestTimeout, socketFactory } = config;
-  const { dialer = ssl || socketFactory ? socketDialer(ssl || undefined, socketFactory) : tcpDialer, ...surroundings } = { ...config.surroundings };
+  const { dialer = ssl || socketFactory ? socketDialer(ssl || undefined, socketFactory) : tcpDialer, ...surroundings } =
+    { ...config.surroundings };
   const options: KafkaOptions = {
     ...surroundings,
     bootstrapServers:

@@ -1,6 +1,5 @@
 /** What kafkajs reports about partitions and brokers. */
 
-
 /** The leader, replicas and in-sync replicas of a partition, as broker IDs. `leader` is -1 if the partition has none. */
 export interface PartitionMetadata {
   partitionErrorCode: number;
@@ -10,7 +9,6 @@ export interface PartitionMetadata {
   isr: number[];
   offlineReplicas?: number[];
 }
-
 
 /** What assigners can learn about the cluster. kafkajs calls this type `Cluster`, and also has its connections in it. */
 export interface AssignerCluster {

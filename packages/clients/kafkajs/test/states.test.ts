@@ -179,7 +179,8 @@ test('an admin client connects by itself in every state', async () => {
   const resource = { type: 2, name: topic } as const;
   const work: Record<string, (admin: Admin) => Promise<unknown>> = {
     createTopics: (admin) => admin.createTopics({ topics: [{ topic: `t${serial++}` }] }),
-    createPartitions: async (admin) => admin.createPartitions({ topicPartitions: [{ topic: await newTopic(), count: 2 }] }),
+    createPartitions: async (admin) =>
+      admin.createPartitions({ topicPartitions: [{ topic: await newTopic(), count: 2 }] }),
     deleteTopics: async (admin) => admin.deleteTopics({ topics: [await newTopic()] }),
     listTopics: (admin) => admin.listTopics(),
     fetchTopicMetadata: (admin) => admin.fetchTopicMetadata({ topics: [topic] }),
@@ -194,12 +195,15 @@ test('an admin client connects by itself in every state', async () => {
     deleteGroups: async (admin) => admin.deleteGroups([await newGroup()]),
     describeCluster: (admin) => admin.describeCluster(),
     describeConfigs: (admin) => admin.describeConfigs({ resources: [resource], includeSynonyms: false }),
-    alterConfigs: (admin) => admin.alterConfigs({ resources: [{ ...resource, configEntries: [] }], validateOnly: true }),
+    alterConfigs: (admin) =>
+      admin.alterConfigs({ resources: [{ ...resource, configEntries: [] }], validateOnly: true }),
     createAcls: (admin) => admin.createAcls({ acl: [acl] }),
     describeAcls: (admin) => admin.describeAcls(acl),
     deleteAcls: (admin) => admin.deleteAcls({ filters: [acl] }),
     alterPartitionReassignments: (admin) =>
-      admin.alterPartitionReassignments({ topics: [{ topic, partitionAssignment: [{ partition: 0, replicas: [1] }] }] }),
+      admin.alterPartitionReassignments({
+        topics: [{ topic, partitionAssignment: [{ partition: 0, replicas: [1] }] }],
+      }),
     listPartitionReassignments: (admin) => admin.listPartitionReassignments({}),
   };
   const calls: Calls<Admin> = {

@@ -3,16 +3,17 @@
  *
  * The file is written after every scenario, so an interrupted benchmark keeps its results. Exit code 1 if a run failed.
  */
-import { runLine } from './report/run-line.ts';
-import { Progress } from '@skarab/command-line';
+
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
+import { Progress } from '@skarab/command-line';
 import { ClientBench } from './clients/client-bench.ts';
 import { clientCases } from './clients/client-cases.ts';
 import { gatewayCases, measureGateway } from './gateway/gateway-bench.ts';
 import { type BenchOptions, parseOptions, usage } from './options.ts';
 import { now } from './process/time.ts';
 import { type Report, type Run, reportAsJson, type ScenarioInfo } from './report/report.ts';
+import { runLine } from './report/run-line.ts';
 import { renderOverview, renderScenario } from './report/table.ts';
 import { Fleet } from './runner/fleet.ts';
 import { type RunningLoads, startLoads, warmUp } from './runner/load-processes.ts';

@@ -5,9 +5,10 @@
  * bin/skarab and, in a published package, launch.ts start it with the same Node flags.
  * Commands load the server's packages on demand, and Node caches the compiled code between starts.
  */
-import { type Dialog, type Program } from '@skarab/command-line';
-import { KAFKA_TOOLS } from '@skarab/kafka-tools';
+
 import { enableCompileCache } from 'node:module';
+import type { Dialog, Program } from '@skarab/command-line';
+import { KAFKA_TOOLS } from '@skarab/kafka-tools';
 import manifest from '../package.json' with { type: 'json' };
 import { loadCommands } from './commands/load-commands.ts';
 import { reportFault } from './fault-handler.ts';

@@ -1,7 +1,7 @@
-import { type Command } from '@skarab/command-line';
-import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Command } from '@skarab/command-line';
+import { runProgram } from '@skarab/command-line/testing';
 import { skarab } from './skarab.ts';
 
 const commandOf = (name: string): Command => ({

@@ -1,8 +1,9 @@
 /**
  * `skarab COMMAND`: finds the command, prints help, and reports failures in one sentence.
  */
-import { type Command, errorText, renderHelp, renderTable, UsageError, type Program } from '@skarab/command-line';
+
 import { nearest } from '@skarab/base';
+import { type Command, errorText, type Program, renderHelp, renderTable, UsageError } from '@skarab/command-line';
 
 const shortName = (command: Command): string => command.name.replace(/^skarab /, '');
 

@@ -1,7 +1,7 @@
 /**
  * Compares the values and errors of variables in server.properties with those of the JVM's configuration providers.
  */
-import { configProviders } from '@skarab/command-line/config-providers';
+
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { ConfigError } from '@skarab/base';
+import { configProviders } from '@skarab/command-line/config-providers';
 import { BrokerConfig, resolveConfigVariables } from '@skarab/config';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 

@@ -1,4 +1,3 @@
-import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
@@ -6,6 +5,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { createServer } from 'node:tls';
+import { runProgram } from '@skarab/command-line/testing';
 import { CertificateAuthority, type Identity } from '@skarab/network/testing';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { doctorCommand } from '../src/commands/doctor-command.ts';

@@ -1,8 +1,9 @@
 /** A fake server for tests of commands. It records every call and starts nothing. */
-import { type FormatDirectories } from '@skarab/kafka-tools';
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BrokerConfig } from '@skarab/config';
+import type { FormatDirectories } from '@skarab/kafka-tools';
 import type { FormatRequest } from '@skarab/metadata';
 import type { RunningNode, StartNode, StartNodeOptions } from '../src/node/running-node.ts';
 

@@ -1,9 +1,9 @@
-import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { runProgram } from '@skarab/command-line/testing';
 import { gatewayCommand } from '../src/commands/gateway-command.ts';
 import { skarab } from '../src/skarab.ts';
 

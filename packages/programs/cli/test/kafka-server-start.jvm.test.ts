@@ -1,10 +1,11 @@
 /** Compares the errors of kafka-server-start for invalid configurations with the JVM's. */
-import { runProgram } from '@skarab/command-line/testing';
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { runProgram } from '@skarab/command-line/testing';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { kafkaServerStart } from '../src/kafka-server-start/kafka-server-start.ts';
 import { FakeServer } from './fake-node.ts';

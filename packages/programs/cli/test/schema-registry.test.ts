@@ -1,10 +1,10 @@
-import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
+import { runProgram } from '@skarab/command-line/testing';
 import { startBroker } from '@skarab/testing';
 import { schemaRegistryCommand } from '../src/commands/schema-registry-command.ts';
 import { skarab } from '../src/skarab.ts';

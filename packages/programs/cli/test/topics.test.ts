@@ -1,11 +1,11 @@
-import { runProgram } from '@skarab/command-line/testing';
-import { toolCommand } from '@skarab/kafka-tools/kafka-tool';
-import { KAFKA_TOOLS } from '@skarab/kafka-tools';
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
+import { runProgram } from '@skarab/command-line/testing';
+import { KAFKA_TOOLS } from '@skarab/kafka-tools';
+import { toolCommand } from '@skarab/kafka-tools/kafka-tool';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { skarab } from '../src/skarab.ts';
 

@@ -1,9 +1,9 @@
-export { type Command } from './command.ts';
+export type { Command } from './command.ts';
 export { errorPlace, errorText } from './error-text.ts';
-export { type Environment } from './options/environment.ts';
+export type { Environment } from './options/environment.ts';
 export { type Documented, renderHelp, renderTable } from './options/help.ts';
-export { type OptionValues, type Options, parseOptions } from './options/options.ts';
+export { type Options, type OptionValues, parseOptions } from './options/options.ts';
 export { withoutServiceLinks } from './options/service-links.ts';
 export { UsageError } from './options/usage-error.ts';
-export { type Dialog, type Output, type Program, type ProgramContext } from './program.ts';
+export type { Dialog, Output, Program, ProgramContext } from './program.ts';
 export { Progress } from './progress.ts';

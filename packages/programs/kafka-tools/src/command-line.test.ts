@@ -1,6 +1,6 @@
-import { parseOptions } from '@skarab/command-line';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseOptions } from '@skarab/command-line';
 import { parseCommandLine } from './command-line.ts';
 
 test('the value of a short option may follow an equals sign', () => {

@@ -1,5 +1,5 @@
 /** `--json` of the tools whose results are not tables: programs get objects, and the text for people moves to standard error. */
-import { type Output } from '@skarab/command-line';
+import type { Output } from '@skarab/command-line';
 
 export const JSON_RESULT_OPTION = {
   help: 'Print the result as a JSON object, and all text on standard error.',

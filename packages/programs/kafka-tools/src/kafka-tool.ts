@@ -4,7 +4,16 @@
  * Both take the same options and print the same results. They differ in help and failures: the script's are those of Kafka's script, and the command's
  * those of `skarab`.
  */
-import { type Command, errorText, renderTable, type Options, UsageError, type Output, type Program, type ProgramContext } from '@skarab/command-line';
+import {
+  type Command,
+  errorText,
+  type Options,
+  type Output,
+  type Program,
+  type ProgramContext,
+  renderTable,
+  UsageError,
+} from '@skarab/command-line';
 import type { AdminClient } from './client/admin-client.ts';
 import {
   type CommandLine,

@@ -1,6 +1,7 @@
 /** Kafka's tools by the names of their scripts, loaded on demand. */
-import { loadFormatter } from './storage/load-formatter.ts';
+
 import type { KafkaTool } from './kafka-tool.ts';
+import { loadFormatter } from './storage/load-formatter.ts';
 
 export const KAFKA_TOOLS: Readonly<Record<string, () => Promise<KafkaTool>>> = {
   'kafka-acls': async () => (await import('./acls/acls-tool.ts')).aclsTool,

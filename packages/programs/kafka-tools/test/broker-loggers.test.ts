@@ -1,6 +1,6 @@
-import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { runProgram } from '@skarab/command-line/testing';
 import { startBroker } from '@skarab/testing';
 import { toolScript } from '../../kafka-tools/src/kafka-tool.ts';
 import { KAFKA_TOOLS } from '../../kafka-tools/src/tools.ts';

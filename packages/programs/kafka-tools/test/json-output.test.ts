@@ -1,10 +1,11 @@
 /** `--json` of the tools that show something: each line is an object, and nothing else is printed. */
-import { runProgram } from '@skarab/command-line/testing';
+
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { runProgram } from '@skarab/command-line/testing';
 import { startBroker } from '@skarab/testing';
 import { toolScript } from '../../kafka-tools/src/kafka-tool.ts';
 import { KAFKA_TOOLS } from '../../kafka-tools/src/tools.ts';

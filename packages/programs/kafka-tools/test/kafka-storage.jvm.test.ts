@@ -1,11 +1,12 @@
 /** Compares the output and exit codes of the storage tool with those of the JVM's, call by call. */
-import { runProgram } from '@skarab/command-line/testing';
+
 import assert from 'node:assert/strict';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { runProgram } from '@skarab/command-line/testing';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { toolScript } from '../../kafka-tools/src/kafka-tool.ts';
 import { KAFKA_TOOLS } from '../../kafka-tools/src/tools.ts';

@@ -72,7 +72,8 @@ const mutations: Readonly<Record<string, Mutation>> = {
         function (this: Partition, ...registration: Parameters<Partition['applyRegistration']>) {
           const epoch = this.leaderEpoch;
           const isApplied = applyRegistration.apply(this, registration);
-          if (!this.isLeader && !this.isOffline && this.leaderEpoch !== epoch) this.log.truncateTo(this.log.highWatermark);
+          if (!this.isLeader && !this.isOffline && this.leaderEpoch !== epoch)
+            this.log.truncateTo(this.log.highWatermark);
           return isApplied;
         },
       ),

@@ -1,6 +1,13 @@
 /** The public methods of the client in random order. */
 import assert from 'node:assert/strict';
-import { type ConsumerRecord, type OpenTransaction, type Producer, type ShareRecord, text, WriteError } from '@skarab/client';
+import {
+  type ConsumerRecord,
+  type OpenTransaction,
+  type Producer,
+  type ShareRecord,
+  text,
+  WriteError,
+} from '@skarab/client';
 import { HANDLER_ERROR } from '../src/clients/random-calls.ts';
 import { CALLS, fill, LIMIT_MS, partitions, RECORDS, readAll, testSeeds, topic, type World } from './random-world.ts';
 

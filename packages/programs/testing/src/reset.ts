@@ -3,7 +3,7 @@
  *
  * Transactions and share states are deleted with their internal topics. `__consumer_offsets` stays, so that consumers can stay in their groups.
  */
-import { systemClock, sleep } from '@skarab/base';
+import { sleep, systemClock } from '@skarab/base';
 import type { LocalClient } from '@skarab/broker';
 import { ConfigResourceType } from '@skarab/config';
 import type { MetadataImage, TopicImage } from '@skarab/metadata';

@@ -2,7 +2,7 @@
  * Formats the effects of the group coordinator for the transcripts.
  */
 import { Buffer } from 'node:buffer';
-import { ZERO_UUID, randomUuid, seededRandom, type Uuid } from '@skarab/base';
+import { randomUuid, seededRandom, type Uuid, ZERO_UUID } from '@skarab/base';
 import { errorName } from '@skarab/protocol';
 import type { SimpleRecord } from '@skarab/records';
 import type { RespondEffect } from '../src/group/group-coordinator.ts';
@@ -214,7 +214,6 @@ function describeConsumerGroupText(group: GroupResponse<'consumerGroupDescribe'>
   });
   return [head, ...people].join('\n  ');
 }
-
 
 /** Returns the topic ID that the transcripts use for a topic name. */
 export function topicIdOf(name: string): Uuid {

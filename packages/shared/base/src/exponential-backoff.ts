@@ -33,6 +33,8 @@ export class ExponentialBackoff {
   delayMs(failures: number): number {
     const { initialMs, maxMs } = this.#settings;
     if (initialMs <= 0) return 0;
-    return Math.floor(Math.max(initialMs, backoffMs({ initialMs, maxMs }, failures)) * (1 + JITTER * (2 * this.#random.next() - 1)));
+    return Math.floor(
+      Math.max(initialMs, backoffMs({ initialMs, maxMs }, failures)) * (1 + JITTER * (2 * this.#random.next() - 1)),
+    );
   }
 }

@@ -10,7 +10,7 @@ export { openFramePool } from './host/open-frame-pool.ts';
 export { canSetSocketBuffers, setSocketBuffers } from './host/socket-buffers.ts';
 export { tcpTransport } from './host/tcp-transport.ts';
 export { TlsAcceptor } from './host/tls-acceptor.ts';
-export { type TlsSettings } from './host/tls-transport.ts';
+export type { TlsSettings } from './host/tls-transport.ts';
 export {
   type FrameHandler,
   type NetworkProbe,

@@ -10,7 +10,6 @@ import {
 import { ErrorCode } from '@skarab/protocol';
 import { ensure } from '../checks.ts';
 import { partitionsOf } from '../cluster.ts';
-import { type PartitionMetadata } from '../partition-metadata.ts';
 import {
   KafkaJSAggregateError,
   KafkaJSCreateTopicError,
@@ -19,6 +18,7 @@ import {
   KafkaJSTimeout,
 } from '../errors.ts';
 import { lenient } from '../lenient-options.ts';
+import type { PartitionMetadata } from '../partition-metadata.ts';
 import { protocolFailure } from '../translated-error.ts';
 import { type AdminAccess, failuresIn, resultsOf } from './admin-access.ts';
 
@@ -127,7 +127,8 @@ async function untilLed({ cluster }: AdminAccess, topics: readonly ITopicConfig[
       ({ errorCode, partitions }) => errorCode === ErrorCode.NONE && partitions.every(({ leaderId }) => leaderId >= 0),
     );
     if (hasLeaders) return;
-    if (cluster.clock.monotonicMs() >= deadlineMs) throw new KafkaJSTimeout('Timed out while waiting for topic leaders');
+    if (cluster.clock.monotonicMs() >= deadlineMs)
+      throw new KafkaJSTimeout('Timed out while waiting for topic leaders');
     await sleep(cluster.clock, LEADER_POLL_MS);
   }
 }

@@ -1,8 +1,9 @@
 /** Assigners, which distribute the partitions of a group among its members. */
-import { type AssignerCluster } from '../partition-metadata.ts';
+
 import { Buffer } from 'node:buffer';
 import type { CustomAssignor, EncodedAssignment, EncodedSubscription } from '@skarab/client';
 import type { Logger } from '../logger.ts';
+import type { AssignerCluster } from '../partition-metadata.ts';
 import { AssignerProtocol } from './assigner-protocol.ts';
 
 /** A member of a group with its encoded subscription, as an assigner receives it. */
@@ -78,7 +79,10 @@ export const PartitionAssigners = {
 } as const;
 
 /** Adapts an assigner to the client. */
-export function customAssignorOf(assigner: Assigner, cluster: AssignerCluster & { metadata(topics: readonly string[]): Promise<unknown> }): CustomAssignor {
+export function customAssignorOf(
+  assigner: Assigner,
+  cluster: AssignerCluster & { metadata(topics: readonly string[]): Promise<unknown> },
+): CustomAssignor {
   const assign = async (
     members: readonly EncodedSubscription[],
     topics: readonly string[],

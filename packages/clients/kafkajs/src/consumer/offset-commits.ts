@@ -1,7 +1,7 @@
 /**
  * Commits the offsets of messages that a handler has processed.
  */
-import { type Clock } from '@skarab/base';
+import type { Clock } from '@skarab/base';
 import type { Consumer, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { TopicOffsets } from '../producer/transaction.ts';
 import type { ConsumerRunConfig, OffsetsByTopicPartition } from './consumer-config.ts';
@@ -22,7 +22,12 @@ export class OffsetCommits {
   #lastMs: number;
   #resolvedCount = 0;
 
-  constructor(consumer: Consumer, config: ConsumerRunConfig, clock: Clock, onCommitted: (notice: CommitNotice) => void) {
+  constructor(
+    consumer: Consumer,
+    config: ConsumerRunConfig,
+    clock: Clock,
+    onCommitted: (notice: CommitNotice) => void,
+  ) {
     this.#consumer = consumer;
     this.#config = config;
     this.#clock = clock;

@@ -1,7 +1,7 @@
 /**
  * Starts, stops and restarts the runs of a consumer. It is `idle`, `running`, `restarting` after a crash, or `stopping` while a run waits for its handlers.
  */
-import { type Timer } from '@skarab/base';
+import type { Timer } from '@skarab/base';
 import type { LocalMembers } from '../local-members.ts';
 import { resolvedRetry } from '../retry.ts';
 import { translatedError } from '../translated-error.ts';

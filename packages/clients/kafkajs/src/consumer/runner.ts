@@ -1,8 +1,9 @@
 /**
  * Passes batches to the handler of the application: takes them from the client, marks messages as done, commits, and repeats after errors.
  */
-import { type Clock } from '@skarab/base';
+
 import { AsyncLocalStorage } from 'node:async_hooks';
+import type { Clock } from '@skarab/base';
 import type { Consumer, ConsumerBatch, TopicPartition } from '@skarab/client';
 import { ErrorCode } from '@skarab/protocol';
 import { offsetOf } from '../checks.ts';

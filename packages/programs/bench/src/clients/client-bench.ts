@@ -3,10 +3,11 @@
  *
  * Each run has a process and a topic of its own. A client that has lost or doubled records has no figure in that row.
  */
-import { type Progress } from '@skarab/command-line';
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { Kafka } from '@skarab/client';
+import type { Progress } from '@skarab/command-line';
 import type { BenchOptions } from '../options.ts';
 import { skarabSystem, systemOf } from '../systems/catalogue.ts';
 import { JvmInstallation } from '../systems/jvm-installation.ts';

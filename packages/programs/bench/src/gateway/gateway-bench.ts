@@ -1,9 +1,10 @@
 /**
  * `npm run bench -- --gateway`: measures `skarab gateway` in front of one broker.
  */
-import { type Progress } from '@skarab/command-line';
+
 import { join } from 'node:path';
 import { Kafka } from '@skarab/client';
+import type { Progress } from '@skarab/command-line';
 import type { BenchOptions } from '../options.ts';
 import { ServerProcess } from '../process/server-process.ts';
 import { retry } from '../process/time.ts';

@@ -1,4 +1,4 @@
-import { type Progress } from '@skarab/command-line';
+import type { Progress } from '@skarab/command-line';
 import type { Effort } from '../scenarios/scenario.ts';
 import type { LoadTarget } from './gateway-loads.ts';
 

@@ -1,7 +1,7 @@
 /**
  * Writes records through a gateway, and by Kafka's protocol, with 1, 16 and 100 clients that each have one request in flight.
  */
-import { type Progress } from '@skarab/command-line';
+import type { Progress } from '@skarab/command-line';
 import { cpuSecondsOf, residentOf } from '../process/proc-stat.ts';
 import { now } from '../process/time.ts';
 import { formatValue } from '../report/metrics.ts';

@@ -8,13 +8,13 @@ const DISTURBED_CORES = 0.3;
 
 /** Returns the first figures of a run, or its error. */
 export function runLine(info: ScenarioInfo, run: Run): string {
-    const figures = info.metrics.slice(0, SHOWN_METRICS).flatMap((name) => {
-      const value = run.measurement[name];
-      return value === undefined ? [] : [`${metrics[name].label} ${formatValue(value)}`];
-    });
-    const outcome = run.error === undefined ? figures.join(', ') : `FAILED: ${run.error}`;
-    const { otherCores = 0 } = run.measurement;
-    const warning =
-      otherCores > DISTURBED_CORES ? ` — DISTURBED: ${formatValue(otherCores)} cores busy with other processes` : '';
+  const figures = info.metrics.slice(0, SHOWN_METRICS).flatMap((name) => {
+    const value = run.measurement[name];
+    return value === undefined ? [] : [`${metrics[name].label} ${formatValue(value)}`];
+  });
+  const outcome = run.error === undefined ? figures.join(', ') : `FAILED: ${run.error}`;
+  const { otherCores = 0 } = run.measurement;
+  const warning =
+    otherCores > DISTURBED_CORES ? ` — DISTURBED: ${formatValue(otherCores)} cores busy with other processes` : '';
   return `${run.scenario} ${run.system} ${run.warmth} ${run.round}: ${outcome}${warning}`;
 }

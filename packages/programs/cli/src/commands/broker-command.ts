@@ -1,6 +1,6 @@
 /** `skarab broker`: runs one node, configured by a few options or by a server.properties file. */
-import { parseOptions, type Command } from '@skarab/command-line';
-import { type FormatDirectories } from '@skarab/kafka-tools';
+import { type Command, parseOptions } from '@skarab/command-line';
+import type { FormatDirectories } from '@skarab/kafka-tools';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
 import type { StartNode } from '../node/running-node.ts';
 import { loadConfig } from './load-config.ts';

@@ -1,10 +1,10 @@
-import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { isUuid, StorageError } from '@skarab/base';
+import { runProgram } from '@skarab/command-line/testing';
 import { FakeServer } from '../../test/fake-node.ts';
 import { skarab } from '../skarab.ts';
 import { brokerCommand } from './broker-command.ts';

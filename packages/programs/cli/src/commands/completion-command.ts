@@ -1,5 +1,5 @@
 /** `skarab completion`: prints a script with which a shell completes commands and options. */
-import { UsageError, type Command } from '@skarab/command-line';
+import { type Command, UsageError } from '@skarab/command-line';
 import { KAFKA_TOOLS, scriptOf } from '@skarab/kafka-tools';
 import { bashCompletion } from '../completion/bash.ts';
 import { completionWords } from '../completion/completion-words.ts';

@@ -1,9 +1,9 @@
-import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
+import { runProgram } from '@skarab/command-line/testing';
 import { FakeServer } from '../../test/fake-node.ts';
 import { skarab } from '../skarab.ts';
 import { containerCommand } from './container-command.ts';

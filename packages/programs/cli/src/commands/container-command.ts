@@ -1,10 +1,11 @@
 /** `skarab container`: runs one node that is configured like the Docker image of Apache Kafka. */
-import { type OptionValues, parseOptions, type Environment, type Command } from '@skarab/command-line';
-import { type FormatDirectories } from '@skarab/kafka-tools';
-import { configProviders } from '@skarab/command-line/config-providers';
+
 import { existsSync, readFileSync } from 'node:fs';
 import { StateError } from '@skarab/base';
+import { type Command, type Environment, type OptionValues, parseOptions } from '@skarab/command-line';
+import { configProviders } from '@skarab/command-line/config-providers';
 import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
+import type { FormatDirectories } from '@skarab/kafka-tools';
 import { IMAGE_CLUSTER_ID, IMAGE_DEFAULTS } from '../container/image-defaults.ts';
 import { imageProperties } from '../container/image-environment.ts';
 import { applyLog4jLevels } from '../container/log4j-levels.ts';

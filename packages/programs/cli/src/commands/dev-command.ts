@@ -1,10 +1,11 @@
 /** `skarab dev`: starts a single-node cluster for development, for a command or until it is stopped. */
-import { type OptionValues, parseOptions, UsageError, type Command } from '@skarab/command-line';
-import { type FormatDirectories } from '@skarab/kafka-tools';
+
 import { rmSync } from 'node:fs';
 import { mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { type Command, type OptionValues, parseOptions, UsageError } from '@skarab/command-line';
+import type { FormatDirectories } from '@skarab/kafka-tools';
 import { runDev } from '../dev/dev-run.ts';
 import { parseTopics } from '../dev/initial-topics.ts';
 import { parseSeedFile, type SeedMessage } from '../dev/seed-file.ts';

@@ -1,5 +1,5 @@
 /** `skarab doctor`: explains a connection to a cluster step by step. */
-import { parseOptions, UsageError, type Command } from '@skarab/command-line';
+import { type Command, parseOptions, UsageError } from '@skarab/command-line';
 import type { Finding } from '../doctor/finding.ts';
 
 const options = {

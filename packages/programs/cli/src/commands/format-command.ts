@@ -1,7 +1,8 @@
 /** `skarab format`: formats the log directories of a node. */
-import { parseOptions, type Command } from '@skarab/command-line';
-import { type FormatDirectories } from '@skarab/kafka-tools';
+
 import { StateError } from '@skarab/base';
+import { type Command, parseOptions } from '@skarab/command-line';
+import type { FormatDirectories } from '@skarab/kafka-tools';
 import { loadConfig } from './load-config.ts';
 import { nodeOptions } from './node-options.ts';
 import { checkCluster, formatAlone, formattedClusterId } from './prepare-directory.ts';

@@ -1,8 +1,8 @@
 /** `skarab gateway`: serves a Kafka cluster over HTTP. */
 
-import { parseOptions, withoutServiceLinks, type Command } from '@skarab/command-line';
 import { readFileSync } from 'node:fs';
 import { systemClock } from '@skarab/base';
+import { type Command, parseOptions, withoutServiceLinks } from '@skarab/command-line';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
 import { runService } from '../service/run-service.ts';
 import { parseAddress } from './node-options.ts';

@@ -1,6 +1,6 @@
 /** The commands of `skarab`, loaded on demand, since most starts need a single one. */
-import { type Command } from '@skarab/command-line';
-import { KAFKA_TOOLS, scriptOf, loadFormatter } from '@skarab/kafka-tools';
+import type { Command } from '@skarab/command-line';
+import { KAFKA_TOOLS, loadFormatter, scriptOf } from '@skarab/kafka-tools';
 import { loadStartNode } from '../node/load-on-demand.ts';
 
 /** Those that are not tools of Kafka, in the order of the help. */

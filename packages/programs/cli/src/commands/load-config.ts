@@ -1,7 +1,8 @@
 /** Builds a node's configuration from a command's options and its server.properties file, if any. */
-import { type Environment } from '@skarab/command-line';
-import { configProviders } from '@skarab/command-line/config-providers';
+
 import { readFileSync } from 'node:fs';
+import type { Environment } from '@skarab/command-line';
+import { configProviders } from '@skarab/command-line/config-providers';
 import { BrokerConfig, parseProperties, withResolvedVariables } from '@skarab/config';
 import { type NodeOptionValues, nodeProperties } from './node-options.ts';
 

@@ -3,12 +3,13 @@
  *
  * Shared by `format`, `broker` and `dev`. The storage tool has Kafka's options instead.
  */
-import { type FormatDirectories } from '@skarab/kafka-tools';
-import { type FormatArguments, formatRequest } from '@skarab/kafka-tools/format-request';
+
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { randomUuid, StateError, systemRandom } from '@skarab/base';
 import { type BrokerConfig, parseProperties } from '@skarab/config';
+import type { FormatDirectories } from '@skarab/kafka-tools';
+import { type FormatArguments, formatRequest } from '@skarab/kafka-tools/format-request';
 
 const newId = (): string => randomUuid(systemRandom.bytes);
 

@@ -1,6 +1,7 @@
 /** Runs the node of a command that only a signal ends, and reports to systemd. */
-import { type ProgramContext } from '@skarab/command-line';
+
 import type { Logger } from '@skarab/base';
+import type { ProgramContext } from '@skarab/command-line';
 import type { BrokerConfig } from '@skarab/config';
 import { runNode } from '../node/run-node.ts';
 import type { StartNode } from '../node/running-node.ts';

@@ -1,7 +1,7 @@
 /** `skarab schema-registry`: runs one node of a schema registry on any Kafka cluster. */
 
-import { parseOptions, withoutServiceLinks, type Command } from '@skarab/command-line';
 import { systemClock } from '@skarab/base';
+import { type Command, parseOptions, withoutServiceLinks } from '@skarab/command-line';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
 import { runService } from '../service/run-service.ts';
 import { parseAddress } from './node-options.ts';

@@ -1,5 +1,5 @@
 /** What shells can complete, from the declarations of commands. Pure. */
-import { type Documented } from '@skarab/command-line';
+import type { Documented } from '@skarab/command-line';
 
 export interface CompletedOption {
   /** Without dashes. */

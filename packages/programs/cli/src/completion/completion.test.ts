@@ -1,8 +1,8 @@
-import { type Command } from '@skarab/command-line';
-import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
+import type { Command } from '@skarab/command-line';
+import { runProgram } from '@skarab/command-line/testing';
 import { completionCommand } from '../commands/completion-command.ts';
 import { skarab } from '../skarab.ts';
 

@@ -5,8 +5,8 @@
  * Source: KafkaDockerWrapper and the script `configure` of the image.
  */
 
-import { type Environment, withoutServiceLinks } from '@skarab/command-line';
 import { join } from 'node:path';
+import { type Environment, withoutServiceLinks } from '@skarab/command-line';
 import { parseProperties } from '@skarab/config';
 
 /** Variables of the image that are not configurations. */

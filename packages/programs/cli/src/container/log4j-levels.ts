@@ -1,6 +1,7 @@
 /** Log levels that the environment of a container sets: `KAFKA_LOG4J_ROOT_LOGLEVEL=WARN`, `KAFKA_LOG4J_LOGGERS=kafka.controller=INFO,kafka.log=DEBUG`. */
-import { type Environment, UsageError } from '@skarab/command-line';
+
 import { LOGGER_LEVELS, type LoggerLevel, type LogLevels, ROOT_LOGGER } from '@skarab/base';
+import { type Environment, UsageError } from '@skarab/command-line';
 
 /** Levels of Log4j that have another name here. */
 const SYNONYMS: Readonly<Record<string, LoggerLevel>> = { ALL: 'TRACE', OFF: 'FATAL' };

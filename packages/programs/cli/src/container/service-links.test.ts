@@ -1,6 +1,6 @@
-import { parseOptions } from '@skarab/command-line';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { parseOptions } from '@skarab/command-line';
 import { imageProperties } from '../../../cli/src/container/image-environment.ts';
 
 const linksOf = (service: string) => ({

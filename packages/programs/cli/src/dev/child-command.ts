@@ -1,8 +1,9 @@
 /** Runs the command of `skarab dev -- COMMAND`, which finds the node through its environment. */
-import { type Environment } from '@skarab/command-line';
+
 import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { StateError } from '@skarab/base';
+import type { Environment } from '@skarab/command-line';
 import type { DevServices } from './dev-services.ts';
 
 export interface ChildCommandOptions {

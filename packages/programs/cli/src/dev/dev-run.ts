@@ -1,5 +1,5 @@
 /** One run of `skarab dev`: starts the node, fills it, and serves until the command ends or a signal arrives. */
-import { Progress, errorText, type ProgramContext } from '@skarab/command-line';
+import { errorText, type ProgramContext, Progress } from '@skarab/command-line';
 import { type RunNodeOptions, runNode } from '../node/run-node.ts';
 import type { RunningNode } from '../node/running-node.ts';
 import { runCommand } from './child-command.ts';

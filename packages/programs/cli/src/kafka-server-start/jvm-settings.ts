@@ -1,7 +1,7 @@
 /**
  * Settings in the environment that only a JVM understands, and what to use instead.
  */
-import { type Environment } from '@skarab/command-line';
+import type { Environment } from '@skarab/command-line';
 
 const heap = 'the heap needs no size here; queued.max.request.bytes limits the memory for requests';
 const jmx = 'there is no JMX; set SKARAB_METRICS_ADDR=HOST:PORT, where Prometheus finds the same metrics';

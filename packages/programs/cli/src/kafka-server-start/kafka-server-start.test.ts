@@ -1,9 +1,9 @@
-import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { runProgram } from '@skarab/command-line/testing';
 import { FakeServer } from '../../test/fake-node.ts';
 import { kafkaServerStart } from './kafka-server-start.ts';
 

@@ -3,9 +3,9 @@
  *
  * The shell script handles `-daemon`. Exit codes and the log lines that scripts match are Kafka's.
  */
-import { type Program } from '@skarab/command-line';
-import { javaException } from '@skarab/kafka-tools';
+import type { Program } from '@skarab/command-line';
 import { readConfig } from '@skarab/command-line/read-config';
+import { javaException } from '@skarab/kafka-tools';
 import { runService } from '../commands/run-service.ts';
 import { logOutput, openLogger } from '../logging/logging-options.ts';
 import { KAFKA_VERSION } from '../node/run-node.ts';

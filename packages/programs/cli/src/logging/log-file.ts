@@ -4,9 +4,10 @@
  * Lines are written synchronously, so that the last ones before a crash are in the file. If it cannot be written, for example because the disk is
  * full, lines are dropped: a node must not fail because of its log.
  */
-import { type Output } from '@skarab/command-line';
+
 import { closeSync, fstatSync, mkdirSync, openSync, renameSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
+import type { Output } from '@skarab/command-line';
 
 const MAX_BYTES = 100 << 20;
 /** How many full files are kept. */

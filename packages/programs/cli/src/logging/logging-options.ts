@@ -1,6 +1,7 @@
 /** The logging options of the commands that run a node, and the logger that they configure. */
-import { UsageError, type Output, type ProgramContext } from '@skarab/command-line';
+
 import { LevelledLogger, type Logger, type LoggerLevel, LogLevels, systemClock } from '@skarab/base';
+import { type Output, type ProgramContext, UsageError } from '@skarab/command-line';
 import { kafkaFormat, prettyFormat } from './formats.ts';
 import { LOG_LEVELS, type LogFormat, type LogLevel, lineLogger } from './line-logger.ts';
 import { LogFile } from './log-file.ts';

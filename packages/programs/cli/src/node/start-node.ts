@@ -1,8 +1,8 @@
 /** Implements `StartNode` with @skarab/broker, on this machine's disks. */
 
-import { configProviders } from '@skarab/command-line/config-providers';
 import { StateError, systemClock } from '@skarab/base';
 import { KafkaNode } from '@skarab/broker';
+import { configProviders } from '@skarab/command-line/config-providers';
 import { allowedProviders } from '@skarab/config';
 import { systemProperties } from '@skarab/security';
 import type { MessageWriter } from '@skarab/testing/message-writer';

@@ -1,6 +1,7 @@
 /** Runs a service until a signal arrives or it fails. */
-import { type ProgramContext } from '@skarab/command-line';
+
 import type { Logger } from '@skarab/base';
+import type { ProgramContext } from '@skarab/command-line';
 import { watchStrayFaults } from '../node/stray-faults.ts';
 import { ServiceManager } from '../systemd/service-manager.ts';
 

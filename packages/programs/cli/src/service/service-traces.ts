@@ -1,7 +1,8 @@
 /** Traces of requests to a service and of its Kafka clients, if the environment names a collector. */
-import { type ProgramContext } from '@skarab/command-line';
+
 import { type Logger, systemClock, systemRandom } from '@skarab/base';
 import { openTelemetry, type Tracing } from '@skarab/client';
+import type { ProgramContext } from '@skarab/command-line';
 import { type RequestTracing, requestTracing } from '@skarab/http';
 import { SpanQueue, Tracer } from '@skarab/telemetry/export';
 import { traceSettings } from '../node/trace-settings.ts';

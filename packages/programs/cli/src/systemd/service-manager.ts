@@ -4,8 +4,9 @@
  * The recovery of large logs can take longer than a service may need to start, and a controlled shutdown longer than it may need to stop. While the
  * event loop runs, the node extends these limits.
  */
-import { type Environment } from '@skarab/command-line';
+
 import { type Clock, systemClock } from '@skarab/base';
+import type { Environment } from '@skarab/command-line';
 import { notificationSocket, type SendNotification } from './notification-socket.ts';
 
 const EXTENSION_INTERVAL_MS = 10_000;

@@ -1,11 +1,12 @@
 /** Compares tools with the JVM's: each runs the same calls, in order, against a cluster of its own. */
-import { type Outcome, runProgram } from '@skarab/command-line/testing';
-import { KAFKA_TOOLS } from '@skarab/kafka-tools';
-import { toolScript } from '@skarab/kafka-tools/kafka-tool';
-import { connectAdminClient } from '@skarab/kafka-tools/admin-client';
+
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { describeQuorum } from '@skarab/client/admin';
+import { type Outcome, runProgram } from '@skarab/command-line/testing';
+import { KAFKA_TOOLS } from '@skarab/kafka-tools';
+import { connectAdminClient } from '@skarab/kafka-tools/admin-client';
+import { toolScript } from '@skarab/kafka-tools/kafka-tool';
 import { type StartBrokerOptions, startBroker, type TestBroker, type TestCluster } from '@skarab/testing';
 import type { ToolServer } from '../../../../../tests/harness/kafka-jvm/tool-server.ts';
 import { jvmTools } from './jvm-tools.ts';

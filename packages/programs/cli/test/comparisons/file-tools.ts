@@ -1,7 +1,3 @@
-import { type Outcome, runProgram } from '@skarab/command-line/testing';
-import { KAFKA_TOOLS } from '@skarab/kafka-tools';
-import { toolScript } from '@skarab/kafka-tools/kafka-tool';
-import { readConfig } from '@skarab/command-line/read-config';
 import assert from 'node:assert/strict';
 import { copyFileSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,6 +5,10 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { silentLogger, type Uuid } from '@skarab/base';
+import { readConfig } from '@skarab/command-line/read-config';
+import { type Outcome, runProgram } from '@skarab/command-line/testing';
+import { KAFKA_TOOLS } from '@skarab/kafka-tools';
+import { toolScript } from '@skarab/kafka-tools/kafka-tool';
 import { storageRecordCodecs, Writer } from '@skarab/protocol';
 import { CompressionTypes, Kafka, logLevel } from 'kafkajs';
 import { startNode } from '../../src/node/start-node.ts';

@@ -1,9 +1,10 @@
 /** Our tools with JVM Kafka: they change it, and then print about it what its own tools print. The other comparisons use Skarab. */
+
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
 import { runProgram } from '@skarab/command-line/testing';
 import { KAFKA_TOOLS } from '@skarab/kafka-tools';
 import { toolScript } from '@skarab/kafka-tools/kafka-tool';
-import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { requireKafkaJvm, startBrokerProcess } from '../../../../../tests/harness/kafka-jvm/jvm.ts';
 import { compareCall } from './compare-tool.ts';
 import { jvmTools } from './jvm-tools.ts';

@@ -1,6 +1,6 @@
-import { KAFKA_TOOLS } from '@skarab/kafka-tools';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { KAFKA_TOOLS } from '@skarab/kafka-tools';
 import { jvmTools } from './jvm-tools.ts';
 
 /** Returns the options of a help text, which stand at the beginning of a line, perhaps after a short form. */

@@ -1,6 +1,6 @@
-import { connectAdminClient } from '@skarab/kafka-tools/admin-client';
 import { test } from 'node:test';
 import { sendToGroup } from '@skarab/client/admin';
+import { connectAdminClient } from '@skarab/kafka-tools/admin-client';
 import { newShareGroupHeartbeatRequest, shareGroupHeartbeatApi } from '@skarab/protocol';
 import { type Cluster, compareTool } from './compare-tool.ts';
 

@@ -1,6 +1,6 @@
-import { connectAdminClient } from '@skarab/kafka-tools/admin-client';
 import { test } from 'node:test';
 import { allResults, alterGroupOffsets, sendToGroup } from '@skarab/client/admin';
+import { connectAdminClient } from '@skarab/kafka-tools/admin-client';
 import { newStreamsGroupHeartbeatRequest, streamsGroupHeartbeatApi } from '@skarab/protocol';
 import { type Cluster, compareTool } from './compare-tool.ts';
 

@@ -1,4 +1,3 @@
 /** The environment of a process. */
 
-
 export type Environment = Readonly<Record<string, string | undefined>>;

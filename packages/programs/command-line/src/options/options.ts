@@ -5,9 +5,9 @@
  * variable (`SKARAB_LOG_DIR` for `--log-dir`) unless it has `noEnv`. Pure.
  */
 
-import { type Environment } from './environment.ts';
 import { parseArgs } from 'node:util';
 import { nearest } from '@skarab/base';
+import type { Environment } from './environment.ts';
 import { isServiceLink } from './service-links.ts';
 import { UsageError } from './usage-error.ts';
 

@@ -1,6 +1,7 @@
 /** The ACLs that the options of `skarab acls` describe. Pure. */
-import { UsageError } from '@skarab/command-line';
+
 import { StateError } from '@skarab/base';
+import { UsageError } from '@skarab/command-line';
 import { aclNames, CLUSTER_NAME, formatPrincipal, parsePrincipal } from '@skarab/security';
 import type { AclsContext } from './acls-options.ts';
 

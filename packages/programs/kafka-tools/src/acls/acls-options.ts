@@ -1,7 +1,6 @@
 /** The options of `kafka-acls.sh`. */
 import { CONNECTION_OPTIONS, CONTROLLER_OPTION, type ToolContext } from '../kafka-tool.ts';
 
-
 export const options = {
   ...CONNECTION_OPTIONS,
   ...CONTROLLER_OPTION,

@@ -1,8 +1,8 @@
 /** `skarab acls` and `kafka-acls.sh`. Source: org.apache.kafka.tools.AclCommand. */
 import { UsageError } from '@skarab/command-line';
-import { type OptionName, options } from './acls-options.ts';
 import { apiException } from '../client/api-exception.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { type OptionName, options } from './acls-options.ts';
 
 export const aclsTool: KafkaTool<OptionName> = {
   name: 'acls',

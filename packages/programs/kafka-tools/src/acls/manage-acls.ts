@@ -1,7 +1,8 @@
 /** `--list`, `--add` and `--remove` of `skarab acls`. */
-import { UsageError } from '@skarab/command-line';
+
 import type { Acl, AclFilter } from '@skarab/client';
 import { type AdminCluster, allResults, createAcls, deleteAcls, describeAcls } from '@skarab/client/admin';
+import { UsageError } from '@skarab/command-line';
 import {
   type AclEntry,
   type AclResource,

@@ -1,6 +1,7 @@
 /** `skarab broker-api-versions` and `kafka-broker-api-versions.sh`. Source: org.apache.kafka.tools.BrokerApiVersionsCommand. */
+
+import type { KafkaTool } from '../kafka-tool.ts';
 import { options } from './broker-api-versions-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
 
 export const brokerApiVersionsTool: KafkaTool<keyof typeof options> = {
   name: 'broker-api-versions',

@@ -1,7 +1,7 @@
 /** `skarab client-metrics` and `kafka-client-metrics.sh`. Source: org.apache.kafka.tools.ClientMetricsCommand. */
 import { errorText, UsageError } from '@skarab/command-line';
+import type { KafkaTool } from '../kafka-tool.ts';
 import { options } from './client-metrics-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
 
 export const clientMetricsTool: KafkaTool<keyof typeof options> = {
   name: 'client-metrics',

@@ -2,10 +2,11 @@
  * The connection of a command to a cluster. It waits for a cluster that is starting: until `default.api.timeout.ms` is over, it repeats requests that
  * failed without a response, as Kafka's AdminClient does.
  */
-import { readClientProperties } from '@skarab/command-line/client-properties';
-import { type Output } from '@skarab/command-line';
+
 import { ConfigError, TransportError } from '@skarab/base';
 import { AdminCluster } from '@skarab/client/admin';
+import type { Output } from '@skarab/command-line';
+import { readClientProperties } from '@skarab/command-line/client-properties';
 import { type Address, ClusterClient } from '@skarab/connections';
 import { clientSecurity } from '@skarab/connections/client-security';
 

@@ -1,6 +1,7 @@
 /** Names the errors of responses as Kafka's tools do, which print the exception's class before its message. */
-import { errorText } from '@skarab/command-line';
+
 import type { KafkaError } from '@skarab/base';
+import { errorText } from '@skarab/command-line';
 import { ApiError } from '@skarab/protocol';
 
 /** Classes that cannot be derived from the name of the error. Source: org.apache.kafka.common.protocol.Errors. */

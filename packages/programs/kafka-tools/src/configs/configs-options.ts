@@ -1,7 +1,6 @@
 /** The options of `kafka-configs.sh`. */
 import { CONNECTION_OPTIONS, CONTROLLER_OPTION, type ToolContext } from '../kafka-tool.ts';
 
-
 const entityName = (kind: string): { value: string; help: string } => ({
   value: 'NAME',
   help: `The ${kind}; short for --entity-type and --entity-name.`,

@@ -1,10 +1,11 @@
 /** `skarab configs` and `kafka-configs.sh`. Source: kafka.admin.ConfigCommand. */
-import { UsageError } from '@skarab/command-line';
-import { type ConfigsOption, options } from './configs-options.ts';
+
 import { KafkaError, StateError, TransportError } from '@skarab/base';
+import { UsageError } from '@skarab/command-line';
 import { ApiError } from '@skarab/protocol';
 import { apiException } from '../client/api-exception.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { type ConfigsOption, options } from './configs-options.ts';
 import { type ConfigsArguments, selectedEntities } from './entities.ts';
 
 export const configsTool: KafkaTool<ConfigsOption> = {

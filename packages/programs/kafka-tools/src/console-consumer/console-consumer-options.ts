@@ -1,8 +1,8 @@
 /** The options of `kafka-console-consumer.sh`. */
-import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
-import { type RenamedOption } from '../console-tools/renamed-options.ts';
-import { PRINT_OPTIONS } from '../console-tools/print-options.ts';
 
+import { PRINT_OPTIONS } from '../console-tools/print-options.ts';
+import type { RenamedOption } from '../console-tools/renamed-options.ts';
+import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
 export const options = {
   ...CONNECTION_OPTIONS,

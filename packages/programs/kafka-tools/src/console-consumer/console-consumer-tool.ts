@@ -1,10 +1,11 @@
 /** `skarab consume` and `kafka-console-consumer.sh`. Source: org.apache.kafka.tools.consumer.ConsoleConsumerOptions. */
-import { errorText, UsageError } from '@skarab/command-line';
-import { CONSUMER_CONFIG, CONSUMER_PROPERTY, type Name, options } from './console-consumer-options.ts';
+
 import { KafkaError } from '@skarab/base';
+import { errorText, UsageError } from '@skarab/command-line';
 import { FORMATTER_PROPERTY } from '../console-tools/print-options.ts';
 import { checkRenamed } from '../console-tools/renamed-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { CONSUMER_CONFIG, CONSUMER_PROPERTY, type Name, options } from './console-consumer-options.ts';
 
 export const consoleConsumerTool: KafkaTool<Name> = {
   name: 'consume',

@@ -1,8 +1,9 @@
 /** Prints the records of topics or of a partition. Source: org.apache.kafka.tools.consumer.ConsoleConsumer. */
-import { errorText } from '@skarab/command-line';
+
 import { type ConsumerRecord, Kafka } from '@skarab/client';
+import { errorText } from '@skarab/command-line';
+import type { MessageFormatter } from '../console-tools/message-formatter.ts';
 import { messageFormatter } from '../console-tools/message-formatters.ts';
-import { type MessageFormatter } from '../console-tools/message-formatter.ts';
 import { printRecords } from '../console-tools/print-records.ts';
 import type { ConsoleConsumerContext } from './console-consumer-options.ts';
 import { consumerProperties } from './consumer-properties.ts';

@@ -1,7 +1,7 @@
 /** The options of `kafka-console-producer.sh`. */
-import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
-import { type RenamedOption } from '../console-tools/renamed-options.ts';
 
+import type { RenamedOption } from '../console-tools/renamed-options.ts';
+import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
 export const options = {
   ...CONNECTION_OPTIONS,

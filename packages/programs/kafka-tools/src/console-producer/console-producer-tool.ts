@@ -1,9 +1,17 @@
 /** `skarab produce` and `kafka-console-producer.sh`. Source: org.apache.kafka.tools.ConsoleProducer. */
-import { errorText, UsageError } from '@skarab/command-line';
-import { type Name, PRODUCER_CONFIG, PRODUCER_PROPERTY, READER_PROPERTY, RECORDS_LOST, options } from './console-producer-options.ts';
+
 import { KafkaError } from '@skarab/base';
+import { errorText, UsageError } from '@skarab/command-line';
 import { checkRenamed } from '../console-tools/renamed-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import {
+  type Name,
+  options,
+  PRODUCER_CONFIG,
+  PRODUCER_PROPERTY,
+  READER_PROPERTY,
+  RECORDS_LOST,
+} from './console-producer-options.ts';
 
 export const consoleProducerTool: KafkaTool<Name> = {
   name: 'produce',

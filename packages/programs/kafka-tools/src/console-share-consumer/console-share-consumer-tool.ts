@@ -1,9 +1,9 @@
 /** `skarab share-consume` and `kafka-console-share-consumer.sh`. Source: org.apache.kafka.tools.consumer.ConsoleShareConsumerOptions. */
 import { UsageError } from '@skarab/command-line';
-import { CONSUMER_CONFIG, CONSUMER_PROPERTY, type Name, options } from './console-share-consumer-options.ts';
 import { FORMATTER_PROPERTY } from '../console-tools/print-options.ts';
 import { checkRenamed } from '../console-tools/renamed-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { CONSUMER_CONFIG, CONSUMER_PROPERTY, type Name, options } from './console-share-consumer-options.ts';
 
 export const consoleShareConsumerTool: KafkaTool<Name> = {
   name: 'share-consume',

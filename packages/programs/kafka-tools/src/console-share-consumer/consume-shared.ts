@@ -1,13 +1,18 @@
 /** Prints and acknowledges the records of a share group. Source: org.apache.kafka.tools.consumer.ConsoleShareConsumer. */
-import { errorText } from '@skarab/command-line';
+
 import { Kafka, type ShareRecord } from '@skarab/client';
+import { errorText } from '@skarab/command-line';
 import { mergedProperties } from '../client-options.ts';
 import { selectedGroup } from '../console-tools/group-id.ts';
+import type { MessageFormatter } from '../console-tools/message-formatter.ts';
 import { messageFormatter } from '../console-tools/message-formatters.ts';
-import { type MessageFormatter } from '../console-tools/message-formatter.ts';
 import { printRecords } from '../console-tools/print-records.ts';
 import { renamedValues } from '../console-tools/renamed-options.ts';
-import { CONSUMER_CONFIG, CONSUMER_PROPERTY, type ConsoleShareConsumerContext } from './console-share-consumer-options.ts';
+import {
+  CONSUMER_CONFIG,
+  CONSUMER_PROPERTY,
+  type ConsoleShareConsumerContext,
+} from './console-share-consumer-options.ts';
 
 export async function consumeShared(context: ConsoleShareConsumerContext): Promise<number> {
   const { args, stderr } = context;

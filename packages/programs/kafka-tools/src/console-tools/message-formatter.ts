@@ -1,6 +1,5 @@
 /** The interface of the formatters that print records. */
-import { type ConsumerRecord } from '@skarab/client';
-
+import type { ConsumerRecord } from '@skarab/client';
 
 export interface RecordSink {
   write(chunk: string | Buffer): void;

@@ -1,10 +1,10 @@
 /** How records are printed, by the names of Kafka's formatter classes. */
 import { UsageError } from '@skarab/command-line';
-import { type MessageFormatter, type PrintedRecord } from './message-formatter.ts';
 import { mergedProperties } from '../client-options.ts';
 import type { ToolArguments } from '../tool-arguments.ts';
 import type { CoordinatorRecords } from './coordinator-formatter.ts';
 import { defaultFormatter } from './default-formatter.ts';
+import type { MessageFormatter, PrintedRecord } from './message-formatter.ts';
 import { FORMATTER_PROPERTY, type PrintOption } from './print-options.ts';
 import { renamedValues } from './renamed-options.ts';
 

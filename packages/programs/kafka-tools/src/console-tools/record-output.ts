@@ -1,5 +1,5 @@
 /** Collects printed records and writes them once per turn of the event loop, because each write is a system call. */
-import { type Output } from '@skarab/command-line';
+import type { Output } from '@skarab/command-line';
 
 export class RecordOutput {
   readonly #target: Output;

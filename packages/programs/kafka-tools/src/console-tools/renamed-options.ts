@@ -1,5 +1,5 @@
 /** Options with an older name, which is deprecated. */
-import { UsageError, type Output } from '@skarab/command-line';
+import { type Output, UsageError } from '@skarab/command-line';
 import type { ToolArguments } from '../tool-arguments.ts';
 
 export type RenamedOption<Name extends string> = readonly [old: Name, current: Name];

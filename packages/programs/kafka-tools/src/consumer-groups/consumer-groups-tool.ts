@@ -1,9 +1,15 @@
 /** `skarab consumer-groups` and `kafka-consumer-groups.sh`. Source: org.apache.kafka.tools.consumer.group.ConsumerGroupCommand. */
 import { errorText, UsageError } from '@skarab/command-line';
-import { type ConsumerGroupsContext, type OptionName, options } from './consumer-groups-options.ts';
 import { apiException } from '../client/api-exception.ts';
-import { checkDescribe, checkExecution, checkScenarios, requireGroups, requireOneAction } from '../group-tools/group-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import {
+  checkDescribe,
+  checkExecution,
+  checkScenarios,
+  requireGroups,
+  requireOneAction,
+} from '../group-tools/group-options.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { type ConsumerGroupsContext, type OptionName, options } from './consumer-groups-options.ts';
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets', 'validate-regex'] as const;
 /** In the order of Kafka's messages. */

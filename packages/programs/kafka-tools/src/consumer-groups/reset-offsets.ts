@@ -1,8 +1,8 @@
 /** `--reset-offsets` of `skarab consumer-groups`. */
 
-import { UsageError } from '@skarab/command-line';
 import type { CommittedOffset, TopicPartition } from '@skarab/client';
 import { allResults, alterGroupOffsets, describeConsumerGroups, onlyResult } from '@skarab/client/admin';
+import { UsageError } from '@skarab/command-line';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { committedOffsets, listConsumerGroups } from '../client/group-requests.ts';

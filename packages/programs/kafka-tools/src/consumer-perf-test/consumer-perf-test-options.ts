@@ -1,7 +1,7 @@
 /** The options of `kafka-consumer-perf-test.sh`. */
-import { PERF_OPTIONS } from '../perf-tools/perf-options.ts';
-import { type ToolContext } from '../kafka-tool.ts';
 
+import type { ToolContext } from '../kafka-tool.ts';
+import { PERF_OPTIONS } from '../perf-tools/perf-options.ts';
 
 export const options = {
   ...PERF_OPTIONS,

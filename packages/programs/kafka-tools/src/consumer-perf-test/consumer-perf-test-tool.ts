@@ -1,7 +1,8 @@
 /** `skarab consumer-perf-test` and `kafka-consumer-perf-test.sh`. Source: org.apache.kafka.tools.ConsumerPerformance. */
-import { options } from './consumer-perf-test-options.ts';
+
 import type { KafkaTool } from '../kafka-tool.ts';
 import { checkPerfOptions, requireOne } from '../perf-tools/perf-options.ts';
+import { options } from './consumer-perf-test-options.ts';
 
 export const consumerPerfTestTool: KafkaTool<keyof typeof options> = {
   name: 'consumer-perf-test',

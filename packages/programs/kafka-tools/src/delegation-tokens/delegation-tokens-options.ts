@@ -1,7 +1,6 @@
 /** The options of `kafka-delegation-tokens.sh`. */
 import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
-
 export const options = {
   ...CONNECTION_OPTIONS,
   create: { help: 'Create a token. Needs --max-life-time-period.' },

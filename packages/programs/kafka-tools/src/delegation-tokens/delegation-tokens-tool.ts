@@ -1,8 +1,8 @@
 /** `skarab delegation-tokens` and `kafka-delegation-tokens.sh`. Source: org.apache.kafka.tools.DelegationTokenCommand. */
 import { UsageError } from '@skarab/command-line';
-import { options } from './delegation-tokens-options.ts';
 import { apiException } from '../client/api-exception.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { options } from './delegation-tokens-options.ts';
 
 const ACTIONS = ['create', 'renew', 'expire', 'describe'] as const;
 

@@ -1,5 +1,5 @@
 /** The actions of `skarab delegation-tokens`. */
-import { type Output } from '@skarab/command-line';
+
 import { StateError } from '@skarab/base';
 import type { DelegationToken } from '@skarab/client';
 import {
@@ -8,6 +8,7 @@ import {
   expireDelegationToken,
   renewDelegationToken,
 } from '@skarab/client/admin';
+import type { Output } from '@skarab/command-line';
 import { formatPrincipal, parsePrincipal } from '@skarab/security';
 import { columns } from '../columns.ts';
 import type { DelegationTokensContext } from './delegation-tokens-options.ts';

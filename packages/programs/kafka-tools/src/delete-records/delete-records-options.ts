@@ -1,7 +1,6 @@
 /** The options of `kafka-delete-records.sh`. */
 import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
-
 export const options = {
   ...CONNECTION_OPTIONS,
   'offset-json-file': {

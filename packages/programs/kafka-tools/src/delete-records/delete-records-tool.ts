@@ -1,6 +1,7 @@
 /** `skarab delete-records` and `kafka-delete-records.sh`. Source: org.apache.kafka.tools.DeleteRecordsCommand. */
+
+import type { KafkaTool } from '../kafka-tool.ts';
 import { options } from './delete-records-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
 
 export const deleteRecordsTool: KafkaTool<keyof typeof options> = {
   name: 'delete-records',

@@ -1,5 +1,5 @@
 /** Dumps each file by its type, and reports at the end what was wrong. */
-import { Findings, type PrintEntry, fieldTexts, optionalText, readBytes } from './findings.ts';
+
 import { basename, normalize } from 'node:path';
 import { CorruptDataError } from '@skarab/base';
 import { decodeSnapshot } from '@skarab/log';
@@ -8,6 +8,7 @@ import { type Outputs, outputsOf } from '../json-output.ts';
 import { dumpOffsetIndex, dumpTimeIndex, dumpTransactionIndex } from './dump-indexes.ts';
 import type { DumpLogContext } from './dump-log-options.ts';
 import { dumpSegment } from './dump-segment.ts';
+import { Findings, fieldTexts, optionalText, type PrintEntry, readBytes } from './findings.ts';
 
 export function dumpFiles(given: DumpLogContext): void {
   const { text, printJson } = outputsOf(given);

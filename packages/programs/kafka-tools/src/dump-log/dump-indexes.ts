@@ -2,8 +2,8 @@
 import { CorruptDataError } from '@skarab/base';
 import { Reader } from '@skarab/protocol';
 import { SegmentFile } from '../segment-file.ts';
-import { type Findings, type PrintEntry, readBytes } from './findings.ts';
 import type { DumpLogContext } from './dump-log-options.ts';
+import { type Findings, type PrintEntry, readBytes } from './findings.ts';
 
 const OFFSET_ENTRY_BYTES = 8;
 const TIME_ENTRY_BYTES = 12;

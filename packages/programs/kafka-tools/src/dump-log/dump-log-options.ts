@@ -1,7 +1,6 @@
 /** The options of `kafka-dump-log.sh`. */
 import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
-
 export const options = {
   help: CONNECTION_OPTIONS.help,
   version: CONNECTION_OPTIONS.version,

@@ -1,7 +1,7 @@
 /** `skarab dump-log` and `kafka-dump-log.sh`. Source: org.apache.kafka.tools.DumpLogSegments. */
 import { errorText } from '@skarab/command-line';
+import type { KafkaTool } from '../kafka-tool.ts';
 import { options } from './dump-log-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
 
 export const dumpLogTool: KafkaTool<keyof typeof options> = {
   name: 'dump-log',

@@ -20,8 +20,8 @@ import {
   type RecordBatch,
 } from '@skarab/records';
 import { SegmentFile } from '../segment-file.ts';
-import { type Findings, fieldTexts, optionalText } from './findings.ts';
 import type { DumpLogContext } from './dump-log-options.ts';
+import { type Findings, fieldTexts, optionalText } from './findings.ts';
 import { type RecordText, recordTexts } from './record-texts.ts';
 
 export function dumpSegment(

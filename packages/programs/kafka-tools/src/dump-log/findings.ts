@@ -1,9 +1,9 @@
 /** What the dumps of all kinds of files share: their findings, and the texts of their entries. */
-import { type Output } from '@skarab/command-line';
-import { StateError } from '@skarab/base';
-import { resolve } from 'node:path';
-import { readFileSync } from 'node:fs';
 
+import { readFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { StateError } from '@skarab/base';
+import type { Output } from '@skarab/command-line';
 
 /** Problems by their title and file, printed after everything else. */
 export class Findings {
@@ -34,7 +34,6 @@ export function readBytes(file: string): Uint8Array {
 
 export const optionalText = (value: number | null): string =>
   value === null ? 'OptionalLong.empty' : `OptionalLong[${value}]`;
-
 
 /** Returns `name: value name: value …`. */
 export function fieldTexts(fields: Readonly<Record<string, unknown>>): string {

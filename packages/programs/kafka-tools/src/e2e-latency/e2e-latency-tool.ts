@@ -1,8 +1,8 @@
 /** `skarab e2e-latency` and `kafka-e2e-latency.sh`. Source: org.apache.kafka.tools.EndToEndLatency. */
 import { UsageError } from '@skarab/command-line';
-import { type Name, options } from './e2e-latency-options.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
 import { TerseFailure } from '../terse-failure.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import { type Name, options } from './e2e-latency-options.ts';
 
 /** The options that former versions of the script took without names, in this order. */
 const POSITIONS: readonly Name[] = [

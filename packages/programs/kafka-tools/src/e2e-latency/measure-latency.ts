@@ -1,8 +1,9 @@
 /** Times records on their way from a producer to a consumer. Source: org.apache.kafka.tools.EndToEndLatency. */
-import { type Output } from '@skarab/command-line';
+
 import { StateError } from '@skarab/base';
 import { type ConsumerRecord, Kafka, type TopicPartition } from '@skarab/client';
 import { createTopics, onlyResult } from '@skarab/client/admin';
+import type { Output } from '@skarab/command-line';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { leadersOf } from '../client/leader-requests.ts';

@@ -8,8 +8,8 @@ import {
   PRODUCTION_FEATURES,
   parseMetadataVersion,
 } from '@skarab/metadata';
-import { parseLevel, printFeatureDependencies, printVersionMapping } from '../storage/feature-tables.ts';
 import { outputsOf } from '../json-output.ts';
+import { parseLevel, printFeatureDependencies, printVersionMapping } from '../storage/feature-tables.ts';
 import type { FeaturesContext } from './features-options.ts';
 
 export async function manageFeatures(context: FeaturesContext): Promise<void> {

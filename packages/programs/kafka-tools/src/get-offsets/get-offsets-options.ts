@@ -1,7 +1,6 @@
 /** The options of `kafka-get-offsets.sh`. */
 import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
-
 export const options = {
   ...CONNECTION_OPTIONS,
   topic: { value: 'TOPIC', help: 'A regular expression for the topics; all topics by default.' },

@@ -1,7 +1,7 @@
 /** `skarab get-offsets` and `kafka-get-offsets.sh`. Source: org.apache.kafka.tools.GetOffsetShell. */
 import { errorText, UsageError } from '@skarab/command-line';
+import type { KafkaTool } from '../kafka-tool.ts';
 import { options } from './get-offsets-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
 
 export const getOffsetsTool: KafkaTool<keyof typeof options> = {
   name: 'get-offsets',

@@ -1,8 +1,9 @@
 /** `--delete` of the tools for share groups and streams groups. */
-import { type Output } from '@skarab/command-line';
+
 import { KafkaError, StateError } from '@skarab/base';
 import type { GroupListing } from '@skarab/client';
 import { deleteGroups, onlyResult } from '@skarab/client/admin';
+import type { Output } from '@skarab/command-line';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { apiException } from '../client/api-exception.ts';

@@ -1,8 +1,8 @@
 /** `--delete-offsets` of the tools for consumer groups and streams groups. */
 
-import { type Output } from '@skarab/command-line';
 import type { TopicPartition } from '@skarab/client';
 import { deleteGroupOffsets as deleteThem } from '@skarab/client/admin';
+import type { Output } from '@skarab/command-line';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { apiException } from '../client/api-exception.ts';

@@ -1,7 +1,8 @@
 /** The topics that Kafka Streams creates for an application: changelogs of its state, and repartitioned records. */
-import { type Output } from '@skarab/command-line';
+
 import { KafkaError } from '@skarab/base';
 import { allResults, deleteTopics as deleteThem, describeStreamsGroups, onlyResult } from '@skarab/client/admin';
+import type { Output } from '@skarab/command-line';
 import type { AdminClient } from '../client/admin-client.ts';
 
 const NAME =

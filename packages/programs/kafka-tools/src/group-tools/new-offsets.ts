@@ -1,8 +1,9 @@
 /** The new offsets of a group, by the options --to-earliest, --shift-by and so on. Source: org.apache.kafka.tools.OffsetsUtils. */
-import { UsageError, type Output } from '@skarab/command-line';
+
 import { StateError } from '@skarab/base';
 import type { CommittedOffset, OffsetSpec, TopicPartition } from '@skarab/client';
 import { allResults, listOffsets } from '@skarab/client/admin';
+import { type Output, UsageError } from '@skarab/command-line';
 import type { AdminClient } from '../client/admin-client.ts';
 import { leadersOf, partitionName } from '../client/leader-requests.ts';
 import { columns, widthOf } from '../columns.ts';

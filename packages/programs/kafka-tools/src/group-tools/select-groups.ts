@@ -1,6 +1,7 @@
 /** The groups that the options of the tools for groups select. */
-import { UsageError } from '@skarab/command-line';
+
 import type { GroupListing } from '@skarab/client';
+import { UsageError } from '@skarab/command-line';
 import type { AdminClient } from '../client/admin-client.ts';
 import type { ToolContext } from '../kafka-tool.ts';
 

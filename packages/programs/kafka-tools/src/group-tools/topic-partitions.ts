@@ -1,6 +1,7 @@
 /** Partitions as --topic names them: `orders:0,1`. */
-import { UsageError } from '@skarab/command-line';
+
 import type { TopicPartition } from '@skarab/client';
+import { UsageError } from '@skarab/command-line';
 
 /** Errors: `UsageError`. */
 export function parseTopicPartitions(text: string): TopicPartition[] {

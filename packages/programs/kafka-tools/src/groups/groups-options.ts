@@ -1,7 +1,6 @@
 /** The options of `kafka-groups.sh`. */
 import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
-
 export const options = {
   ...CONNECTION_OPTIONS,
   'bootstrap-server': { ...CONNECTION_OPTIONS['bootstrap-server'], required: true },

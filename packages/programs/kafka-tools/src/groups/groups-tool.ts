@@ -1,7 +1,7 @@
 /** `skarab groups` and `kafka-groups.sh`. Source: org.apache.kafka.tools.GroupsCommand. */
 import { errorText, UsageError } from '@skarab/command-line';
+import type { KafkaTool } from '../kafka-tool.ts';
 import { GROUP_TYPES, options } from './groups-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
 
 export const groupsTool: KafkaTool<keyof typeof options> = {
   name: 'groups',

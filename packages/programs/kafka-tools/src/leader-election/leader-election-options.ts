@@ -1,7 +1,6 @@
 /** The options of `kafka-leader-election.sh`. */
 import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
-
 export const options = {
   ...CONNECTION_OPTIONS,
   'admin.config': { value: 'FILE', help: 'The former name of --command-config.' },

@@ -1,7 +1,7 @@
 /** `skarab leader-election` and `kafka-leader-election.sh`. Source: org.apache.kafka.tools.LeaderElectionCommand. */
 import { UsageError } from '@skarab/command-line';
+import type { KafkaTool } from '../kafka-tool.ts';
 import { options } from './leader-election-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
 
 const SELECTIONS = ['topic', 'all-topic-partitions', 'path-to-json-file'] as const;
 

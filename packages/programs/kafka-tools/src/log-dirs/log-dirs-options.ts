@@ -1,7 +1,6 @@
 /** The options of `kafka-log-dirs.sh`. */
 import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
-
 export const options = {
   ...CONNECTION_OPTIONS,
   describe: { help: 'Show the log directories with the sizes of their partitions.' },

@@ -1,6 +1,7 @@
 /** `skarab log-dirs` and `kafka-log-dirs.sh`. Source: org.apache.kafka.tools.LogDirsCommand. */
+
+import type { KafkaTool } from '../kafka-tool.ts';
 import { options } from './log-dirs-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
 
 export const logDirsTool: KafkaTool<keyof typeof options> = {
   name: 'log-dirs',

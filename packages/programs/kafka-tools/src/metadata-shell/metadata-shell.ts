@@ -1,5 +1,5 @@
 /** Runs the commands of the shell on a tree of metadata. Source: org.apache.kafka.shell. */
-import { UsageError, type Output } from '@skarab/command-line';
+import { type Output, UsageError } from '@skarab/command-line';
 import { type CommandLine, commandLineHelp, parseCommandLine } from '../command-line.ts';
 import type { Outputs } from '../json-output.ts';
 import { type FoundNode, findNodes, nodesIn } from './find-nodes.ts';

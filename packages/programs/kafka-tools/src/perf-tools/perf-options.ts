@@ -1,5 +1,5 @@
 /** Options of the tools that measure how fast records are read. */
-import { UsageError, type Output } from '@skarab/command-line';
+import { type Output, UsageError } from '@skarab/command-line';
 import { JSON_RESULT_OPTION } from '../json-output.ts';
 import { CONNECTION_OPTIONS } from '../kafka-tool.ts';
 import type { ToolArguments } from '../tool-arguments.ts';

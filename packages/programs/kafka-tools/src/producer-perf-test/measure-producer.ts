@@ -1,9 +1,10 @@
 /** Writes records at a given rate and prints how long they took. Source: org.apache.kafka.tools.ProducerPerformance. */
-import { errorText, type Output } from '@skarab/command-line';
+
 import { randomUUID } from 'node:crypto';
 import { resolve } from 'node:path';
-import { StateError, sleep, foregroundClock } from '@skarab/base';
+import { foregroundClock, StateError, sleep } from '@skarab/base';
 import { Kafka, type OpenTransaction } from '@skarab/client';
+import { errorText, type Output } from '@skarab/command-line';
 import { mergedProperties } from '../client-options.ts';
 import { readTextFile } from '../input-file.ts';
 import { outputsOf } from '../json-output.ts';

@@ -1,7 +1,7 @@
 /** The options of `kafka-producer-perf-test.sh`. */
-import { type ToolContext } from '../kafka-tool.ts';
-import { JSON_RESULT_OPTION } from '../json-output.ts';
 
+import { JSON_RESULT_OPTION } from '../json-output.ts';
+import type { ToolContext } from '../kafka-tool.ts';
 
 export const options = {
   help: { help: 'Show this help.' },

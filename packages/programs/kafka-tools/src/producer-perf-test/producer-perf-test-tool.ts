@@ -1,7 +1,7 @@
 /** `skarab producer-perf-test` and `kafka-producer-perf-test.sh`. Source: org.apache.kafka.tools.ProducerPerformance. */
 import { UsageError } from '@skarab/command-line';
-import { options } from './producer-perf-test-options.ts';
 import type { KafkaTool } from '../kafka-tool.ts';
+import { options } from './producer-perf-test-options.ts';
 
 export const producerPerfTestTool: KafkaTool<keyof typeof options> = {
   name: 'producer-perf-test',

@@ -1,8 +1,9 @@
 /** Moves of replicas between the log directories of their broker. */
-import { type Output } from '@skarab/command-line';
-import { KafkaError, StateError, sleep, foregroundClock } from '@skarab/base';
+
+import { foregroundClock, KafkaError, StateError, sleep } from '@skarab/base';
 import type { ReplicaLocation } from '@skarab/client';
 import { alterReplicaLogDirs } from '@skarab/client/admin';
+import type { Output } from '@skarab/command-line';
 import type { AdminClient } from '../client/admin-client.ts';
 import { partitionName } from '../client/leader-requests.ts';
 import { TerseFailure } from '../terse-failure.ts';

@@ -1,8 +1,8 @@
 /** `skarab reassign-partitions` and `kafka-reassign-partitions.sh`. Source: org.apache.kafka.tools.reassign.ReassignPartitionsCommand. */
 import { UsageError } from '@skarab/command-line';
-import { type OptionName, options } from './reassign-partitions-options.ts';
 import { apiException } from '../client/api-exception.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { type OptionName, options } from './reassign-partitions-options.ts';
 
 const COMMON: readonly string[] = ['bootstrap-server', 'command-config'];
 

@@ -1,7 +1,8 @@
 /** The configurations that limit the traffic of reassignments. */
-import { type Output } from '@skarab/command-line';
+
 import type { ConfigChange, OngoingReassignment, TopicPartition } from '@skarab/client';
 import { allResults, alterConfigs } from '@skarab/client/admin';
+import type { Output } from '@skarab/command-line';
 import type { AdminClient } from '../client/admin-client.ts';
 import { partitionName } from '../client/leader-requests.ts';
 import type { PartitionReplicas } from './reassignment-file.ts';

@@ -1,7 +1,8 @@
 /** `--verify` of `skarab reassign-partitions`. */
-import { type Output } from '@skarab/command-line';
+
 import type { TopicPartition } from '@skarab/client';
 import { listReassignments } from '@skarab/client/admin';
+import type { Output } from '@skarab/command-line';
 import { partitionName } from '../client/leader-requests.ts';
 import { partitionsOf, placesOf } from './current-assignment.ts';
 import { isMoving, moveState } from './log-dir-moves.ts';

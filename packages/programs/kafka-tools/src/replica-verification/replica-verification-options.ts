@@ -1,6 +1,7 @@
 /** The options of `kafka-replica-verification.sh`. */
-import { type ToolContext } from '../kafka-tool.ts';
+import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
+const { help, version, 'command-config': commandConfig } = CONNECTION_OPTIONS;
 
 export const options = {
   'broker-list': { value: 'HOST:PORT', help: 'Brokers to connect to, separated by commas.' },

@@ -1,8 +1,7 @@
 /** `skarab replica-verification` and `kafka-replica-verification.sh`. Source: org.apache.kafka.tools.ReplicaVerificationTool. */
-import { options } from './replica-verification-options.ts';
-import { CONNECTION_OPTIONS, type KafkaTool } from '../kafka-tool.ts';
 
-const { help, version, 'command-config': commandConfig } = CONNECTION_OPTIONS;
+import type { KafkaTool } from '../kafka-tool.ts';
+import { options } from './replica-verification-options.ts';
 
 export const replicaVerificationTool: KafkaTool<keyof typeof options> = {
   name: 'replica-verification',

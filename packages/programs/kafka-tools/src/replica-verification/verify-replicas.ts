@@ -3,7 +3,7 @@
  *
  * A broker that does not respond delays the verification of its partitions. Source: org.apache.kafka.tools.ReplicaVerificationTool.
  */
-import { StateError, sleep, foregroundClock } from '@skarab/base';
+import { foregroundClock, StateError, sleep } from '@skarab/base';
 import type { AdminClient } from '../client/admin-client.ts';
 import { partitionName } from '../client/leader-requests.ts';
 import { offsetsAt } from '../group-tools/new-offsets.ts';

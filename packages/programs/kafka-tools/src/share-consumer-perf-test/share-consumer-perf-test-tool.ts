@@ -1,7 +1,8 @@
 /** `skarab share-consumer-perf-test` and `kafka-share-consumer-perf-test.sh`. Source: org.apache.kafka.tools.ShareConsumerPerformance. */
-import { options } from './share-consumer-perf-test-options.ts';
+
 import type { KafkaTool } from '../kafka-tool.ts';
 import { checkPerfOptions } from '../perf-tools/perf-options.ts';
+import { options } from './share-consumer-perf-test-options.ts';
 
 export const shareConsumerPerfTestTool: KafkaTool<keyof typeof options> = {
   name: 'share-consumer-perf-test',

@@ -13,12 +13,12 @@ import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { apiException } from '../client/api-exception.ts';
 import { partitionName } from '../client/leader-requests.ts';
-import { TerseFailure } from '../terse-failure.ts';
 import { columns, widthOf } from '../columns.ts';
 import { deletePresentGroups, type GroupKind } from '../group-tools/delete-groups.ts';
 import { checkPartitions, namedPartitions, newOffsets, printNewOffsets } from '../group-tools/new-offsets.ts';
 import type { NewOffset } from '../group-tools/offsets-csv.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
+import { TerseFailure } from '../terse-failure.ts';
 import type { ShareGroupsContext } from './share-groups-options.ts';
 
 const KIND: GroupKind = {

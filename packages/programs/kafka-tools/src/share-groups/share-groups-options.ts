@@ -1,7 +1,7 @@
 /** The options of `kafka-share-groups.sh`. */
-import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
-import { GROUP_OPTIONS } from '../group-tools/group-options.ts';
 
+import { GROUP_OPTIONS } from '../group-tools/group-options.ts';
+import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
 export const options = {
   ...CONNECTION_OPTIONS,

@@ -1,10 +1,10 @@
 /** `skarab share-groups` and `kafka-share-groups.sh`. Source: org.apache.kafka.tools.consumer.group.ShareGroupCommand. */
 import { UsageError } from '@skarab/command-line';
-import { type OptionName, options } from './share-groups-options.ts';
 import { apiException } from '../client/api-exception.ts';
-import { TerseFailure } from '../terse-failure.ts';
 import { checkDescribe, checkExecution, checkScenarios, requireOneAction } from '../group-tools/group-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { TerseFailure } from '../terse-failure.ts';
+import { type OptionName, options } from './share-groups-options.ts';
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const;
 const SCENARIOS = ['to-datetime', 'to-earliest', 'to-latest'] as const;

@@ -1,6 +1,6 @@
 /** Implements `FormatDirectories` with @skarab/metadata, on this machine's disks. */
 import { systemClock, systemRandom } from '@skarab/base';
-import { formatDirectories as format, type FormatRequest } from '@skarab/metadata';
+import { type FormatRequest, formatDirectories as format } from '@skarab/metadata';
 import { DiskStorage } from '@skarab/storage';
 
 export const formatDirectories = (request: FormatRequest, print: (line: string) => void): Promise<void> =>

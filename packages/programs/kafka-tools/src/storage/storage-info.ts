@@ -1,9 +1,10 @@
 /**
  * `info`: reports the metadata of a node's log directories and their problems. Reads only meta.properties.
  */
-import { errorText } from '@skarab/command-line';
+
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { errorText } from '@skarab/command-line';
 import { parseProperties } from '@skarab/config';
 import { decodeMetaProperties, META_PROPERTIES } from '@skarab/log';
 

@@ -1,15 +1,16 @@
-import { runProgram } from '@skarab/command-line/testing';
 import assert from 'node:assert/strict';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { isUuid } from '@skarab/base';
+import { runProgram } from '@skarab/command-line/testing';
 import { toolScript } from '../kafka-tool.ts';
 import { storageInfo, storageInfoCode, storageInfoText } from './storage-info.ts';
 import { storageTool } from './storage-tool.ts';
 
-const storage = (...args: string[]) => runProgram(toolScript(storageTool(() => assert.fail('nothing is formatted'))), args);
+const storage = (...args: string[]) =>
+  runProgram(toolScript(storageTool(() => assert.fail('nothing is formatted'))), args);
 
 function report(directories: readonly string[]): { text: string; code: number } {
   const info = storageInfo(directories);

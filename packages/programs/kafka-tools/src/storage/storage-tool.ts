@@ -3,16 +3,17 @@
  *
  * @skarab/metadata writes the files of a formatted directory.
  */
-import { errorText } from '@skarab/command-line';
+
 import { randomUuid, systemRandom } from '@skarab/base';
+import { errorText } from '@skarab/command-line';
 import { javaException } from '../java-exception.ts';
 import { outputsOf } from '../json-output.ts';
 import type { KafkaTool, ToolContext } from '../kafka-tool.ts';
-import type { ToolArguments } from '../tool-arguments.ts';
-import type { FormatDirectories } from './load-formatter.ts';
 import { TerseFailure } from '../terse-failure.ts';
+import type { ToolArguments } from '../tool-arguments.ts';
 import { STORAGE_COMMANDS } from './commands.ts';
 import type { FormatArguments } from './format-request.ts';
+import type { FormatDirectories } from './load-formatter.ts';
 
 export function storageTool(loadFormatter: () => Promise<FormatDirectories>): KafkaTool {
   return {
@@ -51,7 +52,11 @@ async function runCommand(context: ToolContext, loadFormatter: () => Promise<For
     }
   }
   const [{ readConfig }, { formatRequest, logDirectoriesOf }, { storageInfo, storageInfoCode, storageInfoText }] =
-    await Promise.all([import('@skarab/command-line/read-config'), import('./format-request.ts'), import('./storage-info.ts')]);
+    await Promise.all([
+      import('@skarab/command-line/read-config'),
+      import('./format-request.ts'),
+      import('./storage-info.ts'),
+    ]);
   const config = await readConfig(args.value('config')!, env);
   if (args.command === 'info') {
     const info = storageInfo(logDirectoriesOf(config));

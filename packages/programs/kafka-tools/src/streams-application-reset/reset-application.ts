@@ -1,8 +1,9 @@
 /** Resets the offsets of a Kafka Streams application and deletes its internal topics. Source: org.apache.kafka.tools.StreamsResetter. */
-import { type Output } from '@skarab/command-line';
+
 import { KafkaError, StateError } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
 import { allResults, alterGroupOffsets, describeConsumerGroups, onlyResult, removeMembers } from '@skarab/client/admin';
+import type { Output } from '@skarab/command-line';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { committedOffsets } from '../client/group-requests.ts';

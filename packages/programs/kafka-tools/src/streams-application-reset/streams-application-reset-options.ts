@@ -1,7 +1,7 @@
 /** The options of `kafka-streams-application-reset.sh`. */
-import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
-import { JSON_RESULT_OPTION } from '../json-output.ts';
 
+import { JSON_RESULT_OPTION } from '../json-output.ts';
+import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
 export const options = {
   ...CONNECTION_OPTIONS,

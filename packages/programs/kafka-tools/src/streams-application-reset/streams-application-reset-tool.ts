@@ -1,10 +1,10 @@
 /** `skarab streams-application-reset` and `kafka-streams-application-reset.sh`. Source: org.apache.kafka.tools.StreamsResetter. */
 import { errorText } from '@skarab/command-line';
-import { options } from './streams-application-reset-options.ts';
 import { checkScenarios } from '../group-tools/group-options.ts';
 import { RESET_SCENARIOS } from '../group-tools/reset-scenarios.ts';
 import { outputsOf } from '../json-output.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { options } from './streams-application-reset-options.ts';
 
 const SCENARIOS = RESET_SCENARIOS.filter((name) => name !== 'to-current');
 

@@ -1,8 +1,8 @@
 /** `--reset-offsets` of `skarab streams-groups`. */
 
-import { UsageError } from '@skarab/command-line';
 import type { TopicPartition } from '@skarab/client';
 import { allResults, alterGroupOffsets, describeStreamsGroups, listGroups, onlyResult } from '@skarab/client/admin';
+import { UsageError } from '@skarab/command-line';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { apiException } from '../client/api-exception.ts';

@@ -1,10 +1,16 @@
 /** `skarab streams-groups` and `kafka-streams-groups.sh`. Source: org.apache.kafka.tools.streams.StreamsGroupCommand. */
 import { UsageError } from '@skarab/command-line';
-import { type OptionName, options } from './streams-groups-options.ts';
 import { apiException } from '../client/api-exception.ts';
-import { checkDescribe, checkExecution, checkScenarios, requireGroups, requireOneAction } from '../group-tools/group-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import {
+  checkDescribe,
+  checkExecution,
+  checkScenarios,
+  requireGroups,
+  requireOneAction,
+} from '../group-tools/group-options.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
 import type { ToolArguments } from '../tool-arguments.ts';
+import { type OptionName, options } from './streams-groups-options.ts';
 
 const ACTIONS = ['list', 'describe', 'delete', 'reset-offsets', 'delete-offsets'] as const;
 

@@ -1,7 +1,7 @@
 /** The options of `kafka-topics.sh`. */
-import { type ToolArguments } from '../tool-arguments.ts';
-import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
 
+import { CONNECTION_OPTIONS, type ToolContext } from '../kafka-tool.ts';
+import type { ToolArguments } from '../tool-arguments.ts';
 
 export const options = {
   ...CONNECTION_OPTIONS,

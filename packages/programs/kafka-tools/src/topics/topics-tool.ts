@@ -1,7 +1,7 @@
 /** `skarab topics` and `kafka-topics.sh`. Source: org.apache.kafka.tools.TopicCommand. */
 import { errorText, UsageError } from '@skarab/command-line';
-import { type TopicsArguments, options } from './topics-options.ts';
-import { type KafkaTool } from '../kafka-tool.ts';
+import type { KafkaTool } from '../kafka-tool.ts';
+import { options, type TopicsArguments } from './topics-options.ts';
 
 const ACTIONS = ['create', 'list', 'alter', 'describe', 'delete'] as const;
 type Action = (typeof ACTIONS)[number];

@@ -1,5 +1,4 @@
 /** The options of `kafka-transactions.sh`. */
-import { type ToolContext } from '../kafka-tool.ts';
-
+import type { ToolContext } from '../kafka-tool.ts';
 
 export type TransactionsContext = ToolContext;

@@ -1,6 +1,7 @@
 /** Reads a topic as a group member and reports each step. Source: org.apache.kafka.tools.VerifiableConsumer. */
-import { errorText } from '@skarab/command-line';
+
 import { type ConsumerRecord, Kafka, type TopicPartition, text } from '@skarab/client';
+import { errorText } from '@skarab/command-line';
 import { mergedProperties } from '../client-options.ts';
 import { StopRequest } from '../stop-request.ts';
 import { eventPrinter } from '../verifiable-tools/events.ts';

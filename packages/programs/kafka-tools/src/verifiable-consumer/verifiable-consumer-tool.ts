@@ -1,7 +1,7 @@
 /** `skarab verifiable-consumer` and `kafka-verifiable-consumer.sh`. Source: org.apache.kafka.tools.VerifiableConsumer. */
 import { UsageError } from '@skarab/command-line';
-import { options } from './verifiable-consumer-options.ts';
 import type { KafkaTool } from '../kafka-tool.ts';
+import { options } from './verifiable-consumer-options.ts';
 
 export const verifiableConsumerTool: KafkaTool<keyof typeof options> = {
   name: 'verifiable-consumer',

@@ -1,7 +1,8 @@
 /** Writes increasing numbers and reports the outcome of each. Source: org.apache.kafka.tools.VerifiableProducer. */
-import { errorText } from '@skarab/command-line';
-import { KafkaError, sleep, foregroundClock } from '@skarab/base';
+
+import { foregroundClock, KafkaError, sleep } from '@skarab/base';
 import { Kafka } from '@skarab/client';
+import { errorText } from '@skarab/command-line';
 import { exceptionClass } from '../client/api-exception.ts';
 import { mergedProperties } from '../client-options.ts';
 import { pauseMs } from '../perf-tools/send-pace.ts';

@@ -1,7 +1,7 @@
 /** `skarab verifiable-producer` and `kafka-verifiable-producer.sh`. Source: org.apache.kafka.tools.VerifiableProducer. */
 import { UsageError } from '@skarab/command-line';
-import { options } from './verifiable-producer-options.ts';
 import type { KafkaTool } from '../kafka-tool.ts';
+import { options } from './verifiable-producer-options.ts';
 
 export const verifiableProducerTool: KafkaTool<keyof typeof options> = {
   name: 'verifiable-producer',

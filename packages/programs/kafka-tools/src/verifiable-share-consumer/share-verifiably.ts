@@ -1,7 +1,8 @@
 /** Reads a topic as a member of a share group and reports each step. Source: org.apache.kafka.tools.VerifiableShareConsumer. */
-import { errorText } from '@skarab/command-line';
+
 import { Kafka, type ShareRecord, text } from '@skarab/client';
 import { alterConfigs, onlyResult } from '@skarab/client/admin';
+import { errorText } from '@skarab/command-line';
 import { mergedProperties } from '../client-options.ts';
 import { StopRequest } from '../stop-request.ts';
 import { eventPrinter } from '../verifiable-tools/events.ts';

@@ -1,7 +1,7 @@
 /** The options of `kafka-verifiable-share-consumer.sh`. */
-import { VERIFIABLE_OPTIONS } from '../verifiable-tools/verifiable-options.ts';
-import { type ToolContext } from '../kafka-tool.ts';
 
+import type { ToolContext } from '../kafka-tool.ts';
+import { VERIFIABLE_OPTIONS } from '../verifiable-tools/verifiable-options.ts';
 
 export const options = {
   ...VERIFIABLE_OPTIONS,

@@ -1,7 +1,7 @@
 /** `skarab verifiable-share-consumer` and `kafka-verifiable-share-consumer.sh`. Source: org.apache.kafka.tools.VerifiableShareConsumer. */
 import { UsageError } from '@skarab/command-line';
-import { options } from './verifiable-share-consumer-options.ts';
 import type { KafkaTool } from '../kafka-tool.ts';
+import { options } from './verifiable-share-consumer-options.ts';
 
 export const verifiableShareConsumerTool: KafkaTool<keyof typeof options> = {
   name: 'verifiable-share-consumer',

@@ -1,5 +1,5 @@
 /** The events of the verifiable clients: one JSON object per line, for tests that check what the clients have done. */
-import { type Output } from '@skarab/command-line';
+import type { Output } from '@skarab/command-line';
 
 export type PrintEvent = (name: string, fields?: Readonly<Record<string, unknown>>) => void;
 

@@ -2,9 +2,9 @@
  * A process that writes to one partition with the producer of @skarab/client, which keeps several requests in flight.
  */
 import type { Producer as KafkaProducer } from '@skarab/client';
+import type { AcknowledgedRecord } from '../cluster/acknowledged-record.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import type { Writer } from './producer.ts';
-import type { AcknowledgedRecord } from '../cluster/acknowledged-record.ts';
 import { RunningClient } from './running-client.ts';
 
 /** Longer than all faults, so that every record is written in the end. */

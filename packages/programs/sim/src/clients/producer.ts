@@ -1,7 +1,7 @@
 /**
  * A process that writes to one partition until it is stopped, and remembers what was acknowledged and where.
  */
-import { type AcknowledgedRecord } from '../cluster/acknowledged-record.ts';
+import type { AcknowledgedRecord } from '../cluster/acknowledged-record.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { IdempotentProducer, type SentRecord } from './idempotent-producer.ts';
 import { RunningClient } from './running-client.ts';

@@ -1,6 +1,5 @@
 /** A record that a producer may rely on. */
-import { type SentRecord } from '../clients/idempotent-producer.ts';
-
+import type { SentRecord } from '../clients/idempotent-producer.ts';
 
 export interface AcknowledgedRecord extends SentRecord {
   readonly offset: number;

@@ -1,12 +1,13 @@
 /**
  * A connection of the simulated network, from the dialing process to the listening one.
  */
-import { type Trace } from './trace.ts';
-import { type Clock, type Random } from '@skarab/base';
+
 import { Buffer } from 'node:buffer';
-import { type MemoryConnection, type MemoryListener } from '@skarab/broker/testing';
+import type { Clock, Random } from '@skarab/base';
+import type { MemoryConnection, MemoryListener } from '@skarab/broker/testing';
 import type { Conversation, ConversationEvents } from '@skarab/connections';
 import { Lane, type Link, type NetworkConditions } from './lane.ts';
+import type { Trace } from './trace.ts';
 
 /** Probability that bytes arrive in two parts. */
 const SPLIT_SHARE = 0.1;

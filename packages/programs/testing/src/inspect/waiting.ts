@@ -1,5 +1,5 @@
 /** Bounded waits on the real clock, which work while a test mocks the global timers. */
-import { keepingAlive, systemClock, sleep } from '@skarab/base';
+import { keepingAlive, sleep, systemClock } from '@skarab/base';
 import { checkFields } from '../options/known-fields.ts';
 
 export interface WaitOptions {

@@ -1,7 +1,7 @@
 /**
  * Implements a coordinator's log with the replicas of its internal topic on this broker.
  */
-import { type Clock, StateError, toBytes, sleep, nextTurn } from '@skarab/base';
+import { type Clock, nextTurn, StateError, sleep, toBytes } from '@skarab/base';
 import type { PartitionLog } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';
 import { iterateBatches, type RecordBatch } from '@skarab/records';

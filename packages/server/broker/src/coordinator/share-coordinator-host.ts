@@ -3,7 +3,7 @@
  *
  * Source: org.apache.kafka.coordinator.share.ShareCoordinatorService.
  */
-import { type Clock, type Logger, type Uuid, nextTurn } from '@skarab/base';
+import { type Clock, type Logger, nextTurn, type Uuid } from '@skarab/base';
 import {
   type PruneEffect,
   type ShareCoordinator,

@@ -5,7 +5,7 @@
  * Requests for one transactional ID are sent one at a time. Concurrent ones could fail with CONCURRENT_TRANSACTIONS.
  * Source: org.apache.kafka.server.transaction.AddPartitionsToTxnManager, ReplicaManager.maybeSendPartitionsToTransactionCoordinator.
  */
-import { type Clock, backoffMs, sleep } from '@skarab/base';
+import { backoffMs, type Clock, sleep } from '@skarab/base';
 import type { ProducerIdAndEpoch, TopicPartition } from '@skarab/coordinator';
 import { VerificationGuard } from '@skarab/log';
 import { ErrorCode } from '@skarab/protocol';

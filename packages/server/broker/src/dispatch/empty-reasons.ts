@@ -41,8 +41,7 @@ export function withoutEmptyReasons(api: AnyApi, response: object): object {
       const fields = value as Fields;
       const field = fields[path[depth]!];
       if (depth < path.length - 1) replaceBelow(field, path, depth + 1);
-      else if (field !== ErrorCode.NONE && fields['errorMessage'] === '')
-        fields['errorMessage'] = null;
+      else if (field !== ErrorCode.NONE && fields['errorMessage'] === '') fields['errorMessage'] = null;
     }
   };
   for (const path of api.errorCodes) replaceBelow(response, path.split('.'), 0);

@@ -3,7 +3,16 @@
  *
  * Shape: host around `ReplicaFetcher`; one request in flight. Source: kafka.server.ReplicaFetcherThread, RemoteLeaderEndPoint.
  */
-import { type Clock, type Logger, StateError, stackOf, type Timer, TransportError, sleep, nextTurn } from '@skarab/base';
+import {
+  type Clock,
+  type Logger,
+  nextTurn,
+  StateError,
+  sleep,
+  stackOf,
+  type Timer,
+  TransportError,
+} from '@skarab/base';
 import type { NodeChannel, SessionRequest } from '@skarab/connections';
 import {
   ApiError,

@@ -11,12 +11,13 @@
  * A response counts for a partition only if its fetch offset and leader epoch are still those of the request. Shape: reactor over the logs of its
  * partitions, times as arguments; the host sends. Source: kafka.server.AbstractFetcherThread, ReplicaFetcherThread.
  */
-import { appendAsFollower } from '../replica/partition-append.ts';
-import { CorruptDataError, type LogFields, type Logger, StorageError, toBytes, backoffMs } from '@skarab/base';
+
+import { backoffMs, CorruptDataError, type LogFields, type Logger, StorageError, toBytes } from '@skarab/base';
 import { type FetchPosition, FetchSessionHandler, type SessionRequest } from '@skarab/connections';
 import type { AppendResult } from '@skarab/log';
 import { ErrorCode, errorName, type FetchResponse, type FetchResponsePartitionData } from '@skarab/protocol';
 import type { Partition } from '../replica/partition.ts';
+import { appendAsFollower } from '../replica/partition-append.ts';
 import type { ReplicationQuota } from '../replica/replication-quota.ts';
 import { truncationPoint } from './truncation-point.ts';
 

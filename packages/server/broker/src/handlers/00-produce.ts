@@ -11,19 +11,31 @@
  * A client above producer_byte_rate is throttled after its records are appended (KIP-13, KIP-219).
  */
 import { toBytes } from '@skarab/base';
-import { ErrorCode, newPartitionProduceResponse, newProduceResponse, type ProduceRequest, type ProduceResponse, produceApi, type TopicProduceResponse } from '@skarab/protocol';
+import {
+  ErrorCode,
+  newPartitionProduceResponse,
+  newProduceResponse,
+  type ProduceRequest,
+  type ProduceResponse,
+  produceApi,
+  type TopicProduceResponse,
+} from '@skarab/protocol';
 import { validateProduceBatches } from '@skarab/records';
-import { soleProducerOf, type TransactionalBatch, transactionalBatchOf, verifyProduce } from '../coordinator/produce-verification.ts';
+import {
+  soleProducerOf,
+  type TransactionalBatch,
+  transactionalBatchOf,
+  verifyProduce,
+} from '../coordinator/produce-verification.ts';
 import type { TransactionVerification } from '../coordinator/transaction-verification.ts';
 import type { ApiHandler } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { leaderHint } from '../metadata/leader-hints.ts';
+import { ConnectionLocks } from '../produce/connection-locks.ts';
+import { type AppendParts, ProduceAppends, TOPIC_IDS_VERSION, topicErrorOf } from '../produce/produce-appends.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
 import type { Purgatory } from '../replica/purgatory.ts';
 import { hasTransactionalBatch } from '../replica/transactional-batch.ts';
-
-import { ConnectionLocks } from '../produce/connection-locks.ts';
-import { type AppendParts, ProduceAppends, TOPIC_IDS_VERSION, topicErrorOf } from '../produce/produce-appends.ts';
 
 export interface ProduceParts extends AppendParts {
   readonly purgatory: Purgatory;
@@ -112,7 +124,8 @@ class ProduceCall {
     await this.#whenTopicsDecided();
     const batches = this.#transactionalBatches();
     const producer = soleProducerOf(batches);
-    if (producer === null) return batches.length > 0 ? ErrorCode.INVALID_PRODUCER_ID_MAPPING : this.#beginAfter(undefined);
+    if (producer === null)
+      return batches.length > 0 ? ErrorCode.INVALID_PRODUCER_ID_MAPPING : this.#beginAfter(undefined);
     const transaction = { transactionalId, producerId: producer.producerId, producerEpoch: producer.producerEpoch };
     this.#appends.begin(await verifyProduce(this.#parts.verification, transaction, batches, context.apiVersion));
     return ErrorCode.NONE;

@@ -3,7 +3,7 @@
  *
  * Shape: host around a small state machine. Source: KIP-631, kafka.server.BrokerLifecycleManager.
  */
-import { type Clock, type Logger, StateError, type Timer, type Uuid, sleep } from '@skarab/base';
+import { type Clock, type Logger, StateError, sleep, type Timer, type Uuid } from '@skarab/base';
 import {
   type BrokerHeartbeatRequest,
   type BrokerHeartbeatResponse,

@@ -4,7 +4,7 @@
  * Looks up the ends of the partitions before each scrape, at their leaders if necessary, and remembers them, as nothing else tells how old an offset
  * is. So it takes no memory or time unless metrics are scraped.
  */
-import { type Clock, withDeadline, nextTurn } from '@skarab/base';
+import { type Clock, nextTurn, withDeadline } from '@skarab/base';
 import type { CommittedOffset, TopicPartition } from '@skarab/coordinator';
 import { OffsetHistory } from './offset-history.ts';
 

@@ -7,7 +7,6 @@
  * So no part refers to one that does not exist yet. A part that needs another one belongs into the same or a later stage.
  */
 
-import { type BrokerOptions, type CoordinatorParts, type ReplicaParts } from './broker-stages.ts';
 import type { Uuid } from '@skarab/base';
 import { isCordonedLogDirsSupported } from '@skarab/metadata';
 import { openFramePool } from '@skarab/network';
@@ -26,6 +25,7 @@ import { type BrokerApis, createBrokerApis } from './broker-apis.ts';
 import { BrokerCoordinators } from './broker-coordinators.ts';
 import { type BrokerLogs, openBrokerLogs } from './broker-logs.ts';
 import { BrokerReplication } from './broker-replication.ts';
+import type { BrokerOptions, CoordinatorParts, ReplicaParts } from './broker-stages.ts';
 import { NodeLinks } from './node-links.ts';
 import { NodeListeners } from './node-listeners.ts';
 

@@ -14,7 +14,7 @@ import type { LocalClient } from '../dispatch/local-client.ts';
 import { brokerRegistration } from '../lifecycle/broker-registration.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
 import { type BrokerParts, createBrokerParts } from './broker-parts.ts';
-import { type BrokerOptions } from './broker-stages.ts';
+import type { BrokerOptions } from './broker-stages.ts';
 import type { NodeListeners } from './node-listeners.ts';
 
 /** Time for pending requests when the broker stops. */

@@ -1,26 +1,26 @@
 /** The options of a broker, and the parts that exist after each stage of its start. */
-import { NodeLinks } from './node-links.ts';
-import { BrokerReplication } from './broker-replication.ts';
-import { type BrokerLogs } from './broker-logs.ts';
-import { BrokerCoordinators } from './broker-coordinators.ts';
-import { type NodeTls } from '../security/node-tls.ts';
-import { LoginContexts } from '../security/login-contexts.ts';
-import { Purgatory } from '../replica/purgatory.ts';
-import { BrokerMetadataPublisher } from '../metadata/broker-metadata-publisher.ts';
-import { AutoTopicCreation } from '../metadata/auto-topic-creation.ts';
-import { BrokerLifecycle } from '../lifecycle/broker-lifecycle.ts';
-import { type RequestInterceptor } from '../dispatch/dispatcher.ts';
-import { ProducerIds } from '../controller/producer-ids.ts';
-import { BrokerRequests } from '../controller/broker-requests.ts';
-import { ClientMetrics } from '../client-metrics/client-metrics.ts';
-import { SpanQueue, type TraceSettings } from '@skarab/telemetry/export';
-import { type MetricsRegistry } from '@skarab/telemetry';
-import { type Storage } from '@skarab/storage';
-import { type FramePool, type ListenerOptions, type ServerListener } from '@skarab/network';
-import { type ControllerApi, type MetadataImage, type MetadataPublisher } from '@skarab/metadata';
-import { type DynamicBrokerConfig } from '@skarab/config';
-import { type Clock, type LevelledLogger, type Random } from '@skarab/base';
 
+import type { Clock, LevelledLogger, Random } from '@skarab/base';
+import type { DynamicBrokerConfig } from '@skarab/config';
+import type { ControllerApi, MetadataImage, MetadataPublisher } from '@skarab/metadata';
+import type { FramePool, ListenerOptions, ServerListener } from '@skarab/network';
+import type { Storage } from '@skarab/storage';
+import type { MetricsRegistry } from '@skarab/telemetry';
+import type { SpanQueue, TraceSettings } from '@skarab/telemetry/export';
+import type { ClientMetrics } from '../client-metrics/client-metrics.ts';
+import type { BrokerRequests } from '../controller/broker-requests.ts';
+import type { ProducerIds } from '../controller/producer-ids.ts';
+import type { RequestInterceptor } from '../dispatch/dispatcher.ts';
+import type { BrokerLifecycle } from '../lifecycle/broker-lifecycle.ts';
+import type { AutoTopicCreation } from '../metadata/auto-topic-creation.ts';
+import type { BrokerMetadataPublisher } from '../metadata/broker-metadata-publisher.ts';
+import type { Purgatory } from '../replica/purgatory.ts';
+import type { LoginContexts } from '../security/login-contexts.ts';
+import type { NodeTls } from '../security/node-tls.ts';
+import type { BrokerCoordinators } from './broker-coordinators.ts';
+import type { BrokerLogs } from './broker-logs.ts';
+import type { BrokerReplication } from './broker-replication.ts';
+import type { NodeLinks } from './node-links.ts';
 
 export interface BrokerOptions {
   readonly clusterId: string;

@@ -1,7 +1,15 @@
 /** Appends the batches of one produce request, and builds its response. Source: kafka.server.KafkaApis.handleProduceRequest. */
-import { type Clock, toBytes, ZERO_UUID, TimeSlice } from '@skarab/base';
+import { type Clock, TimeSlice, toBytes, ZERO_UUID } from '@skarab/base';
 import type { BatchInspector, Inspection } from '@skarab/log';
-import { ErrorCode, newPartitionProduceResponse, newProduceResponse, type PartitionProduceResponse, type ProduceRequest, type TopicProduceData, type TopicProduceResponse } from '@skarab/protocol';
+import {
+  ErrorCode,
+  newPartitionProduceResponse,
+  newProduceResponse,
+  type PartitionProduceResponse,
+  type ProduceRequest,
+  type TopicProduceData,
+  type TopicProduceResponse,
+} from '@skarab/protocol';
 import { validateProduceBatches } from '@skarab/records';
 import { keyOf, type ProduceVerdict } from '../coordinator/produce-verification.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
@@ -76,7 +84,8 @@ export class ProduceAppends {
   begin(verdicts?: ReadonlyMap<string, ProduceVerdict>): void {
     const { topicData } = this.#request;
     this.#verdicts = verdicts;
-    if (topicData.length > 1 || (topicData[0]?.partitionData.length ?? 0) > 1) this.#slice = new TimeSlice(this.#parts.clock);
+    if (topicData.length > 1 || (topicData[0]?.partitionData.length ?? 0) > 1)
+      this.#slice = new TimeSlice(this.#parts.clock);
     for (const topic of topicData) this.#appendTopic(topic);
   }
 
@@ -190,14 +199,13 @@ export class ProduceAppends {
 
 /** Returns why the client cannot write to a topic, or NONE. `name` is empty for an unknown topic ID. */
 export function topicErrorOf(context: RequestContext, name: string): ErrorCode {
-    if (context.apiVersion >= TOPIC_IDS_VERSION && name === '') return ErrorCode.UNKNOWN_TOPIC_ID;
-    // The topic was created since the decisions were requested. Running again would append other batches twice.
-    if (context.isRemotelyAuthorized && context.whenDecided('WRITE', 'TOPIC', () => [name]) !== undefined)
-      return ErrorCode.UNKNOWN_TOPIC_ID;
-    if (!context.isAuthorized('WRITE', 'TOPIC', name)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
-    return ErrorCode.NONE;
-  }
-
+  if (context.apiVersion >= TOPIC_IDS_VERSION && name === '') return ErrorCode.UNKNOWN_TOPIC_ID;
+  // The topic was created since the decisions were requested. Running again would append other batches twice.
+  if (context.isRemotelyAuthorized && context.whenDecided('WRITE', 'TOPIC', () => [name]) !== undefined)
+    return ErrorCode.UNKNOWN_TOPIC_ID;
+  if (!context.isAuthorized('WRITE', 'TOPIC', name)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  return ErrorCode.NONE;
+}
 
 function fail(result: PartitionProduceResponse, errorCode: ErrorCode, message: string | null = null): void {
   result.errorCode = errorCode;

@@ -11,7 +11,7 @@
  * pauses while the quota is exceeded. A move interrupted by a restart is resumed.
  * Source: kafka.server.ReplicaAlterLogDirsThread, kafka.server.ReplicaManager (alterReplicaLogDirs).
  */
-import { type Clock, type Logger, StateError, StorageError, stackOf, type Uuid, sleep, nextTurn } from '@skarab/base';
+import { type Clock, type Logger, nextTurn, StateError, StorageError, sleep, stackOf, type Uuid } from '@skarab/base';
 import type { LogManager, PartitionLog } from '@skarab/log';
 import type { Partition } from './partition.ts';
 import type { ReplicationQuota } from './replication-quota.ts';

@@ -63,7 +63,11 @@ export function checkAppend(
 }
 
 /** Stages a batch in the leader's log. Returns null, without any change, if the log must inspect the batch first. */
-export function appendAsLeader(log: PartitionLog, bytes: Uint8Array, options: AppendOptions): PartitionAppendResult | null {
+export function appendAsLeader(
+  log: PartitionLog,
+  bytes: Uint8Array,
+  options: AppendOptions,
+): PartitionAppendResult | null {
   const result = orStorageError(() => log.appendAsLeader(bytes, options));
   if (typeof result === 'number') return rejectedAppend(result, null);
   if (result.needsInspection) return null;

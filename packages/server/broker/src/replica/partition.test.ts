@@ -1,7 +1,7 @@
 /**
  * Tests one partition with its log in memory, mostly as the leader of two followers.
  */
-import { appendAsFollower } from './partition-append.ts';
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
@@ -14,6 +14,7 @@ import { buildBatch } from '@skarab/records';
 import { MemoryStorage } from '@skarab/storage';
 import type { IsrProposal, IsrProposalResult } from './isr-state.ts';
 import { Partition } from './partition.ts';
+import { appendAsFollower } from './partition-append.ts';
 import type { IsrUpdate, ReplicationEnvironment } from './replication-environment.ts';
 
 const LAG_MS = 1000;

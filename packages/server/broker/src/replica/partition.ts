@@ -4,7 +4,7 @@
  * `PartitionLog` owns the records and offsets; `Leadership` owns the state of the followers while this broker is the leader. Expected failures are
  * returned as error codes. Invariant: logStartOffset <= lastStableOffset <= highWatermark <= logEndOffset. Source: kafka.cluster.Partition.
  */
-import { proposeIsr } from './propose-isr.ts';
+
 import { assert } from '@skarab/base';
 import type { AppendOptions, Inspection, PartitionLog, TimestampAndOffset, VerificationGuard } from '@skarab/log';
 import type { LocalReplica, PartitionRegistration } from '@skarab/metadata';
@@ -16,8 +16,17 @@ import type { IsrProposal } from './isr-state.ts';
 import { Leadership } from './leadership.ts';
 import { LowWatermark } from './low-watermark.ts';
 import { type OffsetWaiter, OffsetWaiters } from './offset-waiters.ts';
-import { type AppendSource, checkAppend, type PartitionAppendResult, type ReplicaName, rejectedAppend, type TransactionalAppend, appendAsLeader } from './partition-append.ts';
+import {
+  type AppendSource,
+  appendAsLeader,
+  checkAppend,
+  type PartitionAppendResult,
+  type ReplicaName,
+  rejectedAppend,
+  type TransactionalAppend,
+} from './partition-append.ts';
 import { failedRead, type PartitionReadRequest, type PartitionReadResult, readLog } from './partition-read.ts';
+import { proposeIsr } from './propose-isr.ts';
 import type { ReplicationEnvironment } from './replication-environment.ts';
 import { orStorageError } from './storage-error.ts';
 import { Traffic } from './traffic.ts';

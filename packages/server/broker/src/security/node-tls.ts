@@ -5,7 +5,7 @@
  * Certificates are read again when an `ssl.*` configuration changes, and when a store's file does. Kafka notices the latter only when the broker's
  * configuration is altered.
  */
-import { type TlsUse } from './tls-use.ts';
+
 import { type Clock, ConfigError, type Logger, type Timer } from '@skarab/base';
 import type { BrokerConfig, DynamicBrokerConfig, Endpoint, SecurityProtocol } from '@skarab/config';
 import type { Dialer } from '@skarab/connections';
@@ -14,6 +14,7 @@ import { loadKeyStore, loadTrustStore, StoreFiles, stateOfFile } from '@skarab/s
 import type { OnAuthenticated } from '../dispatch/authentication-step.ts';
 import { LinkTls } from './link-tls.ts';
 import { ListenerTls } from './listener-tls.ts';
+import type { TlsUse } from './tls-use.ts';
 
 interface NodeTlsOptions {
   readonly config: DynamicBrokerConfig;

@@ -1,6 +1,5 @@
 /** What the listeners and links of a node share when they use TLS. */
-import { type BrokerConfig } from '@skarab/config';
-
+import type { BrokerConfig } from '@skarab/config';
 
 /** One use of the `ssl.*` configurations of a listener. */
 export interface TlsUse {

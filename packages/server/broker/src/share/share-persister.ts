@@ -4,7 +4,7 @@
  * Retries with exponential backoff while the coordinator is unavailable, moving or loading.
  * Source: org.apache.kafka.server.share.persister.DefaultStatePersister, PersisterStateManager.
  */
-import { type Clock, type Logger, stackOf, backoffMs, sleep } from '@skarab/base';
+import { backoffMs, type Clock, type Logger, sleep, stackOf } from '@skarab/base';
 import {
   type PersistedState,
   refuseShareStateRequest,

@@ -5,7 +5,16 @@
  * called directly and never fails.
  */
 
-import { type Clock, type Logger, type Random, randomUuid, silentLogger, systemClock, systemRandom, sleep } from '@skarab/base';
+import {
+  type Clock,
+  type Logger,
+  type Random,
+  randomUuid,
+  silentLogger,
+  sleep,
+  systemClock,
+  systemRandom,
+} from '@skarab/base';
 import { type Dialer, tcpDialer } from '@skarab/connections';
 import type { MetadataNode, PartitionRegistration } from '@skarab/metadata';
 import type { ListenerOptions, ServerListener } from '@skarab/network';

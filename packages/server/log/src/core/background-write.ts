@@ -8,7 +8,7 @@
  * An overtaken write ends later, and has the same bytes for the same place. So the log must not be truncated before it has ended.
  */
 import { holdMemory, releaseMemory } from '@skarab/base';
-import { type LogState, type BackgroundWrite } from './log-state.ts';
+import type { BackgroundWrite, LogState } from './log-state.ts';
 import { onWritten } from './writing.ts';
 
 /** Returns what to write, or null if nothing is staged. `endWrite` must follow. */

@@ -164,7 +164,6 @@ export class LogState {
   }
 }
 
-
 export interface BackgroundWrite {
   readonly file: StorageFile;
   readonly chunks: readonly Uint8Array[];

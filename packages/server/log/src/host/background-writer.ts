@@ -6,8 +6,7 @@
 import { ConcurrencyLimit, StorageError } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import { beginWrite, endWrite } from '../core/background-write.ts';
-import { type BackgroundWrite } from '../core/log-state.ts';
-import type { LogState } from '../core/log-state.ts';
+import type { BackgroundWrite, LogState } from '../core/log-state.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 
 /** Threads of the pool that may wait for the disk. The others stay free for syncs, reads and name resolution. */

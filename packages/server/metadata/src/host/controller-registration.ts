@@ -3,7 +3,7 @@
  *
  * Source: kafka.server.ControllerRegistrationManager; KIP-919.
  */
-import { type Clock, type Logger, type Random, randomUuid, type Timer, backoffMs } from '@skarab/base';
+import { backoffMs, type Clock, type Logger, type Random, randomUuid, type Timer } from '@skarab/base';
 import { newControllerRegistrationRequest } from '@skarab/protocol';
 import { isControllerRegistrationSupported } from '../core/feature/metadata-version.ts';
 import type { VersionRange } from '../core/feature/version-range.ts';

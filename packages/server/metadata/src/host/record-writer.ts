@@ -5,7 +5,7 @@
  * Thousands of records are written over several event-loop turns. The controller makes no other decision until then, so each decision sees all
  * earlier records. Source: org.apache.kafka.controller.QuorumController (appendRecords).
  */
-import { type Clock, type Logger, StateError, nextTurn } from '@skarab/base';
+import { type Clock, type Logger, nextTurn, StateError } from '@skarab/base';
 import type { ControllerState } from '../core/controller/controller-state.ts';
 import { MAX_RECORDS_PER_BATCH } from '../core/controller/decision.ts';
 import type { MetadataRecord } from '../core/record/metadata-record.ts';

@@ -64,7 +64,12 @@ export class Quorum {
   #reportedLeader: { readonly leaderId: number | null; readonly epoch: number } = { leaderId: null, epoch: 0 };
 
   /** `onLeadershipEnded` must fail the requests that wait for the former leader. */
-  constructor(options: ReplicaOptions, history: ControlHistory, log: LogView, onLeadershipEnded: (role: LeaderRole) => void) {
+  constructor(
+    options: ReplicaOptions,
+    history: ControlHistory,
+    log: LogView,
+    onLeadershipEnded: (role: LeaderRole) => void,
+  ) {
     const { config, bootstrapServers, random } = options;
     this.options = options;
     this.local = options.local;

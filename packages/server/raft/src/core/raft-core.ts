@@ -25,7 +25,7 @@ import { handleAddRaftVoterRequest } from './rpc/80-add-raft-voter.ts';
 import { handleRemoveRaftVoterRequest } from './rpc/81-remove-raft-voter.ts';
 import { handleUpdateRaftVoterRequest } from './rpc/82-update-raft-voter.ts';
 import { handleResponse } from './rpc/response.ts';
-import { onVotersAppended, failVoterChange } from './voter-change.ts';
+import { failVoterChange, onVotersAppended } from './voter-change.ts';
 
 export class RaftCore {
   readonly #quorum: Quorum;

@@ -1,7 +1,7 @@
 /**
  * Progress of the replica and its listener: the high watermark, the delivered offset, and the leader as reported to the listener.
  */
-import { type Clock, type Steps, nextTurn } from '@skarab/base';
+import { type Clock, nextTurn, type Steps } from '@skarab/base';
 import type { RaftLog } from '../ports.ts';
 import { CommitWaiters } from './commit-waiters.ts';
 import type { LeaderNotifier } from './leader-notifier.ts';

@@ -4,7 +4,7 @@
  * Appends of one event-loop turn are staged, flushed together, and then committed. A failure of the log is final: it is reported once, and
  * nothing more is appended. Source: org.apache.kafka.raft.KafkaRaftClient.
  */
-import { finishInTurns, StateError, type Timer, withDeadline, nextTurn } from '@skarab/base';
+import { finishInTurns, nextTurn, StateError, type Timer, withDeadline } from '@skarab/base';
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
 import { ControlHistory } from '../core/control-history.ts';

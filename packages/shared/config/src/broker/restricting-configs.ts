@@ -101,7 +101,8 @@ function meantName(config: ParsedBrokerConfig, name: string): string | undefined
 /** Returns the right spelling of a name that was meant to replace an open default. Without `listeners`, a node serves plain text on all addresses. */
 function meantDefault(config: ParsedBrokerConfig, name: string, value: string): string | undefined {
   if (isBrokerConfig(name)) return undefined;
-  const names = value.trim().toLowerCase() === 'false' ? RESTRICTING_IF_FALSE : value.includes('://') ? ['listeners'] : [];
+  const names =
+    value.trim().toLowerCase() === 'false' ? RESTRICTING_IF_FALSE : value.includes('://') ? ['listeners'] : [];
   const unset = names.filter((known) => !config.originals.has(known));
   const bare = name.replace(OF_VARIABLE, '');
   return unset.includes(bare) ? bare : misspelledName(bare, unset);

@@ -12,7 +12,7 @@
 import type { Socket } from 'node:net';
 import type { Server, TLSSocket, TlsOptions } from 'node:tls';
 import type { TransportFactory } from '../transport.ts';
-import { TlsTransport, type TlsSettings } from './tls-transport.ts';
+import { type TlsSettings, TlsTransport } from './tls-transport.ts';
 
 /** Connections whose handshake has not started. Each has received at most 64 KiB. */
 const MAX_WAITING = 5_000;

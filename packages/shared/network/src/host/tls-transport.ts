@@ -1,11 +1,12 @@
 /**
  * One connection over TLS as a transport. `TlsAcceptor` decides when its handshake runs.
  */
-import { type X509Certificate } from 'node:crypto';
+
 import type { Buffer } from 'node:buffer';
+import type { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
-import { type Server, type TLSSocket, type TlsOptions } from 'node:tls';
-import { type Timer, type Clock } from '@skarab/base';
+import type { Server, TLSSocket, TlsOptions } from 'node:tls';
+import type { Clock, Timer } from '@skarab/base';
 import { ANONYMOUS, type Principal } from '@skarab/security';
 import type { TlsSession, TransportEvents } from '../transport.ts';
 import { readInto } from './read-into.ts';
@@ -129,7 +130,6 @@ export class TlsTransport extends SocketTransport {
     this.#events?.onClosed(this.#failure);
   }
 }
-
 
 export interface TlsSettings {
   /** Keys, certificates, and whether clients need a certificate. */

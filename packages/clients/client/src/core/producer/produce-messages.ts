@@ -1,8 +1,7 @@
 /** Builds Produce requests from batches, and finds the result of each partition in the responses. */
-import { type ProducerBatch } from './producer-batch.ts';
-import { type PartitionQueue } from './partition-queue.ts';
-import { type PartitionLeader } from '@skarab/connections';
+
 import { type Uuid, ZERO_UUID } from '@skarab/base';
+import type { PartitionLeader } from '@skarab/connections';
 import {
   type Api,
   type PartitionProduceResponse,
@@ -12,6 +11,8 @@ import {
   type TopicProduceData,
   withVersions,
 } from '@skarab/protocol';
+import type { PartitionQueue } from './partition-queue.ts';
+import type { ProducerBatch } from './producer-batch.ts';
 
 /** The versions of Produce that identify topics by name instead of by ID. */
 const withNames = withVersions(produceApi, { max: 12 });
@@ -64,7 +65,6 @@ export function responsesByPartition({ responses }: ProduceResponse): ResultOf {
   }
   return (topic, topicId, partition) => (topics.get(topic) ?? topics.get(topicId))?.get(partition);
 }
-
 
 export interface PartitionBatch {
   readonly queue: PartitionQueue;

@@ -6,11 +6,17 @@
  * Source: org.apache.kafka.clients.producer.internals.Sender, RecordAccumulator.
  */
 import { ExponentialBackoff, type KafkaError, type Random, TransportError } from '@skarab/base';
-import { type ClusterMetadata } from '@skarab/connections';
+import type { ClusterMetadata } from '@skarab/connections';
 import { ApiError, type PartitionProduceResponse, type ProduceResponse } from '@skarab/protocol';
 import { type ClientError, clientError } from '../../client-error.ts';
 import type { PartitionQueue } from './partition-queue.ts';
-import { buildProduceRequest, type ProduceMessage, responsesByPartition, type PartitionBatch, type SentBatch } from './produce-messages.ts';
+import {
+  buildProduceRequest,
+  type PartitionBatch,
+  type ProduceMessage,
+  responsesByPartition,
+  type SentBatch,
+} from './produce-messages.ts';
 import { isStaleLeader, outcomeOf } from './produce-outcome.ts';
 import type { ProducerBatch } from './producer-batch.ts';
 import { NO_IDENTITY, type ProducerIdentity } from './producer-identity.ts';

@@ -1,7 +1,7 @@
 /** What all roles of a replica have in common. */
-import { type VoterEndpoint } from '../voter-set.ts';
-import { type ReplicaKey } from '../replica-key.ts';
 
+import type { ReplicaKey } from '../replica-key.ts';
+import type { VoterEndpoint } from '../voter-set.ts';
 
 export interface RoleBase {
   readonly epoch: number;

@@ -99,7 +99,6 @@ function microsecondsOf(ms: number): number {
   return (ms % 1000) * 1000;
 }
 
-
 /** A client with its key. */
 export interface KeyCredential {
   /** `kafka/host`, without the realm. */

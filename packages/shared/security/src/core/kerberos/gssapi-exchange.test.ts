@@ -6,13 +6,13 @@ import { test } from 'node:test';
 import { seededRandom, silentLogger, systemClock } from '@skarab/base';
 import { KerberosLogin } from '../../host/kerberos/kerberos-login.ts';
 import type { SaslExchange, SaslResult } from '../../sasl-mechanism.ts';
+import type { ServiceTicket } from './ap-initiator.ts';
 import { readServiceResponse, serviceRequest } from './ap-initiator.ts';
 import { DerTag, encodeDer, encodeFields, encodeInteger, encodeText, encodeTime } from './der.ts';
 import { encrypt } from './encryption.ts';
 import { ContextToken, contextToken, readContextToken, unwrap, wrap } from './gss-token.ts';
 import { gssapiExchange, RequestReplays } from './gssapi-exchange.ts';
 import { Application, encodeEncrypted, encodeMessage, encodeName, KeyUsage } from './messages.ts';
-import type { ServiceTicket } from './ap-initiator.ts';
 
 const NOW_MS = 1_700_000_000_000;
 const random = seededRandom(1);

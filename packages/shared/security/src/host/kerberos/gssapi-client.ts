@@ -7,10 +7,15 @@ import { Buffer } from 'node:buffer';
 import { lookupService } from 'node:dns/promises';
 import { isIP } from 'node:net';
 import { type Clock, type Random, StateError } from '@skarab/base';
-import { type InitiatedContext, readServiceResponse, serviceRequest } from '../../core/kerberos/ap-initiator.ts';
+import {
+  type InitiatedContext,
+  type KeyCredential,
+  readServiceResponse,
+  type ServiceTicket,
+  serviceRequest,
+} from '../../core/kerberos/ap-initiator.ts';
 import { ContextToken, contextToken, readContextToken, unwrap, wrap } from '../../core/kerberos/gss-token.ts';
 import { readTicketResponse, realmGrantedBy, ticketRequest } from '../../core/kerberos/ticket-request.ts';
-import { type KeyCredential, type ServiceTicket } from '../../core/kerberos/ap-initiator.ts';
 import type { SaslClient, SaslClientExchange } from '../../sasl-client.ts';
 import { askCentre } from './key-centre.ts';
 import type { Krb5Conf } from './krb5-conf.ts';

@@ -6,8 +6,8 @@
 import { readFileSync } from 'node:fs';
 import { StateError } from '@skarab/base';
 import type { LoginModule } from '../../core/jaas.ts';
-import { grantingTicketIn } from '../../core/kerberos/ticket-cache.ts';
 import type { ServiceTicket } from '../../core/kerberos/ap-initiator.ts';
+import { grantingTicketIn } from '../../core/kerberos/ticket-cache.ts';
 import type { SaslClient } from '../../sasl-client.ts';
 import { gssapiClient } from './gssapi-client.ts';
 import { type KerberosLoginOptions, serviceNameOf } from './kerberos-login.ts';
