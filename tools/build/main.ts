@@ -38,7 +38,7 @@ async function build(name: string, entry: string): Promise<void> {
           test: /packages[\\/]shared[\\/]protocol[\\/]/,
           minShareCount: 2,
           entriesAware: true,
-          entriesAwareMergeThreshold: 20_000,
+          entriesAwareMergeThreshold: 8_000,
         },
       ],
     },
