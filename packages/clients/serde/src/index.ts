@@ -1,3 +1,4 @@
+export type { TlsFiles } from '@skarab/http-client';
 export { type AvroOptions, avro } from './avro.ts';
 export type { LogicalType, LogicalTypes } from './core/avro/logical-types.ts';
 export { exactInteger, parseExactJson } from './core/exact-json.ts';
@@ -16,6 +17,5 @@ export {
   SchemaRegistry,
   type SchemaRegistryOptions,
 } from './registry/schema-registry.ts';
-export type { TlsFiles } from './registry/tls-fetch.ts';
 export type { SerdeOptions } from './schema-serde.ts';
 export { SerializationError } from './serialization-error.ts';

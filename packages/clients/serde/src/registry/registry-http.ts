@@ -1,9 +1,9 @@
 /**
  * Sends calls to one of several nodes of a schema registry, and repeats those that may succeed elsewhere or later.
  */
+import { HttpClient, type TlsFiles } from '@skarab/http-client';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RegistryError } from './registry-error.ts';
-import { type TlsFiles, tlsFetch } from './tls-fetch.ts';
 
 /** The part of `fetch` that the registry client uses. */
 export type Fetch = (url: string, init: RequestInit) => Promise<Response>;
@@ -38,6 +38,15 @@ export interface TokenAuth {
 
 type Query = Readonly<Record<string, string | number | boolean | undefined>>;
 
+/** What `fetch` and `HttpClient.request` have in common. */
+type Send = (
+  url: string,
+  request: { method: string; headers: Record<string, string>; body?: string; signal: AbortSignal },
+) => Promise<{ readonly ok: boolean; readonly status: number; text(): string | Promise<string> }>;
+
+const DEFAULT_TIMEOUT_MS = 30_000;
+/** The list of all schemas of a large registry fits into this. */
+const MAX_RESPONSE_BYTES = 256 << 20;
 const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json';
 const FIRST_RETRY_MS = 100;
 const MAX_RETRY_MS = 5000;
@@ -49,7 +58,7 @@ export class RegistryHttp {
   readonly #urls: readonly string[];
   readonly #auth: PasswordAuth | TokenAuth | undefined;
   readonly #options: RegistryHttpOptions;
-  readonly #fetch: Fetch;
+  readonly #fetch: Send;
   /** The index of the URL to try first. It moves on when a node fails. */
   #current = 0;
 
@@ -64,7 +73,9 @@ export class RegistryHttp {
     const user = { username: decodeURIComponent(username), password: decodeURIComponent(password) };
     this.#auth = options.auth ?? (username === '' ? undefined : user);
     this.#options = options;
-    this.#fetch = options.fetch ?? (options.tls === undefined ? fetch : tlsFetch(options.tls));
+    const { tls, timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+    const client = tls && new HttpClient({ tls, timeoutMs, maxResponseBytes: MAX_RESPONSE_BYTES });
+    this.#fetch = options.fetch ?? client?.request ?? fetch;
   }
 
   /** Returns the parsed response. Errors: RegistryError. */
@@ -96,12 +107,12 @@ export class RegistryHttp {
     const content = body === undefined ? {} : { body: JSON.stringify(body) };
     const contentType = body === undefined ? {} : { 'Content-Type': CONTENT_TYPE };
     let text: string;
-    let response: Response;
+    let response: Awaited<ReturnType<Send>>;
     try {
       const authorization = await this.#authorization();
       const headers = { Accept: CONTENT_TYPE, ...contentType, ...authorization, ...this.#options.headers };
       checkHeaders(call, headers);
-      const signal = AbortSignal.timeout(this.#options.timeoutMs ?? 30_000);
+      const signal = AbortSignal.timeout(this.#options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
       response = await this.#fetch(url, { method, headers, signal, ...content });
       text = await response.text();
     } catch (error) {

@@ -9,25 +9,14 @@ import { readFileSync } from 'node:fs';
 import { matchesGlob } from 'node:path';
 import { ConfigError } from '@skarab/base';
 import type { ConfigProvider } from '@skarab/config';
+import { requestSync } from '@skarab/http-client';
 import type { Environment } from '../options/environment.ts';
 
 type Kind = 'Secret' | 'ConfigMap';
 
 const SERVICE_ACCOUNT = '/var/run/secrets/kubernetes.io/serviceaccount';
-const TIMEOUT_MS = 10_000;
-/** Configurations are resolved synchronously, so another process sends the request. It writes the response, and exits with 0 if its status is 200. */
-const REQUEST = `
-  const { url, token, ca } = JSON.parse(require('node:fs').readFileSync(0, 'utf8'));
-  const headers = { accept: 'application/json', ...(token && { authorization: 'Bearer ' + token }) };
-  require(url.startsWith('https:') ? 'node:https' : 'node:http')
-    .get(url, { headers, ...(ca && { ca }) }, (response) => {
-      process.exitCode = response.statusCode === 200 ? 0 : response.statusCode === 404 ? 4 : 1;
-      response.pipe(process.stdout);
-    })
-    .on('error', (error) => {
-      process.exitCode = 1;
-      console.log(error.message);
-    });`;
+/** Kubernetes limits secrets and config maps to 1 MiB. Base64 and annotations add to that. */
+const LIMITS = { timeoutMs: 10_000, maxResponseBytes: 8 << 20 };
 
 /** `separator` stands between the values of a pattern. Each resource is read once. Errors: `get` throws ConfigError. */
 export function kubernetesProvider(kind: Kind, env: Environment, separator = '\n'): ConfigProvider {
@@ -50,20 +39,21 @@ function readResource(kind: Kind, path: string, env: Environment): ReadonlyMap<s
   const server = env['KUBERNETES_MASTER'] ?? `https://${host.includes(':') ? `[${host}]` : host}:${port}`;
   const resource = `${kind.toLowerCase()}s/${encodeURIComponent(name)}`;
   const authority = env['KUBERNETES_CERTS_CA_FILE'];
-  const request = {
-    url: new URL(`/api/v1/namespaces/${encodeURIComponent(namespace)}/${resource}`, server).href,
-    token: env['KUBERNETES_AUTH_TOKEN'] ?? accountFile('token'),
-    ca: authority === undefined ? accountFile('ca.crt') : readFileSync(authority, 'utf8'),
-  };
-  const options = { input: JSON.stringify(request), timeout: TIMEOUT_MS, encoding: 'utf8', env: {} } as const;
-  const { spawnSync } = process.getBuiltinModule('node:child_process');
-  const { status, stdout } = spawnSync(process.execPath, ['-e', REQUEST], options);
-  if (status === 4) throw providerError(`${kind} ${name} in namespace ${namespace} not found`);
-  if (status !== 0) {
-    const reason = status === null ? `no response after ${TIMEOUT_MS} ms` : stdout.trim();
-    throw providerError(`Failed to retrieve ${kind} ${name} from Kubernetes namespace ${namespace}: ${reason}`);
+  const url = new URL(`/api/v1/namespaces/${encodeURIComponent(namespace)}/${resource}`, server);
+  const token = env['KUBERNETES_AUTH_TOKEN'] ?? accountFile('token');
+  const headers = { accept: 'application/json', ...(token && { authorization: `Bearer ${token}` }) };
+  const ca = authority === undefined ? accountFile('ca.crt') : readFileSync(authority, 'utf8');
+  const failure = (reason: string): ConfigError =>
+    providerError(`Failed to retrieve ${kind} ${name} from Kubernetes namespace ${namespace}: ${reason}`);
+  let response: ReturnType<typeof requestSync>;
+  try {
+    response = requestSync(url, { ...LIMITS, headers, ca });
+  } catch (error) {
+    throw failure((error as Error).message);
   }
-  const { data = {} } = JSON.parse(stdout) as { readonly data?: Readonly<Record<string, string>> };
+  if (response.status === 404) throw providerError(`${kind} ${name} in namespace ${namespace} not found`);
+  if (response.status !== 200) throw failure(response.text.trim());
+  const { data = {} } = JSON.parse(response.text) as { readonly data?: Readonly<Record<string, string>> };
   const encoding = kind === 'Secret' ? 'base64' : 'utf8';
   return new Map(Object.entries(data).map(([key, value]) => [key, Buffer.from(value, encoding).toString()]));
 }

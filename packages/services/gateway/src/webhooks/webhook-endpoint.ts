@@ -1,8 +1,7 @@
 /**
  * The URL that receives the records of an outgoing webhook.
  */
-import type { Agent, ClientRequest, IncomingMessage } from 'node:http';
-import { checkHost, publicLookup } from './public-addresses.ts';
+import { HttpClient } from '@skarab/http-client';
 
 /** The outcome of one attempt to deliver a message. */
 export type Delivery =
@@ -28,25 +27,23 @@ const TIMEOUT_MS = 30_000;
 const TEMPORARY = new Set([401, 403, 404, 408, 425, 429]);
 
 export class WebhookEndpoint {
-  readonly #url: URL;
-  readonly #allowsPrivate: boolean;
-  readonly #agent: Agent;
+  readonly #url: string;
+  readonly #client: HttpClient;
 
   constructor({ url, allowPrivateNetworks, maxConnections }: EndpointOptions) {
-    this.#url = new URL(url);
-    this.#allowsPrivate = allowPrivateNetworks;
-    const module = process.getBuiltinModule(this.#url.protocol === 'https:' ? 'node:https' : 'node:http');
-    this.#agent = new module.Agent({ keepAlive: true, maxSockets: maxConnections });
+    this.#url = url;
+    const isPublicOnly = !allowPrivateNetworks;
+    this.#client = new HttpClient({ timeoutMs: TIMEOUT_MS, maxResponseBytes: 'discard', maxConnections, isPublicOnly });
   }
 
   /** Never rejects. Redirects are not followed. */
   async send(headers: Readonly<Record<string, string>>, body: string, signal: AbortSignal): Promise<Delivery> {
     try {
-      if (!this.#allowsPrivate) checkHost(this.#url.hostname);
-      const { statusCode: status = 0, headers: received } = await this.#post(headers, body, signal);
-      if (status >= 200 && status < 300) return { isDelivered: true };
+      const response = await this.#client.request(this.#url, { method: 'POST', headers, body, signal });
+      if (response.ok) return { isDelivered: true };
+      const { status } = response;
       const isRefused = status >= 300 && status < 500 && !TEMPORARY.has(status);
-      const seconds = Number(received['retry-after']);
+      const seconds = Number(response.headers['retry-after']);
       const retryAfterMs = seconds > 0 ? 1000 * seconds : undefined;
       return { isDelivered: false, reason: `the status is ${status}`, isRefused, retryAfterMs };
     } catch (error) {
@@ -56,27 +53,6 @@ export class WebhookEndpoint {
   }
 
   close(): void {
-    this.#agent.destroy();
-  }
-
-  #post(headers: Readonly<Record<string, string>>, body: string, signal: AbortSignal): Promise<IncomingMessage> {
-    return new Promise((resolve, reject) => {
-      const options = {
-        method: 'POST',
-        headers: { ...headers, 'content-length': Buffer.byteLength(body) },
-        agent: this.#agent,
-        signal: AbortSignal.any([signal, AbortSignal.timeout(TIMEOUT_MS)]),
-        ...(!this.#allowsPrivate && { lookup: publicLookup }),
-      };
-      const { request } = process.getBuiltinModule(this.#url.protocol === 'https:' ? 'node:https' : 'node:http');
-      const outgoing: ClientRequest = request(this.#url, options, (incoming) => {
-        // The body is not needed, but the connection can be reused only after it has been read.
-        incoming.resume();
-        incoming.once('end', () => resolve(incoming));
-        incoming.once('error', reject);
-      });
-      outgoing.once('error', reject);
-      outgoing.end(body);
-    });
+    this.#client.close();
   }
 }

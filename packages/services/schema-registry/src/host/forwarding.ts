@@ -1,12 +1,14 @@
 /** Forwards requests for changes from this node to the leader. */
 import { type HttpRequest, type HttpResponse, type HttpSecurity, text } from '@skarab/http';
+import { HttpClient } from '@skarab/http-client';
 import { RestError } from '../core/rest-error.ts';
-import { requestNode } from './node-request.ts';
 
 /** Marks a forwarded request, so that it is not forwarded in a loop while the nodes disagree about the leader. Confluent's nodes use the same header. */
 const FORWARDED = 'x-forward';
-const TIMEOUT_MS = 30_000;
+const LIMITS = { timeoutMs: 30_000, maxResponseBytes: 64 << 20 };
 const COPIED_HEADERS = ['accept', 'authorization', 'content-type'];
+
+const cleartext = new HttpClient(LIMITS);
 
 export const isForwarded = ({ headers }: HttpRequest): boolean => headers[FORWARDED] !== undefined;
 
@@ -38,19 +40,17 @@ export async function forward(
     const value = request.headers[name];
     if (value !== undefined) headers[name] = String(value);
   }
+  // Over TLS, each request has a connection of its own, so that it uses the latest certificates.
+  const secure = certificates && new HttpClient({ ...LIMITS, tls: { secureContext: certificates.clientContext } });
   let response: HttpResponse;
   try {
-    const received = await requestNode(leaderUrl, {
-      method: request.method,
-      path: request.url,
-      headers,
-      timeoutMs: TIMEOUT_MS,
-      body: body === undefined ? undefined : JSON.stringify(body),
-      secureContext: certificates?.clientContext,
-    });
-    response = text(received.status, received.body, received.contentType);
+    const { method, url: path } = request;
+    const received = await (secure ?? cleartext).request(leaderUrl, { method, path, headers, body: JSON.stringify(body) });
+    response = text(received.status, received.text(), received.headers['content-type']);
   } catch (error) {
     throw notForwarded(leaderUrl, error);
+  } finally {
+    secure?.close();
   }
   if (response.status === 500 && /"error_code":5000[34]\b/.test(String(response.body))) throw notForwarded(leaderUrl);
   return response;

@@ -39,39 +39,43 @@ export async function requestToken(options: TokenEndpointOptions): Promise<strin
   const { grant, scope, retry } = options;
   const deadlineMs = performance.now() + retry.maxMs;
   for (let delayMs = retry.initialMs; ; delayMs *= 2) {
-    const { headers, body } = await requestOf(grant, scope);
-    const result = await post(options, headers, body);
+    const result = await post(options, await requestOf(grant, scope));
     if ('token' in result) return result.token;
     if (!result.isRetriable || performance.now() + delayMs > deadlineMs) throw new StateError(result.failure);
     await sleep(delayMs);
   }
 }
 
-async function requestOf(grant: Grant, scope: string | null): Promise<{ headers: Headers; body: URLSearchParams }> {
+interface TokenRequest {
+  readonly headers: Record<string, string>;
+  readonly body: string;
+}
+
+async function requestOf(grant: Grant, scope: string | null): Promise<TokenRequest> {
   const body = new URLSearchParams({ grant_type: grant.kind === 'jwt-bearer' ? JWT_BEARER : 'client_credentials' });
-  const headers = new Headers({ accept: 'application/json', 'cache-control': 'no-cache' });
+  const headers: Record<string, string> = {
+    accept: 'application/json',
+    'cache-control': 'no-cache',
+    'content-type': 'application/x-www-form-urlencoded',
+  };
   if (grant.kind === 'secret') {
     const credentials = Buffer.from(`${grant.clientId}:${grant.clientSecret}`).toString('base64');
-    headers.set('authorization', `Basic ${credentials}`);
+    headers['authorization'] = `Basic ${credentials}`;
   } else if (grant.kind === 'assertion') {
     body.set('client_assertion_type', ASSERTION_TYPE);
     body.set('client_assertion', await grant.assertion());
     if (grant.clientId !== null) body.set('client_id', grant.clientId);
   } else body.set('assertion', await grant.assertion());
   if (scope !== null) body.set('scope', scope);
-  return { headers, body };
+  return { headers, body: body.toString() };
 }
 
 type Result = { readonly token: string } | { readonly failure: string; readonly isRetriable: boolean };
 
-async function post(
-  { url, fetch, timeoutMs }: TokenEndpointOptions,
-  headers: Headers,
-  body: URLSearchParams,
-): Promise<Result> {
+async function post({ url, fetch, timeoutMs }: TokenEndpointOptions, request: TokenRequest): Promise<Result> {
   try {
     const signal = AbortSignal.timeout(timeoutMs ?? DEFAULT_TIMEOUT_MS);
-    const response = await fetch(url, { method: 'POST', headers, body, signal });
+    const response = await fetch(url, { ...request, method: 'POST', signal });
     const { status } = response;
     if (!response.ok) {
       const isRetriable = status >= 500 || RETRIABLE.has(status);

@@ -1,5 +1,4 @@
 /** Keeps outgoing requests out of private networks. The check follows the DNS lookup of each connection, because any name may resolve to a private address. */
-import { lookup } from 'node:dns';
 import { BlockList, isIP, type LookupFunction } from 'node:net';
 import { KafkaError } from '@skarab/base';
 
@@ -26,24 +25,30 @@ const PRIVATE_RANGES = [
   '3fff::/20',
 ];
 
-const blocked = new BlockList();
-for (const range of PRIVATE_RANGES) {
-  const [address, bits] = range.split('/') as [string, string];
-  blocked.addSubnet(address, Number(bits), familyOf(address));
-}
-
 /** Only these IPv6 addresses are routed on the Internet. All others are local or represent IPv4 addresses. Source: RFC 4291, 2.4. */
-const globalUnicast = new BlockList();
-globalUnicast.addSubnet('2000::', 3, 'ipv6');
+const GLOBAL_UNICAST = ['2000::/3'];
+
+/** The lists are built on demand, because most processes never need them. */
+let lists: { readonly blocked: BlockList; readonly globalUnicast: BlockList } | undefined;
 
 export function isPublicAddress(address: string): boolean {
+  lists ??= { blocked: listOf(PRIVATE_RANGES), globalUnicast: listOf(GLOBAL_UNICAST) };
   const family = familyOf(address);
-  return !blocked.check(address, family) && (family === 'ipv4' || globalUnicast.check(address, family));
+  return !lists.blocked.check(address, family) && (family === 'ipv4' || lists.globalUnicast.check(address, family));
+}
+
+function listOf(ranges: readonly string[]): BlockList {
+  const list = new BlockList();
+  for (const range of ranges) {
+    const [address, bits] = range.split('/') as [string, string];
+    list.addSubnet(address, Number(bits), familyOf(address));
+  }
+  return list;
 }
 
 /** A `lookup` function for `node:http` that returns only public addresses. If there are none, the callback gets KafkaError PRIVATE_ADDRESS. */
 export const publicLookup: LookupFunction = (hostname, options, callback) => {
-  lookup(hostname, { ...options, all: true }, (error, addresses) => {
+  process.getBuiltinModule('node:dns').lookup(hostname, { ...options, all: true }, (error, addresses) => {
     if (error !== null) {
       callback(error, '', 0);
       return;
