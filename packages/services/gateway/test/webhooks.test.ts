@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 import { type Clock, silentLogger as logger, systemClock } from '@skarab/base';
 import { GatewayServer, parseWebhooks } from '@skarab/gateway';
 import { startBroker, type TestBroker } from '@skarab/testing';
-import { StreamRecords } from '../src/events/streams/stream-record.ts';
+import { StreamRecords } from '../src/records/stream-record.ts';
 import { OutgoingWebhookSender } from '../src/webhooks/outgoing-webhook.ts';
 import { checkSignature, standardHeaders } from '../src/webhooks/webhook-signatures.ts';
 

@@ -17,16 +17,8 @@ import { RequestLog } from './request-log.ts';
 import type { RequestSpan, RequestTracing } from './request-tracing.ts';
 import { type Route, type RouteMatch, RouteTable } from './route-table.ts';
 import { sendResponse } from './send-response.ts';
-import { SocketServer } from './socket-server.ts';
+import { SocketServer, type SocketRoute } from './socket-server.ts';
 import type { ServerCertificates } from './tls/server-certificates.ts';
-import type { WebSocketChannel } from './web-sockets.ts';
-
-/** Requests for `path` become WebSockets. */
-export interface SocketRoute {
-  readonly path: string;
-  /** Serves one connection, which is closed when the promise settles. */
-  readonly connect: (request: HttpRequest, socket: WebSocketChannel) => Promise<void>;
-}
 
 /** What the server passes to the handler of a `NodeRoute` besides Node's request and response. */
 export interface NodeRequestDetails {

@@ -20,9 +20,9 @@ export {
   type HttpServerOptions,
   type NodeRequestDetails,
   type NodeRoute,
-  type SocketRoute,
 } from './http-server.ts';
 export { type RequestTracing, requestTracing } from './request-tracing.ts';
 export { booleanOf, checkIgnoredProperties, isIgnoredRestriction } from './restricting-properties.ts';
 export { type Route, RouteTable } from './route-table.ts';
+export type { SocketRoute } from './socket-server.ts';
 export type { WebSocketChannel } from './web-sockets.ts';

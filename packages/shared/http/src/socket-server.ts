@@ -10,11 +10,17 @@ import { HttpError } from './http-error.ts';
 import type { HttpLimits } from './http-limits.ts';
 import { HttpRequest } from './http-request.ts';
 import type { HttpResponse } from './http-response.ts';
-import type { SocketRoute } from './http-server.ts';
 import type { RequestLog } from './request-log.ts';
 import { RouteTable } from './route-table.ts';
 import { sendResponse } from './send-response.ts';
 import type { WebSocketChannel, WebSockets } from './web-sockets.ts';
+
+/** Requests for `path` become WebSockets. */
+export interface SocketRoute {
+  readonly path: string;
+  /** Serves one connection, which is closed when the promise settles. */
+  readonly connect: (request: HttpRequest, socket: WebSocketChannel) => Promise<void>;
+}
 
 interface SocketServerOptions {
   readonly admission: Admission;

@@ -14,12 +14,12 @@ import { restErrorOf } from '../requests/kafka-failure.ts';
 import { kafkaRoute } from '../requests/kafka-route.ts';
 import { PartitionCheck } from '../requests/partition-check.ts';
 import { WritePermission } from '../requests/write-permission.ts';
-import type { GatewayContext } from '../server/gateway-context.ts';
-import { cloudEventsIn } from './cloud-event.ts';
-import type { KeyedWrites } from './idempotency/keyed-writes.ts';
-import { requestHash } from './idempotency/request-hash.ts';
-import { recordsFromJson } from './record-json.ts';
-import type { RecordToWrite, WrittenRecord } from './record-to-write.ts';
+import type { GatewayContext } from '../context/gateway-context.ts';
+import { cloudEventsIn } from '../records/cloud-event.ts';
+import type { KeyedWrites } from '../idempotency/keyed-writes.ts';
+import { requestHash } from '../idempotency/request-hash.ts';
+import { recordsFromJson } from '../records/record-json.ts';
+import type { RecordToWrite, WrittenRecord } from '../records/record-to-write.ts';
 
 const HEADER_PREFIX = 'header.';
 /** How long a request waits before it checks that its topic exists. The producer alone would wait a minute for a topic that is never created. */

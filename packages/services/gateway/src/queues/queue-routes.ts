@@ -7,14 +7,14 @@
  * ```
  */
 import { HttpError, json, type Route } from '@skarab/http';
-import { StreamRecords } from '../events/streams/stream-record.ts';
+import { StreamRecords } from '../records/stream-record.ts';
 import { jsonIn } from '../requests/json-body.ts';
 import { listIn } from '../requests/json-fields.ts';
 import { kafkaRoute } from '../requests/kafka-route.ts';
-import type { Feature, FeatureContext } from '../server/gateway-context.ts';
-import type { LeaseAction } from './leases.ts';
-import { DEFAULT_SECONDS, MAX_RECORDS, MAX_SECONDS } from './queue-limits.ts';
-import { isReceipt } from './queues.ts';
+import type { Feature, GatewayContext } from '../context/gateway-context.ts';
+import type { LeaseAction } from '../share-groups/leases.ts';
+import { DEFAULT_SECONDS, MAX_RECORDS, MAX_SECONDS } from '../share-groups/queue-limits.ts';
+import { isReceipt, type Queues } from '../share-groups/queues.ts';
 
 const ACTIONS: readonly (readonly [name: string, action: LeaseAction, summary: string])[] = [
   ['acknowledge', 'accept', 'Ends the work on acquired records'],
@@ -23,15 +23,14 @@ const ACTIONS: readonly (readonly [name: string, action: LeaseAction, summary: s
   ['renew', 'renew', 'Extends the time for acquired records'],
 ];
 
-export function queues(context: FeatureContext): Feature {
-  const all = context.queues;
+export function queueRoutes(context: GatewayContext, queues: Queues): Feature {
   const records = new StreamRecords(context.topicSchemas);
   const acquire = kafkaRoute(
     'POST',
     '/v1/topics/:topic/queues/:group/acquire',
     'Acquires records of a share group',
     async ({ caller, params, query, signal }) => {
-      const acquired = await all.acquire({
+      const acquired = await queues.acquire({
         caller,
         topic: params['topic']!,
         group: params['group']!,
@@ -41,7 +40,7 @@ export function queues(context: FeatureContext): Feature {
         lockMs: 1000 * numberIn(query, 'lock', DEFAULT_SECONDS.lock, MAX_SECONDS.lock),
       });
       const receipts = acquired.map(({ receipt }) => receipt);
-      if (signal.aborted) await all.settle(caller, receipts, 'release');
+      if (signal.aborted) await queues.settle(caller, receipts, 'release');
       const texts = await Promise.all(
         acquired.map(async ({ record, receipt }) => {
           const { json: text } = await records.read(record);
@@ -55,7 +54,7 @@ export function queues(context: FeatureContext): Feature {
     ([name, action, summary]): Route =>
       kafkaRoute('POST', `/v1/receipts/${name}`, summary, async (request) => {
         const receipts = receiptsIn(await jsonIn(await request.bytes()));
-        const expired = await all.settle(request.caller, receipts, action);
+        const expired = await queues.settle(request.caller, receipts, action);
         return json(expired.length === 0 ? 200 : 410, { done: receipts.length - expired.length, expired });
       }),
   );

@@ -1,7 +1,7 @@
 /** Converts Kafka's errors into errors of the REST API. */
 import { KafkaError } from '@skarab/base';
 import { HttpError } from '@skarab/http';
-import { RestError } from '../rest-proxy/rest-error.ts';
+import { RestError } from './rest-error.ts';
 
 /** The codes with which the cluster refuses a request's names, numbers or timing. They count as the client's fault. */
 const REFUSALS =

@@ -2,7 +2,7 @@
 import { KafkaError, nearest } from '@skarab/base';
 import { HttpError, type HttpRequest, type HttpResponse, type Route } from '@skarab/http';
 import { parametersOf } from '../openapi/v1-operations.ts';
-import { RestError } from '../rest-proxy/rest-error.ts';
+import { RestError } from './rest-error.ts';
 import { restErrorOf } from './kafka-failure.ts';
 
 /** The content types that a page of another origin can send without a preflight. Source: Fetch Standard, CORS-safelisted request-header. */

@@ -1,5 +1,5 @@
 import { type Admin, AdminError } from '@skarab/client';
-import { RestError } from '../rest-proxy/rest-error.ts';
+import { RestError } from './rest-error.ts';
 
 interface PlacedRecord {
   readonly partition?: number | undefined;

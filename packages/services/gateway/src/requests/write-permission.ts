@@ -3,7 +3,7 @@
  * so only this check keeps callers from registering and reading the schemas of other topics.
  */
 import { type Admin, AdminError } from '@skarab/client';
-import { RestError } from '../rest-proxy/rest-error.ts';
+import { RestError } from './rest-error.ts';
 
 /** Matches the key or value subject of a topic, in any context, and captures the topic. */
 const OF_TOPIC = /^(?::[^:]*:)?([\w.-]+)-(?:key|value)$/;

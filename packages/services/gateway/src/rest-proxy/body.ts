@@ -6,7 +6,7 @@
 import type { HttpRequest } from '@skarab/http';
 import { jsonIn } from '../requests/json-body.ts';
 import { type Fields, isFields } from '../requests/json-fields.ts';
-import { RestError } from './rest-error.ts';
+import { RestError } from '../requests/rest-error.ts';
 
 export type { Fields };
 

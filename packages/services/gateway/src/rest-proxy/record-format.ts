@@ -3,7 +3,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { JsonCodec, parseExactJson, type RegisteredSchema, type SchemaRegistry } from '@skarab/serde';
-import { RestError } from './rest-error.ts';
+import { RestError } from '../requests/rest-error.ts';
 
 /** The names of the formats in version 2. Version 3 spells them in capitals. */
 export const FORMATS = ['binary', 'json', 'avro', 'jsonschema', 'protobuf'] as const;

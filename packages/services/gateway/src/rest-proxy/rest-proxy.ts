@@ -1,4 +1,5 @@
-import type { Feature, GatewayContext } from '../server/gateway-context.ts';
+import { type RestProxySettings } from './rest-proxy-settings.ts';
+import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import { ConsumerInstances } from './consumers/consumer-instances.ts';
 import { RecordFormats } from './record-format.ts';
 import { consumerRoutes } from './v2/consumer-routes.ts';
@@ -6,8 +7,8 @@ import { topicRoutes } from './v2/topic-routes.ts';
 import { v3Routes } from './v3/v3-routes.ts';
 
 /** The API of Confluent's REST Proxy. */
-export function restProxy(context: GatewayContext): Feature {
-  const { clock, logger, restProxy: settings } = context;
+export function restProxy(context: GatewayContext, settings: RestProxySettings): Feature {
+  const { clock, logger } = context;
   const formats = new RecordFormats(context.schemas);
   const instances = new ConsumerInstances({ ...settings, clock, logger });
   return {

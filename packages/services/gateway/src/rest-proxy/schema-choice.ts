@@ -5,7 +5,7 @@
 import { KafkaError } from '@skarab/base';
 import { type RegisteredSchema, RegistryError, type SchemaDefinition, type SchemaRegistry } from '@skarab/serde';
 import type { WritePermission } from '../requests/write-permission.ts';
-import { RestError } from './rest-error.ts';
+import { RestError } from '../requests/rest-error.ts';
 
 /** Without an ID, a definition or a version, the latest version of the subject applies. */
 export interface SchemaChoice {

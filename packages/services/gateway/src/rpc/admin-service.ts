@@ -2,7 +2,7 @@
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { Code, ConnectError, type HandlerContext, type ServiceImpl } from '@connectrpc/connect';
 import type { Admin, ConfigResource, DescribedMember, GroupListing, TopicPartition } from '@skarab/client';
-import type { GatewayContext } from '../server/gateway-context.ts';
+import type { GatewayContext } from '../context/gateway-context.ts';
 import { callerIn } from './caller-value.ts';
 import {
   type AdminService,

@@ -1,12 +1,12 @@
 /**
  * Queues over share groups.
  */
+import { type RpcContext } from './rpc-context.ts';
 import { type Duration, durationMs } from '@bufbuild/protobuf/wkt';
 import { Code, ConnectError, type ServiceImpl } from '@connectrpc/connect';
-import type { LeaseAction } from '../queues/leases.ts';
-import { DEFAULT_SECONDS, MAX_RECORDS, MAX_SECONDS } from '../queues/queue-limits.ts';
-import { isReceipt } from '../queues/queues.ts';
-import type { FeatureContext } from '../server/gateway-context.ts';
+import type { LeaseAction } from '../share-groups/leases.ts';
+import { DEFAULT_SECONDS, MAX_RECORDS, MAX_SECONDS } from '../share-groups/queue-limits.ts';
+import { isReceipt } from '../share-groups/queues.ts';
 import { callerIn } from './caller-value.ts';
 import { AcknowledgeType, type QueueService } from './generated/skarab/v1/skarab_pb.ts';
 import { recordMessage } from './record-message.ts';
@@ -19,7 +19,7 @@ const ACTIONS: ReadonlyMap<AcknowledgeType, LeaseAction> = new Map([
   [AcknowledgeType.RENEW, 'renew'],
 ]);
 
-export function queueService({ queues }: FeatureContext): ServiceImpl<typeof QueueService> {
+export function queueService({ queues }: RpcContext): ServiceImpl<typeof QueueService> {
   return {
     async acquire({ topic, groupId, maxRecords = 1, wait, lock }, { values, signal, timeoutMs }) {
       const caller = callerIn(values);

@@ -1,18 +1,18 @@
 /** The RPC service that produces records and subscribes to topics. */
+import { type RpcContext } from './rpc-context.ts';
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { timestampDate, timestampFromMs, timestampMs } from '@bufbuild/protobuf/wkt';
 import { Code, ConnectError, type ServiceImpl } from '@connectrpc/connect';
 import { finishInTurns } from '@skarab/base';
 import type { Caller } from '@skarab/http';
-import { requestHash } from '../events/idempotency/request-hash.ts';
-import type { RecordToWrite, WrittenRecord } from '../events/record-to-write.ts';
-import { positionsFromText } from '../events/streams/positions.ts';
-import type { StreamRecord } from '../events/streams/stream-record.ts';
+import { requestHash } from '../idempotency/request-hash.ts';
+import type { RecordToWrite, WrittenRecord } from '../records/record-to-write.ts';
+import { positionsFromText } from '../streams/positions.ts';
+import type { StreamRecord } from '../records/stream-record.ts';
 import { OrderedResults, type StartedWork } from '../requests/ordered-results.ts';
 import { PartitionCheck } from '../requests/partition-check.ts';
 import { untilAborted, untilExpired, untilStopped } from '../requests/stream-ends.ts';
 import { WritePermission } from '../requests/write-permission.ts';
-import type { FeatureContext } from '../server/gateway-context.ts';
 import { callerIn } from './caller-value.ts';
 import type {
   NewRecord,
@@ -39,7 +39,7 @@ interface CheckedRecords {
 }
 
 /** Streams end when `stopping` aborts. */
-export function recordService(context: FeatureContext, stopping: AbortSignal): ServiceImpl<typeof RecordService> {
+export function recordService(context: RpcContext, stopping: AbortSignal): ServiceImpl<typeof RecordService> {
   return {
     produce: (request, { values, signal }) => {
       const caller = callerIn(values);
@@ -87,7 +87,7 @@ export function recordService(context: FeatureContext, stopping: AbortSignal): S
 }
 
 /** Errors: ConnectError, HttpError, RestError, AdminError. */
-async function recordsIn(context: FeatureContext, caller: Caller, request: ProduceRequest): Promise<CheckedRecords> {
+async function recordsIn(context: RpcContext, caller: Caller, request: ProduceRequest): Promise<CheckedRecords> {
   const { topic, idempotencyKey } = request;
   if (topic === '') throw new ConnectError('topic is missing', Code.InvalidArgument);
   if (request.records.length > MAX_RECORDS)
@@ -104,7 +104,7 @@ async function recordsIn(context: FeatureContext, caller: Caller, request: Produ
 
 /** Produces the records. Without an idempotency key, it queues them before its first await. Errors: ConnectError, HttpError, ClientError, AdminError. */
 async function write(
-  context: FeatureContext,
+  context: RpcContext,
   caller: Caller,
   { topic, idempotencyKey }: ProduceRequest,
   { records, request }: CheckedRecords,
@@ -126,7 +126,7 @@ async function write(
 
 /** Starts one request of a stream. The next request waits for the returned promise, which keeps the order of requests without an idempotency key. */
 async function startWrite(
-  context: FeatureContext,
+  context: RpcContext,
   caller: Caller,
   request: ProduceRequest,
 ): Promise<StartedWork<MessageInitShape<typeof ProduceStreamResponseSchema>>> {

@@ -1,9 +1,9 @@
 /** Serves the RPC services that packages/services/gateway/proto defines. */
+import { type RpcContext } from './rpc-context.ts';
 import { createConnectRouter, createContextValues, type Interceptor } from '@connectrpc/connect';
 import { compressionGzip } from '@connectrpc/connect-node';
 import type { Logger } from '@skarab/base';
 import type { Incoming, NodeRequestDetails, Outgoing } from '@skarab/http';
-import type { FeatureContext } from '../server/gateway-context.ts';
 import { adminService } from './admin-service.ts';
 import { CallDispatcher } from './call-dispatcher.ts';
 import { setCaller } from './caller-value.ts';
@@ -21,7 +21,7 @@ export class RpcServer {
   readonly #dispatcher: CallDispatcher;
 
   /** Streams end when `stopping` aborts. */
-  constructor(context: FeatureContext, stopping: AbortSignal) {
+  constructor(context: RpcContext, stopping: AbortSignal) {
     const { handlers } = createConnectRouter({
       acceptCompression: [compressionGzip],
       readMaxBytes: MAX_MESSAGE_BYTES,

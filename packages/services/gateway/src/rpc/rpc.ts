@@ -1,13 +1,14 @@
 /**
  * Kafka for clients that speak gRPC, gRPC-Web or Connect. Their libraries are loaded with the first call.
  */
+import { type RpcContext } from './rpc-context.ts';
 import { HttpError, type Incoming, type NodeRequestDetails, type Outgoing } from '@skarab/http';
-import type { Feature, FeatureContext } from '../server/gateway-context.ts';
+import type { Feature } from '../context/gateway-context.ts';
 import type { RpcServer } from './rpc-server.ts';
 
 const PREFIXES = ['/skarab.v1.', '/grpc.reflection.'];
 
-export function rpc(context: FeatureContext): Feature {
+export function rpc(context: RpcContext): Feature {
   const stopping = new AbortController();
   let server: Promise<RpcServer> | undefined;
   const start = async (): Promise<RpcServer> => {

@@ -6,18 +6,15 @@ import { SchemaRegistry, type SchemaRegistryOptions } from '@skarab/serde';
 import { MetricsRegistry } from '@skarab/telemetry';
 import { CallerClients, type PasswordMechanism } from '../callers/caller-clients.ts';
 import type { TokenMechanism } from '../callers/caller-tokens.ts';
-import { KeyedWrites } from '../events/idempotency/keyed-writes.ts';
-import { TopicStreams } from '../events/streams/topic-streams.ts';
-import { TopicSchemas } from '../events/topic-schemas.ts';
+import { TopicSchemas } from '../records/topic-schemas.ts';
 import { GatewayNodes } from '../nodes/gateway-nodes.ts';
 import { indexRoute } from '../openapi/index-route.ts';
 import { openApiRoute } from '../openapi/openapi-document.ts';
-import { Queues } from '../queues/queues.ts';
-import { renderError } from '../rest-proxy/rest-error.ts';
+import { renderError } from '../requests/rest-error.ts';
 import { type RestProxySettings, restProxyDefaults } from '../rest-proxy/rest-proxy-settings.ts';
 import type { WebhookOptions } from '../webhooks/webhook-options.ts';
-import { FEATURES } from './features.ts';
-import type { Feature, GatewayContext } from './gateway-context.ts';
+import { startFeatures } from './features.ts';
+import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import { KafkaHealth } from './kafka-health.ts';
 
 /** The options of `GatewayServer.start`. */
@@ -123,19 +120,15 @@ export class GatewayServer implements AsyncDisposable {
       clock,
       logger,
       topicSchemas: schemas && new TopicSchemas(schemas, clock),
-      restProxy: { ...restProxyDefaults, ...options.restProxy },
-      webhooks: options.webhooks ?? {},
       baseUrl: ({ headers }) => {
         const host = headers.host ?? headers[':authority'];
         return options.advertisedUrl ?? (host === undefined ? this.url : `${this.#scheme}://${host}`);
       },
     };
-    const shared = {
-      streams: new TopicStreams(context),
-      keyedWrites: new KeyedWrites(context),
-      queues: new Queues(context),
-    };
-    this.#features = [...FEATURES.map((feature) => feature({ ...context, ...shared })), ...Object.values(shared)];
+    this.#features = startFeatures(context, {
+      restProxy: { ...restProxyDefaults, ...options.restProxy },
+      webhooks: options.webhooks ?? {},
+    });
     const health = new KafkaHealth({ admin: () => this.#clients.of(ANONYMOUS_CALLER).admin(), clock, logger });
     const featureRoutes = this.#features.flatMap((feature) => feature.routes ?? []);
     const routes = [

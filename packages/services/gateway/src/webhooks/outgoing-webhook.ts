@@ -6,8 +6,8 @@
  */
 import type { Clock, Logger } from '@skarab/base';
 import type { Consumer, ConsumerBatch, ConsumerRecord, Kafka, Producer } from '@skarab/client';
-import { recordToEvent } from '../events/cloud-event.ts';
-import type { StreamRecords } from '../events/streams/stream-record.ts';
+import { recordToEvent } from '../records/cloud-event.ts';
+import type { StreamRecords } from '../records/stream-record.ts';
 import { type Delivery, WebhookEndpoint } from './webhook-endpoint.ts';
 import type { OutgoingWebhook } from './webhook-options.ts';
 import { standardHeaders } from './webhook-signatures.ts';

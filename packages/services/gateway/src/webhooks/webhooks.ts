@@ -1,19 +1,20 @@
 /**
  * Webhooks in both directions, as `WebhookOptions` describes them.
  */
+import { type WebhookOptions } from './webhook-options.ts';
 import { ANONYMOUS_CALLER, HttpError, json } from '@skarab/http';
-import type { KeyedWrites } from '../events/idempotency/keyed-writes.ts';
-import { StreamRecords } from '../events/streams/stream-record.ts';
+import type { KeyedWrites } from '../idempotency/keyed-writes.ts';
+import { StreamRecords } from '../records/stream-record.ts';
 import { kafkaRoute } from '../requests/kafka-route.ts';
-import type { Feature, GatewayContext } from '../server/gateway-context.ts';
+import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import { OutgoingWebhookSender } from './outgoing-webhook.ts';
 import { checkSignature, checkSignatureHeaders } from './webhook-signatures.ts';
 
 /** Headers of a message that are kept with its record. */
 const KEPT_HEADERS = ['content-type', 'x-github-event'];
 
-export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites): Feature {
-  const { clients, clock, logger, topicSchemas, webhooks: options } = context;
+export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites, options: WebhookOptions): Feature {
+  const { clients, clock, logger, topicSchemas } = context;
   const incoming = new Map(Object.entries(options.incoming ?? {}));
   const records = new StreamRecords(topicSchemas);
   const { kafka } = clients.of(ANONYMOUS_CALLER);

@@ -3,39 +3,7 @@
  *
  * Source: the entities Metadata, Rule and RuleSet of Confluent's client for Java, which has the Apache licence.
  */
-import type { SchemaContent, SubjectConfig } from './registry-record.ts';
-
-type Lists = Readonly<Record<string, readonly string[]>>;
-type Texts = Readonly<Record<string, string>>;
-
-export interface Metadata {
-  /** The tags for each path in the schema. */
-  readonly tags?: Lists | undefined;
-  readonly properties?: Texts | undefined;
-  /** The names of the properties that are sensitive. */
-  readonly sensitive?: readonly string[] | undefined;
-}
-
-export interface Rule {
-  readonly name: string;
-  readonly doc?: string | undefined;
-  readonly kind?: string | undefined;
-  readonly mode?: string | undefined;
-  readonly type?: string | undefined;
-  readonly tags?: readonly string[] | undefined;
-  readonly params?: Texts | undefined;
-  readonly expr?: string | undefined;
-  readonly onSuccess?: string | undefined;
-  readonly onFailure?: string | undefined;
-  readonly disabled?: boolean | undefined;
-}
-
-export const RULE_LISTS = ['migrationRules', 'domainRules', 'encodingRules'] as const;
-
-export type RuleSet = { readonly [List in (typeof RULE_LISTS)[number]]?: readonly Rule[] | undefined } & {
-  /** Where the rules are enforced. The registry only stores this value. */
-  readonly enableAt?: string | undefined;
-};
+import { type SchemaContent, type SubjectConfig, type Metadata, type Rule, RULE_LISTS, type RuleSet } from './registry-record.ts';
 
 /** Returns the schema with the contract to register. The client's metadata and rules take precedence over the defaults, and the overrides over both. */
 export function withContract(config: SubjectConfig, content: SchemaContent): SchemaContent {

@@ -4,7 +4,6 @@
  */
 import type { SchemaReference, SchemaType } from '@skarab/schemas';
 import { type Association, type AssociationKey, keyOf } from './association-table.ts';
-import type { Metadata, RuleSet } from './data-contract.ts';
 
 export const COMPATIBILITY_LEVELS = [
   'NONE',
@@ -19,6 +18,38 @@ export type CompatibilityLevel = (typeof COMPATIBILITY_LEVELS)[number];
 
 export const COMPATIBILITY_POLICIES = ['STRICT', 'LENIENT'] as const;
 export type CompatibilityPolicy = (typeof COMPATIBILITY_POLICIES)[number];
+
+type Lists = Readonly<Record<string, readonly string[]>>;
+type Texts = Readonly<Record<string, string>>;
+
+export interface Metadata {
+  /** The tags for each path in the schema. */
+  readonly tags?: Lists | undefined;
+  readonly properties?: Texts | undefined;
+  /** The names of the properties that are sensitive. */
+  readonly sensitive?: readonly string[] | undefined;
+}
+
+export interface Rule {
+  readonly name: string;
+  readonly doc?: string | undefined;
+  readonly kind?: string | undefined;
+  readonly mode?: string | undefined;
+  readonly type?: string | undefined;
+  readonly tags?: readonly string[] | undefined;
+  readonly params?: Texts | undefined;
+  readonly expr?: string | undefined;
+  readonly onSuccess?: string | undefined;
+  readonly onFailure?: string | undefined;
+  readonly disabled?: boolean | undefined;
+}
+
+export const RULE_LISTS = ['migrationRules', 'domainRules', 'encodingRules'] as const;
+
+export type RuleSet = { readonly [List in (typeof RULE_LISTS)[number]]?: readonly Rule[] | undefined } & {
+  /** Where the rules are enforced. The registry only stores this value. */
+  readonly enableAt?: string | undefined;
+};
 
 /** The settings of a subject or context. Unknown fields from the topic are preserved, because another registry may need them. */
 export interface SubjectConfig {

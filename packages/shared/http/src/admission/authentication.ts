@@ -7,7 +7,6 @@ import { type BearerCheck, type CertificatePrincipal, USER_TYPE } from '@skarab/
 import { ANONYMOUS_CALLER, type Caller } from '../caller.ts';
 import { HttpError } from '../http-error.ts';
 import type { Incoming } from '../http-port.ts';
-import type { HttpRequest } from '../http-request.ts';
 import { networkOf } from './client-network.ts';
 import { isOnBehalf, type NodeTrust } from './node-trust.ts';
 import { type PasswordLogin, PasswordLogins } from './password-logins.ts';
@@ -31,6 +30,12 @@ export interface AuthenticationOptions {
 
 /** Limits the pending checks of tokens. They pile up only while the identity provider's keys are being loaded. */
 const MAX_TOKEN_CHECKS = 10_000;
+
+interface ForwardedRequest {
+  readonly caller: Caller;
+  readonly method: string;
+  readonly url: string;
+}
 
 type Checked = Parameters<Parameters<BearerCheck>[1]>[0];
 
@@ -71,7 +76,7 @@ export class Authentication {
    * Returns the headers that a forwarded request needs besides `authorization`, so that another node identifies the same caller. Returns undefined if that is
    * impossible, because the other node would mistake this node's certificate for the caller's.
    */
-  forwardingHeaders({ caller, method, url }: HttpRequest): Readonly<Record<string, string>> | undefined {
+  forwardingHeaders({ caller, method, url }: ForwardedRequest): Readonly<Record<string, string>> | undefined {
     const { nodes, certificates } = this.#options;
     if (nodes !== undefined) return nodes.headersFor(caller.principal, method, url);
     return certificates === undefined || caller.credentials !== undefined ? {} : undefined;

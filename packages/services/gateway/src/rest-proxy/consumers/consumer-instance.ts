@@ -6,7 +6,7 @@
 import type { Clock } from '@skarab/base';
 import type { Consumer, ConsumerRecord, OffsetToCommit, TopicPartition } from '@skarab/client';
 import type { Format, RecordFormats } from '../record-format.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { BatchTaker, type TakenBatch } from './batch-taker.ts';
 
 export interface InstanceSettings {

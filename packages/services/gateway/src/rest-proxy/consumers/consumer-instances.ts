@@ -2,7 +2,7 @@
 import type { Clock, Logger, Timer } from '@skarab/base';
 import { ANONYMOUS_CALLER } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import type { ConsumerInstance } from './consumer-instance.ts';
 
 interface Entry {

@@ -6,7 +6,7 @@ import { type Clock, KafkaError } from '@skarab/base';
 import type { ConsumerOptions, Kafka } from '@skarab/client';
 import { fieldsOf, integerIn, textIn } from '../body.ts';
 import { FORMATS, type RecordFormats } from '../record-format.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import type { RestProxySettings } from '../rest-proxy-settings.ts';
 import { ConsumerInstance, type OpenConsumer } from './consumer-instance.ts';
 

@@ -4,13 +4,13 @@
 import type { HttpRequest, Route } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
 import type { LastingLogin } from '../../callers/caller-clients.ts';
-import type { GatewayContext } from '../../server/gateway-context.ts';
+import type { GatewayContext } from '../../context/gateway-context.ts';
 import { readBody, textIn } from '../body.ts';
 import type { ConsumerInstance } from '../consumers/consumer-instance.ts';
 import type { ConsumerInstances, InstanceName } from '../consumers/consumer-instances.ts';
 import { createInstance } from '../consumers/create-instance.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import type { RestProxySettings } from '../rest-proxy-settings.ts';
 import { responseType } from './content-type.ts';
 import { type InstanceRoute, offsetRoutes } from './offset-routes.ts';

@@ -2,7 +2,7 @@
  * The offsets that a consumer instance has committed, and its positions.
  */
 import type { HttpRequest, Route } from '@skarab/http';
-import type { GatewayContext } from '../../server/gateway-context.ts';
+import type { GatewayContext } from '../../context/gateway-context.ts';
 import { readBody } from '../body.ts';
 import { type ConsumerInstance, nameOf } from '../consumers/consumer-instance.ts';
 import { offsetsIn, partitionsIn } from './partition-fields.ts';

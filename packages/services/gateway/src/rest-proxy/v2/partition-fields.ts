@@ -1,7 +1,7 @@
 /** Partitions in the bodies of requests. Errors: RestError 400, 422. */
 import type { TopicPartition } from '@skarab/client';
 import { countIn, type Fields, fieldsOf, integerFrom, listIn, required, textIn } from '../body.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 
 export interface PartitionOffset extends TopicPartition {
   readonly offset: number;

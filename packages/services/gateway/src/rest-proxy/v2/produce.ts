@@ -9,7 +9,7 @@ import { PartitionCheck } from '../../requests/partition-check.ts';
 import { WritePermission } from '../../requests/write-permission.ts';
 import { countIn, type Fields, fieldsOf, listIn, pathNumber, readBody, textIn } from '../body.ts';
 import { type Encode, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { findSchema } from '../schema-choice.ts';
 import { requestFormat } from './content-type.ts';
 import { bodyFields } from './partition-fields.ts';

@@ -1,10 +1,10 @@
 import type { PartitionDescription } from '@skarab/client';
 import type { HttpRequest, Route } from '@skarab/http';
 import type { CallerClient } from '../../callers/caller-client.ts';
-import type { GatewayContext } from '../../server/gateway-context.ts';
+import type { GatewayContext } from '../../context/gateway-context.ts';
 import { pathNumber } from '../body.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { produce } from './produce.ts';
 import { v2Route } from './v2-route.ts';
 

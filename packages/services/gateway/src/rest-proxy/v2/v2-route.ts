@@ -1,6 +1,6 @@
 import { type HttpRequest, type HttpResponse, type Route, text } from '@skarab/http';
 import { restErrorOf } from '../../requests/kafka-failure.ts';
-import { renderError } from '../rest-error.ts';
+import { renderError } from '../../requests/rest-error.ts';
 import { responseType } from './content-type.ts';
 
 /** A handler returns this to respond with a body and a status other than 200. */

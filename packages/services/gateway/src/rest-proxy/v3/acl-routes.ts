@@ -1,7 +1,7 @@
 import type { Acl, AclBinding, AclFilter } from '@skarab/client';
 import { aclNames } from '@skarab/security';
 import { type Fields, fieldsOf, listIn, required, textIn } from '../body.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import type { Resource, Resources } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 

@@ -4,7 +4,7 @@
 import { mapSliced, systemClock } from '@skarab/base';
 import { fieldsOf, listIn, readBody, required } from '../body.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { type NewRecord, RECORD_FIELDS, recordIn } from './new-record.ts';
 import { RecordWriter, type Report } from './record-writer.ts';
 import type { V3Routes } from './v3-route.ts';

@@ -1,7 +1,7 @@
 import type { DescribedNode } from '@skarab/client';
 import { json } from '@skarab/http';
 import { remainingResults } from '../remaining-results.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { replicaResource } from './partition-routes.ts';
 import type { Resource, Resources } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';

@@ -3,7 +3,7 @@
  */
 import type { ConfigChange, ConfigEntry, ConfigResource, DescribedResource } from '@skarab/client';
 import { fieldsOf, flagIn, listIn, required, textIn } from '../body.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { findBroker } from './cluster-routes.ts';
 import type { Resource, ResourcePath, Resources } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';

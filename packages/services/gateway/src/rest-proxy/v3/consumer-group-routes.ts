@@ -1,7 +1,7 @@
 /** The routes for consumer groups, their members and their lag. */
 import type { Admin, ConsumerGroupDescription, ConsumerGroupMember, TopicPartition } from '@skarab/client';
 import { remainingResults } from '../remaining-results.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import type { Resource, ResourcePath, Resources } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { type Fields, fieldsOf, integerIn, listIn, required, textIn } from '../body.ts';
 import { isBase64 } from '../record-format.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { fieldIn, type NewField } from './record-fields.ts';
 
 export interface NewRecord {

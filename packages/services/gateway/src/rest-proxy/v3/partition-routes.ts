@@ -1,6 +1,6 @@
 /** The routes for partitions, their replicas and their reassignments. */
 import type { OngoingReassignment, PartitionDescription } from '@skarab/client';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import type { Resource, Resources } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 

@@ -6,7 +6,7 @@ import { Buffer } from 'node:buffer';
 import type { WritePermission } from '../../requests/write-permission.ts';
 import { countIn, type Fields, fieldsOf, textIn } from '../body.ts';
 import { type Encode, FORMATS, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { findSchema, type SchemaChoice } from '../schema-choice.ts';
 
 export type NewField = { readonly data: unknown } & (

@@ -12,7 +12,7 @@ import { OrderedResults, type StartedWork } from '../../requests/ordered-results
 import { untilExpired } from '../../requests/stream-ends.ts';
 import { checkType, fieldsOf } from '../body.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { JsonSplitter } from './json-splitter.ts';
 import { RECORD_FIELDS, recordIn } from './new-record.ts';
 import { failureReport, RecordWriter, type Report } from './record-writer.ts';

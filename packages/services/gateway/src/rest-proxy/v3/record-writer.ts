@@ -5,7 +5,7 @@ import { reasonOf, restErrorOf } from '../../requests/kafka-failure.ts';
 import { PartitionCheck } from '../../requests/partition-check.ts';
 import { WritePermission } from '../../requests/write-permission.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import type { NewRecord } from './new-record.ts';
 import { encodeField } from './record-fields.ts';
 import type { V3Call } from './v3-route.ts';

@@ -3,7 +3,7 @@ import { json } from '@skarab/http';
 import { isFields } from '../../requests/json-fields.ts';
 import { countIn, type Fields, fieldsOf, flagIn, integerFrom, integerIn, listIn, required, textIn } from '../body.ts';
 import { remainingResults } from '../remaining-results.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { valueIn } from './config-routes.ts';
 import type { Resource, Resources } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';

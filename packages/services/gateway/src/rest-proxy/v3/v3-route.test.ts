@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HttpRequest } from '@skarab/http';
-import type { GatewayContext } from '../../server/gateway-context.ts';
+import type { GatewayContext } from '../../context/gateway-context.ts';
 import { type V3Call, V3Routes } from './v3-route.ts';
 
 test('a long request keeps the clients of its caller open', async () => {

@@ -5,9 +5,9 @@ import type { Admin } from '@skarab/client';
 import { type HttpRequest, type HttpResponse, json, type Route } from '@skarab/http';
 import type { CallerClient } from '../../callers/caller-client.ts';
 import { restErrorOf } from '../../requests/kafka-failure.ts';
-import type { GatewayContext } from '../../server/gateway-context.ts';
+import type { GatewayContext } from '../../context/gateway-context.ts';
 import { type Fields, fieldsOf, readBody } from '../body.ts';
-import { RestError } from '../rest-error.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { Resources } from './resources.ts';
 
 /** A request about a cluster. */

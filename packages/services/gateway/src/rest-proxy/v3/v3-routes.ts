@@ -1,5 +1,5 @@
 import type { Route } from '@skarab/http';
-import type { GatewayContext } from '../../server/gateway-context.ts';
+import type { GatewayContext } from '../../context/gateway-context.ts';
 import type { RecordFormats } from '../record-format.ts';
 import { addAclRoutes } from './acl-routes.ts';
 import { addBatchRoutes } from './batch-routes.ts';

@@ -1,7 +1,8 @@
 /** Reads the fields of a request's body. Each function returns undefined for a missing value. Errors: RestError 400 for a value of a wrong type. */
+import { type Metadata, type RuleSet, RULE_LISTS } from '../registry-record.ts';
 import type { SchemaReference, SchemaTags } from '@skarab/schemas';
 import { LIFECYCLES, type Lifecycle } from '../association-table.ts';
-import { canonicalMetadata, canonicalRules, type Metadata, RULE_LISTS, type RuleSet } from '../data-contract.ts';
+import { canonicalMetadata, canonicalRules } from '../data-contract.ts';
 import { RestError } from '../rest-error.ts';
 import { checkRules } from '../rule-checks.ts';
 

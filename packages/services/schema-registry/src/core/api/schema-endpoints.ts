@@ -1,5 +1,5 @@
 /** `/schemas` and `/contexts`: schemas by their IDs. */
-import { RULE_LISTS } from '../data-contract.ts';
+import { RULE_LISTS } from '../registry-record.ts';
 import { contextOf, DEFAULT_CONTEXT, inContext, isContext } from '../qualified-subject.ts';
 import type { RegistryState, StoredSchema, SubjectVersion } from '../registry-state.ts';
 import { schemaNotFound } from '../rest-error.ts';

@@ -16,8 +16,6 @@
  * schema is found by its ID if the caller may read one of its subjects. A schema in a request may only reference subjects that the caller may read.
  */
 import { RestError } from '../rest-error.ts';
-import type { ApiCall } from './api-call.ts';
-import type { Endpoint } from './endpoint.ts';
 
 export const SUBJECT_OPERATIONS = ['Read', 'Write', 'Delete', 'ReadCompatibility', 'WriteCompatibility'] as const;
 export type SubjectOperation = (typeof SUBJECT_OPERATIONS)[number];
@@ -25,10 +23,17 @@ export type SubjectOperation = (typeof SUBJECT_OPERATIONS)[number];
 /** Returns whether the caller may perform the operation on the subject. */
 export type SubjectAccess = (operation: SubjectOperation, subject: string) => boolean;
 
+/** The part of `ApiCall` that decides on access. */
+interface SubjectCall {
+  readonly access: SubjectAccess;
+  readonly subject: string;
+  readonly givenSubject: string;
+}
+
 export const fullAccess: SubjectAccess = () => true;
 
 /** Errors: RestError 40301 unless the caller may perform the operation of the endpoint. */
-export function checkAccess({ method, path }: Pick<Endpoint, 'method' | 'path'>, call: ApiCall): void {
+export function checkAccess({ method, path }: { readonly method: string; readonly path: string }, call: SubjectCall): void {
   if (path === '/contexts/:context') checkOperation(call.access, 'WriteCompatibility', call.givenSubject);
   const [, area = '', rest = ''] =
     /^(?:\/contexts\/:context)?\/(subjects|config|mode|compatibility)(.*)$/.exec(path) ?? [];

@@ -1,7 +1,7 @@
 /** `/subjects`: registration, lookup and deletion. */
 
+import { type Metadata } from '../registry-record.ts';
 import type { Steps } from '@skarab/base';
-import type { Metadata } from '../data-contract.ts';
 import { deleteSubject, deleteVersion } from '../deletion.ts';
 import { contextOf } from '../qualified-subject.ts';
 import { findRegistered, type NewSchema, register } from '../registration.ts';

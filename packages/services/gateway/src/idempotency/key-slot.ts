@@ -7,7 +7,7 @@
 import type { Clock } from '@skarab/base';
 import type { Kafka, OpenTransaction, Producer } from '@skarab/client';
 import { HttpError } from '@skarab/http';
-import type { RecordToWrite, WrittenRecord } from '../record-to-write.ts';
+import type { RecordToWrite, WrittenRecord } from '../records/record-to-write.ts';
 import { KEY_TOPIC, type KeyLog, type KeyOutcome } from './key-log.ts';
 
 export interface KeyedRequest {

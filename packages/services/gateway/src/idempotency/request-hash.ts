@@ -1,8 +1,8 @@
 /** Hashes the records of a request, so that the reuse of an idempotency key for a different request is detected. Pure. */
 import { createHash } from 'node:crypto';
 import type { Steps } from '@skarab/base';
-import { packRecord } from '../packed-record.ts';
-import type { RecordToWrite } from '../record-to-write.ts';
+import { packRecord } from '../records/packed-record.ts';
+import type { RecordToWrite } from '../records/record-to-write.ts';
 
 /** How many bytes are hashed before yielding to the event loop. A longer string is still hashed in one piece. */
 export const TURN_BYTES = 256 << 10;

@@ -3,7 +3,7 @@ import type { Kafka } from '@skarab/client';
 import type { LogReader } from './log-reader.ts';
 import { type Positions, positionsToText } from './positions.ts';
 import type { RecentRecords } from './recent-records.ts';
-import type { StreamRecord } from './stream-record.ts';
+import type { StreamRecord } from '../records/stream-record.ts';
 import type { TopicTail } from './topic-tail.ts';
 
 export interface StreamSource {

@@ -4,7 +4,7 @@
  * Entries are numbered in the order of their arrival, so a reader only has to remember the number of its next entry.
  */
 import type { Positions } from './positions.ts';
-import type { StreamRecord } from './stream-record.ts';
+import type { StreamRecord } from '../records/stream-record.ts';
 
 export class RecentRecords {
   readonly #maxBytes: number;

@@ -2,8 +2,8 @@
  * A record as it is sent to the readers of a topic.
  */
 import type { ConsumerRecord } from '@skarab/client';
-import { type DecodedFields, recordToJson } from '../record-json.ts';
-import type { TopicSchemas } from '../topic-schemas.ts';
+import { type DecodedFields, recordToJson } from './record-json.ts';
+import type { TopicSchemas } from './topic-schemas.ts';
 
 export interface StreamRecord {
   readonly record: ConsumerRecord;

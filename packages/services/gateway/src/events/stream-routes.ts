@@ -7,14 +7,14 @@
  * Each event has an ID with which another request continues exactly there.
  */
 import { HttpError, type HttpRequest, type HttpResponse, type SocketRoute, type WebSocketChannel } from '@skarab/http';
-import { restErrorOf } from '../../requests/kafka-failure.ts';
-import { checkParameters, kafkaRoute, v1ErrorOf } from '../../requests/kafka-route.ts';
-import { untilExpired } from '../../requests/stream-ends.ts';
-import type { Feature, GatewayContext } from '../../server/gateway-context.ts';
-import { recordToEvent } from '../cloud-event.ts';
+import { restErrorOf } from '../requests/kafka-failure.ts';
+import { checkParameters, kafkaRoute, v1ErrorOf } from '../requests/kafka-route.ts';
+import { untilExpired } from '../requests/stream-ends.ts';
+import type { Feature, GatewayContext } from '../context/gateway-context.ts';
+import { recordToEvent } from '../records/cloud-event.ts';
 import { recordFilter } from './record-filter.ts';
-import type { StreamRecord } from './stream-record.ts';
-import type { OpenStream, TopicStreams } from './topic-streams.ts';
+import type { StreamRecord } from '../records/stream-record.ts';
+import type { OpenStream, TopicStreams } from '../streams/topic-streams.ts';
 
 const PATH = '/v1/topics/:topic/records';
 const HEADERS = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
 import { test } from 'node:test';
 import { finishNow } from '@skarab/base';
-import type { RecordToWrite } from '../record-to-write.ts';
+import type { RecordToWrite } from '../records/record-to-write.ts';
 import { requestHash, TURN_BYTES } from './request-hash.ts';
 
 const hashOf = (...records: RecordToWrite[]): string => finishNow(requestHash(records));

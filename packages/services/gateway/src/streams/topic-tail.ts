@@ -13,7 +13,7 @@ import type { Admin, Consumer, Kafka } from '@skarab/client';
 import { HttpError } from '@skarab/http';
 import type { Positions } from './positions.ts';
 import { RecentRecords } from './recent-records.ts';
-import type { StreamRecords } from './stream-record.ts';
+import type { StreamRecords } from '../records/stream-record.ts';
 
 export interface TopicTailOptions {
   readonly topic: string;

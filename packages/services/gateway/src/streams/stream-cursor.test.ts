@@ -7,7 +7,7 @@ import type { LogRange } from './log-reader.ts';
 import { positionsFromText } from './positions.ts';
 import { RecentRecords } from './recent-records.ts';
 import { StreamCursor } from './stream-cursor.ts';
-import type { StreamRecord } from './stream-record.ts';
+import type { StreamRecord } from '../records/stream-record.ts';
 
 const PARTITIONS = 3;
 /** Room for ten records. */

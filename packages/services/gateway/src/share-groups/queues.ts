@@ -15,7 +15,7 @@ import { ANONYMOUS_CALLER, type Caller, HttpError } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
 import type { CallerClient } from '../callers/caller-client.ts';
 import { hasPlace } from '../callers/reserved-places.ts';
-import type { GatewayContext } from '../server/gateway-context.ts';
+import type { GatewayContext } from '../context/gateway-context.ts';
 import { type LeaseAction, Leases } from './leases.ts';
 import { openQueue, type QueueName } from './open-queue.ts';
 

@@ -2,7 +2,7 @@
 import type { Clock } from '@skarab/base';
 import type { Consumer, Kafka } from '@skarab/client';
 import type { Positions } from './positions.ts';
-import type { StreamRecord, StreamRecords } from './stream-record.ts';
+import type { StreamRecord, StreamRecords } from '../records/stream-record.ts';
 
 export interface LogRange {
   readonly kafka: Kafka;

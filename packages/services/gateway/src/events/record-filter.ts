@@ -1,8 +1,8 @@
 /**
  * Selects records by their key and headers: `?key=customer-7&header.region=eu`.
  */
-import { keyTextOf } from '../record-json.ts';
-import type { StreamRecord } from './stream-record.ts';
+import { keyTextOf } from '../records/record-json.ts';
+import type { StreamRecord } from '../records/stream-record.ts';
 
 export type RecordFilter = (record: StreamRecord) => boolean;
 

@@ -2,13 +2,8 @@ import type { Clock, Logger } from '@skarab/base';
 import type { HttpRequest, NodeRoute, Route, SocketRoute } from '@skarab/http';
 import type { SchemaRegistry } from '@skarab/serde';
 import type { CallerClients } from '../callers/caller-clients.ts';
-import type { KeyedWrites } from '../events/idempotency/keyed-writes.ts';
-import type { TopicStreams } from '../events/streams/topic-streams.ts';
-import type { TopicSchemas } from '../events/topic-schemas.ts';
+import type { TopicSchemas } from '../records/topic-schemas.ts';
 import type { GatewayNodes } from '../nodes/gateway-nodes.ts';
-import type { Queues } from '../queues/queues.ts';
-import type { RestProxySettings } from '../rest-proxy/rest-proxy-settings.ts';
-import type { WebhookOptions } from '../webhooks/webhook-options.ts';
 
 /** The services and settings that all parts of the gateway share. */
 export interface GatewayContext {
@@ -20,17 +15,8 @@ export interface GatewayContext {
   readonly topicSchemas: TopicSchemas | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
-  readonly restProxy: RestProxySettings;
-  readonly webhooks: WebhookOptions;
   /** Returns the base of the URLs in responses, such as `http://gateway:8082`. */
   baseUrl(request: HttpRequest): string;
-}
-
-/** The context that every feature receives. It adds the components that hold connections and leases, which features share. */
-export interface FeatureContext extends GatewayContext {
-  readonly streams: TopicStreams;
-  readonly keyedWrites: KeyedWrites;
-  readonly queues: Queues;
 }
 
 /** A part of the gateway with its own paths. */

@@ -1,8 +1,8 @@
 /** Stores the outcomes of requests with an idempotency key in a topic, which every node of the gateway reads. The topic's retention expires the keys. */
 import { type Clock, type Logger, StateError } from '@skarab/base';
 import { type Consumer, type Kafka, type ProducerRecord, text } from '@skarab/client';
-import { hasPlace } from '../../callers/reserved-places.ts';
-import type { WrittenRecord } from '../record-to-write.ts';
+import { hasPlace } from '../callers/reserved-places.ts';
+import type { WrittenRecord } from '../records/record-to-write.ts';
 
 export interface KeyOutcome {
   /** A hash of the request. */

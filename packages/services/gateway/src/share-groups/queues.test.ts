@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ANONYMOUS_CALLER } from '@skarab/http';
-import type { GatewayContext } from '../server/gateway-context.ts';
+import type { GatewayContext } from '../context/gateway-context.ts';
 import { Queues } from './queues.ts';
 
 test('the number of open queues is limited', async () => {
