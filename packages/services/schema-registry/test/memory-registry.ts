@@ -35,7 +35,7 @@ export class MemoryRegistry {
     const { route, params } = this.#routes.find(method, pathname);
     const clusters = { kafka: 'kafka-id', registry: 'schema-registry' };
     const parts = { state: this.#state, parser: this.#parser, clusters };
-    const call = new ApiCall(params, searchParams, body, this.#state, this.access);
+    const call = new ApiCall(route, { params, query: searchParams, body }, this.#state, this.access);
     try {
       checkAccess(route, call);
       const decision = this.#finish(stepsOf(route.write?.(parts, call)));

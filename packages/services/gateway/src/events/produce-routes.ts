@@ -6,25 +6,45 @@
  * POST /v1/topics/TOPIC/batch               the body is a list of records
  * ```
  */
-import { finishInTurns, mapSliced, systemClock } from '@skarab/base';
+import { asIs, integer, longList, noted, orDigits, type QueryOf } from '@skarab/http/api';
+import { ERROR } from '../requests/rest-error.ts';
+import { NEW_RECORD } from '../records/record-schemas.ts';
+import { recordJsonIn } from '../requests/json-body.ts';
+import * as v from 'valibot';
+import { finishInTurns, mapSliced } from '@skarab/base';
 import { AdminError } from '@skarab/client';
 import { HttpError, type HttpRequest, type HttpResponse, json, type Route } from '@skarab/http';
-import { jsonIn } from '../requests/json-body.ts';
 import { restErrorOf } from '../requests/kafka-failure.ts';
-import { kafkaRoute } from '../requests/kafka-route.ts';
+import { kafkaRoutes } from '../requests/kafka-route.ts';
 import { PartitionCheck } from '../requests/partition-check.ts';
 import { WritePermission } from '../requests/write-permission.ts';
 import type { GatewayContext } from '../context/gateway-context.ts';
 import { cloudEventsIn } from '../records/cloud-event.ts';
 import type { KeyedWrites } from '../idempotency/keyed-writes.ts';
 import { requestHash } from '../idempotency/request-hash.ts';
-import { recordsFromJson } from '../records/record-json.ts';
-import type { RecordToWrite, WrittenRecord } from '../records/record-to-write.ts';
+import { type RecordToWrite, type WrittenRecord, WRITTEN_RECORD } from '../records/record-to-write.ts';
 
 const HEADER_PREFIX = 'header.';
 /** How long a request waits before it checks that its topic exists. The producer alone would wait a minute for a topic that is never created. */
 const CREATION_MS = 5000;
 const JSON_TYPE = /^application\/([\w.-]+\+)?json\s*(;|$)/i;
+
+const headers = { 'Idempotency-Key': 'A request with the same key is written once. Its repetition has the same response' };
+const OUTCOMES = v.object({ records: v.array(v.union([WRITTEN_RECORD, ERROR])) });
+const WRITE_ONE = {
+  query: {
+    key: v.optional(v.string()),
+    partition: v.optional(orDigits(integer(0))),
+    timestamp: v.optional(noted('Milliseconds since the epoch', orDigits(integer(0)))),
+    'header.NAME': v.optional(noted('The header NAME of the record', v.string())),
+  },
+  headers,
+  body: v.unknown(),
+  bodyTypes: ['*/*'],
+  returns: v.union([WRITTEN_RECORD, OUTCOMES]),
+  statuses: [200, 207],
+};
+const WRITE_LIST = { headers, body: longList(NEW_RECORD), returns: OUTCOMES, statuses: [200, 207] };
 
 /** Walk: gateway-request 5 — reads the body as one record, as CloudEvents or as a list of records. */
 export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites): Route[] {
@@ -46,20 +66,17 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
     const response = json(200, isList ? { records: written } : written[0]);
     return isRepeated ? { ...response, headers: { ...response.headers, 'idempotent-replayed': 'true' } } : response;
   };
+  const route = kafkaRoutes(context.clock);
   return [
-    kafkaRoute(
-      'POST',
-      '/v1/topics/:topic/records',
-      'Writes the body as one record, or a CloudEvent',
-      async (request) => {
-        const body = await request.bytes();
-        const events = await cloudEventsIn(request.headers, body);
-        const records = events ?? [await recordOf(request, body)];
-        return respond(request, records, records.length > 1);
-      },
-    ),
-    kafkaRoute('POST', '/v1/topics/:topic/batch', 'Writes a list of records', async (request) => {
-      return respond(request, await recordsFromJson(await jsonIn(await request.bytes())), true);
+    route('POST /topics/:topic/records', 'Writes one record, or a CloudEvent', WRITE_ONE, async (request, { query }) => {
+      const body = await request.bytes();
+      const records = (await cloudEventsIn(request.headers, body, context.clock)) ?? [recordOf(request, query, body)];
+      return asIs(await respond(request, records, records.length > 1));
+    }),
+    route('POST /topics/:topic/batch', 'Writes a list of records', WRITE_LIST, async (request, { body }) => {
+      const records = await body();
+      if (records.length === 0) throw new HttpError(400, 'the request body must be a list of records');
+      return asIs(await respond(request, records, true));
     }),
   ];
 }
@@ -84,7 +101,7 @@ async function writeEach(
   const { signal } = dropping;
   if (leaving.aborted) dropping.abort(leaving.reason);
   else leaving.addEventListener('abort', () => dropping.abort(leaving.reason), { once: true });
-  const sent = await mapSliced(systemClock, records, (record) =>
+  const sent = await mapSliced(clock, records, (record) =>
     settled(producer.send({ ...record, topic }, { signal })),
   );
   const onMissing = (error: unknown): void => {
@@ -118,22 +135,9 @@ function failureOf({ reason }: PromiseRejectedResult): object {
 }
 
 /** Errors: HttpError 400. */
-async function recordOf({ query, headers }: HttpRequest, value: Uint8Array): Promise<RecordToWrite> {
-  const type = headers['content-type'];
-  if (type !== undefined && JSON_TYPE.test(type)) await jsonIn(value, true);
-  const fields = [...query].filter(([name]) => name.startsWith(HEADER_PREFIX));
-  return {
-    value,
-    key: query.get('key') ?? undefined,
-    headers: fields.map(([name, text]) => [name.slice(HEADER_PREFIX.length), text]),
-    partition: numberIn(query, 'partition'),
-    timestamp: numberIn(query, 'timestamp'),
-  };
-}
-
-function numberIn(query: URLSearchParams, name: string): number | undefined {
-  const text = query.get(name);
-  if (text === null) return undefined;
-  if (/^\d{1,15}$/.test(text)) return Number(text);
-  throw new HttpError(400, `${name}=${text} is not a whole number`);
+function recordOf(request: HttpRequest, query: QueryOf<typeof WRITE_ONE.query>, value: Uint8Array): RecordToWrite {
+  if (JSON_TYPE.test(request.headers['content-type'] ?? '')) recordJsonIn(value);
+  const fields = [...request.query].filter(([name]) => name.startsWith(HEADER_PREFIX));
+  const { key, partition, timestamp } = query;
+  return { value, key, headers: fields.map(([name, text]) => [name.slice(HEADER_PREFIX.length), text]), partition, timestamp };
 }

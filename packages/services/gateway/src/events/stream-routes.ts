@@ -6,9 +6,11 @@
  * ```
  * Each event has an ID with which another request continues exactly there.
  */
-import { HttpError, type HttpRequest, type HttpResponse, type SocketRoute, type WebSocketChannel } from '@skarab/http';
+import { asIs, checkQuery, integer, noted, orDigits, type QueryOf } from '@skarab/http/api';
+import * as v from 'valibot';
+import { HttpError, type HttpRequest, type SocketRoute, type WebSocketChannel } from '@skarab/http';
 import { restErrorOf } from '../requests/kafka-failure.ts';
-import { checkParameters, kafkaRoute, v1ErrorOf } from '../requests/kafka-route.ts';
+import { checkParameters, kafkaRoutes, v1ErrorOf } from '../requests/kafka-route.ts';
 import { untilExpired } from '../requests/stream-ends.ts';
 import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import { recordToEvent } from '../records/cloud-event.ts';
@@ -16,7 +18,21 @@ import { recordFilter } from './record-filter.ts';
 import type { StreamRecord } from '../records/stream-record.ts';
 import type { OpenStream, TopicStreams } from '../streams/topic-streams.ts';
 
-const PATH = '/v1/topics/:topic/records';
+const QUERY = {
+  from: v.optional(noted('`earliest`, `latest`, a time, or the ID of the last event', v.string()), 'latest'),
+  limit: v.optional(noted('Ends the stream after this many records. Default: it has no end', orDigits(integer(1)))),
+  format: v.optional(v.picklist(['json', 'cloudevents'], 'must be json or cloudevents'), 'json'),
+  key: v.optional(noted('Selects the records with this key', v.string())),
+  'header.NAME': v.optional(noted('Selects the records with this value of the header NAME', v.string())),
+};
+type Query = QueryOf<typeof QUERY>;
+
+const STREAM = {
+  query: QUERY,
+  headers: { 'Last-Event-ID': 'Continues after this event' },
+  returns: noted('Server-sent events, or messages of a WebSocket. The data of each is a record', v.string()),
+  responseTypes: ['text/event-stream'],
+};
 const HEADERS = {
   'content-type': 'text/event-stream',
   'cache-control': 'no-store',
@@ -31,45 +47,36 @@ interface CallerStream extends OpenStream {
 }
 
 export function streamRoutes(context: GatewayContext, streams: TopicStreams): Feature {
-  const open = async ({ caller, params, query, headers, signal }: HttpRequest): Promise<CallerStream> => {
-    const from = headers['last-event-id'] ?? query.get('from') ?? 'latest';
+  const open = async ({ caller, params, headers, signal }: HttpRequest, query: Query): Promise<CallerStream> => {
+    const from = headers['last-event-id'] ?? query.from;
     const stream = await streams.open(caller, params['topic']!, String(from));
     if (signal.aborted) stream.close();
     signal.addEventListener('abort', stream.close, { once: true });
     return { ...stream, batches: untilExpired(stream.cursor.batches(signal), caller, context.clock) };
   };
   /** Returns a function that renders a record in the requested format, or returns undefined if the request's filter excludes the record. */
-  const renderer = (request: HttpRequest): ((record: StreamRecord) => string | undefined) => {
+  const renderer = (request: HttpRequest, { format }: Query): Render => {
     const { query, params } = request;
     const isWanted = recordFilter(query);
-    const format = query.get('format') ?? 'json';
     if (format === 'json') return (found) => (isWanted(found) ? found.json : undefined);
-    if (format !== 'cloudevents') throw new HttpError(400, `format=${format} must be json or cloudevents`);
     const source = `${context.baseUrl(request)}/v1/topics/${encodeURIComponent(params['topic']!)}`;
     return (found) => (isWanted(found) ? recordToEvent(found.record, source, found.decoded) : undefined);
   };
-  const events = kafkaRoute(
-    'GET',
-    PATH,
-    'Streams records as server-sent events, or over a WebSocket',
-    async (request): Promise<HttpResponse> => {
-      const render = renderer(request);
-      const limit = limitIn(request.query);
-      if (request.method === 'HEAD') return { status: 200, headers: HEADERS, body: '' };
-      return { status: 200, headers: HEADERS, body: eventsOf(await open(request), render, limit) };
-    },
-  );
+  const route = kafkaRoutes(context.clock);
+  const events = route('GET /topics/:topic/records', 'Streams records', STREAM, async (request, { query }) => {
+    const body = request.method === 'HEAD' ? '' : eventsOf(await open(request, query), renderer(request, query), query);
+    return asIs({ status: 200, headers: HEADERS, body });
+  });
   const socket: SocketRoute = {
-    path: PATH,
+    path: events.path,
     connect: async (request, channel) => {
-      checkParameters('GET', PATH, request.query);
-      const render = renderer(request);
-      const limit = limitIn(request.query);
-      const stream = await open(request).catch((error: unknown) => {
+      checkParameters(QUERY, request.query);
+      const query = checkQuery(QUERY, request.query);
+      const stream = await open(request, query).catch((error: unknown) => {
         throw v1ErrorOf(error, request) ?? error;
       });
       void ignoreMessages(channel);
-      await sendAll(stream, render, limit, request.signal, channel);
+      await sendAll(stream, renderer(request, query), query, request.signal, channel);
     },
   };
   return { routes: [events], sockets: [socket] };
@@ -77,16 +84,8 @@ export function streamRoutes(context: GatewayContext, streams: TopicStreams): Fe
 
 type Render = (record: StreamRecord) => string | undefined;
 
-/** Returns after how many records the stream ends. Errors: HttpError 400. */
-function limitIn(query: URLSearchParams): number {
-  const text = query.get('limit');
-  if (text === null) return Number.POSITIVE_INFINITY;
-  if (/^[1-9]\d{0,14}$/.test(text)) return Number(text);
-  throw new HttpError(400, `limit=${text} must be a whole number from 1`);
-}
-
 /** Yields server-sent events, with one piece of text for each batch of records. */
-async function* eventsOf(stream: CallerStream, render: Render, limit: number): AsyncGenerator<string> {
+async function* eventsOf(stream: CallerStream, render: Render, { limit }: Query): AsyncGenerator<string> {
   const { cursor } = stream;
   let count = 0;
   try {
@@ -115,7 +114,7 @@ async function* eventsOf(stream: CallerStream, render: Render, limit: number): A
 async function sendAll(
   stream: CallerStream,
   render: Render,
-  limit: number,
+  { limit }: Query,
   signal: AbortSignal,
   channel: WebSocketChannel,
 ): Promise<void> {

@@ -6,11 +6,12 @@
  * POST /v1/receipts/acknowledge                                           also release, reject, renew
  * ```
  */
-import { HttpError, json, type Route } from '@skarab/http';
+import { RECORD_FIELDS } from '../records/record-schemas.ts';
+import { asIs, COUNT, describedAs, integer, longList, noted, orDigits, titled } from '@skarab/http/api';
+import * as v from 'valibot';
+import { HttpError, json, text } from '@skarab/http';
 import { StreamRecords } from '../records/stream-record.ts';
-import { jsonIn } from '../requests/json-body.ts';
-import { listIn } from '../requests/json-fields.ts';
-import { kafkaRoute } from '../requests/kafka-route.ts';
+import { kafkaRoutes } from '../requests/kafka-route.ts';
 import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import type { LeaseAction } from '../share-groups/leases.ts';
 import { DEFAULT_SECONDS, MAX_RECORDS, MAX_SECONDS } from '../share-groups/queue-limits.ts';
@@ -23,61 +24,57 @@ const ACTIONS: readonly (readonly [name: string, action: LeaseAction, summary: s
   ['renew', 'renew', 'Extends the time for acquired records'],
 ];
 
+function seconds(note: string, fallback: number, max: number) {
+  const message = `must be a number of seconds up to ${max}`;
+  const text = v.pipe(v.unknown(), v.transform(String), v.regex(/^\d+(\.\d+)?$/, message), v.transform(Number));
+  return v.optional(noted(note, v.pipe(text, v.number(), v.minValue(0), v.maxValue(max, message))), fallback);
+}
+
+const ACQUIRED = titled('AcquiredRecord', v.object({ receipt: v.string(), deliveryCount: COUNT, ...RECORD_FIELDS }));
+const ACQUIRE = {
+  query: {
+    max: v.optional(noted('How many records at most', orDigits(integer(1, MAX_RECORDS))), 1),
+    wait: seconds('How many seconds to wait for a record', DEFAULT_SECONDS.wait, MAX_SECONDS.wait),
+    lock: seconds('For how many seconds nobody else gets the records', DEFAULT_SECONDS.lock, MAX_SECONDS.lock),
+  },
+  returns: v.object({ records: v.array(ACQUIRED) }),
+};
+const SETTLE = {
+  body: longList(describedAs(noted('A receipt', v.string()), v.custom<string>(isReceipt, 'must be a receipt'))),
+  returns: v.object({ done: COUNT, expired: noted('Receipts that are not valid any more', v.array(v.string())) }),
+  statuses: [200, 410],
+};
+
 export function queueRoutes(context: GatewayContext, queues: Queues): Feature {
+  const route = kafkaRoutes(context.clock);
   const records = new StreamRecords(context.topicSchemas);
-  const acquire = kafkaRoute(
-    'POST',
-    '/v1/topics/:topic/queues/:group/acquire',
+  const acquire = route(
+    'POST /topics/:topic/queues/:group/acquire',
     'Acquires records of a share group',
-    async ({ caller, params, query, signal }) => {
-      const acquired = await queues.acquire({
-        caller,
-        topic: params['topic']!,
-        group: params['group']!,
-        signal,
-        max: countIn(query),
-        waitMs: 1000 * numberIn(query, 'wait', DEFAULT_SECONDS.wait, MAX_SECONDS.wait),
-        lockMs: 1000 * numberIn(query, 'lock', DEFAULT_SECONDS.lock, MAX_SECONDS.lock),
-      });
+    ACQUIRE,
+    async ({ caller, params, signal }, { query: { max, wait, lock } }) => {
+      const { topic = '', group = '' } = params;
+      const times = { waitMs: 1000 * wait, lockMs: 1000 * lock };
+      const acquired = await queues.acquire({ caller, topic, group, signal, max, ...times });
       const receipts = acquired.map(({ receipt }) => receipt);
       if (signal.aborted) await queues.settle(caller, receipts, 'release');
       const texts = await Promise.all(
         acquired.map(async ({ record, receipt }) => {
-          const { json: text } = await records.read(record);
-          return `{"receipt":"${receipt}","deliveryCount":${record.deliveryCount},${text.slice(1)}`;
+          const fields = (await records.read(record)).json.slice(1);
+          return `{"receipt":"${receipt}","deliveryCount":${record.deliveryCount},${fields}`;
         }),
       );
-      return { status: 200, headers: { 'content-type': 'application/json' }, body: `{"records":[${texts.join(',')}]}` };
+      return asIs(text(200, `{"records":[${texts.join(',')}]}`, 'application/json'));
     },
   );
-  const settle = ACTIONS.map(
-    ([name, action, summary]): Route =>
-      kafkaRoute('POST', `/v1/receipts/${name}`, summary, async (request) => {
-        const receipts = receiptsIn(await jsonIn(await request.bytes()));
-        const expired = await queues.settle(request.caller, receipts, action);
-        return json(expired.length === 0 ? 200 : 410, { done: receipts.length - expired.length, expired });
-      }),
+  const settle = ACTIONS.map(([name, action, summary]) =>
+    route(`POST /receipts/${name}`, summary, SETTLE, async ({ caller }, { body }) => {
+      const receipts = [...new Set(await body())];
+      if (receipts.length === 0) throw new HttpError(400, 'the request body must be a list of receipts');
+      const expired = await queues.settle(caller, receipts, action);
+      const result = { done: receipts.length - expired.length, expired };
+      return expired.length === 0 ? result : asIs(json(410, result));
+    }),
   );
   return { routes: [acquire, ...settle] };
-}
-
-function receiptsIn(body: unknown): string[] {
-  const list = listIn('the request body', body) ?? [];
-  if (list.length === 0 || !list.every(isReceipt))
-    throw new HttpError(400, 'the request body must be a list of receipts');
-  return [...new Set(list)];
-}
-
-function countIn(query: URLSearchParams): number {
-  const count = numberIn(query, 'max', 1, MAX_RECORDS);
-  if (Number.isInteger(count) && count > 0) return count;
-  throw new HttpError(400, `max=${count} must be a whole number from 1 to ${MAX_RECORDS}`);
-}
-
-function numberIn(query: URLSearchParams, name: string, fallback: number, max: number): number {
-  const text = query.get(name);
-  if (text === null) return fallback;
-  const value = Number(text);
-  if (/^\d+(\.\d+)?$/.test(text) && value <= max) return value;
-  throw new HttpError(400, `${name}=${text} must be a number up to ${max}`);
 }

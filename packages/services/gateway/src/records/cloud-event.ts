@@ -9,13 +9,15 @@
  * Source: CloudEvents 1.0.2, HTTP Protocol Binding, Kafka Protocol Binding, JSON Event Format.
  */
 
+import { refuseV1 } from '../requests/kafka-route.ts';
+import { ANY_OBJECT, check } from '@skarab/http/api';
+import * as v from 'valibot';
 import { Buffer, isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders } from 'node:http';
-import { mapSliced, systemClock } from '@skarab/base';
+import { mapSliced, type Clock } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import { HttpError } from '@skarab/http';
-import { jsonIn } from '../requests/json-body.ts';
-import { fieldsOf, listIn } from '../requests/json-fields.ts';
+import { jsonIn, recordJsonIn } from '../requests/json-body.ts';
 import { type DecodedFields, isJson, keyTextOf, onOneLine } from './record-json.ts';
 import type { RecordToWrite } from './record-to-write.ts';
 
@@ -23,6 +25,7 @@ export const EVENT_TYPE = 'application/cloudevents+json';
 const BATCH_TYPE = 'application/cloudevents-batch+json';
 const REQUIRED = ['specversion', 'id', 'source', 'type'];
 const JSON_TYPE = /^[^;]*[/+]json\s*(;|$)/i;
+const LIST = v.pipe(v.array(v.unknown()), v.nonEmpty('must be a list of CloudEvents'));
 const HTTP_PREFIX = 'ce-';
 const KAFKA_PREFIX = 'ce_';
 
@@ -30,20 +33,20 @@ const KAFKA_PREFIX = 'ce_';
 export async function cloudEventsIn(
   headers: IncomingHttpHeaders,
   body: Uint8Array,
+  clock: Clock,
 ): Promise<RecordToWrite[] | undefined> {
   const type = headers['content-type'] ?? '';
   if (type.startsWith(BATCH_TYPE)) {
-    const events = listIn('the request body', await jsonIn(body)) ?? [];
-    if (events.length === 0) throw new HttpError(400, 'the request body must be a list of CloudEvents');
-    return mapSliced(systemClock, events, (event) => structured(event, JSON.stringify(event)));
+    const events = check(LIST, await jsonIn(body, clock), refuseV1);
+    return mapSliced(clock, events, (event) => structured(event, JSON.stringify(event)));
   }
-  if (type.startsWith(EVENT_TYPE)) return [structured(await jsonIn(body, true), body)];
+  if (type.startsWith(EVENT_TYPE)) return [structured(recordJsonIn(body), body)];
   return headers['ce-specversion'] === undefined ? undefined : [binary(headers, body)];
 }
 
 function structured(event: unknown, value: string | Uint8Array): RecordToWrite {
-  const attributes = fieldsOf('a CloudEvent', event);
-  check(attributes);
+  const attributes = check(ANY_OBJECT, event, refuseV1, ['a CloudEvent']);
+  checkAttributes(attributes);
   const { partitionkey } = attributes;
   const key = partitionkey === undefined ? undefined : String(partitionkey);
   return { key, value, headers: { 'content-type': `${EVENT_TYPE}; charset=UTF-8` } };
@@ -53,7 +56,7 @@ function binary(headers: IncomingHttpHeaders, body: Uint8Array): RecordToWrite {
   const attributes: Record<string, string> = {};
   for (const [name, value] of Object.entries(headers))
     if (name.startsWith(HTTP_PREFIX)) attributes[name.slice(HTTP_PREFIX.length)] = decode(String(value));
-  check(attributes);
+  checkAttributes(attributes);
   const type = headers['content-type'];
   const fields = Object.entries(attributes).map(([name, value]) => [`${KAFKA_PREFIX}${name}`, value] as const);
   return {
@@ -64,7 +67,7 @@ function binary(headers: IncomingHttpHeaders, body: Uint8Array): RecordToWrite {
 }
 
 /** Errors: HttpError 400. */
-function check(attributes: Readonly<Record<string, unknown>>): void {
+function checkAttributes(attributes: Readonly<Record<string, unknown>>): void {
   const missing = REQUIRED.find((name) => typeof attributes[name] !== 'string' || attributes[name] === '');
   if (missing !== undefined) throw new HttpError(400, `the CloudEvent has no ${missing}`);
   const version = attributes['specversion'];

@@ -1,9 +1,13 @@
+import { refuseV1 } from '../requests/kafka-route.ts';
+import { check } from '@skarab/http/api';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ConsumerRecord } from '@skarab/client';
 import { packRecord, unpackRecord } from './packed-record.ts';
-import { recordFromJson, recordToJson } from './record-json.ts';
+import { recordToJson } from './record-json.ts';
+import { NEW_RECORD } from './record-schemas.ts';
 
+const recordFromJson = (value: unknown) => check(NEW_RECORD, value, refuseV1);
 const bytes = Buffer.from([0xff, 0]);
 
 function toJson(value: string | Uint8Array | null, headers: readonly [string, string][] = []): string {

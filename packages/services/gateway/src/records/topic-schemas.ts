@@ -3,7 +3,7 @@
  * The calls below /v1 convert in both directions. The calls of gRPC convert only the records that they produce.
  */
 import { Buffer, isUtf8 } from 'node:buffer';
-import { type Clock, mapSliced, systemClock } from '@skarab/base';
+import { type Clock, mapSliced } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import { HttpError } from '@skarab/http';
 import {
@@ -78,7 +78,7 @@ export class TopicSchemas {
     if (schemas.every((schema) => schema === undefined)) return records;
     if (isKnown) await checkRight();
     const [writeKey, writeValue] = await Promise.all(schemas.map((schema) => schema && this.#codec.writer(schema)));
-    return mapSliced(systemClock, records, (record, index) => {
+    return mapSliced(this.#clock, records, (record, index) => {
       const encoded = (part: Part, write: JsonWriter | undefined): Field => {
         try {
           return write === undefined ? record[part] : encodeField(record, part, write);

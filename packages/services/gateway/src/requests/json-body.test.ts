@@ -1,8 +1,10 @@
+import { systemClock } from '@skarab/base';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HttpError } from '@skarab/http';
-import { jsonIn } from './json-body.ts';
+import { jsonIn as jsonWith, recordJsonIn } from './json-body.ts';
 
+const jsonIn = (body: Uint8Array): Promise<unknown> => jsonWith(body, systemClock);
 const parse = (value: unknown): Promise<unknown> => jsonIn(Buffer.from(JSON.stringify(value)));
 
 test('reads long documents like short ones', async () => {
@@ -27,7 +29,7 @@ test('refuses anything but JSON, and what would take too long', async () => {
   await assert.rejects(jsonIn(Buffer.concat([Buffer.from(`${spaces}"`), Buffer.from([0xff, 0x22])])), { status: 400 });
   await assert.rejects(parse(Array.from({ length: 20_000 }, () => ({}))), { status: 413, message: /10000 records/ });
   const record = Array.from({ length: 20_000 }, (_, at) => ({ at }));
-  assert.deepEqual(await jsonIn(Buffer.from(JSON.stringify(record)), true), record);
+  assert.deepEqual(recordJsonIn(Buffer.from(JSON.stringify(record))), record);
   await assert.rejects(parse([{ value: 'x'.repeat(3 << 20) }]), HttpError);
 });
 

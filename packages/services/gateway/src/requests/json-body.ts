@@ -1,7 +1,8 @@
 /** Parses JSON request bodies without blocking the event loop. In a large body, the records of a list are parsed one by one, with yields in between. */
 
+import { isObject } from '@skarab/http/api';
 import { Buffer } from 'node:buffer';
-import { finishInTurns, type Steps, systemClock } from '@skarab/base';
+import { finishInTurns, type Steps, type Clock } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import { parseExactJson } from '@skarab/serde';
 import { withinJsonLimits } from './json-limits.ts';
@@ -9,7 +10,7 @@ import { withinJsonLimits } from './json-limits.ts';
 /** Shorter bodies are parsed at once. */
 const SHORT_BYTES = 32 << 10;
 /** How many bytes are processed before yielding to the event loop. */
-const TURN_BYTES = 128 << 10;
+const STEP_BYTES = 128 << 10;
 /** The largest JSON for one record, and for everything outside the records together. Each is parsed without yielding. */
 export const MAX_JSON_BYTES = 2 << 20;
 /** The most records in a request. A parsed record takes much more memory than its text. */
@@ -18,16 +19,22 @@ const MAX_RECORDS = 10_000;
 const UTF8 = new TextDecoder('utf-8', { fatal: true });
 const [OPEN_OBJECT, OPEN_LIST, CLOSE_OBJECT, CLOSE_LIST, QUOTE, BACKSLASH] = Buffer.from('{[}]"\\');
 
-/**
- * Parses a body. Integers keep all their digits, as in `parseExactJson`. With `isRecord`, the body is one record, so its lists do not count as records.
- * Errors: HttpError 400 for invalid JSON, 413 for a record that is too large or for too many records.
- */
-export async function jsonIn(body: Uint8Array, isRecord = false): Promise<unknown> {
+/** Parses a body. Integers keep all their digits, as in `parseExactJson`. Errors: HttpError 400 for invalid JSON, 413 for a record that is too large or for too many records. */
+export async function jsonIn(body: Uint8Array, clock: Pick<Clock, 'soon'>): Promise<unknown> {
+  return body.length <= SHORT_BYTES ? recordJsonIn(body) : finishInTurns(parseInSteps(body), clock).catch(refuse);
+}
+
+/** Like `jsonIn`, for a body that is one record, so that its lists do not count as records. */
+export function recordJsonIn(body: Uint8Array): unknown {
   try {
-    return isRecord || body.length <= SHORT_BYTES ? parse(body) : await finishInTurns(parseInSteps(body), systemClock);
+    return parse(body);
   } catch (error) {
-    throw error instanceof HttpError ? error : new HttpError(400, 'The request body is not valid JSON');
+    return refuse(error);
   }
+}
+
+function refuse(error: unknown): never {
+  throw error instanceof HttpError ? error : new HttpError(400, 'The request body is not valid JSON');
 }
 
 function parse(bytes: Uint8Array): unknown {
@@ -45,10 +52,10 @@ function* parseInSteps(body: Uint8Array): Steps<unknown> {
   const records: unknown[] = [];
   const rest: string[] = [];
   let restAt = 0;
-  let turnAt = 0;
+  let stepAt = 0;
   for (const [start, end] of recordsIn(body)) {
-    if (end - turnAt >= TURN_BYTES) {
-      turnAt = end;
+    if (end - stepAt >= STEP_BYTES) {
+      stepAt = end;
       yield;
     }
     if (start === end) continue;
@@ -73,11 +80,11 @@ function* recordsIn(body: Uint8Array): Generator<readonly [start: number, end: n
     (depth === 1 && openers[0] === OPEN_LIST) ||
     (depth === 2 && openers[0] === OPEN_OBJECT && openers[1] === OPEN_LIST);
   let isText = false;
-  let nextTurnAt = TURN_BYTES;
+  let nextStepAt = STEP_BYTES;
   for (let at = 0; at < body.length; at++) {
     const byte = body[at];
-    if (at >= nextTurnAt) {
-      nextTurnAt += TURN_BYTES;
+    if (at >= nextStepAt) {
+      nextStepAt += STEP_BYTES;
       yield [at, at];
     }
     if (isText) {
@@ -105,8 +112,4 @@ function withRecords(outline: unknown, records: readonly unknown[]): unknown {
   return Object.fromEntries(
     Object.entries(outline).map(([name, value]) => [name, Array.isArray(value) ? restored(value) : value]),
   );
-}
-
-function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,35 +1,35 @@
-/** Creates the routes below /v1. They refuse unknown parameters and cross-site requests, and convert Kafka's errors into HTTP errors. */
-import { KafkaError, nearest } from '@skarab/base';
-import { HttpError, type HttpRequest, type HttpResponse, type Route } from '@skarab/http';
-import { parametersOf } from '../openapi/v1-operations.ts';
+/** Declares the routes below /v1. They refuse unknown parameters and cross-site requests, and convert Kafka's errors into HTTP errors. */
+import { jsonIn } from './json-body.ts';
+import { type DeclareRoute, type Refuse, routesIn } from '@skarab/http/api';
+import { KafkaError, nearest, type Clock } from '@skarab/base';
+import { HttpError, type HttpRequest } from '@skarab/http';
 import { RestError } from './rest-error.ts';
 import { restErrorOf } from './kafka-failure.ts';
 
 /** The content types that a page of another origin can send without a preflight. Source: Fetch Standard, CORS-safelisted request-header. */
 const PAGE_TYPES = /^\s*(text\/plain|application\/x-www-form-urlencoded|multipart\/form-data)\s*(;|$)/i;
 
+/** A value of another JSON type gets 422, and any other problem 400. */
+export const refuseV1: Refuse = ({ kind, message }) => new HttpError(kind === 'type' ? 422 : 400, message);
+
 /** Walk: gateway-request 4 — refuses cross-site requests and unknown parameters; converts Kafka's errors into HTTP errors. */
-export function kafkaRoute(
-  method: string,
-  path: string,
-  summary: string,
-  handle: (request: HttpRequest) => Promise<HttpResponse>,
-): Route {
-  return {
-    method,
-    path,
-    summary,
-    handle: async (request) => {
+export function kafkaRoutes(clock: Clock): DeclareRoute<HttpRequest> {
+  return routesIn({
+    prefix: '/v1',
+    clock,
+    refuse: refuseV1,
+    readJson: async (request) => jsonIn(await request.bytes(), clock),
+    serve: async (request, respond, { method, path, query = {} }) => {
       if (method !== 'GET') checkSender(request);
       // The sender of a webhook may add its own parameters to the URL.
-      if (!path.startsWith('/v1/webhooks/')) checkParameters(method, path, request.query);
+      if (!path.startsWith('/v1/webhooks/')) checkParameters(query, request.query);
       try {
-        return await handle(request);
+        return await respond(request);
       } catch (error) {
         throw v1ErrorOf(error, request) ?? error;
       }
     },
-  };
+  });
 }
 
 /** Like `restErrorOf`, but the message for an unknown topic names the topic. */
@@ -41,9 +41,9 @@ export function v1ErrorOf(error: unknown, { params: { topic } }: HttpRequest): H
 }
 
 /** Errors: HttpError 400 for a query parameter that the call does not have, which would otherwise be silently ignored. */
-export function checkParameters(method: string, path: string, query: URLSearchParams): void {
+export function checkParameters(declared: object, query: URLSearchParams): void {
   if (query.size === 0) return;
-  const known = parametersOf(method, path);
+  const known = Object.keys(declared);
   const unknown = query
     .keys()
     .find((name) => !known.includes(name.replace(/^header\..+/s, 'header.NAME')))

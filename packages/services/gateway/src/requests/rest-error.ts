@@ -1,7 +1,9 @@
 /**
  * Errors as Confluent's REST Proxy returns them: a status, and a code that starts with it.
  */
-import { type HttpError as AnyHttpError, HttpError, type HttpResponse, json } from '@skarab/http';
+import { INTEGER, noted, titled } from '@skarab/http/api';
+import * as v from 'valibot';
+import { HttpError, type HttpResponse, json } from '@skarab/http';
 
 export class RestError extends HttpError {
   override readonly name = 'RestError';
@@ -14,12 +16,18 @@ export class RestError extends HttpError {
   }
 }
 
+/** The body of an error response. */
+export const ERROR = titled(
+  'Error',
+  v.object({ error_code: noted('The status, or the status followed by two digits', INTEGER), message: v.string() }),
+);
+
 const TEXTS: Readonly<Record<number, string>> = {
   404: 'HTTP 404 Not Found',
   405: 'HTTP 405 Method Not Allowed',
 };
 
-export function renderError(error: AnyHttpError): HttpResponse {
+export function renderError(error: HttpError): HttpResponse {
   if (error instanceof RestError) return json(error.status, { error_code: error.errorCode, message: error.message });
   return json(error.status, { error_code: error.status, message: TEXTS[error.status] ?? error.message });
 }

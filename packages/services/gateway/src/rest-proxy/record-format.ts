@@ -1,6 +1,7 @@
 /**
  * The formats in which keys and values of records appear in JSON.
  */
+import { BASE64_TEXT } from '../records/record-schemas.ts';
 import { Buffer } from 'node:buffer';
 import { JsonCodec, parseExactJson, type RegisteredSchema, type SchemaRegistry } from '@skarab/serde';
 import { RestError } from '../requests/rest-error.ts';
@@ -72,12 +73,8 @@ function noRegistry(): RestError {
   return new RestError(501, 'The gateway has no schema registry; start it with schema.registry.url');
 }
 
-export function isBase64(value: unknown): value is string {
-  return typeof value === 'string' && /^[\w+/-]*={0,2}$/.test(value);
-}
-
 function fromBase64(value: unknown): Buffer {
-  if (isBase64(value)) return Buffer.from(value, 'base64');
+  if (typeof value === 'string' && BASE64_TEXT.test(value)) return Buffer.from(value, 'base64');
   const expected = typeof value === 'string' ? 'valid base64 string' : 'base64 string';
   throw new RestError(400, `Bad Request: data=${JSON.stringify(value).slice(0, 100)} is not a ${expected}.`);
 }

@@ -11,12 +11,13 @@ export function restProxy(context: GatewayContext, settings: RestProxySettings):
   const { clock, logger } = context;
   const formats = new RecordFormats(context.schemas);
   const instances = new ConsumerInstances({ ...settings, clock, logger });
+  const routes = [
+    ...topicRoutes(context, formats),
+    ...consumerRoutes(context, instances, formats, settings),
+    ...v3Routes(context, formats),
+  ];
   return {
-    routes: [
-      ...topicRoutes(context, formats),
-      ...consumerRoutes(context, instances, formats, settings),
-      ...v3Routes(context, formats),
-    ],
+    routes: routes.map((route) => ({ ...route, acceptsEndSlash: route.method === 'POST' })),
     close: () => instances.close(),
   };
 }

@@ -1,4 +1,5 @@
 /** Serves Kafka over HTTP. It wires the features to the HTTP server, and closes the clients of all callers on shutdown. */
+import { descriptionRoutes } from './api-description.ts';
 import { ConfigError, type Logger, silentLogger, systemClock } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import { ANONYMOUS_CALLER, type HttpSecurity, HttpServer, healthRoutes, type RequestTracing } from '@skarab/http';
@@ -8,8 +9,6 @@ import { CallerClients, type PasswordMechanism } from '../callers/caller-clients
 import type { TokenMechanism } from '../callers/caller-tokens.ts';
 import { TopicSchemas } from '../records/topic-schemas.ts';
 import { GatewayNodes } from '../nodes/gateway-nodes.ts';
-import { indexRoute } from '../openapi/index-route.ts';
-import { openApiRoute } from '../openapi/openapi-document.ts';
 import { renderError } from '../requests/rest-error.ts';
 import { type RestProxySettings, restProxyDefaults } from '../rest-proxy/rest-proxy-settings.ts';
 import type { WebhookOptions } from '../webhooks/webhook-options.ts';
@@ -134,7 +133,6 @@ export class GatewayServer implements AsyncDisposable {
     const routes = [
       ...healthRoutes(metrics, () => (this.#isStopping ? 'the gateway is stopping' : health.reasonNotReady())),
       ...featureRoutes,
-      indexRoute(featureRoutes),
     ];
     this.#http = new HttpServer({
       host,
@@ -146,7 +144,7 @@ export class GatewayServer implements AsyncDisposable {
       ...options.http,
       metrics,
       tracing: options.tracing,
-      routes: [...routes, openApiRoute(routes)],
+      routes: [...routes, ...descriptionRoutes(routes, clock)],
       sockets: this.#features.flatMap(({ sockets = [] }) => sockets),
       nodeRoutes: this.#features.flatMap(({ nodeRoutes = [] }) => nodeRoutes),
     });

@@ -1,17 +1,21 @@
 /**
  * Webhooks in both directions, as `WebhookOptions` describes them.
  */
+import { WRITTEN_RECORD } from '../records/record-to-write.ts';
+import * as v from 'valibot';
 import { type WebhookOptions } from './webhook-options.ts';
-import { ANONYMOUS_CALLER, HttpError, json } from '@skarab/http';
+import { ANONYMOUS_CALLER, HttpError } from '@skarab/http';
 import type { KeyedWrites } from '../idempotency/keyed-writes.ts';
 import { StreamRecords } from '../records/stream-record.ts';
-import { kafkaRoute } from '../requests/kafka-route.ts';
+import { kafkaRoutes } from '../requests/kafka-route.ts';
 import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import { OutgoingWebhookSender } from './outgoing-webhook.ts';
 import { checkSignature, checkSignatureHeaders } from './webhook-signatures.ts';
 
 /** Headers of a message that are kept with its record. */
 const KEPT_HEADERS = ['content-type', 'x-github-event'];
+/** The route is public, because the signature authenticates the sender. */
+const RECEIVE = { isPublic: true, body: v.unknown(), bodyTypes: ['*/*'], returns: WRITTEN_RECORD };
 
 export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites, options: WebhookOptions): Feature {
   const { clients, clock, logger, topicSchemas } = context;
@@ -21,11 +25,8 @@ export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites, opti
   const senders = Object.entries(options.outgoing ?? {}).map(
     ([name, webhook]) => new OutgoingWebhookSender({ name, webhook, kafka, records, clock, logger }),
   );
-  const receive = kafkaRoute(
-    'POST',
-    '/v1/webhooks/:name',
-    'Receives the signed messages of a webhook',
-    async (request) => {
+  const route = kafkaRoutes(clock);
+  const receive = route('POST /webhooks/:name', 'Receives a signed message', RECEIVE, async (request) => {
       const { params, headers } = request;
       const webhook = incoming.get(params['name']!);
       if (webhook === undefined) throw new HttpError(404, `there is no webhook ${params['name']}`);
@@ -44,12 +45,10 @@ export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites, opti
         request: id,
         records: [{ key: id, value: encoded?.value ?? value, headers: kept as [string, string][] }],
       });
-      return json(200, written[0]);
-    },
-  );
+      return written[0]!;
+  });
   return {
-    // The signature authenticates the sender.
-    routes: [{ ...receive, isPublic: true }],
+    routes: [receive],
     close: async () => {
       await Promise.all(senders.map((sender) => sender.close()));
     },

@@ -2,6 +2,7 @@
  * One node of a schema registry: serves the REST API. Every node responds to reads; the leader makes the changes, and other nodes forward them.
  */
 
+import { descriptionRoute } from './description-route.ts';
 import { hostname } from 'node:os';
 import { finishInTurns, KafkaError, type Logger, type Steps, silentLogger, systemClock } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
@@ -123,6 +124,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
           return { ...endpoint, handle: (request) => server.#handle(endpoint, request) };
         }),
         ...optionsRoutes(endpoints),
+        descriptionRoute(endpoints),
       ],
     });
     await http.start();
@@ -206,7 +208,7 @@ export class SchemaRegistryServer implements AsyncDisposable {
     const { parts } = node;
     const { read, known, write } = endpoint;
     const access = this.#accessRules?.accessOf(request.caller) ?? fullAccess;
-    const call = new ApiCall(request.params, request.query, body, parts.state, access);
+    const call = new ApiCall(endpoint, { params: request.params, query: request.query, body }, parts.state, access);
     // Check access again before each action, because the subject may have become an alias while the request waited.
     const permitted = async <Result>(act: (parts: RegistryParts, call: ApiCall) => Result | Steps<Result>) => {
       checkAccess(endpoint, call);

@@ -1,10 +1,11 @@
 /**
  * Reads the settings of a new consumer instance from the request. Numbers and flags may also be strings.
  */
+import { maybe, noted, object, type Shape, titled } from '@skarab/http/api';
+import { INT32, SCALAR, TEXT } from '../lenient-fields.ts';
 import { randomUUID } from 'node:crypto';
 import { type Clock, KafkaError } from '@skarab/base';
 import type { ConsumerOptions, Kafka } from '@skarab/client';
-import { fieldsOf, integerIn, textIn } from '../body.ts';
 import { FORMATS, type RecordFormats } from '../record-format.ts';
 import { RestError } from '../../requests/rest-error.ts';
 import type { RestProxySettings } from '../rest-proxy-settings.ts';
@@ -17,52 +18,52 @@ export interface InstanceSurroundings {
   readonly settings: RestProxySettings;
 }
 
-const KNOWN = [
-  'id',
-  'name',
-  'format',
-  'auto.offset.reset',
-  'auto.commit.enable',
-  'fetch.min.bytes',
-  'consumer.request.timeout.ms',
-  // Kafka's own names for consumer settings, which other HTTP bridges accept.
-  'enable.auto.commit',
-  'isolation.level',
-];
+export const NEW_INSTANCE = titled(
+  'NewConsumerV2',
+  object({
+    name: maybe(TEXT),
+    id: maybe(noted('An older form of name', TEXT)),
+    format: maybe(noted(`One of ${FORMATS.join(', ')}. Default: binary`, TEXT)),
+    'auto.offset.reset': maybe(TEXT),
+    'auto.commit.enable': maybe(SCALAR),
+    'fetch.min.bytes': maybe(INT32),
+    'consumer.request.timeout.ms': maybe(INT32),
+    // Kafka's own names for consumer settings, which other HTTP bridges accept.
+    'enable.auto.commit': maybe(SCALAR),
+    'isolation.level': maybe(noted('read_committed or read_uncommitted', TEXT)),
+  }),
+);
+
 const MAX_NAME_LENGTH = 255;
 /** Limits how many bytes an instance prefetches while its client sends no requests. */
 const FETCH_MAX_BYTES = 1 << 20;
 
-/** Errors: RestError 400, 422, 42204. */
+/** Errors: RestError 422, 42204. */
 export function createInstance(
   groupId: string,
-  body: unknown,
+  fields: Shape<typeof NEW_INSTANCE>,
   { kafka, formats, clock, settings: defaults }: InstanceSurroundings,
 ): { readonly name: string; readonly create: () => ConsumerInstance } {
-  const fields = fieldsOf('The request body', body, KNOWN);
-  const text = (name: string): string | undefined => textIn(name, fields[name]);
-  const number = (name: string, fallback: number): number => integerIn(name, fields[name]) ?? fallback;
-  // `id` is the older name of this field.
-  const name = text('id') || text('name') || `rest-consumer-${randomUUID()}`;
+  const name = fields.id || fields.name || `rest-consumer-${randomUUID()}`;
   if (name.length > MAX_NAME_LENGTH || !name.isWellFormed() || /^\.\.?$/.test(name))
     refuse('name cannot be part of a URL');
-  const format = FORMATS.find((known) => known === (text('format') ?? 'binary').toLowerCase());
+  const format = FORMATS.find((known) => known === (fields.format ?? 'binary').toLowerCase());
   if (format === undefined) throw new RestError(422, 'Invalid format type.');
-  const autoCommit = text('auto.commit.enable') ?? text('enable.auto.commit');
+  const autoCommit = fields['auto.commit.enable'] ?? fields['enable.auto.commit'];
   if (!/^(true|false)$/i.test(autoCommit ?? 'true')) refuse('auto.commit.enable must be true or false');
   const options: ConsumerOptions = {
     groupId,
     fetchMaxBytes: FETCH_MAX_BYTES,
     maxPartitionFetchBytes: FETCH_MAX_BYTES,
     autoCommit: autoCommit === undefined ? undefined : autoCommit.toLowerCase() === 'true',
-    autoOffsetReset: text('auto.offset.reset')?.toLowerCase() as ConsumerOptions['autoOffsetReset'],
-    isolationLevel: text('isolation.level')?.toLowerCase() as ConsumerOptions['isolationLevel'],
+    autoOffsetReset: fields['auto.offset.reset']?.toLowerCase() as ConsumerOptions['autoOffsetReset'],
+    isolationLevel: fields['isolation.level']?.toLowerCase() as ConsumerOptions['isolationLevel'],
   };
   const settings = {
     format,
-    minBytes: number('fetch.min.bytes', defaults.minBytes),
+    minBytes: fields['fetch.min.bytes'] ?? defaults.minBytes,
     // A longer wait would keep an instance alive after its client has vanished.
-    timeoutMs: Math.min(defaults.idleMs, Math.max(0, number('consumer.request.timeout.ms', defaults.requestTimeoutMs))),
+    timeoutMs: Math.min(defaults.idleMs, Math.max(0, fields['consumer.request.timeout.ms'] ?? defaults.requestTimeoutMs)),
   };
   const create = (): ConsumerInstance => {
     try {

@@ -7,7 +7,9 @@ const TYPE = new RegExp(
   `^application/(?:json|octet-stream|vnd\\.kafka(?:\\.(${FORMATS.join('|')}))?(?:\\.v2)?\\+json)$`,
 );
 const ANY = ['*/*', 'application/*'];
-const PLAIN_TYPE = 'application/vnd.kafka.v2+json';
+export const PLAIN_TYPE = 'application/vnd.kafka.v2+json';
+/** The content types of bodies with records. */
+export const RECORD_TYPES = FORMATS.map((format) => `application/vnd.kafka.${format}.v2+json`);
 
 /** Returns the format of records in the body; `binary` if it has no type. Errors: RestError 415. */
 export function requestFormat({ headers }: HttpRequest): Format {

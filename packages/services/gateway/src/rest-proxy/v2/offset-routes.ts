@@ -1,31 +1,34 @@
-/**
- * The offsets that a consumer instance has committed, and its positions.
- */
+/** The offsets that a consumer instance has committed, and its positions. */
 import type { HttpRequest, Route } from '@skarab/http';
+import { COUNT, type DeclareRoute, maybe, noted } from '@skarab/http/api';
+import * as v from 'valibot';
 import type { GatewayContext } from '../../context/gateway-context.ts';
-import { readBody } from '../body.ts';
 import { type ConsumerInstance, nameOf } from '../consumers/consumer-instance.ts';
-import { offsetsIn, partitionsIn } from './partition-fields.ts';
+import { offsetsFrom, PARTITIONS, PLACE } from './partition-fields.ts';
 
-/** Creates a route whose path is relative to a consumer instance. */
-export type InstanceRoute = (
-  method: string,
-  path: string,
-  summary: string,
-  handle: (instance: ConsumerInstance, request: HttpRequest) => Promise<unknown>,
-) => Route;
+/** A request to a consumer instance. */
+export interface InstanceCall {
+  readonly instance: ConsumerInstance;
+  readonly request: HttpRequest;
+}
 
-export function offsetRoutes({ clients }: GatewayContext, route: InstanceRoute): Route[] {
+const COMMIT = { body: maybe(offsetsFrom(-1)), returns: noted('Always empty', v.array(v.unknown())) };
+const COMMITTED = {
+  body: v.optional(PARTITIONS),
+  returns: v.object({ offsets: v.array(v.object({ ...PLACE, offset: COUNT, metadata: v.string() })) }),
+};
+const SEEK = { body: PARTITIONS };
+
+export function offsetRoutes({ clients }: GatewayContext, route: DeclareRoute<InstanceCall>): Route[] {
   return [
-    route('POST', '/offsets', 'Commits offsets', async (instance, request) => {
-      const offsets = offsetsIn((await readBody(request)) ?? {}, -1);
+    route('POST /offsets', 'Commits offsets', COMMIT, async ({ instance }, { body }) => {
+      const { offsets } = (await body()) ?? {};
       // Clients send the offset of the last record that they have processed, but Kafka stores the offset of the next record.
-      await instance.commit(offsets?.map((one) => ({ ...one, offset: one.offset + 1 })));
+      await instance.commit(offsets?.map((one) => ({ ...one, offset: one.offset + 1, metadata: one.metadata ?? '' })));
       return [];
     }),
-    route('GET', '/offsets', 'Returns committed offsets', async (instance, request) => {
-      const body = await readBody(request);
-      const wanted = new Set((body === undefined ? instance.assignment : partitionsIn(body)).map(nameOf));
+    route('GET /offsets', 'Returns committed offsets', COMMITTED, async ({ instance, request }, { body }) => {
+      const wanted = new Set(((await body())?.partitions ?? instance.assignment).map(nameOf));
       const { offsets } = await clients.of(request.caller).admin().listGroupOffsets(request.params['group']!);
       return {
         offsets: offsets
@@ -33,15 +36,15 @@ export function offsetRoutes({ clients }: GatewayContext, route: InstanceRoute):
           .map(({ topic, partition, offset, metadata }) => ({ topic, partition, offset, metadata: metadata ?? '' })),
       };
     }),
-    route('POST', '/positions', 'Continues at other offsets', async (instance, request) => {
-      for (const { offset, topic, partition } of offsetsIn(await readBody(request), 0) ?? [])
+    route('POST /positions', 'Continues at other offsets', { body: offsetsFrom(0) }, async ({ instance }, { body }) => {
+      for (const { offset, topic, partition } of (await body()).offsets ?? [])
         await instance.seek(offset, [{ topic, partition }]);
     }),
-    route('POST', '/positions/beginning', 'Continues at the beginning of partitions', async (instance, request) =>
-      instance.seek('earliest', partitionsIn(await readBody(request))),
+    route('POST /positions/beginning', 'Continues at the start of partitions', SEEK, async ({ instance }, { body }) =>
+      instance.seek('earliest', (await body()).partitions),
     ),
-    route('POST', '/positions/end', 'Continues at the end of partitions', async (instance, request) =>
-      instance.seek('latest', partitionsIn(await readBody(request))),
+    route('POST /positions/end', 'Continues at the end of partitions', SEEK, async ({ instance }, { body }) =>
+      instance.seek('latest', (await body()).partitions),
     ),
   ];
 }

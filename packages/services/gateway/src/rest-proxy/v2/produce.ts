@@ -2,30 +2,56 @@
  * `POST /topics/TOPIC`: writes records, and responds with the partition and offset or the error of each.
  */
 
-import { KafkaError, mapSliced, systemClock } from '@skarab/base';
-import type { HttpRequest } from '@skarab/http';
+import { asIs, COUNT, check, INTEGER, longList, maybe, noted, object, type Shape, titled } from '@skarab/http/api';
+import { refuseField } from '../proxy-style.ts';
+import { NATURAL, pathNumber, TEXT } from '../lenient-fields.ts';
+import { type HttpRequest, json } from '@skarab/http';
+import * as v from 'valibot';
+import { KafkaError, mapSliced, type Clock } from '@skarab/base';
 import type { CallerClient } from '../../callers/caller-client.ts';
 import { PartitionCheck } from '../../requests/partition-check.ts';
 import { WritePermission } from '../../requests/write-permission.ts';
-import { countIn, type Fields, fieldsOf, listIn, pathNumber, readBody, textIn } from '../body.ts';
 import { type Encode, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
 import { RestError } from '../../requests/rest-error.ts';
 import { findSchema } from '../schema-choice.ts';
-import { requestFormat } from './content-type.ts';
-import { bodyFields } from './partition-fields.ts';
-import { Refusal } from './v2-route.ts';
+import { requestFormat, RECORD_TYPES } from './content-type.ts';
 
-const BODY_FIELDS = ['records', 'key_schema', 'key_schema_id', 'value_schema', 'value_schema_id'];
-const RECORD_FIELDS = ['key', 'value', 'partition'];
 const NOT_AUTHORIZED = 40301;
 const CONCERNS_ALL = /^(AUTHENTICATION|UNKNOWN_TOPIC_OR_PARTITION)$/;
 
-interface Written {
-  readonly partition: number | null;
-  readonly offset: number | null;
-  /** 40301 without permission, 50002 for another permanent error, 50003 if the client may retry the record, or null on success. */
-  readonly error_code: typeof NOT_AUTHORIZED | 50002 | 50003 | null;
-  readonly error: string | null;
+const RECORD = object({ key: v.optional(v.unknown()), value: v.optional(v.unknown()), partition: maybe(NATURAL) });
+const RECORDS = object({
+  records: maybe(longList(RECORD)),
+  key_schema: maybe(TEXT),
+  key_schema_id: maybe(NATURAL),
+  value_schema: maybe(TEXT),
+  value_schema_id: maybe(NATURAL),
+});
+const WRITTEN = v.object({
+  partition: v.nullable(COUNT),
+  offset: v.nullable(INTEGER),
+  error_code: noted(
+    '40301 without permission, 50002 for another final error, 50003 if the client may send the record again',
+    v.nullable(INTEGER),
+  ),
+  error: v.nullable(v.string()),
+});
+const RESULT = v.object({ offsets: v.array(WRITTEN), key_schema_id: v.nullable(COUNT), value_schema_id: v.nullable(COUNT) });
+
+export const PRODUCE = {
+  body: titled('RecordsV2', RECORDS),
+  bodyTypes: RECORD_TYPES,
+  returns: titled('WrittenRecordsV2', RESULT),
+  statuses: [200, 403],
+};
+
+type Records = Shape<typeof RECORDS>;
+type Written = Shape<typeof WRITTEN>;
+
+/** A request with the Kafka clients of its caller. */
+export interface ClientCall {
+  readonly client: CallerClient;
+  readonly request: HttpRequest;
 }
 
 interface FieldEncoder {
@@ -34,37 +60,27 @@ interface FieldEncoder {
 }
 
 /** Errors: RestError. Nothing is written if one of the records is invalid. */
-export async function produce(client: CallerClient, formats: RecordFormats, request: HttpRequest): Promise<unknown> {
+export async function produce({ client, request }: ClientCall, readBody: () => Promise<Records>, formats: RecordFormats, clock: Clock) {
   const format = requestFormat(request);
   const { topic = '', partition } = request.params;
-  const fallback = partition === undefined ? undefined : countIn('partition', pathNumber(partition));
-  const body = bodyFields(await readBody(request), BODY_FIELDS);
-  const records = (listIn('records', body['records']) ?? []).map((record, i) =>
-    fieldsOf(`records[${i}]`, record, RECORD_FIELDS),
-  );
+  const fallback = partition === undefined ? undefined : check(NATURAL, pathNumber(partition), refuseField, ['partition']);
+  const body = await readBody();
+  const { records = [] } = body;
   if (records.length === 0) throw new RestError(422, 'records may not be empty');
   const permission = new WritePermission(() => client.admin(), topic);
   const encoderOf = (field: 'key' | 'value'): Promise<FieldEncoder> =>
-    openEncoder(
-      formats,
-      permission,
-      format,
-      topic,
-      field,
-      body,
-      records.some((record) => record[field] != null),
-    );
+    openEncoder(formats, permission, format, topic, field, body);
   const [key, value] = [await encoderOf('key'), await encoderOf('value')];
-  const encoded = await mapSliced(systemClock, records, (record, i) => ({
+  const encoded = await mapSliced(clock, records, (record) => ({
     topic,
-    key: record['key'] == null ? null : key.encode(record['key']),
-    value: record['value'] == null ? null : value.encode(record['value']),
-    partition: countIn(`records[${i}].partition`, record['partition']) ?? fallback,
+    key: record.key == null ? null : key.encode(record.key),
+    value: record.value == null ? null : value.encode(record.value),
+    partition: record.partition ?? fallback,
   }));
   await new PartitionCheck(client.admin(), topic).check(encoded);
   const producer = client.producer();
   // The signal drops records that are still queued when their client leaves. Otherwise they could fill the memory.
-  const sent = await mapSliced(systemClock, encoded, (record) => {
+  const sent = await mapSliced(clock, encoded, (record) => {
     const result = producer.send(record, { signal: request.signal }).then(written, failed);
     // Avoid an unhandled rejection: the promise may reject while later records are still being sent.
     result.catch(() => {});
@@ -72,7 +88,7 @@ export async function produce(client: CallerClient, formats: RecordFormats, requ
   });
   const offsets = await Promise.all(sent);
   const result = { offsets, key_schema_id: key.schemaId, value_schema_id: value.schemaId };
-  return offsets.some((one) => one.error_code === NOT_AUTHORIZED) ? new Refusal(403, result) : result;
+  return offsets.some((one) => one.error_code === NOT_AUTHORIZED) ? asIs(json(403, result)) : result;
 }
 
 /** Returns the serializer for keys or for values. A schema is required only if a record has that field. */
@@ -82,11 +98,11 @@ async function openEncoder(
   format: Format,
   topic: string,
   field: 'key' | 'value',
-  body: Fields,
-  isUsed: boolean,
+  body: Records,
 ): Promise<FieldEncoder> {
-  const id = countIn(`${field}_schema_id`, body[`${field}_schema_id`]);
-  const text = textIn(`${field}_schema`, body[`${field}_schema`]);
+  const id = body[`${field}_schema_id`];
+  const text = body[`${field}_schema`];
+  const isUsed = body.records?.some((record) => record[field] != null) === true;
   const isGiven = id !== undefined || text !== undefined;
   if (!hasSchema(format) || !(isUsed || isGiven)) return { encode: await formats.encoder(format), schemaId: null };
   if (!isGiven) {

@@ -1,43 +1,26 @@
-import { type HttpRequest, type HttpResponse, type Route, text } from '@skarab/http';
+import type { Clock } from '@skarab/base';
+import { type ApiStyle, type DeclareRoute, routesIn } from '@skarab/http/api';
 import { restErrorOf } from '../../requests/kafka-failure.ts';
-import { renderError } from '../../requests/rest-error.ts';
-import { responseType } from './content-type.ts';
+import { RestError, renderError } from '../../requests/rest-error.ts';
+import { proxyStyle } from '../proxy-style.ts';
+import { PLAIN_TYPE, responseType } from './content-type.ts';
 
-/** A handler returns this to respond with a body and a status other than 200. */
-export class Refusal {
-  readonly status: number;
-  readonly body: object;
-
-  constructor(status: number, body: object) {
-    this.status = status;
-    this.body = body;
-  }
-}
-
-/** Creates a route that sends results and errors as JSON, in the content type that the client accepts. If `handle` returns undefined, the status is 204. */
-export function v2Route(
-  method: string,
-  path: string,
-  summary: string,
-  handle: (request: HttpRequest) => Promise<unknown>,
-): Route {
-  return {
-    method,
-    path,
-    summary,
-    acceptsEndSlash: method === 'POST',
-    handle: async (request): Promise<HttpResponse> => {
-      const { contentType } = responseType(request);
+/** Declares routes that send results and errors as JSON, in the content type that the client accepts. `open` supplies the context of their handlers. */
+export function v2Routes<Context>(clock: Clock, prefix: string, open: ApiStyle<Context>['serve']): DeclareRoute<Context> {
+  return routesIn({
+    ...proxyStyle(clock, () => new RestError(422, 'The request body must not be null')),
+    prefix,
+    defaults: { bodyTypes: [PLAIN_TYPE], responseTypes: [PLAIN_TYPE] },
+    serve: async (request, respond, route) => {
+      const headers = { 'content-type': responseType(request).contentType };
       try {
-        const result = await handle(request);
-        if (result === undefined) return { status: 204, headers: {}, body: '' };
-        if (result instanceof Refusal) return text(result.status, JSON.stringify(result.body), contentType);
-        return text(200, JSON.stringify(result), contentType);
+        const response = await open(request, respond, route);
+        return response.status === 204 ? response : { ...response, headers };
       } catch (error) {
         const known = restErrorOf(error);
         if (known === undefined || known.status === 415) throw known ?? error;
-        return { ...renderError(known), headers: { ...known.headers, 'content-type': contentType } };
+        return { ...renderError(known), headers: { ...known.headers, ...headers } };
       }
     },
-  };
+  });
 }

@@ -1,9 +1,11 @@
 import type { Acl, AclBinding, AclFilter } from '@skarab/client';
+import { longList, maybe, object, type QueryOf, type Schema, type Shape, titled } from '@skarab/http/api';
 import { aclNames } from '@skarab/security';
-import { type Fields, fieldsOf, listIn, required, textIn } from '../body.ts';
+import * as v from 'valibot';
 import { RestError } from '../../requests/rest-error.ts';
-import type { Resource, Resources } from './resources.ts';
-import type { V3Call, V3Routes } from './v3-route.ts';
+import { TEXT, word } from '../lenient-fields.ts';
+import { type Resources, resourceKind } from './resources.ts';
+import type { V3Routes } from './v3-route.ts';
 
 /** Maps the field names of this API to the field names of the admin client. */
 const FIELDS = {
@@ -24,71 +26,64 @@ const VALUES: Partial<Record<FieldName, readonly string[]>> = {
   permission: aclNames.PERMISSION_TYPES,
 };
 const NAMES = Object.keys(FIELDS) as FieldName[];
-const ENUMS = NAMES.filter((name) => name in VALUES);
 
-export function addAclRoutes(routes: V3Routes): void {
-  routes.add('GET', '/acls', 'Lists ACLs', async (call) => {
-    const query = queryOf(call);
-    const acls = aclResources(call.resources, await call.admin.describeAcls(filterOf(query)));
-    return call.resources.list('KafkaAclList', ['acls'], acls, `?${new URLSearchParams(query)}`);
-  });
-  routes.add(
-    'POST',
-    '/acls',
-    'Creates an ACL',
-    async ({ admin, body }) => {
-      await admin.createAcls(aclOf(await body(NAMES)));
-    },
-    201,
-  );
-  routes.add('POST', '/acls:batch', 'Creates several ACLs', async ({ admin, body }) => {
-    const acls = listIn('data', (await body(['data']))['data']);
-    if (acls === undefined) throw new RestError(42206, 'Payload error. Empty input provided. Data is required.');
-    await admin.createAcls(acls.map((acl, i) => aclOf(fieldsOf(`data[${i}]`, acl, NAMES))));
-  });
-  routes.add('DELETE', '/acls', 'Deletes the ACLs that match', async (call) => {
-    // A forgotten filter would otherwise delete all ACLs.
-    const missing = ENUMS.find((name) => !call.request.query.get(name));
-    if (missing !== undefined) throw new RestError(400, `${missing} cannot be unspecified or UNKNOWN`);
-    return { data: aclResources(call.resources, await call.admin.deleteAcls(filterOf(queryOf(call)))) };
-  });
+function byField<Value>(valueOf: (name: FieldName) => Value): Record<FieldName, Value> {
+  return Object.fromEntries(NAMES.map((name) => [name, valueOf(name)])) as Record<FieldName, Value>;
 }
 
-/** Returns every filter parameter, with ANY or '' in place of a missing value. Errors: RestError 400 for an unknown value. */
-function queryOf({ request }: V3Call): [FieldName, string][] {
-  return NAMES.map((name) => [name, checkedValue(name, request.query.get(name) || anyOf(name))]);
+/** Refuses UNKNOWN, because a broker closes the connection on a request that contains it. */
+function schemaOf(name: FieldName): Schema<string> {
+  const known = VALUES[name]?.filter((one) => one !== 'UNKNOWN');
+  return known === undefined ? TEXT : word(known);
 }
 
+/** Returns the value with which a filter matches everything. */
 const anyOf = (name: FieldName): string => (name in VALUES ? 'ANY' : '');
 
-function filterOf(query: readonly [FieldName, string][]): AclFilter {
-  return Object.fromEntries(query.flatMap(([name, value]) => (value === anyOf(name) ? [] : [[FIELDS[name], value]])));
-}
+const ACL = resourceKind('KafkaAcl', byField(schemaOf));
+const IS_EXACT = v.notValues<string, string[], (issue: { input: string }) => string>(
+  ['ANY', 'MATCH'],
+  ({ input }) => `cannot be ${input}`,
+);
+const NEW_ACL = titled('NewAcl', object(byField((name) => (name in VALUES ? v.pipe(schemaOf(name), IS_EXACT) : TEXT))));
+const FILTER = byField((name): Schema<string> => v.pipe(v.unknown(), v.transform((text) => text || anyOf(name)), schemaOf(name)));
 
-/** Errors: RestError 400 for a missing or unknown value. */
-function aclOf(fields: Fields): Acl {
-  const entries = NAMES.map((name) => {
-    const value = checkedValue(name, required(name, fields[name], textIn));
-    if (name in VALUES && ['ANY', 'MATCH'].includes(value)) throw new RestError(400, `${name} cannot be ${value}`);
-    return [FIELDS[name], value] as const;
+const CREATE_MANY = { body: object({ data: maybe(longList(NEW_ACL)) }) };
+const DELETE = { query: FILTER, returns: v.object({ data: v.array(ACL.one.returns) }) };
+
+export function addAclRoutes(routes: V3Routes): void {
+  routes.add('GET /acls', 'Lists ACLs', { ...ACL.list, query: FILTER }, async ({ admin, resources }, { query }) => {
+    const acls = aclResources(resources, await admin.describeAcls(filterOf(query)));
+    return resources.list(ACL, ['acls'], acls, `?${new URLSearchParams(query)}`);
   });
-  return Object.fromEntries(entries) as unknown as Acl;
+  routes.add('POST /acls', 'Creates an ACL', { body: NEW_ACL, statuses: [201] }, async ({ admin }, { body }) => {
+    await admin.createAcls(aclOf(await body()));
+  });
+  routes.add('POST /acls:batch', 'Creates several ACLs', CREATE_MANY, async ({ admin }, { body }) => {
+    const { data } = await body();
+    if (data === undefined) throw new RestError(42206, 'Payload error. Empty input provided. Data is required.');
+    await admin.createAcls(data.map(aclOf));
+  });
+  routes.add('DELETE /acls', 'Deletes the ACLs that match', DELETE, async ({ admin, resources, request }, { query }) => {
+    // A forgotten filter would otherwise delete all ACLs.
+    const missing = NAMES.find((name) => name in VALUES && !request.query.get(name));
+    if (missing !== undefined) throw new RestError(400, `${missing} cannot be unspecified or UNKNOWN`);
+    return { data: aclResources(resources, await admin.deleteAcls(filterOf(query))) };
+  });
 }
 
-function checkedValue(name: FieldName, value: string): string {
-  // Refuse UNKNOWN here, because a broker closes the connection on a request that contains it.
-  const known = VALUES[name]?.filter((one) => one !== 'UNKNOWN');
-  if (known === undefined) return value;
-  const upper = value.toUpperCase();
-  if (!known.includes(upper)) throw new RestError(400, `${name} must be one of ${known.join(', ')}`);
-  return upper;
+function filterOf(query: QueryOf<typeof FILTER>): AclFilter {
+  return Object.fromEntries(NAMES.flatMap((name) => (query[name] === anyOf(name) ? [] : [[FIELDS[name], query[name]]])));
 }
 
-function aclResources(resources: Resources, acls: readonly AclBinding[]): Resource[] {
+function aclOf(fields: Shape<typeof NEW_ACL>): Acl {
+  return Object.fromEntries(NAMES.map((name) => [FIELDS[name], fields[name]])) as unknown as Acl;
+}
+
+function aclResources(resources: Resources, acls: readonly AclBinding[]) {
   return acls.map((acl) => {
-    const fields = Object.fromEntries(NAMES.map((name) => [name, acl[FIELDS[name]]]));
-    const { kind, metadata, ...others } = resources.one('KafkaAcl', ['acls'], fields);
-    const { self } = metadata as { readonly self: string };
-    return { kind, metadata: { self: `${self}?${new URLSearchParams(fields as Record<string, string>)}` }, ...others };
+    const fields = byField((name): string => acl[FIELDS[name]]);
+    const resource = resources.one(ACL, ['acls'], fields);
+    return { ...resource, metadata: { self: `${resource.metadata.self}?${new URLSearchParams(fields)}` } };
   });
 }

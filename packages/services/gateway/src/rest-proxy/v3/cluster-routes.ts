@@ -1,27 +1,46 @@
+import { INTEGER } from '@skarab/http/api';
+import * as v from 'valibot';
 import type { DescribedNode } from '@skarab/client';
-import { json } from '@skarab/http';
 import { remainingResults } from '../remaining-results.ts';
 import { RestError } from '../../requests/rest-error.ts';
-import { replicaResource } from './partition-routes.ts';
-import type { Resource, Resources } from './resources.ts';
+import { replicaResource, REPLICA } from './partition-routes.ts';
+import { type Resources, LINK, resourceKind } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
+const CLUSTER = resourceKind('KafkaCluster', {
+  controller: LINK,
+  acls: LINK,
+  brokers: LINK,
+  broker_configs: LINK,
+  consumer_groups: LINK,
+  topics: LINK,
+  partition_reassignments: LINK,
+});
+const BROKER = resourceKind('KafkaBroker', {
+  broker_id: INTEGER,
+  host: v.string(),
+  port: INTEGER,
+  rack: v.nullable(v.string()),
+  configs: LINK,
+  partition_replicas: LINK,
+});
+
 export function addClusterRoutes(routes: V3Routes): void {
-  routes.addRaw('GET', '/clusters', 'Lists the cluster of this gateway', async (call) => {
+  routes.addAtRoot('GET /clusters', 'Lists the cluster of this gateway', CLUSTER.list, async (call) => {
     const cluster = await clusterResource(call);
-    const self = (cluster['metadata'] as { readonly self: string }).self.replace(/\/[^/]*$/, '');
-    return json(200, { kind: 'KafkaClusterList', metadata: { self, next: null }, data: [cluster] });
+    const self = cluster.metadata.self.replace(/\/[^/]*$/, '');
+    return { kind: 'KafkaClusterList', metadata: { self, next: null }, data: [cluster] };
   });
-  routes.add('GET', '', 'Describes the cluster', clusterResource);
-  routes.add('GET', '/brokers', 'Lists brokers', async ({ admin, resources }) => {
+  routes.add('GET', 'Describes the cluster', CLUSTER.one, clusterResource);
+  routes.add('GET /brokers', 'Lists brokers', BROKER.list, async ({ admin, resources }) => {
     const { nodes } = await admin.describeCluster();
     const brokers = nodes.map((node) => brokerResource(resources, node));
-    return resources.list('KafkaBrokerList', ['brokers'], brokers);
+    return resources.list(BROKER, ['brokers'], brokers);
   });
-  routes.add('GET', '/brokers/:broker', 'Describes a broker', async (call) =>
+  routes.add('GET /brokers/:broker', 'Describes a broker', BROKER.one, async (call) =>
     brokerResource(call.resources, await findBroker(call)),
   );
-  routes.add('GET', '/brokers/:broker/partition-replicas', 'Lists the replicas of a broker', async (call) => {
+  routes.add('GET /brokers/:broker/partition-replicas', 'Lists the replicas of a broker', REPLICA.list, async (call) => {
     const { nodeId } = await findBroker(call);
     const { admin, resources } = call;
     const names = (await admin.listTopics({ includeInternal: true })).map(({ name }) => name);
@@ -30,13 +49,13 @@ export function addClusterRoutes(routes: V3Routes): void {
         .filter((partition) => partition.replicas.includes(nodeId))
         .map((partition) => replicaResource(resources, name, partition, nodeId)),
     );
-    return resources.list('KafkaReplicaList', ['brokers', nodeId, 'partition-replicas'], replicas);
+    return resources.list(REPLICA, ['brokers', nodeId, 'partition-replicas'], replicas);
   });
 }
 
-async function clusterResource({ admin, resources }: V3Call): Promise<Resource> {
+async function clusterResource({ admin, resources }: V3Call) {
   const { controllerId } = await admin.describeCluster();
-  return resources.one('KafkaCluster', [], {
+  return resources.one(CLUSTER, [], {
     controller: resources.related('brokers', controllerId),
     acls: resources.related('acls'),
     brokers: resources.related('brokers'),
@@ -56,8 +75,8 @@ export async function findBroker(call: V3Call): Promise<DescribedNode> {
   return found;
 }
 
-function brokerResource(resources: Resources, { nodeId, host, port, rack }: DescribedNode): Resource {
-  return resources.one('KafkaBroker', ['brokers', nodeId], {
+function brokerResource(resources: Resources, { nodeId, host, port, rack }: DescribedNode) {
+  return resources.one(BROKER, ['brokers', nodeId], {
     broker_id: nodeId,
     host,
     port,

@@ -1,24 +1,39 @@
 /**
  * Configurations of topics and brokers, and the defaults of all brokers.
  */
+import { INTEGER, longList, maybe, object, type Shape } from '@skarab/http/api';
+import { FLAG, SCALAR, TEXT } from '../lenient-fields.ts';
+import * as v from 'valibot';
 import type { ConfigChange, ConfigEntry, ConfigResource, DescribedResource } from '@skarab/client';
-import { fieldsOf, flagIn, listIn, required, textIn } from '../body.ts';
 import { RestError } from '../../requests/rest-error.ts';
 import { findBroker } from './cluster-routes.ts';
-import type { Resource, ResourcePath, Resources } from './resources.ts';
+import { type ResourcePath, type Resources, type ResourceKind, resourceKind } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
+
+const VALUE = { name: v.string(), value: v.nullable(v.string()), source: v.string() };
+const CONFIG = v.object({
+  ...VALUE,
+  is_default: v.boolean(),
+  is_read_only: v.boolean(),
+  is_sensitive: v.boolean(),
+  synonyms: v.array(v.object(VALUE)),
+});
+const OPERATION = v.picklist(['SET', 'DELETE'], 'must be SET or DELETE');
+const CHANGE = object({ name: TEXT, value: maybe(SCALAR), operation: maybe(OPERATION) });
+const ALTER = { body: object({ data: longList(CHANGE), validate_only: maybe(FLAG) }) };
+const SET = { body: object({ value: maybe(SCALAR) }) };
 
 /** A kind of resource that has configurations, with the shape of its URLs and responses. */
 interface ConfigOwner {
-  readonly kind: string;
+  readonly kind: ResourceKind<Shape<typeof CONFIG>>;
   readonly route: string;
   readonly resourceOf: (call: V3Call) => Promise<ConfigResource>;
   readonly path: (resource: ConfigResource) => ResourcePath;
-  readonly fields: (resource: ConfigResource) => Resource;
+  readonly fields: (resource: ConfigResource) => object;
 }
 
 const TOPIC: ConfigOwner = {
-  kind: 'KafkaTopicConfig',
+  kind: resourceKind('KafkaTopicConfig', { topic_name: v.string(), ...CONFIG.entries }),
   route: '/topics/:topic/configs',
   resourceOf: async ({ param }) => ({ type: 'TOPIC', name: param('topic') }),
   path: ({ name }) => ['topics', name, 'configs'],
@@ -26,7 +41,7 @@ const TOPIC: ConfigOwner = {
 };
 
 const BROKER: ConfigOwner = {
-  kind: 'KafkaBrokerConfig',
+  kind: resourceKind('KafkaBrokerConfig', { broker_id: INTEGER, ...CONFIG.entries }),
   route: '/brokers/:broker/configs',
   // Check that the broker exists, because the admin client would wait a minute for an unknown broker.
   resourceOf: async (call) => ({ type: 'BROKER', name: String((await findBroker(call)).nodeId) }),
@@ -35,7 +50,7 @@ const BROKER: ConfigOwner = {
 };
 
 const ALL_BROKERS: ConfigOwner = {
-  kind: 'KafkaClusterConfig',
+  kind: resourceKind('KafkaClusterConfig', { config_type: v.string(), ...CONFIG.entries }),
   route: '/broker-configs',
   // An empty name stands for the defaults of all brokers.
   resourceOf: async () => ({ type: 'BROKER', name: '' }),
@@ -44,7 +59,7 @@ const ALL_BROKERS: ConfigOwner = {
 };
 
 export function addConfigRoutes(routes: V3Routes): void {
-  routes.add('GET', '/topics/-/configs', 'Lists the configurations of all topics', async (call) => {
+  routes.add('GET /topics/-/configs', 'Lists the configurations of all topics', TOPIC.kind.list, async (call) => {
     const topics = await call.admin.listTopics();
     return listAll(
       call,
@@ -53,7 +68,7 @@ export function addConfigRoutes(routes: V3Routes): void {
       ['topics', '-', 'configs'],
     );
   });
-  routes.add('GET', '/brokers/-/configs', 'Lists the configurations of all brokers', async (call) => {
+  routes.add('GET /brokers/-/configs', 'Lists the configurations of all brokers', BROKER.kind.list, async (call) => {
     const { nodes } = await call.admin.describeCluster();
     const brokers = nodes.map(({ nodeId }): ConfigResource => ({ type: 'BROKER', name: String(nodeId) }));
     return listAll(call, BROKER, brokers, ['brokers', '-', 'configs']);
@@ -62,7 +77,7 @@ export function addConfigRoutes(routes: V3Routes): void {
 }
 
 function addRoutesOf(owner: ConfigOwner, routes: V3Routes): void {
-  const { route, resourceOf, path } = owner;
+  const { kind, route, resourceOf, path } = owner;
   const alter = async (
     call: V3Call,
     change: Omit<ConfigChange, 'type' | 'name'>,
@@ -74,35 +89,30 @@ function addRoutesOf(owner: ConfigOwner, routes: V3Routes): void {
     await checkKnown(call, resource, names);
     await call.admin.alterConfigs({ ...resource, ...change }, { validateOnly });
   };
-  routes.add('GET', route, 'Lists configurations', async (call) => {
+  routes.add(`GET ${route}`, 'Lists configurations', kind.list, async (call) => {
     const resource = await resourceOf(call);
     return listAll(call, owner, [resource], path(resource));
   });
-  routes.add('POST', `${route}:alter`, 'Changes several configurations', async (call) => {
-    const { data, validate_only: validateOnly } = await call.body(['data', 'validate_only']);
+  routes.add(`POST ${route}:alter`, 'Changes several configurations', ALTER, async (call, { body }) => {
+    const { data, validate_only: validateOnly } = await body();
     const set: Record<string, string> = {};
     const deleted: string[] = [];
-    for (const [i, item] of required('data', data, listIn).entries()) {
-      const fields = fieldsOf(`data[${i}]`, item, ['name', 'value', 'operation']);
-      const name = required(`data[${i}].name`, fields['name'], textIn);
-      const operation = textIn(`data[${i}].operation`, fields['operation']) ?? 'SET';
+    for (const { name, value, operation } of data)
       if (operation === 'DELETE') deleted.push(name);
-      else if (operation === 'SET') set[name] = valueIn(name, fields['value']);
-      else throw new RestError(400, `data[${i}].operation must be SET or DELETE`);
-    }
-    await alter(call, { set, delete: deleted }, flagIn('validate_only', validateOnly));
+      else set[name] = givenValue(name, value);
+    await alter(call, { set, delete: deleted }, validateOnly);
   });
-  routes.add('GET', `${route}/:name`, 'Describes a configuration', async (call) => {
+  routes.add(`GET ${route}/:name`, 'Describes a configuration', kind.one, async (call) => {
     const described = await call.admin.describeConfigs(await resourceOf(call), { includeSynonyms: true });
     const found = described.configs.find(({ name }) => name === call.param('name'));
     if (found === undefined) throw new RestError(404, `Config ${call.param('name')} cannot be found.`);
     return configResource(call.resources, owner, described, found);
   });
-  routes.add('PUT', `${route}/:name`, 'Changes a configuration', async (call) => {
-    const { value } = await call.body(['value']);
-    await alter(call, { set: { [call.param('name')]: valueIn(call.param('name'), value) } });
+  routes.add(`PUT ${route}/:name`, 'Changes a configuration', SET, async (call, { body }) => {
+    const { value } = await body();
+    await alter(call, { set: { [call.param('name')]: givenValue(call.param('name'), value) } });
   });
-  routes.add('DELETE', `${route}/:name`, 'Returns a configuration to its default', (call) =>
+  routes.add(`DELETE ${route}/:name`, 'Returns a configuration to its default', {}, (call) =>
     alter(call, { delete: [call.param('name')] }),
   );
 }
@@ -112,12 +122,12 @@ async function listAll(
   owner: ConfigOwner,
   wanted: readonly ConfigResource[],
   path: ResourcePath,
-): Promise<Resource> {
+) {
   const described = await admin.describeConfigs(wanted, { includeSynonyms: true });
   const configs = described.flatMap((one) =>
     one.configs.map((config) => configResource(resources, owner, one, config)),
   );
-  return resources.list(`${owner.kind}List`, path, configs);
+  return resources.list(owner.kind, path, configs);
 }
 
 function configResource(
@@ -125,7 +135,7 @@ function configResource(
   { kind, path, fields }: ConfigOwner,
   resource: DescribedResource,
   { name, value, source, isReadOnly, isSensitive, synonyms = [] }: ConfigEntry,
-): Resource {
+) {
   return resources.one(kind, [...path(resource), name], {
     ...fields(resource),
     name,
@@ -151,9 +161,8 @@ async function checkKnown(
   throw new RestError(404, `Config ${unknown} cannot be found for ${owner}.`);
 }
 
-/** Returns the value of a configuration as text. Errors: RestError 400, 40002. */
-export function valueIn(name: string, value: unknown): string {
-  const text = textIn(name, value);
-  if (text === undefined) throw new RestError(40002, `Null value not supported for : ${name}`);
-  return text;
+/** Errors: RestError 40002 if the configuration has no value. */
+export function givenValue(name: string, value: string | undefined): string {
+  if (value === undefined) throw new RestError(40002, `Null value not supported for : ${name}`);
+  return value;
 }

@@ -1,12 +1,57 @@
 /** The routes for consumer groups, their members and their lag. */
+import { COUNT } from '@skarab/http/api';
+import { PLACE } from './partition-routes.ts';
+import * as v from 'valibot';
 import type { Admin, ConsumerGroupDescription, ConsumerGroupMember, TopicPartition } from '@skarab/client';
 import { remainingResults } from '../remaining-results.ts';
 import { RestError } from '../../requests/rest-error.ts';
-import type { Resource, ResourcePath, Resources } from './resources.ts';
+import { type ResourcePath, type Resources, LINK, resourceKind } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
-const GROUP = '/consumer-groups/:group';
-const ASSIGNMENTS = `${GROUP}/consumers/:consumer/assignments`;
+const ONE = '/consumer-groups/:group';
+const ASSIGNMENTS = `${ONE}/consumers/:consumer/assignments`;
+const PARTITION = '/:topic/partitions/:partition';
+
+const MEMBER_FIELDS = { consumer_id: v.string(), instance_id: v.nullable(v.string()), client_id: v.string() };
+const GROUP = resourceKind('KafkaConsumerGroup', {
+  consumer_group_id: v.string(),
+  is_simple: v.boolean(),
+  partition_assignor: v.string(),
+  state: v.string(),
+  type: v.string(),
+  is_mixed_consumer_group: v.boolean(),
+  coordinator: LINK,
+  consumers: LINK,
+  lag_summary: LINK,
+});
+const MEMBER = resourceKind('KafkaConsumer', { consumer_group_id: v.string(), ...MEMBER_FIELDS, assignments: LINK });
+const ASSIGNMENT = resourceKind('KafkaConsumerAssignment', {
+  consumer_group_id: v.string(),
+  consumer_id: v.string(),
+  ...PLACE,
+  partition: LINK,
+  lag: LINK,
+});
+const LAG = resourceKind('KafkaConsumerLag', {
+  consumer_group_id: v.string(),
+  ...PLACE,
+  ...MEMBER_FIELDS,
+  current_offset: COUNT,
+  log_end_offset: COUNT,
+  lag: COUNT,
+});
+const LAG_SUMMARY = resourceKind('KafkaConsumerGroupLagSummary', {
+  consumer_group_id: v.string(),
+  max_lag_consumer_id: v.string(),
+  max_lag_instance_id: v.nullable(v.string()),
+  max_lag_client_id: v.string(),
+  max_lag_topic_name: v.string(),
+  max_lag_partition_id: COUNT,
+  max_lag: COUNT,
+  total_lag: COUNT,
+  max_lag_consumer: LINK,
+  max_lag_partition: LINK,
+});
 
 interface Lag extends TopicPartition {
   /** The member that is assigned the partition, if there is one. */
@@ -17,66 +62,58 @@ interface Lag extends TopicPartition {
 }
 
 export function addConsumerGroupRoutes(routes: V3Routes): void {
-  routes.add('GET', '/consumer-groups', 'Lists consumer groups', async ({ admin, resources }) => {
+  routes.add('GET /consumer-groups', 'Lists consumer groups', GROUP.list, async ({ admin, resources }) => {
     const listed = await admin.listGroups({ types: ['Classic', 'Consumer'], protocolTypes: ['consumer', ''] });
     const groups = await remainingResults(admin.describeConsumerGroups(listed.map(({ groupId }) => groupId)));
     const simple = new Set(listed.filter(({ protocolType }) => protocolType === '').map(({ groupId }) => groupId));
     return resources.list(
-      'KafkaConsumerGroupList',
+      GROUP,
       ['consumer-groups'],
       groups.map((group) => groupResource(resources, group, simple.has(group.groupId))),
     );
   });
-  routes.add('GET', GROUP, 'Describes a consumer group', async (call) => {
+  routes.add(`GET ${ONE}`, 'Describes a consumer group', GROUP.one, async (call) => {
     const group = await findGroup(call);
     return groupResource(call.resources, group, await isSimple(call.admin, group));
   });
-  routes.add('GET', `${GROUP}/consumers`, 'Lists the members of a group', async (call) => {
+  routes.add(`GET ${ONE}/consumers`, 'Lists the members of a group', MEMBER.list, async (call) => {
     const { groupId, members } = await findGroup(call);
     const path = ['consumer-groups', groupId, 'consumers'];
     return call.resources.list(
-      'KafkaConsumerList',
+      MEMBER,
       path,
       members.map((member) => memberResource(call.resources, groupId, member)),
     );
   });
-  routes.add('GET', `${GROUP}/consumers/:consumer`, 'Describes a member', async (call) =>
+  routes.add(`GET ${ONE}/consumers/:consumer`, 'Describes a member', MEMBER.one, async (call) =>
     memberResource(call.resources, call.param('group'), await findMember(call)),
   );
-  routes.add('GET', ASSIGNMENTS, 'Lists the partitions of a member', async (call) => {
+  routes.add(`GET ${ASSIGNMENTS}`, 'Lists the partitions of a member', ASSIGNMENT.list, async (call) => {
     const [{ resources }, group, member] = [call, call.param('group'), await findMember(call)];
     return resources.list(
-      'KafkaConsumerAssignmentList',
+      ASSIGNMENT,
       [...pathOf(group, member), 'assignments'],
       member.assignment.map((partition) => assignmentResource(resources, group, member, partition)),
     );
   });
-  routes.add(
-    'GET',
-    `${ASSIGNMENTS}/:topic/partitions/:partition`,
-    'Describes a partition of a member',
-    async (call) => {
+  routes.add(`GET ${ASSIGNMENTS}${PARTITION}`, 'Describes a partition of a member', ASSIGNMENT.one, async (call) => {
       const member = await findMember(call);
       const found = findPartition(call, member.assignment);
       return assignmentResource(call.resources, call.param('group'), member, found);
     },
   );
-  routes.add('GET', `${GROUP}/lags`, 'Lists how far a group is behind in each partition', async (call) => {
+  routes.add(`GET ${ONE}/lags`, 'Lists how far a group is behind in each partition', LAG.list, async (call) => {
     const group = call.param('group');
     const lags = await lagsOf(call);
     return call.resources.list(
-      'KafkaConsumerLagList',
+      LAG,
       ['consumer-groups', group, 'lags'],
       lags.map((lag) => lagResource(call.resources, group, lag)),
     );
   });
-  routes.add(
-    'GET',
-    `${GROUP}/lags/:topic/partitions/:partition`,
-    'Returns how far a group is behind in a partition',
-    async (call) => lagResource(call.resources, call.param('group'), findPartition(call, await lagsOf(call))),
+  routes.add(`GET ${ONE}/lags${PARTITION}`, 'Returns the lag in a partition', LAG.one, async (call) => lagResource(call.resources, call.param('group'), findPartition(call, await lagsOf(call))),
   );
-  routes.add('GET', `${GROUP}/lag-summary`, 'Returns how far a group is behind', async (call) => {
+  routes.add(`GET ${ONE}/lag-summary`, 'Returns how far a group is behind', LAG_SUMMARY.one, async (call) => {
     const lags = await lagsOf(call);
     return summaryResource(call.resources, call.param('group'), lags);
   });
@@ -129,9 +166,9 @@ function groupResource(
   resources: Resources,
   { groupId, assignor, state, type, members, coordinator }: ConsumerGroupDescription,
   simple: boolean,
-): Resource {
+) {
   const path = ['consumer-groups', groupId];
-  return resources.one('KafkaConsumerGroup', path, {
+  return resources.one(GROUP, path, {
     consumer_group_id: groupId,
     is_simple: simple,
     partition_assignor: assignor,
@@ -144,16 +181,16 @@ function groupResource(
   });
 }
 
-function memberResource(resources: Resources, group: string, member: ConsumerGroupMember): Resource {
+function memberResource(resources: Resources, group: string, member: ConsumerGroupMember) {
   const path = pathOf(group, member);
-  return resources.one('KafkaConsumer', path, {
+  return resources.one(MEMBER, path, {
     consumer_group_id: group,
     ...memberFields(member),
     assignments: resources.related(...path, 'assignments'),
   });
 }
 
-function memberFields(member: ConsumerGroupMember | undefined): Resource {
+function memberFields(member: ConsumerGroupMember | undefined) {
   return {
     consumer_id: member?.memberId ?? '',
     instance_id: member?.instanceId ?? null,
@@ -166,9 +203,9 @@ function assignmentResource(
   group: string,
   member: ConsumerGroupMember,
   { topic, partition }: TopicPartition,
-): Resource {
+) {
   const place = [topic, 'partitions', partition] as const;
-  return resources.one('KafkaConsumerAssignment', [...pathOf(group, member), 'assignments', ...place], {
+  return resources.one(ASSIGNMENT, [...pathOf(group, member), 'assignments', ...place], {
     consumer_group_id: group,
     consumer_id: member.memberId,
     topic_name: topic,
@@ -178,8 +215,8 @@ function assignmentResource(
   });
 }
 
-function lagResource(resources: Resources, group: string, { topic, partition, member, ...lag }: Lag): Resource {
-  return resources.one('KafkaConsumerLag', ['consumer-groups', group, 'lags', topic, 'partitions', partition], {
+function lagResource(resources: Resources, group: string, { topic, partition, member, ...lag }: Lag) {
+  return resources.one(LAG, ['consumer-groups', group, 'lags', topic, 'partitions', partition], {
     consumer_group_id: group,
     topic_name: topic,
     partition_id: partition,
@@ -190,12 +227,15 @@ function lagResource(resources: Resources, group: string, { topic, partition, me
   });
 }
 
-function summaryResource(resources: Resources, group: string, lags: readonly Lag[]): Resource {
+function summaryResource(resources: Resources, group: string, lags: readonly Lag[]) {
   const max = lags.reduce((a, b) => (b.lag > a.lag ? b : a));
   const { topic, partition, member } = max;
-  return resources.one('KafkaConsumerGroupLagSummary', ['consumer-groups', group, 'lag-summary'], {
+  const fields = memberFields(member);
+  return resources.one(LAG_SUMMARY, ['consumer-groups', group, 'lag-summary'], {
     consumer_group_id: group,
-    ...Object.fromEntries(Object.entries(memberFields(member)).map(([name, value]) => [`max_lag_${name}`, value])),
+    max_lag_consumer_id: fields.consumer_id,
+    max_lag_instance_id: fields.instance_id,
+    max_lag_client_id: fields.client_id,
     max_lag_topic_name: topic,
     max_lag_partition_id: partition,
     max_lag: max.lag,

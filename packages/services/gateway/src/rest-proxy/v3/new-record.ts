@@ -1,9 +1,9 @@
 /** A record in a request of version 3. */
-import { Buffer } from 'node:buffer';
-import { type Fields, fieldsOf, integerIn, listIn, required, textIn } from '../body.ts';
-import { isBase64 } from '../record-format.ts';
-import { RestError } from '../../requests/rest-error.ts';
-import { fieldIn, type NewField } from './record-fields.ts';
+import { maybe, noted, object } from '@skarab/http/api';
+import * as v from 'valibot';
+import { BASE64 } from '../../records/record-schemas.ts';
+import { INT32, TEXT } from '../lenient-fields.ts';
+import { fieldOf, NEW_FIELD, type NewField } from './record-fields.ts';
 
 export interface NewRecord {
   readonly partition: number | undefined;
@@ -13,30 +13,29 @@ export interface NewRecord {
   readonly timestamp: number | undefined;
 }
 
-export const RECORD_FIELDS = ['partition_id', 'headers', 'key', 'value', 'timestamp'];
+const HEADER = v.pipe(
+  object({ name: TEXT, value: maybe(BASE64) }),
+  v.transform(({ name, value = null }) => [name, value] as const),
+);
 
-/** Errors: RestError 400, 422. */
-export function recordIn(topic: string, fields: Fields): NewRecord {
-  return {
-    partition: integerIn('partition_id', fields['partition_id']),
-    headers: (listIn('headers', fields['headers']) ?? []).map((item, i) => headerIn(`headers[${i}]`, item)),
-    key: fieldIn(topic, 'key', fields['key']),
-    value: fieldIn(topic, 'value', fields['value']),
-    timestamp: timestampIn(fields['timestamp']),
-  };
-}
+/** Converts to ms since the epoch. */
+const TIMESTAMP = v.pipe(
+  noted('In ISO 8601, or in seconds since the epoch', TEXT),
+  v.transform((text) => new Date(/^[\d.]+$/.test(text) ? Math.round(1000 * Number(text)) : text).getTime()),
+  v.check((timestamp) => timestamp >= 0, 'must be a time since 1970, in ISO 8601 or in seconds'),
+);
 
-function headerIn(where: string, item: unknown): readonly [string, Uint8Array | null] {
-  const { name, value = null } = fieldsOf(where, item, ['name', 'value']);
-  if (value !== null && !isBase64(value)) throw new RestError(400, `${where}.value must be a string in Base64`);
-  return [required(`${where}.name`, name, textIn), value === null ? null : Buffer.from(value, 'base64')];
-}
+export const RECORD_FIELDS = {
+  partition_id: maybe(INT32),
+  headers: maybe(v.array(HEADER)),
+  key: maybe(NEW_FIELD),
+  value: maybe(NEW_FIELD),
+  timestamp: maybe(TIMESTAMP),
+};
+export const NEW_RECORD = object(RECORD_FIELDS);
 
-/** Parses a time in ISO 8601, or a number of seconds since the epoch. Returns ms since the epoch. */
-function timestampIn(value: unknown): number | undefined {
-  const text = textIn('timestamp', value);
-  if (text === undefined) return undefined;
-  const timestamp = new Date(/^[\d.]+$/.test(text) ? Math.round(1000 * Number(text)) : text).getTime();
-  if (timestamp >= 0) return timestamp;
-  throw new RestError(400, 'timestamp must be a time since 1970, in ISO 8601 or in seconds');
+/** Errors: RestError 400 for a key or value whose fields contradict each other. */
+export function recordOf(topic: string, fields: v.InferOutput<typeof NEW_RECORD>): NewRecord {
+  const { partition_id: partition, headers = [], key, value, timestamp } = fields;
+  return { partition, headers, key: key && fieldOf(topic, 'key', key), value: value && fieldOf(topic, 'value', value), timestamp };
 }

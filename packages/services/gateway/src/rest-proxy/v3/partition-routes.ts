@@ -1,62 +1,78 @@
 /** The routes for partitions, their replicas and their reassignments. */
+import { COUNT, INTEGER } from '@skarab/http/api';
+import * as v from 'valibot';
 import type { OngoingReassignment, PartitionDescription } from '@skarab/client';
 import { RestError } from '../../requests/rest-error.ts';
-import type { Resource, Resources } from './resources.ts';
+import { type Resources, LINK, resourceKind } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
-const PARTITION = '/topics/:topic/partitions/:partition';
+const ONE = '/topics/:topic/partitions/:partition';
+
+/** The fields that name a partition. */
+export const PLACE = { topic_name: v.string(), partition_id: COUNT };
+const PARTITION = resourceKind('KafkaPartition', { ...PLACE, leader: v.nullable(LINK), replicas: LINK, reassignment: LINK });
+const OFFSETS = resourceKind('KafkaPartitionWithOffsets', { ...PLACE, earliest_offset: COUNT, latest_offset: COUNT });
+export const REPLICA = resourceKind('KafkaReplica', {
+  ...PLACE,
+  broker_id: INTEGER,
+  is_leader: v.boolean(),
+  is_in_sync: v.boolean(),
+  broker: LINK,
+});
+const REASSIGNMENT = resourceKind('KafkaReassignment', {
+  ...PLACE,
+  adding_replicas: v.array(INTEGER),
+  removing_replicas: v.array(INTEGER),
+  replicas: LINK,
+});
 
 export function addPartitionRoutes(routes: V3Routes): void {
   // These routes must come before the routes for single partitions, whose patterns match these paths too.
-  routes.add('GET', '/topics/-/partitions/-/reassignment', 'Lists the reassignments in progress', (call) =>
+  routes.add('GET /topics/-/partitions/-/reassignment', 'Lists all reassignments', REASSIGNMENT.list, (call) =>
     listReassignments(call),
   );
-  routes.add('GET', '/topics/:topic/partitions/-/reassignment', 'Lists the reassignments of a topic', (call) =>
+  routes.add('GET /topics/:topic/partitions/-/reassignment', 'Lists reassignments', REASSIGNMENT.list, (call) =>
     listReassignments(call, call.param('topic')),
   );
-  routes.add(
-    'GET',
-    '/topics/:topic/partitions',
-    'Lists the partitions of a topic',
-    async ({ admin, resources, param }) => {
+  routes.add('GET /topics/:topic/partitions', 'Lists partitions', PARTITION.list, async ({ admin, resources, param }) => {
       const { name, partitions } = await admin.describeTopics(param('topic'));
       return resources.list(
-        'KafkaPartitionList',
+        PARTITION,
         ['topics', name, 'partitions'],
         partitions.map((partition) => partitionResource(resources, name, partition)),
       );
     },
   );
-  routes.add('GET', PARTITION, 'Describes a partition', async (call) =>
+  routes.add(`GET ${ONE}`, 'Describes a partition', PARTITION.one, async (call) =>
     partitionResource(call.resources, call.param('topic'), await findPartition(call)),
   );
-  routes.add('GET', `${PARTITION}/offset`, 'Returns the first and the next offset of a partition', async (call) => {
+  routes.add(`GET ${ONE}/offset`, 'Returns the first and the next offset', OFFSETS.one, async (call) => {
     const [topic, { partition }] = [call.param('topic'), await findPartition(call, 40402)];
     const offsetAt = async (at: 'earliest' | 'latest'): Promise<number> =>
       (await call.admin.listOffsets({ topic, partition, at })).offset;
     const [earliest, latest] = await Promise.all([offsetAt('earliest'), offsetAt('latest')]);
-    return call.resources.one('KafkaPartitionWithOffsets', ['topics', topic, 'partitions', partition, 'offset'], {
+    return call.resources.one(OFFSETS, ['topics', topic, 'partitions', partition, 'offset'], {
       topic_name: topic,
       partition_id: partition,
       earliest_offset: earliest,
       latest_offset: latest,
     });
   });
-  routes.add('GET', `${PARTITION}/replicas`, 'Lists the replicas of a partition', async (call) => {
+  routes.add(`GET ${ONE}/replicas`, 'Lists the replicas of a partition', REPLICA.list, async (call) => {
     const [{ resources }, topic, found] = [call, call.param('topic'), await findPartition(call)];
     return resources.list(
-      'KafkaReplicaList',
+      REPLICA,
       ['topics', topic, 'partitions', found.partition, 'replicas'],
       found.replicas.map((broker) => replicaResource(resources, topic, found, broker)),
     );
   });
-  routes.add('GET', `${PARTITION}/replicas/:broker`, 'Describes a replica', async (call) => {
+  routes.add(`GET ${ONE}/replicas/:broker`, 'Describes a replica', REPLICA.one, async (call) => {
     const found = await findPartition(call);
     const broker = found.replicas.find((id) => String(id) === call.param('broker'));
     if (broker === undefined) throw new RestError(404, `Replica ${call.param('broker')} cannot be found.`);
     return replicaResource(call.resources, call.param('topic'), found, broker);
   });
-  routes.add('GET', `${PARTITION}/reassignment`, 'Describes the reassignment of a partition', async (call) => {
+  routes.add(`GET ${ONE}/reassignment`, 'Describes a reassignment', REASSIGNMENT.one, async (call) => {
     const topic = call.param('topic');
     const partition = call.param('partition');
     const all = await call.admin.listPartitionReassignments();
@@ -66,10 +82,10 @@ export function addPartitionRoutes(routes: V3Routes): void {
   });
 }
 
-async function listReassignments({ admin, resources }: V3Call, topic?: string): Promise<Resource> {
+async function listReassignments({ admin, resources }: V3Call, topic?: string) {
   const ongoing = await admin.listPartitionReassignments();
   return resources.list(
-    'KafkaReassignmentList',
+    REASSIGNMENT,
     ['topics', topic ?? '-', 'partitions', '-', 'reassignment'],
     ongoing
       .filter((one) => topic === undefined || one.topic === topic)
@@ -85,9 +101,9 @@ async function findPartition({ admin, param }: V3Call, errorCode = 404): Promise
   return found;
 }
 
-function partitionResource(resources: Resources, topic: string, { partition, leader }: PartitionDescription): Resource {
+function partitionResource(resources: Resources, topic: string, { partition, leader }: PartitionDescription) {
   const path = ['topics', topic, 'partitions', partition] as const;
-  return resources.one('KafkaPartition', path, {
+  return resources.one(PARTITION, path, {
     topic_name: topic,
     partition_id: partition,
     leader: leader === null ? null : resources.related(...path, 'replicas', leader),
@@ -101,8 +117,8 @@ export function replicaResource(
   topic: string,
   { partition, leader, inSyncReplicas }: PartitionDescription,
   broker: number,
-): Resource {
-  return resources.one('KafkaReplica', ['topics', topic, 'partitions', partition, 'replicas', broker], {
+) {
+  return resources.one(REPLICA, ['topics', topic, 'partitions', partition, 'replicas', broker], {
     topic_name: topic,
     partition_id: partition,
     broker_id: broker,
@@ -115,9 +131,9 @@ export function replicaResource(
 function reassignmentResource(
   resources: Resources,
   { topic, partition, addingReplicas, removingReplicas }: OngoingReassignment,
-): Resource {
+) {
   const path = ['topics', topic, 'partitions', partition] as const;
-  return resources.one('KafkaReassignment', [...path, 'reassignment'], {
+  return resources.one(REASSIGNMENT, [...path, 'reassignment'], {
     topic_name: topic,
     partition_id: partition,
     adding_replicas: addingReplicas,

@@ -2,9 +2,11 @@
  * Keys and values in requests of version 3: data with a type, or with a schema that is named in one of several ways.
  */
 
+import { COUNT, INTEGER, maybe, noted, object, type Shape, titled } from '@skarab/http/api';
+import { NATURAL, TEXT, word } from '../lenient-fields.ts';
+import * as v from 'valibot';
 import { Buffer } from 'node:buffer';
 import type { WritePermission } from '../../requests/write-permission.ts';
-import { countIn, type Fields, fieldsOf, textIn } from '../body.ts';
 import { type Encode, FORMATS, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
 import { RestError } from '../../requests/rest-error.ts';
 import { findSchema, type SchemaChoice } from '../schema-choice.ts';
@@ -17,42 +19,50 @@ export type NewField = { readonly data: unknown } & (
 export interface EncodedField {
   readonly bytes: string | Uint8Array | null;
   /** The description of the key or value in the response: its type, schema and size. */
-  readonly view: object;
+  readonly view: Shape<typeof WRITTEN_FIELD>;
 }
 
 const TYPES = ['string', ...FORMATS] as const;
-const SCHEMA_SOURCES = ['schema', 'schema_id', 'schema_version'];
-const SUBJECT_SOURCES = ['subject', 'subject_name_strategy'];
-const SCHEMA_FIELDS = [...SCHEMA_SOURCES, ...SUBJECT_SOURCES];
-const NAMES = ['type', 'data', ...SCHEMA_FIELDS];
+const SCHEMA_SOURCES = ['schema', 'schema_id', 'schema_version'] as const;
+const SUBJECT_SOURCES = ['subject', 'subject_name_strategy'] as const;
 
-/** Returns undefined for a missing field. Errors: RestError 400, 422. */
-export function fieldIn(topic: string, name: 'key' | 'value', field: unknown): NewField | undefined {
-  if (field == null) return undefined;
-  const fields = fieldsOf(name, field, NAMES);
-  const { data } = fields;
-  if (data === undefined) throw badField(`${name}.data is missing`);
-  const type = textIn(`${name}.type`, fields['type'])?.toLowerCase();
-  const format = TYPES.find((known) => known === type);
-  if (type !== undefined && format === undefined)
-    throw badField(`${name}.type must be one of ${TYPES.join(', ').toUpperCase()}`);
-  const givenOf = (names: readonly string[]): string[] => names.filter((one) => fields[one] != null);
+export const NEW_FIELD = titled(
+  'NewFieldV3',
+  object({
+    type: maybe(word(TYPES.map((type) => type.toUpperCase()))),
+    data: v.unknown(),
+    schema: maybe(TEXT),
+    schema_id: maybe(NATURAL),
+    schema_version: maybe(NATURAL),
+    subject: maybe(TEXT),
+    subject_name_strategy: maybe(v.picklist(['TOPIC_NAME', 'RECORD_NAME', 'TOPIC_RECORD_NAME'])),
+  }),
+);
+type Fields = Shape<typeof NEW_FIELD>;
+
+export const WRITTEN_FIELD = v.object({
+  type: v.string(),
+  size: noted('-1 for null', INTEGER),
+  subject: v.optional(v.string()),
+  schema_id: v.optional(COUNT),
+  schema_version: v.nullish(COUNT),
+});
+
+/** Errors: RestError 400 for fields that contradict each other. */
+export function fieldOf(topic: string, name: 'key' | 'value', fields: Fields): NewField {
+  const { data, type, schema, schema_id: id, schema_version: version } = fields;
+  const format = type?.toLowerCase() as (typeof TYPES)[number] | undefined;
+  const givenOf = (names: readonly (keyof Fields)[]): string[] => names.filter((one) => fields[one] !== undefined);
   if (format === 'string' || (format !== undefined && !hasSchema(format))) {
-    const [given] = givenOf(SCHEMA_FIELDS);
-    if (given !== undefined) throw badField(`${name}.${given} is not possible with ${format.toUpperCase()}`);
+    const [given] = givenOf([...SCHEMA_SOURCES, ...SUBJECT_SOURCES]);
+    if (given !== undefined) throw badField(`${name}.${given} is not possible with ${type}`);
     return { data, format };
   }
   for (const names of [SCHEMA_SOURCES, SUBJECT_SOURCES])
     if (givenOf(names).length > 1) throw badField(`${name} may have only one of ${names.join(', ')}`);
-  const schema = textIn(`${name}.schema`, fields['schema']);
   if (schema !== undefined && format === undefined) throw badField(`${name}.schema requires ${name}.type`);
-  const choice = {
-    id: countIn(`${name}.schema_id`, fields['schema_id']),
-    version: countIn(`${name}.schema_version`, fields['schema_version']),
-    definition: schema === undefined ? undefined : { schema, schemaType: SCHEMA_TYPES[format!] },
-    subjectOf: subjectIn(topic, name, fields),
-  };
-  return { data, choice };
+  const definition = schema === undefined ? undefined : { schema, schemaType: SCHEMA_TYPES[format!] };
+  return { data, choice: { id, version, definition, subjectOf: subjectNamer(topic, name, fields) } };
 }
 
 /** Errors: RestError; RegistryError. */
@@ -82,13 +92,11 @@ function asText(value: unknown): string {
   throw badField(`data=${JSON.stringify(value).slice(0, 100)} is not a string.`);
 }
 
-function subjectIn(topic: string, name: string, fields: Fields): SchemaChoice['subjectOf'] {
-  const subject = textIn(`${name}.subject`, fields['subject']);
-  const strategy = textIn(`${name}.subject_name_strategy`, fields['subject_name_strategy']) ?? 'TOPIC_NAME';
-  if (strategy === 'TOPIC_NAME') return () => subject ?? `${topic}-${name}`;
+function subjectNamer(topic: string, name: string, fields: Fields): SchemaChoice['subjectOf'] {
+  const { subject, subject_name_strategy: strategy } = fields;
   if (strategy === 'RECORD_NAME') return (recordName) => recordName();
   if (strategy === 'TOPIC_RECORD_NAME') return async (recordName) => `${topic}-${await recordName()}`;
-  throw badField('subject_name_strategy must be TOPIC_NAME, RECORD_NAME or TOPIC_RECORD_NAME');
+  return () => subject ?? `${topic}-${name}`;
 }
 
 function badField(reason: string): RestError {

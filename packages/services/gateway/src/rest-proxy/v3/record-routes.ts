@@ -4,28 +4,35 @@
  * The status is 200 as soon as the stream is accepted. The `error_code` in each line reports the outcome of that record.
  */
 
+import { asIs, check, noted, titled } from '@skarab/http/api';
+import { checkType, refuseField } from '../proxy-style.ts';
+import { NEW_RECORD, recordOf } from './new-record.ts';
+import * as v from 'valibot';
 import type { Clock } from '@skarab/base';
 import { parseExactJson } from '@skarab/serde';
 import { MAX_JSON_BYTES } from '../../requests/json-body.ts';
 import { withinJsonLimits } from '../../requests/json-limits.ts';
 import { OrderedResults, type StartedWork } from '../../requests/ordered-results.ts';
 import { untilExpired } from '../../requests/stream-ends.ts';
-import { checkType, fieldsOf } from '../body.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RestError } from '../../requests/rest-error.ts';
+import { RestError, ERROR } from '../../requests/rest-error.ts';
 import { JsonSplitter } from './json-splitter.ts';
-import { RECORD_FIELDS, recordIn } from './new-record.ts';
-import { failureReport, RecordWriter, type Report } from './record-writer.ts';
+import { failureReport, RecordWriter, type Report, WRITTEN_RECORD } from './record-writer.ts';
 import type { V3Routes } from './v3-route.ts';
 
+const WRITE = {
+  body: titled('NewRecordV3', noted('The body may be a stream of such objects', NEW_RECORD)),
+  returns: noted('A line for each record', v.union([WRITTEN_RECORD, ERROR])),
+};
+
 export function addRecordRoutes(routes: V3Routes, formats: RecordFormats, clock: Clock): void {
-  routes.addRaw('POST', '/clusters/:cluster/topics/:topic/records', 'Writes a stream of records', async (call) => {
+  routes.add('POST /topics/:topic/records', 'Writes a stream of records', WRITE, async (call) => {
     const { request, param } = call;
     checkType(request);
     const writer = new RecordWriter(call, formats);
     const texts = untilExpired(textsOf(request.chunks()), request.caller, clock);
     const reports = new OrderedResults(texts, (text) => startWrite(writer, param('topic'), text));
-    return { status: 200, headers: { 'content-type': 'application/json' }, body: linesOf(reports) };
+    return asIs({ status: 200, headers: { 'content-type': 'application/json' }, body: linesOf(reports) });
   });
 }
 
@@ -46,9 +53,8 @@ async function* textsOf(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<strin
 async function startWrite(writer: RecordWriter, topic: string, text: string): Promise<StartedWork<Report>> {
   const size = text.length;
   try {
-    const { result } = await writer.start(
-      recordIn(topic, fieldsOf('The record', parseExactJson(withinJsonLimits(text)), RECORD_FIELDS)),
-    );
+    const fields = check(NEW_RECORD, parseExactJson(withinJsonLimits(text)), refuseField);
+    const { result } = await writer.start(recordOf(topic, fields));
     return { result, size };
   } catch (error) {
     // In a stream, an unknown field also gets 400, not the usual 422.

@@ -1,20 +1,29 @@
 /** Produces the records of a request of version 3, and reports the outcome of each. */
 
+import { INTEGER, type Shape, titled } from '@skarab/http/api';
+import { PLACE } from './partition-routes.ts';
+import * as v from 'valibot';
 import { KafkaError } from '@skarab/base';
 import { reasonOf, restErrorOf } from '../../requests/kafka-failure.ts';
 import { PartitionCheck } from '../../requests/partition-check.ts';
 import { WritePermission } from '../../requests/write-permission.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RestError } from '../../requests/rest-error.ts';
+import { RestError, type ERROR } from '../../requests/rest-error.ts';
 import type { NewRecord } from './new-record.ts';
-import { encodeField } from './record-fields.ts';
+import { encodeField, WRITTEN_FIELD } from './record-fields.ts';
 import type { V3Call } from './v3-route.ts';
 
-export interface Report {
-  /** 200 if the record was written. */
-  readonly error_code: number;
-  readonly [field: string]: unknown;
-}
+export const WRITTEN_FIELDS = {
+  cluster_id: v.string(),
+  ...PLACE,
+  offset: INTEGER,
+  timestamp: v.string(),
+  key: v.optional(WRITTEN_FIELD),
+  value: v.optional(WRITTEN_FIELD),
+};
+export const WRITTEN_RECORD = titled('WrittenRecordV3', v.object({ error_code: v.literal(200), ...WRITTEN_FIELDS }));
+
+export type Report = Shape<typeof WRITTEN_RECORD> | Shape<typeof ERROR>;
 
 /** Kafka errors whose code in a report differs from the code that `restErrorOf` gives them. */
 const CODES: Readonly<Record<string, number>> = {
@@ -52,7 +61,7 @@ export class RecordWriter {
         .producer()
         .send(record, { signal: this.#signal })
         .then(
-          ({ topic, partition, offset, timestamp }) => ({
+          ({ topic, partition, offset, timestamp }): Report => ({
             error_code: 200,
             cluster_id: resources.clusterId,
             topic_name: topic,

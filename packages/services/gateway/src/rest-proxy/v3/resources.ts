@@ -1,11 +1,38 @@
 /**
  * The form of everything that version 3 returns: a kind, metadata with the resource's own URL and name, its fields, and links to related resources.
  */
+import { type Schema, type Shape, titled } from '@skarab/http/api';
+import * as v from 'valibot';
 
 /** The segments of a path below the cluster, such as `['topics', 'orders', 'partitions', 0]`. */
 export type ResourcePath = readonly (string | number)[];
 
-export type Resource = Readonly<Record<string, unknown>>;
+export const LINK = titled('Relationship', v.object({ related: v.string() }));
+const METADATA = titled('ResourceMetadata', v.object({ self: v.string(), resource_name: v.optional(v.string()) }));
+const LIST_METADATA = titled('ListMetadata', v.object({ self: v.string(), next: v.nullable(v.string()) }));
+
+type Resource<Fields> = Fields & { readonly kind: string; readonly metadata: Shape<typeof METADATA> };
+
+interface ResourceList<Fields> {
+  readonly kind: string;
+  readonly metadata: Shape<typeof LIST_METADATA>;
+  readonly data: readonly Resource<Fields>[];
+}
+
+/** A kind of resource. `one` and `list` declare the routes that return one such resource, or a list of them. */
+export interface ResourceKind<Fields> {
+  readonly name: string;
+  readonly one: { readonly returns: Schema<Resource<Fields>> };
+  readonly list: { readonly returns: Schema<ResourceList<Fields>> };
+}
+
+/** `fields` are those besides `kind`, `metadata` and `cluster_id`. */
+export function resourceKind<Entries extends v.ObjectEntries>(name: string, fields: Entries) {
+  const one: Schema = titled(name, v.object({ kind: v.literal(name), metadata: METADATA, cluster_id: v.string(), ...fields }));
+  const list: Schema = v.object({ kind: v.literal(`${name}List`), metadata: LIST_METADATA, data: v.array(one) });
+  type Kind = ResourceKind<Shape<v.ObjectSchema<Entries, undefined>>>;
+  return { name, one: { returns: one }, list: { returns: list } } as Kind;
+}
 
 /** Maps the segments of a URL to the singular forms that `resource_name` uses. */
 const SINGULARS: Readonly<Record<string, string>> = {
@@ -32,23 +59,23 @@ export class Resources {
     this.#clusterUrl = `${root}/clusters/${encodeURIComponent(clusterId)}`;
   }
 
-  related(...path: ResourcePath): Resource {
+  related(...path: ResourcePath): Shape<typeof LINK> {
     return { related: this.#urlOf(path) };
   }
 
-  one(kind: string, path: ResourcePath, fields: Resource): Resource {
+  one<Fields>(kind: ResourceKind<Fields>, path: ResourcePath, fields: NoInfer<Fields>): Resource<Fields> {
     const names = [`crn:///kafka=${this.clusterId}`];
     for (let i = 0; i < path.length; i += 2) {
       const type = SINGULARS[path[i]!] ?? path[i]!;
       names.push(path[i + 1] === undefined ? String(type) : `${type}=${path[i + 1]}`);
     }
     const metadata = { self: this.#urlOf(path), resource_name: names.join('/') };
-    return { kind, metadata, cluster_id: this.clusterId, ...fields };
+    return { kind: kind.name, metadata, cluster_id: this.clusterId, ...fields };
   }
 
   /** `query` is the query of the URL, including the question mark. */
-  list(kind: string, path: ResourcePath, data: readonly Resource[], query = ''): Resource {
-    return { kind, metadata: { self: `${this.#urlOf(path)}${query}`, next: null }, data };
+  list<Fields>(kind: ResourceKind<Fields>, path: ResourcePath, data: readonly Resource<Fields>[], query = '') {
+    return { kind: `${kind.name}List`, metadata: { self: `${this.#urlOf(path)}${query}`, next: null }, data };
   }
 
   #urlOf(path: ResourcePath): string {

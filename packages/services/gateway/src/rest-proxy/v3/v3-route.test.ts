@@ -13,11 +13,10 @@ test('a long request keeps the clients of its caller open', async () => {
   };
   const routes = new V3Routes({ clients: { of }, baseUrl: () => '' } as unknown as GatewayContext);
   const calls: V3Call[] = [];
-  routes.addRaw('POST', '/records', 'Writes records', async (call) => {
+  routes.add('POST /records', 'Writes records', {}, async (call) => {
     calls.push(call);
-    return { status: 200, headers: {}, body: '' };
   });
-  await routes.routes[0]!.handle({ params: {} } as unknown as HttpRequest);
+  await routes.routes[0]!.handle({ url: '/v3', params: {} } as unknown as HttpRequest);
   const before = uses;
   assert.equal(calls[0]!.client, client);
   assert.equal(uses, before + 1);

@@ -1,41 +1,61 @@
 /**
  * What endpoints read from a request. The context comes from the path, `/contexts/.staging/subjects/…`, or from the subject itself.
  */
-import type { SchemaType } from '@skarab/schemas';
+import { type Query, queryOf } from './parameters.ts';
+import { check, type Refuse, type RouteDetails, type Schema } from '@skarab/http/api';
 import { contextFromPath, contextOf, DEFAULT_CONTEXT, inContext } from '../qualified-subject.ts';
-import type { NewSchema } from '../registration.ts';
 import type { RegistryState } from '../registry-state.ts';
-import { invalidSchema, RestError } from '../rest-error.ts';
-import { integerIn, metadataIn, referencesIn, ruleSetIn, stringIn } from './body-fields.ts';
+import { RestError } from '../rest-error.ts';
 import type { SubjectAccess } from './subject-access.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
-
-const SCHEMA_TYPES: readonly SchemaType[] = ['AVRO', 'JSON', 'PROTOBUF'];
 
 export const ALL_CONTEXTS = ':*:';
 
-export class ApiCall {
-  readonly #params: Fields;
-  readonly #query: URLSearchParams;
-  readonly #body: unknown;
+/** What an endpoint takes from a request. */
+export interface Declaration<Body> extends Pick<RouteDetails, 'query'> {
+  readonly body?: Schema<Body>;
+}
+
+interface RawRequest {
+  readonly params: Readonly<Record<string, string>>;
+  readonly query: URLSearchParams;
+  /** The parsed JSON, or undefined if there is none. */
+  readonly body?: unknown;
+}
+
+const refuse: Refuse = ({ kind, path: [field], reason }) => {
+  if (field !== undefined) return new RestError(400, `${field} ${reason}`);
+  return kind === 'missing'
+    ? new RestError(422, 'The request has no body')
+    : new RestError(400, 'The request body must be a JSON object');
+};
+
+/** Parameters and body are checked when they are first read, which is after the caller's access has been checked. */
+export class ApiCall<Body = unknown> {
+  readonly #declaration: Declaration<Body>;
+  readonly #request: RawRequest;
   readonly #state: RegistryState;
+  #query: Query | undefined;
+  #body: Body | undefined;
   /** What the caller may do. */
   readonly access: SubjectAccess;
 
-  /** `body` is parsed JSON; undefined if there is none. */
-  constructor(
-    params: Readonly<Record<string, string>>,
-    query: URLSearchParams,
-    body: unknown,
-    state: RegistryState,
-    access: SubjectAccess,
-  ) {
+  constructor(declaration: Declaration<Body>, request: RawRequest, state: RegistryState, access: SubjectAccess) {
     this.access = access;
-    this.#params = params;
-    this.#query = query;
-    this.#body = body;
+    this.#declaration = declaration;
+    this.#request = request;
     this.#state = state;
+  }
+
+  /** Errors: RestError 404 for an invalid value. */
+  get query(): Query {
+    this.#query ??= queryOf(this.#declaration.query ?? {}, this.#request.query);
+    return this.#query;
+  }
+
+  /** Errors: RestError 422 if there is no body, 400 if it does not fit its schema; those that the schema names. */
+  get body(): Body {
+    this.#body ??= check(this.#declaration.body!, this.#request.body, refuse);
+    return this.#body;
   }
 
   /** The context that the path names, or else the default context. */
@@ -50,7 +70,7 @@ export class ApiCall {
 
   /** Like `subject`, but read from the query parameter `subject`. */
   get subjectParameter(): string {
-    return this.#resolved(inContext(this.context, this.#query.get('subject') ?? ''));
+    return this.#resolved(inContext(this.context, this.query.subject ?? ''));
   }
 
   /** The subject of the path, without resolving an alias. Its name is empty if the path names no subject. */
@@ -74,70 +94,30 @@ export class ApiCall {
 
   /** Returns the prefix of the subjects to list, which includes a context, or `:*:` for all contexts. `whole` is the default if the path has no context. */
   subjectPrefix(whole: string): string {
-    const prefix = this.#query.get('subjectPrefix') ?? (this.#contextOfPath === undefined ? whole : '');
+    const prefix = this.query.subjectPrefix ?? (this.#contextOfPath === undefined ? whole : '');
     return prefix.startsWith(ALL_CONTEXTS) ? prefix : inContext(this.context, prefix);
   }
 
   /** Returns a call by the same caller for another subject, such as a subject named in the body. `subject` must include its context. */
-  about(subject: string, body?: object): ApiCall {
-    return new ApiCall({ subject }, new URLSearchParams(), body, this.#state, this.access);
+  about<Other>(subject: string, declaration: Declaration<Other> = {}, body?: object): ApiCall<Other> {
+    return new ApiCall(declaration, { params: { subject }, query: new URLSearchParams(), body }, this.#state, this.access);
   }
 
   /** A parameter of the path. */
   pathPart(name: string): string {
-    return (this.#params[name] ?? '') as string;
+    return this.#request.params[name] ?? '';
   }
 
-  parameter(name: string): string | undefined {
-    return this.#query.get(name) ?? undefined;
-  }
-
-  /** All values of a parameter that may be repeated. */
-  parameters(name: string): string[] {
-    return this.#query.getAll(name);
-  }
-
-  flag(name: string): boolean {
-    return this.#query.get(name)?.toLowerCase() === 'true';
-  }
-
-  /** Returns the part of a list that the parameters `offset` and `limit` select. Errors: RestError 404 unless they are integers. */
+  /** Returns the part of a list that the parameters `offset` and `limit` select. */
   page<Item>(items: readonly Item[]): readonly Item[] {
-    const start = Math.max(0, integerOf(this.#query.get('offset') || '0'));
-    const limit = integerOf(this.#query.get('limit') || '0');
+    const { offset = 0, limit = 0 } = this.query;
+    const start = Math.max(0, offset);
     return items.slice(start, limit > 0 ? start + limit : undefined);
   }
 
-  /** The fields of the body. Errors: RestError 422 if there is none, 400 unless it is an object. */
-  get fields(): Fields {
-    const body = this.#body;
-    if (body === undefined || body === null) throw new RestError(422, 'The request has no body');
-    if (typeof body === 'object' && !Array.isArray(body)) return body as Fields;
-    throw new RestError(400, 'The request body must be a JSON object');
-  }
-
-  /** The schema in the body. Errors: RestError 400, 422, 42201. */
-  get newSchema(): NewSchema {
-    const { schema, schemaType, references, metadata, ruleSet, id, version } = this.fields;
-    const typeName = stringIn('schemaType', schemaType) ?? 'AVRO';
-    const type = SCHEMA_TYPES.find((known) => known === typeName);
-    if (type === undefined) throw invalidSchema(`Invalid schema type ${typeName}`);
-    return {
-      schema: stringIn('schema', schema) ?? '',
-      schemaType: type,
-      references: (referencesIn('references', references) ?? []).map(({ name, subject, version: used }) => {
-        return { name, subject, version: used };
-      }),
-      metadata: metadataIn('metadata', metadata),
-      ruleSet: ruleSetIn('ruleSet', ruleSet),
-      id: positiveIn('id', id),
-      version: version === -1 ? version : positiveIn('version', version),
-    };
-  }
-
   get #contextOfPath(): string | undefined {
-    const { context } = this.#params;
-    return context === undefined ? undefined : contextFromPath(context as string);
+    const { context } = this.#request.params;
+    return context === undefined ? undefined : contextFromPath(context);
   }
 
   #resolved(subject: string): string {
@@ -149,10 +129,4 @@ export class ApiCall {
 function integerOf(text: string): number {
   if (/^-?\d{1,10}$/.test(text) && Number(text) === (Number(text) | 0)) return Number(text);
   throw new RestError(404, 'HTTP 404 Not Found');
-}
-
-/** Returns undefined unless the number is positive. Clients send -1 or 0 to let the registry choose. */
-function positiveIn(name: string, value: unknown): number | undefined {
-  const number = integerIn(name, value) ?? 0;
-  return number > 0 ? number : undefined;
 }

@@ -1,4 +1,5 @@
 /** Requests that create or change the associations of a resource, and register the schemas that come with them. */
+import { REGISTRATION, type Registration } from './bodies.ts';
 import type { Steps } from '@skarab/base';
 import {
   changedAssociation,
@@ -14,7 +15,7 @@ import type { RegistryRecord } from '../registry-record.ts';
 import { invalidAssociation, RestError } from '../rest-error.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
-import { associationsIn, type RequestedAssociation, resourceIn } from './association-request.ts';
+import { associationsIn, type RequestedAssociation, resourceIn, type AssociationCall } from './association-request.ts';
 import { contentView } from './schema-view.ts';
 import { checkOperation } from './subject-access.ts';
 import { taggedSchemaToRegister } from './tagging.ts';
@@ -28,7 +29,7 @@ interface Change {
 }
 
 /** With `isCreate`, changing an existing association is an error. The response lists the new and changed associations. Errors: RestError. */
-export function* associate(parts: RegistryParts, call: ApiCall, isCreate: boolean): Steps<RegistryDecision> {
+export function* associate(parts: RegistryParts, call: AssociationCall, isCreate: boolean): Steps<RegistryDecision> {
   const resource = resourceIn(call);
   if (!isCreate && resource.resourceId !== call.pathPart('resourceId')) {
     const detail = 'Resource ID in the path parameter does not match the resource ID in the request body';
@@ -50,7 +51,7 @@ export function* associate(parts: RegistryParts, call: ApiCall, isCreate: boolea
   for (const { association, isNew } of changes)
     if (isNew) records.push({ keytype: 'ASSOC', key: association, association });
   const result = { ...resource, resourceId: resource.resourceId || undefined };
-  if (call.flag('dryRun')) return { records: [], result };
+  if (call.query.dryRun) return { records: [], result };
   return { records, result: associations.length === 0 ? result : { ...result, associations } };
 }
 
@@ -75,7 +76,7 @@ function* changeFor(
     checkOperation(call.access, 'Write', `${named.resourceName}-${associationType}`);
   checkChangeable(state, association);
 
-  const schema = wish.schema && schemaFor(parts, call.about(subject, wish.schema));
+  const schema = wish.schema && schemaFor(parts, call.about(subject, { body: REGISTRATION }, wish.schema));
   const normalize = wish.normalize || state.config(subject).normalize === true;
   const isRegistered = schema === undefined || (yield* findRegistered(parts, subject, schema, normalize)) !== undefined;
   const isNew = old?.subject !== subject || old.lifecycle !== lifecycle || old.frozen !== frozen;
@@ -98,7 +99,7 @@ function* changeFor(
   return { association, isNew, schema, normalize };
 }
 
-function schemaFor(parts: RegistryParts, registration: ApiCall): NewSchema {
+function schemaFor(parts: RegistryParts, registration: ApiCall<Registration>): NewSchema {
   // The caller needs Read, because the response includes the schema.
   checkOperation(registration.access, 'Read', registration.subject);
   const schema = taggedSchemaToRegister(parts, registration);

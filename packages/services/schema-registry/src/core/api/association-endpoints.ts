@@ -1,21 +1,22 @@
 /** The endpoints below `/associations`, which map topics to subjects. */
+import { parameters, PAGE, FILTER } from './parameters.ts';
 import { deleteAssociations } from '../association-change.ts';
 import type { StoredAssociation } from '../association-table.ts';
 import { RestError } from '../rest-error.ts';
 import type { ApiCall } from './api-call.ts';
 import { associate } from './associating.ts';
-import { selectedAssociations } from './association-request.ts';
-import type { Endpoint } from './endpoint.ts';
+import { selectedAssociations, ASSOCIATIONS } from './association-request.ts';
+import { type Endpoint, withBody } from './endpoint.ts';
 import { checkOperation } from './subject-access.ts';
 
 const ANY_NAMESPACE = '-';
 
 export const associationEndpoints: readonly Endpoint[] = [
-  { method: 'POST', path: '/associations', write: (parts, call) => associate(parts, call, true) },
-  { method: 'PUT', path: '/associations/resources/:resourceId', write: (parts, call) => associate(parts, call, false) },
+  withBody({ method: 'POST', path: '/associations', summary: 'Creates the associations of a resource', query: parameters('context','dryRun'), body: ASSOCIATIONS, write: (parts, call) => associate(parts, call, true) }),
+  withBody({ method: 'PUT', path: '/associations/resources/:resourceId', summary: 'Creates or changes the associations of a resource', query: parameters('context','dryRun'), body: ASSOCIATIONS, write: (parts, call) => associate(parts, call, false) }),
   {
     method: 'GET',
-    path: '/associations/subjects/:subject',
+    path: '/associations/subjects/:subject', summary: 'Lists the associations of a subject', query: parameters(...FILTER,...PAGE),
     read: ({ state }, call) => {
       checkOperation(call.access, 'Read', call.subject);
       return listed(call, state.associations.with('subject', call.subject));
@@ -23,12 +24,12 @@ export const associationEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/associations/resources/:resourceId',
+    path: '/associations/resources/:resourceId', summary: 'Lists the associations of a resource', query: parameters(...FILTER,...PAGE),
     read: ({ state }, call) => listed(call, state.associations.with('resourceId', call.pathPart('resourceId'))),
   },
   {
     method: 'GET',
-    path: '/associations/resources/:namespace/:name',
+    path: '/associations/resources/:namespace/:name', summary: 'Lists the associations of the resources with a name', query: parameters(...FILTER,...PAGE),
     read: ({ state }, call) => {
       const namespace = call.pathPart('namespace');
       const named = state.associations.with('resourceName', call.pathPart('name'));
@@ -38,18 +39,18 @@ export const associationEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'DELETE',
-    path: '/associations/resources/:resourceId',
+    path: '/associations/resources/:resourceId', summary: 'Deletes the associations of a resource', query: parameters('cascadeLifecycle','dryRun',...FILTER), statuses: [204],
     write: ({ state }, call) => {
       const id = call.pathPart('resourceId');
       const found = selectedAssociations(call, state.associations.with('resourceId', id));
       if (found.length === 0) throw new RestError(40410, `Association for '${id}' not found.`);
-      const isCascading = call.flag('cascadeLifecycle');
+      const isCascading = call.query.cascadeLifecycle;
       for (const { subject, lifecycle } of found) {
         checkOperation(call.access, 'Write', subject);
         if (isCascading && lifecycle === 'STRONG') checkOperation(call.access, 'Delete', subject);
       }
       const records = deleteAssociations(state, found, isCascading);
-      return { records: call.flag('dryRun') ? [] : records, result: undefined };
+      return { records: call.query.dryRun ? [] : records, result: undefined };
     },
   },
 ];

@@ -1,4 +1,6 @@
 /** The endpoints below `/compatibility`, which check a schema without registering it. */
+import { SCHEMA, type SchemaBody } from './bodies.ts';
+import { parameters } from './parameters.ts';
 import type { Steps } from '@skarab/base';
 import { type Findings, findIncompatibilities, versionsToCheck } from '../compatibility.ts';
 import { inheriting, withContract } from '../data-contract.ts';
@@ -6,21 +8,20 @@ import type { SubjectVersion } from '../registry-state.ts';
 import { RestError, versionNotFound } from '../rest-error.ts';
 import { findVersion, parseVersion, type RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
-import type { Endpoint } from './endpoint.ts';
+import { type Endpoint, withBody } from './endpoint.ts';
 import { schemaIn } from './selection.ts';
 
 export const compatibilityEndpoints: readonly Endpoint[] = [
   // Confluent's client for Java ends the path with a slash.
-  ...['', '/'].map((end): Endpoint => {
-    return {
+  ...['', '/'].map((end) =>
+    withBody({
       method: 'POST',
-      path: `/compatibility/subjects/:subject/versions${end}`,
+      path: `/compatibility/subjects/:subject/versions${end}`, summary: 'Checks a schema as a registration would', query: parameters('verbose'), body: SCHEMA,
       read: (parts, call) => check(parts, call),
-    };
-  }),
-  {
+    })),
+  withBody({
     method: 'POST',
-    path: '/compatibility/subjects/:subject/versions/:version',
+    path: '/compatibility/subjects/:subject/versions/:version', summary: 'Checks a schema against one version', query: parameters('verbose'), body: SCHEMA,
     read: (parts, call) => {
       const { subject, version } = call;
       const { state } = parts;
@@ -31,12 +32,12 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
       if (number === 'latest') return check(parts, call, []);
       throw versionNotFound(version);
     },
-  },
+  }),
 ];
 
 /** `versions` defaults to all versions of the subject. With the parameter `verbose`, an invalid schema is reported as incompatible instead of as an error. */
-function* check(parts: RegistryParts, call: ApiCall, versions?: readonly SubjectVersion[]): Steps<object> {
-  const isVerbose = call.flag('verbose');
+function* check(parts: RegistryParts, call: ApiCall<SchemaBody>, versions?: readonly SubjectVersion[]): Steps<object> {
+  const isVerbose = call.query.verbose;
   try {
     const { messages, warnings } = yield* reasons(parts, call, versions);
     // Confluent's client for Java treats any message as a refusal, so warnings have a separate field.
@@ -50,7 +51,7 @@ function* check(parts: RegistryParts, call: ApiCall, versions?: readonly Subject
 
 function reasons(
   { state, parser }: RegistryParts,
-  call: ApiCall,
+  call: ApiCall<SchemaBody>,
   versions?: readonly SubjectVersion[],
 ): Steps<Findings> {
   const { subject } = call;

@@ -1,26 +1,34 @@
 /**
  * One call of the REST API, as a function of the registry's state.
  */
+import { type RouteDetails } from '@skarab/http/api';
 import type { Steps } from '@skarab/base';
 import type { RegistryDecision } from '../registry-decision.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
-import type { ApiCall } from './api-call.ts';
+import { type ApiCall, type Declaration } from './api-call.ts';
 
 /** The functions throw a `RestError` to send the client an error. A function that may run long returns `Steps`, so that it can yield to the event loop. */
-export interface Endpoint {
+export interface Endpoint<Body = unknown> extends Declaration<Body>, Pick<RouteDetails, 'statuses'> {
   readonly method: string;
   /** The path, with parameters such as `:subject`. */
   readonly path: string;
+  /** One line for the description of the API. */
+  readonly summary: string;
   /** Returns the body of the response: a value for JSON, or a `RawText`. */
-  readonly read?: (parts: RegistryParts, call: ApiCall) => unknown;
+  readonly read?: (parts: RegistryParts, call: ApiCall<Body>) => unknown;
   /** Returns true if later changes cannot alter a successful result of `read`. The node then responds without first reading to the end of the topic. */
-  readonly isLasting?: (parts: RegistryParts, call: ApiCall) => boolean;
+  readonly isLasting?: (parts: RegistryParts, call: ApiCall<Body>) => boolean;
   /** Returns the response if the requested change has already been made, so that any node can respond. Returns undefined if the leader must decide. */
-  readonly known?: (parts: RegistryParts, call: ApiCall) => unknown;
+  readonly known?: (parts: RegistryParts, call: ApiCall<Body>) => unknown;
   /** Returns true if the request is not idempotent, so that a node must not retry it when its outcome is unknown. */
-  readonly isUnrepeatable?: (call: ApiCall) => boolean;
+  readonly isUnrepeatable?: (call: ApiCall<Body>) => boolean;
   /** Decides on a change. It runs only on the leader. An undefined result gives a response without a body. */
-  readonly write?: (parts: RegistryParts, call: ApiCall) => RegistryDecision | Steps<RegistryDecision>;
+  readonly write?: (parts: RegistryParts, call: ApiCall<Body>) => RegistryDecision | Steps<RegistryDecision>;
+}
+
+/** Declares an endpoint whose functions read a body, with the type that its schema gives it. */
+export function withBody<Body>(endpoint: Endpoint<Body> & { readonly body: unknown }): Endpoint {
+  return endpoint as Endpoint;
 }
 
 /** A response that is sent as it is. */

@@ -9,8 +9,8 @@ import { settingEndpoints } from './setting-endpoints.ts';
 import { subjectEndpoints } from './subject-endpoints.ts';
 
 const all: readonly Endpoint[] = [
-  { method: 'GET', path: '/', read: () => ({}) },
-  { method: 'POST', path: '/', read: () => ({}) },
+  { method: 'GET', path: '/', summary: 'Returns an empty object', read: () => ({}) },
+  { method: 'POST', path: '/', summary: 'Returns an empty object', read: () => ({}) },
   ...subjectEndpoints,
   ...schemaEndpoints,
   ...settingEndpoints,
@@ -22,6 +22,6 @@ const all: readonly Endpoint[] = [
 /** Each of these paths also exists below `/contexts/:context`. */
 export const endpoints: readonly Endpoint[] = [
   ...all,
-  { method: 'DELETE', path: '/contexts/:context', write: ({ state }, call) => deleteContext(state, call.context) },
+  { method: 'DELETE', path: '/contexts/:context', summary: 'Deletes an empty context', statuses: [204], write: ({ state }, call) => deleteContext(state, call.context) },
   ...all.map((endpoint) => ({ ...endpoint, path: `/contexts/:context${endpoint.path}` })),
 ];

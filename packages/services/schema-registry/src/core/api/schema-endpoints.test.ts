@@ -11,9 +11,9 @@ test('a node reads the latest changes before it takes an ID from another subject
   const content = { schemaType: 'AVRO', schema: '"int"', references: [] } as const;
   state.apply({ keytype: 'SCHEMA', subject: 'known', version: 1, id: 1, ...content, deleted: false }, 0);
   const parts = { state, parser: new SchemaParser(state), clusters: { kafka: '', registry: '' } };
-  const { isLasting } = schemaEndpoints.find(({ path }) => path === '/schemas/ids/:id')!;
+  const endpoint = schemaEndpoints.find(({ path }) => path === '/schemas/ids/:id')!;
   const results = ['', 'subject=known', 'subject=new', 'fetchMaxId=true'].map((query) =>
-    isLasting?.(parts, new ApiCall({ id: '1' }, new URLSearchParams(query), undefined, state, fullAccess)),
+    endpoint.isLasting?.(parts, new ApiCall(endpoint, { params: { id: '1' }, query: new URLSearchParams(query) }, state, fullAccess)),
   );
   assert.deepEqual(results, [true, true, false, false]);
 });

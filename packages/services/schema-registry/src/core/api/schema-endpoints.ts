@@ -1,4 +1,5 @@
 /** `/schemas` and `/contexts`: schemas by their IDs. */
+import { parameters, PAGE, VIEW, FILTER } from './parameters.ts';
 import { RULE_LISTS } from '../registry-record.ts';
 import { contextOf, DEFAULT_CONTEXT, inContext, isContext } from '../qualified-subject.ts';
 import type { RegistryState, StoredSchema, SubjectVersion } from '../registry-state.ts';
@@ -13,22 +14,22 @@ import { hasPrefix, searchedSubjects, selectedSubjects, selectedVersions } from 
 export const schemaEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
-    path: '/schemas',
+    path: '/schemas', summary: 'Lists versions with their schemas', query: parameters('subjectPrefix','aliases','deleted','deletedOnly','latestOnly','ruleType',...FILTER,...PAGE,...VIEW),
     *read(parts, call) {
       const { state } = parts;
       const prefix = call.subjectPrefix('');
-      const aliases = call.flag('aliases') ? state.aliases().filter(({ alias }) => hasPrefix(alias, prefix)) : [];
+      const aliases = call.query.aliases ? state.aliases().filter(({ alias }) => hasPrefix(alias, prefix)) : [];
       const aliasesOf = Map.groupBy(aliases, ({ subject }) => subject);
       const aliased = [...aliasesOf.keys()].filter((subject) => call.access('Read', subject));
       const subjects = new Set([...selectedSubjects(state, call, prefix), ...aliased]);
-      const isByAssociation = ['resourceType', 'associationType', 'lifecycle'].some((name) => call.parameter(name));
+      const isByAssociation = call.query.resourceType || call.query.associationType[0] || call.query.lifecycle;
       const associationsOf = (subject: string) =>
         isByAssociation ? selectedAssociations(call, state.associations.with('subject', subject)) : undefined;
       const versions = [...subjects]
         .filter((subject) => associationsOf(subject)?.length !== 0)
         .sort()
-        .flatMap((subject) => selectedVersions(state, subject, call).slice(call.flag('latestOnly') ? -1 : 0));
-      const ruleType = call.parameter('ruleType') || undefined;
+        .flatMap((subject) => selectedVersions(state, subject, call).slice(call.query.latestOnly ? -1 : 0));
+      const ruleType = call.query.ruleType || undefined;
       const found = versions.filter(({ stored }) => ruleType === undefined || hasRule(stored, ruleType));
       const views: object[] = [];
       for (const version of call.page(found)) {
@@ -40,20 +41,20 @@ export const schemaEndpoints: readonly Endpoint[] = [
           associations: associationsOf(version.subject),
         });
         // A format may require parsing each schema, so yield between schemas.
-        if (call.parameter('format')) yield;
+        if (call.query.format) yield;
       }
       return views;
     },
   },
-  { method: 'GET', path: '/schemas/types', read: () => ['JSON', 'PROTOBUF', 'AVRO'] },
+  { method: 'GET', path: '/schemas/types', summary: 'Lists the types of schemas', read: () => ['JSON', 'PROTOBUF', 'AVRO'] },
   {
     method: 'GET',
-    path: '/schemas/ids/:id',
+    path: '/schemas/ids/:id', summary: 'Describes the schema with an ID', query: parameters('subject','fetchMaxId','findTags',...VIEW),
     isLasting: isLastingId,
     *read(parts, call) {
       const found = yield* parsedForView(parts, foundUse(parts.state, call, call.id), call);
       const { subject, version } = found;
-      const maxId = call.flag('fetchMaxId') ? parts.state.lastId(contextOf(subject)) : undefined;
+      const maxId = call.query.fetchMaxId ? parts.state.lastId(contextOf(subject)) : undefined;
       return {
         subject,
         version,
@@ -66,16 +67,16 @@ export const schemaEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/schemas/ids/:id/schema',
+    path: '/schemas/ids/:id/schema', summary: 'Returns the schema with an ID', query: parameters('subject','format'),
     isLasting: isLastingId,
     *read(parts, call) {
       const { subject, stored } = yield* parsedForView(parts, foundUse(parts.state, call, call.id), call);
-      return new RawText(schemaText(parts, contextOf(subject), stored, call.parameter('format')));
+      return new RawText(schemaText(parts, contextOf(subject), stored, call.query.format));
     },
   },
   {
     method: 'GET',
-    path: '/schemas/ids/:id/subjects',
+    path: '/schemas/ids/:id/subjects', summary: 'Lists the subjects that have a schema', query: parameters('subject','deleted',...PAGE),
     read: ({ state }, call) => {
       const subjects = new Set(usesOf(state, call).map(({ subject }) => subject));
       return call.page([...subjects]);
@@ -83,12 +84,12 @@ export const schemaEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/schemas/ids/:id/versions',
+    path: '/schemas/ids/:id/versions', summary: 'Lists the versions that have a schema', query: parameters('subject','deleted',...PAGE),
     read: ({ state }, call) => call.page(usesOf(state, call)).map(({ subject, version }) => ({ subject, version })),
   },
   {
     method: 'GET',
-    path: '/schemas/guids/:guid',
+    path: '/schemas/guids/:guid', summary: 'Describes the schema with a GUID', query: parameters(...VIEW),
     isLasting: () => true,
     *read(parts, call) {
       const [found] = usesByGuid(parts.state, call);
@@ -99,15 +100,15 @@ export const schemaEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/schemas/guids/:guid/ids',
+    path: '/schemas/guids/:guid/ids', summary: 'Lists the IDs that a schema has in the contexts',
     read: ({ state }, call) =>
       usesByGuid(state, call).map(({ subject, stored }) => ({ context: contextOf(subject), id: stored.id })),
   },
   {
     method: 'GET',
-    path: '/contexts',
+    path: '/contexts', summary: 'Lists contexts', query: parameters('contextPrefix',...PAGE),
     read: ({ state }, call) =>
-      call.page(readableContexts(state, call).filter((name) => name.startsWith(call.parameter('contextPrefix') ?? ''))),
+      call.page(readableContexts(state, call).filter((name) => name.startsWith(call.query.contextPrefix ?? ''))),
   },
 ];
 
@@ -128,7 +129,7 @@ function readableContexts(state: RegistryParts['state'], { access }: ApiCall): s
  */
 function isLastingId({ state }: RegistryParts, call: ApiCall): boolean {
   const { id, subjectParameter: subject } = call;
-  if (call.flag('fetchMaxId')) return false;
+  if (call.query.fetchMaxId) return false;
   return isContext(subject) || state.versionsOf(subject).some(({ stored }) => stored.id === id);
 }
 
@@ -168,7 +169,7 @@ function anyUse(versions: Iterable<SubjectVersion>, call: ApiCall): SubjectVersi
 /** Returns the versions that use the schema with the requested ID, sorted by subject. Errors: RestError 40403, whose message omits the ID. */
 function usesOf(state: RegistryState, call: ApiCall): SubjectVersion[] {
   return [...foundUse(state, call).stored.versions]
-    .filter((version) => call.flag('deleted') || !version.isDeleted)
+    .filter((version) => call.query.deleted || !version.isDeleted)
     .filter((version) => call.access('Read', version.subject))
     .sort((a, b) => (a.subject === b.subject ? a.version - b.version : a.subject < b.subject ? -1 : 1));
 }

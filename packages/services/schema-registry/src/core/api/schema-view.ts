@@ -27,7 +27,7 @@ export function schemaText({ parser }: RegistryParts, context: string, stored: S
 /** Parses the version's schema in steps if the query parameter `format` will need it, and returns `found` unchanged. */
 export function* parsedForView({ parser }: RegistryParts, found: SubjectVersion, call: ApiCall): Steps<SubjectVersion> {
   const { subject, stored } = found;
-  if (FORMATS.get(call.parameter('format')?.trim() ?? '') === stored.schemaType)
+  if (FORMATS.get(call.query.format?.trim() ?? '') === stored.schemaType)
     yield* parser.parseWhole(contextOf(subject), stored);
   return found;
 }
@@ -42,11 +42,11 @@ const FORMATS: ReadonlyMap<string, string> = new Map([
 /** Returns the schema as a response shows it, according to the query parameters `format` and `referenceFormat`. */
 export function schemaView(parts: RegistryParts, { subject, stored }: SubjectVersion, call: ApiCall): object {
   const context = contextOf(subject);
-  const isQualified = call.parameter('referenceFormat') === 'qualified';
+  const isQualified = call.query.referenceFormat === 'qualified';
   const references = isQualified
     ? stored.references.map((used) => ({ ...used, subject: inContext(context, used.subject) }))
     : stored.references;
-  const schema = schemaText(parts, context, stored, call.parameter('format'));
+  const schema = schemaText(parts, context, stored, call.query.format);
   const guid = isQualified ? guidOf({ ...stored, references }) : stored.guid;
   return { guid, ...contentView({ ...stored, references, schema }) };
 }
@@ -57,7 +57,7 @@ export function contentView({ schemaType, references, metadata, ruleSet, schema 
 
 /** Returns the records and fields that have a tag listed in the query parameter `findTags`. The value `*` matches every tag. */
 export function tagsView({ parser }: RegistryParts, { subject, stored }: SubjectVersion, call: ApiCall): object {
-  const wanted = new Set(call.parameters('findTags'));
+  const wanted = new Set(call.query.findTags);
   if (wanted.size === 0) return {};
   const all = asRestError(stored, () => tagsOf(parser.parse(contextOf(subject), stored), { withReferences: true }));
   const schemaTags = all.filter(({ tags }) => wanted.has('*') || tags.some((tag) => wanted.has(tag)));
@@ -71,7 +71,7 @@ export function registeredView(
   call: ApiCall,
 ): object {
   if (!call.access('Read', call.subject)) return identity;
-  const schema = schemaText(parts, contextOf(call.subject), content, call.parameter('format'));
+  const schema = schemaText(parts, contextOf(call.subject), content, call.query.format);
   return { ...identity, ...contentView({ ...content, schema }), ...(found && historyView(found)) };
 }
 

@@ -1,4 +1,5 @@
 /** The subjects, versions and schemas that a request selects. */
+import { newSchemaOf, type SchemaBody } from './bodies.ts';
 import { contextOf, DEFAULT_CONTEXT, inContext, nameOf } from '../qualified-subject.ts';
 import type { NewSchema } from '../registration.ts';
 import type { SchemaContent } from '../registry-record.ts';
@@ -13,8 +14,8 @@ import { checkOperation } from './subject-access.ts';
  * Errors: RestError 40301 unless the caller may read every referenced subject, because a response could reveal their schemas; 42201 if a reference to the
  * version -1 names an unknown subject.
  */
-export function schemaIn(state: RegistryState, call: ApiCall, subject = call.subject): NewSchema {
-  const { newSchema } = call;
+export function schemaIn(state: RegistryState, call: ApiCall<SchemaBody>, subject = call.subject): NewSchema {
+  const newSchema = newSchemaOf(call.body);
   checkReferencedSubjects(call, subject, newSchema);
   return withReferencedVersions(state, contextOf(subject), newSchema);
 }
@@ -28,7 +29,7 @@ export function checkReferencedSubjects({ access }: ApiCall, subject: string, { 
  * Returns the schema to register. If the request has no schema text, its metadata and rules apply to the subject's latest schema.
  * Errors: the same as for `schemaIn`; RestError 42210 for invalid rules; 40301 if the request has an ID and the caller may not write to the whole context.
  */
-export function schemaToRegister(state: RegistryState, call: ApiCall): NewSchema {
+export function schemaToRegister(state: RegistryState, call: ApiCall<SchemaBody>): NewSchema {
   const given = schemaIn(state, call);
   checkRules(given.ruleSet);
   // An import affects the whole context: its ID may belong to a deleted schema that others' records still use, or may exhaust the context's IDs.
@@ -66,7 +67,7 @@ export function searchedSubjects(state: RegistryState, call: ApiCall, subject: s
 
 /** Returns the versions of a subject. The query parameter `deleted` includes soft-deleted versions, and `deletedOnly` selects only those. */
 export function selectedVersions(state: RegistryState, subject: string, call: ApiCall): SubjectVersion[] {
-  const isOnlyDeleted = call.flag('deletedOnly');
-  const withDeleted = isOnlyDeleted || call.flag('deleted');
+  const isOnlyDeleted = call.query.deletedOnly;
+  const withDeleted = isOnlyDeleted || call.query.deleted;
   return state.versionsOf(subject).filter(({ isDeleted }) => (isDeleted ? withDeleted : !isOnlyDeleted));
 }

@@ -1,17 +1,12 @@
 /** `/config` and `/mode`: settings of subjects and of contexts. */
+import { ANY_OBJECT, describedAs, maybe, tolerantObject } from '@skarab/http/api';
+import { BOOLEAN, METADATA, NEW_RULE_SET, STRING } from './bodies.ts';
+import * as v from 'valibot';
+import { parameters } from './parameters.ts';
 import { clearForImport } from '../deletion.ts';
 import { contextOf, GLOBAL_CONTEXT, inContext, isContext } from '../qualified-subject.ts';
 import { checkWritable } from '../registration.ts';
-import {
-  COMPATIBILITY_LEVELS,
-  COMPATIBILITY_POLICIES,
-  type CompatibilityLevel,
-  type CompatibilityPolicy,
-  MODES,
-  type Mode,
-  type RegistryRecord,
-  type SubjectConfig,
-} from '../registry-record.ts';
+import { COMPATIBILITY_LEVELS, COMPATIBILITY_POLICIES, MODES, type Mode, type RegistryRecord, type SubjectConfig } from '../registry-record.ts';
 import {
   invalidLevel,
   invalidMode,
@@ -20,55 +15,69 @@ import {
   RestError,
   subjectNotFound,
 } from '../rest-error.ts';
-import type { ApiCall } from './api-call.ts';
-import { booleanIn, type FieldReader, metadataIn, newRuleSetIn, stringIn } from './body-fields.ts';
-import type { Endpoint } from './endpoint.ts';
+import { type Endpoint, withBody } from './endpoint.ts';
 import { checkOperation } from './subject-access.ts';
 
-const SETTINGS: Readonly<Record<string, FieldReader<unknown>>> = {
+/** One of `words` in any case. `refusal` returns the error for another value. */
+function wordOf<Word extends string>(words: readonly Word[], refusal: () => RestError) {
+  const find = (value: unknown): Word => {
+    const word = words.find((known) => known === wordIn(value));
+    if (word === undefined) throw refusal();
+    return word;
+  };
+  return maybe(v.pipe(v.unknown(), v.transform(find), v.picklist(words)));
+}
+
+const canOnlyBe = (name: string, values: string) => new RestError(422, `The setting ${name} can only be ${values}`);
+
+const FIELDS = {
   // Requests call the level `compatibility` and responses call it `compatibilityLevel`, but clients send both names.
-  compatibility: levelIn,
-  compatibilityLevel: levelIn,
-  failOnWarnings: booleanIn,
-  normalize: booleanIn,
-  validateFields: booleanIn,
-  validateNewSchemas: booleanIn,
-  validateRules: falseIn,
-  compatibilityPolicy: policyIn,
-  alias: (name, value) => stringIn(name, value) || undefined,
-  compatibilityGroup: stringIn,
-  defaultMetadata: metadataIn,
-  overrideMetadata: metadataIn,
-  defaultRuleSet: newRuleSetIn,
-  overrideRuleSet: newRuleSetIn,
+  compatibility: wordOf(COMPATIBILITY_LEVELS, invalidLevel),
+  compatibilityLevel: wordOf(COMPATIBILITY_LEVELS, invalidLevel),
+  failOnWarnings: BOOLEAN,
+  normalize: BOOLEAN,
+  validateFields: BOOLEAN,
+  validateNewSchemas: BOOLEAN,
+  // This registry lacks the feature.
+  validateRules: maybe(v.pipe(v.unknown(), v.transform(onlyFalse), v.literal(false))),
+  compatibilityPolicy: wordOf(COMPATIBILITY_POLICIES, () => canOnlyBe('compatibilityPolicy', 'STRICT or LENIENT')),
+  alias: STRING,
+  compatibilityGroup: STRING,
+  defaultMetadata: METADATA,
+  overrideMetadata: METADATA,
+  defaultRuleSet: NEW_RULE_SET,
+  overrideRuleSet: NEW_RULE_SET,
 };
+/** A null removes a setting, and becomes a field whose value is undefined. Errors: RestError 42203 for an unknown level, 422 for an unsupported setting. */
+const SETTINGS = v.pipe(ANY_OBJECT, v.transform(withoutIdleFields), tolerantObject(FIELDS));
+const MODE = tolerantObject({ mode: v.optional(describedAs(v.nullable(v.picklist(MODES)), v.unknown())) });
 
 const configEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
-    path: '/config',
+    path: '/config', summary: 'Returns the settings', query: parameters('defaultToGlobal'),
     read: ({ state }, call) => {
       const { givenSubject: subject } = call;
-      if (call.flag('defaultToGlobal')) return state.config(subject);
+      if (call.query.defaultToGlobal) return state.config(subject);
       const config = state.ownConfig(subject);
       if (config === undefined && !hasDefaults(subject)) throw levelNotConfigured(subject);
       return state.withDefaults(config);
     },
   },
-  {
+  withBody({
     method: 'PUT',
-    path: '/config',
-    write: ({ state }, { givenSubject: subject, fields }) => {
-      const config = changedConfig(state.ownConfig(subject), fields);
+    path: '/config', summary: 'Changes settings', body: SETTINGS,
+    write: ({ state }, { givenSubject: subject, body }) => {
+      const config = changedConfig(state.ownConfig(subject), body);
       checkWritable(state, subject);
       const { compatibilityLevel: compatibility, ...others } = config;
-      const result = { compatibility, ...others, alias: fields['alias'] ?? others.alias };
+      const result = { compatibility, ...others, alias: body.alias ?? others.alias };
       return { records: [{ keytype: 'CONFIG', subject, config }], result };
     },
-  },
+  }),
   {
     method: 'DELETE',
-    path: '/config',
+    path: '/config', summary: 'Removes the settings',
     write: ({ state }, { givenSubject: subject }) => {
       const old = state.ownConfig(subject);
       if (old === undefined && !hasDefaults(subject)) throw subjectNotFound(subject);
@@ -81,37 +90,37 @@ const configEndpoints: readonly Endpoint[] = [
 const modeEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
-    path: '/mode',
+    path: '/mode', summary: 'Returns the mode', query: parameters('defaultToGlobal'),
     read: ({ state }, call) => {
       const { givenSubject: subject } = call;
-      const mode = call.flag('defaultToGlobal') ? state.mode(subject) : state.ownMode(subject);
+      const mode = call.query.defaultToGlobal ? state.mode(subject) : state.ownMode(subject);
       if (mode === undefined && !hasDefaults(subject)) throw modeNotConfigured(subject);
       return { mode: mode ?? 'READWRITE' };
     },
   },
-  {
+  withBody({
     method: 'PUT',
-    path: '/mode',
+    path: '/mode', summary: 'Changes the mode', query: parameters('force'), body: MODE,
     write: ({ state }, call) => {
-      const { givenSubject: subject, fields } = call;
-      const mode = modeIn(subject, fields['mode']);
-      const isCleared = mode === 'IMPORT' && state.mode(subject) !== 'IMPORT' && !call.flag('force');
+      const { givenSubject: subject, body } = call;
+      const mode = modeIn(subject, body.mode);
+      const isCleared = mode === 'IMPORT' && state.mode(subject) !== 'IMPORT' && !call.query.force;
       const records = isCleared ? clearForImport(state, subject === ALL_SETTINGS ? '' : subject) : [];
       for (const record of records)
         if (record.keytype === 'SCHEMA' && record.id === undefined)
           checkOperation(call.access, 'Delete', record.subject);
-      return { records: [...records, { keytype: 'MODE', subject, mode }], result: { mode: fields['mode'] } };
+      return { records: [...records, { keytype: 'MODE', subject, mode }], result: { mode: body.mode } };
     },
-  },
+  }),
   {
     method: 'DELETE',
-    path: '/mode',
+    path: '/mode', summary: 'Removes the mode', query: parameters('recursive'),
     write: ({ state }, call) => {
       const { givenSubject: scope } = call;
       const old = state.ownMode(scope);
       if (old === undefined && !hasDefaults(scope)) throw subjectNotFound(scope);
       const isInside = (other: string): boolean => !isContext(other) && contextOf(other) === contextOf(scope);
-      const inner = isContext(scope) && call.flag('recursive') ? state.subjectsWithMode().filter(isInside) : [];
+      const inner = isContext(scope) && call.query.recursive ? state.subjectsWithMode().filter(isInside) : [];
       for (const subject of inner) checkOperation(call.access, 'WriteCompatibility', subject);
       const records = [scope, ...inner].map(
         (subject): RegistryRecord => ({ keytype: 'MODE', subject, mode: undefined }),
@@ -132,40 +141,25 @@ const ALL_SETTINGS = inContext(GLOBAL_CONTEXT, '');
 /** Returns whether the key is that of the default context or of the global settings. Their settings always exist. */
 const hasDefaults = (subject: string): boolean => subject === '' || subject === ALL_SETTINGS;
 
-/**
- * Applies the fields of a request to the settings. A null removes a setting.
- * Errors: RestError 42203 for an unknown level, 422 for an unsupported setting, 400 for a value of the wrong type.
- */
-function changedConfig(old: SubjectConfig | undefined, fields: ApiCall['fields']): SubjectConfig {
-  const config: Record<string, unknown> = { ...old };
-  for (const [name, value] of Object.entries(fields)) {
-    const read = Object.hasOwn(SETTINGS, name) ? SETTINGS[name] : undefined;
-    // Some clients send every setting that they know, with null for the settings that they do not mean to change.
-    if (value === null && (read === undefined || name === 'compatibilityLevel')) continue;
-    if (read === undefined) throw new RestError(422, `The setting ${name} is not supported`);
-    config[name === 'compatibility' ? 'compatibilityLevel' : name] = read(name, value);
-  }
-  return config;
+/** Some clients send every setting that they know, with null for the settings that they do not mean to change. Errors: RestError 422. */
+function withoutIdleFields(body: Readonly<Record<string, unknown>>): unknown {
+  const fields = Object.entries(body).filter(
+    ([name, value]) => value !== null || (Object.hasOwn(FIELDS, name) && name !== 'compatibilityLevel'),
+  );
+  const [unknown] = fields.find(([name]) => !Object.hasOwn(FIELDS, name)) ?? [];
+  if (unknown !== undefined) throw new RestError(422, `The setting ${unknown} is not supported`);
+  return Object.fromEntries(fields);
 }
 
-/** Reads a setting whose feature this registry lacks, so that it can only be false. */
-function falseIn(name: string, value: unknown): false | undefined {
-  if (value === null || value === false) return value ?? undefined;
-  throw new RestError(422, `The setting ${name} can only be false`);
+function changedConfig(old: SubjectConfig | undefined, body: v.InferOutput<typeof SETTINGS>): SubjectConfig {
+  const { compatibility, ...others } = body;
+  const config = { ...old, ...('compatibility' in body && { compatibilityLevel: compatibility }), ...others };
+  return config.alias === '' ? { ...config, alias: undefined } : config;
 }
 
-function policyIn(name: string, value: unknown): CompatibilityPolicy | undefined {
-  if (value === null) return undefined;
-  const policy = COMPATIBILITY_POLICIES.find((known) => known === wordIn(value));
-  if (policy === undefined) throw new RestError(422, `The setting ${name} can only be STRICT or LENIENT`);
-  return policy;
-}
-
-function levelIn(_name: string, value: unknown): CompatibilityLevel | undefined {
-  if (value === undefined || value === null) return undefined;
-  const level = COMPATIBILITY_LEVELS.find((known) => known === wordIn(value));
-  if (level === undefined) throw invalidLevel();
-  return level;
+function onlyFalse(value: unknown): unknown {
+  if (value !== false) throw canOnlyBe('validateRules', 'false');
+  return value;
 }
 
 /** Returns undefined for null, which removes the mode. Errors: RestError 42204. */

@@ -1,5 +1,7 @@
 /** `/subjects`: registration, lookup and deletion. */
 
+import { REGISTRATION, RETAGGING, SCHEMA, type SchemaBody } from './bodies.ts';
+import { parameters, PAGE, VIEW } from './parameters.ts';
 import { type Metadata } from '../registry-record.ts';
 import type { Steps } from '@skarab/base';
 import { deleteSubject, deleteVersion } from '../deletion.ts';
@@ -10,7 +12,7 @@ import type { RegistryState, SubjectVersion } from '../registry-state.ts';
 import { RestError, schemaNotFound, subjectNotFound } from '../rest-error.ts';
 import { existingVersions, findSchema, findVersion, parseVersion, type RegistryParts } from '../schema-lookup.ts';
 import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
-import { type Endpoint, RawText } from './endpoint.ts';
+import { type Endpoint, RawText, withBody } from './endpoint.ts';
 import { foundView, parsedForView, registeredView, schemaText, tagsView, versionView } from './schema-view.ts';
 import { schemaIn, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
 import { checkOperation } from './subject-access.ts';
@@ -19,40 +21,40 @@ import { retaggedSchema, taggedSchemaToRegister } from './tagging.ts';
 export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
-    path: '/subjects',
+    path: '/subjects', summary: 'Lists subjects', query: parameters('subjectPrefix','deleted','deletedOnly',...PAGE),
     read: ({ state }, call) => {
       const subjects = selectedSubjects(state, call, call.subjectPrefix(ALL_CONTEXTS));
       const isDeleted = (subject: string): boolean => state.latestSchema(subject) === undefined;
-      if (call.flag('deletedOnly')) return call.page(subjects.filter(isDeleted));
-      return call.page(call.flag('deleted') ? subjects : subjects.filter((subject) => !isDeleted(subject)));
+      if (call.query.deletedOnly) return call.page(subjects.filter(isDeleted));
+      return call.page(call.query.deleted ? subjects : subjects.filter((subject) => !isDeleted(subject)));
     },
   },
-  {
+  withBody({
     method: 'POST',
-    path: '/subjects/:subject',
+    path: '/subjects/:subject', summary: 'Finds the version that has a schema', query: parameters('normalize','deleted',...VIEW), body: SCHEMA,
     *read(parts, call) {
       return foundView(parts, yield* parsedForView(parts, yield* foundSchema(parts, call), call), call);
     },
-  },
+  }),
   {
     method: 'DELETE',
-    path: '/subjects/:subject',
-    write: ({ state }, call) => deleteSubject(state, call.subject, call.flag('permanent')),
+    path: '/subjects/:subject', summary: 'Deletes a subject', query: parameters('permanent'),
+    write: ({ state }, call) => deleteSubject(state, call.subject, call.query.permanent),
   },
   {
     method: 'GET',
-    path: '/subjects/:subject/versions',
+    path: '/subjects/:subject/versions', summary: 'Lists the versions of a subject', query: parameters('deleted','deletedOnly','deletedAsNegative',...PAGE),
     read: ({ state }, call) => {
       const { subject } = call;
-      existingVersions(state, subject, call.flag('deleted') || call.flag('deletedOnly'));
-      const sign = call.flag('deletedAsNegative') ? -1 : 1;
+      existingVersions(state, subject, call.query.deleted || call.query.deletedOnly);
+      const sign = call.query.deletedAsNegative ? -1 : 1;
       const versions = call.page(selectedVersions(state, subject, call));
       return versions.map(({ version, isDeleted }) => (isDeleted ? sign * version : version));
     },
   },
-  {
+  withBody({
     method: 'POST',
-    path: '/subjects/:subject/versions',
+    path: '/subjects/:subject/versions', summary: 'Registers a schema', query: parameters('normalize','format'), body: REGISTRATION,
     *known(parts, call) {
       const found = yield* findRegistered(
         parts,
@@ -63,10 +65,10 @@ export const subjectEndpoints: readonly Endpoint[] = [
       return found && registeredView(parts, found, call);
     },
     write: (parts, call) => registration(parts, call, taggedSchemaToRegister(parts, call)),
-  },
-  {
+  }),
+  withBody({
     method: 'POST',
-    path: '/subjects/:subject/versions/:version/tags',
+    path: '/subjects/:subject/versions/:version/tags', summary: 'Registers a version again, with other tags', query: parameters('normalize','format'), body: RETAGGING,
     isUnrepeatable: () => true,
     write(parts, call) {
       // The caller needs Read, because the response includes the schema.
@@ -74,12 +76,12 @@ export const subjectEndpoints: readonly Endpoint[] = [
       const schema = retaggedSchema(parts, call, foundVersion(parts.state, call, false).stored);
       return registration(parts, call, schema);
     },
-  },
+  }),
   {
     method: 'GET',
-    path: '/subjects/:subject/metadata',
+    path: '/subjects/:subject/metadata', summary: 'Finds the latest version that has some metadata properties', query: parameters('key','value','deleted',...VIEW),
     *read(parts, call) {
-      const found = existingVersions(parts.state, call.subject, call.flag('deleted')).findLast(
+      const found = existingVersions(parts.state, call.subject, call.query.deleted).findLast(
         ({ stored }) => stored.metadata !== undefined && hasProperties(stored.metadata, call),
       );
       if (found === undefined) throw schemaNotFound();
@@ -88,7 +90,7 @@ export const subjectEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/subjects/:subject/versions/:version',
+    path: '/subjects/:subject/versions/:version', summary: 'Describes a version', query: parameters('deleted','findTags',...VIEW),
     *read(parts, call) {
       const found = yield* parsedForView(parts, foundVersion(parts.state, call), call);
       return { ...versionView(parts, found, call), ...tagsView(parts, found, call) };
@@ -96,24 +98,24 @@ export const subjectEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'DELETE',
-    path: '/subjects/:subject/versions/:version',
+    path: '/subjects/:subject/versions/:version', summary: 'Deletes a version', query: parameters('permanent'),
     isUnrepeatable: ({ version }) => parseVersion(version) === 'latest',
-    write: ({ state }, call) => deleteVersion(state, call.subject, call.version, call.flag('permanent')),
+    write: ({ state }, call) => deleteVersion(state, call.subject, call.version, call.query.permanent),
   },
   {
     method: 'GET',
-    path: '/subjects/:subject/versions/:version/schema',
+    path: '/subjects/:subject/versions/:version/schema', summary: 'Returns the schema of a version', query: parameters('deleted','format'),
     *read(parts, call) {
       const { subject, stored } = yield* parsedForView(parts, foundVersion(parts.state, call), call);
-      return new RawText(schemaText(parts, contextOf(subject), stored, call.parameter('format')));
+      return new RawText(schemaText(parts, contextOf(subject), stored, call.query.format));
     },
   },
   {
     method: 'GET',
-    path: '/subjects/:subject/versions/:version/referencedby',
+    path: '/subjects/:subject/versions/:version/referencedby', summary: 'Lists the IDs of the schemas that reference a version', query: parameters('deleted',...PAGE),
     read: ({ state }, call) => {
       const { subject, version } = foundVersion(state, call, true);
-      const users = state.referencesTo(subject, version, call.flag('deleted'));
+      const users = state.referencesTo(subject, version, call.query.deleted);
       const ids = new Set(users.filter((user) => call.access('Read', user.subject)).map(({ stored }) => stored.id));
       return call.page([...ids].sort((a, b) => a - b));
     },
@@ -126,7 +128,7 @@ function* registration(parts: RegistryParts, call: ApiCall, schema: NewSchema): 
 }
 
 /** Finds the requested version in any searched context. Errors: RestError 42202; 40401 or 40402 for the request's own subject if no context has it. */
-function foundVersion(state: RegistryState, call: ApiCall, withDeleted = call.flag('deleted')): SubjectVersion {
+function foundVersion(state: RegistryState, call: ApiCall, withDeleted = call.query.deleted): SubjectVersion {
   let failure: unknown;
   for (const subject of searchedSubjects(state, call, call.subject))
     try {
@@ -138,11 +140,11 @@ function foundVersion(state: RegistryState, call: ApiCall, withDeleted = call.fl
 }
 
 /** Errors: RestError 42201, 40401, 40403. */
-function* foundSchema(parts: RegistryParts, call: ApiCall): Steps<SubjectVersion> {
+function* foundSchema(parts: RegistryParts, call: ApiCall<SchemaBody>): Steps<SubjectVersion> {
   const { state } = parts;
-  const options = { normalize: isNormalizing(state, call), withDeleted: call.flag('deleted') };
+  const options = { normalize: isNormalizing(state, call), withDeleted: call.query.deleted };
   let invalid: RestError | undefined;
-  for (const subject of call.newSchema.schema === '' ? [] : searchedSubjects(state, call, call.subject))
+  for (const subject of call.body.schema ? searchedSubjects(state, call, call.subject) : [])
     try {
       // The schema is parsed again for each context, so yield in between.
       if (subject !== call.subject) yield;
@@ -158,11 +160,10 @@ function* foundSchema(parts: RegistryParts, call: ApiCall): Steps<SubjectVersion
 }
 
 function isNormalizing(state: RegistryState, call: ApiCall): boolean {
-  return call.flag('normalize') || state.config(call.subject).normalize === true;
+  return call.query.normalize || state.config(call.subject).normalize === true;
 }
 
 /** Returns whether the metadata have every property that the query names. The parameters `key` and `value` come in pairs. */
 function hasProperties({ properties = {} }: Metadata, call: ApiCall): boolean {
-  const values = call.parameters('value');
-  return call.parameters('key').every((key, i) => properties[key] === values[i]);
+  return call.query.key.every((key, i) => properties[key] === call.query.value[i]);
 }

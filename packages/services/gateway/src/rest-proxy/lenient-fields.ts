@@ -1,0 +1,37 @@
+/** The values in requests to the REST Proxy. As in Confluent's proxy, a string is accepted for a number or a boolean, and the other way round. */
+import { integer, orDigits, type Schema } from '@skarab/http/api';
+import * as v from 'valibot';
+import { RestError } from '../requests/rest-error.ts';
+
+const MAX_INT32 = 2 ** 31 - 1;
+
+/** Like `TEXT`, for fields in which numbers and booleans are common, so that the description names them. */
+export const SCALAR = v.pipe(v.union([v.string(), v.number(), v.boolean()], 'must be a string'), v.transform(String));
+
+export const TEXT: Schema<string> = v.pipe(
+  v.unknown(),
+  v.transform((value) => (typeof value === 'number' || typeof value === 'boolean' ? String(value) : value)),
+  v.string(),
+);
+
+export const FLAG: Schema<boolean> = v.pipe(
+  v.unknown(),
+  v.transform((value) => (typeof value === 'string' && /^(true|false)$/i.test(value) ? /^t/i.test(value) : value)),
+  v.boolean(),
+);
+
+export const INT16 = orDigits(integer(-(2 ** 15), 2 ** 15 - 1));
+export const INT32 = orDigits(integer(-MAX_INT32 - 1, MAX_INT32));
+/** An `INT32` that is not negative. */
+export const NATURAL = orDigits(integer(0, MAX_INT32));
+
+/** One of the given words in capitals, which a request may spell in any case. */
+export function word<Word extends string>(words: readonly Word[]): Schema<Word> {
+  return v.pipe(TEXT, v.toUpperCase(), v.picklist(words, `must be one of ${words.join(', ')}`));
+}
+
+/** Parses a number in the path. Errors: RestError 404. */
+export function pathNumber(text: string): number {
+  if (/^-?\d{1,9}$/.test(text)) return Number(text);
+  throw new RestError(404, 'HTTP 404 Not Found');
+}

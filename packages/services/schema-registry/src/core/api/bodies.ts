@@ -1,0 +1,122 @@
+/** The schemas of the bodies that have a schema or a data contract. Like Confluent's registry, they ignore unknown fields. */
+import { describedAs, INTEGER, integer, mapOf, maybe, type Schema, titled, tolerantObject } from '@skarab/http/api';
+import type { SchemaType } from '@skarab/schemas';
+import * as v from 'valibot';
+import { canonicalMetadata, canonicalRules } from '../data-contract.ts';
+import type { NewSchema } from '../registration.ts';
+import { invalidSchema } from '../rest-error.ts';
+import { checkRules } from '../rule-checks.ts';
+
+const SCHEMA_TYPES: readonly SchemaType[] = ['AVRO', 'JSON', 'PROTOBUF'];
+
+/** An optional field whose problems all have one message, wherever in it they are. */
+function whole<Value>(expected: string, schema: Schema<Value>) {
+  return maybe(v.message(schema, `must be ${expected}`));
+}
+
+export const STRING = maybe(v.string());
+export const BOOLEAN = maybe(v.boolean());
+const INT32 = maybe(integer(-(2 ** 31), 2 ** 31 - 1));
+
+/** Accepts numbers and booleans too, as Confluent's registry does. */
+const TEXT: Schema<string> = v.pipe(
+  v.unknown(),
+  v.transform((value) => (typeof value === 'object' ? value : String(value))),
+  v.string(),
+);
+const TEXTS = v.array(TEXT);
+
+/** The types are checked strictly, because clients in typed languages could not read a response that has other values. */
+export const METADATA = whole(
+  'an object with tags, properties and sensitive',
+  v.pipe(
+    tolerantObject({ tags: maybe(mapOf(TEXTS)), properties: maybe(mapOf(TEXT)), sensitive: maybe(TEXTS) }),
+    v.title('Metadata'),
+    v.transform(canonicalMetadata),
+  ),
+);
+
+const RULE = tolerantObject({
+  name: v.string(),
+  doc: STRING,
+  kind: maybe(v.picklist(['TRANSFORM', 'CONDITION'])),
+  mode: maybe(v.picklist(['UPGRADE', 'DOWNGRADE', 'UPDOWN', 'WRITE', 'READ', 'WRITEREAD'])),
+  type: STRING,
+  tags: maybe(TEXTS),
+  params: maybe(mapOf(TEXT)),
+  expr: STRING,
+  onSuccess: STRING,
+  onFailure: STRING,
+  disabled: BOOLEAN,
+});
+const RULES = maybe(v.array(titled('Rule', RULE)));
+const RULE_SET = whole(
+  'an object with lists of rules that have names',
+  v.pipe(
+    tolerantObject({ migrationRules: RULES, domainRules: RULES, encodingRules: RULES, enableAt: STRING }),
+    v.title('RuleSet'),
+    v.transform(canonicalRules),
+  ),
+);
+
+/** Rules that are to be stored. Errors: RestError 42210. */
+export const NEW_RULE_SET = v.pipe(
+  RULE_SET,
+  v.transform((ruleSet) => {
+    checkRules(ruleSet);
+    return ruleSet;
+  }),
+);
+
+const ENTITY = tolerantObject({ entityPath: v.string(), entityType: v.picklist(['sr_record', 'sr_field']) });
+const TAGS = whole(
+  'a list of objects with tags and a schemaEntity, which has an entityPath and the entityType sr_record or sr_field',
+  v.array(tolerantObject({ schemaEntity: ENTITY, tags: v.array(v.string()) })),
+);
+
+function schemaTypeOf(name: string): SchemaType {
+  const type = SCHEMA_TYPES.find((known) => known === name);
+  if (type === undefined) throw invalidSchema(`Invalid schema type ${name}`);
+  return type;
+}
+
+const SCHEMA_FIELDS = {
+  schemaType: maybe(describedAs(v.picklist(SCHEMA_TYPES), v.pipe(v.string(), v.transform(schemaTypeOf)))),
+  schema: STRING,
+  references: whole(
+    'a list of objects with name, subject and version',
+    v.array(tolerantObject({ name: v.string(), subject: v.string(), version: INTEGER })),
+  ),
+  metadata: METADATA,
+  ruleSet: RULE_SET,
+  id: INT32,
+  version: INT32,
+};
+
+/** A schema to look up or to compare. Errors: RestError 42201 for an unknown type. */
+export const SCHEMA = titled('Schema', tolerantObject(SCHEMA_FIELDS));
+export type SchemaBody = v.InferOutput<typeof SCHEMA>;
+
+export const REGISTRATION = titled(
+  'Registration',
+  tolerantObject({ ...SCHEMA_FIELDS, schemaTagsToAdd: TAGS, schemaTagsToRemove: TAGS, propagateSchemaTags: BOOLEAN }),
+);
+export type Registration = v.InferOutput<typeof REGISTRATION>;
+
+export const RETAGGING = tolerantObject({
+  tagsToAdd: TAGS,
+  tagsToRemove: TAGS,
+  newVersion: INT32,
+  metadata: METADATA,
+  rulesToMerge: NEW_RULE_SET,
+  rulesToRemove: whole('a list of strings', v.array(v.string())),
+  ruleSet: NEW_RULE_SET,
+});
+export type Retagging = v.InferOutput<typeof RETAGGING>;
+
+/** Fills in the defaults. Clients send -1 or 0 as an ID, and 0 as a version, to let the registry choose. */
+export function newSchemaOf(body: SchemaBody): NewSchema {
+  const { schema = '', schemaType = 'AVRO', references = [], metadata, ruleSet, id = 0, version = 0 } = body;
+  const chosen = { id: id > 0 ? id : undefined, version: version > 0 || version === -1 ? version : undefined };
+  return { schema, schemaType, references, metadata, ruleSet, ...chosen };
+}

@@ -1,0 +1,28 @@
+/** Routes that are declared with schemas of valibot. They have their own entry point, so that a broker, which serves only metrics, does not load that library. */
+export { check, checkQuery, longList, type Problem, type QueryOf, type Refuse } from './check.ts';
+export {
+  type ApiStyle,
+  asIs,
+  type DeclaredRoute,
+  type DeclareRoute,
+  type RouteDetails,
+  routesIn,
+} from './declared-route.ts';
+export { type ApiInfo, openApiRoute, templateOf } from './openapi.ts';
+export {
+  ANY_OBJECT,
+  COUNT,
+  describedAs,
+  INTEGER,
+  integer,
+  isObject,
+  mapOf,
+  maybe,
+  noted,
+  object,
+  orDigits,
+  type Schema,
+  type Shape,
+  titled,
+  tolerantObject,
+} from './schemas.ts';
