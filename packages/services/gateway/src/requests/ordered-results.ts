@@ -3,10 +3,10 @@
  *
  * Reading pauses while too many results are pending, so that a client that reads no results costs only bounded memory.
  */
-import { systemClock } from '@skarab/base';
+import { type Clock, nextTurn } from '@skarab/base';
 
 /** How long the work on buffered items may run before it yields to the event loop. */
-const TURN_MS = 5;
+const SLICE_MS = 5;
 /** The limit for the total size of the items whose results have not been delivered. */
 const MAX_PENDING_BYTES = 4 << 20;
 const MAX_PENDING = 10_000;
@@ -24,6 +24,7 @@ export type StartWork<Item, Result> = (item: Item) => Promise<StartedWork<Result
 export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
   readonly #items: AsyncIterable<Item>;
   readonly #start: StartWork<Item, Result>;
+  readonly #clock: Clock;
   readonly #pending: StartedWork<Result>[] = [];
   #pendingBytes = 0;
   #isEnded = false;
@@ -32,7 +33,8 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
   #onChange: () => void = () => {};
   #changed: Promise<void> = Promise.resolve();
 
-  constructor(items: AsyncIterable<Item>, start: StartWork<Item, Result>) {
+  constructor(items: AsyncIterable<Item>, start: StartWork<Item, Result>, clock: Clock) {
+    this.#clock = clock;
     this.#items = items;
     this.#start = start;
   }
@@ -67,15 +69,15 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
     try {
       for await (const item of this.#items) {
         if (this.#isEnded) return;
-        const startMs = systemClock.monotonicMs();
+        const startMs = this.#clock.monotonicMs();
         const work = await this.#start(item);
         this.#pending.push(work);
         this.#pendingBytes += work.size;
         this.#notify();
-        busyMs += systemClock.monotonicMs() - startMs;
-        if (busyMs > TURN_MS) {
+        busyMs += this.#clock.monotonicMs() - startMs;
+        if (busyMs > SLICE_MS) {
           busyMs = 0;
-          await new Promise<void>((resolve) => systemClock.soon(resolve));
+          await nextTurn(this.#clock);
         }
         while (!this.#isEnded && (this.#pendingBytes > MAX_PENDING_BYTES || this.#pending.length > MAX_PENDING))
           await this.#changed;

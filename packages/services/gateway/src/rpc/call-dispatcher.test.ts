@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Code, type ConnectRouter, createClient, createConnectRouter, createContextValues } from '@connectrpc/connect';
 import { createConnectTransport } from '@connectrpc/connect-node';
-import { silentLogger } from '@skarab/base';
+import { silentLogger, systemClock } from '@skarab/base';
 import { HttpError, HttpServer, type NodeRequestDetails } from '@skarab/http';
 import { CallDispatcher } from './call-dispatcher.ts';
 import { RecordService } from './generated/skarab/v1/skarab_pb.ts';
@@ -16,7 +16,7 @@ async function start(
   { httpVersion = '1.1', reserve }: { httpVersion?: '1.1' | '2'; reserve?: NodeRequestDetails['reserve'] },
 ) {
   const byPath = new Map(handlers.map((handler) => [handler.requestPath, handler]));
-  const dispatcher = new CallDispatcher({ handlers: byPath, logger: silentLogger, stallMs: 200 });
+  const dispatcher = new CallDispatcher({ clock: systemClock, handlers: byPath, logger: silentLogger, stallMs: 200 });
   const server = new HttpServer({
     host: '127.0.0.1',
     port: 0,

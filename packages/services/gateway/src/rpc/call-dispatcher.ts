@@ -4,7 +4,7 @@
 import { Code, ConnectError, type ContextValues, cors } from '@connectrpc/connect';
 import { type UniversalHandler, type UniversalServerRequest, uResponseNotFound } from '@connectrpc/connect/protocol';
 import { universalRequestFromNodeRequest, universalResponseToNodeResponse } from '@connectrpc/connect-node';
-import { type Logger, stackOf, systemClock, type Timer } from '@skarab/base';
+import { type Logger, stackOf, type Timer, type Clock } from '@skarab/base';
 import {
   ByteCollector,
   HttpError,
@@ -18,6 +18,7 @@ import { rpcErrorOf } from './rpc-error.ts';
 export interface CallDispatcherOptions {
   /** The handlers by path, such as `/skarab.v1.RecordService/Produce`. */
   readonly handlers: ReadonlyMap<string, UniversalHandler>;
+  readonly clock: Clock;
   readonly logger: Logger;
   /** A client that reads none of a response for this long is disconnected. Default: 5 minutes, like Kafka's `max.poll.interval.ms`. */
   readonly stallMs?: number;
@@ -91,7 +92,7 @@ export class CallDispatcher {
     let deadline: Timer | undefined;
     outgoing.once('close', () => deadline?.cancel());
     for await (const piece of body) {
-      deadline = systemClock.after(stallMs, () => outgoing.destroy());
+      deadline = this.#options.clock.after(stallMs, () => outgoing.destroy());
       // The generator resumes only when the client has read the piece.
       yield piece;
       deadline.cancel();

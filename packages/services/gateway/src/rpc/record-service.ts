@@ -52,7 +52,7 @@ export function recordService(context: RpcContext, stopping: AbortSignal): Servi
     produceStream: (requests, { values }) => {
       const caller = callerIn(values);
       const allowed = untilExpired(untilStopped(requests, stopping), caller, context.clock);
-      return new OrderedResults(allowed, (request) => startWrite(context, caller, request));
+      return new OrderedResults(allowed, (request) => startWrite(context, caller, request), context.clock);
     },
 
     async *subscribe({ topic, start }, { values, signal }) {

@@ -1,7 +1,7 @@
 import { type RpcContext } from './rpc-context.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { silentLogger } from '@skarab/base';
+import { silentLogger, systemClock } from '@skarab/base';
 import { ANONYMOUS_CALLER, type Caller, HttpServer } from '@skarab/http';
 import { RpcServer } from './rpc-server.ts';
 
@@ -12,7 +12,7 @@ test('a call uses the Kafka clients of its caller', async (t) => {
     callers.push(caller);
     return { admin: () => admin };
   };
-  const context = { clients: { of }, logger: silentLogger } as unknown as RpcContext;
+  const context = { clients: { of }, clock: systemClock, logger: silentLogger } as unknown as RpcContext;
   const rpc = new RpcServer(context, new AbortController().signal);
   const caller: Caller = { ...ANONYMOUS_CALLER, credentials: { kind: 'token', token: 'secret' } };
   const server = new HttpServer({

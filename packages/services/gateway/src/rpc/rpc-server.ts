@@ -37,7 +37,7 @@ export class RpcServer {
     // Serve v1alpha too: the two versions of the reflection protocol differ only in their names.
     for (const [path, handler] of [...byPath])
       byPath.set(path.replace('reflection.v1.', 'reflection.v1alpha.'), handler);
-    this.#dispatcher = new CallDispatcher({ handlers: byPath, logger: context.logger });
+    this.#dispatcher = new CallDispatcher({ handlers: byPath, clock: context.clock, logger: context.logger });
   }
 
   serve(incoming: Incoming, outgoing: Outgoing, { caller, reserve }: NodeRequestDetails): Promise<void> {

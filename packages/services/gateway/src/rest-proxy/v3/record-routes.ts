@@ -31,7 +31,7 @@ export function addRecordRoutes(routes: V3Routes, formats: RecordFormats, clock:
     checkType(request);
     const writer = new RecordWriter(call, formats);
     const texts = untilExpired(textsOf(request.chunks()), request.caller, clock);
-    const reports = new OrderedResults(texts, (text) => startWrite(writer, param('topic'), text));
+    const reports = new OrderedResults(texts, (text) => startWrite(writer, param('topic'), text), clock);
     return asIs({ status: 200, headers: { 'content-type': 'application/json' }, body: linesOf(reports) });
   });
 }
