@@ -178,6 +178,22 @@ test('nothing is written while it is unknown whether the topic has a schema', as
   assert.equal((await fetch(`${alone.url}/v1/topics/checked/records`, { method: 'POST', body: '5' })).status, 503);
 });
 
+test("the REST Proxy's formats json and binary ignore the schema of a topic, as in Confluent's", async () => {
+  await using admin = kafka.admin();
+  await admin.createTopics({ name: 'unchecked' });
+  await register('unchecked-value', 'int');
+  assert.equal((await call('/v1/topics/unchecked/records', '"a"')).status, 422);
+  for (const [format, value] of Object.entries({ json: 'a', binary: 'Yg==' })) {
+    const headers = { 'content-type': `application/vnd.kafka.${format}.v2+json` };
+    const body = JSON.stringify({ records: [{ value }] });
+    assert.equal((await fetch(`${gateway.url}/topics/unchecked`, { method: 'POST', headers, body })).status, 200);
+  }
+  assert.deepEqual(
+    (await broker.messages('unchecked')).map(({ value }) => String(value)),
+    ['"a"', 'b'],
+  );
+});
+
 test('/v1 lists its calls and the topics', async () => {
   assert.partialDeepStrictEqual((await call('/v1')).body, {
     calls: [{ method: 'GET', path: '/v1/topics/{topic}/records', parameters: ['from', 'limit'] }],

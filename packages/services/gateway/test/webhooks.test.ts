@@ -124,3 +124,42 @@ test('does not call private networks', async () => {
   while ((await dead()) === 0) await new Promise((resolve) => setTimeout(resolve, 20));
   assert.equal(received.length, count);
 });
+
+test('partitions that fail at the same time share one producer of dead letters', async () => {
+  const partitions = [0, 1, 2, 3];
+  const kafka = await broker.client();
+  await using admin = kafka.admin();
+  await admin.createTopics({ name: 'wide', partitions: partitions.length });
+  await using producer = kafka.producer();
+  await Promise.all(partitions.map((partition) => producer.send({ topic: 'wide', partition, value: 'x' })));
+  // No partition gets past the check of the topic before all have begun it.
+  const allFailed = Promise.withResolvers<void>();
+  const allBuried = Promise.withResolvers<void>();
+  const counts = { checks: 0, producers: 0, letters: 0 };
+  const ensureTopic = (): Promise<void> => {
+    if (++counts.checks === partitions.length) allFailed.resolve();
+    return allFailed.promise;
+  };
+  const send = async (): Promise<void> => {
+    if (++counts.letters === partitions.length) allBuried.resolve();
+  };
+  const watched = {
+    consumer: kafka.consumer.bind(kafka),
+    admin: () => ({ ensureTopic, [Symbol.asyncDispose]: async () => {} }),
+    producer: () => {
+      counts.producers++;
+      return { send, close: async () => {} };
+    },
+  };
+  const sender = new OutgoingWebhookSender({
+    name: 'wide',
+    kafka: watched as unknown as typeof kafka,
+    records: new StreamRecords(undefined),
+    clock: systemClock,
+    logger,
+    webhook: { topic: 'wide', url, from: 'earliest', retryMs: 0 },
+  });
+  await allBuried.promise;
+  await sender.close();
+  assert.deepEqual(counts, { checks: 4, producers: 1, letters: 4 });
+});

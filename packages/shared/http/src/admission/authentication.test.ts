@@ -60,3 +60,21 @@ test('requests with the same token share a check, and many different tokens are 
   assert.equal(finish.length, 10_000);
   await Promise.all([...same, ...others]);
 });
+
+test('a certificate is refused once it has expired, even on a connection that was opened before', async () => {
+  const expiresAtMs = 1_000_000;
+  let wallMs = expiresAtMs;
+  const principal = { type: 'User', name: 'CN=alice' };
+  const subject = new Authentication({
+    certificates: () => principal,
+    // An expired certificate must not turn its client into an anonymous one.
+    allowsAnonymous: true,
+    realm: 'r',
+    clock: { ...systemClock, nowMs: () => wallMs },
+  });
+  const socket = { authorized: true, getPeerX509Certificate: () => ({ validToDate: new Date(expiresAtMs) }) };
+  const request = { headers: {}, socket } as unknown as Incoming;
+  assert.deepEqual(await subject.callerOf(request), { principal, expiresAtMs });
+  wallMs++;
+  await assert.rejects(subject.callerOf(request), { status: 401 });
+});
