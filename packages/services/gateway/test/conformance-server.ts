@@ -18,7 +18,7 @@ import {
   type MethodImpl,
 } from '@connectrpc/connect';
 import { compressionGzip } from '@connectrpc/connect-node';
-import { silentLogger } from '@skarab/base';
+import { silentLogger, systemClock } from '@skarab/base';
 import { HttpServer } from '@skarab/http';
 import { type NamedSchema, ProtobufSchema } from '@skarab/schemas';
 import { CallDispatcher } from '../src/rpc/call-dispatcher.ts';
@@ -171,7 +171,7 @@ for (const method of service.methods) {
   if (handler !== undefined) router.rpc(method, handler as MethodImpl<typeof method>);
 }
 const byPath = new Map(router.handlers.map((handler) => [handler.requestPath, handler]));
-const dispatcher = new CallDispatcher({ handlers: byPath, logger: silentLogger });
+const dispatcher = new CallDispatcher({ clock: systemClock, handlers: byPath, logger: silentLogger });
 const server = new HttpServer({
   host: '127.0.0.1',
   port: 0,

@@ -8,10 +8,10 @@ import { GatewayServer } from '@skarab/gateway';
 import { ANONYMOUS_CALLER } from '@skarab/http';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { CallerClients } from '../src/callers/caller-clients.ts';
+import type { GatewayContext } from '../src/context/gateway-context.ts';
 import { KeyLog } from '../src/idempotency/key-log.ts';
 import { KeyedWrites } from '../src/idempotency/keyed-writes.ts';
 import { GatewayNodes } from '../src/nodes/gateway-nodes.ts';
-import type { GatewayContext } from '../src/context/gateway-context.ts';
 import { compareWithDescription } from './described-api.ts';
 import { eventReader } from './event-reader.ts';
 

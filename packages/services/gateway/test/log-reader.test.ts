@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from '@skarab/base';
 import { startBroker } from '@skarab/testing';
-import { LogReader } from '../src/streams/log-reader.ts';
 import { StreamRecords } from '../src/records/stream-record.ts';
+import { LogReader } from '../src/streams/log-reader.ts';
 
 test('a stream that is behind has few records in memory', async (t) => {
   const broker = await startBroker({ topics: ['orders'] });

@@ -26,7 +26,8 @@ export function requestSync(url: URL, request: SyncRequest): { readonly status: 
   const timeout = limits.timeoutMs + 10_000;
   const options = { input, timeout, encoding: 'utf8', env: {}, maxBuffer: Number.POSITIVE_INFINITY } as const;
   const { stdout, stderr, error } = spawnSync(process.execPath, ['-e', script], options);
-  if (!stdout?.endsWith('\n')) throw new TransportError('PROCESS', `cannot send a request: ${error?.message ?? stderr}`);
+  if (!stdout?.endsWith('\n'))
+    throw new TransportError('PROCESS', `cannot send a request: ${error?.message ?? stderr}`);
   const outcome = JSON.parse(stdout) as Outcome;
   if ('message' in outcome) throw new TransportError(outcome.code, outcome.message);
   return outcome;

@@ -17,7 +17,7 @@ import { RequestLog } from './request-log.ts';
 import type { RequestSpan, RequestTracing } from './request-tracing.ts';
 import { type Route, type RouteMatch, RouteTable } from './route-table.ts';
 import { sendResponse } from './send-response.ts';
-import { SocketServer, type SocketRoute } from './socket-server.ts';
+import { type SocketRoute, SocketServer } from './socket-server.ts';
 import type { ServerCertificates } from './tls/server-certificates.ts';
 
 /** What the server passes to the handler of a `NodeRoute` besides Node's request and response. */

@@ -43,7 +43,10 @@ async function serve(t: TestContext) {
       return request.json();
     },
   });
-  const query = { limit: v.optional(noted('How many', orDigits(integer(1, 9))), '5'), tag: v.optional(v.array(v.string())) };
+  const query = {
+    limit: v.optional(noted('How many', orDigits(integer(1, 9))), '5'),
+    tag: v.optional(v.array(v.string())),
+  };
   const add = { body: object({ users: longList(USER, 100) }), returns: v.array(USER), statuses: [201] };
   const routes = [
     route('GET /users', 'Lists users', { query, returns: v.unknown() }, async (_, input) => input.query),

@@ -1,8 +1,9 @@
 /**
  * Sends calls to one of several nodes of a schema registry, and repeats those that may succeed elsewhere or later.
  */
-import { HttpClient, type TlsFiles } from '@skarab/http-client';
+
 import { setTimeout as sleep } from 'node:timers/promises';
+import { HttpClient, type TlsFiles } from '@skarab/http-client';
 import { RegistryError } from './registry-error.ts';
 
 /** The part of `fetch` that the registry client uses. */

@@ -2,8 +2,8 @@ import type { Clock, Logger } from '@skarab/base';
 import type { HttpRequest, NodeRoute, Route, SocketRoute } from '@skarab/http';
 import type { SchemaRegistry } from '@skarab/serde';
 import type { CallerClients } from '../callers/caller-clients.ts';
-import type { TopicSchemas } from '../records/topic-schemas.ts';
 import type { GatewayNodes } from '../nodes/gateway-nodes.ts';
+import type { TopicSchemas } from '../records/topic-schemas.ts';
 
 /** The services and settings that all parts of the gateway share. */
 export interface GatewayContext {

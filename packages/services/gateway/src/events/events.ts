@@ -1,8 +1,8 @@
 import * as v from 'valibot';
-import { type TopicStreams } from '../streams/topic-streams.ts';
-import { type KeyedWrites } from '../idempotency/keyed-writes.ts';
-import { kafkaRoutes } from '../requests/kafka-route.ts';
 import type { Feature, GatewayContext } from '../context/gateway-context.ts';
+import type { KeyedWrites } from '../idempotency/keyed-writes.ts';
+import { kafkaRoutes } from '../requests/kafka-route.ts';
+import type { TopicStreams } from '../streams/topic-streams.ts';
 import { produceRoutes } from './produce-routes.ts';
 import { streamRoutes } from './stream-routes.ts';
 

@@ -6,30 +6,33 @@
  * POST /v1/topics/TOPIC/batch               the body is a list of records
  * ```
  */
-import { asIs, integer, longList, noted, orDigits, type QueryOf } from '@skarab/http/api';
-import { ERROR } from '../requests/rest-error.ts';
-import { NEW_RECORD } from '../records/record-schemas.ts';
-import { recordJsonIn } from '../requests/json-body.ts';
-import * as v from 'valibot';
+
 import { finishInTurns, mapSliced } from '@skarab/base';
 import { AdminError } from '@skarab/client';
 import { HttpError, type HttpRequest, type HttpResponse, json, type Route } from '@skarab/http';
+import { asIs, integer, longList, noted, orDigits, type QueryOf } from '@skarab/http/api';
+import * as v from 'valibot';
+import type { GatewayContext } from '../context/gateway-context.ts';
+import type { KeyedWrites } from '../idempotency/keyed-writes.ts';
+import { requestHash } from '../idempotency/request-hash.ts';
+import { cloudEventsIn } from '../records/cloud-event.ts';
+import { NEW_RECORD } from '../records/record-schemas.ts';
+import { type RecordToWrite, WRITTEN_RECORD, type WrittenRecord } from '../records/record-to-write.ts';
+import { recordJsonIn } from '../requests/json-body.ts';
 import { restErrorOf } from '../requests/kafka-failure.ts';
 import { kafkaRoutes } from '../requests/kafka-route.ts';
 import { PartitionCheck } from '../requests/partition-check.ts';
+import { ERROR } from '../requests/rest-error.ts';
 import { WritePermission } from '../requests/write-permission.ts';
-import type { GatewayContext } from '../context/gateway-context.ts';
-import { cloudEventsIn } from '../records/cloud-event.ts';
-import type { KeyedWrites } from '../idempotency/keyed-writes.ts';
-import { requestHash } from '../idempotency/request-hash.ts';
-import { type RecordToWrite, type WrittenRecord, WRITTEN_RECORD } from '../records/record-to-write.ts';
 
 const HEADER_PREFIX = 'header.';
 /** How long a request waits before it checks that its topic exists. The producer alone would wait a minute for a topic that is never created. */
 const CREATION_MS = 5000;
 const JSON_TYPE = /^application\/([\w.-]+\+)?json\s*(;|$)/i;
 
-const headers = { 'Idempotency-Key': 'A request with the same key is written once. Its repetition has the same response' };
+const headers = {
+  'Idempotency-Key': 'A request with the same key is written once. Its repetition has the same response',
+};
 const OUTCOMES = v.object({ records: v.array(v.union([WRITTEN_RECORD, ERROR])) });
 const WRITE_ONE = {
   query: {
@@ -68,11 +71,16 @@ export function produceRoutes(context: GatewayContext, keyedWrites: KeyedWrites)
   };
   const route = kafkaRoutes(context.clock);
   return [
-    route('POST /topics/:topic/records', 'Writes one record, or a CloudEvent', WRITE_ONE, async (request, { query }) => {
-      const body = await request.bytes();
-      const records = (await cloudEventsIn(request.headers, body, context.clock)) ?? [recordOf(request, query, body)];
-      return asIs(await respond(request, records, records.length > 1));
-    }),
+    route(
+      'POST /topics/:topic/records',
+      'Writes one record, or a CloudEvent',
+      WRITE_ONE,
+      async (request, { query }) => {
+        const body = await request.bytes();
+        const records = (await cloudEventsIn(request.headers, body, context.clock)) ?? [recordOf(request, query, body)];
+        return asIs(await respond(request, records, records.length > 1));
+      },
+    ),
     route('POST /topics/:topic/batch', 'Writes a list of records', WRITE_LIST, async (request, { body }) => {
       const records = await body();
       if (records.length === 0) throw new HttpError(400, 'the request body must be a list of records');
@@ -101,9 +109,7 @@ async function writeEach(
   const { signal } = dropping;
   if (leaving.aborted) dropping.abort(leaving.reason);
   else leaving.addEventListener('abort', () => dropping.abort(leaving.reason), { once: true });
-  const sent = await mapSliced(clock, records, (record) =>
-    settled(producer.send({ ...record, topic }, { signal })),
-  );
+  const sent = await mapSliced(clock, records, (record) => settled(producer.send({ ...record, topic }, { signal })));
   const onMissing = (error: unknown): void => {
     if (error instanceof AdminError && error.code === 'UNKNOWN_TOPIC_OR_PARTITION') dropping.abort(error);
   };
@@ -139,5 +145,11 @@ function recordOf(request: HttpRequest, query: QueryOf<typeof WRITE_ONE.query>, 
   if (JSON_TYPE.test(request.headers['content-type'] ?? '')) recordJsonIn(value);
   const fields = [...request.query].filter(([name]) => name.startsWith(HEADER_PREFIX));
   const { key, partition, timestamp } = query;
-  return { value, key, headers: fields.map(([name, text]) => [name.slice(HEADER_PREFIX.length), text]), partition, timestamp };
+  return {
+    value,
+    key,
+    headers: fields.map(([name, text]) => [name.slice(HEADER_PREFIX.length), text]),
+    partition,
+    timestamp,
+  };
 }

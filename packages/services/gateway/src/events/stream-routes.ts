@@ -6,17 +6,18 @@
  * ```
  * Each event has an ID with which another request continues exactly there.
  */
+
+import { HttpError, type HttpRequest, type SocketRoute, type WebSocketChannel } from '@skarab/http';
 import { asIs, checkQuery, integer, noted, orDigits, type QueryOf } from '@skarab/http/api';
 import * as v from 'valibot';
-import { HttpError, type HttpRequest, type SocketRoute, type WebSocketChannel } from '@skarab/http';
+import type { Feature, GatewayContext } from '../context/gateway-context.ts';
+import { recordToEvent } from '../records/cloud-event.ts';
+import type { StreamRecord } from '../records/stream-record.ts';
 import { restErrorOf } from '../requests/kafka-failure.ts';
 import { checkParameters, kafkaRoutes, v1ErrorOf } from '../requests/kafka-route.ts';
 import { untilExpired } from '../requests/stream-ends.ts';
-import type { Feature, GatewayContext } from '../context/gateway-context.ts';
-import { recordToEvent } from '../records/cloud-event.ts';
-import { recordFilter } from './record-filter.ts';
-import type { StreamRecord } from '../records/stream-record.ts';
 import type { OpenStream, TopicStreams } from '../streams/topic-streams.ts';
+import { recordFilter } from './record-filter.ts';
 
 const QUERY = {
   from: v.optional(noted('`earliest`, `latest`, a time, or the ID of the last event', v.string()), 'latest'),

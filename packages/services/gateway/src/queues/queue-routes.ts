@@ -6,13 +6,14 @@
  * POST /v1/receipts/acknowledge                                           also release, reject, renew
  * ```
  */
-import { RECORD_FIELDS } from '../records/record-schemas.ts';
+
+import { HttpError, json, text } from '@skarab/http';
 import { asIs, COUNT, describedAs, integer, longList, noted, orDigits, titled } from '@skarab/http/api';
 import * as v from 'valibot';
-import { HttpError, json, text } from '@skarab/http';
+import type { Feature, GatewayContext } from '../context/gateway-context.ts';
+import { RECORD_FIELDS } from '../records/record-schemas.ts';
 import { StreamRecords } from '../records/stream-record.ts';
 import { kafkaRoutes } from '../requests/kafka-route.ts';
-import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import type { LeaseAction } from '../share-groups/leases.ts';
 import { DEFAULT_SECONDS, MAX_RECORDS, MAX_SECONDS } from '../share-groups/queue-limits.ts';
 import { isReceipt, type Queues } from '../share-groups/queues.ts';

@@ -9,15 +9,15 @@
  * Source: CloudEvents 1.0.2, HTTP Protocol Binding, Kafka Protocol Binding, JSON Event Format.
  */
 
-import { refuseV1 } from '../requests/kafka-route.ts';
-import { ANY_OBJECT, check } from '@skarab/http/api';
-import * as v from 'valibot';
 import { Buffer, isUtf8 } from 'node:buffer';
 import type { IncomingHttpHeaders } from 'node:http';
-import { mapSliced, type Clock } from '@skarab/base';
+import { type Clock, mapSliced } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import { HttpError } from '@skarab/http';
+import { ANY_OBJECT, check } from '@skarab/http/api';
+import * as v from 'valibot';
 import { jsonIn, recordJsonIn } from '../requests/json-body.ts';
+import { refuseV1 } from '../requests/kafka-route.ts';
 import { type DecodedFields, isJson, keyTextOf, onOneLine } from './record-json.ts';
 import type { RecordToWrite } from './record-to-write.ts';
 

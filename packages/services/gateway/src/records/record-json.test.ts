@@ -1,8 +1,8 @@
-import { refuseV1 } from '../requests/kafka-route.ts';
-import { check } from '@skarab/http/api';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ConsumerRecord } from '@skarab/client';
+import { check } from '@skarab/http/api';
+import { refuseV1 } from '../requests/kafka-route.ts';
 import { packRecord, unpackRecord } from './packed-record.ts';
 import { recordToJson } from './record-json.ts';
 import { NEW_RECORD } from './record-schemas.ts';

@@ -7,7 +7,7 @@
  * Bytes that are JSON are the `value`, with all digits of their numbers. Other text is `text`, and anything else `base64`.
  */
 
-import { Buffer, isUtf8 } from 'node:buffer';
+import { type Buffer, isUtf8 } from 'node:buffer';
 import type { ConsumerRecord } from '@skarab/client';
 
 /** Matches the characters with which JSON can begin. This check avoids an expensive exception for most other texts. */

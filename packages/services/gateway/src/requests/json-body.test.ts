@@ -1,6 +1,6 @@
-import { systemClock } from '@skarab/base';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { systemClock } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import { jsonIn as jsonWith, recordJsonIn } from './json-body.ts';
 

@@ -1,9 +1,9 @@
 /** Parses JSON request bodies without blocking the event loop. In a large body, the records of a list are parsed one by one, with yields in between. */
 
-import { isObject } from '@skarab/http/api';
 import { Buffer } from 'node:buffer';
-import { finishInTurns, type Steps, type Clock } from '@skarab/base';
+import { type Clock, finishInTurns, type Steps } from '@skarab/base';
 import { HttpError } from '@skarab/http';
+import { isObject } from '@skarab/http/api';
 import { parseExactJson } from '@skarab/serde';
 import { withinJsonLimits } from './json-limits.ts';
 

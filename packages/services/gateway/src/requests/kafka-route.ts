@@ -1,10 +1,11 @@
 /** Declares the routes below /v1. They refuse unknown parameters and cross-site requests, and convert Kafka's errors into HTTP errors. */
-import { jsonIn } from './json-body.ts';
-import { type DeclareRoute, type Refuse, routesIn } from '@skarab/http/api';
-import { KafkaError, nearest, type Clock } from '@skarab/base';
+
+import { type Clock, KafkaError, nearest } from '@skarab/base';
 import { HttpError, type HttpRequest } from '@skarab/http';
-import { RestError } from './rest-error.ts';
+import { type DeclareRoute, type Refuse, routesIn } from '@skarab/http/api';
+import { jsonIn } from './json-body.ts';
 import { restErrorOf } from './kafka-failure.ts';
+import { RestError } from './rest-error.ts';
 
 /** The content types that a page of another origin can send without a preflight. Source: Fetch Standard, CORS-safelisted request-header. */
 const PAGE_TYPES = /^\s*(text\/plain|application\/x-www-form-urlencoded|multipart\/form-data)\s*(;|$)/i;

@@ -1,9 +1,10 @@
 /**
  * Errors as Confluent's REST Proxy returns them: a status, and a code that starts with it.
  */
+
+import { HttpError, type HttpResponse, json } from '@skarab/http';
 import { INTEGER, noted, titled } from '@skarab/http/api';
 import * as v from 'valibot';
-import { HttpError, type HttpResponse, json } from '@skarab/http';
 
 export class RestError extends HttpError {
   override readonly name = 'RestError';

@@ -1,9 +1,10 @@
 /**
  * The formats in which keys and values of records appear in JSON.
  */
-import { BASE64_TEXT } from '../records/record-schemas.ts';
+
 import { Buffer } from 'node:buffer';
 import { JsonCodec, parseExactJson, type RegisteredSchema, type SchemaRegistry } from '@skarab/serde';
+import { BASE64_TEXT } from '../records/record-schemas.ts';
 import { RestError } from '../requests/rest-error.ts';
 
 /** The names of the formats in version 2. Version 3 spells them in capitals. */

@@ -1,7 +1,7 @@
-import { type RestProxySettings } from './rest-proxy-settings.ts';
 import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import { ConsumerInstances } from './consumers/consumer-instances.ts';
 import { RecordFormats } from './record-format.ts';
+import type { RestProxySettings } from './rest-proxy-settings.ts';
 import { consumerRoutes } from './v2/consumer-routes.ts';
 import { topicRoutes } from './v2/topic-routes.ts';
 import { v3Routes } from './v3/v3-routes.ts';

@@ -4,8 +4,8 @@
 
 import { KafkaError } from '@skarab/base';
 import { type RegisteredSchema, RegistryError, type SchemaDefinition, type SchemaRegistry } from '@skarab/serde';
-import type { WritePermission } from '../requests/write-permission.ts';
 import { RestError } from '../requests/rest-error.ts';
+import type { WritePermission } from '../requests/write-permission.ts';
 
 /** Without an ID, a definition or a version, the latest version of the subject applies. */
 export interface SchemaChoice {

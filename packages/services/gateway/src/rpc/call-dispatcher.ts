@@ -4,7 +4,7 @@
 import { Code, ConnectError, type ContextValues, cors } from '@connectrpc/connect';
 import { type UniversalHandler, type UniversalServerRequest, uResponseNotFound } from '@connectrpc/connect/protocol';
 import { universalRequestFromNodeRequest, universalResponseToNodeResponse } from '@connectrpc/connect-node';
-import { type Logger, stackOf, type Timer, type Clock } from '@skarab/base';
+import { type Clock, type Logger, stackOf, type Timer } from '@skarab/base';
 import {
   ByteCollector,
   HttpError,

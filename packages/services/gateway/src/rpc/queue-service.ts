@@ -1,7 +1,7 @@
 /**
  * Queues over share groups.
  */
-import { type RpcContext } from './rpc-context.ts';
+
 import { type Duration, durationMs } from '@bufbuild/protobuf/wkt';
 import { Code, ConnectError, type ServiceImpl } from '@connectrpc/connect';
 import type { LeaseAction } from '../share-groups/leases.ts';
@@ -10,6 +10,7 @@ import { isReceipt } from '../share-groups/queues.ts';
 import { callerIn } from './caller-value.ts';
 import { AcknowledgeType, type QueueService } from './generated/skarab/v1/skarab_pb.ts';
 import { recordMessage } from './record-message.ts';
+import type { RpcContext } from './rpc-context.ts';
 
 const ACTIONS: ReadonlyMap<AcknowledgeType, LeaseAction> = new Map([
   [AcknowledgeType.UNSPECIFIED, 'accept'],

@@ -1,5 +1,5 @@
 /** The RPC service that produces records and subscribes to topics. */
-import { type RpcContext } from './rpc-context.ts';
+
 import type { MessageInitShape } from '@bufbuild/protobuf';
 import { timestampDate, timestampFromMs, timestampMs } from '@bufbuild/protobuf/wkt';
 import { Code, ConnectError, type ServiceImpl } from '@connectrpc/connect';
@@ -7,12 +7,12 @@ import { finishInTurns } from '@skarab/base';
 import type { Caller } from '@skarab/http';
 import { requestHash } from '../idempotency/request-hash.ts';
 import type { RecordToWrite, WrittenRecord } from '../records/record-to-write.ts';
-import { positionsFromText } from '../streams/positions.ts';
 import type { StreamRecord } from '../records/stream-record.ts';
 import { OrderedResults, type StartedWork } from '../requests/ordered-results.ts';
 import { PartitionCheck } from '../requests/partition-check.ts';
 import { untilAborted, untilExpired, untilStopped } from '../requests/stream-ends.ts';
 import { WritePermission } from '../requests/write-permission.ts';
+import { positionsFromText } from '../streams/positions.ts';
 import { callerIn } from './caller-value.ts';
 import type {
   NewRecord,
@@ -23,6 +23,7 @@ import type {
   SubscribeRequest,
 } from './generated/skarab/v1/skarab_pb.ts';
 import { recordMessage } from './record-message.ts';
+import type { RpcContext } from './rpc-context.ts';
 import { failureIn, rpcErrorOf } from './rpc-error.ts';
 
 const MAX_RECORDS = 1000;

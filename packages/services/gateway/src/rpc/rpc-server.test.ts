@@ -1,8 +1,8 @@
-import { type RpcContext } from './rpc-context.ts';
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger, systemClock } from '@skarab/base';
 import { ANONYMOUS_CALLER, type Caller, HttpServer } from '@skarab/http';
+import type { RpcContext } from './rpc-context.ts';
 import { RpcServer } from './rpc-server.ts';
 
 test('a call uses the Kafka clients of its caller', async (t) => {

@@ -1,5 +1,5 @@
 /** Serves the RPC services that packages/services/gateway/proto defines. */
-import { type RpcContext } from './rpc-context.ts';
+
 import { createConnectRouter, createContextValues, type Interceptor } from '@connectrpc/connect';
 import { compressionGzip } from '@connectrpc/connect-node';
 import type { Logger } from '@skarab/base';
@@ -12,6 +12,7 @@ import { AdminService, file_skarab_v1_skarab, QueueService, RecordService } from
 import { queueService } from './queue-service.ts';
 import { recordService } from './record-service.ts';
 import { reflectionService } from './reflection-service.ts';
+import type { RpcContext } from './rpc-context.ts';
 import { rpcErrorOf } from './rpc-error.ts';
 
 /** The largest message, both before and after decompression. It is limited because a message in JSON is parsed without yielding. */

@@ -1,9 +1,10 @@
 /**
  * Kafka for clients that speak gRPC, gRPC-Web or Connect. Their libraries are loaded with the first call.
  */
-import { type RpcContext } from './rpc-context.ts';
+
 import { HttpError, type Incoming, type NodeRequestDetails, type Outgoing } from '@skarab/http';
 import type { Feature } from '../context/gateway-context.ts';
+import type { RpcContext } from './rpc-context.ts';
 import type { RpcServer } from './rpc-server.ts';
 
 const PREFIXES = ['/skarab.v1.', '/grpc.reflection.'];

@@ -17,7 +17,7 @@ test('the gateway describes all its routes', async () => {
       operationId,
     })),
   );
-  assert.equal(operations.length, 98);
+  assert.equal(operations.length, 88);
   assert.deepEqual(paths['/topics/{topic}/partitions/{partition}']?.['get']?.['parameters'], [
     { name: 'topic', in: 'path', required: true, schema: { type: 'string' } },
     { name: 'partition', in: 'path', required: true, schema: { type: 'integer', minimum: 0 } },

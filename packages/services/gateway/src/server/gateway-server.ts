@@ -1,5 +1,5 @@
 /** Serves Kafka over HTTP. It wires the features to the HTTP server, and closes the clients of all callers on shutdown. */
-import { descriptionRoutes } from './api-description.ts';
+
 import { ConfigError, type Logger, silentLogger, systemClock } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import { ANONYMOUS_CALLER, type HttpSecurity, HttpServer, healthRoutes, type RequestTracing } from '@skarab/http';
@@ -7,13 +7,14 @@ import { SchemaRegistry, type SchemaRegistryOptions } from '@skarab/serde';
 import { MetricsRegistry } from '@skarab/telemetry';
 import { CallerClients, type PasswordMechanism } from '../callers/caller-clients.ts';
 import type { TokenMechanism } from '../callers/caller-tokens.ts';
-import { TopicSchemas } from '../records/topic-schemas.ts';
+import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import { GatewayNodes } from '../nodes/gateway-nodes.ts';
+import { TopicSchemas } from '../records/topic-schemas.ts';
 import { renderError } from '../requests/rest-error.ts';
 import { type RestProxySettings, restProxyDefaults } from '../rest-proxy/rest-proxy-settings.ts';
 import type { WebhookOptions } from '../webhooks/webhook-options.ts';
+import { descriptionRoutes } from './api-description.ts';
 import { startFeatures } from './features.ts';
-import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import { KafkaHealth } from './kafka-health.ts';
 
 /** The options of `GatewayServer.start`. */

@@ -14,7 +14,13 @@ function opener(): (caller: Caller) => Promise<boolean> {
   let count = 0;
   return (caller) => {
     const acquired = queues.acquire({ caller, topic: 't', group: `g${count++}`, max: 1, waitMs: 0, lockMs: 0, signal });
-    return Promise.race([acquired.then(() => true, ({ status }) => status !== 503), setImmediate(true)]);
+    return Promise.race([
+      acquired.then(
+        () => true,
+        ({ status }) => status !== 503,
+      ),
+      setImmediate(true),
+    ]);
   };
 }
 

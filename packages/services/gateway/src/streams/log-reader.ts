@@ -1,8 +1,8 @@
 /** Reads older records for streams that lag. It reads a small part at a time, so that slow clients tie up neither memory nor connections. */
 import type { Clock } from '@skarab/base';
 import type { Consumer, Kafka } from '@skarab/client';
-import type { Positions } from './positions.ts';
 import type { StreamRecord, StreamRecords } from '../records/stream-record.ts';
+import type { Positions } from './positions.ts';
 
 export interface LogRange {
   readonly kafka: Kafka;

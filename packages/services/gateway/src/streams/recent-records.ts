@@ -3,8 +3,9 @@
  *
  * Entries are numbered in the order of their arrival, so a reader only has to remember the number of its next entry.
  */
-import type { Positions } from './positions.ts';
+
 import type { StreamRecord } from '../records/stream-record.ts';
+import type { Positions } from './positions.ts';
 
 export class RecentRecords {
   readonly #maxBytes: number;

@@ -3,11 +3,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import type { ConsumerRecord, Kafka } from '@skarab/client';
+import type { StreamRecord } from '../records/stream-record.ts';
 import type { LogRange } from './log-reader.ts';
 import { positionsFromText } from './positions.ts';
 import { RecentRecords } from './recent-records.ts';
 import { StreamCursor } from './stream-cursor.ts';
-import type { StreamRecord } from '../records/stream-record.ts';
 
 const PARTITIONS = 3;
 /** Room for ten records. */

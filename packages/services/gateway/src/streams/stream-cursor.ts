@@ -1,9 +1,9 @@
 /** Tracks the positions of one stream in a topic. It reads records only as fast as the stream's client does. */
 import type { Kafka } from '@skarab/client';
+import type { StreamRecord } from '../records/stream-record.ts';
 import type { LogReader } from './log-reader.ts';
 import { type Positions, positionsToText } from './positions.ts';
 import type { RecentRecords } from './recent-records.ts';
-import type { StreamRecord } from '../records/stream-record.ts';
 import type { TopicTail } from './topic-tail.ts';
 
 export interface StreamSource {

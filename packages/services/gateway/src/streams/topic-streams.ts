@@ -5,10 +5,10 @@ import type { Admin } from '@skarab/client';
 import { type Caller, HttpError } from '@skarab/http';
 import type { CallerClient } from '../callers/caller-client.ts';
 import type { GatewayContext } from '../context/gateway-context.ts';
+import { StreamRecords } from '../records/stream-record.ts';
 import { LogReader } from './log-reader.ts';
 import { type Positions, positionsFromText } from './positions.ts';
 import { StreamCursor } from './stream-cursor.ts';
-import { StreamRecords } from '../records/stream-record.ts';
 import { TopicTail } from './topic-tail.ts';
 
 export interface OpenStream {

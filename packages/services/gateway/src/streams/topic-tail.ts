@@ -11,9 +11,9 @@
 import { type Clock, KafkaError, type Timer } from '@skarab/base';
 import type { Admin, Consumer, Kafka } from '@skarab/client';
 import { HttpError } from '@skarab/http';
+import type { StreamRecords } from '../records/stream-record.ts';
 import type { Positions } from './positions.ts';
 import { RecentRecords } from './recent-records.ts';
-import type { StreamRecords } from '../records/stream-record.ts';
 
 export interface TopicTailOptions {
   readonly topic: string;

@@ -1,15 +1,16 @@
 /**
  * Webhooks in both directions, as `WebhookOptions` describes them.
  */
-import { WRITTEN_RECORD } from '../records/record-to-write.ts';
-import * as v from 'valibot';
-import { type WebhookOptions } from './webhook-options.ts';
+
 import { ANONYMOUS_CALLER, HttpError } from '@skarab/http';
+import * as v from 'valibot';
+import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import type { KeyedWrites } from '../idempotency/keyed-writes.ts';
+import { WRITTEN_RECORD } from '../records/record-to-write.ts';
 import { StreamRecords } from '../records/stream-record.ts';
 import { kafkaRoutes } from '../requests/kafka-route.ts';
-import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import { OutgoingWebhookSender } from './outgoing-webhook.ts';
+import type { WebhookOptions } from './webhook-options.ts';
 import { checkSignature, checkSignatureHeaders } from './webhook-signatures.ts';
 
 /** Headers of a message that are kept with its record. */
@@ -27,25 +28,25 @@ export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites, opti
   );
   const route = kafkaRoutes(clock);
   const receive = route('POST /webhooks/:name', 'Receives a signed message', RECEIVE, async (request) => {
-      const { params, headers } = request;
-      const webhook = incoming.get(params['name']!);
-      if (webhook === undefined) throw new HttpError(404, `there is no webhook ${params['name']}`);
-      const { topic, signature, secret } = webhook;
-      checkSignatureHeaders(signature, headers, clock.nowMs());
-      const value = await request.bytes();
-      const id = checkSignature(signature, { headers, body: value, secret, nowMs: clock.nowMs() });
-      const kept = KEPT_HEADERS.flatMap((name) => (headers[name] === undefined ? [] : [[name, String(headers[name])]]));
-      // The signature has already authorized the sender. Only the value is serialized: the key is the message's ID, whatever the topic's key schema.
-      const [encoded] = (await topicSchemas?.encode(topic, [{ value }], async () => {})) ?? [];
-      const { records: written } = await keyedWrites.write({
-        caller: ANONYMOUS_CALLER,
-        topic,
-        idempotencyKey: `webhook ${params['name']} ${id}`,
-        // The ID alone identifies the request, because a sender may change details of a message when it retries.
-        request: id,
-        records: [{ key: id, value: encoded?.value ?? value, headers: kept as [string, string][] }],
-      });
-      return written[0]!;
+    const { params, headers } = request;
+    const webhook = incoming.get(params['name']!);
+    if (webhook === undefined) throw new HttpError(404, `there is no webhook ${params['name']}`);
+    const { topic, signature, secret } = webhook;
+    checkSignatureHeaders(signature, headers, clock.nowMs());
+    const value = await request.bytes();
+    const id = checkSignature(signature, { headers, body: value, secret, nowMs: clock.nowMs() });
+    const kept = KEPT_HEADERS.flatMap((name) => (headers[name] === undefined ? [] : [[name, String(headers[name])]]));
+    // The signature has already authorized the sender. Only the value is serialized: the key is the message's ID, whatever the topic's key schema.
+    const [encoded] = (await topicSchemas?.encode(topic, [{ value }], async () => {})) ?? [];
+    const { records: written } = await keyedWrites.write({
+      caller: ANONYMOUS_CALLER,
+      topic,
+      idempotencyKey: `webhook ${params['name']} ${id}`,
+      // The ID alone identifies the request, because a sender may change details of a message when it retries.
+      request: id,
+      records: [{ key: id, value: encoded?.value ?? value, headers: kept as [string, string][] }],
+    });
+    return written[0]!;
   });
   return {
     routes: [receive],

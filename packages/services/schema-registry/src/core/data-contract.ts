@@ -3,7 +3,14 @@
  *
  * Source: the entities Metadata, Rule and RuleSet of Confluent's client for Java, which has the Apache licence.
  */
-import { type SchemaContent, type SubjectConfig, type Metadata, type Rule, RULE_LISTS, type RuleSet } from './registry-record.ts';
+import {
+  type Metadata,
+  RULE_LISTS,
+  type Rule,
+  type RuleSet,
+  type SchemaContent,
+  type SubjectConfig,
+} from './registry-record.ts';
 
 /** Returns the schema with the contract to register. The client's metadata and rules take precedence over the defaults, and the overrides over both. */
 export function withContract(config: SubjectConfig, content: SchemaContent): SchemaContent {

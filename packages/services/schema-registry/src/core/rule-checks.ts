@@ -1,7 +1,7 @@
 /**
  * Refuses rule sets that no client can run. Source: the entities Rule and RuleSet of Confluent's client for Java, which has the Apache licence.
  */
-import { type Rule, type RuleSet, RULE_LISTS } from './registry-record.ts';
+import { RULE_LISTS, type Rule, type RuleSet } from './registry-record.ts';
 import { RestError } from './rest-error.ts';
 
 const MAX_NAME_LENGTH = 256;

@@ -6,7 +6,7 @@
 import { Buffer } from 'node:buffer';
 import { crypto } from '@skarab/base';
 import { canonicalMetadata, canonicalRules, isSameContract } from './data-contract.ts';
-import { type SchemaContent, type Metadata, type Rule, type RuleSet, RULE_LISTS } from './registry-record.ts';
+import { type Metadata, RULE_LISTS, type Rule, type RuleSet, type SchemaContent } from './registry-record.ts';
 
 type Part = string | Uint8Array | undefined;
 

@@ -16,5 +16,8 @@ const DEFAULTS = { statuses: [200], returns: v.unknown(), bodyTypes: TYPES, resp
 /** Returns `GET /openapi.json`. It leaves out the copies of paths below a context or with a trailing slash. */
 export function descriptionRoute(endpoints: readonly Endpoint[]): Route {
   const described = endpoints.filter(({ path }) => !/^\/contexts\/:context\/|.\/$/.test(path));
-  return openApiRoute(INFO, described.map((endpoint) => ({ ...DEFAULTS, ...endpoint })));
+  return openApiRoute(
+    INFO,
+    described.map((endpoint) => ({ ...DEFAULTS, ...endpoint })),
+  );
 }

@@ -45,7 +45,12 @@ export async function forward(
   let response: HttpResponse;
   try {
     const { method, url: path } = request;
-    const received = await (secure ?? cleartext).request(leaderUrl, { method, path, headers, body: JSON.stringify(body) });
+    const received = await (secure ?? cleartext).request(leaderUrl, {
+      method,
+      path,
+      headers,
+      body: JSON.stringify(body),
+    });
     response = text(received.status, received.text(), received.headers['content-type']);
   } catch (error) {
     throw notForwarded(leaderUrl, error);

@@ -2,7 +2,6 @@
  * One node of a schema registry: serves the REST API. Every node responds to reads; the leader makes the changes, and other nodes forward them.
  */
 
-import { descriptionRoute } from './description-route.ts';
 import { hostname } from 'node:os';
 import { finishInTurns, KafkaError, type Logger, type Steps, silentLogger, systemClock } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
@@ -28,6 +27,7 @@ import type { CompatibilityLevel } from '../core/registry-record.ts';
 import { RestError } from '../core/rest-error.ts';
 import type { RegistryParts } from '../core/schema-lookup.ts';
 import type { AccessRules } from './access-rules.ts';
+import { descriptionRoute } from './description-route.ts';
 import { forward, isForwarded, isLeaderLost, isUnsent } from './forwarding.ts';
 import { optionsRoutes } from './options-routes.ts';
 import { forPythonClient } from './python-client.ts';

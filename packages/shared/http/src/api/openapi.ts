@@ -92,7 +92,9 @@ function operationOf(route: Described, { error, params = {} }: ApiInfo, convert:
   const parameters = [
     ...[...path.matchAll(PARAMETER)].map(([, name]) => parameter('path', name!, params[name!] ?? v.string())),
     ...Object.entries(query).map(([name, schema]) => parameter('query', name, schema)),
-    ...Object.entries(headers).map(([name, note]) => parameter('header', name, v.pipe(v.string(), v.description(note)))),
+    ...Object.entries(headers).map(([name, note]) =>
+      parameter('header', name, v.pipe(v.string(), v.description(note))),
+    ),
   ];
   const plain = statuses === undefined ? contentOf(v.string(), ['text/plain']) : undefined;
   const responses = (statuses ?? [200]).map((status) => {

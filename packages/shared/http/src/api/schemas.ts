@@ -38,14 +38,18 @@ export function object<Entries extends v.ObjectEntries>(entries: Entries): Schem
     const input = dataset.value;
     for (const key in input)
       if (!Object.hasOwn(entries, key))
-        return addIssue({ expected: 'never', path: [{ type: 'object', origin: 'key', input, key, value: input[key] }] });
+        return addIssue({
+          expected: 'never',
+          path: [{ type: 'object', origin: 'key', input, key, value: input[key] }],
+        });
   });
-  return describedAs(v.strictObject(entries), v.pipe(ANY_OBJECT, hasKnownFields, v.object(entries) as Schema<Fields<Entries>>));
+  const checked = v.pipe(ANY_OBJECT, hasKnownFields, v.object<v.ObjectEntries>(entries));
+  return describedAs(v.strictObject(entries), checked) as Schema<Fields<Entries>>;
 }
 
 /** An object that drops unknown fields. */
 export function tolerantObject<Entries extends v.ObjectEntries>(entries: Entries): Schema<Fields<Entries>> {
-  return v.pipe(ANY_OBJECT, v.object(entries) as Schema<Fields<Entries>>);
+  return v.pipe(ANY_OBJECT, v.object<v.ObjectEntries>(entries)) as Schema<Fields<Entries>>;
 }
 
 /** An object with any keys, whose values all have one schema. */

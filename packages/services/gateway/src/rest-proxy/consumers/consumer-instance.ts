@@ -5,8 +5,8 @@
  */
 import type { Clock } from '@skarab/base';
 import type { Consumer, ConsumerRecord, OffsetToCommit, TopicPartition } from '@skarab/client';
-import type { Format, RecordFormats } from '../record-format.ts';
 import { RestError } from '../../requests/rest-error.ts';
+import type { Format, RecordFormats } from '../record-format.ts';
 import { BatchTaker, type TakenBatch } from './batch-taker.ts';
 
 export interface InstanceSettings {

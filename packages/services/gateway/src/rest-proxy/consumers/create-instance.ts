@@ -1,13 +1,14 @@
 /**
  * Reads the settings of a new consumer instance from the request. Numbers and flags may also be strings.
  */
-import { maybe, noted, object, type Shape, titled } from '@skarab/http/api';
-import { INT32, SCALAR, TEXT } from '../lenient-fields.ts';
+
 import { randomUUID } from 'node:crypto';
 import { type Clock, KafkaError } from '@skarab/base';
 import type { ConsumerOptions, Kafka } from '@skarab/client';
-import { FORMATS, type RecordFormats } from '../record-format.ts';
+import { maybe, noted, object, type Shape, titled } from '@skarab/http/api';
 import { RestError } from '../../requests/rest-error.ts';
+import { INT32, SCALAR, TEXT } from '../lenient-fields.ts';
+import { FORMATS, type RecordFormats } from '../record-format.ts';
 import type { RestProxySettings } from '../rest-proxy-settings.ts';
 import { ConsumerInstance, type OpenConsumer } from './consumer-instance.ts';
 
@@ -63,7 +64,10 @@ export function createInstance(
     format,
     minBytes: fields['fetch.min.bytes'] ?? defaults.minBytes,
     // A longer wait would keep an instance alive after its client has vanished.
-    timeoutMs: Math.min(defaults.idleMs, Math.max(0, fields['consumer.request.timeout.ms'] ?? defaults.requestTimeoutMs)),
+    timeoutMs: Math.min(
+      defaults.idleMs,
+      Math.max(0, fields['consumer.request.timeout.ms'] ?? defaults.requestTimeoutMs),
+    ),
   };
   const create = (): ConsumerInstance => {
     try {

@@ -1,22 +1,23 @@
 /**
  * `/consumers`: instances, what they read, their records and offsets.
  */
-import { COUNT, INTEGER, maybe, noted, object, orDigits } from '@skarab/http/api';
-import { TEXT } from '../lenient-fields.ts';
-import { PARTITIONS, PLACE, TOPICS } from './partition-fields.ts';
-import * as v from 'valibot';
+
 import type { HttpRequest, Route } from '@skarab/http';
+import { COUNT, INTEGER, maybe, noted, object, orDigits } from '@skarab/http/api';
 import { formatPrincipal } from '@skarab/security';
+import * as v from 'valibot';
 import type { LastingLogin } from '../../callers/caller-clients.ts';
 import type { GatewayContext } from '../../context/gateway-context.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import type { ConsumerInstance } from '../consumers/consumer-instance.ts';
 import type { ConsumerInstances, InstanceName } from '../consumers/consumer-instances.ts';
 import { createInstance, NEW_INSTANCE } from '../consumers/create-instance.ts';
+import { TEXT } from '../lenient-fields.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RestError } from '../../requests/rest-error.ts';
 import type { RestProxySettings } from '../rest-proxy-settings.ts';
-import { responseType, RECORD_TYPES } from './content-type.ts';
-import { offsetRoutes, type InstanceCall } from './offset-routes.ts';
+import { RECORD_TYPES, responseType } from './content-type.ts';
+import { type InstanceCall, offsetRoutes } from './offset-routes.ts';
+import { PARTITIONS, PLACE, TOPICS } from './partition-fields.ts';
 import { v2Routes } from './v2-route.ts';
 
 const INSTANCE = '/consumers/:group/instances/:instance';
@@ -64,7 +65,9 @@ export function consumerRoutes(
       const path = [group, 'instances', name].map(encodeURIComponent).join('/');
       return { instance_id: name, base_uri: `${context.baseUrl(request)}/consumers/${path}` };
     }),
-    route('DELETE', 'Closes a consumer instance', {}, ({ request }) => instances.delete(nameOf(request), ownerOf(request))),
+    route('DELETE', 'Closes a consumer instance', {}, ({ request }) =>
+      instances.delete(nameOf(request), ownerOf(request)),
+    ),
     route('POST /subscription', 'Subscribes to topics or to a pattern', SUBSCRIBE, async ({ instance }, { body }) => {
       const { topics, topic_pattern: pattern } = await body();
       if (topics !== undefined) await instance.select({ topics });

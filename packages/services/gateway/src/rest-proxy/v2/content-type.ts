@@ -1,7 +1,7 @@
 /** Content negotiation for version 2. In `application/vnd.kafka.FORMAT.v2+json`, FORMAT is the format of keys and values. */
 import type { HttpRequest } from '@skarab/http';
-import { FORMATS, type Format } from '../record-format.ts';
 import { RestError } from '../../requests/rest-error.ts';
+import { FORMATS, type Format } from '../record-format.ts';
 
 const TYPE = new RegExp(
   `^application/(?:json|octet-stream|vnd\\.kafka(?:\\.(${FORMATS.join('|')}))?(?:\\.v2)?\\+json)$`,

@@ -2,19 +2,19 @@
  * `POST /topics/TOPIC`: writes records, and responds with the partition and offset or the error of each.
  */
 
-import { asIs, COUNT, check, INTEGER, longList, maybe, noted, object, type Shape, titled } from '@skarab/http/api';
-import { refuseField } from '../proxy-style.ts';
-import { NATURAL, pathNumber, TEXT } from '../lenient-fields.ts';
+import { type Clock, KafkaError, mapSliced } from '@skarab/base';
 import { type HttpRequest, json } from '@skarab/http';
+import { asIs, COUNT, check, INTEGER, longList, maybe, noted, object, type Shape, titled } from '@skarab/http/api';
 import * as v from 'valibot';
-import { KafkaError, mapSliced, type Clock } from '@skarab/base';
 import type { CallerClient } from '../../callers/caller-client.ts';
 import { PartitionCheck } from '../../requests/partition-check.ts';
-import { WritePermission } from '../../requests/write-permission.ts';
-import { type Encode, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
 import { RestError } from '../../requests/rest-error.ts';
+import { WritePermission } from '../../requests/write-permission.ts';
+import { NATURAL, pathNumber, TEXT } from '../lenient-fields.ts';
+import { refuseField } from '../proxy-style.ts';
+import { type Encode, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
 import { findSchema } from '../schema-choice.ts';
-import { requestFormat, RECORD_TYPES } from './content-type.ts';
+import { RECORD_TYPES, requestFormat } from './content-type.ts';
 
 const NOT_AUTHORIZED = 40301;
 const CONCERNS_ALL = /^(AUTHENTICATION|UNKNOWN_TOPIC_OR_PARTITION)$/;
@@ -36,7 +36,11 @@ const WRITTEN = v.object({
   ),
   error: v.nullable(v.string()),
 });
-const RESULT = v.object({ offsets: v.array(WRITTEN), key_schema_id: v.nullable(COUNT), value_schema_id: v.nullable(COUNT) });
+const RESULT = v.object({
+  offsets: v.array(WRITTEN),
+  key_schema_id: v.nullable(COUNT),
+  value_schema_id: v.nullable(COUNT),
+});
 
 export const PRODUCE = {
   body: titled('RecordsV2', RECORDS),
@@ -60,10 +64,16 @@ interface FieldEncoder {
 }
 
 /** Errors: RestError. Nothing is written if one of the records is invalid. */
-export async function produce({ client, request }: ClientCall, readBody: () => Promise<Records>, formats: RecordFormats, clock: Clock) {
+export async function produce(
+  { client, request }: ClientCall,
+  readBody: () => Promise<Records>,
+  formats: RecordFormats,
+  clock: Clock,
+) {
   const format = requestFormat(request);
   const { topic = '', partition } = request.params;
-  const fallback = partition === undefined ? undefined : check(NATURAL, pathNumber(partition), refuseField, ['partition']);
+  const fallback =
+    partition === undefined ? undefined : check(NATURAL, pathNumber(partition), refuseField, ['partition']);
   const body = await readBody();
   const { records = [] } = body;
   if (records.length === 0) throw new RestError(422, 'records may not be empty');

@@ -1,12 +1,12 @@
-import { COUNT, INTEGER, noted, type Shape, titled } from '@skarab/http/api';
-import * as v from 'valibot';
 import type { PartitionDescription } from '@skarab/client';
 import type { Route } from '@skarab/http';
+import { COUNT, INTEGER, noted, type Shape, titled } from '@skarab/http/api';
+import * as v from 'valibot';
 import type { GatewayContext } from '../../context/gateway-context.ts';
+import { RestError } from '../../requests/rest-error.ts';
 import { pathNumber } from '../lenient-fields.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RestError } from '../../requests/rest-error.ts';
-import { produce, type ClientCall, PRODUCE } from './produce.ts';
+import { type ClientCall, PRODUCE, produce } from './produce.ts';
 import { v2Routes } from './v2-route.ts';
 
 const PARTITION = titled(
@@ -29,7 +29,9 @@ const ONE = '/topics/:topic/partitions/:partition';
 
 export function topicRoutes({ clients, clock }: GatewayContext, formats: RecordFormats): Route[] {
   const root = v2Routes<undefined>(clock, '/', (_, respond) => respond(undefined));
-  const route = v2Routes<ClientCall>(clock, '', (request, respond) => respond({ client: clients.of(request.caller), request }));
+  const route = v2Routes<ClientCall>(clock, '', (request, respond) =>
+    respond({ client: clients.of(request.caller), request }),
+  );
   return [
     // Health checks use these.
     root('GET', 'Returns an empty object', { returns: EMPTY }, async () => ({})),
@@ -53,7 +55,9 @@ export function topicRoutes({ clients, clock }: GatewayContext, formats: RecordF
     route('GET /topics/:topic/partitions', 'Lists partitions', { returns: PARTITIONS }, async ({ client, request }) =>
       (await client.admin().describeTopics(request.params['topic']!)).partitions.map(partitionView),
     ),
-    route(`GET ${ONE}`, 'Describes a partition', { returns: PARTITION }, (call) => findPartition(call).then(partitionView)),
+    route(`GET ${ONE}`, 'Describes a partition', { returns: PARTITION }, (call) =>
+      findPartition(call).then(partitionView),
+    ),
     route(`POST ${ONE}`, 'Writes to a partition', PRODUCE, (call, { body }) => produce(call, body, formats, clock)),
     route(`GET ${ONE}/offsets`, 'Returns the first and the next offset', { returns: OFFSETS }, async (call) => {
       const { partition } = await findPartition(call);

@@ -6,7 +6,11 @@ import { proxyStyle } from '../proxy-style.ts';
 import { PLAIN_TYPE, responseType } from './content-type.ts';
 
 /** Declares routes that send results and errors as JSON, in the content type that the client accepts. `open` supplies the context of their handlers. */
-export function v2Routes<Context>(clock: Clock, prefix: string, open: ApiStyle<Context>['serve']): DeclareRoute<Context> {
+export function v2Routes<Context>(
+  clock: Clock,
+  prefix: string,
+  open: ApiStyle<Context>['serve'],
+): DeclareRoute<Context> {
   return routesIn({
     ...proxyStyle(clock, () => new RestError(422, 'The request body must not be null')),
     prefix,

@@ -27,8 +27,8 @@ const VALUES: Partial<Record<FieldName, readonly string[]>> = {
 };
 const NAMES = Object.keys(FIELDS) as FieldName[];
 
-function byField<Value>(valueOf: (name: FieldName) => Value): Record<FieldName, Value> {
-  return Object.fromEntries(NAMES.map((name) => [name, valueOf(name)])) as Record<FieldName, Value>;
+function byField<Value>(make: (name: FieldName) => Value): Record<FieldName, Value> {
+  return Object.fromEntries(NAMES.map((name) => [name, make(name)])) as Record<FieldName, Value>;
 }
 
 /** Refuses UNKNOWN, because a broker closes the connection on a request that contains it. */
@@ -46,7 +46,14 @@ const IS_EXACT = v.notValues<string, string[], (issue: { input: string }) => str
   ({ input }) => `cannot be ${input}`,
 );
 const NEW_ACL = titled('NewAcl', object(byField((name) => (name in VALUES ? v.pipe(schemaOf(name), IS_EXACT) : TEXT))));
-const FILTER = byField((name): Schema<string> => v.pipe(v.unknown(), v.transform((text) => text || anyOf(name)), schemaOf(name)));
+const FILTER = byField(
+  (name): Schema<string> =>
+    v.pipe(
+      v.unknown(),
+      v.transform((text) => text || anyOf(name)),
+      schemaOf(name),
+    ),
+);
 
 const CREATE_MANY = { body: object({ data: maybe(longList(NEW_ACL)) }) };
 const DELETE = { query: FILTER, returns: v.object({ data: v.array(ACL.one.returns) }) };
@@ -64,16 +71,23 @@ export function addAclRoutes(routes: V3Routes): void {
     if (data === undefined) throw new RestError(42206, 'Payload error. Empty input provided. Data is required.');
     await admin.createAcls(data.map(aclOf));
   });
-  routes.add('DELETE /acls', 'Deletes the ACLs that match', DELETE, async ({ admin, resources, request }, { query }) => {
-    // A forgotten filter would otherwise delete all ACLs.
-    const missing = NAMES.find((name) => name in VALUES && !request.query.get(name));
-    if (missing !== undefined) throw new RestError(400, `${missing} cannot be unspecified or UNKNOWN`);
-    return { data: aclResources(resources, await admin.deleteAcls(filterOf(query))) };
-  });
+  routes.add(
+    'DELETE /acls',
+    'Deletes the ACLs that match',
+    DELETE,
+    async ({ admin, resources, request }, { query }) => {
+      // A forgotten filter would otherwise delete all ACLs.
+      const missing = NAMES.find((name) => name in VALUES && !request.query.get(name));
+      if (missing !== undefined) throw new RestError(400, `${missing} cannot be unspecified or UNKNOWN`);
+      return { data: aclResources(resources, await admin.deleteAcls(filterOf(query))) };
+    },
+  );
 }
 
 function filterOf(query: QueryOf<typeof FILTER>): AclFilter {
-  return Object.fromEntries(NAMES.flatMap((name) => (query[name] === anyOf(name) ? [] : [[FIELDS[name], query[name]]])));
+  return Object.fromEntries(
+    NAMES.flatMap((name) => (query[name] === anyOf(name) ? [] : [[FIELDS[name], query[name]]])),
+  );
 }
 
 function aclOf(fields: Shape<typeof NEW_ACL>): Acl {

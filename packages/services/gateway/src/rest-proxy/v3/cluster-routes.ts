@@ -1,10 +1,10 @@
+import type { DescribedNode } from '@skarab/client';
 import { INTEGER } from '@skarab/http/api';
 import * as v from 'valibot';
-import type { DescribedNode } from '@skarab/client';
-import { remainingResults } from '../remaining-results.ts';
 import { RestError } from '../../requests/rest-error.ts';
-import { replicaResource, REPLICA } from './partition-routes.ts';
-import { type Resources, LINK, resourceKind } from './resources.ts';
+import { remainingResults } from '../remaining-results.ts';
+import { REPLICA, replicaResource } from './partition-routes.ts';
+import { LINK, type Resources, resourceKind } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
 const CLUSTER = resourceKind('KafkaCluster', {
@@ -40,17 +40,22 @@ export function addClusterRoutes(routes: V3Routes): void {
   routes.add('GET /brokers/:broker', 'Describes a broker', BROKER.one, async (call) =>
     brokerResource(call.resources, await findBroker(call)),
   );
-  routes.add('GET /brokers/:broker/partition-replicas', 'Lists the replicas of a broker', REPLICA.list, async (call) => {
-    const { nodeId } = await findBroker(call);
-    const { admin, resources } = call;
-    const names = (await admin.listTopics({ includeInternal: true })).map(({ name }) => name);
-    const replicas = (await remainingResults(admin.describeTopics(names))).flatMap(({ name, partitions }) =>
-      partitions
-        .filter((partition) => partition.replicas.includes(nodeId))
-        .map((partition) => replicaResource(resources, name, partition, nodeId)),
-    );
-    return resources.list(REPLICA, ['brokers', nodeId, 'partition-replicas'], replicas);
-  });
+  routes.add(
+    'GET /brokers/:broker/partition-replicas',
+    'Lists the replicas of a broker',
+    REPLICA.list,
+    async (call) => {
+      const { nodeId } = await findBroker(call);
+      const { admin, resources } = call;
+      const names = (await admin.listTopics({ includeInternal: true })).map(({ name }) => name);
+      const replicas = (await remainingResults(admin.describeTopics(names))).flatMap(({ name, partitions }) =>
+        partitions
+          .filter((partition) => partition.replicas.includes(nodeId))
+          .map((partition) => replicaResource(resources, name, partition, nodeId)),
+      );
+      return resources.list(REPLICA, ['brokers', nodeId, 'partition-replicas'], replicas);
+    },
+  );
 }
 
 async function clusterResource({ admin, resources }: V3Call) {

@@ -1,13 +1,14 @@
 /**
  * Configurations of topics and brokers, and the defaults of all brokers.
  */
-import { INTEGER, longList, maybe, object, type Shape } from '@skarab/http/api';
-import { FLAG, SCALAR, TEXT } from '../lenient-fields.ts';
-import * as v from 'valibot';
+
 import type { ConfigChange, ConfigEntry, ConfigResource, DescribedResource } from '@skarab/client';
+import { INTEGER, longList, maybe, object, type Shape } from '@skarab/http/api';
+import * as v from 'valibot';
 import { RestError } from '../../requests/rest-error.ts';
+import { FLAG, SCALAR, TEXT } from '../lenient-fields.ts';
 import { findBroker } from './cluster-routes.ts';
-import { type ResourcePath, type Resources, type ResourceKind, resourceKind } from './resources.ts';
+import { type ResourceKind, type ResourcePath, type Resources, resourceKind } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
 const VALUE = { name: v.string(), value: v.nullable(v.string()), source: v.string() };

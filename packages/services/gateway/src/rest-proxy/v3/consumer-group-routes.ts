@@ -1,11 +1,12 @@
 /** The routes for consumer groups, their members and their lag. */
-import { COUNT } from '@skarab/http/api';
-import { PLACE } from './partition-routes.ts';
-import * as v from 'valibot';
+
 import type { Admin, ConsumerGroupDescription, ConsumerGroupMember, TopicPartition } from '@skarab/client';
-import { remainingResults } from '../remaining-results.ts';
+import { COUNT } from '@skarab/http/api';
+import * as v from 'valibot';
 import { RestError } from '../../requests/rest-error.ts';
-import { type ResourcePath, type Resources, LINK, resourceKind } from './resources.ts';
+import { remainingResults } from '../remaining-results.ts';
+import { PLACE } from './partition-routes.ts';
+import { LINK, type ResourcePath, type Resources, resourceKind } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
 const ONE = '/consumer-groups/:group';
@@ -97,11 +98,10 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
     );
   });
   routes.add(`GET ${ASSIGNMENTS}${PARTITION}`, 'Describes a partition of a member', ASSIGNMENT.one, async (call) => {
-      const member = await findMember(call);
-      const found = findPartition(call, member.assignment);
-      return assignmentResource(call.resources, call.param('group'), member, found);
-    },
-  );
+    const member = await findMember(call);
+    const found = findPartition(call, member.assignment);
+    return assignmentResource(call.resources, call.param('group'), member, found);
+  });
   routes.add(`GET ${ONE}/lags`, 'Lists how far a group is behind in each partition', LAG.list, async (call) => {
     const group = call.param('group');
     const lags = await lagsOf(call);
@@ -111,7 +111,8 @@ export function addConsumerGroupRoutes(routes: V3Routes): void {
       lags.map((lag) => lagResource(call.resources, group, lag)),
     );
   });
-  routes.add(`GET ${ONE}/lags${PARTITION}`, 'Returns the lag in a partition', LAG.one, async (call) => lagResource(call.resources, call.param('group'), findPartition(call, await lagsOf(call))),
+  routes.add(`GET ${ONE}/lags${PARTITION}`, 'Returns the lag in a partition', LAG.one, async (call) =>
+    lagResource(call.resources, call.param('group'), findPartition(call, await lagsOf(call))),
   );
   routes.add(`GET ${ONE}/lag-summary`, 'Returns how far a group is behind', LAG_SUMMARY.one, async (call) => {
     const lags = await lagsOf(call);

@@ -37,5 +37,11 @@ export const NEW_RECORD = object(RECORD_FIELDS);
 /** Errors: RestError 400 for a key or value whose fields contradict each other. */
 export function recordOf(topic: string, fields: v.InferOutput<typeof NEW_RECORD>): NewRecord {
   const { partition_id: partition, headers = [], key, value, timestamp } = fields;
-  return { partition, headers, key: key && fieldOf(topic, 'key', key), value: value && fieldOf(topic, 'value', value), timestamp };
+  return {
+    partition,
+    headers,
+    key: key && fieldOf(topic, 'key', key),
+    value: value && fieldOf(topic, 'value', value),
+    timestamp,
+  };
 }

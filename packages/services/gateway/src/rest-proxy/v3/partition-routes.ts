@@ -1,16 +1,22 @@
 /** The routes for partitions, their replicas and their reassignments. */
+
+import type { OngoingReassignment, PartitionDescription } from '@skarab/client';
 import { COUNT, INTEGER } from '@skarab/http/api';
 import * as v from 'valibot';
-import type { OngoingReassignment, PartitionDescription } from '@skarab/client';
 import { RestError } from '../../requests/rest-error.ts';
-import { type Resources, LINK, resourceKind } from './resources.ts';
+import { LINK, type Resources, resourceKind } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
 const ONE = '/topics/:topic/partitions/:partition';
 
 /** The fields that name a partition. */
 export const PLACE = { topic_name: v.string(), partition_id: COUNT };
-const PARTITION = resourceKind('KafkaPartition', { ...PLACE, leader: v.nullable(LINK), replicas: LINK, reassignment: LINK });
+const PARTITION = resourceKind('KafkaPartition', {
+  ...PLACE,
+  leader: v.nullable(LINK),
+  replicas: LINK,
+  reassignment: LINK,
+});
 const OFFSETS = resourceKind('KafkaPartitionWithOffsets', { ...PLACE, earliest_offset: COUNT, latest_offset: COUNT });
 export const REPLICA = resourceKind('KafkaReplica', {
   ...PLACE,
@@ -34,7 +40,11 @@ export function addPartitionRoutes(routes: V3Routes): void {
   routes.add('GET /topics/:topic/partitions/-/reassignment', 'Lists reassignments', REASSIGNMENT.list, (call) =>
     listReassignments(call, call.param('topic')),
   );
-  routes.add('GET /topics/:topic/partitions', 'Lists partitions', PARTITION.list, async ({ admin, resources, param }) => {
+  routes.add(
+    'GET /topics/:topic/partitions',
+    'Lists partitions',
+    PARTITION.list,
+    async ({ admin, resources, param }) => {
       const { name, partitions } = await admin.describeTopics(param('topic'));
       return resources.list(
         PARTITION,

@@ -2,13 +2,13 @@
  * Keys and values in requests of version 3: data with a type, or with a schema that is named in one of several ways.
  */
 
-import { COUNT, INTEGER, maybe, noted, object, type Shape, titled } from '@skarab/http/api';
-import { NATURAL, TEXT, word } from '../lenient-fields.ts';
-import * as v from 'valibot';
 import { Buffer } from 'node:buffer';
-import type { WritePermission } from '../../requests/write-permission.ts';
-import { type Encode, FORMATS, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
+import { COUNT, INTEGER, maybe, noted, object, type Shape, titled } from '@skarab/http/api';
+import * as v from 'valibot';
 import { RestError } from '../../requests/rest-error.ts';
+import type { WritePermission } from '../../requests/write-permission.ts';
+import { NATURAL, TEXT, word } from '../lenient-fields.ts';
+import { type Encode, FORMATS, type Format, hasSchema, type RecordFormats, SCHEMA_TYPES } from '../record-format.ts';
 import { findSchema, type SchemaChoice } from '../schema-choice.ts';
 
 export type NewField = { readonly data: unknown } & (

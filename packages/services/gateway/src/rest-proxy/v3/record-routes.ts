@@ -4,19 +4,19 @@
  * The status is 200 as soon as the stream is accepted. The `error_code` in each line reports the outcome of that record.
  */
 
-import { asIs, check, noted, titled } from '@skarab/http/api';
-import { checkType, refuseField } from '../proxy-style.ts';
-import { NEW_RECORD, recordOf } from './new-record.ts';
-import * as v from 'valibot';
 import type { Clock } from '@skarab/base';
+import { asIs, check, noted, titled } from '@skarab/http/api';
 import { parseExactJson } from '@skarab/serde';
+import * as v from 'valibot';
 import { MAX_JSON_BYTES } from '../../requests/json-body.ts';
 import { withinJsonLimits } from '../../requests/json-limits.ts';
 import { OrderedResults, type StartedWork } from '../../requests/ordered-results.ts';
+import { ERROR, RestError } from '../../requests/rest-error.ts';
 import { untilExpired } from '../../requests/stream-ends.ts';
+import { checkType, refuseField } from '../proxy-style.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RestError, ERROR } from '../../requests/rest-error.ts';
 import { JsonSplitter } from './json-splitter.ts';
+import { NEW_RECORD, recordOf } from './new-record.ts';
 import { failureReport, RecordWriter, type Report, WRITTEN_RECORD } from './record-writer.ts';
 import type { V3Routes } from './v3-route.ts';
 

@@ -1,15 +1,15 @@
 /** Produces the records of a request of version 3, and reports the outcome of each. */
 
-import { INTEGER, type Shape, titled } from '@skarab/http/api';
-import { PLACE } from './partition-routes.ts';
-import * as v from 'valibot';
 import { KafkaError } from '@skarab/base';
+import { INTEGER, type Shape, titled } from '@skarab/http/api';
+import * as v from 'valibot';
 import { reasonOf, restErrorOf } from '../../requests/kafka-failure.ts';
 import { PartitionCheck } from '../../requests/partition-check.ts';
+import { type ERROR, RestError } from '../../requests/rest-error.ts';
 import { WritePermission } from '../../requests/write-permission.ts';
 import type { RecordFormats } from '../record-format.ts';
-import { RestError, type ERROR } from '../../requests/rest-error.ts';
 import type { NewRecord } from './new-record.ts';
+import { PLACE } from './partition-routes.ts';
 import { encodeField, WRITTEN_FIELD } from './record-fields.ts';
 import type { V3Call } from './v3-route.ts';
 

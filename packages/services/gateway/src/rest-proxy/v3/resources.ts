@@ -28,7 +28,10 @@ export interface ResourceKind<Fields> {
 
 /** `fields` are those besides `kind`, `metadata` and `cluster_id`. */
 export function resourceKind<Entries extends v.ObjectEntries>(name: string, fields: Entries) {
-  const one: Schema = titled(name, v.object({ kind: v.literal(name), metadata: METADATA, cluster_id: v.string(), ...fields }));
+  const one: Schema = titled(
+    name,
+    v.object({ kind: v.literal(name), metadata: METADATA, cluster_id: v.string(), ...fields }),
+  );
   const list: Schema = v.object({ kind: v.literal(`${name}List`), metadata: LIST_METADATA, data: v.array(one) });
   type Kind = ResourceKind<Shape<v.ObjectSchema<Entries, undefined>>>;
   return { name, one: { returns: one }, list: { returns: list } } as Kind;

@@ -1,12 +1,12 @@
-import { asIs, COUNT, longList, mapOf, maybe, noted, object, type Shape, titled } from '@skarab/http/api';
-import { FLAG, INT16, INT32, NATURAL, SCALAR, TEXT } from '../lenient-fields.ts';
-import * as v from 'valibot';
 import type { NewTopic, TopicDescription } from '@skarab/client';
 import { json } from '@skarab/http';
-import { remainingResults } from '../remaining-results.ts';
+import { asIs, COUNT, longList, mapOf, maybe, noted, object, type Shape, titled } from '@skarab/http/api';
+import * as v from 'valibot';
 import { RestError } from '../../requests/rest-error.ts';
+import { FLAG, INT16, INT32, NATURAL, SCALAR, TEXT } from '../lenient-fields.ts';
+import { remainingResults } from '../remaining-results.ts';
 import { givenValue } from './config-routes.ts';
-import { type Resources, LINK, resourceKind } from './resources.ts';
+import { LINK, type Resources, resourceKind } from './resources.ts';
 import type { V3Call, V3Routes } from './v3-route.ts';
 
 const TOPIC_NAME = /^(?!\.\.?$)[\w.-]{1,249}$/;
@@ -81,7 +81,10 @@ async function findTopic({ admin, resources, param }: V3Call, includeAuthorizedO
 function newTopic(fields: Shape<typeof NEW_TOPIC>): NewTopic {
   const { topic_name: name, configs = [], replicas_assignments: brokers = {} } = fields;
   if (!TOPIC_NAME.test(name)) throw new RestError(42206, 'Payload error. Invalid topic name.');
-  const topic = { name, configs: Object.fromEntries(configs.map((one) => [one.name, givenValue(one.name, one.value)])) };
+  const topic = {
+    name,
+    configs: Object.fromEntries(configs.map((one) => [one.name, givenValue(one.name, one.value)])),
+  };
   if (Object.keys(brokers).some((partition, i) => partition !== String(i)))
     throw new RestError(40002, 'partitions should be a consecutive 0-based integer sequence');
   const assignment = Object.values(brokers);

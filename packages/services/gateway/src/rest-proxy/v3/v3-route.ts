@@ -1,14 +1,15 @@
 /**
  * Routes of version 3, which exist at `/v3` and at `/kafka/v3`.
  */
-import { proxyStyle } from '../proxy-style.ts';
-import { type DeclareRoute, routesIn } from '@skarab/http/api';
+
 import type { Admin } from '@skarab/client';
-import { type HttpRequest, type Route } from '@skarab/http';
+import type { HttpRequest, Route } from '@skarab/http';
+import { type DeclareRoute, routesIn } from '@skarab/http/api';
 import type { CallerClient } from '../../callers/caller-client.ts';
-import { restErrorOf } from '../../requests/kafka-failure.ts';
 import type { GatewayContext } from '../../context/gateway-context.ts';
+import { restErrorOf } from '../../requests/kafka-failure.ts';
 import { RestError } from '../../requests/rest-error.ts';
+import { proxyStyle } from '../proxy-style.ts';
 import { Resources } from './resources.ts';
 
 /** A request about a cluster. */

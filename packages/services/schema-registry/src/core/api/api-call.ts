@@ -1,11 +1,12 @@
 /**
  * What endpoints read from a request. The context comes from the path, `/contexts/.staging/subjects/…`, or from the subject itself.
  */
-import { type Query, queryOf } from './parameters.ts';
+
 import { check, type Refuse, type RouteDetails, type Schema } from '@skarab/http/api';
 import { contextFromPath, contextOf, DEFAULT_CONTEXT, inContext } from '../qualified-subject.ts';
 import type { RegistryState } from '../registry-state.ts';
 import { RestError } from '../rest-error.ts';
+import { type Query, queryOf } from './parameters.ts';
 import type { SubjectAccess } from './subject-access.ts';
 
 export const ALL_CONTEXTS = ':*:';
@@ -100,7 +101,12 @@ export class ApiCall<Body = unknown> {
 
   /** Returns a call by the same caller for another subject, such as a subject named in the body. `subject` must include its context. */
   about<Other>(subject: string, declaration: Declaration<Other> = {}, body?: object): ApiCall<Other> {
-    return new ApiCall(declaration, { params: { subject }, query: new URLSearchParams(), body }, this.#state, this.access);
+    return new ApiCall(
+      declaration,
+      { params: { subject }, query: new URLSearchParams(), body },
+      this.#state,
+      this.access,
+    );
   }
 
   /** A parameter of the path. */

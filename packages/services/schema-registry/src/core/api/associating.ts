@@ -1,5 +1,5 @@
 /** Requests that create or change the associations of a resource, and register the schemas that come with them. */
-import { REGISTRATION, type Registration } from './bodies.ts';
+
 import type { Steps } from '@skarab/base';
 import {
   changedAssociation,
@@ -15,7 +15,8 @@ import type { RegistryRecord } from '../registry-record.ts';
 import { invalidAssociation, RestError } from '../rest-error.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
-import { associationsIn, type RequestedAssociation, resourceIn, type AssociationCall } from './association-request.ts';
+import { type AssociationCall, associationsIn, type RequestedAssociation, resourceIn } from './association-request.ts';
+import { REGISTRATION, type Registration } from './bodies.ts';
 import { contentView } from './schema-view.ts';
 import { checkOperation } from './subject-access.ts';
 import { taggedSchemaToRegister } from './tagging.ts';

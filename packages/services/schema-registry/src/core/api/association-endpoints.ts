@@ -1,22 +1,39 @@
 /** The endpoints below `/associations`, which map topics to subjects. */
-import { parameters, PAGE, FILTER } from './parameters.ts';
+
 import { deleteAssociations } from '../association-change.ts';
 import type { StoredAssociation } from '../association-table.ts';
 import { RestError } from '../rest-error.ts';
 import type { ApiCall } from './api-call.ts';
 import { associate } from './associating.ts';
-import { selectedAssociations, ASSOCIATIONS } from './association-request.ts';
+import { ASSOCIATIONS, selectedAssociations } from './association-request.ts';
 import { type Endpoint, withBody } from './endpoint.ts';
+import { FILTER, PAGE, parameters } from './parameters.ts';
 import { checkOperation } from './subject-access.ts';
 
 const ANY_NAMESPACE = '-';
 
 export const associationEndpoints: readonly Endpoint[] = [
-  withBody({ method: 'POST', path: '/associations', summary: 'Creates the associations of a resource', query: parameters('context','dryRun'), body: ASSOCIATIONS, write: (parts, call) => associate(parts, call, true) }),
-  withBody({ method: 'PUT', path: '/associations/resources/:resourceId', summary: 'Creates or changes the associations of a resource', query: parameters('context','dryRun'), body: ASSOCIATIONS, write: (parts, call) => associate(parts, call, false) }),
+  withBody({
+    method: 'POST',
+    path: '/associations',
+    summary: 'Creates the associations of a resource',
+    query: parameters('context', 'dryRun'),
+    body: ASSOCIATIONS,
+    write: (parts, call) => associate(parts, call, true),
+  }),
+  withBody({
+    method: 'PUT',
+    path: '/associations/resources/:resourceId',
+    summary: 'Creates or changes the associations of a resource',
+    query: parameters('context', 'dryRun'),
+    body: ASSOCIATIONS,
+    write: (parts, call) => associate(parts, call, false),
+  }),
   {
     method: 'GET',
-    path: '/associations/subjects/:subject', summary: 'Lists the associations of a subject', query: parameters(...FILTER,...PAGE),
+    path: '/associations/subjects/:subject',
+    summary: 'Lists the associations of a subject',
+    query: parameters(...FILTER, ...PAGE),
     read: ({ state }, call) => {
       checkOperation(call.access, 'Read', call.subject);
       return listed(call, state.associations.with('subject', call.subject));
@@ -24,12 +41,16 @@ export const associationEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/associations/resources/:resourceId', summary: 'Lists the associations of a resource', query: parameters(...FILTER,...PAGE),
+    path: '/associations/resources/:resourceId',
+    summary: 'Lists the associations of a resource',
+    query: parameters(...FILTER, ...PAGE),
     read: ({ state }, call) => listed(call, state.associations.with('resourceId', call.pathPart('resourceId'))),
   },
   {
     method: 'GET',
-    path: '/associations/resources/:namespace/:name', summary: 'Lists the associations of the resources with a name', query: parameters(...FILTER,...PAGE),
+    path: '/associations/resources/:namespace/:name',
+    summary: 'Lists the associations of the resources with a name',
+    query: parameters(...FILTER, ...PAGE),
     read: ({ state }, call) => {
       const namespace = call.pathPart('namespace');
       const named = state.associations.with('resourceName', call.pathPart('name'));
@@ -39,7 +60,10 @@ export const associationEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'DELETE',
-    path: '/associations/resources/:resourceId', summary: 'Deletes the associations of a resource', query: parameters('cascadeLifecycle','dryRun',...FILTER), statuses: [204],
+    path: '/associations/resources/:resourceId',
+    summary: 'Deletes the associations of a resource',
+    query: parameters('cascadeLifecycle', 'dryRun', ...FILTER),
+    statuses: [204],
     write: ({ state }, call) => {
       const id = call.pathPart('resourceId');
       const found = selectedAssociations(call, state.associations.with('resourceId', id));

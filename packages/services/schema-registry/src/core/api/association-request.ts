@@ -1,12 +1,12 @@
 /** Reads and checks the bodies and query parameters of requests for associations. */
 import { ANY_OBJECT, describedAs, maybe, tolerantObject } from '@skarab/http/api';
-import { BOOLEAN, REGISTRATION, STRING } from './bodies.ts';
 import * as v from 'valibot';
 import type { AssociationWish, Resource } from '../association-change.ts';
 import { LIFECYCLES, type StoredAssociation } from '../association-table.ts';
 import { contextOf, inContext } from '../qualified-subject.ts';
 import { invalidAssociation } from '../rest-error.ts';
 import type { ApiCall } from './api-call.ts';
+import { BOOLEAN, REGISTRATION, STRING } from './bodies.ts';
 
 const MAX_NAME_LENGTH = 256;
 
@@ -25,7 +25,10 @@ export const ASSOCIATIONS = tolerantObject({
   resourceId: STRING,
   resourceType: STRING,
   associations: maybe(
-    v.message(v.array(ASSOCIATION), 'must be a list of objects, whose lifecycle is WEAK or STRONG and whose fields have the right types'),
+    v.message(
+      v.array(ASSOCIATION),
+      'must be a list of objects, whose lifecycle is WEAK or STRONG and whose fields have the right types',
+    ),
   ),
 });
 export type AssociationCall = ApiCall<v.InferOutput<typeof ASSOCIATIONS>>;

@@ -32,7 +32,7 @@ export const METADATA = whole(
   v.pipe(
     tolerantObject({ tags: maybe(mapOf(TEXTS)), properties: maybe(mapOf(TEXT)), sensitive: maybe(TEXTS) }),
     v.title('Metadata'),
-    v.transform(canonicalMetadata),
+    v.transform((metadata) => canonicalMetadata(metadata)),
   ),
 );
 
@@ -55,7 +55,7 @@ const RULE_SET = whole(
   v.pipe(
     tolerantObject({ migrationRules: RULES, domainRules: RULES, encodingRules: RULES, enableAt: STRING }),
     v.title('RuleSet'),
-    v.transform(canonicalRules),
+    v.transform((ruleSet) => canonicalRules(ruleSet)),
   ),
 );
 

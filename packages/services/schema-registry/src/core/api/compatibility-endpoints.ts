@@ -1,6 +1,5 @@
 /** The endpoints below `/compatibility`, which check a schema without registering it. */
-import { SCHEMA, type SchemaBody } from './bodies.ts';
-import { parameters } from './parameters.ts';
+
 import type { Steps } from '@skarab/base';
 import { type Findings, findIncompatibilities, versionsToCheck } from '../compatibility.ts';
 import { inheriting, withContract } from '../data-contract.ts';
@@ -8,7 +7,9 @@ import type { SubjectVersion } from '../registry-state.ts';
 import { RestError, versionNotFound } from '../rest-error.ts';
 import { findVersion, parseVersion, type RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
+import { SCHEMA, type SchemaBody } from './bodies.ts';
 import { type Endpoint, withBody } from './endpoint.ts';
+import { parameters } from './parameters.ts';
 import { schemaIn } from './selection.ts';
 
 export const compatibilityEndpoints: readonly Endpoint[] = [
@@ -16,12 +17,19 @@ export const compatibilityEndpoints: readonly Endpoint[] = [
   ...['', '/'].map((end) =>
     withBody({
       method: 'POST',
-      path: `/compatibility/subjects/:subject/versions${end}`, summary: 'Checks a schema as a registration would', query: parameters('verbose'), body: SCHEMA,
+      path: `/compatibility/subjects/:subject/versions${end}`,
+      summary: 'Checks a schema as a registration would',
+      query: parameters('verbose'),
+      body: SCHEMA,
       read: (parts, call) => check(parts, call),
-    })),
+    }),
+  ),
   withBody({
     method: 'POST',
-    path: '/compatibility/subjects/:subject/versions/:version', summary: 'Checks a schema against one version', query: parameters('verbose'), body: SCHEMA,
+    path: '/compatibility/subjects/:subject/versions/:version',
+    summary: 'Checks a schema against one version',
+    query: parameters('verbose'),
+    body: SCHEMA,
     read: (parts, call) => {
       const { subject, version } = call;
       const { state } = parts;

@@ -1,11 +1,12 @@
 /**
  * One call of the REST API, as a function of the registry's state.
  */
-import { type RouteDetails } from '@skarab/http/api';
+
 import type { Steps } from '@skarab/base';
+import type { RouteDetails } from '@skarab/http/api';
 import type { RegistryDecision } from '../registry-decision.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
-import { type ApiCall, type Declaration } from './api-call.ts';
+import type { ApiCall, Declaration } from './api-call.ts';
 
 /** The functions throw a `RestError` to send the client an error. A function that may run long returns `Steps`, so that it can yield to the event loop. */
 export interface Endpoint<Body = unknown> extends Declaration<Body>, Pick<RouteDetails, 'statuses'> {

@@ -22,6 +22,12 @@ const all: readonly Endpoint[] = [
 /** Each of these paths also exists below `/contexts/:context`. */
 export const endpoints: readonly Endpoint[] = [
   ...all,
-  { method: 'DELETE', path: '/contexts/:context', summary: 'Deletes an empty context', statuses: [204], write: ({ state }, call) => deleteContext(state, call.context) },
+  {
+    method: 'DELETE',
+    path: '/contexts/:context',
+    summary: 'Deletes an empty context',
+    statuses: [204],
+    write: ({ state }, call) => deleteContext(state, call.context),
+  },
   ...all.map((endpoint) => ({ ...endpoint, path: `/contexts/:context${endpoint.path}` })),
 ];

@@ -6,8 +6,8 @@ import { RestError } from '../rest-error.ts';
 
 /** Is false unless it is `true`, in any case. */
 const FLAG = v.pipe(
-  v.optional(v.string()),
-  v.transform((text) => text?.toLowerCase() === 'true'),
+  v.unknown(),
+  v.transform((text) => String(text).toLowerCase() === 'true'),
   v.boolean(),
 );
 const TEXT = v.optional(v.string());

@@ -13,7 +13,10 @@ test('a node reads the latest changes before it takes an ID from another subject
   const parts = { state, parser: new SchemaParser(state), clusters: { kafka: '', registry: '' } };
   const endpoint = schemaEndpoints.find(({ path }) => path === '/schemas/ids/:id')!;
   const results = ['', 'subject=known', 'subject=new', 'fetchMaxId=true'].map((query) =>
-    endpoint.isLasting?.(parts, new ApiCall(endpoint, { params: { id: '1' }, query: new URLSearchParams(query) }, state, fullAccess)),
+    endpoint.isLasting?.(
+      parts,
+      new ApiCall(endpoint, { params: { id: '1' }, query: new URLSearchParams(query) }, state, fullAccess),
+    ),
   );
   assert.deepEqual(results, [true, true, false, false]);
 });

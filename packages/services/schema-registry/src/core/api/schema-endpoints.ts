@@ -1,20 +1,33 @@
 /** `/schemas` and `/contexts`: schemas by their IDs. */
-import { parameters, PAGE, VIEW, FILTER } from './parameters.ts';
-import { RULE_LISTS } from '../registry-record.ts';
+
 import { contextOf, DEFAULT_CONTEXT, inContext, isContext } from '../qualified-subject.ts';
+import { RULE_LISTS } from '../registry-record.ts';
 import type { RegistryState, StoredSchema, SubjectVersion } from '../registry-state.ts';
 import { schemaNotFound } from '../rest-error.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import type { ApiCall } from './api-call.ts';
 import { selectedAssociations } from './association-request.ts';
 import { type Endpoint, RawText } from './endpoint.ts';
+import { FILTER, PAGE, parameters, VIEW } from './parameters.ts';
 import { historyView, parsedForView, schemaText, schemaView, tagsView, versionView } from './schema-view.ts';
 import { hasPrefix, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
 
 export const schemaEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
-    path: '/schemas', summary: 'Lists versions with their schemas', query: parameters('subjectPrefix','aliases','deleted','deletedOnly','latestOnly','ruleType',...FILTER,...PAGE,...VIEW),
+    path: '/schemas',
+    summary: 'Lists versions with their schemas',
+    query: parameters(
+      'subjectPrefix',
+      'aliases',
+      'deleted',
+      'deletedOnly',
+      'latestOnly',
+      'ruleType',
+      ...FILTER,
+      ...PAGE,
+      ...VIEW,
+    ),
     *read(parts, call) {
       const { state } = parts;
       const prefix = call.subjectPrefix('');
@@ -46,10 +59,17 @@ export const schemaEndpoints: readonly Endpoint[] = [
       return views;
     },
   },
-  { method: 'GET', path: '/schemas/types', summary: 'Lists the types of schemas', read: () => ['JSON', 'PROTOBUF', 'AVRO'] },
   {
     method: 'GET',
-    path: '/schemas/ids/:id', summary: 'Describes the schema with an ID', query: parameters('subject','fetchMaxId','findTags',...VIEW),
+    path: '/schemas/types',
+    summary: 'Lists the types of schemas',
+    read: () => ['JSON', 'PROTOBUF', 'AVRO'],
+  },
+  {
+    method: 'GET',
+    path: '/schemas/ids/:id',
+    summary: 'Describes the schema with an ID',
+    query: parameters('subject', 'fetchMaxId', 'findTags', ...VIEW),
     isLasting: isLastingId,
     *read(parts, call) {
       const found = yield* parsedForView(parts, foundUse(parts.state, call, call.id), call);
@@ -67,7 +87,9 @@ export const schemaEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/schemas/ids/:id/schema', summary: 'Returns the schema with an ID', query: parameters('subject','format'),
+    path: '/schemas/ids/:id/schema',
+    summary: 'Returns the schema with an ID',
+    query: parameters('subject', 'format'),
     isLasting: isLastingId,
     *read(parts, call) {
       const { subject, stored } = yield* parsedForView(parts, foundUse(parts.state, call, call.id), call);
@@ -76,7 +98,9 @@ export const schemaEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/schemas/ids/:id/subjects', summary: 'Lists the subjects that have a schema', query: parameters('subject','deleted',...PAGE),
+    path: '/schemas/ids/:id/subjects',
+    summary: 'Lists the subjects that have a schema',
+    query: parameters('subject', 'deleted', ...PAGE),
     read: ({ state }, call) => {
       const subjects = new Set(usesOf(state, call).map(({ subject }) => subject));
       return call.page([...subjects]);
@@ -84,12 +108,16 @@ export const schemaEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/schemas/ids/:id/versions', summary: 'Lists the versions that have a schema', query: parameters('subject','deleted',...PAGE),
+    path: '/schemas/ids/:id/versions',
+    summary: 'Lists the versions that have a schema',
+    query: parameters('subject', 'deleted', ...PAGE),
     read: ({ state }, call) => call.page(usesOf(state, call)).map(({ subject, version }) => ({ subject, version })),
   },
   {
     method: 'GET',
-    path: '/schemas/guids/:guid', summary: 'Describes the schema with a GUID', query: parameters(...VIEW),
+    path: '/schemas/guids/:guid',
+    summary: 'Describes the schema with a GUID',
+    query: parameters(...VIEW),
     isLasting: () => true,
     *read(parts, call) {
       const [found] = usesByGuid(parts.state, call);
@@ -100,13 +128,16 @@ export const schemaEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/schemas/guids/:guid/ids', summary: 'Lists the IDs that a schema has in the contexts',
+    path: '/schemas/guids/:guid/ids',
+    summary: 'Lists the IDs that a schema has in the contexts',
     read: ({ state }, call) =>
       usesByGuid(state, call).map(({ subject, stored }) => ({ context: contextOf(subject), id: stored.id })),
   },
   {
     method: 'GET',
-    path: '/contexts', summary: 'Lists contexts', query: parameters('contextPrefix',...PAGE),
+    path: '/contexts',
+    summary: 'Lists contexts',
+    query: parameters('contextPrefix', ...PAGE),
     read: ({ state }, call) =>
       call.page(readableContexts(state, call).filter((name) => name.startsWith(call.query.contextPrefix ?? ''))),
   },

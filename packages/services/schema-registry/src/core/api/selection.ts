@@ -1,5 +1,5 @@
 /** The subjects, versions and schemas that a request selects. */
-import { newSchemaOf, type SchemaBody } from './bodies.ts';
+
 import { contextOf, DEFAULT_CONTEXT, inContext, nameOf } from '../qualified-subject.ts';
 import type { NewSchema } from '../registration.ts';
 import type { SchemaContent } from '../registry-record.ts';
@@ -7,6 +7,7 @@ import type { RegistryState, SubjectVersion } from '../registry-state.ts';
 import { checkRules } from '../rule-checks.ts';
 import { withReferencedVersions } from '../schema-lookup.ts';
 import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
+import { newSchemaOf, type SchemaBody } from './bodies.ts';
 import { checkOperation } from './subject-access.ts';
 
 /**

@@ -1,12 +1,17 @@
 /** `/config` and `/mode`: settings of subjects and of contexts. */
 import { ANY_OBJECT, describedAs, maybe, tolerantObject } from '@skarab/http/api';
-import { BOOLEAN, METADATA, NEW_RULE_SET, STRING } from './bodies.ts';
 import * as v from 'valibot';
-import { parameters } from './parameters.ts';
 import { clearForImport } from '../deletion.ts';
 import { contextOf, GLOBAL_CONTEXT, inContext, isContext } from '../qualified-subject.ts';
 import { checkWritable } from '../registration.ts';
-import { COMPATIBILITY_LEVELS, COMPATIBILITY_POLICIES, MODES, type Mode, type RegistryRecord, type SubjectConfig } from '../registry-record.ts';
+import {
+  COMPATIBILITY_LEVELS,
+  COMPATIBILITY_POLICIES,
+  MODES,
+  type Mode,
+  type RegistryRecord,
+  type SubjectConfig,
+} from '../registry-record.ts';
 import {
   invalidLevel,
   invalidMode,
@@ -15,7 +20,9 @@ import {
   RestError,
   subjectNotFound,
 } from '../rest-error.ts';
+import { BOOLEAN, METADATA, NEW_RULE_SET, STRING } from './bodies.ts';
 import { type Endpoint, withBody } from './endpoint.ts';
+import { parameters } from './parameters.ts';
 import { checkOperation } from './subject-access.ts';
 
 /** One of `words` in any case. `refusal` returns the error for another value. */
@@ -55,7 +62,9 @@ const MODE = tolerantObject({ mode: v.optional(describedAs(v.nullable(v.picklist
 const configEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
-    path: '/config', summary: 'Returns the settings', query: parameters('defaultToGlobal'),
+    path: '/config',
+    summary: 'Returns the settings',
+    query: parameters('defaultToGlobal'),
     read: ({ state }, call) => {
       const { givenSubject: subject } = call;
       if (call.query.defaultToGlobal) return state.config(subject);
@@ -66,7 +75,9 @@ const configEndpoints: readonly Endpoint[] = [
   },
   withBody({
     method: 'PUT',
-    path: '/config', summary: 'Changes settings', body: SETTINGS,
+    path: '/config',
+    summary: 'Changes settings',
+    body: SETTINGS,
     write: ({ state }, { givenSubject: subject, body }) => {
       const config = changedConfig(state.ownConfig(subject), body);
       checkWritable(state, subject);
@@ -77,7 +88,8 @@ const configEndpoints: readonly Endpoint[] = [
   }),
   {
     method: 'DELETE',
-    path: '/config', summary: 'Removes the settings',
+    path: '/config',
+    summary: 'Removes the settings',
     write: ({ state }, { givenSubject: subject }) => {
       const old = state.ownConfig(subject);
       if (old === undefined && !hasDefaults(subject)) throw subjectNotFound(subject);
@@ -90,7 +102,9 @@ const configEndpoints: readonly Endpoint[] = [
 const modeEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
-    path: '/mode', summary: 'Returns the mode', query: parameters('defaultToGlobal'),
+    path: '/mode',
+    summary: 'Returns the mode',
+    query: parameters('defaultToGlobal'),
     read: ({ state }, call) => {
       const { givenSubject: subject } = call;
       const mode = call.query.defaultToGlobal ? state.mode(subject) : state.ownMode(subject);
@@ -100,7 +114,10 @@ const modeEndpoints: readonly Endpoint[] = [
   },
   withBody({
     method: 'PUT',
-    path: '/mode', summary: 'Changes the mode', query: parameters('force'), body: MODE,
+    path: '/mode',
+    summary: 'Changes the mode',
+    query: parameters('force'),
+    body: MODE,
     write: ({ state }, call) => {
       const { givenSubject: subject, body } = call;
       const mode = modeIn(subject, body.mode);
@@ -114,7 +131,9 @@ const modeEndpoints: readonly Endpoint[] = [
   }),
   {
     method: 'DELETE',
-    path: '/mode', summary: 'Removes the mode', query: parameters('recursive'),
+    path: '/mode',
+    summary: 'Removes the mode',
+    query: parameters('recursive'),
     write: ({ state }, call) => {
       const { givenSubject: scope } = call;
       const old = state.ownMode(scope);

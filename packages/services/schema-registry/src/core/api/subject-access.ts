@@ -33,7 +33,10 @@ interface SubjectCall {
 export const fullAccess: SubjectAccess = () => true;
 
 /** Errors: RestError 40301 unless the caller may perform the operation of the endpoint. */
-export function checkAccess({ method, path }: { readonly method: string; readonly path: string }, call: SubjectCall): void {
+export function checkAccess(
+  { method, path }: { readonly method: string; readonly path: string },
+  call: SubjectCall,
+): void {
   if (path === '/contexts/:context') checkOperation(call.access, 'WriteCompatibility', call.givenSubject);
   const [, area = '', rest = ''] =
     /^(?:\/contexts\/:context)?\/(subjects|config|mode|compatibility)(.*)$/.exec(path) ?? [];

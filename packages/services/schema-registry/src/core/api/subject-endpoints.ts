@@ -1,18 +1,18 @@
 /** `/subjects`: registration, lookup and deletion. */
 
-import { REGISTRATION, RETAGGING, SCHEMA, type SchemaBody } from './bodies.ts';
-import { parameters, PAGE, VIEW } from './parameters.ts';
-import { type Metadata } from '../registry-record.ts';
 import type { Steps } from '@skarab/base';
 import { deleteSubject, deleteVersion } from '../deletion.ts';
 import { contextOf } from '../qualified-subject.ts';
 import { findRegistered, type NewSchema, register } from '../registration.ts';
 import type { RegistryDecision } from '../registry-decision.ts';
+import type { Metadata } from '../registry-record.ts';
 import type { RegistryState, SubjectVersion } from '../registry-state.ts';
 import { RestError, schemaNotFound, subjectNotFound } from '../rest-error.ts';
 import { existingVersions, findSchema, findVersion, parseVersion, type RegistryParts } from '../schema-lookup.ts';
 import { ALL_CONTEXTS, type ApiCall } from './api-call.ts';
+import { REGISTRATION, RETAGGING, SCHEMA, type SchemaBody } from './bodies.ts';
 import { type Endpoint, RawText, withBody } from './endpoint.ts';
+import { PAGE, parameters, VIEW } from './parameters.ts';
 import { foundView, parsedForView, registeredView, schemaText, tagsView, versionView } from './schema-view.ts';
 import { schemaIn, searchedSubjects, selectedSubjects, selectedVersions } from './selection.ts';
 import { checkOperation } from './subject-access.ts';
@@ -21,7 +21,9 @@ import { retaggedSchema, taggedSchemaToRegister } from './tagging.ts';
 export const subjectEndpoints: readonly Endpoint[] = [
   {
     method: 'GET',
-    path: '/subjects', summary: 'Lists subjects', query: parameters('subjectPrefix','deleted','deletedOnly',...PAGE),
+    path: '/subjects',
+    summary: 'Lists subjects',
+    query: parameters('subjectPrefix', 'deleted', 'deletedOnly', ...PAGE),
     read: ({ state }, call) => {
       const subjects = selectedSubjects(state, call, call.subjectPrefix(ALL_CONTEXTS));
       const isDeleted = (subject: string): boolean => state.latestSchema(subject) === undefined;
@@ -31,19 +33,26 @@ export const subjectEndpoints: readonly Endpoint[] = [
   },
   withBody({
     method: 'POST',
-    path: '/subjects/:subject', summary: 'Finds the version that has a schema', query: parameters('normalize','deleted',...VIEW), body: SCHEMA,
+    path: '/subjects/:subject',
+    summary: 'Finds the version that has a schema',
+    query: parameters('normalize', 'deleted', ...VIEW),
+    body: SCHEMA,
     *read(parts, call) {
       return foundView(parts, yield* parsedForView(parts, yield* foundSchema(parts, call), call), call);
     },
   }),
   {
     method: 'DELETE',
-    path: '/subjects/:subject', summary: 'Deletes a subject', query: parameters('permanent'),
+    path: '/subjects/:subject',
+    summary: 'Deletes a subject',
+    query: parameters('permanent'),
     write: ({ state }, call) => deleteSubject(state, call.subject, call.query.permanent),
   },
   {
     method: 'GET',
-    path: '/subjects/:subject/versions', summary: 'Lists the versions of a subject', query: parameters('deleted','deletedOnly','deletedAsNegative',...PAGE),
+    path: '/subjects/:subject/versions',
+    summary: 'Lists the versions of a subject',
+    query: parameters('deleted', 'deletedOnly', 'deletedAsNegative', ...PAGE),
     read: ({ state }, call) => {
       const { subject } = call;
       existingVersions(state, subject, call.query.deleted || call.query.deletedOnly);
@@ -54,7 +63,10 @@ export const subjectEndpoints: readonly Endpoint[] = [
   },
   withBody({
     method: 'POST',
-    path: '/subjects/:subject/versions', summary: 'Registers a schema', query: parameters('normalize','format'), body: REGISTRATION,
+    path: '/subjects/:subject/versions',
+    summary: 'Registers a schema',
+    query: parameters('normalize', 'format'),
+    body: REGISTRATION,
     *known(parts, call) {
       const found = yield* findRegistered(
         parts,
@@ -68,7 +80,10 @@ export const subjectEndpoints: readonly Endpoint[] = [
   }),
   withBody({
     method: 'POST',
-    path: '/subjects/:subject/versions/:version/tags', summary: 'Registers a version again, with other tags', query: parameters('normalize','format'), body: RETAGGING,
+    path: '/subjects/:subject/versions/:version/tags',
+    summary: 'Registers a version again, with other tags',
+    query: parameters('normalize', 'format'),
+    body: RETAGGING,
     isUnrepeatable: () => true,
     write(parts, call) {
       // The caller needs Read, because the response includes the schema.
@@ -79,7 +94,9 @@ export const subjectEndpoints: readonly Endpoint[] = [
   }),
   {
     method: 'GET',
-    path: '/subjects/:subject/metadata', summary: 'Finds the latest version that has some metadata properties', query: parameters('key','value','deleted',...VIEW),
+    path: '/subjects/:subject/metadata',
+    summary: 'Finds the latest version that has some metadata properties',
+    query: parameters('key', 'value', 'deleted', ...VIEW),
     *read(parts, call) {
       const found = existingVersions(parts.state, call.subject, call.query.deleted).findLast(
         ({ stored }) => stored.metadata !== undefined && hasProperties(stored.metadata, call),
@@ -90,7 +107,9 @@ export const subjectEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/subjects/:subject/versions/:version', summary: 'Describes a version', query: parameters('deleted','findTags',...VIEW),
+    path: '/subjects/:subject/versions/:version',
+    summary: 'Describes a version',
+    query: parameters('deleted', 'findTags', ...VIEW),
     *read(parts, call) {
       const found = yield* parsedForView(parts, foundVersion(parts.state, call), call);
       return { ...versionView(parts, found, call), ...tagsView(parts, found, call) };
@@ -98,13 +117,17 @@ export const subjectEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'DELETE',
-    path: '/subjects/:subject/versions/:version', summary: 'Deletes a version', query: parameters('permanent'),
+    path: '/subjects/:subject/versions/:version',
+    summary: 'Deletes a version',
+    query: parameters('permanent'),
     isUnrepeatable: ({ version }) => parseVersion(version) === 'latest',
     write: ({ state }, call) => deleteVersion(state, call.subject, call.version, call.query.permanent),
   },
   {
     method: 'GET',
-    path: '/subjects/:subject/versions/:version/schema', summary: 'Returns the schema of a version', query: parameters('deleted','format'),
+    path: '/subjects/:subject/versions/:version/schema',
+    summary: 'Returns the schema of a version',
+    query: parameters('deleted', 'format'),
     *read(parts, call) {
       const { subject, stored } = yield* parsedForView(parts, foundVersion(parts.state, call), call);
       return new RawText(schemaText(parts, contextOf(subject), stored, call.query.format));
@@ -112,7 +135,9 @@ export const subjectEndpoints: readonly Endpoint[] = [
   },
   {
     method: 'GET',
-    path: '/subjects/:subject/versions/:version/referencedby', summary: 'Lists the IDs of the schemas that reference a version', query: parameters('deleted',...PAGE),
+    path: '/subjects/:subject/versions/:version/referencedby',
+    summary: 'Lists the IDs of the schemas that reference a version',
+    query: parameters('deleted', ...PAGE),
     read: ({ state }, call) => {
       const { subject, version } = foundVersion(state, call, true);
       const users = state.referencesTo(subject, version, call.query.deleted);

@@ -1,6 +1,6 @@
 /** Registrations that change the tags in a schema. Each creates a new version, whose number is recorded in its metadata. */
-import { type Registration, type Retagging } from './bodies.ts';
-import { type TagChange, tagsOf, withTags, type SchemaTags } from '@skarab/schemas';
+
+import { type SchemaTags, type TagChange, tagsOf, withTags } from '@skarab/schemas';
 import { changedRules, withVersionProperty } from '../data-contract.ts';
 import { contextOf } from '../qualified-subject.ts';
 import type { NewSchema } from '../registration.ts';
@@ -8,6 +8,7 @@ import type { SchemaContent } from '../registry-record.ts';
 import type { RegistryParts } from '../schema-lookup.ts';
 import { asRestError } from '../schema-parser.ts';
 import type { ApiCall } from './api-call.ts';
+import type { Registration, Retagging } from './bodies.ts';
 import { checkReferencedSubjects, schemaToRegister } from './selection.ts';
 
 /**
@@ -46,7 +47,10 @@ const versionOr = (given: number | undefined, next: number): number =>
   given !== undefined && given > 0 ? given : next;
 
 function changesOf(added: readonly SchemaTags[] = [], removed: readonly SchemaTags[] = []): TagChange[] {
-  return [...added.map((tags) => ({ ...tags, isRemoval: false })), ...removed.map((tags) => ({ ...tags, isRemoval: true }))];
+  return [
+    ...added.map((tags) => ({ ...tags, isRemoval: false })),
+    ...removed.map((tags) => ({ ...tags, isRemoval: true })),
+  ];
 }
 
 function textAfter(changes: TagChange[], { parser }: RegistryParts, subject: string, content: SchemaContent): string {

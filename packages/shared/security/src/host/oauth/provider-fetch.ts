@@ -3,10 +3,11 @@
  *
  * Source: org.apache.kafka.common.security.oauthbearer.internals.secured.JaasOptionsUtils.
  */
-import { HttpClient } from '@skarab/http-client';
+
 import type { Buffer } from 'node:buffer';
 import { readFileSync } from 'node:fs';
 import { parseSecurityConfigs } from '@skarab/config';
+import { HttpClient } from '@skarab/http-client';
 import { clientTlsContext } from '../../tls/tls-options.ts';
 
 /** What `fetch` and `HttpClient.request` have in common. */

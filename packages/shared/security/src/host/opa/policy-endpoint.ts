@@ -1,7 +1,8 @@
 /** Queries a policy of Open Policy Agent over HTTP or HTTPS. */
-import { HttpClient } from '@skarab/http-client';
+
 import type { Buffer } from 'node:buffer';
 import { StateError } from '@skarab/base';
+import { HttpClient } from '@skarab/http-client';
 import { trustedCertificates } from '../../tls/certificate-store.ts';
 import { certificatesIn } from '../../tls/pem.ts';
 import { readStore } from '../../tls/read-store.ts';
