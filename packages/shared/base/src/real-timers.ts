@@ -1,12 +1,12 @@
 /**
- * The global time and timer functions as they were when this module was loaded. Test runners can replace the globals, which must not freeze a broker
- * in the same process.
+ * The global time and timer functions as they were when the first copy of this module was loaded. Test runners can replace the globals, which must not
+ * freeze a broker in the same process. The copies share the functions, because a broker for tests loads the client and the registry later.
  */
 const { clearInterval, clearTimeout, queueMicrotask, setImmediate, setInterval, setTimeout } = globalThis;
 const { now } = Date;
 const monotonicNow = performance.now.bind(performance);
 
-export const realTimers = {
+const captured = {
   clearInterval,
   clearTimeout,
   queueMicrotask,
@@ -16,3 +16,9 @@ export const realTimers = {
   now,
   monotonicNow,
 } as const;
+
+const SHARED = Symbol.for('skarab.realTimers');
+const globals = globalThis as { [SHARED]?: typeof captured };
+globals[SHARED] ??= captured;
+
+export const realTimers = globals[SHARED];
