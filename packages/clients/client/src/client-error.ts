@@ -14,12 +14,14 @@ export interface ClientErrorOptions {
  * Match on `code`. It is the name of a Kafka error, such as TOPIC_AUTHORIZATION_FAILED, or of a connection failure, such as REFUSED.
  */
 export class ClientError extends KafkaError {
+  /** The same for all subclasses. Use `code` to distinguish failures. */
   override readonly name = 'ClientError';
   /** Whether the transaction must be aborted. The producer can then begin another one. */
   readonly abortable: boolean;
   /** Whether the client has become unusable. Create a new client only if that is safe: a fenced producer has already been replaced by another. */
   readonly fatal: boolean;
 
+  /** Creates an error that is neither retriable, abortable nor fatal, unless `options` say so. */
   constructor(code: string, message: string, options: ClientErrorOptions = {}) {
     super(code, message, options);
     this.abortable = options.abortable ?? false;

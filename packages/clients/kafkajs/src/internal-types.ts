@@ -22,10 +22,15 @@ export interface ApiVersions {
 
 /** A connection of kafkajs, without the methods that send single requests of its protocol layer. */
 export interface Broker {
+  /** Returns true while the connection is open. */
   isConnected(): boolean;
+  /** Opens the connection, and logs in. */
   connect(): Promise<void>;
+  /** Closes the connection. */
   disconnect(): Promise<void>;
+  /** Requests the versions of each API that the broker supports. */
   apiVersions(): Promise<ApiVersions>;
+  /** Requests the brokers of the cluster and the partitions of these topics. */
   metadata(topics: string[]): Promise<BrokerMetadata>;
 }
 

@@ -32,9 +32,13 @@ export type SASLMechanism = SASLOptions['mechanism'];
 
 /** The options of `new Kafka()`. */
 export interface KafkaConfig {
+  /** Some brokers as HOST:PORT, or a function that returns them. The client finds the others. */
   brokers: string[] | BrokersFunction;
+  /** Encrypts connections: `true`, or the options of `tls.connect`. By default, connections are not encrypted. */
   ssl?: ConnectionOptions | boolean | undefined;
+  /** How to log in. By default, connections do not use SASL. */
   sasl?: SASLOptions | Mechanism | undefined;
+  /** The name of the application in the logs and quotas of brokers. Default: `kafkajs`. */
   clientId?: string | undefined;
   /** How long opening a connection may take, in milliseconds. Default: 1000. */
   connectionTimeout?: number | undefined;
@@ -46,9 +50,13 @@ export interface KafkaConfig {
   requestTimeout?: number | undefined;
   /** Ignored, because requests always have a timeout. */
   enforceRequestTimeout?: boolean | undefined;
+  /** How failed calls are retried, unless a producer, consumer or admin client overrides it. */
   retry?: RetryOptions | undefined;
+  /** Opens the sockets to brokers, such as through a proxy. Default: `net.connect` or `tls.connect`. */
   socketFactory?: ISocketFactory | undefined;
+  /** The most detailed level that is logged. The environment variable KAFKAJS_LOG_LEVEL overrides it. Default: INFO. */
   logLevel?: logLevel | undefined;
+  /** Replaces the default output of log entries, which is JSON on the console. */
   logCreator?: logCreator | undefined;
   /**
    * The network, time and randomness of a simulation.

@@ -34,6 +34,7 @@ export class Client {
   /** The brokers that any client has seen. A later client uses them to find the cluster after the brokers in the option `brokers` have left. */
   readonly #seen: SeenBrokers = { addresses: [] };
 
+  /** Stores the options. It does not connect yet. */
   constructor(config: KafkaConfig) {
     this.#config = lenient(config);
     this.#logger = createLogger(this.#config.logLevel ?? logLevel.INFO, this.#config.logCreator ?? consoleLogCreator);

@@ -32,11 +32,17 @@ type Write = (message: string, extra?: object) => void;
 
 /** Writes log entries. `namespace` returns a logger whose entries carry that name. */
 export interface Logger {
+  /** Writes an entry at the level INFO. The fields of the second argument are added to it. */
   info: Write;
+  /** Writes an entry at the level ERROR. The fields of the second argument are added to it. */
   error: Write;
+  /** Writes an entry at the level WARN. The fields of the second argument are added to it. */
   warn: Write;
+  /** Writes an entry at the level DEBUG. The fields of the second argument are added to it. */
   debug: Write;
+  /** Returns a logger whose entries carry this name. With `level`, it no longer follows `setLogLevel`. */
   namespace(namespace: string, level?: logLevel): Logger;
+  /** Changes the level of all related loggers that have no level of their own. */
   setLogLevel(level: logLevel): void;
 }
 

@@ -21,11 +21,13 @@ export interface AuthenticationProviderArgs {
   host: string;
   port: number;
   logger: Logger;
+  /** Sends one message of the login, and resolves with the parsed response, or with undefined if no `response` is expected. */
   saslAuthenticate: <Result>(args: SaslAuthenticateArgs<Result>) => Promise<Result | undefined>;
 }
 
 /** Logs in on one connection. `authenticate` rejects if the login fails. */
 export interface Authenticator {
+  /** Exchanges all messages of the login. It must reject if the login fails. */
   authenticate: () => Promise<void>;
 }
 

@@ -12,7 +12,9 @@ export interface RetryOptions {
   initialRetryTime?: number;
   /** The fraction by which each pause is randomly lengthened or shortened. Default: 0.2. */
   factor?: number;
+  /** The factor by which each pause is longer than the last. Default: 2. */
   multiplier?: number;
+  /** How often a call is retried after its first attempt. Default: 5. */
   retries?: number;
   /** Whether a consumer starts again after an error that outlasted its retries. */
   restartOnFailure?: (error: Error) => Promise<boolean>;

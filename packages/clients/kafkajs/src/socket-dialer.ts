@@ -10,6 +10,7 @@ export interface ISocketFactoryArgs {
   host: string;
   port: number;
   ssl: ConnectionOptions;
+  /** The factory must call this once the socket is connected. */
   onConnect: () => void;
 }
 

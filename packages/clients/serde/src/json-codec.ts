@@ -54,6 +54,7 @@ export class JsonCodec {
   readonly #writers = new LoadingCache<string, JsonWriter>(MAX_PREPARED);
   readonly #schemas = new LoadingCache<string, ParsedSchema>(MAX_PREPARED);
 
+  /** Creates a codec that loads schemas from `registry` when it first needs them. */
   constructor(registry: SchemaRegistry, { isReadable = false }: JsonCodecOptions = {}) {
     this.#isReadable = isReadable;
     this.#registry = registry;

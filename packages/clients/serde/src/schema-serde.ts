@@ -22,6 +22,7 @@ import { SerializationError } from './serialization-error.ts';
 
 /** The options that `avro`, `jsonSchema` and `protobuf` have in common. */
 export interface SerdeOptions {
+  /** Registers and looks up the schemas. Share one among all serdes, so that they share its caches. */
   readonly registry: SchemaRegistry;
   /** How the subject of a schema is named. Default: `topic`. */
   readonly subject?: SubjectNames | SubjectNameStrategy | undefined;

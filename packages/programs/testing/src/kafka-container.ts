@@ -6,6 +6,13 @@ import { startBroker, type TestBroker } from './test-broker.ts';
 /** The port at which @testcontainers/kafka serves clients inside the container. */
 const KAFKA_PORT = 9093;
 
+/**
+ * Replaces `KafkaContainer` of @testcontainers/kafka with a broker in this process, so that existing set-up code works without Docker.
+ *
+ * @example
+ * await using container = await new KafkaContainer().start();
+ * const brokers = [`${container.getHost()}:${container.getMappedPort(9093)}`];
+ */
 export class KafkaContainer {
   readonly #config: Record<string, string> = {};
   #port = 0;
@@ -40,12 +47,13 @@ export class KafkaContainer {
     return this;
   }
 
-  /** Errors: those of `startBroker()`. */
+  /** Starts the broker, and resolves once clients can connect. Errors: those of `startBroker()`. */
   async start(): Promise<StartedKafkaContainer> {
     return new StartedKafkaContainer(await startBroker({ port: this.#port, config: this.#config }));
   }
 }
 
+/** A running broker with the methods of a started container. `KafkaContainer.start()` returns it. */
 export class StartedKafkaContainer implements AsyncDisposable {
   /** Everything that a container cannot do: faults, restarts, a look at the messages. */
   readonly broker: TestBroker;
@@ -55,20 +63,23 @@ export class StartedKafkaContainer implements AsyncDisposable {
     this.broker = broker;
   }
 
+  /** Returns the address for clients, which is always 127.0.0.1. */
   getHost(): string {
     return '127.0.0.1';
   }
 
-  /** Errors: RangeError for ports other than 9093. */
+  /** Returns the port of this machine that stands for the container's port 9093. Errors: RangeError for other ports. */
   getMappedPort(port: number): number {
     if (port !== KAFKA_PORT) throw new RangeError(`port ${port} is not exposed; clients use ${KAFKA_PORT}`);
     return this.broker.port;
   }
 
+  /** Stops the broker and discards its data. */
   stop(): Promise<void> {
     return this.broker.close();
   }
 
+  /** Calls `stop` at the end of a block with `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.stop();
   }

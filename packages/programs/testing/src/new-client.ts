@@ -3,6 +3,7 @@
  */
 import type { Kafka, KafkaOptions } from '@skarab/client';
 
+/** The options of `broker.client()`: those of `new Kafka()`, without the address. */
 export type ClientOptions = Omit<KafkaOptions, 'bootstrapServers'>;
 
 export async function newClient(

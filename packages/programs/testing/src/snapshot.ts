@@ -7,6 +7,7 @@ const storages = new WeakMap<BrokerSnapshot, MemoryStorage>();
 
 /** Returned by `broker.snapshot()`, for `startBroker({ from })`. */
 export class BrokerSnapshot {
+  /** When the snapshot was taken, by the system's clock. */
   readonly takenAt = new Date();
 }
 

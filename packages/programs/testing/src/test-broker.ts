@@ -38,6 +38,7 @@ import { resetBrokers } from './reset.ts';
 import { type BrokerSnapshot, storageOf, takeSnapshot } from './snapshot.ts';
 import { startRegistry } from './test-registry.ts';
 
+/** The options of `startBroker()`. */
 export interface StartBrokerOptions extends TestListener {
   /** Topics to create at start. A name alone stands for a topic with one partition. */
   readonly topics?: readonly (string | TestTopic)[];
@@ -52,6 +53,7 @@ export interface StartBrokerOptions extends TestListener {
   readonly topicsOnDemand?: boolean;
   /** Also starts a schema registry with Confluent's REST API, at `schemaRegistryUrl`. Default: false. */
   readonly schemaRegistry?: boolean;
+  /** Receives the broker's log messages. Default: no logs. */
   readonly logger?: Logger;
   /** Starts with the topics, messages, committed offsets and configurations of another broker; see `TestBroker.snapshot()`. */
   readonly from?: BrokerSnapshot;
@@ -87,6 +89,7 @@ const OPTIONS = [
 const NODE_ID = 1;
 const LOG_DIR = '/memory';
 
+/** A real broker inside the test process, with its data in memory. `startBroker()` returns it. */
 export class TestBroker implements Inspection, AsyncDisposable {
   readonly #brokers: LocalBrokers = {
     image: () => this.#running().metadata.image,
@@ -127,6 +130,7 @@ export class TestBroker implements Inspection, AsyncDisposable {
     return this.addressOf(MAIN_LISTENER);
   }
 
+  /** The TCP port in `bootstrapServers`. It stays the same after a restart. */
   get port(): number {
     return this.#listeners.portOf(MAIN_LISTENER);
   }
@@ -253,6 +257,7 @@ export class TestBroker implements Inspection, AsyncDisposable {
     this.#running().pause();
   }
 
+  /** Ends a `pause()`, and processes the requests that have arrived since. */
   resume(): void {
     this.#running().resume();
   }
@@ -273,6 +278,7 @@ export class TestBroker implements Inspection, AsyncDisposable {
     });
   }
 
+  /** Calls `close` at the end of a block with `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -324,8 +330,12 @@ export class TestBroker implements Inspection, AsyncDisposable {
 /**
  * Starts a broker in this process. If the start fails, nothing is left running.
  *
- * Close it to free its memory and port: write `await using broker = await startBroker()`, or call `close()`. A broker that is still open does not
- * keep the process alive.
+ * Close it to free its memory and port: write `await using`, or call `close()`. A broker that is still open does not keep the process alive.
+ *
+ * @example
+ * await using broker = await startBroker({ topics: ['orders'] });
+ * await placeOrder(broker.bootstrapServers);
+ * const [order] = await broker.waitForMessages('orders', 1);
  */
 export async function startBroker(options: StartBrokerOptions = {}): Promise<TestBroker> {
   const broker = new TestBroker(options);

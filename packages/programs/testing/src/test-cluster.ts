@@ -26,11 +26,13 @@ import { checkFields } from './options/known-fields.ts';
 import { checkedTopic, inLongForm, type TestTopic } from './options/test-topic.ts';
 import { resetBrokers } from './reset.ts';
 
+/** A topic to create in a test cluster. */
 export interface ClusterTestTopic extends TestTopic {
-  /** Default: the number of brokers, but at most 3. */
+  /** The number of replicas of each partition. Default: the number of brokers, but at most 3. */
   readonly replicationFactor?: number;
 }
 
+/** The options of `startCluster()`. */
 export interface StartClusterOptions {
   /** Number of brokers; their IDs are 1, 2 … Default: 3. */
   readonly brokers?: number;
@@ -42,13 +44,17 @@ export interface StartClusterOptions {
   readonly racks?: readonly string[];
   /** See `StartBrokerOptions`. */
   readonly topicsOnDemand?: boolean;
+  /** Receives the log messages of all nodes. Default: no logs. */
   readonly logger?: Logger;
 }
 
+/** The leader and the replicas of a partition, as `partitionState()` returns them. */
 export interface PartitionState {
   /** Broker ID; -1 if the partition has no leader. */
   readonly leader: number;
+  /** The IDs of the brokers that store the partition, with the preferred leader first. */
   readonly replicas: readonly number[];
+  /** The IDs of the replicas that are in sync with the leader. */
   readonly isr: readonly number[];
 }
 
@@ -56,6 +62,7 @@ const OPTIONS = ['brokers', 'topics', 'config', 'racks', 'topicsOnDemand', 'logg
 /** Transactions that have timed out are aborted soon. */
 const TEST_DEFAULTS = { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000' };
 
+/** Several real brokers inside the test process, which a test can kill, pause and disconnect. `startCluster()` returns it. */
 export class TestCluster implements Inspection, AsyncDisposable {
   /** Scripted faults for the next requests, whichever broker receives them. */
   readonly faults: Faults;
@@ -213,6 +220,7 @@ export class TestCluster implements Inspection, AsyncDisposable {
     this.#cluster.broker(id).pause();
   }
 
+  /** Ends the `pause()` of a broker. */
   resume(id: number): void {
     this.#cluster.broker(id).resume();
   }
@@ -251,6 +259,7 @@ export class TestCluster implements Inspection, AsyncDisposable {
     return keepingAlive(() => this.#cluster.close());
   }
 
+  /** Calls `close` at the end of a block with `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
@@ -281,8 +290,11 @@ function serversOf({ brokers }: BrokerCluster): ReadonlyMap<number, BrokerServer
 /**
  * Starts several brokers in this process.
  *
- * Close them to free their memory and ports: write `await using cluster = await startCluster()`, or call `close()`. Brokers that are still open do
- * not keep the process alive.
+ * Close them to free their memory and ports: write `await using`, or call `close()`. Brokers that are still open do not keep the process alive.
+ *
+ * @example
+ * await using cluster = await startCluster({ brokers: 3, topics: ['orders'] });
+ * await cluster.kill(cluster.partitionState('orders', 0).leader);
  */
 export function startCluster(options: StartClusterOptions = {}): Promise<TestCluster> {
   return TestCluster.start(options);

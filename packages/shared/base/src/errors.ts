@@ -9,10 +9,14 @@ const BRAND = Symbol.for('skarab.KafkaError');
 
 /** The base class. `code` is stable and documented; `retriable` tells whether the same call may succeed later. */
 export class KafkaError extends Error {
+  /** The name of the class, as logs print it. */
   override readonly name: string = 'KafkaError';
+  /** Says why the call has failed, such as TOPIC_AUTHORIZATION_FAILED. Unlike the message, it does not change between versions. */
   readonly code: string;
+  /** Whether the same call may succeed later. */
   readonly retriable: boolean;
 
+  /** Creates an error that is not retriable, unless `options` say so. */
   constructor(code: string, message: string, options: { retriable?: boolean; cause?: unknown } = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;

@@ -5,7 +5,9 @@ import type { Buffer } from 'node:buffer';
 import type { ApiInfo } from '@skarab/protocol';
 
 export interface Address {
+  /** The host name or IP address to connect to. */
   readonly host: string;
+  /** The TCP port to connect to. */
   readonly port: number;
   /** The broker at this address; undefined for a bootstrap server. */
   readonly nodeId?: number;

@@ -10,6 +10,7 @@ export interface SaslClient {
   begin(host: string, port?: number): SaslClientExchange;
 }
 
+/** One login on one connection. It computes the client's tokens from those of the broker. */
 export interface SaslClientExchange {
   /**
    * Returns the next token for the server, or undefined if nothing is left to send. `challenge` is the server's last token; empty at first.

@@ -23,6 +23,7 @@ export type AuthorizedOperation = AclOperation;
 
 /** The resources that an ACL applies to: a type, and a name or a prefix of names. */
 export interface AclResource {
+  /** The kind of resource, such as TOPIC or GROUP. */
   readonly resourceType: ResourceType;
   /** `*` stands for all resources of the type. */
   readonly resourceName: string;
@@ -36,6 +37,7 @@ export interface Acl extends AclResource {
   readonly principal: string;
   /** The IP address from which the principal connects. Default: `*`, all hosts. */
   readonly host?: string | undefined;
+  /** What the principal may or may not do, such as READ. ALL stands for every operation. */
   readonly operation: AclOperation | 'ALL';
   /** Default: ALLOW. */
   readonly permissionType?: 'ALLOW' | 'DENY' | undefined;
@@ -46,13 +48,19 @@ export type AclBinding = { readonly [Field in keyof Acl]-?: Exclude<Acl[Field], 
 
 /** Selects the ACLs to describe or delete. A field that is omitted matches every ACL. */
 export interface AclFilter {
+  /** Matches the ACLs for this kind of resource, such as TOPIC. */
   readonly resourceType?: ResourceType | undefined;
+  /** Matches the ACLs whose pattern has exactly this name, unless `patternType` is MATCH. */
   readonly resourceName?: string | undefined;
   /** MATCH finds all patterns that apply to `resourceName`. */
   readonly patternType?: 'LITERAL' | 'PREFIXED' | 'MATCH' | undefined;
+  /** Matches the ACLs that name exactly this principal, such as `User:alice`. */
   readonly principal?: string | undefined;
+  /** Matches the ACLs that name exactly this IP address, or `*`. */
   readonly host?: string | undefined;
+  /** Matches the ACLs that name exactly this operation. ALL matches only ACLs that were created with ALL. */
   readonly operation?: AclOperation | 'ALL' | undefined;
+  /** Matches only the ACLs that allow, or only those that deny. */
   readonly permissionType?: 'ALLOW' | 'DENY' | undefined;
 }
 

@@ -13,6 +13,7 @@ export class AdminError extends ClientError {
   /** The results of the items that succeeded. */
   readonly results: readonly unknown[];
 
+  /** Takes the code and the cause from the first of `failures`, which must not be empty. The error is retriable if all failures are. */
   constructor(failures: ReadonlyMap<string, ClientError>, results: readonly unknown[]) {
     const [first] = failures.values() as Iterable<ClientError>;
     const { code, message, cause } = first!;

@@ -620,6 +620,7 @@ export class Admin implements AsyncDisposable {
     return this.#life.close(0, { finish: async () => {}, end: () => this.#context.close() });
   }
 
+  /** Calls `close` at the end of a block with `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

@@ -9,6 +9,7 @@ import { checkResponse } from './response-errors.ts';
 
 /** A broker or controller, as `describeCluster` lists it. */
 export interface DescribedNode extends ClusterNode {
+  /** The node's `broker.rack`, or null if it has none. */
   readonly rack: string | null;
   /** Whether the broker is fenced: it is registered, but the controller does not let it serve clients. */
   readonly isFenced: boolean;
@@ -16,9 +17,11 @@ export interface DescribedNode extends ClusterNode {
 
 /** The result of `Admin.describeCluster`. */
 export interface ClusterDescription {
+  /** The ID with which the cluster's directories were formatted. */
   readonly clusterId: string;
   /** The active controller if the client connects to controllers. Otherwise, a KRaft cluster names an arbitrary broker, which forwards changes. */
   readonly controllerId: number;
+  /** The brokers, or the controllers if the client uses `bootstrapControllers`. */
   readonly nodes: readonly DescribedNode[];
   /** What the principal may do with the cluster; undefined unless requested. */
   readonly authorizedOperations: readonly AuthorizedOperation[] | undefined;

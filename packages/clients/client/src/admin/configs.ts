@@ -20,6 +20,7 @@ export type ConfigType = Exclude<keyof typeof ConfigResourceType, 'UNKNOWN'>;
 
 /** A topic, broker or other resource that has configurations. */
 export interface ConfigResource {
+  /** The kind of resource, which decides what `name` means. */
   readonly type: ConfigType;
   /** The name of the resource. For a broker or its loggers, this is the broker ID; an empty name stands for the defaults of all brokers. */
   readonly name: string;
@@ -42,8 +43,11 @@ export type ConfigSource = (typeof CONFIG_SOURCES)[number];
 
 /** A value that one source sets for a configuration, possibly under another name, such as a broker's default for a topic. */
 export interface ConfigSynonym {
+  /** Kafka's name of the configuration, such as `retention.ms`. */
   readonly name: string;
+  /** The value as text, or null if it is sensitive or not set. */
   readonly value: string | null;
+  /** Where the value is set, such as on the topic, in a broker's file or by default. */
   readonly source: ConfigSource;
 }
 
@@ -51,7 +55,9 @@ export interface ConfigSynonym {
 export interface ConfigEntry extends ConfigSynonym {
   /** Null if the value is sensitive or not set. */
   readonly value: string | null;
+  /** Whether `alterConfigs` cannot change the value. */
   readonly isReadOnly: boolean;
+  /** Whether the value is a secret, such as a password. Brokers never return such values. */
   readonly isSensitive: boolean;
   /** The values from all sources, highest precedence first. Present only with `includeSynonyms`. */
   readonly synonyms?: readonly ConfigSynonym[];
@@ -61,6 +67,7 @@ export interface ConfigEntry extends ConfigSynonym {
 
 /** A resource with its configurations, sorted by name. */
 export interface DescribedResource extends ConfigResource {
+  /** The configurations with their values, including those that have their defaults. */
   readonly configs: readonly ConfigEntry[];
 }
 
@@ -72,12 +79,15 @@ export interface ConfigQuery extends ConfigResource {
 
 /** Selects the optional fields of each `ConfigEntry`. Both default to false. */
 export interface DescribeConfigsOptions {
+  /** Also returns the values that other sources set and that the value in effect overrides. */
   readonly includeSynonyms?: boolean | undefined;
+  /** Also returns the broker's description of each configuration. */
   readonly includeDocumentation?: boolean | undefined;
 }
 
 /** Changes to the configurations of one resource. Configurations that are not named keep their values. */
 export interface ConfigChange extends ConfigResource {
+  /** The new values by configuration name, such as `{ 'retention.ms': 60_000 }`. */
   readonly set?: Readonly<Record<string, string | number | boolean>> | undefined;
   /** The names of configurations to reset to their defaults. */
   readonly delete?: readonly string[] | undefined;

@@ -24,12 +24,15 @@ import type { DescribeOptions } from './topics.ts';
 
 /** A broker or controller with its address. */
 export interface ClusterNode extends Address {
+  /** The `node.id` from the node's configuration. */
   readonly nodeId: number;
 }
 
 /** What the descriptions of all groups have in common. */
 export interface DescribedGroup {
+  /** The name under which the members have joined. */
   readonly groupId: string;
+  /** The broker that manages the group. Its host is empty and its port is -1 if the client does not know its address. */
   readonly coordinator: ClusterNode;
   /** The state of the group, such as `Stable` or `Empty`. */
   readonly state: string;
@@ -39,8 +42,11 @@ export interface DescribedGroup {
 
 /** What the descriptions of all members have in common. */
 export interface DescribedMember {
+  /** Identifies the member within its group, until it leaves. */
   readonly memberId: string;
+  /** The `client.id` that the member sends with its requests. */
   readonly clientId: string;
+  /** The IP address from which the member has connected. Kafka puts a slash before it. */
   readonly host: string;
 }
 
@@ -48,10 +54,13 @@ export interface DescribedMember {
 export interface ConsumerGroupMember extends DescribedMember {
   /** The `group.instance.id` of a static member, or null for a dynamic member. */
   readonly instanceId: string | null;
+  /** The partitions that the member owns now. */
   readonly assignment: readonly TopicPartition[];
   /** The partitions that the member is meant to get. Like the fields below, this is known only in groups of the consumer protocol. */
   readonly targetAssignment: readonly TopicPartition[];
+  /** The member's `client.rack`, or null if it has none. */
   readonly rackId?: string | null;
+  /** The epoch of the assignment that the member has reached. It is below the group's `assignmentEpoch` during a rebalance. */
   readonly epoch?: number;
   /** Whether the member uses the consumer protocol. */
   readonly isUpgraded?: boolean;
@@ -59,19 +68,25 @@ export interface ConsumerGroupMember extends DescribedMember {
 
 /** A result of `Admin.describeConsumerGroups`. `type` says which protocol the group uses. */
 export interface ConsumerGroupDescription extends DescribedGroup {
+  /** `Consumer` if the broker assigns the partitions (KIP-848), `Classic` if a member does. */
   readonly type: 'Classic' | 'Consumer';
+  /** The name of the strategy that assigns the partitions, such as `range` or `uniform`. */
   readonly assignor: string;
+  /** The current members. The list is empty if the group only has offsets. */
   readonly members: readonly ConsumerGroupMember[];
   /** The group epoch. Like `assignmentEpoch`, it exists only in groups of the consumer protocol. */
   readonly epoch?: number;
+  /** The group epoch for which the target assignment was computed. */
   readonly assignmentEpoch?: number;
 }
 
 /** A member of a classic group, with its metadata and assignment still encoded. */
 export interface ClassicGroupMember extends DescribedMember {
+  /** The `group.instance.id` of a static member, or null for a dynamic member. */
   readonly instanceId: string | null;
   /** The metadata with which the member joined. The group's protocol type defines the format of these bytes and of `assignment`. */
   readonly metadata: Uint8Array;
+  /** What the group's leader has assigned to the member. It is empty during a rebalance. */
   readonly assignment: Uint8Array;
 }
 
@@ -81,6 +96,7 @@ export interface ClassicGroupDescription extends DescribedGroup {
   readonly protocolType: string;
   /** The protocol that the members have agreed on, such as `range`. */
   readonly protocol: string;
+  /** The current members. The list is empty if the group only has offsets. */
   readonly members: readonly ClassicGroupMember[];
 }
 

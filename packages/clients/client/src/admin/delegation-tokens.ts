@@ -22,12 +22,17 @@ import { checkResponse } from './response-errors.ts';
 export interface DelegationToken {
   /** The ID of the token. To log in with the token, set `sasl: { mechanism: 'SCRAM-SHA-256', delegationToken }`. */
   readonly tokenId: string;
+  /** The secret of the token, which serves as its password. */
   readonly hmac: Buffer;
+  /** The principal as which clients with this token act. */
   readonly owner: string;
+  /** The principal that created the token, possibly for another owner. */
   readonly requester: string;
+  /** The principals besides the owner that may renew the token or make it expire. */
   readonly renewers: readonly string[];
   /** When the token was issued. All three timestamps are in milliseconds since the epoch. */
   readonly issueTimestamp: number;
+  /** When the token stops working unless it is renewed, in milliseconds since the epoch. */
   readonly expiryTimestamp: number;
   /** The latest time until which the token can be renewed. */
   readonly maxTimestamp: number;

@@ -9,9 +9,11 @@ import { checkResponse, errorIn } from './response-errors.ts';
 
 /** A feature such as `metadata.version`, with the levels that a node supports and the level that the cluster uses. */
 export interface FeatureDescription {
+  /** Kafka's name of the feature, such as `metadata.version` or `group.version`. */
   readonly name: string;
   /** The lowest level that the node supports. */
   readonly minLevel: number;
+  /** The highest level that the node supports. */
   readonly maxLevel: number;
   /** The level in use; 0 if the feature is disabled. */
   readonly level: number;
@@ -27,6 +29,7 @@ export interface FeatureSet {
 
 /** A new level for one feature. */
 export interface FeatureUpdate {
+  /** Kafka's name of the feature, such as `metadata.version` or `group.version`. */
   readonly name: string;
   /** 0 disables the feature. */
   readonly level: number;

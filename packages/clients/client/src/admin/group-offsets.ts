@@ -25,14 +25,17 @@ import { isCoordinatorError, requestFromCoordinators, requestFromGroup, sendToGr
 
 /** The offset that a group has committed for a partition. It is the offset of the next record to read. */
 export interface CommittedOffset extends TopicPartition {
+  /** The offset of the next record that the group reads. */
   readonly offset: number;
   /** The leader epoch that was committed with the offset, or -1 if there is none. */
   readonly leaderEpoch: number;
+  /** The text that was committed with the offset. It is empty if there was none. */
   readonly metadata: string;
 }
 
 /** A group whose offsets are to be listed, optionally for some partitions only. */
 export interface GroupOffsetsQuery {
+  /** The group whose offsets are listed. */
   readonly groupId: string;
   /** Default: all partitions with offsets. */
   readonly partitions?: readonly TopicPartition[] | undefined;
@@ -40,6 +43,7 @@ export interface GroupOffsetsQuery {
 
 /** A result of `Admin.listGroupOffsets`. */
 export interface ListedGroupOffsets {
+  /** The group that has committed the offsets. */
   readonly groupId: string;
   /** The committed offsets, sorted by topic and partition. Partitions without an offset are left out. */
   readonly offsets: readonly CommittedOffset[];

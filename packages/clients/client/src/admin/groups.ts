@@ -22,6 +22,7 @@ export type GroupType = (typeof TYPES)[number];
 
 /** A group as `Admin.listGroups` lists it. */
 export interface GroupListing {
+  /** The name under which members join the group. */
   readonly groupId: string;
   /** Undefined if the broker does not report it. */
   readonly type: GroupType | undefined;
@@ -33,8 +34,11 @@ export interface GroupListing {
 
 /** Selects the groups to list. A field that is omitted matches every group. */
 export interface GroupFilter {
+  /** Matches the groups in one of these states, such as `Stable` or `Empty`. */
   readonly states?: readonly string[] | undefined;
+  /** Matches the groups of one of these types. */
   readonly types?: readonly GroupType[] | undefined;
+  /** Matches the groups with one of these protocol types, such as `consumer` or `connect`. */
   readonly protocolTypes?: readonly string[] | undefined;
 }
 

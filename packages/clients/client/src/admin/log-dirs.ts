@@ -28,25 +28,31 @@ export interface ReplicaSize extends TopicPartition {
 
 /** One log directory of a broker, and the replicas in it. */
 export interface LogDir {
+  /** The absolute path on the broker's machine. */
   readonly path: string;
   /** Why the directory is offline; undefined while it works. */
   readonly error: KafkaError | undefined;
   /** The size of the directory's volume. Like `usableBytes`, it is undefined if the broker does not report it. */
   readonly totalBytes: number | undefined;
+  /** The free space on the directory's volume, or undefined if the broker does not report it. */
   readonly usableBytes: number | undefined;
   /** Whether the directory is cordoned, so that it gets no new replicas. */
   readonly isCordoned: boolean;
+  /** The replicas in this directory, with their sizes. */
   readonly replicas: readonly ReplicaSize[];
 }
 
 /** A result of `Admin.describeLogDirs`. */
 export interface BrokerLogDirs {
+  /** The broker that has these directories. */
   readonly brokerId: number;
+  /** One entry for each directory in the broker's `log.dirs`. */
   readonly logDirs: readonly LogDir[];
 }
 
 /** Identifies the replica of a partition on one broker. */
 export interface Replica extends TopicPartition {
+  /** The broker that stores the replica. */
   readonly brokerId: number;
 }
 
@@ -54,9 +60,11 @@ export interface Replica extends TopicPartition {
 export interface ReplicaLocation extends Replica {
   /** The directory that contains the replica, or undefined if the broker has no such replica. */
   readonly logDir: string | undefined;
+  /** How many offsets the replica is behind the high watermark, or undefined if the broker has no such replica. */
   readonly offsetLag: number | undefined;
   /** The directory to which the replica is being moved, or undefined if it is not being moved. */
   readonly futureLogDir: string | undefined;
+  /** How many offsets remain to be copied to `futureLogDir`, or undefined if the replica is not being moved. */
   readonly futureOffsetLag: number | undefined;
 }
 

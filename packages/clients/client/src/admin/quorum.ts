@@ -18,33 +18,45 @@ import { checkResponse } from './response-errors.ts';
 export interface VoterEndpoint {
   /** The name of the listener. */
   readonly name: string;
+  /** The host name or IP address that other nodes connect to. */
   readonly host: string;
+  /** The TCP port that other nodes connect to. */
   readonly port: number;
 }
 
 /** A voter or observer of the metadata quorum, and how far it has replicated the log. */
 export interface QuorumReplica {
+  /** The `node.id` of the controller or broker. */
   readonly nodeId: number;
   /** The ID of the replica's metadata directory. All zeros if unknown. */
   readonly directoryId: Uuid;
+  /** The offset after the last record that the replica has, as far as the leader knows. It is -1 if unknown. */
   readonly logEndOffset: number;
   /** When the replica last fetched from the leader. Both timestamps are in milliseconds since the epoch, and undefined if unknown. */
   readonly lastFetchTimestamp: number | undefined;
+  /** When the replica last had all records of the leader, in milliseconds since the epoch. It is undefined if unknown. */
   readonly lastCaughtUpTimestamp: number | undefined;
 }
 
 /** The result of `Admin.describeMetadataQuorum`. */
 export interface QuorumDescription {
+  /** The node ID of the active controller. */
   readonly leaderId: number;
+  /** The number of the election that the leader has won. It grows with each election. */
   readonly leaderEpoch: number;
+  /** The offset after the last record that a majority of the voters has stored. */
   readonly highWatermark: number;
+  /** The controllers that elect the leader, including the leader itself. */
   readonly voters: readonly QuorumReplica[];
+  /** The nodes that replicate the log without a vote, such as brokers. */
   readonly observers: readonly QuorumReplica[];
+  /** The listeners at which each voter can be reached. */
   readonly nodes: readonly { readonly nodeId: number; readonly endpoints: readonly VoterEndpoint[] }[];
 }
 
 /** Identifies a voter of the metadata quorum. */
 export interface Voter {
+  /** The `node.id` of the controller. */
   readonly nodeId: number;
   /** The `directory.id` from `meta.properties` in the voter's metadata directory. */
   readonly directoryId: Uuid;
@@ -54,6 +66,7 @@ export interface Voter {
 
 /** A controller to add to the voters, with the listeners at which the other nodes reach it. */
 export interface NewVoter extends Voter {
+  /** The controller's listeners. One of them must have the name of the listener that the leader uses. */
   readonly endpoints: readonly VoterEndpoint[];
 }
 

@@ -14,8 +14,11 @@ import { checkResponse, errorIn } from './response-errors.ts';
 
 /** What a quota applies to: a user, a client ID, both together, or an IP address. Null selects the default, which applies to names without a quota. */
 export interface QuotaEntity {
+  /** The name of a principal, without `User:`. Null stands for every user without a quota of their own. */
   readonly user?: string | null | undefined;
+  /** A `client.id`. Null stands for every client ID without a quota of its own. */
   readonly clientId?: string | null | undefined;
+  /** An IP address, which cannot be combined with the other fields. Null stands for every address without a quota of its own. */
   readonly ip?: string | null | undefined;
 }
 
@@ -24,12 +27,15 @@ export type QuotaValues = Readonly<Record<string, number>>;
 
 /** An entity with its quotas, as `Admin.describeQuotas` returns it. */
 export interface DescribedQuota {
+  /** The user, client ID or IP address that the quotas limit. */
   readonly entity: QuotaEntity;
+  /** The limits by Kafka's names, such as `producer_byte_rate` in bytes per second. */
   readonly quotas: QuotaValues;
 }
 
 /** Changes to the quotas of one entity. Quotas that are not named keep their values. */
 export interface QuotaChange {
+  /** The user, client ID or IP address whose quotas change. */
   readonly entity: QuotaEntity;
   /** The new values by quota name. Null deletes a quota. */
   readonly quotas: Readonly<Record<string, number | null>>;

@@ -26,7 +26,9 @@ export interface Reassignment extends TopicPartition {
 export interface OngoingReassignment extends TopicPartition {
   /** All replicas until the reassignment is complete, including those that it adds and removes. */
   readonly replicas: readonly number[];
+  /** The IDs of the brokers that get a replica. */
   readonly addingReplicas: readonly number[];
+  /** The IDs of the brokers that lose their replica when the reassignment is complete. */
   readonly removingReplicas: readonly number[];
 }
 

@@ -18,19 +18,25 @@ export type ScramMechanismName = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
 
 /** What brokers reveal about a SCRAM credential. The salt and the keys stay secret. */
 export interface ScramCredential {
+  /** The SASL mechanism with which the user can log in. */
   readonly mechanism: ScramMechanismName;
+  /** The iteration count with which the password was hashed. */
   readonly iterations: number;
 }
 
 /** A result of `Admin.describeScramCredentials`. */
 export interface ScramUser {
+  /** The name with which the user logs in, without `User:`. */
   readonly user: string;
+  /** One entry for each mechanism for which the user has a password. */
   readonly credentials: readonly ScramCredential[];
 }
 
 /** Sets or deletes the credential of one user for one mechanism. */
 export interface ScramChange {
+  /** The name with which the user logs in, without `User:`. */
   readonly user: string;
+  /** The SASL mechanism that the password is for. A user has a separate password for each. */
   readonly mechanism: ScramMechanismName;
   /** The new password, or null to delete the credential. The client sends only a salted hash of the password. */
   readonly password: string | null;

@@ -25,17 +25,25 @@ import type { DescribeOptions } from './topics.ts';
 
 /** A member of a share group, with the partitions that it fetches from. */
 export interface ShareGroupMember extends DescribedMember {
+  /** The member's `client.rack`, or null if it has none. */
   readonly rackId: string | null;
+  /** The epoch of the assignment that the member has received. */
   readonly epoch: number;
+  /** The names of the topics that the member wants to read. */
   readonly subscribedTopics: readonly string[];
+  /** The partitions that the member fetches from. Other members may fetch from them, too. */
   readonly assignment: readonly TopicPartition[];
 }
 
 /** A result of `Admin.describeShareGroups`. */
 export interface ShareGroupDescription extends DescribedGroup {
+  /** The group epoch, which grows when members, subscriptions or partitions change. */
   readonly epoch: number;
+  /** The group epoch for which the assignment was computed. */
   readonly assignmentEpoch: number;
+  /** The name of the broker's strategy that assigns the partitions, such as `simple`. */
   readonly assignor: string;
+  /** The current members. The list is empty if the group only has offsets. */
   readonly members: readonly ShareGroupMember[];
 }
 
@@ -43,13 +51,17 @@ export interface ShareGroupDescription extends DescribedGroup {
 export interface SharePartitionOffset extends TopicPartition {
   /** The first offset that the group may still be delivered. */
   readonly startOffset: number | null;
+  /** The leader epoch that the group has stored with its start offset. */
   readonly leaderEpoch: number | null;
+  /** How many records the group has yet to finish. It is also null if the broker does not report it. */
   readonly lag: number | null;
 }
 
 /** A result of `Admin.listShareGroupOffsets`. */
 export interface ListedShareGroupOffsets {
+  /** The share group that the offsets belong to. */
   readonly groupId: string;
+  /** The group's progress, with one entry for each partition. */
   readonly offsets: readonly SharePartitionOffset[];
 }
 

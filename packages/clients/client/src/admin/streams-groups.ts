@@ -24,55 +24,81 @@ import type { DescribeOptions } from './topics.ts';
 
 /** A topic that the application creates itself. */
 export interface StreamsInternalTopic {
+  /** The full name of the topic, which begins with the ID of the application. */
   readonly name: string;
+  /** The number of partitions, or 0 if the topology does not demand one. */
   readonly partitions: number;
+  /** The number of replicas of each partition, or 0 for the broker's default. */
   readonly replicationFactor: number;
+  /** The configurations with which the topic is created, by Kafka's names. */
   readonly configs: Readonly<Record<string, string>>;
 }
 
 /** A part of a Streams topology, with the topics that it reads and writes. */
 export interface StreamsSubtopology {
+  /** Identifies the subtopology within its topology. Tasks refer to it. */
   readonly subtopologyId: string;
+  /** The input topics, which the application does not create. */
   readonly sourceTopics: readonly string[];
+  /** The internal topics that this subtopology writes for others to read. */
   readonly repartitionSinkTopics: readonly string[];
+  /** The internal topics that this subtopology reads and others write. */
   readonly repartitionSourceTopics: readonly StreamsInternalTopic[];
+  /** The internal topics from which the state stores of this subtopology are restored. */
   readonly stateChangelogTopics: readonly StreamsInternalTopic[];
 }
 
 /** Tasks of one subtopology. There is one task for each partition number. */
 export interface StreamsTasks {
+  /** The subtopology that the tasks run. */
   readonly subtopologyId: string;
+  /** The partition number of each task. */
   readonly partitions: readonly number[];
 }
 
 /** The tasks that are assigned to a member, by their role. */
 export interface StreamsAssignment {
+  /** The tasks whose records the member processes. */
   readonly activeTasks: readonly StreamsTasks[];
+  /** The tasks whose state the member replicates, so that it can take over after a failure. */
   readonly standbyTasks: readonly StreamsTasks[];
+  /** The tasks whose state the member restores before they move to it. */
   readonly warmupTasks: readonly StreamsTasks[];
 }
 
 /** An offset that a member has reported for the changelogs of one task. */
 export interface StreamsTaskOffset {
+  /** The subtopology that the task runs. */
   readonly subtopologyId: string;
+  /** The partition number of the task. */
   readonly partition: number;
+  /** The sum of the offsets in all changelogs of the task. */
   readonly offset: number;
 }
 
 /** A member of a streams group, which is one stream thread. */
 export interface StreamsGroupMember extends DescribedMember {
+  /** The `group.instance.id` of a static member, or null for a dynamic member. */
   readonly instanceId: string | null;
+  /** The member's `client.rack`, or null if it has none. */
   readonly rackId: string | null;
+  /** The epoch of the assignment that the member has reached. */
   readonly epoch: number;
+  /** The epoch of the topology that the member runs. It is below that of the group if the member is stale. */
   readonly topologyEpoch: number;
   /** The ID of the application instance. Members of the same instance share their state stores. */
   readonly processId: string;
   /** Where other members can query the state; null if that is not configured. */
   readonly userEndpoint: Address | null;
+  /** The member's `client.tag.*` settings, by which standby tasks are spread over racks. */
   readonly clientTags: Readonly<Record<string, string>>;
+  /** How far the member has restored or written the changelogs of each task. */
   readonly taskOffsets: readonly StreamsTaskOffset[];
+  /** Where the changelogs of each task end, as far as the member knows. */
   readonly taskEndOffsets: readonly StreamsTaskOffset[];
+  /** The tasks that the member owns now. */
   readonly assignment: StreamsAssignment;
+  /** The tasks that the member is meant to own once the rebalance is complete. */
   readonly targetAssignment: StreamsAssignment;
   /** Whether the member uses the classic protocol. */
   readonly isClassic: boolean;
@@ -80,10 +106,15 @@ export interface StreamsGroupMember extends DescribedMember {
 
 /** A result of `Admin.describeStreamsGroups`. */
 export interface StreamsGroupDescription extends DescribedGroup {
+  /** The group epoch, which grows when members, the topology or partitions change. */
   readonly epoch: number;
+  /** The group epoch for which the target assignment was computed. */
   readonly assignmentEpoch: number;
+  /** The version of the topology that the group runs. */
   readonly topologyEpoch: number;
+  /** The parts of the topology, each with its own tasks. */
   readonly subtopologies: readonly StreamsSubtopology[];
+  /** The stream threads that are in the group now. */
   readonly members: readonly StreamsGroupMember[];
 }
 

@@ -30,6 +30,7 @@ export type ConfigValues = Readonly<Record<string, string | number | boolean>>;
 
 /** A topic to create. */
 export interface NewTopic {
+  /** Up to 249 characters: ASCII letters, digits, `.`, `_` and `-`. */
   readonly name: string;
   /** The number of partitions. Default: the broker's `num.partitions`. */
   readonly partitions?: number | undefined;
@@ -43,11 +44,15 @@ export interface NewTopic {
 
 /** A result of `Admin.createTopics`. */
 export interface CreatedTopic {
+  /** The name that was requested. */
   readonly name: string;
+  /** The ID that the cluster has given the topic. A later topic with the same name gets another ID. */
   readonly topicId: Uuid;
   /** The number of partitions. This field and the two below are undefined if the principal may not describe the topic's configurations. */
   readonly partitions: number | undefined;
+  /** The number of replicas of each partition. */
   readonly replicationFactor: number | undefined;
+  /** The configurations of the topic, including those that have their defaults. */
   readonly configs: readonly ConfigEntry[] | undefined;
 }
 
@@ -62,6 +67,7 @@ export type TopicReference = string | { readonly topicId: Uuid };
 
 /** A new partition count for a topic. */
 export interface NewPartitions {
+  /** The name of an existing topic. */
   readonly topic: string;
   /** The new number of partitions, including those that exist. */
   readonly total: number;
@@ -71,25 +77,33 @@ export interface NewPartitions {
 
 /** A topic as `Admin.listTopics` lists it. */
 export interface TopicListing {
+  /** The name by which producers and consumers address the topic. */
   readonly name: string;
+  /** The ID that the cluster has given the topic. A later topic with the same name gets another ID. */
   readonly topicId: Uuid;
+  /** Whether the topic belongs to Kafka itself, as `__consumer_offsets` does. */
   readonly isInternal: boolean;
 }
 
 /** The leader and replicas of a partition, as broker IDs. */
 export interface PartitionDescription {
+  /** The number of the partition, which starts at 0. */
   readonly partition: number;
   /** The ID of the leader, or null if the partition has none. */
   readonly leader: number | null;
+  /** The brokers that store the partition, with the preferred leader first. */
   readonly replicas: readonly number[];
+  /** The replicas that have caught up with the leader, including the leader itself. */
   readonly inSyncReplicas: readonly number[];
   /** Replicas that may become leader though they are not in sync. Undefined if the broker does not report them. */
   readonly eligibleLeaderReplicas: readonly number[] | undefined;
+  /** Replicas that were eligible until their brokers shut down uncleanly (KIP-966). Undefined if the broker does not report them. */
   readonly lastKnownEligibleLeaderReplicas: readonly number[] | undefined;
 }
 
 /** A result of `Admin.describeTopics`. Its partitions are sorted by number. */
 export interface TopicDescription extends TopicListing {
+  /** The leader and the replicas of each partition. */
   readonly partitions: readonly PartitionDescription[];
   /** What the principal may do with the topic; undefined unless requested. */
   readonly authorizedOperations: readonly AuthorizedOperation[] | undefined;
@@ -97,6 +111,7 @@ export interface TopicDescription extends TopicListing {
 
 /** Says whether a description includes the operations that the principal may perform. By default, it does not. */
 export interface DescribeOptions {
+  /** Fills `authorizedOperations` in the result. Default: false. */
   readonly includeAuthorizedOperations?: boolean | undefined;
 }
 

@@ -31,6 +31,7 @@ import { requestFromAllBrokers, requestFromCoordinators, requestFromLeaders } fr
 export interface TransactionFilter {
   /** The states to match, such as `Ongoing`. */
   readonly states?: readonly string[] | undefined;
+  /** Matches only the transactions of producers with one of these IDs. */
   readonly producerIds?: readonly number[] | undefined;
   /** Matches only transactions that have been open for longer than this. */
   readonly minDurationMs?: number | undefined;
@@ -40,25 +41,35 @@ export interface TransactionFilter {
 
 /** A transactional ID and the state of its transaction, as `Admin.listTransactions` lists them. */
 export interface TransactionListing {
+  /** The name that the application has given its producer. */
   readonly transactionalId: string;
+  /** The number that the cluster has given the producer. Batches and markers in the log carry it. */
   readonly producerId: number;
+  /** The state of the latest transaction, such as `Ongoing`, `CompleteCommit` or `Empty`. */
   readonly state: string;
+  /** The ID of the broker that manages the transactions of this transactional ID. */
   readonly coordinatorId: number;
 }
 
 /** A result of `Admin.describeTransactions`. */
 export interface TransactionDescription extends TransactionListing {
+  /** The current epoch of the producer ID. Producers with a lower epoch are fenced. */
   readonly producerEpoch: number;
+  /** How long a transaction may stay open before the coordinator aborts it. */
   readonly timeoutMs: number;
   /** When the transaction began, in milliseconds since the epoch. Undefined if no transaction is open. */
   readonly startTimestamp: number | undefined;
+  /** The partitions that belong to the open transaction. */
   readonly partitions: readonly TopicPartition[];
 }
 
 /** What a partition remembers about an idempotent or transactional producer. */
 export interface ActiveProducer {
+  /** The number that the cluster has given the producer. */
   readonly producerId: number;
+  /** The latest epoch of the producer that the partition has seen. */
   readonly producerEpoch: number;
+  /** The sequence number of the producer's last record in this partition, or -1 if there is none. */
   readonly lastSequence: number;
   /** The timestamp of the producer's last batch, in milliseconds since the epoch. */
   readonly lastTimestamp: number;
@@ -70,12 +81,15 @@ export interface ActiveProducer {
 
 /** A result of `Admin.describeProducers`. */
 export interface PartitionProducers extends TopicPartition {
+  /** The idempotent and transactional producers whose state has not expired yet. */
   readonly producers: readonly ActiveProducer[];
 }
 
 /** A result of `Admin.fenceProducers`. */
 export interface FencedProducer {
+  /** The transactional ID whose producers were fenced. */
   readonly transactionalId: string;
+  /** The producer ID that now belongs to the transactional ID. */
   readonly producerId: number;
   /** Producers with a lower epoch are fenced. */
   readonly producerEpoch: number;
@@ -83,8 +97,11 @@ export interface FencedProducer {
 
 /** A transaction that is still open in one partition, though its coordinator has ended or forgotten it. See `describeProducers`. */
 export interface HangingTransaction extends TopicPartition {
+  /** The `producerId` that `describeProducers` has returned for the open transaction. */
   readonly producerId: number;
+  /** The `producerEpoch` that `describeProducers` has returned. The broker refuses a stale epoch. */
   readonly producerEpoch: number;
+  /** The `coordinatorEpoch` that `describeProducers` has returned. The broker refuses a stale epoch. */
   readonly coordinatorEpoch: number;
 }
 

@@ -37,7 +37,9 @@ export interface Endpoint {
 export interface Surroundings {
   /** Opens connections. If this is set, `tls` is ignored. */
   readonly dialer?: Dialer | undefined;
+  /** Supplies the time and the timers, so that a simulation can replace them. Default: the system's clock. */
   readonly clock?: Clock | undefined;
+  /** Supplies random numbers, such as the jitter of retries. Default: the system's generator. */
   readonly random?: Random | undefined;
   /** Receives the logs of the clients. By default, nothing is logged. */
   readonly logger?: Logger | undefined;

@@ -9,7 +9,9 @@ import { bearerClient, plainClient, type SaslClient, scramClient, scramMechanism
 
 /** A file with certificates and keys, as Java clients use it. */
 export interface StoreOptions {
+  /** The path of the file, absolute or relative to the working directory. */
   readonly path: string;
+  /** The password that protects the file, as in `ssl.keystore.password`. */
   readonly password?: string | undefined;
   /** The format of the file. By default, JKS and PKCS12 are recognized from the content. */
   readonly type?: 'JKS' | 'PKCS12' | 'PEM' | undefined;
@@ -21,7 +23,9 @@ export interface TlsOptions {
   readonly ca?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
   /** The client's certificate chain, for brokers that require one. */
   readonly cert?: string | Uint8Array | undefined;
+  /** The private key that belongs to `cert`, in PEM. */
   readonly key?: string | Uint8Array | undefined;
+  /** The password of an encrypted private key. */
   readonly passphrase?: string | undefined;
   /** The client's keys and certificate chains, instead of `cert` and `key`. Set `passphrase` if the keys have a different password than the store. */
   readonly keyStore?: StoreOptions | undefined;
@@ -33,13 +37,17 @@ export interface TlsOptions {
 
 /** Logs in with a user name and a password. */
 export interface PasswordLogin {
+  /** PLAIN sends the password itself, so use it only with TLS. SCRAM proves the password without sending it. */
   readonly mechanism: 'PLAIN' | 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
+  /** The name of the user, without `User:`. */
   readonly username: string;
+  /** The password in clear text, also for SCRAM. */
   readonly password: string;
 }
 
 /** Logs in as the owner of a delegation token, which `Admin.createDelegationToken` returns. */
 export interface DelegationTokenLogin {
+  /** Tokens log in by SCRAM. Choose a mechanism that the listener has enabled. */
   readonly mechanism: 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
   /** `hmac` may be in base64. */
   readonly delegationToken: { readonly tokenId: string; readonly hmac: Uint8Array | string };
@@ -47,6 +55,7 @@ export interface DelegationTokenLogin {
 
 /** Logs in with OAuth bearer tokens that the application supplies. */
 export interface TokenLogin {
+  /** Sends the token itself, so use it only with TLS. */
   readonly mechanism: 'OAUTHBEARER';
   /** Returns a valid token. Called for each connection, and again before the session of a connection expires. */
   readonly token: () => Promise<string>;
@@ -54,11 +63,15 @@ export interface TokenLogin {
 
 /** Logs in with OAuth client credentials. The client requests tokens from the identity provider, and replaces them before they expire. */
 export interface ClientCredentialsLogin {
+  /** Sends the token itself, so use it only with TLS. */
   readonly mechanism: 'OAUTHBEARER';
   /** The URL of the token endpoint. */
   readonly tokenEndpoint: string;
+  /** The ID of the application at the identity provider. It is unrelated to Kafka's `client.id`. */
   readonly clientId: string;
+  /** The secret that the identity provider has issued for `clientId`. */
   readonly clientSecret: string;
+  /** The scopes to request, separated by spaces. By default, the provider decides. */
   readonly scope?: string | undefined;
 }
 
@@ -67,6 +80,7 @@ export interface ClientCredentialsLogin {
  * `java.security.krb5.conf` in `KAFKA_OPTS`.
  */
 export interface KerberosOptions {
+  /** SASL's name for Kerberos. */
   readonly mechanism: 'GSSAPI';
   /** The path of the keytab. */
   readonly keytab: string;

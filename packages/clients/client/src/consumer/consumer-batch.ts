@@ -120,26 +120,32 @@ export class ConsumerBatch<Key = Buffer, Value = Buffer> implements Iterable<Con
     return this.#records.at(-1)!.next;
   }
 
+  /** The name of the topic that all records of the batch come from. */
   get topic(): string {
     return this.#records[0]!.topic;
   }
 
+  /** The number of the partition that all records of the batch come from. */
   get partition(): number {
     return this.#records[0]!.partition;
   }
 
+  /** The offset of the first record. */
   get firstOffset(): number {
     return this.#records[0]!.offset;
   }
 
+  /** The offset of the last record. Offsets may have gaps, so use `length` to count the records. */
   get lastOffset(): number {
     return this.#records.at(-1)!.offset;
   }
 
+  /** The number of records. */
   get length(): number {
     return this.#records.length;
   }
 
+  /** Iterates over the records in the order of their offsets. */
   [Symbol.iterator](): Iterator<ConsumerRecord<Key, Value>> {
     return this.#records[Symbol.iterator]();
   }

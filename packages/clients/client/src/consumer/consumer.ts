@@ -241,6 +241,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
     return this.#supply.close(timeoutMs, callersOf(Consumer.prototype.close));
   }
 
+  /** Calls `close` at the end of a block with `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

@@ -14,8 +14,11 @@ export type RecordHeaders = Readonly<Record<string, HeaderValue>> | readonly (re
 
 /** The name of a topic with the types of its keys and values; see `Kafka.topic`. */
 export interface Topic<Key, Value> {
+  /** The name of the topic in the cluster. */
   readonly name: string;
+  /** Converts the keys to bytes and back. */
   readonly key: Serializer<Key> & Deserializer<Key>;
+  /** Converts the values to bytes and back. */
   readonly value: Serializer<Value> & Deserializer<Value>;
 }
 
@@ -24,6 +27,7 @@ interface RecordFields<Key, Value> {
   readonly key?: Key | null | undefined;
   /** Null deletes the key from a compacted topic. */
   readonly value: Value | null;
+  /** Metadata that travels with the record, such as the ID of a trace. Default: none. */
   readonly headers?: RecordHeaders | undefined;
   /** The partition to write to. By default, the hash of the key selects it; records without a key are spread over all partitions. */
   readonly partition?: number | undefined;
@@ -33,11 +37,13 @@ interface RecordFields<Key, Value> {
 
 /** A record for `send` or `write`, which the producer's own serializers encode. */
 export interface ProducerRecord<Key, Value> extends RecordFields<Key, Value> {
+  /** The name of the topic to write to. */
   readonly topic: string;
 }
 
 /** A record for a topic from `Kafka.topic`, whose serializers replace those of the producer. */
 export interface TopicRecord<Key, Value> extends RecordFields<Key, Value> {
+  /** The topic to write to, as `Kafka.topic` has returned it. */
   readonly topic: Topic<Key, Value>;
 }
 
@@ -54,10 +60,13 @@ export interface SendOptions {
 
 /** Where a record was written. */
 export interface RecordMetadata {
+  /** The name of the topic that stores the record. */
   readonly topic: string;
+  /** The partition that the record named, or that the producer has chosen for it. */
   readonly partition: number;
   /** The record's offset. It is -1 with acks=0, and for a duplicate whose offset the broker no longer remembers. */
   readonly offset: number;
+  /** The record's timestamp, in milliseconds since the epoch. It is the broker's time if the topic uses LogAppendTime. */
   readonly timestamp: number;
 }
 

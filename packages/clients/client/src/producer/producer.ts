@@ -103,7 +103,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
 
   /** Writes one record. Errors: ClientError if it was not written, or if that is unknown (TIMEOUT); the reason of the signal. */
   send(record: ProducerRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata>;
+  /** Writes one record with the serializers of a topic from `Kafka.topic`. Errors: the same as with a topic name. */
   send<K, V>(record: TopicRecord<K, V>, options?: SendOptions): Promise<RecordMetadata>;
+  /** Writes one record with the serializers of a topic from `Kafka.topic`. Errors: the same as with a topic name. */
   send(
     record: ProducerRecord<Key, Value> | TopicRecord<unknown, unknown>,
     options?: SendOptions,
@@ -139,7 +141,9 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
    * Errors: ClientError if the record is invalid, or if `bufferMemory` is full because the result was ignored.
    */
   write(record: ProducerRecord<Key, Value>): boolean;
+  /** Writes one record with the serializers of a topic from `Kafka.topic`, without a promise. Result and errors are the same as with a topic name. */
   write<K, V>(record: TopicRecord<K, V>): boolean;
+  /** Writes one record with the serializers of a topic from `Kafka.topic`, without a promise. Result and errors are the same as with a topic name. */
   write(record: ProducerRecord<Key, Value> | TopicRecord<unknown, unknown>): boolean {
     try {
       checkRecord(record);
@@ -217,6 +221,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     return this.#context.clientInstanceId({ timeoutMs, signal });
   }
 
+  /** Calls `close` at the end of a block with `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

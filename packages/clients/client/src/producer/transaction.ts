@@ -5,21 +5,27 @@ import type { ProducerRecord, RecordMetadata, SendOptions, TopicRecord, WrittenR
 
 /** The member of a consumer group that has read the input of a transaction. Brokers refuse the offsets of members that were replaced. */
 export interface GroupMetadata {
+  /** The group for which the offsets are committed. */
   readonly groupId: string;
+  /** The ID that the coordinator has given the member. Without it, brokers cannot refuse a member that was replaced. */
   readonly memberId?: string | undefined;
   /** The generation, or the epoch of the member. */
   readonly generationId?: number | undefined;
+  /** The `group.instance.id` of a static member. */
   readonly groupInstanceId?: string | null | undefined;
 }
 
 /** The offset to commit for one partition. */
 export interface OffsetToCommit {
+  /** The name of the topic that was read. */
   readonly topic: string;
+  /** The number of the partition that was read. */
   readonly partition: number;
   /** The offset of the next record to read. */
   readonly offset: number;
   /** The leader epoch of the last record that was read. */
   readonly leaderEpoch?: number | undefined;
+  /** Any text to store with the offset. Brokers limit it by `offset.metadata.max.bytes`. */
   readonly metadata?: string | undefined;
 }
 
@@ -44,9 +50,11 @@ export interface OpenTransaction<Key, Value> extends Transaction<Key, Value> {
 export interface Transaction<Key, Value> {
   /** Writes one record as part of the transaction; see `Producer.send`. */
   send(record: ProducerRecord<Key, Value>, options?: SendOptions): Promise<RecordMetadata>;
+  /** Writes one record as part of the transaction, with the serializers of a topic from `Kafka.topic`. */
   send<K, V>(record: TopicRecord<K, V>, options?: SendOptions): Promise<RecordMetadata>;
   /** Writes one record as part of the transaction, without a promise; see `Producer.write`. */
   write(record: ProducerRecord<Key, Value>): boolean;
+  /** Writes one record as part of the transaction, without a promise, and with the serializers of a topic from `Kafka.topic`. */
   write<K, V>(record: TopicRecord<K, V>): boolean;
   /** @internal See `Producer.sendTogether`. */
   sendTogether(records: readonly ProducerRecord<Key, Value>[], timeoutMs?: number): Promise<WrittenRecords[]>;

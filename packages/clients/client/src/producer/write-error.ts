@@ -7,9 +7,13 @@ import type { SettledBatch } from '../core/producer/sender.ts';
 
 /** The failed records of one batch. */
 export class FailedWrites {
+  /** The name of the topic that the records were meant for. */
   readonly topic: string;
+  /** The number of the partition that the records were meant for. */
   readonly partition: number;
+  /** Why the batch has failed. */
   readonly error: ClientError;
+  /** How many records of `write` the batch contained. Records of `send` do not count. */
   readonly count: number;
   readonly #settled: SettledBatch;
 
@@ -39,6 +43,7 @@ export class FailedWrites {
 export class WriteError extends ClientError {
   readonly #failures: readonly FailedWrites[];
 
+  /** Takes the code from the first of `failures`, which must not be empty. `unlisted` counts the failed records of further batches. */
   constructor(failures: readonly FailedWrites[], unlisted: number) {
     const [{ error }] = failures as [FailedWrites];
     const count = failures.reduce((sum, failure) => sum + failure.count, unlisted);

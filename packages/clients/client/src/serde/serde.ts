@@ -6,7 +6,9 @@
 
 /** Tells a serde the topic of the record, and whether it is handling the key or the value. */
 export interface SerdeContext {
+  /** The name of the topic that the record is written to or was read from. */
   readonly topic: string;
+  /** True for the record's key, false for its value. */
   readonly isKey: boolean;
 }
 
@@ -15,7 +17,9 @@ export type Serialized = string | Uint8Array | null;
 
 /** The result of a serializer that also adds headers to the record. `field` is the serialized key or value. */
 export interface SerializedWithHeaders {
+  /** The serialized key or value. A string is encoded as UTF-8. */
   readonly field: string | Uint8Array;
+  /** The headers to add to those of the record, such as the ID of a schema. */
   readonly headers: readonly { readonly key: string; readonly value: Uint8Array }[];
 }
 

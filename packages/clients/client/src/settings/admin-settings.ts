@@ -6,6 +6,9 @@ import type { OptionsOf } from './setting.ts';
 
 const { defaultApiTimeoutMs } = consumerSettings;
 
-export const adminSettings = { defaultApiTimeoutMs };
+export const adminSettings = {
+  /** How long a call may take, including its retries, unless it has its own `timeoutMs`. */
+  defaultApiTimeoutMs,
+};
 
 export type AdminOptions = OptionsOf<typeof adminSettings>;

@@ -9,14 +9,23 @@ const { groupId, clientRack, fetchMinBytes, fetchMaxBytes, fetchMaxWaitMs, check
 const { allowAutoTopicCreation, maxPollIntervalMs } = consumerSettings;
 
 export const shareConsumerSettings = {
+  /** The share group to join. */
   groupId,
+  /** The rack of this consumer, which it reports to the group's coordinator. */
   clientRack,
+  /** How many bytes a broker collects before it responds to a fetch, for at most `fetchMaxWaitMs`. */
   fetchMinBytes,
+  /** How many bytes a fetch returns, unless the first batch is larger. */
   fetchMaxBytes,
+  /** How long a broker may wait for `fetchMinBytes`. */
   fetchMaxWaitMs,
+  /** Whether the checksum of each batch is verified. */
   checkCrcs,
+  /** How many records a fetch asks for. Brokers may exceed it to complete a batch. */
   maxPollRecords,
+  /** Whether brokers may create a topic when this consumer subscribes to it. */
   allowAutoTopicCreation,
+  /** How long the application may work on a record before the consumer reports a stall. */
   maxPollIntervalMs,
 };
 

@@ -9,6 +9,7 @@ import type { AnyShareRecord, ShareSession } from '../core/share/share-session.t
 
 /** Records of a partition whose outcome a broker has received. */
 export interface AcknowledgedRecords extends TopicPartition {
+  /** The offset of each acknowledged record. */
   readonly offsets: readonly number[];
   /** The error code if the broker rejected the acknowledgements. The records will then be delivered again. */
   readonly error: string | undefined;

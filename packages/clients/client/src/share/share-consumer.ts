@@ -19,7 +19,9 @@ import { DEFAULT_API_TIMEOUT_MS, type ShareConfig, ShareSupply } from './share-s
 
 /** The options of `Kafka.shareConsumer()`. */
 export interface ShareConsumerOptions<Key = Buffer, Value = Buffer> extends SettingOptions, ConnectionOptions {
+  /** The share group to join. Its members share the records of each partition. */
   readonly groupId: string;
+  /** The names of the topics to read. */
   readonly topics: string | readonly string[];
   /** The deserializer for keys. By default, keys are buffers. */
   readonly key?: Deserializer<Key> | undefined;
@@ -158,6 +160,7 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
     return this.#supply.close(timeoutMs, callersOf(ShareConsumer.prototype.close));
   }
 
+  /** Calls `close` at the end of a block with `await using`. */
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }

@@ -12,6 +12,7 @@ export interface ClientMetric {
   readonly name: string;
   /** Counters only grow. */
   readonly type: 'counter' | 'gauge';
+  /** The value at the time of the call, in the unit of Java's metric with this name. */
   readonly value: number;
   /** Labels that distinguish metrics with the same name, such as `node_id`. */
   readonly attributes: Readonly<Record<string, string>>;
@@ -19,6 +20,7 @@ export interface ClientMetric {
 
 /** A metric of the application, which brokers can request like those of the client. */
 export interface ApplicationMetric extends Pick<ClientMetric, 'name' | 'type'> {
+  /** Labels that distinguish metrics with the same name. Default: none. */
   readonly attributes?: ClientMetric['attributes'] | undefined;
   /** Returns the current value; NaN while there is none. */
   readonly read: () => number;

@@ -32,16 +32,20 @@ interface SpanOptions {
 
 /** The part of the module `@opentelemetry/api` that is used here. */
 export interface OpenTelemetryApi {
+  /** The context without a span, from which new traces start. */
   readonly ROOT_CONTEXT: ApiContext;
+  /** Starts spans, and stores them in contexts. */
   readonly trace: {
     getTracer(name: string): { startSpan(name: string, options: SpanOptions, context: ApiContext): ApiSpan };
     setSpan(context: ApiContext, span: never): ApiContext;
     getSpanContext(context: ApiContext): object | undefined;
   };
+  /** Reads the active context, and runs functions in another one. */
   readonly context: {
     active(): ApiContext;
     with(context: ApiContext, work: () => unknown): unknown;
   };
+  /** Writes contexts to the headers of records, and reads them from there. */
   readonly propagation: {
     fields(): string[];
     inject(context: ApiContext, carrier: Record<string, string>): void;

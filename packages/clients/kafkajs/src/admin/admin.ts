@@ -25,6 +25,7 @@ import { createPartitions, createTopics, deleteTopics, fetchTopicMetadata, type 
 
 /** The options of `kafka.admin()`. */
 export interface AdminConfig {
+  /** How failed calls are retried. Its fields override those of the option `retry` of `Kafka`. */
   retry?: RetryOptions | undefined;
 }
 
@@ -34,22 +35,39 @@ const EVENTS = { CONNECT: 'admin.connect', DISCONNECT: 'admin.disconnect', ...ne
 export type AdminEvents = typeof EVENTS;
 
 const CALLS = {
+  /** Creates topics. Returns false if some already existed, and there was no other failure. */
   createTopics,
+  /** Raises the number of partitions of each topic to its `count`. */
   createPartitions,
+  /** Deletes topics with all their messages. */
   deleteTopics,
+  /** Returns the first offset (`low`) and the end offset (`high` and `offset`) of each partition of a topic. */
   fetchTopicOffsets,
+  /** Returns the first offset at or after the timestamp in each partition, or the end offset if there is no such message. */
   fetchTopicOffsetsByTimestamp,
+  /** Returns the offsets that a group has committed, or '-1' where it has none. Without `topics`, it lists all topics with offsets. */
   fetchOffsets,
+  /** Commits offsets for a group. Errors: KafkaJSNonRetriableError while the group has members. */
   setOffsets,
+  /** Makes the group start at the end of a topic, or at its beginning with `earliest`. */
   resetOffsets,
+  /** Deletes the records before the given offsets; -1 stands for the end. Errors: KafkaJSDeleteTopicRecordsError. */
   deleteTopicRecords,
+  /** Returns the configurations of topics or brokers, with the source of each value. */
   describeConfigs,
+  /** Replaces all configurations of the resources. Those that are not named return to their defaults. */
   alterConfigs,
+  /** Creates ACLs, and resolves with true. They take effect only in clusters that have an authorizer. */
   createAcls,
+  /** Returns the ACLs that match the filter, grouped by resource. */
   describeAcls,
+  /** Deletes the ACLs that match one of the filters, and returns them. */
   deleteAcls,
+  /** Starts to move partitions to other brokers. Errors: KafkaJSAggregateError, with one error for each partition that has failed. */
   alterPartitionReassignments,
+  /** Returns the reassignments in progress. `topics` limits the result to these partitions. */
   listPartitionReassignments,
+  /** Deletes groups. Errors: KafkaJSDeleteGroupsError, which lists the groups that could not be deleted. */
   deleteGroups,
 };
 
@@ -69,7 +87,9 @@ export interface ClusterDescription {
 
 /** The admin client, with the calls of kafkajs. Create it with `kafka.admin()`. */
 export interface Admin extends Calls {
+  /** Checks that a broker can be reached, with retries, and emits CONNECT. */
   connect(): Promise<void>;
+  /** Closes the connections, and emits DISCONNECT. */
   disconnect(): Promise<void>;
   /** Returns the names of all topics, including internal topics. */
   listTopics(): Promise<string[]>;
@@ -77,11 +97,15 @@ export interface Admin extends Calls {
   fetchTopicMetadata(options?: { topics?: string[] }): Promise<{ topics: ITopicMetadata[] }>;
   /** Returns the brokers, the controller and the ID of the cluster. */
   describeCluster(): Promise<ClusterDescription>;
+  /** Returns the groups of all brokers, each with its protocol type. */
   listGroups(): Promise<{ groups: GroupOverview[] }>;
   /** Returns the state and the members of groups with the classic protocol. */
   describeGroups(groupIds: string[]): Promise<GroupDescriptions>;
+  /** The names of the events for `on`. */
   readonly events: AdminEvents;
+  /** Adds a listener for one of the `events`, and returns a function that removes it. */
   on: On<AdminEvents>;
+  /** Returns the logger of this admin client. */
   logger(): Logger;
 }
 

@@ -27,7 +27,9 @@ export type Assignment = { [topic: string]: number[] };
 
 /** Encodes and decodes the data that members of a group exchange. */
 export interface ISerializer<Value> {
+  /** Returns the bytes that the coordinator passes between the members. */
   encode(value: Value): Buffer;
+  /** Reads what `encode` has written. It may return null for an empty buffer. */
   decode(buffer: Buffer): Value | null;
 }
 

@@ -28,7 +28,9 @@ export interface GroupState {
 export interface Assigner {
   name: string;
   version: number;
+  /** Returns the encoded assignment of each member. It is called on the group's leader in each rebalance. */
   assign(group: { members: GroupMember[]; topics: string[] }): Promise<GroupMemberAssignment[]>;
+  /** Returns the assigner's name and this member's encoded subscription. It is called when the member joins. */
   protocol(subscription: { topics: string[] }): GroupState;
 }
 

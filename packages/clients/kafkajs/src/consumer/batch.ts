@@ -27,7 +27,9 @@ export interface Batch {
   partition: number;
   highWatermark: string;
   messages: KafkaMessage[];
+  /** Returns true if `messages` is empty. */
   isEmpty(): boolean;
+  /** Returns the offset at which the batch begins. */
   firstOffset(): string | null;
   /** The last offset of the batch, including transaction markers and aborted records after the last message. */
   lastOffset(): string;

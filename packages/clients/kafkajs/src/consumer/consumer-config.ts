@@ -9,6 +9,7 @@ import type { Batch, KafkaMessage } from './batch.ts';
 
 /** The options of `kafka.consumer()`. */
 export interface ConsumerConfig {
+  /** The consumer group to join. Its members divide the partitions among themselves, and share the committed offsets. */
   groupId: string;
   /**
    * The group protocol. With `consumer`, the broker assigns the partitions, and a rebalance interrupts only those that move (KIP-848); this needs Kafka 4.0 or
@@ -25,16 +26,23 @@ export interface ConsumerConfig {
   rebalanceTimeout?: number | undefined;
   /** The time between heartbeats, in milliseconds. Default: 3000. Only for the protocol `classic`; otherwise the broker decides. */
   heartbeatInterval?: number | undefined;
+  /** How many bytes a fetch returns for one partition, unless the first batch is larger. Default: 1 MiB. */
   maxBytesPerPartition?: number | undefined;
+  /** How many bytes a broker collects before it responds to a fetch, for at most `maxWaitTimeInMs`. Default: 1. */
   minBytes?: number | undefined;
+  /** How many bytes a fetch returns for all partitions, unless the first batch is larger. Default: 10 MiB. */
   maxBytes?: number | undefined;
   /** How many milliseconds a broker may wait for `minBytes`. Default: 500, where kafkajs has 5000. */
   maxWaitTimeInMs?: number | undefined;
+  /** How failed calls and handlers are retried. Its fields override those of the option `retry` of `Kafka`. */
   retry?: RetryOptions | undefined;
+  /** Whether brokers may create a missing topic when the consumer subscribes to it. Default: true. */
   allowAutoTopicCreation?: boolean | undefined;
   /** Ignored, because the consumer has at most one fetch in flight per broker. */
   maxInFlightRequests?: number | undefined;
+  /** Whether the messages of open and aborted transactions are read, too. Default: false. */
   readUncommitted?: boolean | undefined;
+  /** The rack of this consumer, so that brokers can direct it to a replica nearby (KIP-392). */
   rackId?: string | undefined;
 }
 
@@ -59,7 +67,9 @@ export interface EachBatchPayload {
   batch: Batch;
   /** Marks the messages up to and including this offset as processed. */
   resolveOffset(offset: string): void;
+  /** Reports that the handler is alive; heartbeats themselves are sent in the background. Rejects if the partition is going to another member. */
   heartbeat(): Promise<void>;
+  /** Pauses the batch's partition, and returns a function that resumes it. */
   pause(): () => void;
   /** Commits the given offsets. Without them, commits the resolved offsets if `autoCommitInterval` or `autoCommitThreshold` is reached. */
   commitOffsetsIfNecessary(offsets?: Offsets): Promise<void>;
@@ -99,6 +109,8 @@ export interface ConsumerRunConfig {
   eachBatchAutoResolve?: boolean;
   /** How many partitions are processed at the same time. Default: 1. */
   partitionsConsumedConcurrently?: number;
+  /** Called for each batch of a partition. If it throws, the messages that it has not resolved are delivered again. */
   eachBatch?: EachBatchHandler;
+  /** Called for each message, in the order of its partition. If it throws, the message is delivered again. */
   eachMessage?: EachMessageHandler;
 }

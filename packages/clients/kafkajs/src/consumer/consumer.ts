@@ -50,8 +50,11 @@ export interface Consumer {
   paused(): TopicPartitions[];
   /** Continues with topics or partitions that were paused. */
   resume(topics: TopicSelection[]): void;
+  /** The names of the events for `on`. */
   readonly events: ConsumerEvents;
+  /** Adds a listener for one of the `events`, and returns a function that removes it. */
   on: On<ConsumerEvents>;
+  /** Returns the logger of this consumer. */
   logger(): Logger;
 }
 

@@ -29,16 +29,21 @@ import {
 
 /** The options of `kafka.producer()`. */
 export interface ProducerConfig {
+  /** Creates the function that chooses the partition of each message. Default: `Partitioners.DefaultPartitioner`. */
   createPartitioner?: ICustomPartitioner | undefined;
+  /** How failed sends are retried. Its fields override those of the option `retry` of `Kafka`. */
   retry?: RetryOptions | undefined;
   /** How long metadata is cached, in milliseconds. Default: 300000. */
   metadataMaxAge?: number | undefined;
+  /** Whether brokers may create a missing topic when the producer sends to it. Default: true. */
   allowAutoTopicCreation?: boolean | undefined;
   /** If true, sends must have `acks: -1`. Such sends are idempotent anyway, so retries never duplicate their messages. */
   idempotent?: boolean | undefined;
+  /** Enables `transaction()`. A producer with this ID fences all earlier ones with the same ID. */
   transactionalId?: string | undefined;
   /** How long a transaction may stay open, in milliseconds. Default: 60000. */
   transactionTimeout?: number | undefined;
+  /** How many requests may be in flight to one broker. The default is 5, and higher values count as 5. */
   maxInFlightRequests?: number | undefined;
 }
 
@@ -53,14 +58,19 @@ export type ProducerEvents = typeof EVENTS;
 
 /** A producer, with the calls of kafkajs. Create it with `kafka.producer()`, and call `connect` before sending. */
 export interface Producer extends Sender {
+  /** Checks that a broker can be reached, with retries. Sends fail until this has been called. */
   connect(): Promise<void>;
   /** Waits for the calls of `send` so far, and aborts an open transaction. */
   disconnect(): Promise<void>;
+  /** Returns the option `idempotent`. */
   isIdempotent(): boolean;
+  /** The names of the events for `on`. */
   readonly events: ProducerEvents;
+  /** Adds a listener for one of the `events`, and returns a function that removes it. */
   on: On<ProducerEvents>;
   /** Begins a transaction. Errors: KafkaJSNonRetriableError without a `transactionalId`, or while another transaction is open. */
   transaction(): Promise<Transaction>;
+  /** Returns the logger of this producer. */
   logger(): Logger;
 }
 

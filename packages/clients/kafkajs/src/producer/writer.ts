@@ -22,6 +22,7 @@ export interface SendOptions {
   acks?: number;
   /** Milliseconds that the broker may wait for the acknowledgements. */
   timeout?: number;
+  /** The codec of the batches, from `CompressionTypes`. Default: none. */
   compression?: CompressionTypes;
 }
 

@@ -24,12 +24,14 @@ const ADVICE: Readonly<Record<string, string>> = {
 
 /** A call to a schema registry has failed. `code` says why, such as SUBJECT_NOT_FOUND, INCOMPATIBLE_SCHEMA or REGISTRY_UNAVAILABLE. */
 export class RegistryError extends KafkaError {
+  /** Identifies the class in logs. Use `code` to distinguish failures. */
   override readonly name = 'RegistryError';
   /** The HTTP status; undefined if there was no response. */
   readonly status: number | undefined;
   /** The registry's own number for the error, such as 40401. */
   readonly errorCode: number | undefined;
 
+  /** Derives `code` from the registry's `errorCode` or the HTTP status, unless `details` name one. `call` and `reason` form the message. */
   constructor(
     call: string,
     reason: string,

@@ -16,6 +16,7 @@ export interface RegistryHttpOptions {
   readonly auth?: PasswordAuth | TokenAuth | undefined;
   /** The certificates of a private authority, and this client's own certificate. */
   readonly tls?: TlsFiles | undefined;
+  /** Further HTTP headers for every request, by name. */
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** How long to wait for each response, in milliseconds. Default: 30000. */
   readonly timeoutMs?: number | undefined;
@@ -27,7 +28,9 @@ export interface RegistryHttpOptions {
 
 /** Credentials for HTTP Basic authentication. */
 export interface PasswordAuth {
+  /** The name of the user, or the API key of a hosted registry. */
   readonly username: string;
+  /** The password, or the API secret. It is only encrypted if the URL begins with `https`. */
   readonly password: string;
 }
 

@@ -23,9 +23,11 @@ export interface SchemaRegistryOptions extends RegistryHttpOptions {
 
 /** The text of a schema, with its type and the schemas that it refers to. */
 export interface SchemaDefinition {
+  /** The source text: JSON for Avro and JSON Schema, and the content of a .proto file for Protobuf. */
   readonly schema: string;
   /** The language of the schema. Default: AVRO. */
   readonly schemaType?: SchemaType | undefined;
+  /** The registered schemas that this one imports, each with its name in this schema, its subject and its version. */
   readonly references?: readonly SchemaReference[] | undefined;
   /** The subject whose context applies to references that name no context. By default, they are in the default context. */
   readonly subject?: string | undefined;
@@ -33,9 +35,11 @@ export interface SchemaDefinition {
 
 /** A schema with the ID that the registry has given it. */
 export interface RegisteredSchema extends SchemaDefinition {
+  /** The number by which records name this schema. It is unique within a context of the registry. */
   readonly id: number;
   /** The ID that is the same in all contexts and registries. Registries report it since release 8. */
   readonly guid?: string | undefined;
+  /** The version within the subject, which starts at 1. It is undefined if the registry has not reported it. */
   readonly version?: number | undefined;
 }
 
@@ -51,7 +55,9 @@ export type CompatibilityLevel =
 
 /** The result of `checkCompatibility`. `messages` explain why a schema is incompatible. */
 export interface Compatibility {
+  /** Whether the schema meets the compatibility level of the subject. */
   readonly isCompatible: boolean;
+  /** The registry's description of each incompatibility. */
   readonly messages: readonly string[];
 }
 
@@ -73,6 +79,7 @@ export class SchemaRegistry {
   /** The results of `register` and `lookUp`, keyed by the path and body of the request. */
   readonly #registered: LoadingCache<string, RegisteredSchema>;
 
+  /** Creates a client with empty caches. It sends no request yet. */
   constructor(options: SchemaRegistryOptions) {
     const { cacheSize = 1000, latestTtlMs = Number.POSITIVE_INFINITY } = options;
     this.#http = new RegistryHttp(options);

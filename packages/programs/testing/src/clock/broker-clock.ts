@@ -1,5 +1,6 @@
 import type { Duration } from './duration.ts';
 
+/** The options of `clock.advance()`. */
 export interface AdvanceOptions {
   /**
    * Whether group members with a working connection stay in their groups, as if they had sent heartbeats. If false, all members are removed and must

@@ -9,6 +9,7 @@ import { describeGroup, describeMissingGroup, type Group, readGroups } from './g
 import type { LocalBrokers } from './local-brokers.ts';
 import { type WaitOptions, waitFor } from './waiting.ts';
 
+/** The options of `untilGroupStable()`. */
 export interface GroupStableOptions extends WaitOptions {
   /** Also waits until the group has exactly this number of members. */
   readonly members?: number;

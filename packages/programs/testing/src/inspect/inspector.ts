@@ -14,12 +14,14 @@ import type { StoredMessage } from './stored-message.ts';
 import { TopicReader } from './topic-reader.ts';
 import { type WaitOptions, waitFor } from './waiting.ts';
 
+/** The options of `messages()`. */
 export interface MessagesOptions extends WaitOptions {
-  /** Default: `read_committed`, as most clients. */
+  /** With `read_uncommitted`, the result includes the messages of open and aborted transactions. Default: `read_committed`. */
   readonly isolationLevel?: IsolationLevel;
 }
 
 type GivenMessage = string | Uint8Array | NewMessage;
+/** What `produce()` takes: one message or a list. A string or bytes stand for a message with this value. */
 export type GivenMessages = GivenMessage | readonly GivenMessage[];
 
 /** What a test can see and do in a broker or cluster without a client. */

@@ -21,7 +21,9 @@ import { type WaitOptions, waitFor } from './waiting.ts';
 
 /** Where a message was stored. */
 export interface MessagePosition {
+  /** The number of the partition, which starts at 0. */
   readonly partition: number;
+  /** The message's place in its partition, which starts at 0. */
   readonly offset: number;
 }
 

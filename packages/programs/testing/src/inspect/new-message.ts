@@ -6,14 +6,17 @@ import type { SimpleRecord } from '@skarab/records';
 /** Text and bytes are stored as they are; `null` is a tombstone; everything else becomes JSON. */
 export type NewValue = string | Uint8Array | number | boolean | object | null;
 
+/** A message for `produce()`. */
 export interface NewMessage {
+  /** Text and bytes are stored as they are, null is a tombstone, and any other value becomes JSON. */
   readonly value: NewValue;
   /** Messages with the same key go to the same partition. Default: no key. */
   readonly key?: string | Uint8Array | null;
+  /** The values of the headers by their names. Default: no headers. */
   readonly headers?: Readonly<Record<string, string | Uint8Array | null>>;
-  /** Default: the partition that Kafka's Java producer selects for the key. */
+  /** The number of the partition. Default: the partition that Kafka's Java producer selects for the key. */
   readonly partition?: number;
-  /** Default: now. */
+  /** A date, milliseconds since the epoch, or a text that `new Date()` can read. Default: now. */
   readonly timestamp?: Date | number | string;
 }
 

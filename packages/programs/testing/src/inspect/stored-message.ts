@@ -7,12 +7,19 @@ import type { DecodedRecord } from '@skarab/records';
 /** Text if the bytes are UTF-8 without NUL characters, otherwise the bytes. */
 export type StoredField = string | Uint8Array | null;
 
+/** A message as it is stored in a topic, decoded for the assertions of a test. */
 export class StoredMessage {
+  /** The name of the topic that stores the message. */
   readonly topic: string;
+  /** The number of the partition, which starts at 0. */
   readonly partition: number;
+  /** The message's place in its partition. Transactions and compaction leave gaps. */
   readonly offset: number;
+  /** The time that the producer has set, or the broker if the topic uses LogAppendTime. */
   readonly timestamp: Date;
+  /** The key as text if it is text, and otherwise as bytes. It is null if the message has no key. */
   readonly key: StoredField;
+  /** The value as text if it is text, and otherwise as bytes. It is null for a tombstone. */
   readonly value: StoredField;
   /** By name. The values of a header that occurs more than once are in an array. */
   readonly headers: Readonly<Record<string, StoredField | readonly StoredField[]>>;
@@ -38,10 +45,12 @@ export class StoredMessage {
     );
   }
 
+  /** The key as bytes, even if it is text. */
   get keyBytes(): Uint8Array | null {
     return this.#key;
   }
 
+  /** The value as bytes, even if it is text. */
   get valueBytes(): Uint8Array | null {
     return this.#value;
   }

@@ -2,8 +2,9 @@
 import { keepingAlive, sleep, systemClock } from '@skarab/base';
 import { checkFields } from '../options/known-fields.ts';
 
+/** The options of all calls that wait for a broker. */
 export interface WaitOptions {
-  /** Default: 10,000. */
+  /** How long to wait before the call rejects. Default: 10,000. */
   readonly timeoutMs?: number;
 }
 

@@ -10,9 +10,11 @@ export interface ClientFilter {
 
 /** Call `heal()` to end the fault, or declare it with `using`. */
 export interface NetworkFault extends Disposable {
+  /** Ends this fault. Other faults stay in effect. */
   heal(): void;
 }
 
+/** Disturbs the network between clients and brokers. A fault affects all clients unless a filter selects some, and lasts until it is healed. */
 export interface NetworkFaults {
   /** Closes connections, and closes new ones at their first request. */
   cut(clients?: ClientFilter): NetworkFault;

@@ -2,10 +2,13 @@
 import { checkTopicConfigs } from './config-names.ts';
 import { checkFields } from './known-fields.ts';
 
+/** A topic to create in a test broker. */
 export interface TestTopic {
+  /** The name of the topic. */
   readonly topic: string;
-  /** Default: 1. */
+  /** The number of partitions. Default: 1. */
   readonly partitions?: number;
+  /** Kafka's topic configurations by name, such as `{ 'cleanup.policy': 'compact' }`. */
   readonly configs?: Readonly<Record<string, string | number | boolean>>;
 }
 

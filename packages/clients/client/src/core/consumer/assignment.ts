@@ -4,7 +4,9 @@ import type { AssignedPartition, Delivery } from './assigned-partition.ts';
 
 /** Identifies a partition by its topic and its number, which starts at 0. */
 export interface TopicPartition {
+  /** The name of the topic. */
   readonly topic: string;
+  /** The number of the partition within its topic, which starts at 0. */
   readonly partition: number;
 }
 

@@ -21,7 +21,9 @@ export interface RecordSource {
 
 /** A header of a consumed record. A record may have several headers with the same key. */
 export interface ConsumerHeader {
+  /** The name of the header, decoded as UTF-8. */
   readonly key: string;
+  /** The bytes of the header, or null if the producer has sent no value. */
   readonly value: Buffer | null;
 }
 
@@ -36,6 +38,7 @@ const ENDLESS = new Lifetime();
  * freed.
  */
 export class ConsumerRecord<Key = Buffer, Value = Buffer> {
+  /** The record's place in its partition. Offsets grow, but compaction and transactions leave gaps. */
   readonly offset: number;
   /** The record's timestamp, in milliseconds since the epoch. */
   readonly timestamp: number;
@@ -52,6 +55,7 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
   #key: Key | null | typeof UNREAD = UNREAD;
   #value: Value | null | typeof UNREAD = UNREAD;
 
+  /** @internal Consumers create the records. */
   constructor(source: RecordSource, positions: RecordPositions, leaderEpoch: number) {
     this.offset = positions.offset;
     this.timestamp = positions.timestamp;
@@ -66,10 +70,12 @@ export class ConsumerRecord<Key = Buffer, Value = Buffer> {
     this.#end = positions.end;
   }
 
+  /** The name of the topic that the record was read from. */
   get topic(): string {
     return this.#source.topic;
   }
 
+  /** The number of the partition that the record was read from. */
   get partition(): number {
     return this.#source.partition;
   }

@@ -9,6 +9,7 @@ import type { TopicPartition } from './assignment.ts';
 export interface Stall {
   /** What has stalled. With `handler`, the application is not asking for the next record. With `heartbeat` and `fetch`, the brokers are not responding. */
   readonly what: 'handler' | 'heartbeat' | 'fetch';
+  /** How long there has been no progress. */
   readonly forMs: number;
   /** The partition that the application is working on. */
   readonly partition?: TopicPartition | undefined;

@@ -17,6 +17,7 @@ export class ShareRecord<Key = Buffer, Value = Buffer> extends ConsumerRecord<Ke
   #lifetime: Lifetime | undefined;
   #state: 'inLoop' | 'acquired' | 'finished' = 'inLoop';
 
+  /** @internal Share consumers create the records. */
   constructor(source: RecordSource, positions: RecordPositions, leaderEpoch: number, deliveryCount: number) {
     super(source, positions, leaderEpoch);
     this.deliveryCount = deliveryCount;

@@ -23,13 +23,17 @@ export type PartitionAssignor = (
 
 /** A member of a group, with its subscription in the bytes that the member's own assignor has encoded. */
 export interface EncodedSubscription {
+  /** The ID that the coordinator has given the member. */
   readonly memberId: string;
+  /** The bytes that `CustomAssignor.subscribe` has returned on that member. */
   readonly subscription: Uint8Array;
 }
 
 /** The partitions that a `CustomAssignor` gives to one member, encoded as a ConsumerProtocolAssignment after its int16 version. */
 export interface EncodedAssignment {
+  /** The `memberId` of one of the subscriptions. */
   readonly memberId: string;
+  /** The bytes that the coordinator passes on to that member. */
   readonly assignment: Uint8Array;
 }
 
@@ -38,6 +42,7 @@ export interface EncodedAssignment {
  * Source: members exchange the messages ConsumerProtocolSubscription and ConsumerProtocolAssignment, each preceded by its version.
  */
 export interface CustomAssignor {
+  /** The name of the protocol in the group, such as `range`. The coordinator selects a name that all members support. */
   readonly name: string;
   /** Returns the encoded subscription of this member. */
   subscribe(topics: readonly string[]): Uint8Array;
