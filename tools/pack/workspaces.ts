@@ -1,17 +1,36 @@
-/** The packages of this repository. A workspace is named by its directory below packages/, such as `clients/serde`. */
+/** The packages of this repository, by their names on npm. */
 import { globSync, readFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import type { Manifest } from './manifest.ts';
+import { join } from 'node:path';
 
-const packages = join(import.meta.dirname, '../../packages');
-
-export const workspaces = globSync('*/*/package.json', { cwd: packages }).map(dirname).sort();
-
-export function manifestOf(workspace: string): Manifest {
-  return JSON.parse(readFileSync(join(packages, workspace, 'package.json'), 'utf8')) as Manifest;
+/** The fields of a `package.json` that are changed or read here. */
+export interface Manifest {
+  readonly name: string;
+  readonly version: string;
+  readonly private?: boolean;
+  readonly type?: string;
+  readonly engines: { readonly node: string };
+  readonly exports?: Readonly<Record<string, string>>;
+  readonly dependencies?: Readonly<Record<string, string>>;
+  readonly peerDependencies?: Readonly<Record<string, string>>;
+  readonly devDependencies?: Readonly<Record<string, string>>;
 }
 
-/** Returns the workspace that has this name on npm. */
-export function workspaceOf(name: string): string {
-  return workspaces.find((workspace) => manifestOf(workspace).name === name)!;
+export const root = join(import.meta.dirname, '..', '..');
+
+const workspaces = new Map(
+  globSync('packages/*/*/package.json', { cwd: root }).map((path) => {
+    const manifest = JSON.parse(readFileSync(join(root, path), 'utf8')) as Manifest;
+    return [manifest.name, { manifest, directory: join(path, '..').replaceAll('\\', '/') }];
+  }),
+);
+
+export const workspaceNames = [...workspaces.keys()];
+
+export function manifestOf(name: string): Manifest {
+  return workspaces.get(name)!.manifest;
+}
+
+/** Returns the directory from the root, such as `packages/clients/serde`. */
+export function directoryOf(name: string): string {
+  return workspaces.get(name)!.directory;
 }

@@ -47,40 +47,40 @@ const KAFKAJS = `
       return producer.disconnect();
     });`;
 
-/** Also tests @skarab/serde. */
-export async function testClientPackage(t: TestContext, tarballs: Tarballs): Promise<void> {
-  await t.test('the client and serdes work with both kinds of modules, and have types', async (t) => {
-    await using broker = await startBroker();
-    const tools = { [nodePackage]: '22.15.0', typescript: '5.9.3', '@types/node': '22.15.0' };
-    const project = await createProject(
-      t,
-      { '@skarab/client': tarballs['@skarab/client']!, '@skarab/serde': tarballs['@skarab/serde']!, ...tools },
-      {
+/** Also tests @skarab/serde. `libraries` is the project from `createLibraryProject`. */
+export async function testClientPackage(t: TestContext, tarballs: Tarballs, libraries: string): Promise<void> {
+  await t.test(
+    'the client and serdes work with both kinds of modules, and the types of all libraries fit together',
+    async () => {
+      await using broker = await startBroker();
+      const project = libraries;
+      const files = {
         'serde.cjs': `const { jsonSchema, protobuf, SchemaRegistry } = require('@skarab/serde');${SERIALIZES}`,
         'serde.mjs': `import { jsonSchema, protobuf, SchemaRegistry } from '@skarab/serde';${SERIALIZES}`,
         'required.cjs': `const { Kafka } = require('@skarab/client');${PRODUCES}`,
         'imported.mjs': `import { Kafka } from '@skarab/client';${PRODUCES}`,
         'misspelled.cjs': `new (require('@skarab/client').Kafka)({ bootstrapServer: 'a:1' });`,
         'typed.mts': TYPED,
-      },
-    );
-    const node = join(project, 'node_modules', nodePackage, 'bin', 'node');
-    for (const file of ['required.cjs', 'imported.mjs']) {
-      const { code, stdout, stderr } = await runProgram(node, [join(project, file), broker.bootstrapServers], {});
-      assert.deepEqual([code, stdout], [0, 'orders\n'], stderr);
-    }
-    const { stderr: printed } = await runProgram(node, [join(project, 'misspelled.cjs')], {});
-    assert.match(printed, /ConfigError: Unknown option bootstrapServer; did you mean bootstrapServers\?/);
-    assert.ok(printed.length < 5000, `prints ${printed.length} characters for an error that nobody catches`);
-    for (const file of ['serde.cjs', 'serde.mjs']) {
-      const { stdout, stderr } = await runProgram(node, [join(project, file)], {});
-      assert.equal(stdout, '9,14\n', stderr);
-    }
-    const strict = ['--noEmit', '--strict', '--skipLibCheck', 'false', '--target', 'es2022', '--module', 'nodenext'];
-    const tsc = join(project, 'node_modules', '.bin', 'tsc');
-    const { code, stdout } = await runProgram(tsc, [...strict, join(project, 'typed.mts')], { cwd: project });
-    assert.equal(code, 0, stdout);
-  });
+      };
+      for (const [name, text] of Object.entries(files)) await writeFile(join(project, name), text);
+      const node = join(project, 'node_modules', nodePackage, 'bin', 'node');
+      for (const file of ['required.cjs', 'imported.mjs']) {
+        const { code, stdout, stderr } = await runProgram(node, [join(project, file), broker.bootstrapServers], {});
+        assert.deepEqual([code, stdout], [0, 'orders\n'], stderr);
+      }
+      const { stderr: printed } = await runProgram(node, [join(project, 'misspelled.cjs')], {});
+      assert.match(printed, /ConfigError: Unknown option bootstrapServer; did you mean bootstrapServers\?/);
+      assert.ok(printed.length < 5000, `prints ${printed.length} characters for an error that nobody catches`);
+      for (const file of ['serde.cjs', 'serde.mjs']) {
+        const { stdout, stderr } = await runProgram(node, [join(project, file)], {});
+        assert.equal(stdout, '9,14\n', stderr);
+      }
+      const strict = ['--noEmit', '--strict', '--skipLibCheck', 'false', '--target', 'es2022', '--module', 'nodenext'];
+      const tsc = join(project, 'node_modules', '.bin', 'tsc');
+      const { code, stdout } = await runProgram(tsc, [...strict, 'typed.mts', 'together.mts'], { cwd: project });
+      assert.equal(code, 0, stdout);
+    },
+  );
   await t.test(
     'the first pages work as printed after npm init -y, and errors have the names of the sources',
     async (t) => {

@@ -6,15 +6,15 @@ import { readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { runProgram } from '../../interop/harness.ts';
-import { createProject } from './packed-packages.ts';
+import { createProject, type Tarballs } from './packed-packages.ts';
 
 const PROGRAM = `
   const { startBroker } = require('@skarab/testing');
   startBroker({ topics: ['orders'] }).then((broker) => broker.close());`;
 
-export async function testCompiledCode(t: TestContext, tarball: string): Promise<void> {
+export async function testCompiledCode(t: TestContext, testing: Tarballs): Promise<void> {
   await t.test('later processes start from compiled code, unless it is damaged', async (t) => {
-    const project = await createProject(t, { '@skarab/testing': tarball }, { 'start.cjs': PROGRAM });
+    const project = await createProject(t, testing, { 'start.cjs': PROGRAM });
     const directory = join(project, 'node_modules/@skarab/testing');
     const caches = async (): Promise<string[]> => (await readdir(directory)).filter((name) => name.includes('.cache'));
     const run = async (env: Record<string, string> = {}): Promise<void> => {

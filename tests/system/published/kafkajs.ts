@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { runProgram } from '../../interop/harness.ts';
-import { createProject, type Tarballs } from './packed-packages.ts';
+import { createProject, select, type Tarballs } from './packed-packages.ts';
 
 const DEPENDENCIES: Tarballs = {
   '@kafkajs/confluent-schema-registry': '4.1.0',
@@ -181,7 +181,7 @@ const EXPECTED: Readonly<Record<string, unknown>> = {
 export async function testKafkajs(t: TestContext, tarballs: Tarballs): Promise<void> {
   await t.test('programs that expect kafkajs work with the adapter under that name', async (t) => {
     const tracers = await createProject(t, TRACERS, { '.npmrc': 'omit=optional' });
-    const own = { kafkajs: tarballs['@skarab/kafkajs']!, '@skarab/testing': tarballs['@skarab/testing']! };
+    const own = { kafkajs: tarballs['@skarab/kafkajs']!, ...select(tarballs, '@skarab/testing') };
     const files = {
       'nest.cjs': NEST,
       'registry.cjs': REGISTRY,

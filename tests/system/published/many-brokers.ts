@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { runProgram } from '../../interop/harness.ts';
-import { createProject } from './packed-packages.ts';
+import { createProject, type Tarballs } from './packed-packages.ts';
 
 const FILES = 20;
 const TEST = `
@@ -45,11 +45,11 @@ const THOUSAND = `
   console.log(JSON.stringify({ grownMiB, open: process.getActiveResourcesInfo() }));`;
 
 /** Runs twenty test files at once, each with a broker of its own. */
-export async function testParallelFiles(t: TestContext, tarball: string): Promise<void> {
+export async function testParallelFiles(t: TestContext, testing: Tarballs): Promise<void> {
   await t.test('twenty test files in parallel have a broker each', async (t) => {
     const names = Array.from({ length: FILES }, (_, i) => `${i}.test.mjs`);
     const files = Object.fromEntries(names.map((name) => [name, TEST]));
-    const cwd = await createProject(t, { '@skarab/testing': tarball, kafkajs: '2.2.4' }, files);
+    const cwd = await createProject(t, { ...testing, kafkajs: '2.2.4' }, files);
     const args = ['--test', `--test-concurrency=${FILES}`, ...names];
     const { code, stdout, stderr } = await runProgram(process.execPath, args, {
       cwd,
@@ -63,9 +63,9 @@ export async function testParallelFiles(t: TestContext, tarball: string): Promis
 }
 
 /** Starts and closes a thousand brokers, twenty at a time; the process must then exit by itself. */
-export async function testThousandBrokers(t: TestContext, tarball: string): Promise<void> {
+export async function testThousandBrokers(t: TestContext, testing: Tarballs): Promise<void> {
   await t.test('a thousand brokers in one process leave nothing behind', async (t) => {
-    const cwd = await createProject(t, { '@skarab/testing': tarball }, { 'thousand.mjs': THOUSAND });
+    const cwd = await createProject(t, testing, { 'thousand.mjs': THOUSAND });
     const options = { cwd, timeoutMs: 240_000 };
     const { code, stdout, stderr } = await runProgram(process.execPath, ['--expose-gc', 'thousand.mjs'], options);
     assert.equal(code, 0, stdout + stderr);

@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import type { TestContext } from 'node:test';
+import { dependenciesOf } from '../../../tools/pack/published.ts';
 import { runProgram, scratchDirectory } from '../../interop/harness.ts';
 
 export const root = join(import.meta.dirname, '../../..');
@@ -26,6 +27,15 @@ export async function packPackages(t: TestContext): Promise<Tarballs> {
   return Object.fromEntries(paths.map((path) => [nameOf(path), `file:${path}`]));
 }
 
+/** Returns the tarballs of these packages and of the packages that they need, which no registry has yet. Other names are ignored. */
+export function select(tarballs: Tarballs, ...names: readonly string[]): Tarballs {
+  const withNeeded = (name: string): Tarballs => ({
+    [name]: tarballs[name]!,
+    ...select(tarballs, ...Object.keys(dependenciesOf(name))),
+  });
+  return Object.assign({}, ...names.filter((name) => name in tarballs).map(withNeeded));
+}
+
 async function runTool(name: string, ...args: readonly string[]): Promise<string> {
   const program = join(root, 'tools', name, 'main.ts');
   const { code, stdout, stderr } = await runProgram(process.execPath, [program, ...args], { timeoutMs: TIMEOUT_MS });
@@ -33,7 +43,7 @@ async function runTool(name: string, ...args: readonly string[]): Promise<string
   return stdout;
 }
 
-/** Returns the package name of a tarball: `skarab-log-0.1.0.tgz` → `@skarab/log`. */
+/** Returns the package name of a tarball: `skarab-serde-0.1.0.tgz` → `@skarab/serde`. */
 function nameOf(tarball: string): string {
   const stem = basename(tarball).replace(/-\d.*$/, '');
   return stem === 'skarab' ? stem : stem.replace('-', '/').replace(/^/, '@');

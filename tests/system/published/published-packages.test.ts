@@ -12,8 +12,9 @@ import { runProgram, scratchDirectory } from '../../interop/harness.ts';
 import { testClientPackage } from './client-package.ts';
 import { testCompiledCode } from './compiled-code.ts';
 import { testKafkajs } from './kafkajs.ts';
+import { createLibraryProject, testLibraries } from './libraries.ts';
 import { testParallelFiles, testThousandBrokers } from './many-brokers.ts';
-import { createProject, install, nodePackage, packPackages, root } from './packed-packages.ts';
+import { createProject, install, nodePackage, packPackages, root, select } from './packed-packages.ts';
 import { testRecipes } from './recipes.ts';
 import { testRunners } from './test-runners.ts';
 
@@ -30,6 +31,9 @@ const TYPED = `
 
 test('the published packages work in other projects', async (t) => {
   const tarballs = await packPackages(t);
+  const testing = select(tarballs, '@skarab/testing');
+  const libraries = await createLibraryProject(t, tarballs);
+  await testLibraries(t, libraries);
   for (const [runner, passed] of [
     ['vitest', /Tests\s+5 passed \(5\)/],
     ['jest', /Tests:\s+3 passed, 3 total/],
@@ -38,15 +42,14 @@ test('the published packages work in other projects', async (t) => {
     await t.test(`${runner} runs the example`, async (t) => {
       const project = join(await scratchDirectory(t), runner);
       await cp(join(root, 'examples', runner), project, { recursive: true });
-      await install(project, tarballs);
+      await install(project, testing);
       const env = { NO_COLOR: '1', FORCE_COLOR: '0' };
       const result = await runProgram('npm', ['test', '--prefix', project], { timeoutMs: 120_000, env });
       assert.equal(result.code, 0, result.stdout + result.stderr);
       assert.match(result.stdout + result.stderr, passed);
     });
   }
-  const testing = tarballs['@skarab/testing']!;
-  await testClientPackage(t, tarballs);
+  await testClientPackage(t, tarballs, libraries);
   await testRunners(t, testing);
   await testRecipes(t, tarballs);
   await testCompiledCode(t, testing);
@@ -57,7 +60,7 @@ test('the published packages work in other projects', async (t) => {
     await t.test(`brokers in a process of Node ${version}`, async (t) => {
       const project = await createProject(
         t,
-        { '@skarab/testing': testing, [nodePackage]: version },
+        { ...testing, [nodePackage]: version },
         {
           'required.cjs': `const { startBroker } = require('@skarab/testing');${FAILS_THEN_STARTS}`,
           'imported.mjs': `import { startBroker } from '@skarab/testing';${FAILS_THEN_STARTS}`,
@@ -73,7 +76,7 @@ test('the published packages work in other projects', async (t) => {
     });
   }
   await t.test('TypeScript finds the types with every module resolution', async (t) => {
-    const dependencies = { '@skarab/testing': testing, typescript: '5.9.3', '@arethetypeswrong/cli': '0.18.5' };
+    const dependencies = { ...testing, typescript: '5.9.3', '@arethetypeswrong/cli': '0.18.5' };
     const project = await createProject(t, dependencies, { 'a.ts': TYPED, 'b.mts': TYPED });
     const bin = (name: string): string => join(project, 'node_modules', '.bin', name);
     const strict = ['--noEmit', '--strict', '--skipLibCheck', 'false', '--target', 'es2022', '--lib', 'es2022'];
@@ -87,7 +90,9 @@ test('the published packages work in other projects', async (t) => {
       const { code, stdout } = await runProgram(bin('tsc'), args, { timeoutMs: 60_000 });
       assert.equal(code, 0, `${module}, ${resolution}, ${file}: ${stdout}`);
     }
-    const checked = await runProgram(bin('attw'), [testing.replace('file:', '')], { timeoutMs: 60_000 });
+    const checked = await runProgram(bin('attw'), [testing['@skarab/testing']!.replace('file:', '')], {
+      timeoutMs: 60_000,
+    });
     assert.equal(checked.code, 0, checked.stdout + checked.stderr);
   });
   await t.test('skarab starts, and shuts down cleanly on SIGTERM', async (t) => {

@@ -4,7 +4,7 @@ import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { runProgram, scratchDirectory } from '../../interop/harness.ts';
-import { install, root, type Tarballs } from './packed-packages.ts';
+import { install, root, select, type Tarballs } from './packed-packages.ts';
 
 /** What the test runner of each recipe prints. */
 const RECIPES: Readonly<Record<string, RegExp>> = {
@@ -22,7 +22,7 @@ export async function testRecipes(t: TestContext, tarballs: Tarballs): Promise<v
       const project = join(await scratchDirectory(t), name);
       await cp(join(root, 'examples/recipes', name), project, { recursive: true });
       const { devDependencies } = JSON.parse(await readFile(join(project, 'package.json'), 'utf8'));
-      await install(project, Object.fromEntries(Object.entries(tarballs).filter(([name]) => name in devDependencies)));
+      await install(project, select(tarballs, ...Object.keys(devDependencies)));
       // Without NODE_TEST_CONTEXT, `node --test` reports to its own output instead of this test run.
       const env = { NODE_TEST_CONTEXT: undefined, NO_COLOR: '1', FORCE_COLOR: '0' };
       const { code, stdout, stderr } = await runProgram('npm', ['test'], { cwd: project, timeoutMs: 120_000, env });

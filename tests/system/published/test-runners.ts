@@ -6,7 +6,7 @@ import { cp } from 'node:fs/promises';
 import { delimiter, join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { runProgram, scratchDirectory } from '../../interop/harness.ts';
-import { install, nodePackage, root } from './packed-packages.ts';
+import { install, nodePackage, root, type Tarballs } from './packed-packages.ts';
 
 /** By the name of their package in the project. @platformatic/kafka needs 22.22. */
 const NODE_VERSIONS: Readonly<Record<string, string>> = { node22: '22.22.0', node24: '24.24.0', node26: '26.10.0' };
@@ -32,12 +32,11 @@ const RUNNERS: readonly Runner[] = [
   },
 ];
 
-/** `tarball` contains `@skarab/testing`. */
-export async function testRunners(t: TestContext, tarball: string): Promise<void> {
+export async function testRunners(t: TestContext, testing: Tarballs): Promise<void> {
   const project = join(await scratchDirectory(t), 'runners');
   await cp(join(root, 'tests/system/published/runners'), project, { recursive: true });
   const nodes = Object.entries(NODE_VERSIONS).map(([name, version]) => [name, `npm:${nodePackage}@${version}`]);
-  await install(project, { '@skarab/testing': tarball, ...Object.fromEntries(nodes) });
+  await install(project, { ...testing, ...Object.fromEntries(nodes) });
   for (const [name, version] of Object.entries(NODE_VERSIONS)) {
     const bin = join(project, 'node_modules', name, 'bin');
     // Without it, `node --test` reports to this test run.

@@ -1,0 +1,35 @@
+/**
+ * Copies the README of a package with the manuals and examples that it leads to, so that its links work in `node_modules`. A link to anything else,
+ * such as a source file, becomes plain text.
+ */
+import { cpSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative } from 'node:path/posix';
+
+const RELATIVE_LINK = /```.*?```|\[([^[\]]*)\]\((?![a-z]+:|#)([^)#\s]+)(#[^)]*)?\)/gs;
+/** The index leads to every manual, also to those of other packages. */
+const SHIPPED = /^(?:docs\/(?!README\.md$)|examples\/)/;
+
+/** `readme` is a path from `root`. It is copied without its part for contributors, which begins with the list of files. */
+export function copyManual(root: string, readme: string, target: string): void {
+  const placeOf = (path: string): string => (path === readme ? 'README.md' : path);
+  // The loop also visits the paths that are added while it runs.
+  const paths = new Set([readme]);
+  const relink = (page: string, text: string): string =>
+    text.replaceAll(RELATIVE_LINK, (match, label: string, link: string | undefined, anchor = '') => {
+      if (link === undefined) return match;
+      const path = join(dirname(page), link);
+      if (path !== readme && !SHIPPED.test(path)) return label;
+      paths.add(path);
+      return `[${label}](${relative(dirname(placeOf(page)), placeOf(path)) || '.'}${anchor})`;
+    });
+  for (const path of paths) {
+    const [from, to] = [join(root, path), join(target, placeOf(path))];
+    if (statSync(from).isDirectory()) {
+      for (const name of readdirSync(from)) if (name !== 'node_modules') paths.add(join(path, name));
+    } else if (path.endsWith('.md')) {
+      const [forUsers] = readFileSync(from, 'utf8').split('\n## Files\n');
+      mkdirSync(dirname(to), { recursive: true });
+      writeFileSync(to, relink(path, forUsers!));
+    } else cpSync(from, to);
+  }
+}
