@@ -79,6 +79,7 @@ export interface ForeignSoftware {
   readonly opaPlugin: string;
   /** The `node_modules` with the clients of schema registries. */
   readonly registries: string;
+  readonly actionlint: string;
   readonly grpcurl: string;
   /** The directory with Connect's conformance runner and its .proto files. */
   readonly rpc: string;
@@ -92,6 +93,7 @@ let installation: Promise<{ cache: string; missing: readonly string[] }> | undef
 export async function requireForeign(
   t: SkippableTest,
   what:
+    | 'actionlint'
     | 'kcat'
     | 'kerberos'
     | 'opa'
@@ -113,6 +115,7 @@ export async function requireForeign(
       opa: join(cache, 'opa', 'bin', 'opa'),
       opaPlugin: join(cache, 'opa', 'plugin', '*'),
       registries: join(cache, 'registries', 'node_modules'),
+      actionlint: join(cache, 'actionlint', 'bin', 'actionlint'),
       grpcurl: join(cache, 'grpcurl', 'bin', 'grpcurl'),
       rpc: join(cache, 'rpc'),
       go: (program) => join(cache, 'go', program),

@@ -1,0 +1,16 @@
+/** Checks the workflow files, which cannot run outside GitHub. */
+import assert from 'node:assert/strict';
+import { globSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { requireForeign, runProgram } from './harness.ts';
+
+test('actionlint finds no fault in the workflows', async (t) => {
+  const foreign = await requireForeign(t, 'actionlint');
+  if (foreign === undefined) return;
+  const cwd = join(import.meta.dirname, '../..');
+  const { code, stdout, stderr } = await runProgram(foreign.actionlint, globSync('.github/workflows/*', { cwd }), {
+    cwd,
+  });
+  assert.equal(code, 0, stdout + stderr);
+});

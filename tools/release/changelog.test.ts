@@ -1,0 +1,17 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { notesOf, withRelease } from './changelog.ts';
+
+test('the first release takes over the unreleased lines, and the next one comes before it', () => {
+  const first = withRelease('# Changelog\n\n## Unreleased\n\n### Broker\n\n- Old.\n', '0.2.0', ['One,\nin two lines.']);
+  const second = withRelease(first, '0.2.1', ['Two.', 'Three.']);
+  assert.equal(
+    second,
+    '# Changelog\n\n## 0.2.1\n\n- Two.\n- Three.\n\n## 0.2.0\n\n- One,\n  in two lines.\n\n### Broker\n\n- Old.\n',
+  );
+  assert.equal(notesOf(second, '0.2.1'), '- Two.\n- Three.');
+});
+
+test('a version without a section has no notes', () => {
+  assert.throws(() => notesOf('# Changelog\n\n## 0.2.10\n', '0.2.1'), /no section 0.2.1;/);
+});

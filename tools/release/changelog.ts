@@ -1,0 +1,18 @@
+/** Edits and reads CHANGELOG.md, which has one section for each version of `skarab`. Pure. */
+
+const UNRELEASED = '## Unreleased\n';
+
+/** Adds the section of a version, with one item for each summary. A section "Unreleased" becomes its second part. */
+export function withRelease(changelog: string, version: string, summaries: readonly string[]): string {
+  const items = summaries.map((summary) => `- ${summary.trim().replaceAll(/\n(?=.)/g, '\n  ')}\n`).join('');
+  const section = `## ${version}\n${items && `\n${items}`}`;
+  if (changelog.includes(UNRELEASED)) return changelog.replace(UNRELEASED, () => section);
+  return changelog.replace(/^(?=## )/m, () => `${section}\n`);
+}
+
+/** Returns the text of a version's section. Errors: RangeError if there is none. */
+export function notesOf(changelog: string, version: string): string {
+  const section = changelog.split(/^## /m).find((text) => text.startsWith(`${version}\n`));
+  if (section === undefined) throw new RangeError(`CHANGELOG.md has no section ${version}; run: npm run release`);
+  return section.slice(version.length).trim();
+}
