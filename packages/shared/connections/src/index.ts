@@ -1,5 +1,6 @@
+export type { BrokerCall, Call, MemberCall, MemberStep } from './core/call.ts';
 export { ClusterMetadata, type PartitionLeader } from './core/cluster-metadata.ts';
-export { hasErrorCode } from './core/error-codes.ts';
+export { hasErrorCode, isCoordinatorGone } from './core/error-codes.ts';
 export { type FetchPosition, FetchSessionHandler, type SessionRequest } from './core/fetch-session-handler.ts';
 export { Attempts } from './host/attempts.ts';
 export { BatchPerBroker, type BatchPerBrokerOptions, MAX_BATCH_ITEMS } from './host/batch-per-broker.ts';

@@ -3,11 +3,11 @@
  *
  * All changes of one turn of the event loop lead to one step at its end.
  */
+
 import { KafkaError, type Timer } from '@skarab/base';
+import type { BrokerCall, Call, MemberCall } from '@skarab/connections';
 import { clientError, kafkaErrorOf } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
-import type { BrokerCall, Call } from '../core/call.ts';
-import type { MemberCall } from '../core/consumer/group-member.ts';
 
 const MAX_TIMER_MS = 0x7fffffff;
 

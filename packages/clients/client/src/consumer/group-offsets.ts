@@ -5,7 +5,7 @@
  * Source: org.apache.kafka.clients.consumer.internals.CommitRequestManager.
  */
 import { TransportError, type Uuid, ZERO_UUID } from '@skarab/base';
-import { Attempts, type CoordinatorChannel } from '@skarab/connections';
+import { Attempts, type CoordinatorChannel, isCoordinatorGone } from '@skarab/connections';
 import {
   ApiError,
   ErrorCode,
@@ -22,7 +22,7 @@ import { type CallTime, limited } from '../cluster/call-limits.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { Position } from '../core/consumer/fetched-records.ts';
-import { isCoordinatorGone, type MemberIdentity } from '../core/consumer/group-member.ts';
+import type { MemberIdentity } from '../core/consumer/group-member.ts';
 import type { Lifetime } from '../core/consumer/lifetime.ts';
 import type { OffsetToCommit } from '../producer/transaction.ts';
 

@@ -5,11 +5,11 @@
  * `onRevoked`
  * runs, and then the group is notified.
  */
-import type { CoordinatorChannel } from '@skarab/connections';
+import type { CoordinatorChannel, MemberCall } from '@skarab/connections';
 import type { ClientContext } from '../cluster/client-context.ts';
 import type { AssignedPartition } from '../core/consumer/assigned-partition.ts';
 import { type Assignment, nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
-import type { GroupMember, MemberCall, Rebalance } from '../core/consumer/group-member.ts';
+import type { GroupMember, Rebalance } from '../core/consumer/group-member.ts';
 import type { PartitionChange } from '../telemetry/client-events.ts';
 import type { ConsumerTelemetry } from '../telemetry/consumer-telemetry.ts';
 import type { ConsumeLoop } from './consume-loop.ts';

@@ -2,7 +2,7 @@
  * Provides a share consumer with records: joins the group, acquires records, extends their locks and acknowledges them.
  */
 import { ExponentialBackoff, TimeSlice } from '@skarab/base';
-import { CoordinatorChannel, CoordinatorType } from '@skarab/connections';
+import { CoordinatorChannel, CoordinatorType, type MemberCall } from '@skarab/connections';
 import { type ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
 import { ClientLife } from '../cluster/client-life.ts';
@@ -12,7 +12,6 @@ import { prepare } from '../consumer/record-preparation.ts';
 import { type Worker, WorkInHand } from '../consumer/work-in-hand.ts';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { RecordSource } from '../core/consumer/consumer-record.ts';
-import type { MemberCall } from '../core/consumer/group-member.ts';
 import { ShareGroupMember } from '../core/share/share-group-member.ts';
 import { AcknowledgeType } from '../core/share/share-record.ts';
 import {

@@ -2,12 +2,11 @@
  * Pushes the metrics of a client to the brokers if they want them. It uses connections that are open already, and never opens one.
  */
 import { type Clock, type Random, StateError, type Timer, type Uuid, ZERO_UUID } from '@skarab/base';
-import { Attempts, type ClusterClient } from '@skarab/connections';
+import { Attempts, type Call, type ClusterClient } from '@skarab/connections';
 import { compress, compressionTypes } from '@skarab/records';
 import { type Attributes, encodeMetrics, type MetricPoint } from '@skarab/telemetry';
 import { kafkaErrorOf } from '../client-error.ts';
 import { type CallTime, limited } from '../cluster/call-limits.ts';
-import type { Call } from '../core/call.ts';
 import { MetricsSession, type MetricsSubscription } from '../core/telemetry/metrics-session.ts';
 import type { ClientMetric, ClientMetrics } from './client-metrics.ts';
 

@@ -1,7 +1,7 @@
 /**
- * Finds error codes in any response.
+ * Finds error codes in any response, and says what they call for.
  */
-import type { AnyApi, ErrorCode } from '@skarab/protocol';
+import { type AnyApi, ErrorCode } from '@skarab/protocol';
 
 /** Returns whether a response contains such an error code, at any depth. */
 export function hasErrorCode(
@@ -17,4 +17,9 @@ function contains(value: unknown, path: readonly string[], isWanted: (errorCode:
   const [name, ...rest] = path;
   if (name === undefined) return isWanted(value as ErrorCode);
   return value != null && contains((value as Readonly<Record<string, unknown>>)[name], rest, isWanted);
+}
+
+/** Whether the error calls for looking up the coordinator again and retrying. */
+export function isCoordinatorGone(errorCode: ErrorCode): boolean {
+  return errorCode === ErrorCode.NOT_COORDINATOR || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
 }

@@ -1,7 +1,9 @@
 /** Members of one group with the protocol `classic`, with a coordinator that is only what the test says. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ExponentialBackoff, seededRandom } from '@skarab/base';
+import type { MemberCall } from '@skarab/connections';
 import {
   ErrorCode,
   type JoinGroupRequest,
@@ -18,7 +20,6 @@ import type { Assignor } from '../../settings/consumer-settings.ts';
 import { nameOf } from './assignment.ts';
 import { ClassicMember } from './classic-member.ts';
 import { decodeSubscription } from './embedded-protocol.ts';
-import type { MemberCall } from './group-member.ts';
 
 const PARTITIONS = 4;
 

@@ -1,55 +1,31 @@
 /**
- * A member of a group with the protocol `classic`: all members join, one of them assigns the partitions.
+ * A consumer in a group with the protocol `classic`: the members exchange subscriptions, and their leader assigns the partitions.
  *
  * Eager members give all partitions back before they join. Cooperative ones keep reading, give up only what moves, and then join once more.
- * Source: org.apache.kafka.clients.consumer.internals.ConsumerCoordinator, AbstractCoordinator; KIP-429, KIP-345.
+ * Source: org.apache.kafka.clients.consumer.internals.ConsumerCoordinator; KIP-429.
  */
-import { CorruptDataError, type KafkaError } from '@skarab/base';
+import type { KafkaError } from '@skarab/base';
+import type { Call, MemberCall, MemberStep } from '@skarab/connections';
+import { ClassicMembership, type GroupProtocol } from '@skarab/connections/classic-membership';
 import {
-  ApiError,
   ErrorCode,
-  type HeartbeatRequest,
-  type HeartbeatResponse,
-  heartbeatApi,
   type JoinGroupRequest,
   type JoinGroupResponse,
-  joinGroupApi,
-  type LeaveGroupRequest,
-  type LeaveGroupResponse,
-  leaveGroupApi,
   type MetadataRequest,
   type MetadataResponse,
   metadataApi,
-  newHeartbeatRequest,
-  newJoinGroupRequest,
-  newLeaveGroupRequest,
-  newMemberIdentity,
   newMetadataRequest,
   newMetadataRequestTopic,
-  newSyncGroupRequest,
-  type SyncGroupRequest,
-  type SyncGroupResponse,
-  syncGroupApi,
 } from '@skarab/protocol';
 import { type ClientError, clientError } from '../../client-error.ts';
 import type { Assignor } from '../../settings/consumer-settings.ts';
-import type { Call } from '../call.ts';
 import type { TopicPartition } from './assignment.ts';
 import { assignCooperatively } from './assignors/cooperative-sticky.ts';
-import type { CustomAssignor, EncodedAssignment, PartitionAssignor } from './assignors/partition-assignor.ts';
+import type { CustomAssignor, PartitionAssignor } from './assignors/partition-assignor.ts';
 import { assignRanges } from './assignors/range.ts';
 import { assignRoundRobin } from './assignors/round-robin.ts';
 import { decodeAssignment, decodeSubscription, encodeAssignment, encodeSubscription } from './embedded-protocol.ts';
-import {
-  type ClassicGeneration,
-  type GroupMember,
-  isCoordinatorGone,
-  type MemberCall,
-  type MemberIdentity,
-  type MemberPorts,
-  type MemberStep,
-  type Rebalance,
-} from './group-member.ts';
+import type { ClassicGeneration, GroupMember, MemberIdentity, MemberPorts, Rebalance } from './group-member.ts';
 
 export interface ClassicSettings {
   readonly groupId: string;
@@ -68,10 +44,6 @@ const ASSIGNORS: Readonly<Record<Assignor, PartitionAssignor>> = {
   roundrobin: assignRoundRobin,
   'cooperative-sticky': assignCooperatively,
 };
-const PROTOCOL_TYPE = 'consumer';
-const NO_GENERATION = -1;
-/** The coordinator responds after the rebalance timeout at the latest. */
-const JOIN_MARGIN_MS = 5000;
 /** How often the leader looks for topics that do not exist yet. */
 const MISSING_TOPIC_MS = 1000;
 
@@ -80,27 +52,18 @@ export interface ClassicPorts extends MemberPorts {
   readonly wake: () => void;
 }
 
-export class ClassicMember implements GroupMember {
+export class ClassicMember implements GroupMember, GroupProtocol {
   error: ClientError | undefined;
   rebalance: Rebalance | undefined;
-  lastHeartbeatMs: number | undefined;
   generation: ClassicGeneration | undefined;
   readonly #settings: ClassicSettings;
   readonly #ports: ClassicPorts;
+  readonly #membership: ClassicMembership;
   readonly #isCooperative: boolean;
   #pattern: RegExp | undefined;
   #topics: readonly string[] = [];
-  #memberId = '';
-  #generation = NO_GENERATION;
-  #protocolName = '';
   #owned: readonly TopicPartition[] = [];
-  /** In `idle`, the member must join. It is `joining` from JoinGroup until its assignment arrives. */
-  #phase: 'idle' | 'joining' | 'stable' = 'idle';
-  #joinAtMs = 0;
-  #failures = 0;
-  #heartbeatAtMs = 0;
-  #isHeartbeatInFlight = false;
-  /** The call that follows from the last response. */
+  /** The request for the partition counts that the leader needs before it assigns. */
   #next: MemberCall | undefined;
   /** The partition count of each topic of the group, at the last assignment. Undefined unless this member leads the group. */
   #counts: ReadonlyMap<string, number> | undefined;
@@ -114,14 +77,20 @@ export class ClassicMember implements GroupMember {
   constructor(settings: ClassicSettings, topics: readonly string[] | RegExp, ports: ClassicPorts) {
     this.#settings = settings;
     this.#ports = ports;
+    const group = { ...settings, protocolType: 'consumer', rebalanceTimeoutMs: settings.maxPollIntervalMs };
+    this.#membership = new ClassicMembership(group, this, ports);
     this.#isCooperative = settings.partitionAssignmentStrategy.every((assignor) => assignor === 'cooperative-sticky');
     this.subscribe(topics);
   }
 
   get identity(): MemberIdentity {
     const { groupInstanceId = null } = this.#settings;
-    const isJoining = this.#phase === 'joining';
-    return { memberId: this.#memberId, epoch: this.#generation, instanceId: groupInstanceId, isJoining };
+    const { memberId, generationId, phase } = this.#membership;
+    return { memberId, epoch: generationId, instanceId: groupInstanceId, isJoining: phase === 'joining' };
+  }
+
+  get lastHeartbeatMs(): number | undefined {
+    return this.#membership.lastHeartbeatMs;
   }
 
   subscribe(topics: readonly string[] | RegExp): void {
@@ -133,24 +102,16 @@ export class ClassicMember implements GroupMember {
   }
 
   step(nowMs: number): MemberStep {
-    const calls: MemberCall[] = this.#next === undefined ? [] : [this.#next];
+    if (this.error !== undefined) return { calls: [], wakeAtMs: Number.POSITIVE_INFINITY };
+    if (this.#hasNewTopics) this.#membership.rejoin();
+    const { phase } = this.#membership;
+    const step = this.#membership.step(nowMs);
+    const calls = this.#next === undefined ? step.calls : [this.#next, ...step.calls];
     this.#next = undefined;
-    let wakeAtMs = Number.POSITIVE_INFINITY;
-    if (this.error !== undefined) return { calls: [], wakeAtMs };
-    const at = (timeMs: number, call: () => MemberCall): void => {
-      if (nowMs >= timeMs) calls.push(call());
-      else wakeAtMs = Math.min(wakeAtMs, timeMs);
-    };
-    if (this.#phase === 'stable' && this.#hasNewTopics) this.#phase = 'idle';
-    const isMember = this.#generation !== NO_GENERATION && this.#phase !== 'joining';
-    if (isMember && !this.#isHeartbeatInFlight) at(this.#heartbeatAtMs, () => this.#heartbeat());
-    const isWatching = this.#pattern !== undefined || (this.#counts !== undefined && this.#phase === 'stable');
-    if (isWatching && !this.#isRefreshing && this.#phase !== 'joining') at(this.#refreshAtMs, () => this.#refresh());
-    if (this.#phase === 'idle' && this.rebalance === undefined && this.#knowsTopics) {
-      if (!this.#isCooperative && this.#owned.length > 0) this.rebalance = { partitions: [], isLost: false };
-      else at(this.#joinAtMs, () => this.#join());
-    }
-    return { calls, wakeAtMs };
+    const isWatching = this.#pattern !== undefined || (this.#counts !== undefined && phase === 'stable');
+    if (!isWatching || this.#isRefreshing || phase === 'joining') return { calls, wakeAtMs: step.wakeAtMs };
+    if (nowMs < this.#refreshAtMs) return { calls, wakeAtMs: Math.min(step.wakeAtMs, this.#refreshAtMs) };
+    return { calls: [...calls, this.#refresh()], wakeAtMs: step.wakeAtMs };
   }
 
   onRebalanced(rebalance: Rebalance, hasRevoked: boolean): void {
@@ -158,85 +119,54 @@ export class ClassicMember implements GroupMember {
     if (rebalance !== this.rebalance) return;
     this.rebalance = undefined;
     // Join again, so that the next rebalance gives the revoked partitions to other members.
-    if (this.#isCooperative && hasRevoked && this.#phase === 'stable') this.#phase = 'idle';
+    if (this.#isCooperative && hasRevoked) this.#membership.rejoin();
   }
 
   leave(): MemberCall | undefined {
-    const { groupId, groupInstanceId } = this.#settings;
-    // A static member keeps its partitions until the session times out.
-    if (this.#memberId === '' || groupInstanceId !== undefined) return undefined;
-    const members = [newMemberIdentity({ memberId: this.#memberId, reason: 'the consumer is being closed' })];
-    const call: Call<LeaveGroupRequest, LeaveGroupResponse> = {
-      api: leaveGroupApi,
-      request: newLeaveGroupRequest({ groupId, members }),
-      onResponse: () => {},
-      onFailure: () => {},
-    };
-    return { to: 'coordinator', ...call };
+    return this.#membership.leave('the consumer is being closed');
   }
 
-  #join(): MemberCall {
-    this.#phase = 'joining';
+  prepareJoin(): boolean {
+    if (this.rebalance !== undefined || !this.#knowsTopics) return false;
+    if (this.#isCooperative || this.#owned.length === 0) return true;
+    this.rebalance = { partitions: [], isLost: false };
+    return false;
+  }
+
+  protocols(): JoinGroupRequest['protocols'] {
     this.#hasNewTopics = false;
-    const { groupId, groupInstanceId, sessionTimeoutMs, maxPollIntervalMs, clientRack } = this.#settings;
-    const subscription = { topics: this.#topics, owned: this.#owned, generation: this.#generation };
+    const { clientRack, partitionAssignmentStrategy } = this.#settings;
+    const subscription = { topics: this.#topics, owned: this.#owned, generation: this.#membership.generationId };
     const metadata = encodeSubscription(subscription, clientRack === '' ? null : clientRack);
-    const call: Call<JoinGroupRequest, JoinGroupResponse> = {
-      api: joinGroupApi,
-      timeoutMs: maxPollIntervalMs + JOIN_MARGIN_MS,
-      request: newJoinGroupRequest({
-        groupId,
-        sessionTimeoutMs,
-        memberId: this.#memberId,
-        protocolType: PROTOCOL_TYPE,
-        rebalanceTimeoutMs: maxPollIntervalMs,
-        groupInstanceId: groupInstanceId ?? null,
-        protocols: this.#settings.partitionAssignmentStrategy.map((assignor) =>
-          typeof assignor === 'string'
-            ? { name: assignor, metadata }
-            : { name: assignor.name, metadata: assignor.subscribe(this.#topics) },
-        ),
-      }),
-      onResponse: (response, nowMs) => this.#onJoined(response, nowMs),
-      onFailure: (error, nowMs) => this.#onFailure(error, nowMs),
-    };
-    return { to: 'coordinator', isPatient: true, ...call };
+    return partitionAssignmentStrategy.map((assignor) =>
+      typeof assignor === 'string'
+        ? { name: assignor, metadata }
+        : { name: assignor.name, metadata: assignor.subscribe(this.#topics) },
+    );
   }
 
-  #onJoined(response: JoinGroupResponse, nowMs: number): void {
-    const { errorCode, memberId, generationId, protocolName, leader, members, skipAssignment } = response;
-    if (errorCode === ErrorCode.MEMBER_ID_REQUIRED) {
-      this.#memberId = memberId;
-      this.#phase = 'idle';
-      this.#joinAtMs = nowMs;
-      return;
-    }
-    if (errorCode !== ErrorCode.NONE) {
-      this.#onError(errorCode, nowMs);
-      return;
-    }
-    this.#memberId = memberId;
-    this.#generation = generationId;
-    this.#protocolName = protocolName ?? '';
-    this.generation = { leaderId: leader, assignor: this.#protocolName };
-    this.lastHeartbeatMs = nowMs;
+  onJoined({ memberId, protocolName, leader, members, skipAssignment }: JoinGroupResponse): void {
+    this.generation = { leaderId: leader, assignor: protocolName ?? '' };
     this.#counts = undefined;
-    if (leader === memberId) this.#decode(() => this.#lead(members, skipAssignment), nowMs);
-    else this.#next = this.#sync([]);
+    if (leader === memberId) this.#lead(this.generation.assignor, members, skipAssignment);
+    else this.#membership.sync([]);
   }
 
-  /** Runs code that decodes bytes from other members. As in Java, malformed bytes make this member fail. */
-  #decode(work: () => void, nowMs: number): void {
-    try {
-      work();
-    } catch (error) {
-      if (!(error instanceof CorruptDataError)) throw error;
-      this.#onFailure(error, nowMs);
-    }
+  onAssigned(assignment: Uint8Array): void {
+    this.rebalance = { partitions: decodeAssignment(assignment), isLost: false };
+  }
+
+  onLost(): void {
+    this.rebalance = { partitions: [], isLost: true };
+  }
+
+  onFailure(error: KafkaError): void {
+    if (error.retriable) return;
+    this.error = clientError(`cannot join the group ${this.#settings.groupId}`, error, { fatal: true });
   }
 
   /** Assigns the partitions of all members. A static leader that rejoins skips the assignment, but must still watch the group's topics (KIP-814). */
-  #lead(members: JoinGroupResponse['members'], skipsAssignment: boolean): void {
+  #lead(assignorName: string, members: JoinGroupResponse['members'], skipsAssignment: boolean): void {
     const subscriptions = members.map(({ memberId, groupInstanceId: instanceId, metadata }) => {
       return { memberId, instanceId, ...decodeSubscription(metadata) };
     });
@@ -247,19 +177,17 @@ export class ClassicMember implements GroupMember {
         this.#counts = counts;
         this.#refreshAtMs = nowMs + this.#refreshIntervalOf(counts);
         const custom = this.#settings.partitionAssignmentStrategy.find(
-          (assignor) => typeof assignor !== 'string' && assignor.name === this.#protocolName,
+          (assignor) => typeof assignor !== 'string' && assignor.name === assignorName,
         ) as CustomAssignor | undefined;
-        if (skipsAssignment) this.#next = this.#sync([]);
+        if (skipsAssignment) this.#membership.sync([]);
         else if (custom === undefined) {
-          const assignment = ASSIGNORS[this.#protocolName as Assignor](counts, subscriptions);
-          const encoded = [...assignment].map(([memberId, those]) => ({
-            memberId,
-            assignment: encodeAssignment(those),
-          }));
-          this.#next = this.#sync(encoded);
+          const assignment = ASSIGNORS[assignorName as Assignor](counts, subscriptions);
+          this.#membership.sync(
+            [...assignment].map(([memberId, those]) => ({ memberId, assignment: encodeAssignment(those) })),
+          );
         } else this.#assignWith(custom, members, topics);
       },
-      (error, nowMs) => this.#onFailure(error, nowMs),
+      (error, nowMs) => this.#membership.fail(error, nowMs),
     );
   }
 
@@ -269,7 +197,7 @@ export class ClassicMember implements GroupMember {
       members.map(({ memberId, metadata: subscription }) => ({ memberId, subscription })),
       topics,
       (assignments) => {
-        this.#next = this.#sync(assignments);
+        this.#membership.sync(assignments);
         wake();
       },
       (error) => {
@@ -277,100 +205,6 @@ export class ClassicMember implements GroupMember {
         wake();
       },
     );
-  }
-
-  /** Builds the SyncGroup call. `assignments` is empty unless this member leads the group. */
-  #sync(assignments: readonly EncodedAssignment[]): MemberCall {
-    const { groupId, groupInstanceId } = this.#settings;
-    const call: Call<SyncGroupRequest, SyncGroupResponse> = {
-      api: syncGroupApi,
-      timeoutMs: this.#settings.maxPollIntervalMs + JOIN_MARGIN_MS,
-      request: newSyncGroupRequest({
-        groupId,
-        generationId: this.#generation,
-        memberId: this.#memberId,
-        groupInstanceId: groupInstanceId ?? null,
-        protocolType: PROTOCOL_TYPE,
-        protocolName: this.#protocolName,
-        assignments: [...assignments],
-      }),
-      onResponse: ({ errorCode, assignment: bytes }, nowMs) => {
-        if (errorCode === ErrorCode.NONE) this.#decode(() => this.#onAssigned(decodeAssignment(bytes), nowMs), nowMs);
-        else this.#onError(errorCode, nowMs);
-      },
-      onFailure: (error, nowMs) => this.#onFailure(error, nowMs),
-    };
-    return { to: 'coordinator', isPatient: true, ...call };
-  }
-
-  #onAssigned(partitions: readonly TopicPartition[], nowMs: number): void {
-    this.#failures = 0;
-    this.#phase = 'stable';
-    this.#heartbeatAtMs = nowMs + this.#settings.heartbeatIntervalMs;
-    this.lastHeartbeatMs = nowMs;
-    this.rebalance = { partitions, isLost: false };
-  }
-
-  #heartbeat(): MemberCall {
-    this.#isHeartbeatInFlight = true;
-    const { groupId, groupInstanceId, heartbeatIntervalMs } = this.#settings;
-    const generation = this.#generation;
-    const call: Call<HeartbeatRequest, HeartbeatResponse> = {
-      api: heartbeatApi,
-      request: newHeartbeatRequest({
-        groupId,
-        memberId: this.#memberId,
-        generationId: generation,
-        groupInstanceId: groupInstanceId ?? null,
-      }),
-      onResponse: ({ errorCode }, nowMs) => {
-        this.#isHeartbeatInFlight = false;
-        this.#heartbeatAtMs = nowMs + heartbeatIntervalMs;
-        // The response may belong to an earlier generation.
-        if (generation !== this.#generation || this.#phase === 'joining') return;
-        if (errorCode === ErrorCode.NONE || errorCode === ErrorCode.REBALANCE_IN_PROGRESS) this.lastHeartbeatMs = nowMs;
-        if (errorCode !== ErrorCode.NONE) this.#onError(errorCode, nowMs);
-      },
-      onFailure: (_error, nowMs) => {
-        this.#isHeartbeatInFlight = false;
-        this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(0);
-      },
-    };
-    return { to: 'coordinator', ...call };
-  }
-
-  #onError(errorCode: ErrorCode, nowMs: number): void {
-    if (isCoordinatorGone(errorCode)) this.#ports.forgetCoordinator();
-    switch (errorCode) {
-      case ErrorCode.REBALANCE_IN_PROGRESS:
-        this.#phase = 'idle';
-        this.#joinAtMs = nowMs;
-        return;
-      case ErrorCode.UNKNOWN_MEMBER_ID:
-        this.#memberId = '';
-        this.#onLost(nowMs);
-        return;
-      case ErrorCode.ILLEGAL_GENERATION:
-        this.#onLost(nowMs);
-        return;
-      default:
-        this.#onFailure(new ApiError(errorCode), nowMs);
-    }
-  }
-
-  #onLost(nowMs: number): void {
-    this.#generation = NO_GENERATION;
-    this.#phase = 'idle';
-    this.#joinAtMs = nowMs;
-    this.rebalance = { partitions: [], isLost: true };
-  }
-
-  #onFailure(error: KafkaError, nowMs: number): void {
-    // A failed heartbeat is simply retried. After any other failure, the member joins again.
-    if (this.#phase === 'joining') this.#phase = 'idle';
-    this.#joinAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
-    if (error.retriable) return;
-    this.error = clientError(`cannot join the group ${this.#settings.groupId}`, error, { fatal: true });
   }
 
   /** Looks for new topics and partitions. */
@@ -391,7 +225,7 @@ export class ClassicMember implements GroupMember {
         }
         this.#refreshAtMs = nowMs + this.#refreshIntervalOf(counts);
         const hasChanged = [...(known ?? [])].some(([topic, count]) => count !== (counts.get(topic) ?? 0));
-        if (hasChanged && known === this.#counts && this.#phase === 'stable') this.#phase = 'idle';
+        if (hasChanged && known === this.#counts) this.#membership.rejoin();
       },
       (_error, nowMs) => {
         this.#isRefreshing = false;

@@ -1,7 +1,9 @@
 /** A member of a group with the protocol `consumer` against scripted responses of its coordinator. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ExponentialBackoff, seededRandom, type Uuid } from '@skarab/base';
+import type { MemberCall } from '@skarab/connections';
 import {
   type ConsumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatResponse,
@@ -12,7 +14,7 @@ import {
 } from '@skarab/protocol';
 import { nameOf } from './assignment.ts';
 import { ConsumerGroupMember } from './consumer-group-member.ts';
-import { expressionOf, type MemberCall } from './group-member.ts';
+import { expressionOf } from './group-member.ts';
 
 const A = 'AAAAAAAAAAAAAAAAAAAAAQ' as Uuid;
 const B = 'AAAAAAAAAAAAAAAAAAAAAg' as Uuid;

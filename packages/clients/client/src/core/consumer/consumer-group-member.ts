@@ -5,7 +5,9 @@
  * and after errors, a heartbeat contains all fields, so that the coordinator repeats the assignment.
  * Source: KIP-848, org.apache.kafka.clients.consumer.internals.ConsumerMembershipManager.
  */
+
 import { type KafkaError, randomUuid, TransportError, type Uuid } from '@skarab/base';
+import { type Call, isCoordinatorGone, type MemberCall, type MemberStep } from '@skarab/connections';
 import {
   ApiError,
   type ConsumerGroupHeartbeatRequest,
@@ -15,16 +17,12 @@ import {
   newConsumerGroupHeartbeatRequest,
 } from '@skarab/protocol';
 import { type ClientError, clientError } from '../../client-error.ts';
-import type { Call } from '../call.ts';
 import type { TopicPartition } from './assignment.ts';
 import {
   expressionOf,
   type GroupMember,
-  isCoordinatorGone,
-  type MemberCall,
   type MemberIdentity,
   type MemberPorts,
-  type MemberStep,
   type Rebalance,
 } from './group-member.ts';
 import { TopicNames } from './topic-names.ts';

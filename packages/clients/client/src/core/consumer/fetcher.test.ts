@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { seededRandom, type Uuid } from '@skarab/base';
-import { ClusterMetadata } from '@skarab/connections';
+import { type BrokerCall, ClusterMetadata } from '@skarab/connections';
 import {
   ErrorCode,
   type FetchRequest,
@@ -18,7 +18,6 @@ import {
   newMetadataResponseTopic,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
-import type { BrokerCall } from '../call.ts';
 import { AssignedPartition } from './assigned-partition.ts';
 import { Assignment } from './assignment.ts';
 import { Fetcher, type FetcherSettings } from './fetcher.ts';

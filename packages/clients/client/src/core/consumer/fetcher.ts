@@ -13,6 +13,7 @@
  */
 import { ExponentialBackoff, type KafkaError, type Random, type Uuid, ZERO_UUID } from '@skarab/base';
 import {
+  type BrokerCall,
   type ClusterMetadata,
   type FetchPosition,
   FetchSessionHandler,
@@ -29,7 +30,6 @@ import {
   withVersions,
 } from '@skarab/protocol';
 import { type ClientError, clientError } from '../../client-error.ts';
-import type { BrokerCall } from '../call.ts';
 import type { AssignedPartition } from './assigned-partition.ts';
 import { type Assignment, nameOf } from './assignment.ts';
 import { FetchedRecords, type Position } from './fetched-records.ts';

@@ -4,10 +4,10 @@
  * The host sends the calls that `step` returns, carries out each `rebalance` and then calls `onRebalanced`. Shape: pure state, with the time as an
  * argument.
  */
-import { type ExponentialBackoff, type Random } from '@skarab/base';
-import { ErrorCode } from '@skarab/protocol';
+import type { Random } from '@skarab/base';
+import type { MemberCall, MemberStep } from '@skarab/connections';
+import type { MembershipPorts } from '@skarab/connections/classic-membership';
 import type { ClientError } from '../../client-error.ts';
-import type { Call } from '../call.ts';
 import type { TopicPartition } from './assignment.ts';
 
 /** The fields that identify a member in its commits, so that the coordinator can reject commits of former members. */
@@ -26,19 +26,6 @@ export interface Rebalance {
   readonly partitions: readonly TopicPartition[];
   /** Whether the partitions that the consumer gives up already belong to another member. Their offsets must not be committed then. */
   readonly isLost: boolean;
-}
-
-export interface MemberCall extends Call {
-  /** Requests for metadata go to any broker. */
-  readonly to: 'coordinator' | 'any';
-  /** Whether the response waits for other members. Such a call must not block commits in the meantime. */
-  readonly isPatient?: boolean;
-}
-
-export interface MemberStep {
-  readonly calls: readonly MemberCall[];
-  /** When to call `step` again, or Infinity if only an event can cause more work. */
-  readonly wakeAtMs: number;
 }
 
 export interface GroupMember {
@@ -71,16 +58,8 @@ export interface ClassicGeneration {
 }
 
 /** What a member needs from the outside. */
-export interface MemberPorts {
+export interface MemberPorts extends MembershipPorts {
   readonly random: Random;
-  readonly backoff: ExponentialBackoff;
-  /** Called when the broker no longer coordinates the group, so that the host looks up the coordinator again. */
-  readonly forgetCoordinator: () => void;
-}
-
-/** Whether the error calls for looking up the coordinator again and retrying. */
-export function isCoordinatorGone(errorCode: ErrorCode): boolean {
-  return errorCode === ErrorCode.NOT_COORDINATOR || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE;
 }
 
 /** Converts a pattern to the syntax of RE2. It adds `.*` on both sides, because brokers match whole names, while JavaScript matches any part. */

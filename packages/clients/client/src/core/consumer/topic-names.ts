@@ -1,7 +1,9 @@
 /**
  * The names of topics that a coordinator has assigned by their IDs.
  */
-import { type ExponentialBackoff, type Uuid } from '@skarab/base';
+
+import type { ExponentialBackoff, Uuid } from '@skarab/base';
+import type { Call, MemberStep } from '@skarab/connections';
 import {
   ErrorCode,
   type MetadataRequest,
@@ -10,8 +12,6 @@ import {
   newMetadataRequest,
   withVersions,
 } from '@skarab/protocol';
-import type { Call } from '../call.ts';
-import type { MemberStep } from './group-member.ts';
 
 /** Topic IDs can be looked up since this version. */
 const metadataById = withVersions(metadataApi, { min: 12 });

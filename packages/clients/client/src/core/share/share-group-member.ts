@@ -4,7 +4,9 @@
  *
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareMembershipManager.
  */
+
 import { type KafkaError, randomUuid } from '@skarab/base';
+import { type Call, isCoordinatorGone, type MemberCall, type MemberStep } from '@skarab/connections';
 import {
   ApiError,
   ErrorCode,
@@ -14,9 +16,8 @@ import {
   shareGroupHeartbeatApi,
 } from '@skarab/protocol';
 import { type ClientError, clientError } from '../../client-error.ts';
-import type { Call } from '../call.ts';
 import type { TopicPartition } from '../consumer/assignment.ts';
-import { isCoordinatorGone, type MemberCall, type MemberPorts, type MemberStep } from '../consumer/group-member.ts';
+import type { MemberPorts } from '../consumer/group-member.ts';
 import { TopicNames } from '../consumer/topic-names.ts';
 
 export interface ShareGroupSettings {

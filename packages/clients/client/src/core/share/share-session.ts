@@ -6,8 +6,8 @@
  * acquired. Shape: pure state, with the time as an argument.
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareSessionHandler, ShareConsumeRequestManager.
  */
-import { type ExponentialBackoff, type KafkaError, type Uuid } from '@skarab/base';
-import type { ClusterMetadata, PartitionLeader } from '@skarab/connections';
+import type { ExponentialBackoff, KafkaError, Uuid } from '@skarab/base';
+import type { BrokerCall, ClusterMetadata, PartitionLeader } from '@skarab/connections';
 import {
   ApiError,
   ErrorCode,
@@ -24,7 +24,6 @@ import {
   shareFetchApi,
   withVersions,
 } from '@skarab/protocol';
-import type { BrokerCall } from '../call.ts';
 import { nameOf, type TopicPartition } from '../consumer/assignment.ts';
 import type { RecordSource } from '../consumer/consumer-record.ts';
 import { acknowledgementBatches } from './acknowledgements.ts';

@@ -7,7 +7,9 @@
  * ```
  * Shape: pure state, with the time as an argument. Source: org.apache.kafka.common.telemetry.internals.ClientTelemetryReporter.
  */
+
 import { type KafkaError, type Random, type Uuid, ZERO_UUID } from '@skarab/base';
+import type { Call } from '@skarab/connections';
 import {
   ErrorCode,
   type GetTelemetrySubscriptionsRequest,
@@ -19,7 +21,6 @@ import {
   type PushTelemetryResponse,
   pushTelemetryApi,
 } from '@skarab/protocol';
-import type { Call } from '../call.ts';
 
 /** What the brokers want from this client. */
 export interface MetricsSubscription {

@@ -17,3 +17,17 @@ export interface BrokerCall<Request = object, Response = object> extends Call<Re
   /** How long the broker may park the request. This adds to `requestTimeoutMs`. Default: 0. */
   readonly waitMs?: number;
 }
+
+/** A call of a group member. */
+export interface MemberCall extends Call {
+  /** Requests for metadata go to any broker. */
+  readonly to: 'coordinator' | 'any';
+  /** Whether the response waits for other members. Such a call must not block commits in the meantime. */
+  readonly isPatient?: boolean;
+}
+
+export interface MemberStep {
+  readonly calls: readonly MemberCall[];
+  /** When to call `step` again, or Infinity if only an event can cause more work. */
+  readonly wakeAtMs: number;
+}
