@@ -38,6 +38,7 @@ export const floors: Readonly<Record<string, Place>> = {
   'clients/kafkajs': { floor: 5 },
   'clients/serde': { floor: 5 },
 
+  'services/service': { floor: 6 },
   'services/schema-registry': { floor: 7 },
   'services/gateway': { floor: 7 },
 

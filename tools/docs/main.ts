@@ -3,12 +3,12 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { renderClientSettings } from './client-settings.ts';
 import { renderCode, withoutOtherCode } from './code.ts';
 import { renderCoverage } from './coverage.ts';
 import { renderDashboard } from './dashboard.ts';
 import { renderKips } from './kips.ts';
 import { renderMetrics } from './metrics.ts';
+import { settingsPages } from './settings.ts';
 import { renderWalks } from './walks.ts';
 
 const root = join(import.meta.dirname, '..', '..');
@@ -30,7 +30,7 @@ const documents: Readonly<Record<string, (old: string) => string>> = {
   'docs/client/share-groups.md': renderRunCode,
   'docs/client/testing.md': renderRunCode,
   'docs/client/transactions.md': renderRunCode,
-  'docs/client/settings.md': () => renderClientSettings(root),
+  ...Object.fromEntries(Object.entries(await settingsPages(root)).map(([name, text]) => [name, () => text])),
   'docs/coverage.md': () =>
     renderCoverage([
       { listener: 'broker', file: join(nodes, 'broker-handlers.ts') },

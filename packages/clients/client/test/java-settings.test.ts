@@ -2,8 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Kafka } from '@skarab/client';
+import type { SettingTable } from '@skarab/config/settings';
 import { recordedOutput } from '../../../../tests/harness/recordings.ts';
-import { connectionSettings, consumerSettings, producerSettings, type SettingTable } from '../src/settings/index.ts';
+import { connectionSettings } from '../src/settings/connection-settings.ts';
+import { consumerSettings } from '../src/settings/consumer-settings.ts';
+import { producerSettings } from '../src/settings/producer-settings.ts';
 
 const TABLES: readonly SettingTable[] = [connectionSettings, producerSettings, consumerSettings];
 /** Defaults that differ on purpose. */

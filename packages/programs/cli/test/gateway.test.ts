@@ -4,10 +4,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { runProgram } from '@skarab/command-line/testing';
-import { gatewayCommand } from '../src/commands/gateway-command.ts';
+import { serviceCommand } from '../src/service/service-command.ts';
+import { SERVICES } from '../src/service/services.ts';
 import { skarab } from '../src/skarab.ts';
 
-const program = skarab([gatewayCommand], '1.2.3');
+const program = skarab(SERVICES.map(serviceCommand), '1.2.3');
 
 test('options override variables, which override the file', async (t) => {
   const directory = await mkdtemp(join(tmpdir(), 'gateway-'));

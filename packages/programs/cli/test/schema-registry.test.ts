@@ -6,7 +6,8 @@ import { test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { runProgram } from '@skarab/command-line/testing';
 import { startBroker } from '@skarab/testing';
-import { schemaRegistryCommand } from '../src/commands/schema-registry-command.ts';
+import { serviceCommand } from '../src/service/service-command.ts';
+import { SERVICES } from '../src/service/services.ts';
 import { skarab } from '../src/skarab.ts';
 
 test('options override variables, which override the file', async (t) => {
@@ -29,7 +30,7 @@ test('options override variables, which override the file', async (t) => {
     SCHEMA_REGISTRY_KAFKASTORE_BOOTSTRAP_SERVERS: 'localhost:2',
   };
   const args = ['schema-registry', '--config', file, '--bootstrap-server', broker.bootstrapServers];
-  const { code, stderr } = await runProgram(skarab([schemaRegistryCommand], '1.2.3'), args, {
+  const { code, stderr } = await runProgram(skarab(SERVICES.map(serviceCommand), '1.2.3'), args, {
     env,
     endRequested: elected(),
   });

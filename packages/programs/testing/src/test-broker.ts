@@ -15,7 +15,7 @@ import { KafkaNode } from '@skarab/broker';
 import type { Kafka } from '@skarab/client';
 import { BrokerConfig } from '@skarab/config';
 import { formatDirectories, type MetadataImage } from '@skarab/metadata';
-import type { SchemaRegistryServer } from '@skarab/schema-registry';
+import type { Service } from '@skarab/service';
 import { MemoryStorage } from '@skarab/storage';
 import { removeAbandonedClients } from './abandoned-clients.ts';
 import type { BrokerClock } from './clock/broker-clock.ts';
@@ -36,7 +36,7 @@ import { MAIN_LISTENER, type TestListener, TestListeners } from './options/liste
 import { checkedTopic, inLongForm, type TestTopic } from './options/test-topic.ts';
 import { resetBrokers } from './reset.ts';
 import { type BrokerSnapshot, storageOf, takeSnapshot } from './snapshot.ts';
-import { startRegistry } from './test-registry.ts';
+import { SCHEMA_REGISTRY, startTestService } from './test-service.ts';
 
 /** The options of `startBroker()`. */
 export interface StartBrokerOptions extends TestListener {
@@ -108,7 +108,7 @@ export class TestBroker implements Inspection, AsyncDisposable {
   readonly #listeners: TestListeners;
   readonly #storage: MemoryStorage;
   #node: KafkaNode | undefined;
-  #registry: SchemaRegistryServer | undefined;
+  #registry: Service | undefined;
   #isFormatted = false;
   /** The metadata before clients changed it. */
   #initialImage: MetadataImage | undefined;
@@ -175,7 +175,8 @@ export class TestBroker implements Inspection, AsyncDisposable {
   }
 
   async #startRegistry(port: number): Promise<void> {
-    if (this.#options.schemaRegistry === true) this.#registry = await startRegistry(this.bootstrapServers, port);
+    if (this.#options.schemaRegistry === true)
+      this.#registry = await startTestService(SCHEMA_REGISTRY, this.bootstrapServers, port);
   }
 
   async #createTopics(): Promise<void> {

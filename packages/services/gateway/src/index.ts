@@ -1,4 +1,10 @@
-export { type GatewayProperties, gatewayVariables, parseGatewayProperties } from './server/gateway-properties.ts';
+/** @internal */
+export {
+  type GatewayProperties,
+  gatewayVariables,
+  parseGatewayProperties,
+  serviceCode,
+} from './server/gateway-properties.ts';
 export { type GatewayOptions, GatewayServer } from './server/gateway-server.ts';
 export {
   type IncomingWebhook,

@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
 import { setTimeout } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { type LogFields, type Logger, silentLogger, systemClock } from '@skarab/base';
+import { type LogFields, type Logger, silentLogger, systemClock, systemRandom } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
 import { Kafka } from '@skarab/client';
 import { GatewayServer, parseGatewayProperties } from '@skarab/gateway';
@@ -58,7 +58,7 @@ function callerOf(username: string, password = `${username}-secret`): Caller {
 function openClients(clock: ManualClock, options: Partial<CallerClientsOptions> = {}): CallerClients {
   const cluster = { kafka, producers: kafka, admins: kafka };
   const defaults = { cluster, passwordMechanism: 'PLAIN', passesTokens: false, logger: silentLogger } as const;
-  return new CallerClients({ ...defaults, clock, ...options });
+  return new CallerClients({ ...defaults, clock, random: systemRandom, ...options });
 }
 
 /** Returns a caller without credentials to pass on, like a caller with a certificate. */

@@ -1,11 +1,13 @@
 /** Writing and reading with single requests, as a developer would with curl and a browser. */
+
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Clock, silentLogger as logger, systemClock } from '@skarab/base';
+import { type Clock, silentLogger as logger, systemClock, systemRandom } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { GatewayServer } from '@skarab/gateway';
 import { ANONYMOUS_CALLER } from '@skarab/http';
+import { MetricsRegistry } from '@skarab/telemetry';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { CallerClients } from '../src/callers/caller-clients.ts';
 import type { GatewayContext } from '../src/context/gateway-context.ts';
@@ -188,9 +190,10 @@ test('honours an idempotency key for an hour, also after a restart', async (t) =
   const clock: Clock = { ...systemClock, nowMs: () => systemClock.nowMs() + laterMs };
   const startNode = () => {
     const cluster = { kafka, producers: kafka, admins: kafka };
-    const clients = new CallerClients({ cluster, passwordMechanism: undefined, passesTokens: false, clock, logger });
-    const nodes = new GatewayNodes({ kafka, clock, logger });
-    const writes = new KeyedWrites({ clients, nodes, clock, logger } as GatewayContext);
+    const ports = { clock, random: systemRandom, logger };
+    const clients = new CallerClients({ cluster, passwordMechanism: undefined, passesTokens: false, ...ports });
+    const nodes = new GatewayNodes({ kafka, ...ports });
+    const writes = new KeyedWrites({ clients, nodes, ...ports, metrics: new MetricsRegistry() } as GatewayContext);
     const write = async (idempotencyKey: string): Promise<boolean> => {
       const records = [{ value: 'x' }];
       return (await writes.write({ caller: ANONYMOUS_CALLER, topic: 'orders', idempotencyKey, records })).isRepeated;

@@ -1,10 +1,12 @@
 /** Webhooks between a gateway and an endpoint in this process. */
+
 import assert from 'node:assert/strict';
 import { createServer, type IncomingHttpHeaders, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
-import { type Clock, silentLogger as logger, systemClock } from '@skarab/base';
+import { type Clock, silentLogger as logger, systemClock, systemRandom } from '@skarab/base';
 import { GatewayServer, parseWebhooks } from '@skarab/gateway';
+import { MetricsRegistry } from '@skarab/telemetry';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { StreamRecords } from '../src/records/stream-record.ts';
 import { OutgoingWebhookSender } from '../src/webhooks/outgoing-webhook.ts';
@@ -102,16 +104,20 @@ test('pauses longer after each failure', async (t) => {
   await new Promise<void>((listening) => failing.listen(0, '127.0.0.1', listening));
   await broker.produce('down', { value: 'x' });
   const webhook = { topic: 'down', url: `http://127.0.0.1:${(failing.address() as AddressInfo).port}` } as const;
+  const metrics = new MetricsRegistry();
   const sender = new OutgoingWebhookSender({
     name: 'down',
     kafka: await broker.client(),
     records: new StreamRecords(undefined),
     clock,
+    random: systemRandom,
     logger,
+    metrics,
     webhook: { ...webhook, from: 'earliest', allowPrivateNetworks: true },
   });
   await delivered;
   await sender.close();
+  assert.equal(metrics.counter('gateway_webhook_failures_total', '', { webhook: 'down' }).value, count - 1);
   const pausesMs = timesMs.slice(1).map((timeMs, i) => timeMs - timesMs[i]!);
   for (const [i, pauseMs] of pausesMs.entries()) assert.ok(pauseMs >= 500 * 2 ** i, `${pausesMs}`);
   assert.ok(pausesMs[0]! < pausesMs.at(-1)!, `${pausesMs}`);
@@ -156,7 +162,9 @@ test('partitions that fail at the same time share one producer of dead letters',
     kafka: watched as unknown as typeof kafka,
     records: new StreamRecords(undefined),
     clock: systemClock,
+    random: systemRandom,
     logger,
+    metrics: new MetricsRegistry(),
     webhook: { topic: 'wide', url, from: 'earliest', retryMs: 0 },
   });
   await allBuried.promise;

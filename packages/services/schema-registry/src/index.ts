@@ -1,2 +1,8 @@
 export { type SchemaRegistryOptions, SchemaRegistryServer } from './host/registry-server.ts';
-export { parseRegistryProperties, type RegistryProperties, registryVariables } from './registry-properties.ts';
+/** @internal */
+export {
+  parseRegistryProperties,
+  type RegistryProperties,
+  registryVariables,
+  serviceCode,
+} from './registry-properties.ts';

@@ -50,3 +50,10 @@ test('refuses listeners and levels that it does not have', () => {
   ] as const)
     assert.throws(() => parseRegistryProperties(new Map([[name, value]]), environment), { code: 'CONFIG' });
 });
+
+test('reads flags in any case, and names the setting whose value cannot be read', () => {
+  const parse = (name: string, value: string) => parseRegistryProperties(new Map([[name, value]]), environment).options;
+  assert.equal(parse('leader.eligibility', 'False').isEligible, false);
+  assert.throws(() => parse('leader.eligibility', 'no'), /leader\.eligibility: must be true or false/);
+  assert.throws(() => parse('inter.instance.secret', 'hunter2'), /Invalid value \[hidden\] for configuration inter/);
+});

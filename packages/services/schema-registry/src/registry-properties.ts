@@ -1,16 +1,11 @@
 /** Reads the property file of Confluent's registry, so that a Skarab node can replace a Confluent node with the same configuration. */
-import { ConfigError } from '@skarab/base';
-import {
-  booleanOf,
-  checkIgnoredProperties,
-  type HttpEnvironment,
-  isHttpProperty,
-  isIgnoredRestriction,
-  parseHttpProperties,
-} from '@skarab/http';
-import { COMPATIBILITY_LEVELS } from './core/registry-record.ts';
+import { Kafka } from '@skarab/client';
+import { readSettings } from '@skarab/config/settings';
+import type { HttpEnvironment } from '@skarab/http';
+import { PropertyCatalogue, type ServiceCode } from '@skarab/service';
 import { AccessRules } from './host/access-rules.ts';
-import type { SchemaRegistryOptions } from './host/registry-server.ts';
+import { type SchemaRegistryOptions, SchemaRegistryServer } from './host/registry-server.ts';
+import { accessSettings, registrySettings } from './registry-settings.ts';
 
 /** The result of `parseRegistryProperties`. `options` are for `SchemaRegistryServer.start`. */
 export interface RegistryProperties {
@@ -21,76 +16,45 @@ export interface RegistryProperties {
   readonly ignored: readonly string[];
 }
 
-type Values = Record<string, string | undefined>;
+const CLIENT = /^kafkastore\.((?:ssl|sasl)\..*)$/;
 
-const CLIENT = /^kafkastore\.(bootstrap\.servers|security\.protocol|ssl\..*|sasl\..*)$/;
-const RESTRICTING = ['subject.access.file', 'kafkastore.security.protocol'];
-const FAIL_ON_WARNINGS = 'schema.compatibility.fail.on.warnings';
-const KNOWN = new Set([
-  'host.name',
-  'subject.access.file',
-  'kafkastore.topic',
-  'schema.registry.group.id',
-  'schema.compatibility.level',
-  FAIL_ON_WARNINGS,
-  'leader.eligibility',
-]);
+const catalogue = new PropertyCatalogue({
+  variablePrefix: 'SCHEMA_REGISTRY_',
+  tables: [registrySettings, accessSettings],
+  isPassedOn: (name) => CLIENT.test(name),
+});
 
 /** Returns the properties that environment variables set as in Confluent's container image: `SCHEMA_REGISTRY_KAFKASTORE_TOPIC` sets `kafkastore.topic`. */
 export function registryVariables(env: HttpEnvironment['env']): Map<string, string> {
-  const properties = new Map<string, string>();
-  for (const [variable, value] of Object.entries(env)) {
-    const [, name = ''] = /^SCHEMA_REGISTRY_(.+)$/.exec(variable) ?? [];
-    const property = name.toLowerCase().replaceAll('_', '.');
-    // Other programs have variables with the same prefix, such as SCHEMA_REGISTRY_URL.
-    if (value !== undefined && (hasEffect(property) || isIgnoredRestriction(property, value, RESTRICTING)))
-      properties.set(property, value);
-  }
-  return properties;
+  return catalogue.variablesIn(env);
 }
-
-const hasEffect = (name: string): boolean => CLIENT.test(name) || KNOWN.has(name) || isHttpProperty(name);
 
 /** Converts the properties of Confluent's registry into options, and reads the files that they name. Errors: ConfigError for an invalid value. */
 export function parseRegistryProperties(
   properties: ReadonlyMap<string, string>,
   environment: HttpEnvironment,
 ): RegistryProperties {
+  const common = catalogue.commonOptions(properties, environment);
+  const { bootstrapServers, securityProtocol, accessFile } = readSettings(accessSettings, properties);
   const client = new Map([
-    ['bootstrap.servers', 'localhost:9092'],
+    ['bootstrap.servers', bootstrapServers],
     ['client.id', 'schema-registry'],
   ]);
-  const ignored: string[] = [];
-  for (const [name, value] of properties) {
-    const [, clientName] = CLIENT.exec(name) ?? [];
-    if (clientName !== undefined) client.set(clientName, value);
-    else if (!hasEffect(name)) ignored.push(name);
-  }
-  checkIgnoredProperties(properties, ignored, RESTRICTING);
-  const values: Values = Object.fromEntries(properties);
-  const { host, port, ...security } = parseHttpProperties(properties, environment);
+  if (securityProtocol !== undefined) client.set('security.protocol', securityProtocol);
+  for (const [name, value] of properties) if (CLIENT.test(name)) client.set(name.replace(CLIENT, '$1'), value);
   const { clock, logger } = environment;
-  const accessFile = values['subject.access.file'];
-  return {
-    client,
-    ignored,
-    options: {
-      host,
-      port,
-      security,
-      accessRules: accessFile === undefined ? undefined : new AccessRules(accessFile, clock, logger),
-      advertisedHost: values['host.name'],
-      topic: values['kafkastore.topic'],
-      groupId: values['schema.registry.group.id'],
-      compatibilityLevel: levelOf(values['schema.compatibility.level']),
-      ...(booleanOf(properties, FAIL_ON_WARNINGS, false) && { failOnWarnings: true }),
-      isEligible: booleanOf(properties, 'leader.eligibility', true),
-    },
-  };
+  const accessRules = accessFile === undefined ? undefined : new AccessRules(accessFile, clock, logger);
+  const options = { ...common, ...readSettings(registrySettings, properties), accessRules };
+  return { client, options, ignored: catalogue.ignoredIn(properties) };
 }
 
-function levelOf(text: string | undefined): SchemaRegistryOptions['compatibilityLevel'] {
-  const level = COMPATIBILITY_LEVELS.find((known) => known === text?.toUpperCase());
-  if (text === undefined || level !== undefined) return level;
-  throw new ConfigError('schema.compatibility.level', text, `must be one of ${COMPATIBILITY_LEVELS.join(', ')}`);
-}
+/** How programs start this service from properties. @internal */
+export const serviceCode: ServiceCode<SchemaRegistryOptions> = {
+  catalogue,
+  optionsOf: (properties, environment) => {
+    const { client, options } = parseRegistryProperties(properties, environment);
+    // Spans of the registry's own topic would belong to no request.
+    return { ...options, kafka: Kafka.fromProperties(client, { ...environment.clients, tracing: undefined }) };
+  },
+  start: (options) => SchemaRegistryServer.start(options),
+};

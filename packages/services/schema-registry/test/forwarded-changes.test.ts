@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer, request } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, test } from 'node:test';
-import { silentLogger } from '@skarab/base';
+import { silentLogger, systemClock } from '@skarab/base';
 import { SchemaRegistryServer } from '@skarab/schema-registry';
 import { startBroker } from '@skarab/testing';
 import { RegistryNode } from '../src/host/registry-node.ts';
@@ -25,6 +25,7 @@ const leader = await RegistryNode.open({
   topic: '_schemas',
   groupId: 'schema-registry',
   compatibilityLevel: undefined,
+  clock: systemClock,
   logger: silentLogger,
   identity: { scheme: 'http', host: '127.0.0.1', port: (http.address() as AddressInfo).port, isEligible: true },
 });

@@ -249,3 +249,18 @@ test('every node accepts changes of associations', async () => {
     assert.equal(await count(), 0);
   }
 });
+
+test('the metrics of a node show its role, its subjects and its changes', async () => {
+  const options = { kafka, port: 0, topic: 'measured', groupId: 'measured' };
+  await using leader = await SchemaRegistryServer.start(options);
+  await using follower = await SchemaRegistryServer.start({ ...options, isEligible: false });
+  await new SchemaRegistry({ url: follower.url }).register('s', { schema: '"int"' });
+  const metricsOf = async ({ url }: SchemaRegistryServer): Promise<Record<string, number>> => {
+    const lines = (await (await fetch(`${url}/metrics`)).text()).matchAll(/^schema_registry_(\w+) (\d+)$/gm);
+    return Object.fromEntries([...lines].map(([, name, value]) => [name, Number(value)]));
+  };
+  const [ofLeader, ofFollower] = [await metricsOf(leader), await metricsOf(follower)];
+  assert.partialDeepStrictEqual(ofLeader, { subjects: 1, changes_total: 1, forwarded_total: 0 });
+  assert.partialDeepStrictEqual(ofFollower, { subjects: 1, changes_total: 0, leader: 0 });
+  assert.ok(ofFollower['forwarded_total']! > 0 && ofFollower['topic_position']! > 0);
+});

@@ -2,7 +2,7 @@
  * The routes for monitoring. `/healthz` shows that the process responds. `/readyz` shows that it serves clients, or else responds with 503 and the reason.
  * `/metrics` returns metrics in Prometheus' format.
  */
-import { realTimers } from '@skarab/base';
+import type { Clock } from '@skarab/base';
 import { type MetricsRegistry, PROMETHEUS_CONTENT_TYPE, renderPrometheus } from '@skarab/telemetry';
 import { text } from './http-response.ts';
 import type { Route } from './route-table.ts';
@@ -13,6 +13,7 @@ export const READINESS_PATH = '/readyz';
 export function healthRoutes(
   metrics: MetricsRegistry,
   reasonNotReady: () => string | undefined | Promise<string | undefined>,
+  clock: Clock,
 ): readonly Route[] {
   return [
     {
@@ -38,7 +39,11 @@ export function healthRoutes(
       summary: "Returns metrics in Prometheus' format",
       handle: async () => {
         await metrics.prepare();
-        return text(200, renderPrometheus(metrics, realTimers.monotonicNow), PROMETHEUS_CONTENT_TYPE);
+        return text(
+          200,
+          renderPrometheus(metrics, () => clock.monotonicMs()),
+          PROMETHEUS_CONTENT_TYPE,
+        );
       },
     },
   ];

@@ -14,7 +14,7 @@ import type { Server as HttpsServer } from 'node:https';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { TlsOptions } from 'node:tls';
-import { type Logger, listenError, systemClock, type Timer } from '@skarab/base';
+import { type Clock, type Logger, listenError, type Timer } from '@skarab/base';
 import { networkOf } from './admission/client-network.ts';
 import { ConnectionTable } from './admission/connection-table.ts';
 import type { HttpLimits } from './http-limits.ts';
@@ -38,6 +38,7 @@ export interface HttpPortOptions {
   readonly onRequest: (incoming: Incoming, outgoing: Outgoing) => void;
   /** Takes over connections that become WebSockets. Default: the request is served as if it had not asked for an upgrade. */
   readonly onUpgrade?: ((incoming: IncomingMessage, socket: Duplex, head: Buffer) => void) | undefined;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -70,7 +71,7 @@ export class HttpPort {
     this.#options = options;
     this.#table = new ConnectionTable(limits.maxConnections, limits.maxConnectionsPerAddress);
     const onRequest = (incoming: IncomingMessage, outgoing: ServerResponse): void => {
-      if (incoming.headers['transfer-encoding'] !== undefined) joinSmallChunks(incoming);
+      if (incoming.headers['transfer-encoding'] !== undefined) joinSmallChunks(incoming, this.#options.clock);
       options.onRequest(incoming, outgoing);
     };
     const settings = {
@@ -210,11 +211,12 @@ export class HttpPort {
     let streams = 0;
     session.on('stream', (stream) => {
       streams++;
-      if (!stream.endAfterHeaders) joinSmallChunks(stream);
+      if (!stream.endAfterHeaders) joinSmallChunks(stream, this.#options.clock);
       let deadline: Timer | undefined;
       stream.once('finish', () => {
         // The rest of the request is no longer needed, but some clients send all of it before they read the response. Give them limited time.
-        if (!stream.destroyed) deadline = systemClock.after(this.#options.limits.requestMs, () => stream.close());
+        if (!stream.destroyed)
+          deadline = this.#options.clock.after(this.#options.limits.requestMs, () => stream.close());
       });
       stream.once('close', () => {
         streams--;

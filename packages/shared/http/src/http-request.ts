@@ -3,7 +3,7 @@
  */
 
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
-import { systemClock } from '@skarab/base';
+import { type Clock, withDeadline } from '@skarab/base';
 import { ByteCollector } from './byte-collector.ts';
 import type { Caller } from './caller.ts';
 import type { Exchange } from './exchange.ts';
@@ -20,10 +20,12 @@ export class HttpRequest {
   readonly params: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
   readonly caller: Caller;
+  /** The server's clock, for handlers that wait or yield to the event loop. */
+  readonly clock: Clock;
   readonly #exchange: Exchange;
   readonly #limits: HttpLimits;
 
-  constructor(exchange: Exchange, params: Readonly<Record<string, string>>, limits: HttpLimits) {
+  constructor(exchange: Exchange, params: Readonly<Record<string, string>>, limits: HttpLimits, clock: Clock) {
     const { incoming, query, caller } = exchange;
     this.method = incoming.method ?? '';
     this.url = incoming.url ?? '';
@@ -31,6 +33,7 @@ export class HttpRequest {
     this.params = params;
     this.query = query;
     this.caller = caller;
+    this.clock = clock;
     this.#exchange = exchange;
     this.#limits = limits;
   }
@@ -49,15 +52,9 @@ export class HttpRequest {
    */
   async bytes(): Promise<Uint8Array> {
     if (Number(this.headers['content-length'] ?? 0) > this.#limits.maxBodyBytes) throw this.#tooLarge();
-    const { promise: late, reject } = Promise.withResolvers<never>();
-    const deadline = systemClock.after(this.#limits.requestMs, () =>
-      reject(new HttpError(408, 'the request body arrives too slowly', { connection: 'close' })),
-    );
-    try {
-      return await Promise.race([this.#readAll(), late]);
-    } finally {
-      deadline.cancel();
-    }
+    return await withDeadline(this.clock, this.#limits.requestMs, this.#readAll(), (): never => {
+      throw new HttpError(408, 'the request body arrives too slowly', { connection: 'close' });
+    });
   }
 
   /** Uses events for HTTP/1.1, because Node's iterators take three times as long. HTTP/2 needs an iterator to notice that the client has left. */

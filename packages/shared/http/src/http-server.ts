@@ -1,5 +1,5 @@
 /** Serves routes over HTTP within limits, converts every error into a response, and stops gracefully. */
-import { type Logger, stackOf, systemClock } from '@skarab/base';
+import { type Clock, type Logger, stackOf, systemClock } from '@skarab/base';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import { Admission } from './admission/admission.ts';
 import type { Authentication } from './admission/authentication.ts';
@@ -62,6 +62,8 @@ export interface HttpServerOptions {
   readonly keepsProcessAlive?: boolean | undefined;
   /** Builds the response for an error. Default: the error's message as plain text. */
   readonly renderError?: (error: HttpError) => HttpResponse;
+  /** The source of time and timers. Default: the system's clock. */
+  readonly clock?: Clock;
   readonly logger: Logger;
 }
 
@@ -77,6 +79,7 @@ const NO_ORIGINS: CorsRules = { origins: [], methods: [], headers: [] };
  */
 export class HttpServer {
   readonly #options: HttpServerOptions;
+  readonly #clock: Clock;
   readonly #limits: HttpLimits;
   readonly #routes: RouteTable;
   readonly #sockets: SocketServer | undefined;
@@ -92,14 +95,15 @@ export class HttpServer {
   #isStopping = false;
 
   constructor(options: HttpServerOptions) {
-    const { routes, sockets = [], keepsProcessAlive = true, certificates, logger } = options;
+    const { routes, sockets = [], keepsProcessAlive = true, certificates, clock = systemClock, logger } = options;
+    this.#clock = clock;
     this.#options = options;
     this.#limits = { ...defaultHttpLimits, ...options.limits, ...options.connectionLimits };
     this.#memory = new BodyMemory(this.#limits.maxTotalBodyBytes);
     this.#publicMemory = new BodyMemory(Math.max(this.#limits.maxTotalBodyBytes / 4, this.#limits.maxBodyBytes));
     const upgrades = sockets.map(({ path }) => ({ method: 'GET', path, handle: requireUpgrade }));
     this.#routes = new RouteTable([...routes, ...upgrades]);
-    this.#admission = new Admission(options.authentication, options.callerLimits, systemClock, (incoming) =>
+    this.#admission = new Admission(options.authentication, options.callerLimits, clock, (incoming) =>
       this.#port.onAdmitted(incoming),
     );
     this.#cors = new Cors(options.cors ?? NO_ORIGINS);
@@ -110,12 +114,14 @@ export class HttpServer {
         cors: this.#cors,
         limits: this.#limits,
         log: this.#log,
+        clock,
         onError: (exchange, error) => this.#errorResponse(exchange, error),
       });
     this.#port = new HttpPort({
       limits: this.#limits,
       tls: certificates?.options,
       keepsProcessAlive,
+      clock,
       logger,
       onRequest: (incoming, outgoing) => void this.#serve(incoming, outgoing),
       onUpgrade: this.#sockets?.onUpgrade,
@@ -142,7 +148,7 @@ export class HttpServer {
     for (const exchange of this.#exchanges) if (exchange.isEndless) exchange.abort();
     for (const { onStop } of this.#options.nodeRoutes ?? []) onStop?.();
     this.#sockets?.stop();
-    const deadline = systemClock.after(graceMs, () => this.#port.destroy());
+    const deadline = this.#clock.after(graceMs, () => this.#port.destroy());
     await closed;
     deadline.cancel();
   }
@@ -160,7 +166,8 @@ export class HttpServer {
       if (this.#isStopping && incoming.httpVersionMajor === 1) outgoing.setHeader('connection', 'close');
       exchange.isEndless = typeof response.body === 'object' && Symbol.asyncIterator in response.body;
       if (exchange.isEndless && this.#isStopping) exchange.abort();
-      await sendResponse(outgoing, response, { acceptsGzip: acceptsGzip(incoming), stallMs: this.#limits.stallMs });
+      const { stallMs } = this.#limits;
+      await sendResponse(outgoing, response, { acceptsGzip: acceptsGzip(incoming), stallMs, clock: this.#clock });
     } catch (error) {
       this.#logFailure(exchange, error);
       outgoing.destroy();
@@ -168,7 +175,7 @@ export class HttpServer {
   }
 
   #track(exchange: Exchange, outgoing: Outgoing, span: RequestSpan | undefined): void {
-    const startMs = systemClock.monotonicMs();
+    const startMs = this.#clock.monotonicMs();
     let isSent = false;
     this.#exchanges.add(exchange);
     outgoing.once('finish', () => {
@@ -182,7 +189,7 @@ export class HttpServer {
       if (!isSent) exchange.abort();
       exchange.end();
       span?.end(exchange.route, outgoing.statusCode);
-      this.#log.add(exchange, outgoing.statusCode, isSent, systemClock.monotonicMs() - startMs);
+      this.#log.add(exchange, outgoing.statusCode, isSent, this.#clock.monotonicMs() - startMs);
       if (!exchange.incoming.complete) this.#dropRest(exchange.incoming);
       if (this.#isStopping && this.#exchanges.size === 0) this.#port.closeHttp1();
     });
@@ -199,7 +206,7 @@ export class HttpServer {
       const nodeRoute = this.#options.nodeRoutes?.find(({ prefix }) => path.startsWith(prefix));
       if (nodeRoute === undefined) {
         const { route, params } = await this.#admittedRoute(exchange, method);
-        return await route.handle(new HttpRequest(exchange, params, this.#limits));
+        return await route.handle(new HttpRequest(exchange, params, this.#limits, this.#clock));
       }
       exchange.route = nodeRoute.prefix;
       await exchange.admit(this.#admission);
@@ -233,7 +240,7 @@ export class HttpServer {
   /** Reads and discards the part of a body that the handler did not read, so that the connection stays usable. Gives up after `requestMs`. */
   #dropRest(incoming: Incoming): void {
     incoming.resume();
-    const deadline = systemClock.after(this.#limits.requestMs, () => incoming.destroy());
+    const deadline = this.#clock.after(this.#limits.requestMs, () => incoming.destroy());
     incoming.once('close', () => deadline.cancel());
   }
 

@@ -9,9 +9,10 @@ export { type Incoming, isClosed, type Outgoing } from './http-port.ts';
 export {
   type HttpEnvironment,
   type HttpSecurity,
-  isHttpProperty,
+  isSecurityProperty,
   parseClientTls,
   parseHttpProperties,
+  withoutEffect,
 } from './http-properties.ts';
 export type { HttpRequest } from './http-request.ts';
 export { type HttpResponse, json, text } from './http-response.ts';
@@ -21,8 +22,8 @@ export {
   type NodeRequestDetails,
   type NodeRoute,
 } from './http-server.ts';
+export { httpSettings, isHttpUrl } from './http-settings.ts';
 export { type RequestTracing, requestTracing } from './request-tracing.ts';
-export { booleanOf, checkIgnoredProperties, isIgnoredRestriction } from './restricting-properties.ts';
 export { type Route, RouteTable } from './route-table.ts';
 export type { SocketRoute } from './socket-server.ts';
 export type { WebSocketChannel } from './web-sockets.ts';

@@ -2,8 +2,7 @@
 import { Buffer } from 'node:buffer';
 import type { ServerResponse } from 'node:http';
 import { pipeline } from 'node:stream';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import { systemClock } from '@skarab/base';
+import { type Clock, nextTurn } from '@skarab/base';
 import { isClosed, type Outgoing } from './http-port.ts';
 import type { HttpResponse } from './http-response.ts';
 
@@ -11,6 +10,7 @@ export interface SendOptions {
   readonly acceptsGzip: boolean;
   /** The connection is closed if the client reads nothing for this long. */
   readonly stallMs: number;
+  readonly clock: Clock;
 }
 
 /** Longer bodies are sent in pieces, so that the server notices a client that has stopped reading. */
@@ -30,24 +30,24 @@ export async function sendResponse(outgoing: Outgoing, response: HttpResponse, o
     target.writeHead(status, { ...headers, 'content-length': length });
     // Node sends a short text together with the headers, which saves the kernel a second buffer.
     if (length <= PIECE_BYTES) target.end(body);
-    else await sendPieces(target, piecesOf(Buffer.from(body)), options.stallMs);
+    else await sendPieces(target, piecesOf(Buffer.from(body)), options);
   } else if (Symbol.asyncIterator in body) {
     target.writeHead(status, headers);
     target.flushHeaders();
-    await sendPieces(target, body, options.stallMs);
+    await sendPieces(target, body, options);
   } else if (options.acceptsGzip) {
     target.writeHead(status, { ...headers, 'content-encoding': 'gzip' });
-    await sendPieces(target, compressed(inTurns(body)), options.stallMs);
+    await sendPieces(target, compressed(inTurns(body, options.clock)), options);
   } else {
     target.writeHead(status, headers);
-    await sendPieces(target, inTurns(body), options.stallMs);
+    await sendPieces(target, inTurns(body, options.clock), options);
   }
 }
 
 async function sendPieces(
   target: ServerResponse,
   pieces: AsyncIterable<string | Uint8Array>,
-  stallMs: number,
+  { stallMs, clock }: SendOptions,
 ): Promise<void> {
   const iterator = pieces[Symbol.asyncIterator]();
   if (isClosed(target)) {
@@ -71,7 +71,7 @@ async function sendPieces(
       return;
     }
     if (target.write(next.value)) continue;
-    const stalled = systemClock.after(stallMs, () => target.destroy());
+    const stalled = clock.after(stallMs, () => target.destroy());
     await new Promise<void>((resolve) => {
       onWritable = resolve;
     });
@@ -84,10 +84,10 @@ async function* piecesOf(bytes: Uint8Array): AsyncGenerator<Uint8Array> {
 }
 
 /** Yields to the event loop between the pieces. */
-async function* inTurns(pieces: Iterable<string>): AsyncGenerator<string> {
+async function* inTurns(pieces: Iterable<string>, clock: Clock): AsyncGenerator<string> {
   for (const piece of pieces) {
     yield piece;
-    await nextTurn();
+    await nextTurn(clock);
   }
 }
 

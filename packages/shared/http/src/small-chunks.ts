@@ -3,7 +3,7 @@
  * would take hundreds of times their size in memory, and block the event loop.
  */
 import type { Readable } from 'node:stream';
-import { realTimers } from '@skarab/base';
+import type { Clock } from '@skarab/base';
 import { ByteCollector } from './byte-collector.ts';
 
 const SMALL_BYTES = 512;
@@ -13,7 +13,7 @@ const FREE_CHUNKS = 16;
 const CHUNKS_PER_TURN = 2048;
 
 /** Patches `body` so that the small chunks that arrive in one turn of the event loop are delivered as one chunk. */
-export function joinSmallChunks(body: Readable): void {
+export function joinSmallChunks(body: Readable, clock: Clock): void {
   const push = body.push.bind(body);
   const joined = new ByteCollector();
   let freeChunks = FREE_CHUNKS;
@@ -27,7 +27,7 @@ export function joinSmallChunks(body: Readable): void {
       flush();
       return push(chunk);
     }
-    if (joined.size === 0) realTimers.setImmediate(flush);
+    if (joined.size === 0) clock.soon(flush);
     joined.add(chunk);
     return ++chunksOfTurn < CHUNKS_PER_TURN && body.readableLength < body.readableHighWaterMark;
   };

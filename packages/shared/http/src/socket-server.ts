@@ -2,7 +2,7 @@
 import type { IncomingMessage } from 'node:http';
 import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
-import { systemClock } from '@skarab/base';
+import type { Clock } from '@skarab/base';
 import type { Admission } from './admission/admission.ts';
 import type { Cors } from './admission/cors.ts';
 import { Exchange } from './exchange.ts';
@@ -12,7 +12,7 @@ import { HttpRequest } from './http-request.ts';
 import type { HttpResponse } from './http-response.ts';
 import type { RequestLog } from './request-log.ts';
 import { RouteTable } from './route-table.ts';
-import { sendResponse } from './send-response.ts';
+import { type SendOptions, sendResponse } from './send-response.ts';
 import type { WebSocketChannel, WebSockets } from './web-sockets.ts';
 
 /** Requests for `path` become WebSockets. */
@@ -27,6 +27,7 @@ interface SocketServerOptions {
   readonly cors: Cors;
   readonly limits: HttpLimits;
   readonly log: RequestLog;
+  readonly clock: Clock;
   /** Returns the response for an error, and logs the error if it is unexpected. */
   readonly onError: (exchange: Exchange, error: unknown) => HttpResponse;
 }
@@ -54,7 +55,8 @@ export class SocketServer {
   readonly onUpgrade = (incoming: IncomingMessage, socket: Duplex, head: Buffer): void => {
     const exchange = new Exchange(incoming);
     exchange.isEndless = true;
-    const startMs = systemClock.monotonicMs();
+    const { clock, limits } = this.#options;
+    const startMs = clock.monotonicMs();
     let status = SWITCHING_PROTOCOLS;
     this.#exchanges.add(exchange);
     // An error closes the connection, and the listener for `close` cleans up.
@@ -63,13 +65,13 @@ export class SocketServer {
       this.#exchanges.delete(exchange);
       exchange.abort();
       exchange.end();
-      this.#options.log.add(exchange, status, true, systemClock.monotonicMs() - startMs);
+      this.#options.log.add(exchange, status, true, clock.monotonicMs() - startMs);
     });
     void this.#accept(exchange, incoming, socket, head)
       .catch((error: unknown) => {
         const response = this.#options.onError(exchange, error);
         status = response.status;
-        return refuse(incoming, socket, response, this.#options.limits.stallMs);
+        return refuse(incoming, socket, response, { acceptsGzip: false, stallMs: limits.stallMs, clock });
       })
       // Sending the refusal fails if the connection is still busy with the response to an earlier request.
       .catch(() => socket.destroy());
@@ -83,16 +85,16 @@ export class SocketServer {
 
   /** Errors: HttpError if the upgrade is refused. */
   async #accept(exchange: Exchange, incoming: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    const { admission, cors, limits } = this.#options;
+    const { admission, cors, limits, clock } = this.#options;
     await exchange.admit(admission);
     // Browsers let any page open a WebSocket with the user's stored credentials, so the server must check the origin.
     if (!cors.allows(incoming.headers))
       throw new HttpError(403, 'pages of this origin are not allowed: see access.control.allow.origin');
     const { route, params } = this.#routes.find('GET', exchange.path);
     exchange.route = route.path;
-    const request = new HttpRequest(exchange, params, limits);
+    const request = new HttpRequest(exchange, params, limits, clock);
     const module = await import('./web-sockets.ts');
-    this.#webSockets ??= new module.WebSockets(limits.maxMessageBytes ?? limits.maxBodyBytes);
+    this.#webSockets ??= new module.WebSockets(limits.maxMessageBytes ?? limits.maxBodyBytes, clock);
     const onOpen = (channel: WebSocketChannel): void => void this.#connect(route, request, exchange, channel);
     this.#webSockets.accept(incoming, socket, head, onOpen);
   }
@@ -120,7 +122,7 @@ async function refuse(
   incoming: IncomingMessage,
   socket: Duplex,
   response: HttpResponse,
-  stallMs: number,
+  options: SendOptions,
 ): Promise<void> {
   const { ServerResponse } = process.getBuiltinModule('node:http');
   const outgoing = new ServerResponse(incoming);
@@ -128,5 +130,5 @@ async function refuse(
   outgoing.shouldKeepAlive = false;
   outgoing.assignSocket(socket as Socket);
   outgoing.once('finish', () => socket.end());
-  await sendResponse(outgoing, response, { acceptsGzip: false, stallMs });
+  await sendResponse(outgoing, response, options);
 }

@@ -4,7 +4,7 @@
 import { Buffer } from 'node:buffer';
 import type { IncomingMessage } from 'node:http';
 import type { Duplex } from 'node:stream';
-import { systemClock } from '@skarab/base';
+import type { Clock, Timer } from '@skarab/base';
 import { type RawData, type WebSocket, WebSocketServer } from 'ws';
 
 /** One open WebSocket, as the handler of a `SocketRoute` uses it. */
@@ -30,16 +30,18 @@ const MAX_REASON_BYTES = 123;
 
 export class WebSockets {
   readonly #server: WebSocketServer;
+  readonly #clock: Clock;
   readonly #channels = new Set<Channel>();
 
-  constructor(maxMessageBytes: number) {
+  constructor(maxMessageBytes: number, clock: Clock) {
+    this.#clock = clock;
     this.#server = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: maxMessageBytes });
   }
 
   /** Completes the handshake. If the handshake is malformed, it is refused and `onOpen` is not called. */
   accept(incoming: IncomingMessage, socket: Duplex, head: Buffer, onOpen: (channel: WebSocketChannel) => void): void {
     this.#server.handleUpgrade(incoming, socket, head, (connection) => {
-      const channel = new Channel(connection);
+      const channel = new Channel(connection, this.#clock);
       this.#channels.add(channel);
       connection.once('close', () => this.#channels.delete(channel));
       onOpen(channel);
@@ -53,19 +55,22 @@ export class WebSockets {
 
 class Channel implements WebSocketChannel {
   readonly #connection: WebSocket;
+  readonly #clock: Clock;
   readonly #queue: (string | Uint8Array)[] = [];
   #onChange: (() => void) | undefined;
   #isAlive = true;
+  #nextPing: Timer;
 
-  constructor(connection: WebSocket) {
+  constructor(connection: WebSocket, clock: Clock) {
     this.#connection = connection;
-    const pings = setInterval(() => this.#checkAlive(), PING_MS).unref();
+    this.#clock = clock;
+    this.#nextPing = clock.after(PING_MS, () => this.#checkAlive());
     connection.on('pong', () => {
       this.#isAlive = true;
     });
     connection.on('message', (data, isBinary) => this.#onMessage(data, isBinary));
     connection.on('close', () => {
-      clearInterval(pings);
+      this.#nextPing.cancel();
       this.#onChange?.();
     });
     // The connection closes after each error.
@@ -90,7 +95,7 @@ class Channel implements WebSocketChannel {
     const { promise: sent, resolve } = Promise.withResolvers<void>();
     this.#connection.send(data, () => resolve());
     if (this.#connection.bufferedAmount <= MAX_BUFFERED_BYTES) return;
-    const stalled = systemClock.after(STALL_MS, () => this.#connection.terminate());
+    const stalled = this.#clock.after(STALL_MS, () => this.#connection.terminate());
     await sent;
     stalled.cancel();
   }
@@ -111,5 +116,6 @@ class Channel implements WebSocketChannel {
     if (!this.#isAlive && !this.#connection.isPaused) this.#connection.terminate();
     this.#isAlive = false;
     this.#connection.ping();
+    this.#nextPing = this.#clock.after(PING_MS, () => this.#checkAlive());
   }
 }

@@ -57,7 +57,7 @@ async function serve(t: TestContext) {
     route('DELETE /users/:id', 'Is never reached', {}, async () => {}),
     // @ts-expect-error: the result does not fit its schema.
     route('GET /count', 'Counts users', { returns: COUNT }, async () => 'many'),
-    ...healthRoutes(new MetricsRegistry(), () => undefined),
+    ...healthRoutes(new MetricsRegistry(), () => undefined, systemClock),
   ];
   const info = { title: 'Users', description: '', error: v.string(), params: { id: COUNT } };
   const all = [...routes, openApiRoute(info, routes)];

@@ -4,7 +4,7 @@ import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { silentLogger } from '@skarab/base';
+import { silentLogger, systemClock } from '@skarab/base';
 import { healthRoutes, json, type Route } from '@skarab/http';
 import { MetricsRegistry } from '@skarab/telemetry';
 import { start } from './test-server.ts';
@@ -89,7 +89,10 @@ test('idle connections of a stranger do not keep a caller out', async (t) => {
 test('a service that is not ready yet logs no warning for its probes', async (t) => {
   const levels: string[] = [];
   const logger = { ...silentLogger, warn: () => levels.push('warn'), debug: () => levels.push('debug') };
-  const { url } = await start(t, { routes: healthRoutes(new MetricsRegistry(), () => 'starting'), logger });
+  const { url } = await start(t, {
+    routes: healthRoutes(new MetricsRegistry(), () => 'starting', systemClock),
+    logger,
+  });
   assert.equal((await fetch(`${url}/readyz`)).status, 503);
   while (levels.length === 0) await sleep(5);
   assert.deepEqual(levels, ['debug']);

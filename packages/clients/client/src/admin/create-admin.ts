@@ -1,8 +1,9 @@
+import { resolveSettings } from '@skarab/config/settings';
 import { parseBootstrapServers } from '../cluster/client-context.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { adminSettings, type AdminOptions as SettingOptions } from '../settings/admin-settings.ts';
 import { type ConnectionOptions, connectionSettings } from '../settings/connection-settings.ts';
-import { checkNames, resolveSettings } from '../settings/resolve-settings.ts';
+import { checkNames } from '../settings/option-names.ts';
 import { Admin } from './admin.ts';
 
 /** The options of `Kafka.admin()`. Connection settings given here override those of the `Kafka` object. */

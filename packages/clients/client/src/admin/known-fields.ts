@@ -2,7 +2,7 @@
  * The fields of the calls that change a cluster and have optional ones. Without types, a misspelled field would take its default: a filter would delete
  * all ACLs, and a trial would be carried out.
  */
-import { checkNames } from '../settings/resolve-settings.ts';
+import { checkNames } from '../settings/option-names.ts';
 
 interface Fields {
   readonly items?: readonly string[];

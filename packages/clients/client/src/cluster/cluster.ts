@@ -1,14 +1,15 @@
 /**
  * A cluster and how to reach it. Connections are opened by the clients, on their first call.
  */
+import { resolveSettings } from '@skarab/config/settings';
 import type { Address, SeenBrokers } from '@skarab/connections';
 import { clientSecurity } from '@skarab/connections/client-security';
 import type { Topic } from '../producer/producer-record.ts';
 import { type ConnectionOptions, connectionSettings } from '../settings/connection-settings.ts';
 import { consumerSettings } from '../settings/consumer-settings.ts';
 import { type JavaProperties, translateProperties } from '../settings/java-properties.ts';
+import { checkNames } from '../settings/option-names.ts';
 import { producerSettings } from '../settings/producer-settings.ts';
-import { checkNames, resolveSettings } from '../settings/resolve-settings.ts';
 import { type ClientKind, metricsResource } from '../telemetry/client-metrics.ts';
 import {
   type ClientContext,
@@ -81,7 +82,7 @@ export class Cluster {
     const { bootstrapServers, security, options } = translateProperties(properties, TABLES);
     const cluster = new this({ bootstrapServers, ...surroundings });
     const { dialer, sasl } = clientSecurity(security);
-    cluster.#endpoint = { ...cluster.#endpoint, dialer, sasl };
+    cluster.#endpoint = { ...cluster.#endpoint, dialer: surroundings.dialer ?? dialer, sasl };
     cluster.#options = options;
     return cluster;
   }

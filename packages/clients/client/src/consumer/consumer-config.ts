@@ -1,8 +1,10 @@
 /**
  * The options of a consumer, and what they mean for its parts.
  */
+
 import type { Buffer } from 'node:buffer';
 import { ConfigError } from '@skarab/base';
+import { resolveSettings } from '@skarab/config/settings';
 import type { SkippedOffsets } from '../core/consumer/assigned-partition.ts';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { FetcherSettings } from '../core/consumer/fetcher.ts';
@@ -15,7 +17,6 @@ import {
   type ConsumerOptions as SettingOptions,
 } from '../settings/consumer-settings.ts';
 import { durationMs } from '../settings/duration.ts';
-import { resolveSettings } from '../settings/resolve-settings.ts';
 
 /** Called when partitions are assigned, revoked or lost. If it returns a promise, the rebalance waits for it. */
 export type PartitionsListener = (partitions: readonly TopicPartition[]) => void | Promise<void>;

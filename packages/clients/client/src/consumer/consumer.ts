@@ -10,7 +10,7 @@ import type { Position } from '../core/consumer/fetched-records.ts';
 import type { ClassicGeneration } from '../core/consumer/group-member.ts';
 import type { Stall } from '../core/consumer/stall-watch.ts';
 import type { GroupMetadata, OffsetToCommit } from '../producer/transaction.ts';
-import { checkNames } from '../settings/resolve-settings.ts';
+import { checkNames } from '../settings/option-names.ts';
 import type { ClientMetric } from '../telemetry/client-metrics.ts';
 import { callersOf, readerOf } from './callers.ts';
 import { checkInteger } from './check-integer.ts';

@@ -2,7 +2,7 @@ import type { Buffer } from 'node:buffer';
 import type { Cluster } from '../cluster/cluster.ts';
 import { connectionSettings } from '../settings/connection-settings.ts';
 import { consumerSettings } from '../settings/consumer-settings.ts';
-import { checkNames } from '../settings/resolve-settings.ts';
+import { checkNames } from '../settings/option-names.ts';
 import { Consumer } from './consumer.ts';
 import { CONSUMER_OPTIONS, type ConsumerOptions, consumerConfig } from './consumer-config.ts';
 

@@ -1,7 +1,7 @@
 import type { Cluster } from '../cluster/cluster.ts';
 import { connectionSettings } from '../settings/connection-settings.ts';
+import { checkNames } from '../settings/option-names.ts';
 import { producerSettings } from '../settings/producer-settings.ts';
-import { checkNames } from '../settings/resolve-settings.ts';
 import { Producer } from './producer.ts';
 import { type ProducerOptions, producerConfig } from './producer-config.ts';
 

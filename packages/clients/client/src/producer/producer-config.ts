@@ -3,7 +3,9 @@
  *
  * Source: org.apache.kafka.clients.producer.ProducerConfig, for the rules about several settings.
  */
+
 import { ConfigError } from '@skarab/base';
+import { resolveSettings } from '@skarab/config/settings';
 import type { SenderSettings } from '../core/producer/sender.ts';
 import type { Serializer } from '../serde/serde.ts';
 import type { ConnectionOptions, ConnectionSettings } from '../settings/connection-settings.ts';
@@ -12,7 +14,6 @@ import {
   producerSettings,
   type ProducerOptions as SettingOptions,
 } from '../settings/producer-settings.ts';
-import { resolveSettings } from '../settings/resolve-settings.ts';
 import type { IntakeSettings, Serializers } from './record-intake.ts';
 import type { FailedWrites } from './write-error.ts';
 

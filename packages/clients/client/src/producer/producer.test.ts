@@ -1,12 +1,13 @@
 /** The producer on a virtual clock, without a broker. */
+
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
 import { ManualClock } from '@skarab/base/testing';
+import { resolveSettings } from '@skarab/config/settings';
 import type { Dialer } from '@skarab/connections';
 import { Kafka } from '../kafka.ts';
 import { connectionSettings } from '../settings/connection-settings.ts';
-import { resolveSettings } from '../settings/resolve-settings.ts';
 import { type ProducerOptions, producerConfig } from './producer-config.ts';
 
 /** Connections never open. */

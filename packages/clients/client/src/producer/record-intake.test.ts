@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { resolveSettings } from '@skarab/config/settings';
 import type { ClusterClient } from '@skarab/connections';
 import { ErrorCode } from '@skarab/protocol';
 import type { Sender } from '../core/producer/sender.ts';
 import { connectionSettings } from '../settings/connection-settings.ts';
-import { resolveSettings } from '../settings/resolve-settings.ts';
 import { producerConfig } from './producer-config.ts';
 import { RecordIntake, type Serializers } from './record-intake.ts';
 import type { SendDelivery } from './send-delivery.ts';

@@ -1,8 +1,9 @@
 /**
  * The settings of admin clients.
  */
+
+import type { OptionsOf } from '@skarab/config/settings';
 import { consumerSettings } from './consumer-settings.ts';
-import type { OptionsOf } from './setting.ts';
 
 const { defaultApiTimeoutMs } = consumerSettings;
 

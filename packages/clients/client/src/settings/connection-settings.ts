@@ -1,8 +1,9 @@
 /**
  * The settings of connections and metadata, which all clients share.
  */
-import { choice, flag, integer, type OptionsOf, type SettingsOf, text } from './setting.ts';
+import { choice, flag, integer, type OptionsOf, type SettingsOf, text } from '@skarab/config/settings';
 
+/** All clients. */
 export const connectionSettings = {
   /** Names this client in the logs, metrics and quotas of the brokers. */
   clientId: text('client.id', 'skarab'),

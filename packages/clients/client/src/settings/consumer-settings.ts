@@ -1,9 +1,10 @@
 /**
  * The settings of consumers.
  */
+
+import { choice, flag, integer, type OptionsOf, type Setting, type SettingsOf, text } from '@skarab/config/settings';
 import type { CustomAssignor } from '../core/consumer/assignors/partition-assignor.ts';
 import { durationMs } from './duration.ts';
-import { choice, flag, integer, type OptionsOf, type Setting, type SettingsOf, text } from './setting.ts';
 
 /** Where a consumer starts without a valid offset. `by_duration:` is followed by a duration in ISO 8601, such as `by_duration:PT24H`. */
 export type AutoOffsetReset = 'earliest' | 'latest' | 'none' | `by_duration:${string}`;
@@ -40,6 +41,7 @@ const assignors: Setting<readonly (Assignor | CustomAssignor)[]> = {
   parse: (value) => value.split(',').map((name) => JAVA_ASSIGNORS[name.trim()] ?? name.trim()),
 };
 
+/** Consumers. */
 export const consumerSettings = {
   /** The group that shares the partitions and commits offsets. Without it, partitions must be assigned. */
   groupId: text('group.id', undefined),

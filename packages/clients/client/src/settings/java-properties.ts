@@ -1,8 +1,8 @@
 /** Translates the properties of Kafka's Java clients into options, so that an existing `client.properties` works unchanged. */
 import { ConfigError } from '@skarab/base';
 import { kafkaProviders, parseProperties, resolveConfigVariables, SECURITY_PROPERTIES } from '@skarab/config';
-import { unknownName } from './resolve-settings.ts';
-import type { SettingTable } from './setting.ts';
+import { readSetting, type SettingTable } from '@skarab/config/settings';
+import { unknownName } from './option-names.ts';
 
 /** Properties whose values are Java classes or concern the JVM or Java's interfaces. They have no effect here. */
 const JAVA_ONLY = new Set([
@@ -65,11 +65,7 @@ export function translateProperties(properties: JavaProperties, tables: readonly
     else if (key in FIXED) checkFixed(key, value);
     else if (key === PARTITIONER) throw new ConfigError(key, value, 'set `partition` of each record instead');
     else if (entry === undefined) throw unknownName(key, [...known.keys(), ...SECURITY_PROPERTIES, BOOTSTRAP]);
-    else {
-      const option = entry.setting.parse(value);
-      if (!entry.setting.accepts(option)) throw new ConfigError(key, value, `must be ${entry.setting.values}`);
-      options[entry.name] = option;
-    }
+    else options[entry.name] = readSetting(entry.setting, value);
   }
   const bootstrapServers = given.get(BOOTSTRAP);
   if (bootstrapServers === undefined) throw new ConfigError(BOOTSTRAP, null, '', `${BOOTSTRAP} is missing`);

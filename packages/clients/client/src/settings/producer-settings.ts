@@ -1,8 +1,9 @@
 /**
  * The settings of producers.
  */
-import { choice, flag, integer, type OptionsOf, type SettingsOf, text } from './setting.ts';
+import { choice, flag, integer, type OptionsOf, type SettingsOf, text } from '@skarab/config/settings';
 
+/** Producers. */
 export const producerSettings = {
   /**
    * When a record counts as written: once all in-sync replicas have it (`all`), once the leader has it (1), or immediately (0). Anything but `all`

@@ -1,8 +1,9 @@
 /**
  * The settings of share consumers: those of consumers that make sense without positions.
  */
+
+import type { OptionsOf, SettingsOf } from '@skarab/config/settings';
 import { consumerSettings } from './consumer-settings.ts';
-import type { OptionsOf, SettingsOf } from './setting.ts';
 
 const { groupId, clientRack, fetchMinBytes, fetchMaxBytes, fetchMaxWaitMs, checkCrcs, maxPollRecords } =
   consumerSettings;

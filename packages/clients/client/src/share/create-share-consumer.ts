@@ -1,9 +1,10 @@
 import type { Buffer } from 'node:buffer';
+import { resolveSettings } from '@skarab/config/settings';
 import type { Cluster } from '../cluster/cluster.ts';
 import { topicNames } from '../consumer/consumer-config.ts';
 import { bytes } from '../serde/serdes.ts';
 import { connectionSettings } from '../settings/connection-settings.ts';
-import { checkNames, resolveSettings } from '../settings/resolve-settings.ts';
+import { checkNames } from '../settings/option-names.ts';
 import { shareConsumerSettings } from '../settings/share-consumer-settings.ts';
 import { ShareConsumer, type ShareConsumerOptions } from './share-consumer.ts';
 

@@ -10,7 +10,7 @@ import type { Stall } from '../core/consumer/stall-watch.ts';
 import { AcknowledgeType, type ShareRecord } from '../core/share/share-record.ts';
 import type { Deserializer } from '../serde/serde.ts';
 import type { ConnectionOptions } from '../settings/connection-settings.ts';
-import { checkNames } from '../settings/resolve-settings.ts';
+import { checkNames } from '../settings/option-names.ts';
 import type { ShareConsumerOptions as SettingOptions } from '../settings/share-consumer-settings.ts';
 import type { ClientMetric } from '../telemetry/client-metrics.ts';
 import type { AcknowledgedRecords } from './held-records.ts';

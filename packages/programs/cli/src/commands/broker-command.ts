@@ -6,7 +6,7 @@ import type { StartNode } from '../node/running-node.ts';
 import { loadConfig } from './load-config.ts';
 import { nodeOptions, observabilityOptions } from './node-options.ts';
 import { checkCluster, formatAlone, isFormatted, notFormatted } from './prepare-directory.ts';
-import { runService } from './run-service.ts';
+import { serveNode } from './serve-node.ts';
 
 const options = {
   ...nodeOptions,
@@ -46,7 +46,7 @@ export function brokerCommand(
         if (clusterId === undefined) throw notFormatted(config);
         await formatAlone(config, clusterId, await loadFormatter(), (line) => logger.info({}, line));
       }
-      return runService(context, { config, logger, loadStartNode, observability: values });
+      return serveNode(context, { config, logger, loadStartNode, observability: values });
     },
   };
 }

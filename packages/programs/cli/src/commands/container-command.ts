@@ -14,7 +14,7 @@ import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging
 import type { StartNode } from '../node/running-node.ts';
 import { nodeOptions, observabilityOptions, withSettings } from './node-options.ts';
 import { formatAlone, isFormatted } from './prepare-directory.ts';
-import { runService } from './run-service.ts';
+import { serveNode } from './serve-node.ts';
 
 const options = {
   config: {
@@ -64,7 +64,7 @@ export function containerCommand(
         const clusterId = env['CLUSTER_ID'] || IMAGE_CLUSTER_ID;
         await formatAlone(config, clusterId, await loadFormatter(), (line) => logger.info({}, line));
       }
-      return runService(context, { config, logger, loadStartNode, observability: values });
+      return serveNode(context, { config, logger, loadStartNode, observability: values });
     },
   };
 }

@@ -4,13 +4,15 @@ import { rmSync } from 'node:fs';
 import { mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Command, type OptionValues, parseOptions, UsageError } from '@skarab/command-line';
+import { type Command, type Options, type OptionValues, parseOptions, UsageError } from '@skarab/command-line';
 import type { FormatDirectories } from '@skarab/kafka-tools';
+import type { ServiceDefinition } from '@skarab/service';
 import { runDev } from '../dev/dev-run.ts';
 import { parseTopics } from '../dev/initial-topics.ts';
 import { parseSeedFile, type SeedMessage } from '../dev/seed-file.ts';
 import { loggingOptions, openLogger } from '../logging/logging-options.ts';
 import type { StartNode } from '../node/running-node.ts';
+import { SERVICES } from '../service/services.ts';
 import { loadConfig } from './load-config.ts';
 import { nodeOptions, observabilityAddresses, observabilityOptions } from './node-options.ts';
 import { formatAlone, isFormatted } from './prepare-directory.ts';
@@ -31,17 +33,19 @@ const options = {
   'no-topics-on-demand': {
     help: "Respond to the first request for a missing topic with an error, like Kafka's brokers, instead of creating it first.",
   },
-  'schema-registry': {
-    help: 'Also run a schema registry, at http://127.0.0.1:8081 unless that port is taken or a command is given.',
-  },
-  gateway: {
-    help: "Also serve the API of Confluent's REST Proxy, at http://127.0.0.1:8082 unless that port is taken or a command is given.",
-  },
+  ...Object.fromEntries(SERVICES.map((definition) => [definition.name, optionFor(definition)])),
   ...observabilityOptions,
   ...loggingOptions,
   'log-level': { ...loggingOptions['log-level'], default: 'warn' },
   'log-format': { ...loggingOptions['log-format'], default: 'pretty' },
 } as const;
+
+function optionFor({ title, defaultPort, urlVariable }: ServiceDefinition): Options[string] {
+  const address = `http://127.0.0.1:${defaultPort}`;
+  return {
+    help: `Also run a ${title}, at ${address} if that port is free. With a command, it has any port, and its URL is in ${urlVariable}.`,
+  };
+}
 
 type Values = OptionValues<typeof options>;
 
@@ -57,8 +61,7 @@ export function devCommand(
       'Starts a node at 127.0.0.1:9092 that stores its records in ./skarab-data and formats that directory on first use. Topics are ' +
         'created on first use. All Kafka clients and tools work with it. Press Ctrl-C to stop.',
       'With a command, the node has a free port and temporary records unless options say otherwise. It runs as long as the command, which ' +
-        'finds its address in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS, that of the schema registry in SCHEMA_REGISTRY_URL, that of the gateway ' +
-        'in KAFKA_REST_URL, and whose exit code is returned.',
+        'finds its address in KAFKA_BOOTSTRAP_SERVERS and KAFKA_BROKERS, and whose exit code is returned.',
     ],
     options,
     examples: [
@@ -82,11 +85,9 @@ export function devCommand(
         const startNode = await loadStartNode();
         const topicsOnDemand = !values['no-topics-on-demand'];
         const isTemporary = temporary !== undefined;
-        const portOf = (port: number): number => (command === undefined ? port : 0);
-        const services = {
-          registryPort: values['schema-registry'] ? portOf(8081) : undefined,
-          gatewayPort: values.gateway ? portOf(8082) : undefined,
-        };
+        const services = SERVICES.filter(({ name }) => Reflect.get(values, name) === true).map((definition) => {
+          return { definition, port: command === undefined ? definition.defaultPort : 0 };
+        });
         const node = { config, logger, startNode, topicsOnDemand, ...observabilityAddresses(values) };
         return await runDev({ ...node, command, topics, messages, isTemporary, services }, context);
       } finally {

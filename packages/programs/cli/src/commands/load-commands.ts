@@ -3,13 +3,11 @@ import type { Command } from '@skarab/command-line';
 import { KAFKA_TOOLS, loadFormatter, scriptOf } from '@skarab/kafka-tools';
 import { loadStartNode } from '../node/load-on-demand.ts';
 
-/** Those that are not tools of Kafka, in the order of the help. */
+/** The commands that are neither services nor tools of Kafka, in the order of the help. */
 const OWN_COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   dev: async () => (await import('./dev-command.ts')).devCommand(loadFormatter, loadStartNode),
   broker: async () => (await import('./broker-command.ts')).brokerCommand(loadFormatter, loadStartNode),
   container: async () => (await import('./container-command.ts')).containerCommand(loadFormatter, loadStartNode),
-  'schema-registry': async () => (await import('./schema-registry-command.ts')).schemaRegistryCommand,
-  gateway: async () => (await import('./gateway-command.ts')).gatewayCommand,
   format: async () => (await import('./format-command.ts')).formatCommand(loadFormatter),
   doctor: async () => (await import('./doctor-command.ts')).doctorCommand,
   completion: async () => (await import('./completion-command.ts')).completionCommand(loadAllCommands),
@@ -24,7 +22,10 @@ export async function loadCommands(name: string | undefined): Promise<readonly C
   const own = Object.hasOwn(OWN_COMMANDS, name ?? '') ? OWN_COMMANDS[name ?? ''] : undefined;
   if (own !== undefined) return [await own()];
   const loadTool = KAFKA_TOOLS[scriptOf(name)];
-  if (loadTool === undefined) return loadAllCommands();
+  if (loadTool === undefined) {
+    const service = (await loadServiceCommands()).find((command) => command.name === `skarab ${name}`);
+    return service === undefined ? loadAllCommands() : [service];
+  }
   const [{ toolCommand }, tool] = await Promise.all([import('@skarab/kafka-tools/kafka-tool'), loadTool()]);
   return [toolCommand(tool)];
 }
@@ -34,5 +35,13 @@ export async function loadAllCommands(): Promise<readonly Command[]> {
   const { toolCommand } = await import('@skarab/kafka-tools/kafka-tool');
   const tools = await Promise.all(Object.values(KAFKA_TOOLS).map((load) => load()));
   const own = await Promise.all(Object.values(OWN_COMMANDS).map((load) => load()));
-  return [...own, ...tools.map(toolCommand)];
+  return [...own, ...(await loadServiceCommands()), ...tools.map(toolCommand)];
+}
+
+async function loadServiceCommands(): Promise<readonly Command[]> {
+  const [{ SERVICES }, { serviceCommand }] = await Promise.all([
+    import('../service/services.ts'),
+    import('../service/service-command.ts'),
+  ]);
+  return SERVICES.map(serviceCommand);
 }

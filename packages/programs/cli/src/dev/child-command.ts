@@ -4,14 +4,14 @@ import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { StateError } from '@skarab/base';
 import type { Environment } from '@skarab/command-line';
-import type { DevServices } from './dev-services.ts';
+import type { DevService } from './dev-services.ts';
 
 export interface ChildCommandOptions {
   /** The program and its arguments. */
   readonly command: readonly string[];
   readonly env: Environment;
   readonly bootstrapServers: string;
-  readonly services: Pick<DevServices, 'registryUrl' | 'gatewayUrl'>;
+  readonly services: readonly DevService[];
   /** Resolves with a signal to pass on. */
   readonly endRequested: Promise<string>;
 }
@@ -26,8 +26,7 @@ export function runCommand({ command, env, endRequested, ...addresses }: ChildCo
       ...env,
       KAFKA_BOOTSTRAP_SERVERS: bootstrapServers,
       KAFKA_BROKERS: bootstrapServers,
-      ...(services.registryUrl !== undefined && { SCHEMA_REGISTRY_URL: services.registryUrl }),
-      ...(services.gatewayUrl !== undefined && { KAFKA_REST_URL: services.gatewayUrl }),
+      ...Object.fromEntries(services.map(({ definition, service }) => [definition.urlVariable, service.url])),
     },
     // On Windows, npm and npx are scripts.
     shell: process.platform === 'win32',

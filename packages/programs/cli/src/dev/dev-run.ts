@@ -4,7 +4,7 @@ import { type RunNodeOptions, runNode } from '../node/run-node.ts';
 import type { RunningNode } from '../node/running-node.ts';
 import { runCommand } from './child-command.ts';
 import { addDevNode, findDevNode } from './dev-nodes.ts';
-import { DevServices, type ServicePorts } from './dev-services.ts';
+import { closeDevServices, startDevServices, type WantedService } from './dev-services.ts';
 import { createInitialTopics, type InitialTopic } from './initial-topics.ts';
 import type { SeedMessage } from './seed-file.ts';
 import { welcome } from './welcome.ts';
@@ -15,7 +15,7 @@ export interface DevRunOptions extends Omit<RunNodeOptions, 'endRequested' | 'on
   readonly topics: readonly InitialTopic[];
   readonly messages: readonly SeedMessage[];
   readonly isTemporary: boolean;
-  readonly services: ServicePorts;
+  readonly services: readonly WantedService[];
 }
 
 /** The exit code if a signal arrives before the command has started. */
@@ -49,7 +49,7 @@ async function serve(node: RunningNode, options: DevRunOptions, context: Program
   const { bootstrapServers } = node;
   const progress = new Progress(context.stderr);
   await createInitialTopics(node, topics, messages, progress).finally(() => progress.clear());
-  const services = await DevServices.start(bootstrapServers, options.services, logger);
+  const services = await startDevServices(options.services, bootstrapServers, logger);
   try {
     if (command !== undefined) return await runCommand({ ...context, command, bootstrapServers, services });
     const where = isTemporary ? 'deleted on exit' : `stored in ${config.logDirs.join(', ')}`;
@@ -57,7 +57,7 @@ async function serve(node: RunningNode, options: DevRunOptions, context: Program
     await context.endRequested;
     return 0;
   } finally {
-    await services.close();
+    await closeDevServices(services);
   }
 }
 

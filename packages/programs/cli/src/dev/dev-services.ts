@@ -1,73 +1,45 @@
 /** The services that `skarab dev` runs beside the node. Most runs have none, so they are loaded on demand. */
-import { type Logger, TransportError } from '@skarab/base';
 
-export interface ServicePorts {
-  /** The preferred port of the schema registry; undefined without one. */
-  readonly registryPort: number | undefined;
-  /** The preferred port of the gateway; undefined without one. */
-  readonly gatewayPort: number | undefined;
+import { type Logger, systemClock, TransportError } from '@skarab/base';
+import type { Service } from '@skarab/service';
+import { type LoadableService, startService } from '@skarab/service/start';
+
+/** A service to run, with its preferred port. */
+export interface WantedService {
+  readonly definition: LoadableService;
+  readonly port: number;
 }
 
-interface Service {
-  readonly url: string;
-  close(): Promise<void>;
+export interface DevService {
+  readonly definition: LoadableService;
+  readonly service: Service;
 }
 
-export class DevServices {
-  readonly #registry: Service | undefined;
-  readonly #gateway: Service | undefined;
-
-  private constructor(registry: Service | undefined, gateway: Service | undefined) {
-    this.#registry = registry;
-    this.#gateway = gateway;
-  }
-
-  static async start(
-    bootstrapServers: string,
-    { registryPort, gatewayPort }: ServicePorts,
-    logger: Logger,
-  ): Promise<DevServices> {
-    if (registryPort === undefined && gatewayPort === undefined) return new DevServices(undefined, undefined);
-    const { Kafka } = await import('@skarab/client');
-    let registry: Service | undefined;
-    if (registryPort !== undefined) {
-      const { SchemaRegistryServer } = await import('@skarab/schema-registry');
-      const kafka = new Kafka({ bootstrapServers, clientId: 'schema-registry' });
-      registry = await startAt(registryPort, (port) => SchemaRegistryServer.start({ kafka, port, logger }));
-    }
-    if (gatewayPort === undefined) return new DevServices(registry, undefined);
-    try {
-      const { GatewayServer } = await import('@skarab/gateway');
-      const kafka = new Kafka({ bootstrapServers, clientId: 'gateway' });
-      const schemaRegistry = registry && { url: registry.url };
-      const start = (port: number): Promise<Service> => GatewayServer.start({ kafka, port, logger, schemaRegistry });
-      return new DevServices(registry, await startAt(gatewayPort, start));
-    } catch (error) {
-      await registry?.close();
-      throw error;
-    }
-  }
-
-  get registryUrl(): string | undefined {
-    return this.#registry?.url;
-  }
-
-  get gatewayUrl(): string | undefined {
-    return this.#gateway?.url;
-  }
-
-  async close(): Promise<void> {
-    await this.#gateway?.close();
-    await this.#registry?.close();
-  }
-}
-
-/** Uses a free port if the preferred one is taken. */
-async function startAt(port: number, start: (port: number) => Promise<Service>): Promise<Service> {
+/** Starts the services in order, and tells each the URLs of the earlier ones. If one fails, the others are closed. */
+export async function startDevServices(
+  wanted: readonly WantedService[],
+  bootstrapServers: string,
+  logger: Logger,
+): Promise<readonly DevService[]> {
+  const running: DevService[] = [];
+  const overrides = new Map<string, string>();
   try {
-    return await start(port);
+    for (const { definition, port } of wanted) {
+      const launch = { bootstrapServers, overrides, clock: systemClock, logger };
+      const service = await startService(definition, { ...launch, port }).catch((error: unknown) => {
+        if (!(error instanceof TransportError) || error.code !== 'LISTEN') throw error;
+        return startService(definition, { ...launch, port: 0 });
+      });
+      running.push({ definition, service });
+      if (definition.urlProperty !== undefined) overrides.set(definition.urlProperty, service.url);
+    }
+    return running;
   } catch (error) {
-    if (!(error instanceof TransportError) || error.code !== 'LISTEN') throw error;
-    return start(0);
+    await closeDevServices(running);
+    throw error;
   }
+}
+
+export async function closeDevServices(running: readonly DevService[]): Promise<void> {
+  for (const { service } of running.toReversed()) await service.close();
 }

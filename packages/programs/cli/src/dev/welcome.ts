@@ -1,18 +1,13 @@
 /** What `skarab dev` prints once the node is running. The first thing to try needs nothing but Node.js. */
 
-import type { DevServices } from './dev-services.ts';
+import type { DevService } from './dev-services.ts';
 
 /** `where` completes the sentence `Records are …`. */
-export function welcome(
-  bootstrapServers: string,
-  where: string,
-  { registryUrl, gatewayUrl }: Pick<DevServices, 'registryUrl' | 'gatewayUrl'>,
-): string {
-  const registry = registryUrl === undefined ? '' : `The schema registry is at ${registryUrl}.\n`;
-  const gateway = gatewayUrl === undefined ? '' : `The gateway is at ${gatewayUrl}.\n`;
+export function welcome(bootstrapServers: string, where: string, services: readonly DevService[]): string {
+  const lines = services.map(({ definition, service }) => `The ${definition.title} is at ${service.url}.\n`);
   return `
 Skarab is running at ${bootstrapServers}. Records are ${where}. Press Ctrl-C to stop.
-${registry}${gateway}
+${lines.join('')}
 Try it in a JavaScript project: npm install kafkajs, then paste this into node or into a file hello.mjs:
 
   const { Kafka } = await import('kafkajs');

@@ -6,7 +6,7 @@
 import type { Program } from '@skarab/command-line';
 import { readConfig } from '@skarab/command-line/read-config';
 import { javaException } from '@skarab/kafka-tools';
-import { runService } from '../commands/run-service.ts';
+import { serveNode } from '../commands/serve-node.ts';
 import { logOutput, openLogger } from '../logging/logging-options.ts';
 import { KAFKA_VERSION } from '../node/run-node.ts';
 import type { StartNode } from '../node/running-node.ts';
@@ -44,7 +44,7 @@ export function kafkaServerStart(loadStartNode: () => Promise<StartNode>): Progr
         'metrics-addr': env['SKARAB_METRICS_ADDR'],
         'client-metrics-url': env['SKARAB_CLIENT_METRICS_URL'],
       };
-      return await runService(context, { config, logger, loadStartNode, observability });
+      return await serveNode(context, { config, logger, loadStartNode, observability });
     } catch (error) {
       logger
         .child({ component: 'kafka.Kafka$' })

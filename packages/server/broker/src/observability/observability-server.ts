@@ -3,7 +3,7 @@
  *
  * healthz: the process responds. readyz: the node serves its listeners and has rejoined its cluster (`nodeReadiness`); otherwise 503 with the reason.
  */
-import type { Logger } from '@skarab/base';
+import { type Logger, systemClock } from '@skarab/base';
 import { HttpServer, healthRoutes, text } from '@skarab/http';
 import type { MetricsRegistry } from '@skarab/telemetry';
 
@@ -23,7 +23,7 @@ export function observabilityServer({ host, port, metrics, reasonNotReady, logge
     port,
     logger,
     limits: { requestMs: 5_000 },
-    routes: healthRoutes(metrics, reasonNotReady),
+    routes: healthRoutes(metrics, reasonNotReady, systemClock),
     renderError: ({ status, message }) =>
       text(status, status === 404 ? 'not found: try /metrics, /healthz or /readyz\n' : `${message}\n`),
   });

@@ -6,7 +6,7 @@
  */
 
 import { createHash } from 'node:crypto';
-import type { Clock, Logger, Timer } from '@skarab/base';
+import type { Clock, Logger, Random, Timer } from '@skarab/base';
 import type { Kafka, SaslOptions } from '@skarab/client';
 import { ANONYMOUS_CALLER, type Caller, type CallerCredentials, HttpError } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
@@ -28,6 +28,7 @@ export interface CallerClientsOptions {
   /** The mechanism for delegation tokens, which serve callers whose credentials are not passed on. Undefined if delegation tokens are not used. */
   readonly tokenMechanism?: TokenMechanism | undefined;
   readonly clock: Clock;
+  readonly random: Random;
   readonly logger: Logger;
   /** The most logins that have clients at the same time. Default: 1000. */
   readonly maxCallers?: number | undefined;
@@ -72,9 +73,15 @@ export class CallerClients {
   constructor(options: CallerClientsOptions) {
     this.#options = options;
     this.#own = new CallerClient(options.cluster);
-    const { tokenMechanism: mechanism, clock, logger } = options;
+    const { tokenMechanism: mechanism, clock, random, logger } = options;
     const { kafka } = options.cluster;
-    this.#tokens = mechanism && new CallerTokens({ mechanism, kafka, admin: () => this.#own.admin(), clock, logger });
+    this.#tokens =
+      mechanism && new CallerTokens({ mechanism, kafka, admin: () => this.#own.admin(), clock, random, logger });
+  }
+
+  /** The number of logins that have clients. */
+  get count(): number {
+    return this.#entries.size;
   }
 
   /**

@@ -3,7 +3,7 @@
  *
  * A token lives for an hour at most, so the tokens of a gateway that has crashed expire by themselves.
  */
-import { type Clock, KafkaError, type Logger, systemRandom } from '@skarab/base';
+import { type Clock, KafkaError, type Logger, type Random } from '@skarab/base';
 import type { Admin, Kafka } from '@skarab/client';
 import { HttpError } from '@skarab/http';
 import { type SaslClient, scramClient, scramMechanism } from '@skarab/security';
@@ -17,6 +17,7 @@ export interface CallerTokensOptions {
   /** Returns the admin client of the gateway. */
   readonly admin: () => Admin;
   readonly clock: Clock;
+  readonly random: Random;
   readonly logger: Logger;
 }
 
@@ -47,7 +48,7 @@ export class CallerTokens {
 
   /** Resolves once all brokers accept the token. Errors: HttpError 403 if the gateway may not act for `owner`, 503 for other failures. */
   async create(owner: string): Promise<CallerToken> {
-    const { mechanism, admin, logger } = this.#options;
+    const { mechanism, admin, random, logger } = this.#options;
     try {
       // The gateway must be a renewer, because only a token's owner and renewers may expire it.
       const renewers = [await this.#findSelf()];
@@ -58,7 +59,7 @@ export class CallerTokens {
         user: tokenId,
         password: hmac.toString('base64'),
         isToken: true,
-        random: systemRandom,
+        random,
       });
       await this.#untilKnown(client).catch(async (error: unknown) => {
         await this.expire(token);

@@ -1,6 +1,7 @@
-import type { Clock, Logger } from '@skarab/base';
+import type { Clock, Logger, Random } from '@skarab/base';
 import type { HttpRequest, NodeRoute, Route, SocketRoute } from '@skarab/http';
 import type { SchemaRegistry } from '@skarab/serde';
+import type { MetricsRegistry } from '@skarab/telemetry';
 import type { CallerClients } from '../callers/caller-clients.ts';
 import type { GatewayNodes } from '../nodes/gateway-nodes.ts';
 import type { TopicSchemas } from '../records/topic-schemas.ts';
@@ -14,7 +15,9 @@ export interface GatewayContext {
   /** The schemas of topics, or undefined if no schema registry is configured. */
   readonly topicSchemas: TopicSchemas | undefined;
   readonly clock: Clock;
+  readonly random: Random;
   readonly logger: Logger;
+  readonly metrics: MetricsRegistry;
   /** Returns the base of the URLs in responses, such as `http://gateway:8082`. */
   baseUrl(request: HttpRequest): string;
 }

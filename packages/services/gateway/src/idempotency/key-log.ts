@@ -1,6 +1,7 @@
 /** Stores the outcomes of requests with an idempotency key in a topic, which every node of the gateway reads. The topic's retention expires the keys. */
-import { type Clock, type Logger, StateError } from '@skarab/base';
-import { type Consumer, type Kafka, type ProducerRecord, text } from '@skarab/client';
+import type { Clock, Logger } from '@skarab/base';
+import type { ConsumerRecord, Kafka, ProducerRecord } from '@skarab/client';
+import { type PreparedTopic, prepareTopic, TopicLog } from '@skarab/service';
 import { hasPlace } from '../callers/reserved-places.ts';
 import type { WrittenRecord } from '../records/record-to-write.ts';
 
@@ -25,13 +26,11 @@ const DEFAULT_WINDOW_MS = 3_600_000;
 /** The approximate memory of a key with few records. A key with many records counts as one key for every `KEY_BYTES` of its `places`. */
 const KEY_BYTES = 300;
 const MAX_KEYS = 1_000_000;
-const READ_TIMEOUT_MS = 10_000;
-const CHECK_MS = 3;
 
 export class KeyLog {
   readonly partitions: number;
   readonly #clock: Clock;
-  readonly #consumer: Consumer<string, string>;
+  readonly #log: TopicLog;
   readonly #windowMs: number;
   /** For each partition, the outcomes by key, in the order of the log. */
   readonly #outcomes: readonly Map<string, StoredOutcome>[];
@@ -40,47 +39,38 @@ export class KeyLog {
   /** The number of keys, with large outcomes counted as several (see `KEY_BYTES`). `#countByOwner` has the same count for each caller. */
   #count = 0;
   readonly #countByOwner = new Map<string | undefined, number>();
-  #failure: unknown;
 
   /** Creates the topic if it is missing. Errors: AdminError. */
   static async open(kafka: Kafka, clock: Clock, logger: Logger): Promise<KeyLog> {
-    const admin = kafka.admin();
-    try {
-      const { partitions } = await admin.ensureTopic({
-        name: KEY_TOPIC,
-        partitions: PARTITIONS,
-        configs: { 'cleanup.policy': 'delete', 'retention.ms': String(DEFAULT_WINDOW_MS), 'segment.ms': '600000' },
-      });
-      const { configs } = await admin.describeConfigs({ type: 'TOPIC', name: KEY_TOPIC, configs: ['retention.ms'] });
-      const retentionMs = Number(configs[0]?.value ?? DEFAULT_WINDOW_MS);
-      const windowMs = retentionMs < 0 ? Number.POSITIVE_INFINITY : retentionMs;
-      return new KeyLog(kafka, partitions.length, windowMs, clock, logger);
-    } finally {
-      await admin.close();
-    }
+    await using admin = kafka.admin();
+    const topic = await prepareTopic(admin, {
+      name: KEY_TOPIC,
+      partitions: PARTITIONS,
+      configs: { 'cleanup.policy': 'delete', 'retention.ms': String(DEFAULT_WINDOW_MS), 'segment.ms': '600000' },
+      from: 'earliest',
+    });
+    const { configs } = await admin.describeConfigs({ type: 'TOPIC', name: KEY_TOPIC, configs: ['retention.ms'] });
+    const retentionMs = Number(configs[0]?.value ?? DEFAULT_WINDOW_MS);
+    return new KeyLog(kafka, topic, retentionMs < 0 ? Number.POSITIVE_INFINITY : retentionMs, clock, logger);
   }
 
-  private constructor(kafka: Kafka, partitions: number, windowMs: number, clock: Clock, logger: Logger) {
-    this.partitions = partitions;
+  private constructor(kafka: Kafka, topic: PreparedTopic, windowMs: number, clock: Clock, logger: Logger) {
+    this.partitions = topic.starts.length;
     this.#clock = clock;
     this.#windowMs = windowMs;
-    this.#outcomes = Array.from({ length: partitions }, () => new Map());
-    this.#consumer = kafka.consumer({
-      key: text,
-      value: text,
-      isolationLevel: 'read_committed',
-      autoOffsetReset: 'earliest',
-    });
-    this.#consumer.assign(this.#outcomes.map((_, partition) => ({ topic: KEY_TOPIC, partition })));
-    void this.#read().catch((error: unknown) => {
-      this.#failure = error;
-      logger.error({ topic: KEY_TOPIC, error: String(error) }, 'cannot read idempotency keys');
-    });
+    this.#outcomes = topic.starts.map(() => new Map());
+    const apply = (record: ConsumerRecord<string, string>): void => this.#apply(record);
+    this.#log = new TopicLog(topic, { kafka, clock, logger, apply, isolationLevel: 'read_committed' });
+  }
+
+  /** The number of keys in memory, with large outcomes counted as several. */
+  get count(): number {
+    return this.#count;
   }
 
   /** False once reading the topic has failed. The caller must then open a new log. */
   get isUsable(): boolean {
-    return this.#failure === undefined;
+    return this.#log.isUsable;
   }
 
   /** Returns the outcome for a key unless it has expired. The outcomes of other nodes arrive some milliseconds late; `catchUp` waits for them. */
@@ -125,18 +115,12 @@ export class KeyLog {
   }
 
   /** Resolves when this node has read every outcome in the partition that was committed before the call. Errors: ClientError, StateError. */
-  async catchUp(partition: number): Promise<void> {
-    const [end] = await this.#consumer.offsetsAt('latest', [{ topic: KEY_TOPIC, partition }]);
-    const deadlineMs = this.#clock.monotonicMs() + READ_TIMEOUT_MS;
-    while ((this.#positionOf(partition) ?? -1) < (end?.offset ?? 0)) {
-      if (this.#failure !== undefined) throw this.#failure;
-      if (this.#clock.monotonicMs() > deadlineMs) throw new StateError(`cannot read ${KEY_TOPIC} in time`);
-      await new Promise<void>((resolve) => void this.#clock.after(CHECK_MS, resolve));
-    }
+  catchUp(partition: number): Promise<void> {
+    return this.#log.readToEnd(partition);
   }
 
-  async close(): Promise<void> {
-    await this.#consumer.close();
+  close(): Promise<void> {
+    return this.#log.close();
   }
 
   #changeCount({ owner, places }: StoredOutcome, sign: 1 | -1): void {
@@ -156,19 +140,11 @@ export class KeyLog {
     }
   }
 
-  #positionOf(partition: number): number | undefined {
-    return this.#consumer.positions().find((position) => position.partition === partition)?.offset;
-  }
-
-  async #read(): Promise<void> {
-    for await (const { partition, records } of this.#consumer.batches())
-      for (const { key, value, timestamp } of records) {
-        const stored = parseStored(value);
-        if (stored === undefined || key === null) continue;
-        const [request, places, nodeId, owner] = stored;
-        this.#writers[partition] = nodeId;
-        this.add(partition, key, { request, records: recordsAt(places), owner: owner ?? undefined }, timestamp);
-      }
+  #apply({ partition, key, value, timestamp }: ConsumerRecord<string, string>): void {
+    const [request, places, nodeId, owner] = JSON.parse(value ?? '') as Stored;
+    if (key === null || !places.every(Array.isArray)) throw new TypeError('the record is not the outcome of a request');
+    this.#writers[partition] = nodeId;
+    this.add(partition, key, { request, records: recordsAt(places), owner: owner ?? undefined }, timestamp);
   }
 }
 
@@ -181,14 +157,4 @@ function placesOf(records: readonly WrittenRecord[]): Place[] {
 
 function recordsAt(places: readonly Place[]): WrittenRecord[] {
   return places.map(([partition, offset, timestamp]) => ({ partition, offset, timestamp }));
-}
-
-/** Returns undefined for a malformed record, so that a foreign record cannot stop the reading of all keys. */
-function parseStored(value: string | null): Stored | undefined {
-  try {
-    const stored = JSON.parse(value ?? '') as Stored;
-    return Array.isArray(stored[1]) && stored[1].every(Array.isArray) ? stored : undefined;
-  } catch {
-    return undefined;
-  }
 }

@@ -4,7 +4,7 @@
  * A slot is one partition of the key log together with its transactional ID, which all nodes of the gateway share. A node that takes a slot over fences the
  * previous node, whose open transaction is aborted. It then reads all outcomes before it produces, so no request is produced by two nodes.
  */
-import type { Clock } from '@skarab/base';
+import { backoffMs, type Clock, type Random, sleep } from '@skarab/base';
 import type { Kafka, OpenTransaction, Producer } from '@skarab/client';
 import { HttpError } from '@skarab/http';
 import type { RecordToWrite, WrittenRecord } from '../records/record-to-write.ts';
@@ -45,8 +45,7 @@ const TRANSACTION_TIMEOUT_MS = 10_000;
 const CLOSE_TIMEOUT_MS = 1000;
 /** The most requests that share one transaction. */
 const MAX_GROUP = 500;
-const BACKOFF_MS = 20;
-const MAX_BACKOFF_MS = 1000;
+const BACKOFF = { initialMs: 20, maxMs: 1000 };
 /** Errors that are not the fault of the records: they mean that another node has ended the transaction or taken the slot over. */
 const INTERRUPTIONS = new Set([
   'PRODUCER_FENCED',
@@ -74,6 +73,7 @@ export interface KeySlotOptions {
   readonly log: KeyLog;
   readonly partition: number;
   readonly clock: Clock;
+  readonly random: Random;
 }
 
 export class KeySlot {
@@ -82,17 +82,19 @@ export class KeySlot {
   readonly #log: KeyLog;
   readonly #partition: number;
   readonly #clock: Clock;
+  readonly #random: Random;
   #pending: PendingRequest[] = [];
   #producer: Producer<Bytes, Bytes> | undefined;
   #isRunning = false;
   #isClosed = false;
 
-  constructor({ producers, nodeId, log, partition, clock }: KeySlotOptions) {
+  constructor({ producers, nodeId, log, partition, clock, random }: KeySlotOptions) {
     this.#producers = producers;
     this.#nodeId = nodeId;
     this.#log = log;
     this.#partition = partition;
     this.#clock = clock;
+    this.#random = random;
   }
 
   /** Errors: SlotInterruption; HttpError 422 if the key was used for a different request; ClientError if no record was produced. */
@@ -121,8 +123,7 @@ export class KeySlot {
       } catch (error) {
         await this.#release(0);
         this.#onFailed(group, error);
-        // Without a random backoff, nodes that need the same slot would keep fencing each other.
-        await this.#pause(Math.min(BACKOFF_MS * 2 ** failures++, MAX_BACKOFF_MS));
+        await pauseAfterFencing(this.#clock, this.#random, failures++);
       }
     }
     this.#isRunning = false;
@@ -199,10 +200,11 @@ export class KeySlot {
     this.#producer = undefined;
     await producer?.close({ timeoutMs }).catch(() => {});
   }
+}
 
-  #pause(maxMs: number): Promise<void> {
-    return new Promise((resolve) => void this.#clock.after(Math.random() * maxMs, resolve));
-  }
+/** Waits before a retry. The whole delay is random, because nodes that need the same slot would otherwise keep fencing each other. */
+export function pauseAfterFencing(clock: Clock, random: Random, failures: number): Promise<void> {
+  return sleep(clock, random.next() * backoffMs(BACKOFF, failures));
 }
 
 async function writeRecords(

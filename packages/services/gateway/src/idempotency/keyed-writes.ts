@@ -1,15 +1,17 @@
 /** Produces the records of a request with an `Idempotency-Key` only once, even if the client retries at another node of the gateway. */
+
 import { createHash } from 'node:crypto';
-import { finishInTurns, mapSliced, systemClock } from '@skarab/base';
+import { finishInTurns, mapSliced } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import { ANONYMOUS_CALLER, type Caller, HttpError } from '@skarab/http';
 import { formatPrincipal } from '@skarab/security';
+import { OnDemand } from '@skarab/service';
 import type { GatewayContext } from '../context/gateway-context.ts';
 import { type PackedRecord, packRecord, unpackRecord } from '../records/packed-record.ts';
 import type { RecordToWrite } from '../records/record-to-write.ts';
 import { checkPartitions } from '../requests/partition-check.ts';
 import { KeyLog } from './key-log.ts';
-import { type KeyedRequest, type KeyedResponse, KeySlot, SlotInterruption } from './key-slot.ts';
+import { type KeyedRequest, type KeyedResponse, KeySlot, pauseAfterFencing, SlotInterruption } from './key-slot.ts';
 import { requestHash } from './request-hash.ts';
 
 export interface KeyedWrite {
@@ -31,6 +33,8 @@ interface WriteMessage {
 interface OpenSlots {
   readonly log: KeyLog;
   readonly slots: readonly KeySlot[];
+  readonly isUsable: boolean;
+  close(): Promise<void>;
 }
 
 const MAX_KEY_LENGTH = 255;
@@ -46,19 +50,19 @@ const MAX_FORWARDED_BYTES = 512 << 10;
 const AVOIDED_MS = 30_000;
 /** The status that means that the other node did not respond, or does not know the outcome. */
 const NO_RESPONSE = 504;
-const BACKOFF_MS = 20;
-const MAX_BACKOFF_MS = 1000;
 
 export class KeyedWrites {
   readonly #context: GatewayContext;
   /** The key log and its slots, which are opened by the first request with a key. */
-  #slots: Promise<OpenSlots> | undefined;
+  readonly #slots = new OnDemand(() => this.#open());
+  #log: KeyLog | undefined;
   /** The last node that did not respond. */
   #avoided: { readonly nodeId: string; readonly untilMs: number } | undefined;
 
   constructor(context: GatewayContext) {
     this.#context = context;
     context.nodes.serve(MESSAGE, (message) => this.#onMessage(message as WriteMessage));
+    context.metrics.gauge('gateway_idempotency_keys', 'Idempotency keys in memory', () => this.#log?.count ?? 0);
   }
 
   /** Errors: HttpError, ClientError, AdminError. */
@@ -66,7 +70,7 @@ export class KeyedWrites {
     if (idempotencyKey === '' || idempotencyKey.length > MAX_KEY_LENGTH)
       throw new HttpError(400, `Idempotency-Key must have 1 to ${MAX_KEY_LENGTH} characters`);
     await this.#check(this.#context.clients.of(caller).admin(), topic, records);
-    const { clock } = this.#context;
+    const { clock, random } = this.#context;
     const principal = formatPrincipal(caller.principal);
     const keyed = {
       key: hash([principal, topic, idempotencyKey]),
@@ -82,16 +86,14 @@ export class KeyedWrites {
       } catch (error) {
         if (!(error instanceof SlotInterruption)) throw error;
         if (clock.monotonicMs() >= endMs) throw unknownOutcome(error);
-        // Without a random backoff, nodes that need the same slot would keep fencing each other.
-        const maxMs = Math.min(BACKOFF_MS * 2 ** attempt, MAX_BACKOFF_MS);
-        await new Promise<void>((resolve) => void clock.after(Math.random() * maxMs, resolve));
+        await pauseAfterFencing(clock, random, attempt);
       }
   }
 
   /** Forwards the request to the node that last used the slot if possible, because taking the slot over would abort that node's transaction. */
   async #route(keyed: KeyedRequest): Promise<KeyedResponse> {
     const { nodes, clock } = this.#context;
-    const { log, slots } = await this.#open();
+    const { log, slots } = await this.#slots.get();
     const slot = Buffer.from(keyed.key, 'base64url').readUInt32BE() % log.partitions;
     const isKnown = log.find(slot, keyed.key) !== undefined;
     if (!isKnown && !log.hasRoomFor(keyed.owner))
@@ -101,7 +103,7 @@ export class KeyedWrites {
     const { records, ...others } = keyed;
     if (isKnown || writer === nodes.ownId || isAvoided || sizeOf(records) > MAX_FORWARDED_BYTES)
       return slots[slot]!.write(keyed);
-    const message: WriteMessage = { slot, keyed: others, records: await mapSliced(systemClock, records, packRecord) };
+    const message: WriteMessage = { slot, keyed: others, records: await mapSliced(clock, records, packRecord) };
     try {
       return (await nodes.send(writer, MESSAGE, message, FORWARD_TIMEOUT_MS)) as KeyedResponse;
     } catch (error) {
@@ -112,7 +114,7 @@ export class KeyedWrites {
   }
 
   async #onMessage({ slot, keyed, records }: WriteMessage): Promise<KeyedResponse> {
-    const { slots } = await this.#open();
+    const { slots } = await this.#slots.get();
     try {
       return await slots[slot]!.write({ ...keyed, records: records.map(unpackRecord) });
     } catch (error) {
@@ -120,9 +122,8 @@ export class KeyedWrites {
     }
   }
 
-  async close(): Promise<void> {
-    const open = await this.#slots?.catch(() => undefined);
-    if (open !== undefined) await closeAll(open);
+  close(): Promise<void> {
+    return this.#slots.close();
   }
 
   /**
@@ -139,37 +140,26 @@ export class KeyedWrites {
   }
 
   async #open(): Promise<OpenSlots> {
-    this.#slots ??= this.#start();
-    const opening = this.#slots;
-    const open = await opening;
-    if (open.log.isUsable) return open;
-    if (this.#slots === opening) {
-      this.#slots = undefined;
-      await closeAll(open);
-    }
-    return this.#open();
-  }
-
-  async #start(): Promise<OpenSlots> {
-    const { clients, nodes, clock, logger } = this.#context;
+    const { clients, nodes, clock, random, logger } = this.#context;
     const { kafka, producers } = clients.of(ANONYMOUS_CALLER);
-    try {
-      // Open the link first, because other nodes forward requests to this node as soon as it has stored an outcome.
-      await nodes.open();
-      const log = await KeyLog.open(kafka, clock, logger);
-      const slots = Array.from({ length: log.partitions }, (_, partition) => {
-        return new KeySlot({ producers, nodeId: nodes.ownId, log, partition, clock });
-      });
-      return { log, slots };
-    } catch (error) {
-      this.#slots = undefined;
-      throw error;
-    }
+    // Open the link first, because other nodes forward requests to this node as soon as it has stored an outcome.
+    await nodes.open();
+    const log = await KeyLog.open(kafka, clock, logger);
+    this.#log = log;
+    const slots = Array.from({ length: log.partitions }, (_, partition) => {
+      return new KeySlot({ producers, nodeId: nodes.ownId, log, partition, clock, random });
+    });
+    return {
+      log,
+      slots,
+      get isUsable() {
+        return log.isUsable;
+      },
+      close: async () => {
+        await Promise.all([...slots, log].map((one) => one.close()));
+      },
+    };
   }
-}
-
-async function closeAll({ slots, log }: OpenSlots): Promise<void> {
-  await Promise.all([...slots, log].map((one) => one.close()));
 }
 
 /** Estimates the size of the records from their keys and values. Headers are not counted. */

@@ -1,9 +1,10 @@
 /**
  * Passes requests between the nodes of a gateway through a Kafka topic. So nodes need neither each other's addresses nor a secret besides their Kafka login.
  */
-import type { Clock, Logger } from '@skarab/base';
-import { type Consumer, json, type Kafka, type Producer, text } from '@skarab/client';
+import { type Clock, type Logger, type Random, withDeadline } from '@skarab/base';
+import type { ConsumerRecord, Kafka } from '@skarab/client';
 import { HttpError } from '@skarab/http';
+import { type PreparedTopic, prepareTopic, TopicLog } from '@skarab/service';
 import { restErrorOf } from '../requests/kafka-failure.ts';
 
 interface Request {
@@ -29,6 +30,7 @@ export interface NodeLinkOptions {
   readonly nodeId: string;
   readonly handlers: ReadonlyMap<string, NodeHandler>;
   readonly clock: Clock;
+  readonly random: Random;
   readonly logger: Logger;
 }
 
@@ -36,87 +38,67 @@ const TOPIC = {
   name: '_skarab_gateway_messages',
   partitions: 1,
   configs: { 'cleanup.policy': 'delete', 'retention.ms': '600000', 'segment.ms': '600000' },
-};
-const WRITE_TIMEOUT_MS = 5000;
+  from: 'latest',
+} as const;
+const ID_BYTES = 8;
 
 export class NodeLink {
   readonly #options: NodeLinkOptions;
-  readonly #producer: Producer<string, unknown>;
-  readonly #consumer: Consumer<string, Request | Response | undefined>;
+  readonly #log: TopicLog;
   readonly #pending = new Map<string, (response: Response) => void>();
-  #hasFailed = false;
+  /** Keeps the IDs of this link's requests apart from those of the node's earlier links. */
+  readonly #idPrefix: string;
+  #requestCount = 0;
 
   /** Resolves when this node is ready to receive requests. Errors: AdminError. */
   static async open(options: NodeLinkOptions): Promise<NodeLink> {
-    const admin = options.kafka.admin();
-    try {
-      await admin.ensureTopic(TOPIC);
-      const { offset } = await admin.listOffsets({ topic: TOPIC.name, partition: 0, at: 'latest' });
-      return new NodeLink(options, offset);
-    } finally {
-      await admin.close();
-    }
+    await using admin = options.kafka.admin();
+    return new NodeLink(options, await prepareTopic(admin, TOPIC));
   }
 
-  private constructor(options: NodeLinkOptions, offset: number) {
-    const { kafka, logger } = options;
+  private constructor(options: NodeLinkOptions, topic: PreparedTopic) {
+    const { kafka, clock, random, logger } = options;
     this.#options = options;
-    this.#producer = kafka.producer({
-      key: text,
-      value: json<unknown>(),
-      lingerMs: 0,
-      maxBlockMs: WRITE_TIMEOUT_MS,
-      deliveryTimeoutMs: WRITE_TIMEOUT_MS,
-      requestTimeoutMs: WRITE_TIMEOUT_MS,
-    });
-    this.#consumer = kafka.consumer({ key: text, value: { deserialize: parseMessage } });
-    this.#consumer.assign([{ topic: TOPIC.name, partition: 0, offset }]);
-    void this.#read().catch((error: unknown) => {
-      this.#hasFailed = true;
-      logger.error({ topic: TOPIC.name, error: String(error) }, 'cannot receive messages of other nodes');
-    });
+    this.#idPrefix = Buffer.from(random.bytes(ID_BYTES)).toString('base64url');
+    this.#log = new TopicLog(topic, { kafka, clock, logger, apply: (record) => this.#onRecord(record) });
   }
 
   /** False once reading the topic has failed. The caller must then open a new link. */
   get isUsable(): boolean {
-    return !this.#hasFailed;
+    return this.#log.isUsable;
   }
 
   /** Errors: the other node's HttpError, or 504 if that node does not respond, such as after a crash; ClientError. */
   async send(nodeId: string, kind: string, request: unknown, timeoutMs: number): Promise<unknown> {
-    const id = crypto.randomUUID();
-    const { promise, resolve, reject } = Promise.withResolvers<Response>();
-    // Avoid an unhandled rejection: the timeout may fire while the request is still being produced.
-    promise.catch(() => {});
+    const id = `${this.#idPrefix}-${this.#requestCount++}`;
+    const { promise, resolve } = Promise.withResolvers<Response>();
     this.#pending.set(id, resolve);
-    const timer = this.#options.clock.after(timeoutMs, () =>
-      reject(new HttpError(504, `node ${nodeId} of the gateway does not respond`)),
-    );
+    const outcome = withDeadline(this.#options.clock, timeoutMs, promise, (): Response => {
+      return { id, failure: { status: 504, message: `node ${nodeId} of the gateway does not respond` } };
+    });
     try {
       await this.#write(nodeId, { id, from: this.#options.nodeId, kind, request });
-      const { response, failure } = await promise;
+      const { response, failure } = await outcome;
       if (failure !== undefined) throw new HttpError(failure.status, failure.message);
       return response;
     } finally {
-      timer.cancel();
       this.#pending.delete(id);
     }
   }
 
-  async close(): Promise<void> {
-    await Promise.all([this.#consumer.close(), this.#producer.close().catch(() => {})]);
+  close(): Promise<void> {
+    return this.#log.close();
   }
 
-  async #write(key: string, value: Request | Response): Promise<void> {
-    await this.#producer.send({ topic: TOPIC.name, partition: 0, key, value });
+  #write(nodeId: string, message: Request | Response): Promise<void> {
+    return this.#log.append(0, nodeId, JSON.stringify(message));
   }
 
-  async #read(): Promise<void> {
-    for await (const { key, value } of this.#consumer) {
-      if (key !== this.#options.nodeId || value === null || value === undefined) continue;
-      if ('from' in value) void this.#respond(value);
-      else this.#pending.get(value.id)?.(value);
-    }
+  #onRecord(record: ConsumerRecord<string, string>): void {
+    if (record.key !== this.#options.nodeId) return;
+    const message = JSON.parse(record.value ?? '') as Request | Response;
+    if ('from' in message) void this.#respond(message);
+    else this.#pending.get(message.id)?.(message);
   }
 
   async #respond({ id, from, kind, request }: Request): Promise<void> {
@@ -136,15 +118,5 @@ export class NodeLink {
       const { status, message } = restErrorOf(error) ?? new HttpError(500, 'internal error');
       return { id, failure: { status, message } };
     }
-  }
-}
-
-/** Returns undefined for anything but a JSON object, so that a malformed message cannot break the link. */
-function parseMessage(value: Uint8Array): Request | Response | undefined {
-  try {
-    const message: unknown = JSON.parse(Buffer.from(value).toString());
-    return typeof message === 'object' && message !== null ? (message as Request | Response) : undefined;
-  } catch {
-    return undefined;
   }
 }

@@ -3,7 +3,7 @@
  * The calls below /v1 convert in both directions. The calls of gRPC convert only the records that they produce.
  */
 import { Buffer, isUtf8 } from 'node:buffer';
-import { type Clock, mapSliced } from '@skarab/base';
+import { type Clock, mapSliced, withDeadline } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import { HttpError } from '@skarab/http';
 import {
@@ -135,16 +135,14 @@ export class TopicSchemas {
     );
     const request = this.#requests.get(subject) ?? this.#request(subject);
     if (known === undefined) return request;
-    const { promise, resolve } = Promise.withResolvers<RegisteredSchema | undefined>();
-    const timer = this.#clock.after(PATIENCE_MS, () => resolve(known.schema));
-    const onResult = (schema: RegisteredSchema | undefined): void => {
-      resolve(schema);
+    const onResult = (schema: RegisteredSchema | undefined): RegisteredSchema | undefined => {
       // Cache a late result too. Otherwise, the responses of a registry that is always slow would never take effect.
       if (this.#lookups.has(subject))
         this.#lookups.set(subject, { schema: Promise.resolve(schema), untilMs: this.#clock.monotonicMs() + LOOKUP_MS });
+      return schema;
     };
-    request.then(onResult, () => resolve(known.schema));
-    return promise.finally(() => timer.cancel());
+    const previous = (): RegisteredSchema | undefined => known.schema;
+    return withDeadline(this.#clock, PATIENCE_MS, request.then(onResult, previous), previous);
   }
 
   #request(subject: string): Promise<RegisteredSchema | undefined> {

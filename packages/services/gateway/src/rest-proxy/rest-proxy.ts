@@ -11,6 +11,7 @@ export function restProxy(context: GatewayContext, settings: RestProxySettings):
   const { clock, logger } = context;
   const formats = new RecordFormats(context.schemas);
   const instances = new ConsumerInstances({ ...settings, clock, logger });
+  context.metrics.gauge('gateway_consumer_instances', 'Consumer instances of the REST Proxy', () => instances.count);
   const routes = [
     ...topicRoutes(context, formats),
     ...consumerRoutes(context, instances, formats, settings),

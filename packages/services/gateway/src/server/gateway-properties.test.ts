@@ -44,8 +44,10 @@ test("reads Confluent's property file", () => {
   assert.deepEqual(others, {
     host: '0.0.0.0',
     port: 8085,
-    advertisedUrl: 'http://rest1:8085',
-    restProxy: { requestTimeoutMs: 500 },
+    advertisedHost: 'rest1',
+    advertisedUrl: undefined,
+    tokenMechanism: undefined,
+    restProxy: { requestTimeoutMs: 500, requestMaxBytes: 4 << 20, minBytes: 1, idleMs: 300_000, maxInstances: 1000 },
     schemaRegistry: { url: 'http://registry:8081', auth: { username: 'user', password: 'pass:word' } },
     passwordMechanism: 'SCRAM-SHA-512',
     passesTokens: false,

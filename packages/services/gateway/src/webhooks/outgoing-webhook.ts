@@ -4,12 +4,16 @@
  * All nodes of a gateway are members of the same consumer group, so one node sends each record. An undeliverable record delays the later records of its
  * partition until it is moved to the dead-letter topic.
  */
-import type { Clock, Logger } from '@skarab/base';
+
+import { backoffMs, type Clock, type Logger, type Random, sleep } from '@skarab/base';
 import type { Consumer, ConsumerBatch, ConsumerRecord, Kafka, Producer } from '@skarab/client';
+import { resolveSettings, type SettingsOf } from '@skarab/config/settings';
+import type { Counter, MetricsRegistry } from '@skarab/telemetry';
 import { recordToEvent } from '../records/cloud-event.ts';
 import type { StreamRecords } from '../records/stream-record.ts';
 import { type Delivery, WebhookEndpoint } from './webhook-endpoint.ts';
 import type { OutgoingWebhook } from './webhook-options.ts';
+import { outgoingSettings } from './webhook-settings.ts';
 import { standardHeaders } from './webhook-signatures.ts';
 
 export interface OutgoingWebhookOptions {
@@ -18,14 +22,14 @@ export interface OutgoingWebhookOptions {
   readonly kafka: Kafka;
   readonly records: StreamRecords;
   readonly clock: Clock;
+  readonly random: Random;
   readonly logger: Logger;
+  readonly metrics: MetricsRegistry;
 }
 
 /** How many partitions one node delivers concurrently. */
 const PARALLEL = 8;
-const DAY_MS = 86_400_000;
-const FIRST_RETRY_MS = 1000;
-const MAX_RETRY_MS = 300_000;
+const RETRY = { initialMs: 1000, maxMs: 300_000 };
 /** A record goes to the dead-letter topic after the endpoint has refused it this many times. */
 const MAX_REFUSALS = 5;
 /** How often a record that waits for a retry checks whether its partition has moved to another node. */
@@ -35,15 +39,26 @@ const TYPES = { json: 'application/json', cloudevents: 'application/cloudevents+
 
 export class OutgoingWebhookSender {
   readonly #options: OutgoingWebhookOptions;
+  readonly #settings: SettingsOf<typeof outgoingSettings>;
   readonly #endpoint: WebhookEndpoint;
+  readonly #counters: Readonly<Record<'delivered' | 'failed' | 'buried', Counter>>;
   readonly #stop = new AbortController();
   readonly #running: Promise<void>;
   #deadLetters: Producer<Uint8Array, Uint8Array> | undefined;
 
   constructor(options: OutgoingWebhookOptions) {
-    const { url, allowPrivateNetworks = false } = options.webhook;
+    const { url } = options.webhook;
     this.#options = options;
+    this.#settings = resolveSettings(outgoingSettings, options.webhook);
+    const { allowPrivateNetworks } = this.#settings;
     this.#endpoint = new WebhookEndpoint({ url, allowPrivateNetworks, maxConnections: PARALLEL });
+    const count = (name: string, help: string): Counter =>
+      options.metrics.counter(`gateway_webhook_${name}_total`, help, { webhook: options.name });
+    this.#counters = {
+      delivered: count('deliveries', 'Records that the endpoint has accepted'),
+      failed: count('failures', 'Failed attempts to deliver a record'),
+      buried: count('dead_letters', 'Records that went to the dead-letter topic'),
+    };
     this.#running = this.#run();
   }
 
@@ -64,7 +79,7 @@ export class OutgoingWebhookSender {
         topics: webhook.topic,
         signal,
         allowAutoTopicCreation: false,
-        autoOffsetReset: webhook.from ?? 'latest',
+        autoOffsetReset: this.#settings.from,
         isolationLevel: 'read_committed' as const,
       });
       try {
@@ -91,8 +106,8 @@ export class OutgoingWebhookSender {
 
   /** Retries until the record is delivered or dead-lettered. Returns false if the partition has moved to another node, or the sender is closing. */
   async #deliver(batch: ConsumerBatch, record: ConsumerRecord): Promise<boolean> {
-    const { name, webhook, clock, logger } = this.#options;
-    const { retryMs = DAY_MS, format = 'json' } = webhook;
+    const { name, webhook, clock, random, logger } = this.#options;
+    const { retryMs, format } = this.#settings;
     const id = `${record.topic}-${record.partition}-${record.offset}`;
     const body = await this.#render(record, format);
     const endMs = clock.monotonicMs() + retryMs;
@@ -100,15 +115,19 @@ export class OutgoingWebhookSender {
     for (let attempt = 0; batch.isCurrent; attempt++) {
       const headers = { 'content-type': TYPES[format], ...standardHeaders(id, body, webhook.secret, clock.nowMs()) };
       const delivery = await this.#endpoint.send(headers, body, this.#stop.signal);
-      if (delivery.isDelivered) return true;
+      if (delivery.isDelivered) {
+        this.#counters.delivered.add();
+        return true;
+      }
       if (this.#stop.signal.aborted) return false;
+      this.#counters.failed.add();
       if (delivery.isRefused) refusals++;
       logger.warn({ webhook: name, record: id, attempt, reason: delivery.reason }, 'cannot deliver a record');
       if (refusals >= MAX_REFUSALS || clock.monotonicMs() >= endMs) {
         await this.#bury(record, delivery.reason);
         return true;
       }
-      await this.#wait(batch, retryDelayMs(attempt, delivery));
+      await this.#wait(batch, retryDelayMs(attempt, delivery, random));
     }
     return false;
   }
@@ -144,26 +163,17 @@ export class OutgoingWebhookSender {
     ] as const;
     const headers = [...record.headers.map((header) => [header.key, header.value] as const), ...own];
     await this.#deadLetters.send({ topic, key, value, timestamp, headers });
+    this.#counters.buried.add();
     logger.error({ webhook: name, topic, reason }, 'record written to the dead letters');
   }
 
   #pause(delayMs: number): Promise<void> {
-    const { promise, resolve } = Promise.withResolvers<void>();
-    const timer = this.#options.clock.after(delayMs, resolve);
-    const { signal } = this.#stop;
-    if (signal.aborted) resolve();
-    const onAbort = (): void => {
-      timer.cancel();
-      resolve();
-    };
-    signal.addEventListener('abort', onAbort, { once: true });
-    return promise.finally(() => signal.removeEventListener('abort', onAbort));
+    return sleep(this.#options.clock, delayMs, this.#stop.signal);
   }
 }
 
-/** Exponential backoff with jitter, so that many records are not retried at once. A longer Retry-After is honoured up to `MAX_RETRY_MS`. */
-function retryDelayMs(attempt: number, delivery: Delivery): number {
-  const delayMs = Math.min(FIRST_RETRY_MS * 2 ** attempt, MAX_RETRY_MS);
-  const wantedMs = delivery.isDelivered ? 0 : Math.min(delivery.retryAfterMs ?? 0, MAX_RETRY_MS);
-  return Math.max(delayMs * (0.5 + Math.random() / 2), wantedMs);
+/** Exponential backoff with jitter, so that many records are not retried at once. A longer Retry-After is honoured up to the longest delay. */
+function retryDelayMs(attempt: number, delivery: Delivery, random: Random): number {
+  const wantedMs = delivery.isDelivered ? 0 : Math.min(delivery.retryAfterMs ?? 0, RETRY.maxMs);
+  return Math.max(backoffMs(RETRY, attempt) * (0.5 + random.next() / 2), wantedMs);
 }

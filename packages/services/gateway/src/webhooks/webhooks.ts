@@ -19,12 +19,12 @@ const KEPT_HEADERS = ['content-type', 'x-github-event'];
 const RECEIVE = { isPublic: true, body: v.unknown(), bodyTypes: ['*/*'], returns: WRITTEN_RECORD };
 
 export function webhooks(context: GatewayContext, keyedWrites: KeyedWrites, options: WebhookOptions): Feature {
-  const { clients, clock, logger, topicSchemas } = context;
+  const { clients, clock, random, logger, metrics, topicSchemas } = context;
   const incoming = new Map(Object.entries(options.incoming ?? {}));
   const records = new StreamRecords(topicSchemas);
   const { kafka } = clients.of(ANONYMOUS_CALLER);
   const senders = Object.entries(options.outgoing ?? {}).map(
-    ([name, webhook]) => new OutgoingWebhookSender({ name, webhook, kafka, records, clock, logger }),
+    ([name, webhook]) => new OutgoingWebhookSender({ name, webhook, kafka, records, clock, random, logger, metrics }),
   );
   const route = kafkaRoutes(clock);
   const receive = route('POST /webhooks/:name', 'Receives a signed message', RECEIVE, async (request) => {

@@ -113,6 +113,10 @@ export class RegistryState {
     return [...this.#contextNames].sort();
   }
 
+  get subjectCount(): number {
+    return this.#subjects.size;
+  }
+
   /** All subjects, sorted, including those whose versions are all deleted. */
   subjects(): string[] {
     return [...this.#subjects.keys()].sort();

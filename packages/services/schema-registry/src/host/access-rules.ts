@@ -8,11 +8,13 @@
  * ```
  * A line has the name of a user, or `*` for all callers, and what they may do. Everything else is denied.
  */
+
 import { type Clock, ConfigError, type Logger } from '@skarab/base';
 import { parseProperties } from '@skarab/config';
 import type { Caller } from '@skarab/http';
 import { ReloadedFile } from '@skarab/security';
 import { SUBJECT_OPERATIONS, type SubjectAccess, type SubjectOperation } from '../core/api/subject-access.ts';
+import { accessSettings } from '../registry-settings.ts';
 
 interface Permission {
   /** The permitted operation, or `*` for all operations. */
@@ -21,7 +23,7 @@ interface Permission {
   readonly pattern: string;
 }
 
-const OPTION = 'subject.access.file';
+const OPTION = accessSettings.accessFile.kafkaName;
 const ANY = '*';
 
 export class AccessRules {

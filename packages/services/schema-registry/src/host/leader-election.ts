@@ -4,31 +4,22 @@
  * A node leads only while the coordinator acknowledges its heartbeats. It stops early enough that its last append ends before the group can elect another
  * leader.
  */
-import { type Clock, type KafkaError, type Logger, ZERO_UUID } from '@skarab/base';
+import { type Logger, withDeadline, ZERO_UUID } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
-import { Attempts, CoordinatorChannel, CoordinatorType } from '@skarab/connections';
 import {
   ApiError,
   ErrorCode,
-  heartbeatApi,
   initProducerIdApi,
-  joinGroupApi,
-  leaveGroupApi,
-  newHeartbeatRequest,
   newInitProducerIdRequest,
-  newJoinGroupRequest,
-  newLeaveGroupRequest,
-  newMemberIdentity,
   newOffsetCommitRequest,
   newOffsetCommitRequestPartition,
   newOffsetFetchRequest,
   newOffsetFetchRequestGroup,
-  newSyncGroupRequest,
   offsetCommitApi,
   offsetFetchApi,
-  syncGroupApi,
   withVersions,
 } from '@skarab/protocol';
+import { GroupWorker } from '@skarab/service';
 import { assignLeader, decodeAssignment, encodeIdentity, type NodeIdentity } from '../core/leader-assignment.ts';
 import { encodeEpoch, epochAfter, type WriterEpoch } from '../core/writer-epoch.ts';
 import { WRITE_TIMEOUT_MS } from './schema-log.ts';
@@ -52,12 +43,14 @@ export interface ElectedLeader {
   readonly term: number;
 }
 
-const PROTOCOL_TYPE = 'sr';
 const PROTOCOL = 'v0';
 const SESSION_TIMEOUT_MS = 10_000;
-const HEARTBEAT_INTERVAL_MS = 2000;
-const REBALANCE_TIMEOUT_MS = 10_000;
-const LEAVE_TIMEOUT_MS = 2000;
+const GROUP = {
+  protocolType: 'sr',
+  sessionTimeoutMs: SESSION_TIMEOUT_MS,
+  heartbeatIntervalMs: 2000,
+  rebalanceTimeoutMs: 10_000,
+};
 /** Later versions of these APIs identify topics by ID instead of by name. */
 const commitByName = withVersions(offsetCommitApi, { max: 9 });
 const fetchByName = withVersions(offsetFetchApi, { min: 8, max: 9 });
@@ -67,166 +60,85 @@ const LEASE_MS = SESSION_TIMEOUT_MS - WRITE_TIMEOUT_MS;
 
 export class LeaderElection {
   readonly #options: LeaderElectionOptions;
-  readonly #context: ReturnType<Kafka['open']>;
-  readonly #clock: Clock;
-  readonly #coordinator: CoordinatorChannel;
-  readonly #attempts: Attempts;
-  readonly #ended: Promise<void>;
+  readonly #worker: GroupWorker;
   readonly #listeners = new Set<() => void>();
-  #memberId = '';
-  #generationId = -1;
   #leader: ElectedLeader | undefined;
   #term = 0;
   /** The monotonic time at which this node sent the last successful SyncGroup or Heartbeat request. A leader's lease runs from this time. */
   #contactMs = 0;
   #isClosed = false;
-  #isLeaving = false;
-  #endPause = (): void => {};
 
   constructor(options: LeaderElectionOptions) {
+    const { kafka, groupId, identity, logger } = options;
     this.#options = options;
-    this.#context = options.kafka.open({}, false);
-    const { cluster, settings, clock, random } = this.#context;
-    this.#clock = clock;
-    this.#coordinator = new CoordinatorChannel(cluster, CoordinatorType.GROUP, options.groupId);
-    const backoff = { initialMs: settings.retryBackoffMs, maxMs: settings.retryBackoffMaxMs };
-    this.#attempts = new Attempts(backoff, { clock, random });
-    this.#ended = this.#run();
+    this.#worker = new GroupWorker(
+      { ...GROUP, kafka, groupId, logger },
+      {
+        protocols: () => [{ name: PROTOCOL, metadata: encodeIdentity(identity) }],
+        assign: async (members) => {
+          const assignment = assignLeader(members);
+          return members.map(({ memberId }) => ({ memberId, assignment }));
+        },
+        onAssigned: (assignment, sentMs) => this.#onElected(assignment, sentMs),
+        onHeartbeat: (sentMs) => this.#renewLease(sentMs),
+        onRevoked: () => this.#resign(),
+      },
+    );
   }
 
   /** The current leader. It is undefined during an election, and while this node is the leader but its lease has expired. */
   get leader(): ElectedLeader | undefined {
-    const isSilent = this.#clock.monotonicMs() - this.#contactMs > LEASE_MS;
+    const isSilent = this.#worker.clock.monotonicMs() - this.#contactMs > LEASE_MS;
     return this.#leader?.writer && isSilent ? undefined : this.#leader;
   }
 
   /** Waits for a leader whose term is later than `afterTerm`. Resolves with undefined after `timeoutMs`. */
   async elected(timeoutMs: number, afterTerm = 0): Promise<ElectedLeader | undefined> {
-    const endMs = this.#clock.monotonicMs() + timeoutMs;
-    // Send the next heartbeat now, because its response shows whether the group is rebalancing.
-    if (afterTerm > 0) this.#endPause();
+    const { clock } = this.#worker;
+    const endMs = clock.monotonicMs() + timeoutMs;
+    if (afterTerm > 0) this.#worker.hasten();
     for (;;) {
       const { leader } = this;
       if (leader !== undefined && leader.term > afterTerm) return leader;
-      const leftMs = endMs - this.#clock.monotonicMs();
+      const leftMs = endMs - clock.monotonicMs();
       if (leftMs <= 0 || this.#isClosed) return undefined;
       const { promise, resolve } = Promise.withResolvers<void>();
-      const timer = this.#clock.after(leftMs, resolve);
       this.#listeners.add(resolve);
-      await promise;
-      timer.cancel();
-      this.#listeners.delete(resolve);
+      await withDeadline(clock, leftMs, promise, () => this.#listeners.delete(resolve));
     }
   }
 
   /** Gives up the leadership: leaves the group and joins it again, so that it elects a leader with a new epoch. */
   leave(): void {
     this.#leader = undefined;
-    this.#isLeaving = true;
-    this.#endPause();
+    this.#worker.restart('the partition refuses the epoch of the leader');
   }
 
   /** Leaves the group, so that another node leads at once. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    this.#endPause();
-    this.#attempts.cancel();
     this.#notify();
-    await this.#resign();
-    await this.#leaveGroup('the node is shutting down');
-    await this.#context.close();
-    await this.#ended;
+    await this.#worker.close();
   }
 
-  async #run(): Promise<void> {
-    while (!this.#isClosed) {
-      try {
-        await this.#join();
-        this.#attempts.reset();
-        await this.#stay();
-      } catch (error) {
-        if (!this.#isClosed) await this.#recover(error as Error);
-      }
-    }
-  }
-
-  /** Joins the group, or joins again when members have come or gone. Errors: KafkaError. */
-  async #join(): Promise<void> {
-    await this.#resign();
-    // Rejoining gives the leader a new epoch anyway, so a pending request to leave is no longer needed.
-    this.#isLeaving = false;
-    const { groupId, identity, logger } = this.#options;
-    const joined = await this.#coordinator.send(
-      joinGroupApi,
-      newJoinGroupRequest({
-        groupId,
-        memberId: this.#memberId,
-        protocolType: PROTOCOL_TYPE,
-        sessionTimeoutMs: SESSION_TIMEOUT_MS,
-        rebalanceTimeoutMs: REBALANCE_TIMEOUT_MS,
-        protocols: [{ name: PROTOCOL, metadata: encodeIdentity(identity) }],
-      }),
-      REBALANCE_TIMEOUT_MS + SESSION_TIMEOUT_MS,
-    );
-    if (joined.errorCode === ErrorCode.MEMBER_ID_REQUIRED) this.#memberId = joined.memberId;
-    check(joined.errorCode);
-    const { memberId, generationId, leader, members } = joined;
-    this.#memberId = memberId;
-    this.#generationId = generationId;
-    const assignment = leader === memberId ? assignLeader(members) : undefined;
-    const sentMs = this.#clock.monotonicMs();
-    const synced = await this.#coordinator.send(
-      syncGroupApi,
-      newSyncGroupRequest({
-        groupId,
-        memberId,
-        generationId,
-        protocolType: PROTOCOL_TYPE,
-        protocolName: PROTOCOL,
-        assignments:
-          assignment === undefined ? [] : members.map((member) => ({ memberId: member.memberId, assignment })),
-      }),
-      REBALANCE_TIMEOUT_MS + SESSION_TIMEOUT_MS,
-    );
-    check(synced.errorCode);
-    const elected = decodeAssignment(synced.assignment);
-    const writer = elected?.memberId === memberId ? await this.#nextEpoch() : undefined;
+  /** Errors: KafkaError. */
+  async #onElected(assignment: Uint8Array, sentMs: number): Promise<void> {
+    const elected = decodeAssignment(assignment);
+    const writer = elected?.memberId === this.#worker.identity.memberId ? await this.#nextEpoch() : undefined;
     if (writer !== undefined) await this.#proveLeadership(writer);
+    if (this.#isClosed) return;
     this.#contactMs = sentMs;
     this.#leader = elected && { writer, url: elected.url, term: ++this.#term };
-    logger.info({ leader: elected?.url, isSelf: writer !== undefined, epoch: writer?.epoch }, 'leader elected');
+    const fields = { leader: elected?.url, isSelf: writer !== undefined, epoch: writer?.epoch };
+    this.#options.logger.info(fields, 'leader elected');
     this.#notify();
   }
 
-  /** Ignores failures, because the group also drops this member when its session times out. */
-  async #leaveGroup(reason: string): Promise<void> {
-    if (this.#memberId === '') return;
-    const members = [newMemberIdentity({ memberId: this.#memberId, reason })];
-    const request = newLeaveGroupRequest({ groupId: this.#options.groupId, members });
-    await this.#coordinator.send(leaveGroupApi, request, LEAVE_TIMEOUT_MS).catch(() => {});
-  }
-
-  /** Sends heartbeats until the group rebalances, or this node leaves or closes. Errors: KafkaError. */
-  async #stay(): Promise<void> {
-    const { groupId } = this.#options;
-    for (;;) {
-      await this.#pause(HEARTBEAT_INTERVAL_MS);
-      if (this.#isClosed) return;
-      if (this.#isLeaving) {
-        this.#isLeaving = false;
-        await this.#leaveGroup('the partition refuses the epoch of the leader');
-        this.#memberId = '';
-        return;
-      }
-      const sentMs = this.#clock.monotonicMs();
-      const request = newHeartbeatRequest({ groupId, memberId: this.#memberId, generationId: this.#generationId });
-      const { errorCode } = await this.#coordinator.send(heartbeatApi, request, SESSION_TIMEOUT_MS);
-      if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) return;
-      check(errorCode);
-      if (this.#leader?.writer !== undefined) await this.#proveLeadership(this.#leader.writer);
-      this.#contactMs = sentMs;
-      this.#notify();
-    }
+  /** Errors: KafkaError. */
+  async #renewLease(sentMs: number): Promise<void> {
+    if (this.#leader?.writer !== undefined) await this.#proveLeadership(this.#leader.writer);
+    this.#contactMs = sentMs;
+    this.#notify();
   }
 
   /** Returns the epoch that follows the previous leader's epoch. Errors: KafkaError. */
@@ -234,7 +146,7 @@ export class LeaderElection {
     const { groupId, topic: name } = this.#options;
     const topics = [{ name, topicId: ZERO_UUID, partitionIndexes: [0] }];
     const request = newOffsetFetchRequest({ groups: [newOffsetFetchRequestGroup({ groupId, topics })] });
-    const { groups } = await this.#coordinator.send(fetchByName, request, SESSION_TIMEOUT_MS);
+    const { groups } = await this.#worker.coordinator.send(fetchByName, request, SESSION_TIMEOUT_MS);
     const [group] = groups;
     const committed = group?.topics[0]?.partitions[0];
     check(group?.errorCode || committed?.errorCode || ErrorCode.NONE);
@@ -243,7 +155,7 @@ export class LeaderElection {
 
   async #newProducerId(): Promise<number> {
     const request = newInitProducerIdRequest({ transactionalId: null, transactionTimeoutMs: MAX_INT });
-    const { errorCode, producerId } = await this.#context.cluster.sendToAny(initProducerIdApi, request);
+    const { errorCode, producerId } = await this.#worker.cluster.sendToAny(initProducerIdApi, request);
     check(errorCode);
     return Number(producerId);
   }
@@ -255,27 +167,18 @@ export class LeaderElection {
    */
   async #proveLeadership(writer: WriterEpoch): Promise<void> {
     const { groupId, topic: name } = this.#options;
+    const { memberId, generationId } = this.#worker.identity;
     const partitions = [
       newOffsetCommitRequestPartition({ committedOffset: 0n, committedMetadata: encodeEpoch(writer) }),
     ];
     const request = newOffsetCommitRequest({
       groupId,
-      memberId: this.#memberId,
-      generationIdOrMemberEpoch: this.#generationId,
+      memberId,
+      generationIdOrMemberEpoch: generationId,
       topics: [{ name, topicId: ZERO_UUID, partitions }],
     });
-    const { topics } = await this.#coordinator.send(commitByName, request, SESSION_TIMEOUT_MS);
+    const { topics } = await this.#worker.coordinator.send(commitByName, request, SESSION_TIMEOUT_MS);
     check(topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR);
-  }
-
-  async #recover(error: Error): Promise<void> {
-    const { code } = error as Partial<KafkaError>;
-    if (code === 'MEMBER_ID_REQUIRED' || code === 'REBALANCE_IN_PROGRESS') return;
-    if (code === 'UNKNOWN_MEMBER_ID') this.#memberId = '';
-    this.#coordinator.forget();
-    this.#options.logger.warn({ error: error.message }, 'cannot take part in the election of a leader, retrying');
-    this.#attempts.failed();
-    await this.#attempts.next();
   }
 
   async #resign(): Promise<void> {
@@ -287,16 +190,6 @@ export class LeaderElection {
   #notify(): void {
     for (const listener of this.#listeners) listener();
     this.#listeners.clear();
-  }
-
-  #pause(delayMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const timer = this.#clock.after(delayMs, resolve);
-      this.#endPause = () => {
-        timer.cancel();
-        resolve();
-      };
-    });
   }
 }
 

@@ -1,5 +1,5 @@
 /** A registry node without its HTTP server: the state read from the topic, the leader election, and the writer. */
-import { type Logger, systemClock } from '@skarab/base';
+import type { Clock, Logger } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import type { NodeIdentity } from '../core/leader-assignment.ts';
 import type { CompatibilityLevel } from '../core/registry-record.ts';
@@ -18,6 +18,7 @@ export interface RegistryNodeOptions {
   readonly identity: NodeIdentity;
   readonly compatibilityLevel: CompatibilityLevel | undefined;
   readonly failOnWarnings?: boolean | undefined;
+  readonly clock: Clock;
   readonly logger: Logger;
 }
 
@@ -30,10 +31,10 @@ export class RegistryNode {
 
   /** Resolves when the node has read all schemas. The new node never assigns an ID that `former` has seen. Errors: ClientError, StateError. */
   static async open(options: RegistryNodeOptions, former?: RegistryNode): Promise<RegistryNode> {
-    const { kafka, topic, logger, compatibilityLevel, failOnWarnings } = options;
+    const { kafka, topic, clock, logger, compatibilityLevel, failOnWarnings } = options;
     const state = new RegistryState(compatibilityLevel, failOnWarnings);
     if (former !== undefined) state.skipIdsOf(former.parts.state);
-    const log = await SchemaLog.open({ kafka, topic, state, clock: systemClock, logger });
+    const log = await SchemaLog.open({ kafka, topic, state, clock, logger });
     return new RegistryNode(options, state, log);
   }
 

@@ -2,74 +2,44 @@
  * One node of a schema registry: serves the REST API. Every node responds to reads; the leader makes the changes, and other nodes forward them.
  */
 
-import { hostname } from 'node:os';
-import { finishInTurns, KafkaError, type Logger, type Steps, silentLogger, systemClock } from '@skarab/base';
-import type { Kafka } from '@skarab/client';
+import { finishInTurns, KafkaError, type Steps } from '@skarab/base';
+import { type OptionsOf, resolveSettings } from '@skarab/config/settings';
+import { HttpError, type HttpRequest, type HttpResponse, type Route, text } from '@skarab/http';
 import {
-  HttpError,
-  type HttpRequest,
-  type HttpResponse,
-  type HttpSecurity,
-  HttpServer,
-  healthRoutes,
-  type RequestTracing,
-  type Route,
-  text,
-} from '@skarab/http';
-import { MetricsRegistry } from '@skarab/telemetry';
+  LostRecordsError,
+  Service,
+  type ServiceContext,
+  type ServiceLogic,
+  type ServiceOptions,
+} from '@skarab/service';
 import { ApiCall } from '../core/api/api-call.ts';
 import { acceptedType, DEFAULT_CONTENT_TYPE } from '../core/api/content-type.ts';
 import { type Endpoint, RawText, stepsOf } from '../core/api/endpoint.ts';
 import { endpoints } from '../core/api/endpoints.ts';
 import { checkAccess, fullAccess } from '../core/api/subject-access.ts';
 import type { RegistryDecision } from '../core/registry-decision.ts';
-import type { CompatibilityLevel } from '../core/registry-record.ts';
 import { RestError } from '../core/rest-error.ts';
 import type { RegistryParts } from '../core/schema-lookup.ts';
+import { schemaRegistryService } from '../definition.ts';
+import { registrySettings } from '../registry-settings.ts';
 import type { AccessRules } from './access-rules.ts';
 import { descriptionRoute } from './description-route.ts';
 import { forward, isForwarded, isLeaderLost, isUnsent } from './forwarding.ts';
 import { optionsRoutes } from './options-routes.ts';
 import { forPythonClient } from './python-client.ts';
+import { RegistryMetrics } from './registry-metrics.ts';
 import { RegistryNode, type RegistryNodeOptions } from './registry-node.ts';
-import { LostRecordsError, type SchemaLog } from './schema-log.ts';
+import type { SchemaLog } from './schema-log.ts';
 
 /** The options of `SchemaRegistryServer.start`. */
-export interface SchemaRegistryOptions {
-  /** The cluster that stores the schemas. */
-  readonly kafka: Kafka;
-  /** The address to listen on. Default: 127.0.0.1. */
-  readonly host?: string | undefined;
-  /** The port to listen on, or 0 for any free port. Default: 8081. */
-  readonly port?: number | undefined;
-  /** The host name by which other nodes reach this node. Default: `host`, or this machine's name if `host` is a wildcard address. */
-  readonly advertisedHost?: string | undefined;
-  /** The compacted topic that stores the schemas. It is created if it is missing. Default: `_schemas`. */
-  readonly topic?: string | undefined;
-  /** The group in which the nodes of a registry elect their leader. Default: `schema-registry`. */
-  readonly groupId?: string | undefined;
-  /** The compatibility level of subjects and contexts that have no level of their own. Default: BACKWARD. */
-  readonly compatibilityLevel?: CompatibilityLevel | undefined;
-  /** Refuses changes that may make records unreadable, even if Confluent's registry accepts them. A subject's own setting overrides this. Default: false. */
-  readonly failOnWarnings?: boolean | undefined;
-  /** Whether this node may become the leader. At least one node must be eligible. Default: true. */
-  readonly isEligible?: boolean | undefined;
-  /** TLS, authentication, and the limits of callers. Default: every client may do everything, in cleartext. */
-  readonly security?: HttpSecurity | undefined;
+export interface SchemaRegistryOptions extends ServiceOptions, OptionsOf<typeof registrySettings> {
   /** What callers may do with which subjects. Default: everything. */
   readonly accessRules?: AccessRules | undefined;
-  /** Traces requests: see `requestTracing` of @skarab/http. Default: no traces. */
-  readonly tracing?: RequestTracing | undefined;
-  /** Whether the open server keeps the process from ending. Default: true. */
-  readonly keepsProcessAlive?: boolean | undefined;
-  /** Receives the node's log messages. Default: no logs. */
-  readonly logger?: Logger | undefined;
 }
 
 /** How long a change waits for a leader to be elected, such as after a start or a crash. */
 const CHANGE_TIMEOUT_MS = 20_000;
 const RETRY_DELAY_MS = 500;
-const STOP_TIMEOUT_MS = 5000;
 const ITEMS_PER_PIECE = 500;
 /** Confluent's messages for HTTP errors that occur before an endpoint runs, by status. */
 const TEXTS: Readonly<Record<number, string>> = {
@@ -88,104 +58,74 @@ const ACCEPTED_TYPES = /^application\/(json|octet-stream|vnd\.schemaregistry(\.v
  * await using registry = await SchemaRegistryServer.start({ kafka: new Kafka({ bootstrapServers: 'localhost:9092' }) });
  * console.log(registry.url); // http://127.0.0.1:8081
  */
-export class SchemaRegistryServer implements AsyncDisposable {
-  /** The URL for clients on this machine: `http://HOST:PORT`, or `https://HOST:PORT` with TLS. */
-  readonly url: string;
-  /** Rejects when the node cannot continue, because it cannot read its topic any more. */
-  readonly failed: Promise<never>;
-  readonly #http: HttpServer;
-  readonly #security: HttpSecurity;
-  readonly #accessRules: AccessRules | undefined;
-  readonly #logger: Logger;
-  readonly #nodeOptions: RegistryNodeOptions;
-  /** The current node. `#run` replaces it if the topic has lost records. */
-  #node: Promise<RegistryNode>;
+export class SchemaRegistryServer extends Service {
+  /**
+   * Starts a node, by default on port 8081, and resolves when it has read all schemas and serves them. `failed` rejects if it cannot read its topic any more.
+   * Errors: ConfigError, ClientError, StateError, TransportError LISTEN.
+   */
+  static async start(options: SchemaRegistryOptions): Promise<SchemaRegistryServer> {
+    const ownOptions = [...Object.keys(registrySettings), 'accessRules'];
+    const createLogic = (context: ServiceContext): ServiceLogic => new RegistryLogic(options, context);
+    return new SchemaRegistryServer(schemaRegistryService, options, ownOptions, createLogic).open();
+  }
+}
+
+class RegistryLogic implements ServiceLogic {
+  readonly api: ServiceLogic['api'];
+  readonly #options: SchemaRegistryOptions;
+  readonly #context: ServiceContext;
+  readonly #metrics: RegistryMetrics;
+  /** The current node, from the time when the service listens. `#run` replaces it if the topic has lost records. */
+  #node!: Promise<RegistryNode>;
   #reasonNotReady: string | undefined = 'the schemas have not been read yet';
   #isClosed = false;
 
-  /** Starts a node, and resolves when it has read all schemas and serves them. Errors: ClientError, StateError, TransportError LISTEN. */
-  static async start(options: SchemaRegistryOptions): Promise<SchemaRegistryServer> {
-    const { host = '127.0.0.1', port = 8081, keepsProcessAlive, logger = silentLogger, tracing } = options;
-    const metrics = new MetricsRegistry();
-    // The handlers use `server`, which is assigned before the first request can arrive.
-    let server: SchemaRegistryServer;
-    const http = new HttpServer({
-      host,
-      port,
-      keepsProcessAlive,
-      logger,
+  constructor(options: SchemaRegistryOptions, context: ServiceContext) {
+    this.#options = options;
+    this.#context = context;
+    this.#metrics = new RegistryMetrics(context.metrics);
+    this.api = {
       renderError,
-      metrics,
-      tracing,
-      ...options.security,
       routes: [
-        ...healthRoutes(metrics, () => server.#reasonNotReady),
         ...endpoints.map((endpoint): Route => {
-          return { ...endpoint, handle: (request) => server.#handle(endpoint, request) };
+          return { ...endpoint, handle: (request) => this.#handle(endpoint, request) };
         }),
         ...optionsRoutes(endpoints),
         descriptionRoute(endpoints),
       ],
-    });
-    await http.start();
-    server = new SchemaRegistryServer(options, http, host);
-    try {
-      await server.#node;
-      return server;
-    } catch (error) {
-      await server.close();
-      throw error;
-    }
+    };
   }
 
-  private constructor(options: SchemaRegistryOptions, http: HttpServer, host: string) {
-    const {
-      kafka,
-      topic = '_schemas',
-      groupId = 'schema-registry',
-      isEligible = true,
-      logger = silentLogger,
-    } = options;
-    this.#http = http;
-    this.#security = options.security ?? {};
-    this.#accessRules = options.accessRules;
-    this.#logger = logger;
-    const isWildcard = /^(0\.0\.0\.0|::|)$/.test(host);
-    const localHost = isWildcard ? 'localhost' : host;
-    const scheme = options.security?.certificates === undefined ? 'http' : 'https';
-    this.url = `${scheme}://${localHost.includes(':') ? `[${localHost}]` : localHost}:${http.port}`;
-    const advertisedHost = options.advertisedHost ?? (isWildcard ? hostname() : host);
-    const identity = { scheme, host: advertisedHost, port: http.port, isEligible };
-    const { compatibilityLevel, failOnWarnings } = options;
-    this.#nodeOptions = { kafka, topic, groupId, identity, compatibilityLevel, failOnWarnings, logger };
-    this.#node = RegistryNode.open(this.#nodeOptions);
-    this.failed = this.#run();
-    this.failed.catch((error: Error) => {
-      this.#reasonNotReady = error.message;
-    });
+  async open(): Promise<void> {
+    const { clock, logger, address, fail } = this.#context;
+    const { isEligible, ...settings } = resolveSettings(registrySettings, this.#options);
+    const options = { ...settings, kafka: this.#options.kafka, identity: { ...address(), isEligible }, clock, logger };
+    this.#node = RegistryNode.open(options);
+    this.#run(options).catch(fail);
+    await this.#node;
   }
 
-  /** Finishes pending requests, and leaves the group so that another node can lead. */
+  reasonNotReady(): string | undefined {
+    return this.#reasonNotReady;
+  }
+
+  /** Leaves the group, so that another node can lead. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await this.#http.stop(STOP_TIMEOUT_MS);
-    const node = await this.#node.catch(() => undefined);
+    const node = await this.#node?.catch(() => undefined);
     await node?.close();
   }
 
-  [Symbol.asyncDispose](): Promise<void> {
-    return this.close();
-  }
-
-  async #run(): Promise<never> {
+  async #run(options: RegistryNodeOptions): Promise<never> {
     for (;;) {
       const node = await this.#node;
       this.#reasonNotReady = undefined;
+      this.#metrics.node = node;
       const error: unknown = await node.log.failed.catch((reason: unknown) => reason);
       if (this.#isClosed || !(error instanceof LostRecordsError)) throw error;
       this.#reasonNotReady = error.message;
-      this.#logger.error({ error }, 'reading all schemas again');
-      this.#node = node.close().then(() => RegistryNode.open(this.#nodeOptions, node));
+      this.#context.logger.error({ error }, 'reading all schemas again');
+      this.#node = node.close().then(() => RegistryNode.open(options, node));
     }
   }
 
@@ -207,12 +147,12 @@ export class SchemaRegistryServer implements AsyncDisposable {
   async #respond(node: RegistryNode, endpoint: Endpoint, request: HttpRequest, body: unknown): Promise<HttpResponse> {
     const { parts } = node;
     const { read, known, write } = endpoint;
-    const access = this.#accessRules?.accessOf(request.caller) ?? fullAccess;
+    const access = this.#options.accessRules?.accessOf(request.caller) ?? fullAccess;
     const call = new ApiCall(endpoint, { params: request.params, query: request.query, body }, parts.state, access);
     // Check access again before each action, because the subject may have become an alias while the request waited.
     const permitted = async <Result>(act: (parts: RegistryParts, call: ApiCall) => Result | Steps<Result>) => {
       checkAccess(endpoint, call);
-      return finishInTurns(stepsOf(act(parts, call)), systemClock);
+      return finishInTurns(stepsOf(act(parts, call)), this.#context.clock);
     };
     // A pure change needs no refresh here, because the leader catches up before it decides.
     if (known !== undefined || (read !== undefined && !endpoint.isLasting?.(parts, call))) await node.reads.ready();
@@ -232,13 +172,17 @@ export class SchemaRegistryServer implements AsyncDisposable {
     body: unknown,
     isUnrepeatable: boolean,
   ): Promise<HttpResponse> {
-    const endMs = systemClock.monotonicMs() + CHANGE_TIMEOUT_MS;
+    const endMs = this.#context.clock.monotonicMs() + CHANGE_TIMEOUT_MS;
     let failure = new RestError(50004, 'Error while forwarding the request: the leader is unknown');
     for (;;) {
       const leader = await election.elected(CHANGE_TIMEOUT_MS);
-      if (leader === undefined || systemClock.monotonicMs() > endMs) throw failure;
+      if (leader === undefined || this.#context.clock.monotonicMs() > endMs) throw failure;
       try {
-        if (leader.writer !== undefined) return respond(request, 200, await writer.write(decide, request.signal));
+        if (leader.writer !== undefined) {
+          const result = await writer.write(decide, request.signal);
+          this.#metrics.changes.add();
+          return respond(request, 200, result);
+        }
         return await this.#forward(log, leader.url, request, body);
       } catch (error) {
         // A forwarded request is not retried here: the node that forwarded it looks for the next leader.
@@ -252,16 +196,17 @@ export class SchemaRegistryServer implements AsyncDisposable {
   }
 
   async #forward(log: SchemaLog, leaderUrl: string, request: HttpRequest, body: unknown): Promise<HttpResponse> {
-    const response = await forward(leaderUrl, request, body, this.#security);
+    this.#metrics.forwarded.add();
+    const response = await forward(leaderUrl, request, body, this.#options.http ?? {});
     // Catch up before responding, because the client may read its change from this node next.
     if (response.status < 300)
-      await log.refresh().catch((error: unknown) => this.#logger.warn({ error }, 'cannot read the change yet'));
+      await log.refresh().catch((error: unknown) => this.#context.logger.warn({ error }, 'cannot read the change yet'));
     return response;
   }
 
   #restError(error: unknown): RestError {
     if (error instanceof RestError) return error;
-    this.#logger.error({ error }, 'request failed');
+    this.#context.logger.error({ error }, 'request failed');
     if (!(error instanceof KafkaError)) return new RestError(500, 'Internal Server Error');
     if (error.code === 'MESSAGE_TOO_LARGE')
       return new RestError(42209, 'Register operation failed because schema is too large');

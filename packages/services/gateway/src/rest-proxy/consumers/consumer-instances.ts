@@ -39,6 +39,10 @@ export class ConsumerInstances {
     this.#options = options;
   }
 
+  get count(): number {
+    return this.#entries.size;
+  }
+
   /** Errors: RestError 40902 if the name is taken; 503 if there are too many instances, or too many of one caller. */
   add(name: InstanceName, owner: string, create: () => ConsumerInstance): void {
     const key = keyOf(name);

@@ -1,22 +1,5 @@
-/**
- * Validates the options that a user has given, and adds the defaults of the others.
- */
+/** Refuses options that a client does not know, and suggests the one that was meant. */
 import { ConfigError, nearest } from '@skarab/base';
-import type { SettingsOf, SettingTable } from './setting.ts';
-
-/** Returns every setting of the table, from `options` or its default. Unknown options are left to `checkNames`. Errors: `ConfigError` for invalid values. */
-export function resolveSettings<Table extends SettingTable>(
-  table: Table,
-  options: Readonly<Record<string, unknown>>,
-): SettingsOf<Table> {
-  const settings: Record<string, unknown> = {};
-  for (const [name, { fallback, accepts, values }] of Object.entries(table)) {
-    const value = options[name];
-    if (value !== undefined && !accepts(value)) throw new ConfigError(name, String(value), `must be ${values}`);
-    settings[name] = value ?? fallback;
-  }
-  return settings as SettingsOf<Table>;
-}
 
 /** Our names for options of kafkajs, where the spelling is too different for `nearest` to suggest them. */
 const NAMES_OF_KAFKAJS: Readonly<Record<string, string>> = {

@@ -8,7 +8,7 @@ import type { StartNode } from '../node/running-node.ts';
 import { ServiceManager } from '../systemd/service-manager.ts';
 import { type ObservabilityValues, observabilityAddresses } from './node-options.ts';
 
-export interface Service {
+export interface ServedNode {
   readonly config: BrokerConfig;
   readonly logger: Logger;
   readonly loadStartNode: () => Promise<StartNode>;
@@ -16,9 +16,9 @@ export interface Service {
 }
 
 /** Resolves with the exit code. Errors: `UsageError` for an invalid address. */
-export async function runService(
+export async function serveNode(
   { env, endRequested, onHangup }: ProgramContext,
-  { config, logger, loadStartNode, observability }: Service,
+  { config, logger, loadStartNode, observability }: ServedNode,
 ): Promise<number> {
   const startNode = await loadStartNode();
   const addresses = observabilityAddresses(observability);

@@ -1,0 +1,106 @@
+/** The command of any service, such as `skarab gateway`. It runs the service until a signal arrives or the service fails. */
+
+import { type Logger, systemClock } from '@skarab/base';
+import {
+  type Command,
+  type OptionValues,
+  type ProgramContext,
+  parseOptions,
+  withoutServiceLinks,
+} from '@skarab/command-line';
+import type { Service } from '@skarab/service';
+import { type LoadableService, startService } from '@skarab/service/start';
+import { parseAddress } from '../commands/node-options.ts';
+import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
+import { watchStrayFaults } from '../node/stray-faults.ts';
+import { ServiceManager } from '../systemd/service-manager.ts';
+
+function optionsOf({ options, defaultPort }: LoadableService) {
+  return {
+    config: { value: 'FILE', help: 'A property file; options override it.' },
+    'bootstrap-server': { value: 'HOST:PORT,…', help: 'The Kafka cluster; localhost:9092 unless the file sets it.' },
+    ...options,
+    'listen-addr': {
+      value: 'HOST:PORT',
+      help: `Address to listen on; 127.0.0.1:${defaultPort} unless the file sets it. Port 0 selects a free port.`,
+    },
+    'advertised-host': {
+      value: 'HOST',
+      help: 'Host by which other machines reach this node, if it differs from --listen-addr.',
+    },
+    ...loggingOptions,
+    ...logFileOption,
+  } as const;
+}
+
+type Values = OptionValues<ReturnType<typeof optionsOf>>;
+
+export function serviceCommand(definition: LoadableService): Command {
+  const options = optionsOf(definition);
+  return {
+    ...definition.help,
+    name: `skarab ${definition.name}`,
+    usage: '[options]',
+    options,
+    run: async (context) => {
+      const values = parseOptions(options, context.args, context.env);
+      return serve(definition, values, context, await openLogger(values, logOutput(values, context)));
+    },
+  };
+}
+
+/** Resolves with the exit code. Errors: those of the service's start and of its failure. */
+async function serve(
+  definition: LoadableService,
+  values: Values,
+  context: ProgramContext,
+  logger: Logger,
+): Promise<number> {
+  const { env, endRequested, onHangup } = context;
+  const manager = ServiceManager.of(env);
+  using faults = watchStrayFaults(logger);
+  const fatal = faults.fatal.then((fault) => Promise.reject(fault));
+  fatal.catch(() => {});
+  let service: Service | undefined;
+  onHangup(() => service?.reloadCertificates());
+  service = await Promise.race([start(definition, values, env, logger), endRequested.then(() => undefined)]);
+  // The process ends, and with it the start.
+  if (service === undefined) return 0;
+  const { title } = definition;
+  logger.info({ url: service.url }, `${title[0]!.toUpperCase()}${title.slice(1)} started`);
+  manager?.ready(`Serving clients at ${service.url}`);
+  try {
+    await Promise.race([endRequested, fatal, service.failed]);
+    manager?.stopping();
+    return 0;
+  } finally {
+    await service.close();
+  }
+}
+
+async function start(
+  definition: LoadableService,
+  values: Values,
+  env: ProgramContext['env'],
+  logger: Logger,
+): Promise<Service> {
+  const [{ readClientProperties }, { serviceTraces }] = await Promise.all([
+    import('@skarab/command-line/client-properties'),
+    import('./service-traces.ts'),
+  ]);
+  const traces = serviceTraces(definition.traceName, env, logger);
+  const address = values['listen-addr'];
+  const own = Object.entries(definition.options).map(([name, { property }]) => [property, Reflect.get(values, name)]);
+  const given = [...own, ['host.name', values['advertised-host']]] as [string, string][];
+  return startService(definition, {
+    file: readClientProperties(values.config),
+    env: withoutServiceLinks(env),
+    overrides: new Map(given.filter(([, value]) => value !== undefined)),
+    bootstrapServers: values['bootstrap-server'],
+    ...(address !== undefined && parseAddress('listen-addr', address)),
+    tracing: traces?.requests,
+    clients: { tracing: traces?.records },
+    clock: systemClock,
+    logger,
+  });
+}

@@ -1,0 +1,9 @@
+import { gatewayService } from '@skarab/gateway/definition';
+import { schemaRegistryService } from '@skarab/schema-registry/definition';
+import type { LoadableService } from '@skarab/service/start';
+
+/** All services. Each is a command of `skarab` and an option of `skarab dev`, which starts them in this order. */
+export const SERVICES: readonly LoadableService[] = [
+  { ...schemaRegistryService, load: () => import('@skarab/schema-registry') },
+  { ...gatewayService, load: () => import('@skarab/gateway') },
+];

@@ -1,0 +1,36 @@
+/** Makes sure that a property meant to restrict access takes effect, or else the service does not start. Other ignored properties only cause a warning. */
+import { misspelledName } from '@skarab/config';
+
+/** Those of Kafka's security properties that restrict access. Tables of settings mark their own. */
+const RESTRICTING = [
+  'sasl.oauthbearer.expected.audience',
+  'sasl.oauthbearer.expected.issuer',
+  'ssl.cipher.suites',
+  'ssl.enabled.protocols',
+  'ssl.principal.mapping.rules',
+  'ssl.truststore.location',
+];
+
+const CLASSES = 'Java classes cannot be loaded';
+const MISSING = 'this service lacks that feature';
+/** The restricting properties of Confluent's services and plugins that are not supported: the name, the values that restrict nothing, and the reason. */
+const UNSUPPORTED: readonly (readonly [name: RegExp, harmless: RegExp, reason: string])[] = [
+  [/resource\.extension\.class(es)?$|servlet\.initiali[sz][eo]r\.class(es)?$/, /^$/, CLASSES],
+  [/^ssl\.engine\.factory\.class$|^sasl\.server\.callback\.handler\.class$/, /^$/, CLASSES],
+  [/(^|\.)authorizer(\.|$)|^confluent\.schema\.registry\.(auth|acl)\./, /^$/, CLASSES],
+  [/^api\.endpoints\.(allow|block)list$/, /^$/, MISSING],
+  [/^api\.v[23]\.enable$|^mode\.mutability$/, /^(true)?$/, MISSING],
+  [/(^|\.)rate\.limit\.enabled?$|^csrf\.prevention\.enable$|^sni\.(host\.)?check\.enabled$/, /^(false)?$/, MISSING],
+  [/^auth(entication)?(\.(method|type|mode|mechanism))?$/, /^(none)?$/, 'its name should be authentication.method'],
+  [/^(kafka.?rest|schema.registry)[._]authentication[._](method|roles)$/, /^(none)?$/, 'its name needs no prefix'],
+  [/^connector\.connection\.limit$/, /^0?$/, 'use server.connection.limit'],
+  [/^listener\.name\.[^.]+\.(ssl|authentication)\./, /^$/, 'there is one listener, whose properties need no prefix'],
+];
+
+/** Returns why a property without effect prevents the start, or undefined if it does not. `own` names the service's restricting settings. */
+export function reasonRefused(name: string, value: string, own: readonly string[]): string | undefined {
+  const unsupported = UNSUPPORTED.find(([pattern]) => pattern.test(name.toLowerCase()));
+  if (unsupported !== undefined) return unsupported[1].test(value.trim().toLowerCase()) ? undefined : unsupported[2];
+  const meant = misspelledName(name, [...RESTRICTING, ...own]);
+  return meant && `its name should be ${meant}`;
+}

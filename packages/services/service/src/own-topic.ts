@@ -1,0 +1,43 @@
+/** Creates and checks a topic in which a service keeps its state or passes messages between its nodes. */
+import { StateError } from '@skarab/base';
+import type { Admin } from '@skarab/client';
+
+export interface OwnTopic {
+  readonly name: string;
+  /** How many partitions a new topic gets. */
+  readonly partitions: number;
+  /** The configuration of a new topic. If `cleanup.policy` is `compact`, an existing topic must have that policy too. */
+  readonly configs: Readonly<Record<string, string>>;
+  /** Whether the service depends on the order of all records, which only a single partition preserves. Default: false. */
+  readonly isOrdered?: boolean;
+  /** Whether the service reads the records that the topic already has, or only new records. */
+  readonly from: 'earliest' | 'latest';
+}
+
+/** A topic that is ready for a `TopicLog`. */
+export interface PreparedTopic extends Pick<OwnTopic, 'name' | 'from'> {
+  /** Where the reading begins, for every partition that the topic has. */
+  readonly starts: readonly { readonly partition: number; readonly offset: number }[];
+}
+
+/** Creates the topic if it is missing. Errors: AdminError; StateError if an existing topic would lose the service's records or their order. */
+export async function prepareTopic(
+  admin: Admin,
+  { name, partitions, configs, isOrdered, from }: OwnTopic,
+): Promise<PreparedTopic> {
+  const found = (await admin.ensureTopic({ name, partitions, configs })).partitions;
+  if (isOrdered === true && found.length > 1)
+    throw new StateError(`the topic ${name} has ${found.length} partitions, but the service needs a topic with one`);
+  if (configs['cleanup.policy'] === 'compact') await checkCompacted(admin, name);
+  const starts = await admin.listOffsets(found.map((_, partition) => ({ topic: name, partition, at: from })));
+  return { name, from, starts };
+}
+
+async function checkCompacted(admin: Admin, name: string): Promise<void> {
+  const { configs } = await admin.describeConfigs({ type: 'TOPIC', name, configs: ['cleanup.policy'] });
+  const policy = configs[0]?.value;
+  if (policy === 'compact') return;
+  throw new StateError(
+    `the topic ${name} has cleanup.policy=${policy}, with which brokers delete records that are in use: set it to compact`,
+  );
+}

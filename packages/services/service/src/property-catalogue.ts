@@ -1,0 +1,82 @@
+/** Knows all properties of one service: which environment variables set them, which have no effect, and which of those must prevent the start. */
+import { readSettings, type SettingTable } from '@skarab/config/settings';
+import {
+  type HttpEnvironment,
+  httpSettings,
+  isSecurityProperty,
+  parseHttpProperties,
+  withoutEffect,
+} from '@skarab/http';
+import { reasonRefused } from './ignored-restrictions.ts';
+import type { ServiceOptions } from './service.ts';
+import { serviceSettings } from './service-settings.ts';
+
+type Properties = ReadonlyMap<string, string>;
+
+export interface DeclaredProperties {
+  /** The prefix of the service's environment variables. With `KAFKA_REST_`, the variable `KAFKA_REST_HOST_NAME` sets `host.name`. */
+  readonly variablePrefix: string;
+  /** The service's own settings. Those of all services are added. */
+  readonly tables: readonly SettingTable[];
+  /** Returns whether the service passes a property on, such as to its Kafka clients. */
+  readonly isPassedOn: (name: string) => boolean;
+}
+
+export class PropertyCatalogue {
+  readonly variablePrefix: string;
+  readonly #isPassedOn: (name: string) => boolean;
+  readonly #names: ReadonlySet<string>;
+  readonly #restricting: readonly string[];
+
+  constructor({ variablePrefix, tables, isPassedOn }: DeclaredProperties) {
+    const all: readonly SettingTable[] = [...tables, serviceSettings, httpSettings];
+    const settings = all.flatMap((table) => Object.values(table));
+    this.variablePrefix = variablePrefix;
+    this.#isPassedOn = isPassedOn;
+    this.#names = new Set(settings.map(({ kafkaName }) => kafkaName));
+    this.#restricting = settings.filter(({ isRestricting }) => isRestricting).map(({ kafkaName }) => kafkaName);
+  }
+
+  /** Returns whether a table declares the property. */
+  has(name: string): boolean {
+    return this.#names.has(name);
+  }
+
+  /** Returns the properties that environment variables set, as in Confluent's container images. */
+  variablesIn(env: HttpEnvironment['env']): Map<string, string> {
+    const properties = new Map<string, string>();
+    for (const [variable, value] of Object.entries(env)) {
+      if (value === undefined || !variable.startsWith(this.variablePrefix)) continue;
+      const name = variable.slice(this.variablePrefix.length).toLowerCase().replaceAll('_', '.');
+      // Other programs have variables with the same prefix, such as SCHEMA_REGISTRY_URL.
+      if (this.#hasEffect(name) || reasonRefused(name, value, this.#restricting) !== undefined)
+        properties.set(name, value);
+    }
+    return properties;
+  }
+
+  /** Returns the names of the properties that have no effect. */
+  ignoredIn(properties: Properties): string[] {
+    return [...properties.keys()].filter((name) => !this.#hasEffect(name));
+  }
+
+  /**
+   * Returns the options that all services take from their properties, and reads the files that these name.
+   * Errors: ConfigError for an invalid value, and for a property that is meant to restrict access but has no effect.
+   */
+  commonOptions(
+    properties: Properties,
+    environment: HttpEnvironment,
+  ): Pick<ServiceOptions, 'host' | 'port' | 'advertisedHost' | 'http'> {
+    for (const name of this.ignoredIn(properties)) {
+      const reason = reasonRefused(name, properties.get(name)!, this.#restricting);
+      if (reason !== undefined) throw withoutEffect(name, reason);
+    }
+    const { host, port, ...http } = parseHttpProperties(properties, environment);
+    return { host, port, http, ...readSettings(serviceSettings, properties) };
+  }
+
+  #hasEffect(name: string): boolean {
+    return this.has(name) || isSecurityProperty(name) || this.#isPassedOn(name);
+  }
+}

@@ -1,0 +1,215 @@
+/** The life of a service: it listens, opens its logic, reports its readiness and its metrics, and stops in order. */
+import { hostname } from 'node:os';
+import {
+  type Clock,
+  ConfigError,
+  type Logger,
+  nearest,
+  type Random,
+  silentLogger,
+  systemClock,
+  systemRandom,
+} from '@skarab/base';
+import type { Kafka } from '@skarab/client';
+import type { OptionsOf } from '@skarab/config/settings';
+import {
+  type HttpSecurity,
+  HttpServer,
+  type HttpServerOptions,
+  healthRoutes,
+  type RequestTracing,
+  type Route,
+} from '@skarab/http';
+import { MetricsRegistry } from '@skarab/telemetry';
+import type { serviceSettings } from './service-settings.ts';
+
+/** The options that every service has. */
+export interface ServiceOptions extends OptionsOf<typeof serviceSettings> {
+  /** The Kafka cluster, with the service's own login. */
+  readonly kafka: Kafka;
+  /** The address to listen on. Default: 127.0.0.1. */
+  readonly host?: string | undefined;
+  /** The port to listen on, or 0 for any free port. Default: the service's usual port. */
+  readonly port?: number | undefined;
+  /** TLS, authentication, and the limits of callers, as the service's property file configures them. Default: everybody may use the service, in cleartext. */
+  readonly http?: HttpSecurity | undefined;
+  /** Traces requests. Default: no traces. */
+  readonly tracing?: RequestTracing | undefined;
+  /** Whether the open server keeps the process from ending. Default: true. */
+  readonly keepsProcessAlive?: boolean | undefined;
+  /** Receives the service's log messages. Default: no logs. */
+  readonly logger?: Logger | undefined;
+  /** The source of time and timers, for tests and simulations. Pass the same clock to `new Kafka()`. Default: the system's clock. */
+  readonly clock?: Clock | undefined;
+  /** The source of randomness, for tests and simulations only. Default: the system's randomness. */
+  readonly random?: Random | undefined;
+}
+
+/** What a service's own logic receives. */
+export interface ServiceContext {
+  readonly clock: Clock;
+  readonly random: Random;
+  readonly logger: Logger;
+  /** The metrics that `/metrics` serves. */
+  readonly metrics: MetricsRegistry;
+  /** The routes that are served in addition to the logic's own, for a description of the API. */
+  readonly healthRoutes: readonly Route[];
+  /** Returns how other machines reach this node. The port is known once the service listens. */
+  address(): { readonly scheme: 'http' | 'https'; readonly host: string; readonly port: number };
+  /** Returns the URL for clients on this machine. */
+  url(): string;
+  /** Reports that the service cannot continue. It is then no longer ready, and `Service.failed` rejects. */
+  fail(error: Error): void;
+}
+
+/** The part of a service that is its own. */
+export interface ServiceLogic {
+  readonly api: Pick<HttpServerOptions, 'routes' | 'sockets' | 'nodeRoutes' | 'limits' | 'renderError'>;
+  /** Called once the service listens, before the first request. The start ends when the promise settles. */
+  open?(): Promise<void>;
+  /** Returns why `/readyz` responds with 503, or undefined if the service is ready. Anybody can read the reason. */
+  reasonNotReady(): string | undefined | Promise<string | undefined>;
+  /** Called after the last request has ended, and also if the start has failed. */
+  close(): Promise<void>;
+}
+
+/** What `Service` must know about one kind of service. */
+export interface ServiceKind {
+  /** The name in sentences, in lower case, such as `schema registry`. */
+  readonly title: string;
+  readonly defaultPort: number;
+}
+
+const COMMON_OPTIONS: readonly (keyof ServiceOptions)[] = [
+  'kafka',
+  'host',
+  'port',
+  'advertisedHost',
+  'http',
+  'tracing',
+  'keepsProcessAlive',
+  'logger',
+  'clock',
+  'random',
+];
+const STOP_TIMEOUT_MS = 5000;
+const WILDCARD = /^(0\.0\.0\.0|::|)$/;
+
+/** A running service. Besides its own API, it serves `/healthz`, `/readyz` and `/metrics`. */
+export class Service implements AsyncDisposable {
+  /** Rejects when the service cannot continue. It then stays alive but not ready, until you close it. */
+  readonly failed: Promise<never>;
+  readonly #options: ServiceOptions;
+  readonly #title: string;
+  readonly #host: string;
+  readonly #scheme: 'http' | 'https';
+  readonly #logic: ServiceLogic;
+  readonly #http: HttpServer;
+  /** The bound port, which stays known after the service has closed. */
+  #port = 0;
+  #failure: Error | undefined;
+  #closing: Promise<void> | undefined;
+
+  /** `ownOptions` names the options that the service has besides `ServiceOptions`. Errors: ConfigError. */
+  protected constructor(
+    kind: ServiceKind,
+    options: ServiceOptions,
+    ownOptions: readonly string[],
+    createLogic: (context: ServiceContext) => ServiceLogic,
+  ) {
+    checkNames([...COMMON_OPTIONS, ...ownOptions], options);
+    const { host = '127.0.0.1', port = kind.defaultPort, keepsProcessAlive, tracing } = options;
+    const { clock = systemClock, random = systemRandom, logger = silentLogger } = options;
+    const { promise, reject } = Promise.withResolvers<never>();
+    // A caller need not watch for a failure.
+    promise.catch(() => {});
+    this.failed = promise;
+    this.#options = options;
+    this.#title = kind.title;
+    this.#host = host;
+    this.#scheme = options.http?.certificates === undefined ? 'http' : 'https';
+    const metrics = new MetricsRegistry();
+    const health = healthRoutes(metrics, () => this.#reasonNotReady(), clock);
+    const advertisedHost = options.advertisedHost ?? (WILDCARD.test(host) ? hostname() : host);
+    this.#logic = createLogic({
+      clock,
+      random,
+      logger,
+      metrics,
+      healthRoutes: health,
+      address: () => ({ scheme: this.#scheme, host: advertisedHost, port: this.#port }),
+      url: () => this.url,
+      fail: (error) => {
+        if (this.#closing !== undefined) return;
+        this.#failure ??= error;
+        reject(error);
+      },
+    });
+    const { api } = this.#logic;
+    const routes = [...health, ...api.routes];
+    this.#http = new HttpServer({
+      ...api,
+      ...options.http,
+      routes,
+      host,
+      port,
+      keepsProcessAlive,
+      metrics,
+      tracing,
+      clock,
+      logger,
+    });
+  }
+
+  /** The URL for clients on this machine, such as `http://127.0.0.1:8081`. */
+  get url(): string {
+    const host = WILDCARD.test(this.#host) ? 'localhost' : this.#host;
+    return `${this.#scheme}://${host.includes(':') ? `[${host}]` : host}:${this.#port}`;
+  }
+
+  /** Reads the files of the TLS certificates again. Without this call, changed files apply within seconds. */
+  reloadCertificates(): void {
+    this.#options.http?.certificates?.reload();
+  }
+
+  /** Stops listening, gives pending requests up to 5 s to finish, and closes the service's Kafka clients. */
+  close(): Promise<void> {
+    this.#closing ??= this.#http.stop(STOP_TIMEOUT_MS).then(() => this.#logic.close());
+    return this.#closing;
+  }
+
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** Starts listening, and opens the logic. If either fails, it closes the service. Errors: TransportError LISTEN; those of `ServiceLogic.open`. */
+  protected async open(): Promise<this> {
+    try {
+      await this.#http.start();
+      this.#port = this.#http.port;
+      await this.#logic.open?.();
+      return this;
+    } catch (error) {
+      await this.close();
+      throw error;
+    }
+  }
+
+  async #reasonNotReady(): Promise<string | undefined> {
+    const reason =
+      this.#failure?.message ?? (this.#closing === undefined ? await this.#logic.reasonNotReady() : undefined);
+    // The service may have begun to stop while its logic was checking.
+    return this.#closing === undefined ? reason : `the ${this.#title} is stopping`;
+  }
+}
+
+/** A misspelled option must not be ignored, because it may be meant to restrict access. Errors: ConfigError. */
+function checkNames(names: readonly string[], options: object): void {
+  for (const [name, value] of Object.entries(options)) {
+    if (value === undefined || names.includes(name)) continue;
+    const similar = nearest(name, names);
+    const hint = similar === undefined ? `the options are ${names.join(', ')}` : `did you mean ${similar}?`;
+    throw new ConfigError(name, null, '', `Unknown option ${name}; ${hint}`);
+  }
+}

@@ -1,0 +1,141 @@
+/**
+ * The settings of clients and services: each has a name in property files, a default, and valid values.
+ *
+ * A table of settings is the only place that describes them. The types of options, the checks, the parsing of property files and environment variables, and
+ * the reference pages all follow from it. The docstring above an entry is its documentation: editors show it, and bundles do not contain it.
+ *
+ * @example
+ * const settings = { isEligible: flag('leader.eligibility', true) };
+ * readSettings(settings, new Map([['leader.eligibility', 'False']])); // { isEligible: false }
+ */
+import { ConfigError } from '@skarab/base';
+
+export interface Setting<T> {
+  /** The name in property files, which is Kafka's or Confluent's name if they have the setting. */
+  readonly kafkaName: string;
+  readonly fallback: T;
+  /** Describes the valid values, for documentation and error messages. */
+  readonly values: string;
+  readonly accepts: (value: unknown) => boolean;
+  /** Converts a value from a property file. The result may be invalid. */
+  readonly parse: (text: string) => unknown;
+  /** Whether the value must not appear in errors and logs. */
+  readonly isSecret?: true;
+  /** Whether the setting restricts access. A service does not start if such a name is misspelled. */
+  readonly isRestricting?: true;
+}
+
+export type SettingTable = Readonly<Record<string, Setting<unknown>>>;
+
+/** The values of a table's settings. */
+export type SettingsOf<Table extends SettingTable> = {
+  readonly [Name in keyof Table]: Table[Name] extends Setting<infer T> ? T : never;
+};
+
+/** What a user may set. Omitted and undefined settings have their defaults. */
+export type OptionsOf<Table extends SettingTable> = {
+  readonly [Name in keyof Table]?: (Table[Name] extends Setting<infer T> ? T : never) | undefined;
+};
+
+const MAX_INT = 0x7fffffff;
+
+export function integer<Fallback extends number | undefined>(
+  kafkaName: string,
+  fallback: Fallback,
+  min = 0,
+  max: number = MAX_INT,
+): Setting<number | Extract<Fallback, undefined>> {
+  const values = max === MAX_INT ? `an integer of at least ${min}` : `an integer from ${min} to ${max}`;
+  const accepts = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
+  return { kafkaName, fallback: fallback as number, values, accepts, parse: numberOf };
+}
+
+export function flag(kafkaName: string, fallback: boolean): Setting<boolean> {
+  const parse = (text: string): unknown => ({ true: true, false: false })[text.trim().toLowerCase()] ?? text;
+  return { kafkaName, fallback, values: 'true or false', accepts: (value) => typeof value === 'boolean', parse };
+}
+
+export function text(kafkaName: string, fallback: string): Setting<string>;
+export function text(kafkaName: string, fallback: undefined): Setting<string | undefined>;
+export function text(kafkaName: string, fallback: string | undefined): Setting<string | undefined> {
+  const accepts = (value: unknown): boolean => typeof value === 'string';
+  return { kafkaName, fallback, values: 'a string', accepts, parse: (value) => value };
+}
+
+/** A text without a default, which must pass `isValid`. `values` says what that means. */
+export function checkedText(
+  kafkaName: string,
+  values: string,
+  isValid: (value: string) => boolean,
+): Setting<string | undefined> {
+  return { ...text(kafkaName, undefined), values, accepts: (value) => typeof value === 'string' && isValid(value) };
+}
+
+/** One of `choices`. Property files may write it in any case. */
+export function choice<const T extends string | number | undefined>(
+  kafkaName: string,
+  fallback: NoInfer<T>,
+  choices: readonly T[],
+): Setting<T> {
+  const accepts = (value: unknown): boolean => (choices as readonly unknown[]).includes(value);
+  const parse = (value: string): unknown =>
+    choices.find((candidate) => String(candidate).toLowerCase() === value.trim().toLowerCase()) ?? value;
+  return { kafkaName, fallback, values: choices.join(', '), accepts, parse };
+}
+
+/** Like `choice`, but without a default. */
+export function optionalChoice<const T extends string>(
+  kafkaName: string,
+  choices: readonly T[],
+): Setting<T | undefined> {
+  return choice<T | undefined>(kafkaName, undefined, choices);
+}
+
+/** Texts that property files separate with commas. */
+export function list(kafkaName: string, fallback: readonly string[]): Setting<readonly string[]> {
+  const accepts = (value: unknown): boolean => Array.isArray(value) && value.every((word) => typeof word === 'string');
+  const parse = (value: string): unknown => value.split(',').flatMap((word) => word.trim() || []);
+  return { kafkaName, fallback, values: 'a list, separated by commas', accepts, parse };
+}
+
+export const secret = <T>(setting: Setting<T>): Setting<T> => ({ ...setting, isSecret: true });
+
+export const restricting = <T>(setting: Setting<T>): Setting<T> => ({ ...setting, isRestricting: true });
+
+/** Returns every setting of the table, from `options` or its default. Other options are ignored. Errors: `ConfigError` for an invalid value. */
+export function resolveSettings<Table extends SettingTable>(table: Table, options: object): SettingsOf<Table> {
+  const settings: Record<string, unknown> = {};
+  for (const [name, setting] of Object.entries(table)) {
+    const value: unknown = Reflect.get(options, name);
+    if (value !== undefined && !setting.accepts(value)) throw invalidValue(setting, name, value);
+    settings[name] = value ?? setting.fallback;
+  }
+  return settings as SettingsOf<Table>;
+}
+
+/** Returns every setting of the table, from `properties` or its default. Other properties are ignored. Errors: `ConfigError` for an invalid value. */
+export function readSettings<Table extends SettingTable>(
+  table: Table,
+  properties: ReadonlyMap<string, string>,
+): SettingsOf<Table> {
+  const settings = Object.entries(table).map(([name, setting]) => {
+    const given = properties.get(setting.kafkaName);
+    return [name, given === undefined ? setting.fallback : readSetting(setting, given)];
+  });
+  return Object.fromEntries(settings) as SettingsOf<Table>;
+}
+
+/** Converts the value of one property. Errors: `ConfigError` if it is invalid. */
+export function readSetting<T>(setting: Setting<T>, given: string): T {
+  const value = setting.parse(given);
+  if (!setting.accepts(value)) throw invalidValue(setting, setting.kafkaName, given);
+  return value as T;
+}
+
+function invalidValue({ isSecret, values }: Setting<unknown>, name: string, value: unknown): ConfigError {
+  return new ConfigError(name, isSecret ? '[hidden]' : String(value), `must be ${values}`);
+}
+
+function numberOf(value: string): unknown {
+  return value.trim() === '' ? value : Number(value);
+}

@@ -1,0 +1,79 @@
+import {
+  checkedText,
+  flag,
+  integer,
+  list,
+  optionalChoice,
+  restricting,
+  type Setting,
+  type SettingsOf,
+  secret,
+  text,
+} from '@skarab/config/settings';
+
+const METHODS = ['BASIC', 'BEARER', 'CERTIFICATE'];
+const MIN_SECRET_LENGTH = 16;
+
+const methods: Setting<readonly string[]> = {
+  kafkaName: 'authentication.method',
+  fallback: [],
+  values: `NONE, or some of ${METHODS.join(', ')}`,
+  accepts: (value) => Array.isArray(value) && value.every((method) => METHODS.includes(method)),
+  parse: (value) =>
+    value
+      .split(',')
+      .map((word) => word.trim().toUpperCase())
+      .filter((word) => word !== '' && word !== 'NONE'),
+};
+
+/** Returns whether a text is a URL with the scheme http or https. */
+export const isHttpUrl = (value: string): boolean => /^https?:$/.test(URL.parse(value)?.protocol ?? '');
+
+/**
+ * The HTTP server. It also takes Kafka's properties `ssl.*` for its key store and trust store, and `sasl.oauthbearer.*` for the keys, the issuer and the
+ * audience of bearer tokens. They mean the same as for a broker's listeners.
+ */
+export const httpSettings = {
+  /** The address to listen on. `https` needs `ssl.keystore.*`. By default, the service listens on its usual port of 127.0.0.1. */
+  listener: checkedText('listeners', 'one address, such as http://0.0.0.0:8081 or https://0.0.0.0:8081', isHttpUrl),
+  /** How callers prove who they are. A request needs one of these methods. */
+  methods: restricting(methods),
+  /** The realm that a refused caller is told. It is also the name of the JAAS entry that can name the user file. */
+  realm: text('authentication.realm', 'Skarab'),
+  /** The users for `BASIC`, with a line such as `alice: password,role` for each. Confluent's JAAS file, which names such a file, works too. */
+  usersFile: restricting(text('authentication.users.file', undefined)),
+  /** With `BASIC`, a user needs one of these roles. */
+  roles: restricting(list('authentication.roles', ['*'])),
+  /** With `BEARER`, a token needs all of these scopes. */
+  scopes: restricting(list('authentication.scopes', [])),
+  /** Whether clients present a certificate. By default, they do not. */
+  clientAuthentication: restricting(optionalChoice('ssl.client.authentication', ['NONE', 'REQUESTED', 'REQUIRED'])),
+  /** The former way to write `ssl.client.authentication=REQUIRED`. */
+  needsCertificate: restricting(flag('ssl.client.auth', false)),
+  /** The secret with which the nodes of a service sign the names of callers when they forward requests. All nodes need the same. */
+  nodeSecret: secret(
+    checkedText(
+      'inter.instance.secret',
+      `at least ${MIN_SECRET_LENGTH} characters`,
+      ({ length }) => length >= MIN_SECRET_LENGTH,
+    ),
+  ),
+  /** The origins of the web pages that may call the service from a browser, or `*` for all. */
+  corsOrigins: list('access.control.allow.origin', []),
+  /** The methods that these pages may use. */
+  corsMethods: list('access.control.allow.methods', ['GET', 'POST', 'HEAD']),
+  /** The headers that these pages may send. */
+  corsHeaders: list('access.control.allow.headers', ['X-Requested-With', 'Content-Type', 'Accept', 'Origin']),
+  /** Whether the rate of each caller's requests is limited. */
+  isRateLimited: restricting(flag('dos.filter.enabled', false)),
+  /** With `dos.filter.enabled`, how many requests each caller may send in a second. */
+  requestsPerSecond: restricting(integer('dos.filter.max.requests.per.connection.per.sec', 25, 1)),
+  /** How many requests, streams and WebSockets each caller may have at a time. By default, there is no limit. */
+  requestsInFlight: restricting(integer('max.requests.in.flight.per.caller', undefined, 1)),
+  /** The most connections of all clients. 0 keeps the service's own limit: 1,000 for the registry and 10,000 for the gateway. */
+  maxConnections: restricting(integer('server.connection.limit', 0)),
+  /** The most connections from one IPv4 address or IPv6 network. By default, there is no limit. */
+  maxConnectionsPerAddress: restricting(integer('max.connections.per.ip', undefined, 1)),
+};
+
+export type HttpSettings = SettingsOf<typeof httpSettings>;
