@@ -164,6 +164,34 @@ test('long files and functions are warnings', () => {
   ]);
 });
 
+test('services name the clock and randomness of the system only as defaults of options', () => {
+  const lines = [
+    "import { systemClock, systemRandom } from './base.ts';",
+    'const { clock = systemClock, random = systemRandom } = options;',
+    'socket.setTimeout(1);',
+    'const clock = systemClock;',
+    'sleep(systemClock, Math.random());',
+    'setInterval(() => Date.now());',
+    "import 'node:timers/promises';",
+  ];
+  const text = `${lines.join('\n')}\n`;
+  const workspace = tree({
+    'packages/services/gateway/src/a.ts': text,
+    'packages/services/gateway/src/a.test.ts': text,
+  });
+  assert.deepEqual(
+    findingLines(workspace).map((line) => /a\.ts:(\d: uses [^ ]*):/.exec(line)?.[1]),
+    [
+      '4: uses systemClock',
+      '5: uses systemClock',
+      '5: uses Math.random',
+      '6: uses Date.now',
+      '6: uses setInterval',
+      '7: uses node:timers/promises',
+    ],
+  );
+});
+
 test('the program checks a git working tree and exits with code 1 if there are errors', (t) => {
   const root = mkdtempSync(join(tmpdir(), 'layers-'));
   t.after(() => rmSync(root, { recursive: true }));

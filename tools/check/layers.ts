@@ -8,6 +8,7 @@ import { fileURLToPath } from 'node:url';
 import { checkLock } from './lock.ts';
 import { checkMentions } from './mentions.ts';
 import {
+  checkAmbientTime,
   checkDeclaredImports,
   checkFloors,
   checkPackages,
@@ -27,6 +28,7 @@ const rules: readonly Rule[] = [
   checkDeclaredImports,
   checkUnusedDependencies,
   checkPurity,
+  checkAmbientTime,
   checkSpreadLiterals,
   checkMentions,
   checkLock,

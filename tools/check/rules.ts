@@ -183,6 +183,28 @@ export const checkPurity: Rule = (workspace) =>
       return [...used, ...imported];
     });
 
+/** An option's default and its import are the only places that may name the system's clock and randomness. */
+const AMBIENT: readonly RegExp[] = [
+  /(?<!(?<!const )\b(?:clock|random) = |\bimport \{[^}]*)\bsystem(?:Clock|Random)\b/g,
+  /\b(?:realTimers|Date\.now|Math\.random|performance\.now|process\.hrtime|AbortSignal\.timeout)\b|\bnew Date\(\)/g,
+  /(?<![.\w])set(?:Timeout|Interval|Immediate)\b/g,
+];
+
+/** Services and their HTTP server take time and randomness from their options, so that tests and the simulator can replace them. */
+export const checkAmbientTime: Rule = (workspace) =>
+  typeScriptFiles(workspace, true)
+    .filter(({ path }) => /^packages\/(services\/[^/]+|shared\/http)\/src\//.test(path) && !isTest(path))
+    .flatMap(({ path, text }) => {
+      const code = blankLiterals(text);
+      const used = AMBIENT.flatMap((pattern) => [...code.matchAll(pattern)]).map((match) => {
+        return { specifier: match[0], line: lineOf(text, match.index) };
+      });
+      return [...used, ...importsOf(text).filter(({ specifier }) => specifier.startsWith('node:timers'))].map(
+        ({ specifier, line }) =>
+          error(`${path}:${line}`, `uses ${specifier}: take the clock and randomness from the options`),
+      );
+    });
+
 function isPure(path: string): boolean {
   const directory = packageDirectoryOf(path);
   if (directory === undefined || isTest(path)) return false;
