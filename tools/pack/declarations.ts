@@ -1,5 +1,5 @@
 /** Produces the `index.d.ts` of each published library, which is all that the editor of a user knows about it. */
-import { execFileSync } from 'node:child_process';
+import { spawnSync } from 'node:child_process';
 import { mkdtempDisposableSync, realpathSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -14,7 +14,7 @@ const DISPOSABLE = '/// <reference lib="esnext.disposable" />\n';
 /** Returns the text of the declarations, by the name of the library. Members marked as internal are left out. */
 export async function libraryDeclarations(): Promise<Map<string, string>> {
   using compiled = mkdtempDisposableSync(join(realpathSync(tmpdir()), 'skarab-declarations-'));
-  compile(compiled.path);
+  const complaints = compile(compiled.path);
   const declarations = new Map<string, string>();
   for (const name of LIBRARIES) {
     const bundle = await rolldown({
@@ -22,7 +22,9 @@ export async function libraryDeclarations(): Promise<Map<string, string>> {
       plugins: [compiledImports(compiled.path), dts({ dtsInput: true, tsconfig: false })],
       external: externalImportsOf(name),
     });
-    const { output } = await bundle.generate({ format: 'esm' });
+    const { output } = await bundle.generate({ format: 'esm' }).catch((cause) => {
+      throw new Error(`cannot bundle the declarations of ${name}; tsc has printed:\n${complaints}`, { cause });
+    });
     declarations.set(name, DISPOSABLE + withDocstringsOnOwnLines(output[0].code));
   }
   return declarations;
@@ -33,8 +35,11 @@ function withDocstringsOnOwnLines(code: string): string {
   return code.replaceAll(/([;{,]) *(?=\/\*\*)/g, '$1\n  ').replaceAll(/(\/\*\*.*?\*\/)(?=\w)/g, '$1\n  ');
 }
 
-/** Writes a declaration file for each source file, at the same path below `to`. */
-function compile(to: string): void {
+/**
+ * Writes a declaration file for each source file, at the same path below `to`, and returns the output of tsc. tsc skips a file whose inferred types it
+ * cannot print, which matters only if a library exports them.
+ */
+function compile(to: string): string {
   const project = {
     extends: join(root, 'tsconfig.json'),
     compilerOptions: {
@@ -52,7 +57,8 @@ function compile(to: string): void {
     exclude: [join(root, '**/*.test.ts'), join(root, 'packages/programs/bench'), join(root, 'packages/programs/sim')],
   };
   writeFileSync(join(to, 'tsconfig.json'), JSON.stringify(project));
-  execFileSync(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', to], { stdio: 'inherit' });
+  const { stdout, stderr } = spawnSync(process.execPath, [join(root, 'node_modules/typescript/bin/tsc'), '-p', to]);
+  return `${stdout}${stderr}`;
 }
 
 /** Resolves imports of source files and of workspaces to their declarations. */
