@@ -36,6 +36,14 @@ export const RECORD_FIELDS = {
   headers: v.optional(HEADERS),
 };
 
+const count = (field: unknown): number => (field === undefined ? 0 : 1);
+
+function pairsOf(headers: v.InferOutput<typeof HEADERS>): [string, HeaderValue][] {
+  return Object.entries(headers).flatMap(([name, one]) =>
+    (Array.isArray(one) ? one : [one]).map((each): [string, HeaderValue] => [name, each]),
+  );
+}
+
 export const NEW_RECORD: Schema<RecordToWrite> = v.pipe(
   object({
     key: v.optional(TEXT_OR_BYTES),
@@ -47,16 +55,14 @@ export const NEW_RECORD: Schema<RecordToWrite> = v.pipe(
     timestamp: v.optional(noted('Milliseconds since the epoch', integer(0))),
   }),
   v.check(
-    ({ value, text, base64 }) => [value, text, base64].filter((one) => one !== undefined).length === 1,
+    ({ value, text, base64 }) => count(value) + count(text) + count(base64) === 1,
     'needs one of value, text and base64',
   ),
   v.metadata({ title: 'NewRecord', description: 'With one of value, text and base64' }),
-  v.transform(({ key, value, text, base64, headers = {}, partition, timestamp }) => ({
+  v.transform(({ key, value, text, base64, headers, partition, timestamp }) => ({
     key,
     value: text ?? base64 ?? (value === null ? null : JSON.stringify(value)),
-    headers: Object.entries(headers).flatMap(([name, one]) =>
-      (Array.isArray(one) ? one : [one]).map((each): [string, HeaderValue] => [name, each]),
-    ),
+    headers: headers === undefined ? [] : pairsOf(headers),
     partition,
     timestamp,
   })),

@@ -1,6 +1,6 @@
 /** Parses JSON request bodies without blocking the event loop. In a large body, the records of a list are parsed one by one, with yields in between. */
 
-import { Buffer } from 'node:buffer';
+import { Buffer, isUtf8 } from 'node:buffer';
 import { type Clock, finishInTurns, type Steps } from '@skarab/base';
 import { HttpError } from '@skarab/http';
 import { isObject } from '@skarab/http/api';
@@ -38,17 +38,24 @@ function refuse(error: unknown): never {
 }
 
 function parse(bytes: Uint8Array): unknown {
-  return parseExactJson(withinJsonLimits(textOf(bytes)));
+  checkSize(bytes.length);
+  return parseExactJson(withinJsonLimits(UTF8.decode(bytes)));
 }
 
-function textOf(bytes: Uint8Array): string {
-  if (bytes.length > MAX_JSON_BYTES)
+function checkSize(size: number): void {
+  if (size > MAX_JSON_BYTES)
     throw new HttpError(413, `a record in JSON may have at most ${MAX_JSON_BYTES} bytes; send a larger one as bytes`);
-  return UTF8.decode(bytes);
 }
 
 /** Parses each record separately and replaces it by a placeholder, then parses the remaining text and puts the records back. */
 function* parseInSteps(body: Uint8Array): Steps<unknown> {
+  // One check of the whole body costs much less than a decoder that checks each piece.
+  if (!isUtf8(body)) throw new SyntaxError('not UTF-8');
+  const buffer = Buffer.from(body.buffer, body.byteOffset, body.length);
+  const textOf = (start: number, end: number): string => {
+    checkSize(end - start);
+    return buffer.toString('utf8', start, end);
+  };
   const records: unknown[] = [];
   const rest: string[] = [];
   let restAt = 0;
@@ -61,12 +68,12 @@ function* parseInSteps(body: Uint8Array): Steps<unknown> {
     if (start === end) continue;
     if (records.length === MAX_RECORDS)
       throw new HttpError(413, `a request may have at most ${MAX_RECORDS} records; send several, or a stream`);
-    rest.push(textOf(body.subarray(restAt, start)), `{"at":${records.length}}`);
-    records.push(parse(body.subarray(start, end)));
+    rest.push(textOf(restAt, start), `{"at":${records.length}}`);
+    records.push(parseExactJson(withinJsonLimits(textOf(start, end))));
     restAt = end;
   }
   yield;
-  const outline = Buffer.from(rest.join('') + textOf(body.subarray(restAt)));
+  const outline = Buffer.from(rest.join('') + textOf(restAt, body.length));
   return withRecords(parse(outline), records);
 }
 

@@ -27,7 +27,7 @@ export const NATURAL = orDigits(integer(0, MAX_INT32));
 
 /** One of the given words in capitals, which a request may spell in any case. */
 export function word<Word extends string>(words: readonly Word[]): Schema<Word> {
-  return v.pipe(TEXT, v.toUpperCase(), v.picklist(words, `must be one of ${words.join(', ')}`));
+  return v.pipe(v.string(), v.toUpperCase(), v.picklist(words, `must be one of ${words.join(', ')}`));
 }
 
 /** Parses a number in the path. Errors: RestError 404. */

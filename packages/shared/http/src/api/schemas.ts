@@ -90,10 +90,10 @@ export function orDigits(schema: Schema<number>): Schema<number> {
 
 /** Adds a sentence to the description in OpenAPI. */
 export function noted<Value>(note: string, schema: Schema<Value>): Schema<Value> {
-  return v.pipe(schema, v.description(note));
+  return describedAs(v.pipe(schema, v.description(note)), schema);
 }
 
 /** Makes the schema a component in OpenAPI, after which code generators name a type. */
 export function titled<Value>(title: string, schema: Schema<Value>): Schema<Value> {
-  return v.pipe(schema, v.title(title));
+  return describedAs(v.pipe(schema, v.title(title)), schema);
 }

@@ -39,7 +39,8 @@ export class JsonSplitter {
       } else if (byte === QUOTE) this.#isText = true;
       else if (byte === CLOSE && --this.#depth === 0) {
         this.#keep(chunk.subarray(start, at + 1));
-        yield Buffer.from(this.#pieces.take()).toString();
+        const { buffer, byteOffset, length } = this.#pieces.take();
+        yield Buffer.from(buffer, byteOffset, length).toString();
       }
     }
     if (this.#depth > 0) this.#keep(chunk.subarray(start));

@@ -40,19 +40,11 @@ export function addPartitionRoutes(routes: V3Routes): void {
   routes.add('GET /topics/:topic/partitions/-/reassignment', 'Lists reassignments', REASSIGNMENT.list, (call) =>
     listReassignments(call, call.param('topic')),
   );
-  routes.add(
-    'GET /topics/:topic/partitions',
-    'Lists partitions',
-    PARTITION.list,
-    async ({ admin, resources, param }) => {
-      const { name, partitions } = await admin.describeTopics(param('topic'));
-      return resources.list(
-        PARTITION,
-        ['topics', name, 'partitions'],
-        partitions.map((partition) => partitionResource(resources, name, partition)),
-      );
-    },
-  );
+  routes.add('GET /topics/:topic/partitions', 'Lists partitions', PARTITION.list, async (call) => {
+    const { name, partitions } = await call.admin.describeTopics(call.param('topic'));
+    const all = partitions.map((partition) => partitionResource(call.resources, name, partition));
+    return call.resources.list(PARTITION, ['topics', name, 'partitions'], all);
+  });
   routes.add(`GET ${ONE}`, 'Describes a partition', PARTITION.one, async (call) =>
     partitionResource(call.resources, call.param('topic'), await findPartition(call)),
   );

@@ -52,14 +52,14 @@ export const WRITTEN_FIELD = v.object({
 export function fieldOf(topic: string, name: 'key' | 'value', fields: Fields): NewField {
   const { data, type, schema, schema_id: id, schema_version: version } = fields;
   const format = type?.toLowerCase() as (typeof TYPES)[number] | undefined;
-  const givenOf = (names: readonly (keyof Fields)[]): string[] => names.filter((one) => fields[one] !== undefined);
+  const isGiven = (field: keyof Fields): boolean => fields[field] !== undefined;
   if (format === 'string' || (format !== undefined && !hasSchema(format))) {
-    const [given] = givenOf([...SCHEMA_SOURCES, ...SUBJECT_SOURCES]);
+    const given = SCHEMA_SOURCES.find(isGiven) ?? SUBJECT_SOURCES.find(isGiven);
     if (given !== undefined) throw badField(`${name}.${given} is not possible with ${type}`);
     return { data, format };
   }
   for (const names of [SCHEMA_SOURCES, SUBJECT_SOURCES])
-    if (givenOf(names).length > 1) throw badField(`${name} may have only one of ${names.join(', ')}`);
+    if (names.filter(isGiven).length > 1) throw badField(`${name} may have only one of ${names.join(', ')}`);
   if (schema !== undefined && format === undefined) throw badField(`${name}.schema requires ${name}.type`);
   const definition = schema === undefined ? undefined : { schema, schemaType: SCHEMA_TYPES[format!] };
   return { data, choice: { id, version, definition, subjectOf: subjectNamer(topic, name, fields) } };

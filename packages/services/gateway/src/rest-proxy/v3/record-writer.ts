@@ -38,6 +38,7 @@ export class RecordWriter {
   readonly #partitions: PartitionCheck;
   readonly #permission: WritePermission;
   readonly #signal: AbortSignal | undefined;
+  #lastTime = { timestamp: Number.NaN, text: '' };
 
   /** Records that are still queued in the producer are dropped when `signal` aborts. */
   constructor(call: V3Call, formats: RecordFormats, signal?: AbortSignal) {
@@ -49,14 +50,22 @@ export class RecordWriter {
   }
 
   /** Resolves once the record is queued in the producer. Await it before the next call, to keep the order while schemas load. Neither promise rejects. */
-  async start({ key: newKey, value: newValue, ...others }: NewRecord): Promise<{ readonly result: Promise<Report> }> {
+  async start(given: NewRecord): Promise<{ readonly result: Promise<Report> }> {
+    const { partition, headers, timestamp } = given;
     const { resources, param } = this.#call;
     try {
-      if ((others.partition ?? 0) < 0) throw new RestError(40402, 'Partition not found.');
-      const key = newKey && (await encodeField(this.#formats, newKey, this.#permission));
-      const value = newValue && (await encodeField(this.#formats, newValue, this.#permission));
-      await this.#partitions.check([others]);
-      const record = { ...others, topic: param('topic'), key: key?.bytes ?? null, value: value?.bytes ?? null };
+      if ((partition ?? 0) < 0) throw new RestError(40402, 'Partition not found.');
+      const key = given.key && (await encodeField(this.#formats, given.key, this.#permission));
+      const value = given.value && (await encodeField(this.#formats, given.value, this.#permission));
+      await this.#partitions.check([given]);
+      const record = {
+        topic: param('topic'),
+        partition,
+        headers,
+        timestamp,
+        key: key?.bytes ?? null,
+        value: value?.bytes ?? null,
+      };
       const result = this.#call.client
         .producer()
         .send(record, { signal: this.#signal })
@@ -67,7 +76,7 @@ export class RecordWriter {
             topic_name: topic,
             partition_id: partition,
             offset,
-            timestamp: new Date(timestamp).toISOString().replace('.000Z', 'Z'),
+            timestamp: this.#timeText(timestamp),
             key: key?.view,
             value: value?.view,
           }),
@@ -77,6 +86,13 @@ export class RecordWriter {
     } catch (error) {
       return { result: Promise.resolve(failureReport(error)) };
     }
+  }
+
+  /** Remembers the last text, because the records of a stream mostly share their millisecond, and formatting it is slow. */
+  #timeText(timestamp: number): string {
+    if (timestamp !== this.#lastTime.timestamp)
+      this.#lastTime = { timestamp, text: new Date(timestamp).toISOString().replace('.000Z', 'Z') };
+    return this.#lastTime.text;
   }
 }
 
