@@ -10,12 +10,15 @@
  */
 import { ConfigError } from '@skarab/base';
 
+/** The declaration of a setting. In an object of options, the setting has the type `T`. */
 export interface Setting<T> {
   /** The name in property files, which is Kafka's or Confluent's name if they have the setting. */
   readonly kafkaName: string;
+  /** The value that applies if the setting is omitted. */
   readonly fallback: T;
   /** Describes the valid values, for documentation and error messages. */
   readonly values: string;
+  /** Returns whether a value is valid. */
   readonly accepts: (value: unknown) => boolean;
   /** Converts a value from a property file. The result may be invalid. */
   readonly parse: (text: string) => unknown;

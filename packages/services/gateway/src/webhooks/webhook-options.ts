@@ -24,7 +24,9 @@ export type OutgoingWebhook = WithRequired<OptionsOf<typeof outgoingSettings>, '
 
 /** The webhooks of a gateway, by name. */
 export interface WebhookOptions {
+  /** The webhooks that receive messages. Each name becomes a part of the path, `/v1/webhooks/NAME`. */
   readonly incoming?: Readonly<Record<string, IncomingWebhook>> | undefined;
+  /** The webhooks that send records. Each name becomes a part of the consumer group's name, `webhook-NAME`. */
   readonly outgoing?: Readonly<Record<string, OutgoingWebhook>> | undefined;
 }
 
