@@ -16,7 +16,7 @@ const KAFKA_VERSION = '4.3.1';
 const root = join(import.meta.dirname, '../..');
 
 /** True while recordings are being renewed. */
-export const isRecording = process.env['SKARAB_RECORD'] === '1';
+const isRecording = process.env['SKARAB_RECORD'] === '1';
 
 /** Returns the command that renews the recordings of a test. */
 function howToRenew(t: TestContext): string {

@@ -21,7 +21,7 @@ import {
 } from '../harness/kafka-jvm/jvm.ts';
 import { isLongRun } from '../harness/time-limits.ts';
 
-export { type RunOptions, runProgram, type ToolResult, writeProperties } from '../harness/kafka-jvm/jvm.ts';
+export { runProgram, type ToolResult, writeProperties } from '../harness/kafka-jvm/jvm.ts';
 export type { BrokerProcess };
 
 const root = join(dirname(fileURLToPath(import.meta.url)), '../..');

@@ -27,7 +27,7 @@ export interface ClusterPlan {
   readonly properties?: Readonly<Record<string, string>>;
 }
 
-export const CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
+const CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
 
 interface Placed extends NodePlan {
   readonly port: number | undefined;

@@ -21,7 +21,7 @@ import type { TopicPlan } from './topics.ts';
 import { fetchPartition } from './verify.ts';
 
 export const BATCH_RECORDS = 5;
-export const BATCHES = 24;
+const BATCHES = 24;
 export const RECORDS = BATCHES * BATCH_RECORDS;
 const BATCHES_PER_SEGMENT = 8;
 const SEGMENT_MS = 60_000;

@@ -2,16 +2,15 @@
 
 export { readAssignment } from './group/consumer/embedded-protocol.ts';
 export { errorResponse } from './group/front/error-response.ts';
-export type { ConsumerGroupConfig, GroupConfigs, ShareGroupConfig } from './group/group-configs.ts';
+export type { ConsumerGroupConfig, GroupConfigs } from './group/group-configs.ts';
 export { type CommittedOffset, GroupCoordinator, type GroupEffect } from './group/group-coordinator.ts';
 export { type GroupCoordinatorConfig, groupCoordinatorConfigFrom } from './group/group-coordinator-config.ts';
 export type { GroupRequest, GroupRequestKind, GroupResponse } from './group/group-requests.ts';
 export { partitionForGroup } from './group/java-string.ts';
-export {
-  type ClusterChange,
-  type ClusterImage,
-  EMPTY_CLUSTER,
-  type TopicMetadata,
+export type {
+  ClusterChange,
+  ClusterImage,
+  TopicMetadata,
 } from './group/metadata/cluster-image.ts';
 // Processing of offset requests around the group coordinator
 export { planOffsetCommit } from './group/request/offset-commit-plan.ts';
@@ -37,12 +36,12 @@ export type {
 } from './share/share-coordinator-requests.ts';
 export { parseSharePartitionKey, type SharePartitionKey } from './share/share-partition-key.ts';
 export { refuseShareStateRequest, shareStatePieces } from './share/share-state-operations.ts';
-export type { StateBatch } from './share/state/state-batch.ts';
+
 // Share partitions
 export type { AcknowledgementBatch } from './share-partition/acknowledge.ts';
 export type { AcquiredRecords } from './share-partition/acquired-records.ts';
-export type { Acquired } from './share-partition/acquisition.ts';
-export type { AbortedTransaction, FetchedBatch, FetchedRecords } from './share-partition/fetched-records.ts';
+
+export type { FetchedBatch, FetchedRecords } from './share-partition/fetched-records.ts';
 export type { PersistedState } from './share-partition/persisted-state.ts';
 export { AcknowledgeType } from './share-partition/record-state.ts';
 export type { SharePartitionSettings } from './share-partition/share-ledger.ts';

@@ -71,7 +71,7 @@ export interface TestTopic {
   readonly racks: readonly string[];
 }
 
-export function imageOf(topics: readonly TestTopic[], version: number): ClusterImage {
+function imageOf(topics: readonly TestTopic[], version: number): ClusterImage {
   const found = topics.map((topic) => ({ ...topic, racksOf: () => topic.racks }));
   return {
     version,

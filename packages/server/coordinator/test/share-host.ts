@@ -14,7 +14,7 @@ import {
 import { newShareCoordinatorConfig } from '../src/share/share-coordinator-config.ts';
 
 /** Topics whose ID begins with an A do not exist; all others have three partitions. */
-export const partitionCountOf = (topicId: Uuid): number | null => (topicId.startsWith('A') ? null : 3);
+const partitionCountOf = (topicId: Uuid): number | null => (topicId.startsWith('A') ? null : 3);
 
 export class ShareHost {
   readonly #coordinator: ShareCoordinator;

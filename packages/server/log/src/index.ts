@@ -1,6 +1,5 @@
 /** The partition log. Configuration and in-memory storage are exported too, so that a log can be used on its own. */
-export { defaultLogConfig } from '@skarab/config';
-export { MemoryStorage } from '@skarab/storage';
+
 export { cleanerSettingsOf } from './core/cleaner/cleaner-settings.ts';
 export {
   canHaveFuture,
@@ -19,12 +18,7 @@ export type {
   ReadResult,
   UpperBound,
 } from './core/results.ts';
-export {
-  EARLIEST_TIMESTAMP,
-  LATEST_TIMESTAMP,
-  MAX_TIMESTAMP,
-  type TimestampAndOffset,
-} from './core/timestamp-search.ts';
+export type { TimestampAndOffset } from './core/timestamp-search.ts';
 export { VerificationGuard } from './core/verification-state.ts';
 export { BatchInspector } from './host/batch-inspector.ts';
 export { LogCleaner } from './host/cleaner/log-cleaner.ts';

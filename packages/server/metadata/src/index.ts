@@ -31,7 +31,6 @@ export { MetadataDelta } from './core/delta/metadata-delta.ts';
 export { isReservedDirectory, UNASSIGNED_DIRECTORY } from './core/directory-id.ts';
 export {
   defaultLevel,
-  type Feature,
   KRAFT_VERSION_FEATURE,
   PRODUCTION_FEATURES,
   supportedFeatureRanges,
@@ -43,24 +42,23 @@ export {
   metadataVersionName,
   parseMetadataVersion,
 } from './core/feature/metadata-version.ts';
-export type { VersionRange } from './core/feature/version-range.ts';
+
 export type { FormatRequest, InitialController } from './core/format/format-request.ts';
 // Images
 export type { AclsImage, StandardAcl } from './core/image/acls-image.ts';
 export { type ClientQuotasImage, QuotaEntityType } from './core/image/client-quotas-image.ts';
-export type { ClusterImage } from './core/image/cluster-image.ts';
-export type { ConfigResource } from './core/image/configurations-image.ts';
+
 export type { DelegationToken } from './core/image/delegation-tokens-image.ts';
-export { type FeaturesImage, featureLevel } from './core/image/features-image.ts';
+export type { FeaturesImage } from './core/image/features-image.ts';
 export { EMPTY_IMAGE, type MetadataImage } from './core/image/metadata-image.ts';
 export { type ScramCredential, ScramMechanismId, scramKey } from './core/image/scram-image.ts';
-export type { TopicIdPartition, TopicImage, TopicsImage } from './core/image/topics-image.ts';
+export type { TopicImage, TopicsImage } from './core/image/topics-image.ts';
 export { placeReplicas } from './core/placement/striped-replica-placer.ts';
 export type { LoaderManifest, MetadataPublisher } from './core/publisher.ts';
 // Quotas and registrations
 export { ClientQuotaLimits, type QuotaClient } from './core/quota/client-quota-limits.ts';
 export type { MutationUsage } from './core/quota/mutation-quotas.ts';
-export type { MetadataRecordType } from './core/record/metadata-record.ts';
+
 export { decodeMetadataRecord } from './core/record/serde.ts';
 export { type BrokerRegistration, hasOnlineDirectory } from './core/registration/broker-registration.ts';
 export type { ControllerRegistration } from './core/registration/controller-registration.ts';

@@ -21,7 +21,7 @@ const FIRST_PORT = 9000;
 /** Short timeouts, so that the failure of a leader is detected quickly. */
 const QUORUM = { electionTimeoutMs: 100, electionBackoffMaxMs: 50, fetchTimeoutMs: 400, requestTimeoutMs: 300 };
 
-export const directoryIdOf = (id: number): Uuid => `DIRECTORY00000000000${id}A`;
+const directoryIdOf = (id: number): Uuid => `DIRECTORY00000000000${id}A`;
 const endpointOf = (id: number) => ({ name: LISTENER, host: 'localhost', port: FIRST_PORT + id, securityProtocol: 0 });
 
 export interface QuorumNode extends TestNode {

@@ -16,7 +16,7 @@ export {
   type RequestContext,
   raftApis,
 } from './core/raft-messages.ts';
-export { SnapshotBatches, type SnapshotHeader } from './core/snapshot-batches.ts';
+export { SnapshotBatches } from './core/snapshot-batches.ts';
 export { SUPPORTED_KRAFT_VERSIONS, VoterSet } from './core/voter-set.ts';
 
 // Host

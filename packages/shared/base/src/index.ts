@@ -1,4 +1,4 @@
-export { AssertionError, assert, unreachable } from './assert.ts';
+export { AssertionError, assert } from './assert.ts';
 export {
   readInt16,
   readInt32,

@@ -4,7 +4,7 @@ export { describeBroker, describeClusterDefaults } from './broker/describe-broke
 export { DynamicBrokerConfig } from './broker/dynamic-broker-config.ts';
 export type { Endpoint, SecurityProtocol } from './broker/endpoint.ts';
 export { inertReason } from './broker/inert-broker-configs.ts';
-export type { Listeners } from './broker/listeners.ts';
+
 export type { OpaAuthorizerSettings } from './broker/opa-authorizer-settings.ts';
 export { isBrokerConfig } from './broker/parsed-broker-config.ts';
 export { refusedReason } from './broker/refused-broker-configs.ts';
@@ -18,8 +18,7 @@ export {
   describeClientMetrics,
   validateClientMetricsConfigs,
 } from './client-metrics/client-metrics-config.ts';
-export type { ConfigKey, Validator } from './config-key.ts';
-export { INVALID_CONFIG, INVALID_REQUEST } from './config-problem.ts';
+
 export { defaultConfigText, isListConfig, isSensitiveConfig } from './config-resource.ts';
 export { ConfigResourceType } from './config-resource-type.ts';
 export { formatValue } from './config-value.ts';
@@ -32,8 +31,7 @@ export {
 } from './config-variables.ts';
 export { ConfigSource, type DescribedConfig, type DescribeOptions } from './described-config.ts';
 export type { BrokerConfigValues } from './generated/broker-configs.ts';
-export type { GroupConfigValues } from './generated/group-configs.ts';
-export type { TopicConfigValues } from './generated/topic-configs.ts';
+
 export { describeGroup } from './group/describe-group.ts';
 export { type GroupConfig, resolveGroupConfig } from './group/group-config.ts';
 export { validateGroupConfigs } from './group/validate-group.ts';

@@ -3,15 +3,15 @@ export { ClusterMetadata, type PartitionLeader } from './core/cluster-metadata.t
 export { hasErrorCode, isCoordinatorGone } from './core/error-codes.ts';
 export { type FetchPosition, FetchSessionHandler, type SessionRequest } from './core/fetch-session-handler.ts';
 export { Attempts } from './host/attempts.ts';
-export { BatchPerBroker, type BatchPerBrokerOptions, MAX_BATCH_ITEMS } from './host/batch-per-broker.ts';
+export { BatchPerBroker, MAX_BATCH_ITEMS } from './host/batch-per-broker.ts';
 export type { Bootstrap, SeenBrokers } from './host/bootstrap-servers.ts';
 export { ClientConnection, type ClientConnectionOptions } from './host/client-connection.ts';
-export { ClusterClient, type ClusterClientOptions, type ClusterClientSettings } from './host/cluster-client.ts';
+export { ClusterClient, type ClusterClientOptions } from './host/cluster-client.ts';
 export { CoordinatorChannel, CoordinatorType } from './host/coordinator-channel.ts';
 export { type AddressLookup, lookUpAddresses } from './host/moved-name.ts';
 export { type ChannelSettings, NodeChannel, type NodeChannelOptions } from './host/node-channel.ts';
 export { NodeChannels } from './host/node-channels.ts';
-export { type Presence, presenceAt } from './host/presence.ts';
+export { presenceAt } from './host/presence.ts';
 export { backgroundTcpDialer, tcpDialer } from './host/tcp-dialer.ts';
 export { type ClientTls, tlsDialer } from './host/tls-dialer.ts';
 export type { Address, ConnectionObserver, Conversation, ConversationEvents, Dialer } from './ports.ts';

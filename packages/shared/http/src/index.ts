@@ -4,7 +4,7 @@ export { ByteCollector } from './byte-collector.ts';
 export { ANONYMOUS_CALLER, type Caller, type CallerCredentials } from './caller.ts';
 export { healthRoutes } from './health-routes.ts';
 export { HttpError } from './http-error.ts';
-export type { HttpLimits } from './http-limits.ts';
+
 export { type Incoming, isClosed, type Outgoing } from './http-port.ts';
 export {
   type HttpEnvironment,

@@ -1,8 +1,8 @@
 export { ConnectionRate } from './core/connection-rate.ts';
-export { type ConnectionLimits, ConnectionSlots } from './core/connection-slots.ts';
+export { ConnectionSlots } from './core/connection-slots.ts';
 export type { FramePool } from './core/frame-pool.ts';
 export { RequestBudget } from './core/request-budget.ts';
-export { type QueuedRequest, RequestQueue } from './core/request-queue.ts';
+export { RequestQueue } from './core/request-queue.ts';
 export { type RateWindows, SampledRate } from './core/sampled-rate.ts';
 export { Listener, type ListenerOptions } from './host/listener.ts';
 export { Mute } from './host/mute.ts';

@@ -1,8 +1,8 @@
 export { ApiError } from './api-error.ts';
 export * from './generated/index.ts';
 export { type AnyApi, type Api, type RequestOf, type ResponseOf, withVersions } from './wire/api.ts';
-export type { ApiInfo, VersionRange } from './wire/api-info.ts';
-export type { ApiCodec, CoordinatorRecordCodec, TypedRecordCodec } from './wire/codec.ts';
+export type { ApiInfo } from './wire/api-info.ts';
+export type { CoordinatorRecordCodec, TypedRecordCodec } from './wire/codec.ts';
 export { ProtocolError } from './wire/errors.ts';
 export { FrameAssembler, type FrameError, type FrameMemory } from './wire/frame-assembler.ts';
 export {

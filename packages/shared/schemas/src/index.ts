@@ -1,41 +1,33 @@
 export { decimalDigitsOf, logicalNameOf, standardLogicalNameOf } from './avro/avro-meaning.ts';
 export { AvroSchema } from './avro/avro-schema.ts';
 export {
-  type AvroArray,
   type AvroEnum,
   type AvroField,
   type AvroFixed,
-  type AvroMap,
-  type AvroNamedType,
-  type AvroPrimitive,
-  type AvroPrimitiveName,
-  type AvroProperties,
   type AvroRecord,
   type AvroType,
   type AvroUnion,
   avroTypeName,
   isNamed,
 } from './avro/avro-type.ts';
-export { incompatibilities } from './compatibility/incompatibilities.ts';
-export type { Incompatibility, SideNames } from './compatibility/incompatibility.ts';
-export { type Verdict, verdictOn } from './compatibility/verdict.ts';
+
+export type { Incompatibility } from './compatibility/incompatibility.ts';
+export { verdictOn } from './compatibility/verdict.ts';
 export { compilePattern } from './json/json-pattern.ts';
 export { JsonReferences } from './json/json-references.ts';
 export { JsonSchema } from './json/json-schema.ts';
 export {
-  formatJson,
   isJsonArray,
   isJsonObject,
   type JsonNode,
   JsonNumber,
   type JsonObject,
   jsonValueOf,
-  parseJson,
 } from './json/json-text.ts';
 export { parseSchema } from './parse-schema.ts';
 export { ProtobufSchema } from './protobuf/protobuf-schema.ts';
 export { protobufRuntime } from './protobuf/runtime.ts';
-export { collectReferences, type StoredText } from './references.ts';
+export { collectReferences } from './references.ts';
 export {
   type NamedSchema,
   type ParsedSchema,

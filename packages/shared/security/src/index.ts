@@ -16,7 +16,7 @@ export { isKnownModule, type LoginModule, moduleFor, parseJaasConfig } from './c
 export { type BearerCheck, bearerExchange } from './core/oauth/bearer-exchange.ts';
 export { checkUnsecuredToken } from './core/oauth/unsecured-token.ts';
 export { type PasswordCheck, plainExchange } from './core/plain.ts';
-export { type AuthenticationResult, SaslAuthenticator, type SaslSettings } from './core/sasl-authenticator.ts';
+export { type AuthenticationResult, SaslAuthenticator } from './core/sasl-authenticator.ts';
 export {
   MIN_SCRAM_ITERATIONS,
   SCRAM_SHA_256,
@@ -44,7 +44,7 @@ export { scramClient } from './host/scram-client.ts';
 export { ANONYMOUS, formatPrincipal, type Principal, parsePrincipal, USER_TYPE } from './principal.ts';
 export { decodePrincipal, encodePrincipal } from './principal-data.ts';
 export type { SaslClient, SaslClientExchange } from './sasl-client.ts';
-export type { SaslExchange, SaslMechanism, SaslResult } from './sasl-mechanism.ts';
+export type { SaslExchange, SaslMechanism } from './sasl-mechanism.ts';
 export { type CertificatePrincipal, certificatePrincipal } from './tls/client-principal.ts';
 export { type FileReader, loadKeyStore, loadTrustStore, type SslConfigs } from './tls/ssl-stores.ts';
 export { StoreFiles, stateOfFile } from './tls/store-files.ts';

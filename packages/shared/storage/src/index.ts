@@ -1,8 +1,8 @@
-export { DiskStorage, type DiskStorageOptions } from './disk/disk-storage.ts';
+export { DiskStorage } from './disk/disk-storage.ts';
 export { FileSlice } from './file-slice.ts';
-export { MemoryStorage, type MemoryStorageOptions } from './memory/memory-storage.ts';
+export { MemoryStorage } from './memory/memory-storage.ts';
 export { baseName, parentOf } from './paths.ts';
-export type { DirectoryEntry, FileStatus, Storage, StorageFile, WriteBacklog } from './ports.ts';
+export type { DirectoryEntry, FileStatus, Storage, StorageFile } from './ports.ts';
 export { type Change, ChangeApplier, type ChangeWriter } from './write-behind/change.ts';
 export { separateDisks } from './write-behind/separate-disks.ts';
 export { WriteBehindStorage } from './write-behind/write-behind-storage.ts';

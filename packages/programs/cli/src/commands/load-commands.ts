@@ -31,7 +31,7 @@ export async function loadCommands(name: string | undefined): Promise<readonly C
 }
 
 /** Resolves with all commands, in the order of the help. */
-export async function loadAllCommands(): Promise<readonly Command[]> {
+async function loadAllCommands(): Promise<readonly Command[]> {
   const { toolCommand } = await import('@skarab/kafka-tools/kafka-tool');
   const tools = await Promise.all(Object.values(KAFKA_TOOLS).map((load) => load()));
   const own = await Promise.all(Object.values(OWN_COMMANDS).map((load) => load()));

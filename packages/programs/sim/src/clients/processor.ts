@@ -37,7 +37,7 @@ export interface ProcessorOptions {
 }
 
 /** The coordinator aborts a transaction that takes longer. */
-export const TRANSACTION_TIMEOUT_MS = 5000;
+const TRANSACTION_TIMEOUT_MS = 5000;
 const ABORT_SHARE = 0.2;
 const MAX_PAUSE_MS = 100;
 

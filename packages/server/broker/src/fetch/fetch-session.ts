@@ -39,10 +39,7 @@ export interface FetchOutcome {
 const MAX_EPOCH = 0x7fffffff;
 
 /** The key of a partition in a session: by topic ID or by name, as the client requests it. */
-export function sessionKey(
-  usesTopicIds: boolean,
-  partition: Pick<FetchPartition, 'topicId' | 'topic' | 'partition'>,
-): string {
+function sessionKey(usesTopicIds: boolean, partition: Pick<FetchPartition, 'topicId' | 'topic' | 'partition'>): string {
   return `${usesTopicIds ? partition.topicId : partition.topic}\u0000${partition.partition}`;
 }
 

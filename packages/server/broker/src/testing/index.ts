@@ -7,10 +7,10 @@ export { DirectoryMover } from '../replica/directory-mover.ts';
 export { Leadership } from '../replica/leadership.ts';
 export { Partition } from '../replica/partition.ts';
 export { SharePersister } from '../share/share-persister.ts';
-export { BreakableNetwork } from './breakable-network.ts';
-export { BrokerCluster, type BrokerClusterOptions, type ClusterTopic } from './broker-cluster.ts';
-export { ClusterBroker, type ClusterBrokerOptions } from './cluster-broker.ts';
-export { MemoryConnection, type MemoryConnectionOptions } from './memory-connection.ts';
+
+export { BrokerCluster } from './broker-cluster.ts';
+
+export { MemoryConnection } from './memory-connection.ts';
 export { type BoundPort, MemoryListener } from './memory-listener.ts';
 export { MemoryNetwork } from './memory-network.ts';
 export { ProcessClock } from './process-clock.ts';

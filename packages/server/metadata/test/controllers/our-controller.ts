@@ -16,7 +16,7 @@ function methodOf(apiKey: number): ControllerMethodName {
 }
 
 /** Properties of both controllers: no periodic tasks and no expiring sessions. */
-export const PROPERTIES: Readonly<Record<string, string>> = {
+const PROPERTIES: Readonly<Record<string, string>> = {
   'process.roles': 'controller',
   'broker.session.timeout.ms': '3600000',
   'metadata.max.idle.interval.ms': '0',

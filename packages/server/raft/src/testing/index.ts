@@ -2,4 +2,3 @@
 
 /** Exported so that tests can break its rules and check that the failure is detected. */
 export { Quorum } from '../core/quorum.ts';
-export { MemoryRaftLog } from './memory-raft-log.ts';

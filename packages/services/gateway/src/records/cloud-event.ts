@@ -21,7 +21,7 @@ import { refuseV1 } from '../requests/kafka-route.ts';
 import { type DecodedFields, isJson, keyTextOf, onOneLine } from './record-json.ts';
 import type { RecordToWrite } from './record-to-write.ts';
 
-export const EVENT_TYPE = 'application/cloudevents+json';
+const EVENT_TYPE = 'application/cloudevents+json';
 const BATCH_TYPE = 'application/cloudevents-batch+json';
 const REQUIRED = ['specversion', 'id', 'source', 'type'];
 const JSON_TYPE = /^[^;]*[/+]json\s*(;|$)/i;

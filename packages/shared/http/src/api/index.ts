@@ -1,5 +1,5 @@
 /** Routes that are declared with schemas of valibot. They have their own entry point, so that a broker, which serves only metrics, does not load that library. */
-export { check, checkQuery, longList, type Problem, type QueryOf, type Refuse } from './check.ts';
+export { check, checkQuery, longList, type QueryOf, type Refuse } from './check.ts';
 export {
   type ApiStyle,
   asIs,
@@ -8,7 +8,7 @@ export {
   type RouteDetails,
   routesIn,
 } from './declared-route.ts';
-export { type ApiInfo, openApiRoute, templateOf } from './openapi.ts';
+export { openApiRoute, templateOf } from './openapi.ts';
 export {
   ANY_OBJECT,
   COUNT,

@@ -48,7 +48,7 @@ export function openApiRoute(info: ApiInfo, routes: readonly Described[]): Decla
   return route;
 }
 
-export async function openApiDocument(info: ApiInfo, routes: readonly Described[]): Promise<object> {
+async function openApiDocument(info: ApiInfo, routes: readonly Described[]): Promise<object> {
   const { toJsonSchema } = await import('@valibot/to-json-schema');
   const ignoreActions = ['check', 'raw_check', 'transform'];
   const schemas: Record<string, JsonSchema> = {};

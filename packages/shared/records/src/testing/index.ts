@@ -1,1 +1,1 @@
-export { type OldMessage, oldMessage, oldWrapper } from './old-messages.ts';
+export { oldMessage, oldWrapper } from './old-messages.ts';

@@ -44,7 +44,7 @@ export function readDer(bytes: Buffer, position = 0): DerValue {
 }
 
 /** Returns the values that follow each other in `content`. Errors: CorruptDataError. */
-export function readAllDer(content: Buffer): DerValue[] {
+function readAllDer(content: Buffer): DerValue[] {
   const values: DerValue[] = [];
   for (let position = 0; position < content.length; ) {
     const value = readDer(content, position);

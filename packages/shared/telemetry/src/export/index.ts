@@ -1,3 +1,3 @@
 export { OtlpExporter } from './otlp-exporter.ts';
 export { SpanQueue, type TraceSettings } from './span-queue.ts';
-export { type TraceContext, Tracer } from './tracer.ts';
+export { Tracer } from './tracer.ts';

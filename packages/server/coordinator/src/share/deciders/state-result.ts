@@ -22,7 +22,7 @@ export interface StateProblem {
 }
 
 /** Returns a problem with Kafka's default message for the error. */
-export function problem(error: ErrorCode): StateProblem {
+function problem(error: ErrorCode): StateProblem {
   return { error, text: defaultErrorMessage(error) };
 }
 

@@ -16,7 +16,7 @@ export interface Reachable {
 }
 
 /** Port of a node's controller listener; it identifies the node. */
-export const portOf = (nodeId: number): number => 9000 + nodeId;
+const portOf = (nodeId: number): number => 9000 + nodeId;
 
 const LATENCY_MS = 8;
 const SLOW_LATENCY_MS = 250;
