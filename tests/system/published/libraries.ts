@@ -74,15 +74,20 @@ const PROGRAMS: Readonly<Record<string, readonly [string, string]>> = {
     assert.deepEqual(await (await fetch(schemaRegistryUrl + '/subjects')).json(), []);`,
   ],
   '@skarab/schema-registry': [
-    'stores a schema of the installed serde',
-    `const { SchemaRegistryServer } = await import('@skarab/schema-registry');
+    'stores a schema of the installed serde, and can demand a login',
+    `const { parseRegistryProperties, SchemaRegistryServer } = await import('@skarab/schema-registry');
     const { SchemaRegistry } = await import('@skarab/serde');
     const server = await SchemaRegistryServer.start({ kafka, port: 0 });
     const registry = new SchemaRegistry({ url: server.url });
     const schema = { schemaType: 'PROTOBUF', schema: 'message M { optional string a = 1; }' };
     assert.equal((await registry.register('orders-value', schema)).id, 1);
     await assert.rejects(registry.latest('missing'), { code: 'SUBJECT_NOT_FOUND' });
-    await server.close();`,
+    await server.close();
+    (await import('node:fs')).writeFileSync('users', 'alice: secret');
+    const { options } = parseRegistryProperties(new Map([['authentication.method', 'BASIC'], ['authentication.users.file', 'users']]));
+    const secured = await SchemaRegistryServer.start({ ...options, kafka, port: 0 });
+    assert.equal((await fetch(secured.url + '/subjects')).status, 401);
+    await secured.close();`,
   ],
   '@skarab/gateway': [
     'responds with 404 for a missing topic, also with the errors of a second copy of the client',

@@ -1,10 +1,4 @@
-/** @internal */
-export {
-  type GatewayProperties,
-  gatewayVariables,
-  parseGatewayProperties,
-  serviceCode,
-} from './server/gateway-properties.ts';
+export { type GatewayProperties, parseGatewayProperties } from './server/gateway-properties.ts';
 export { type GatewayOptions, GatewayServer } from './server/gateway-server.ts';
 export {
   type IncomingWebhook,
@@ -12,3 +6,8 @@ export {
   parseWebhooks,
   type WebhookOptions,
 } from './webhooks/webhook-options.ts';
+
+// Only the command line uses the following export.
+
+/** @internal */
+export { serviceCode } from './server/gateway-properties.ts';

@@ -1,8 +1,7 @@
 export { type SchemaRegistryOptions, SchemaRegistryServer } from './host/registry-server.ts';
+export { parseRegistryProperties, type RegistryProperties } from './registry-properties.ts';
+
+// Only the command line uses the following export.
+
 /** @internal */
-export {
-  parseRegistryProperties,
-  type RegistryProperties,
-  registryVariables,
-  serviceCode,
-} from './registry-properties.ts';
+export { serviceCode } from './registry-properties.ts';

@@ -1,7 +1,7 @@
 /** Reads the property file of Confluent's registry, so that a Skarab node can replace a Confluent node with the same configuration. */
 import { Kafka } from '@skarab/client';
 import { readSettings } from '@skarab/config/settings';
-import type { HttpEnvironment } from '@skarab/http';
+import { type HttpEnvironment, completeEnvironment } from '@skarab/http';
 import { PropertyCatalogue, type ServiceCode } from '@skarab/service';
 import { AccessRules } from './host/access-rules.ts';
 import { type SchemaRegistryOptions, SchemaRegistryServer } from './host/registry-server.ts';
@@ -11,6 +11,7 @@ import { accessSettings, registrySettings } from './registry-settings.ts';
 export interface RegistryProperties {
   /** Properties of a Kafka client, for `Kafka.fromProperties`. */
   readonly client: ReadonlyMap<string, string>;
+  /** The options for `SchemaRegistryServer.start`, including TLS, authentication and access rules. */
   readonly options: Omit<SchemaRegistryOptions, 'kafka' | 'logger'>;
   /** The names of the given properties that this registry does not use. */
   readonly ignored: readonly string[];
@@ -29,11 +30,18 @@ export function registryVariables(env: HttpEnvironment['env']): Map<string, stri
   return catalogue.variablesIn(env);
 }
 
-/** Converts the properties of Confluent's registry into options, and reads the files that they name. Errors: ConfigError for an invalid value. */
+/**
+ * Converts the properties of Confluent's registry into options, and reads the files that they name. Errors: ConfigError for an invalid value.
+ *
+ * @example
+ * const { client, options } = parseRegistryProperties(new Map([['kafkastore.bootstrap.servers', 'localhost:9092']]));
+ * await using registry = await SchemaRegistryServer.start({ ...options, kafka: Kafka.fromProperties(client) });
+ */
 export function parseRegistryProperties(
   properties: ReadonlyMap<string, string>,
-  environment: HttpEnvironment,
+  surroundings: Partial<HttpEnvironment> = {},
 ): RegistryProperties {
+  const environment = completeEnvironment(surroundings);
   const common = catalogue.commonOptions(properties, environment);
   const { bootstrapServers, securityProtocol, accessFile } = readSettings(accessSettings, properties);
   const client = new Map([

@@ -3,7 +3,7 @@
  */
 
 import type { SecureContext } from 'node:tls';
-import { type Clock, ConfigError, type Logger } from '@skarab/base';
+import { type Clock, ConfigError, type Logger, silentLogger, systemClock } from '@skarab/base';
 import { parseSecurityConfigs, SECURITY_PROPERTIES } from '@skarab/config';
 import { readSettings } from '@skarab/config/settings';
 import {
@@ -28,6 +28,12 @@ export interface HttpEnvironment {
   readonly env: Readonly<Record<string, string | undefined>>;
   readonly clock: Clock;
   readonly logger: Logger;
+}
+
+/** Fills in the defaults: the variables of this process, the system's clock, and no logs. */
+export function completeEnvironment(given: Partial<HttpEnvironment>): HttpEnvironment {
+  const { env = process.env, clock = systemClock, logger = silentLogger } = given;
+  return { env, clock, logger };
 }
 
 /** The options of a server that operators configure in the same way for all services. */

@@ -12,6 +12,7 @@ export {
   isSecurityProperty,
   parseClientTls,
   parseHttpProperties,
+  completeEnvironment,
   withoutEffect,
 } from './http-properties.ts';
 export type { HttpRequest } from './http-request.ts';

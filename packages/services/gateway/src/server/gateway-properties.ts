@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { readSettings, type SettingsOf } from '@skarab/config/settings';
-import { type HttpEnvironment, parseClientTls } from '@skarab/http';
+import { type HttpEnvironment, parseClientTls, completeEnvironment } from '@skarab/http';
 import type { SchemaRegistryOptions } from '@skarab/serde';
 import { PropertyCatalogue, type ServiceCode } from '@skarab/service';
 import { restProxySettings } from '../rest-proxy/rest-proxy-settings.ts';
@@ -15,8 +15,11 @@ import { gatewaySettings } from './gateway-settings.ts';
 export interface GatewayProperties {
   /** The properties of consumers, for `Kafka.fromProperties`. `producers` and `admins` are used in the same way. */
   readonly consumers: ReadonlyMap<string, string>;
+  /** The properties of producers, for the option `producers`. */
   readonly producers: ReadonlyMap<string, string>;
+  /** The properties of admin clients, for the option `admins`. */
   readonly admins: ReadonlyMap<string, string>;
+  /** The options for `GatewayServer.start`, including TLS and authentication. */
   readonly options: Omit<GatewayOptions, 'kafka' | 'producers' | 'admins' | 'logger'>;
   /** The names of the given properties that the gateway does not use. */
   readonly ignored: readonly string[];
@@ -38,13 +41,18 @@ const catalogue = new PropertyCatalogue({
   isPassedOn: (name) => (CLIENT.test(name) && !WITHOUT_EFFECT.test(name)) || REGISTRY_TLS.test(name),
 });
 
-/** Returns the properties that environment variables set as in Confluent's container image: `KAFKA_REST_BOOTSTRAP_SERVERS` sets `bootstrap.servers`. */
-export function gatewayVariables(env: HttpEnvironment['env']): Map<string, string> {
-  return catalogue.variablesIn(env);
-}
-
-/** Converts the properties of Confluent's REST Proxy into options, and reads the files that they name. Errors: ConfigError for an invalid value. */
-export function parseGatewayProperties(properties: Properties, environment: HttpEnvironment): GatewayProperties {
+/**
+ * Converts the properties of Confluent's REST Proxy into options, and reads the files that they name. Errors: ConfigError for an invalid value.
+ *
+ * @example
+ * const { consumers, options } = parseGatewayProperties(new Map([['bootstrap.servers', 'localhost:9092']]));
+ * await using gateway = await GatewayServer.start({ ...options, kafka: Kafka.fromProperties(consumers) });
+ */
+export function parseGatewayProperties(
+  properties: Properties,
+  surroundings: Partial<HttpEnvironment> = {},
+): GatewayProperties {
+  const environment = completeEnvironment(surroundings);
   const common = catalogue.commonOptions(properties, environment);
   const settings = readSettings(gatewaySettings, properties);
   const { bootstrapServers, advertisedUrl, tokenMechanism, webhooksFile } = settings;
