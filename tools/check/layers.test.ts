@@ -98,20 +98,19 @@ test('relative imports out of a package are errors', () => {
   ]);
 });
 
-test('undeclared or unexported imports and unused dependencies are errors', () => {
+test('undeclared or unexported imports and dependencies that only tests import are errors', () => {
   const workspace = tree(
     {
       'packages/shared/base/src/index.ts': '',
       'packages/server/log/src/index.ts': "import '@skarab/base/deep';\nimport 'left-pad/x';\n",
       'packages/server/log/src/a.test.ts': "import '@skarab/base';\nimport 'tested';\n",
     },
-    { log: needs('@skarab/base', 'tested', 'unused') },
+    { log: needs('@skarab/base', 'tested') },
   );
   assert.deepEqual(findingLines(workspace), [
     'error: packages/server/log/src/index.ts:1: @skarab/base/deep is not in the "exports" of @skarab/base',
     'error: packages/server/log/src/index.ts:2: left-pad is not declared in packages/server/log/package.json',
     'error: packages/server/log/package.json: declares tested, which only tests import',
-    'error: packages/server/log/package.json: declares unused, which nothing imports',
   ]);
 });
 

@@ -15,7 +15,7 @@ import {
   checkPurity,
   checkRelativeImports,
   checkSpreadLiterals,
-  checkUnusedDependencies,
+  checkTestDependencies,
   type Rule,
 } from './rules.ts';
 import { checkSizes } from './sizes.ts';
@@ -26,7 +26,7 @@ const rules: readonly Rule[] = [
   checkFloors,
   checkRelativeImports,
   checkDeclaredImports,
-  checkUnusedDependencies,
+  checkTestDependencies,
   checkPurity,
   checkAmbientTime,
   checkSpreadLiterals,

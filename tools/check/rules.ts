@@ -106,17 +106,15 @@ function isExported(manifest: Manifest, subpath: string): boolean {
   return `.${subpath}` in exports;
 }
 
-/** Every declared dependency is imported somewhere in its package. */
-export const checkUnusedDependencies: Rule = (workspace) =>
+/** What only tests import is a development dependency. knip finds the dependencies that nothing imports. */
+export const checkTestDependencies: Rule = (workspace) =>
   workspace.packages.flatMap(({ directory, manifest }) => {
     const files = typeScriptFiles(workspace, true).filter((file) => packageDirectoryOf(file.path) === directory);
-    const product = usedNames(files.filter((file) => !isTest(file.path)));
-    const all = usedNames(files);
-    const where = `packages/${directory}/package.json`;
-    return [
-      ...Object.keys(manifest.dependencies ?? {}).filter((name) => !product.has(name)),
-      ...Object.keys(manifest.devDependencies ?? {}).filter((name) => !all.has(name)),
-    ].map((name) => error(where, `declares ${name}, which ${all.has(name) ? 'only tests import' : 'nothing imports'}`));
+    const inTests = usedNames(files.filter((file) => isTest(file.path)));
+    const inProduct = usedNames(files.filter((file) => !isTest(file.path)));
+    return Object.keys(manifest.dependencies ?? {})
+      .filter((name) => inTests.has(name) && !inProduct.has(name))
+      .map((name) => error(`packages/${directory}/package.json`, `declares ${name}, which only tests import`));
   });
 
 const usedNames = (files: readonly SourceFile[]): Set<string> =>

@@ -1,7 +1,7 @@
 /** Reads the property file of Confluent's registry, so that a Skarab node can replace a Confluent node with the same configuration. */
 import { Kafka } from '@skarab/client';
 import { readSettings } from '@skarab/config/settings';
-import { type HttpEnvironment, completeEnvironment } from '@skarab/http';
+import { completeEnvironment, type HttpEnvironment } from '@skarab/http';
 import { PropertyCatalogue, type ServiceCode } from '@skarab/service';
 import { AccessRules } from './host/access-rules.ts';
 import { type SchemaRegistryOptions, SchemaRegistryServer } from './host/registry-server.ts';

@@ -1,4 +1,3 @@
-
 export {
   HttpClient,
   type TlsFiles,

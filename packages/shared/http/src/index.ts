@@ -7,12 +7,12 @@ export { HttpError } from './http-error.ts';
 
 export { type Incoming, isClosed, type Outgoing } from './http-port.ts';
 export {
+  completeEnvironment,
   type HttpEnvironment,
   type HttpSecurity,
   isSecurityProperty,
   parseClientTls,
   parseHttpProperties,
-  completeEnvironment,
   withoutEffect,
 } from './http-properties.ts';
 export type { HttpRequest } from './http-request.ts';

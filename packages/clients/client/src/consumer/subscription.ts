@@ -2,7 +2,7 @@
  * The topics of a consumer and its membership in the group: joins, falls back to the classic protocol, leaves, and joins again.
  */
 import { ExponentialBackoff } from '@skarab/base';
-import { type CoordinatorChannel } from '@skarab/connections';
+import type { CoordinatorChannel } from '@skarab/connections';
 import { ApiError, ErrorCode, errorName, isRetriable } from '@skarab/protocol';
 import { type ClientError, clientError } from '../client-error.ts';
 import { ClassicMember } from '../core/consumer/classic-member.ts';

@@ -4,7 +4,7 @@
  * Only records, groups, transactions and delayed requests live by this time. Connections, heartbeats of brokers and replication use the real one, so that
  * a jump does not disconnect anything.
  */
-import { keepingAlive, systemClock, sleep } from '@skarab/base';
+import { keepingAlive, sleep, systemClock } from '@skarab/base';
 import type { LocalClient } from '@skarab/broker';
 import type { LogManager, PartitionLog } from '@skarab/log';
 import {

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { readSettings, type SettingsOf } from '@skarab/config/settings';
-import { type HttpEnvironment, parseClientTls, completeEnvironment } from '@skarab/http';
+import { completeEnvironment, type HttpEnvironment, parseClientTls } from '@skarab/http';
 import type { SchemaRegistryOptions } from '@skarab/serde';
 import { PropertyCatalogue, type ServiceCode } from '@skarab/service';
 import { restProxySettings } from '../rest-proxy/rest-proxy-settings.ts';
