@@ -132,6 +132,18 @@ test('asynchrony, clocks, randomness and I/O in pure code are errors', () => {
   ]);
 });
 
+test('a circle of imports is an error, also through types and imports on demand', () => {
+  const workspace = tree({
+    'tools/a.ts': "import './b.ts';\nimport './d.ts';\n",
+    'tools/b.ts': "await import('./c.ts');\nimport './d.ts';\n",
+    'tools/c.ts': "import type { B } from './b.ts';\n",
+    'tools/d.ts': '',
+  });
+  assert.deepEqual(findingLines(workspace), [
+    'error: tools/c.ts:1: closes a circle of imports: tools/b.ts → tools/c.ts → tools/b.ts',
+  ]);
+});
+
 test('a spread object literal is an error', () => {
   const workspace = tree({ 'tools/a.ts': 'f({ ...a, ...(b && { c }) });\nf({ ...{ d, e } });\n' });
   assert.deepEqual(findingLines(workspace), ['error: tools/a.ts:2: spreads an object literal: write its fields']);

@@ -5,6 +5,7 @@
  */
 import { dirname, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { checkCircles } from './circles.ts';
 import { checkLock } from './lock.ts';
 import { checkMentions } from './mentions.ts';
 import {
@@ -25,6 +26,7 @@ const rules: readonly Rule[] = [
   checkPackages,
   checkFloors,
   checkRelativeImports,
+  checkCircles,
   checkDeclaredImports,
   checkTestDependencies,
   checkPurity,
