@@ -2,7 +2,7 @@
  * Sends calls to one of several nodes of a schema registry, and repeats those that may succeed elsewhere or later.
  */
 
-import { setTimeout as sleep } from 'node:timers/promises';
+import { backoffMs, foregroundClock, sleep } from '@skarab/base';
 import { HttpClient, type TlsFiles } from '@skarab/http-client';
 import { RegistryError } from './registry-error.ts';
 
@@ -52,8 +52,7 @@ const DEFAULT_TIMEOUT_MS = 30_000;
 /** The list of all schemas of a large registry fits into this. */
 const MAX_RESPONSE_BYTES = 256 << 20;
 const CONTENT_TYPE = 'application/vnd.schemaregistry.v1+json';
-const FIRST_RETRY_MS = 100;
-const MAX_RETRY_MS = 5000;
+const BACKOFF = { initialMs: 100, maxMs: 5000 };
 
 /** What HTTP allows in the value of a header. */
 const HEADER_VALUE = /^[\t\x20-\x7e\x80-\xff]*$/;
@@ -101,7 +100,8 @@ export class RegistryHttp {
         if (!(error instanceof RegistryError) || !error.retriable || attempt === retries) throw error;
         if (this.#current === node) this.#current = (node + 1) % this.#urls.length;
         // Try the next node at once, and back off only after all nodes have failed.
-        if ((attempt + 1) % this.#urls.length === 0) await sleep(retryDelayMs(attempt) * (0.5 + Math.random()));
+        if ((attempt + 1) % this.#urls.length === 0)
+          await sleep(foregroundClock, retryDelayMs(attempt) * (0.5 + Math.random()));
       }
     }
   }
@@ -145,7 +145,7 @@ export class RegistryHttp {
 }
 
 export function retryDelayMs(attempt: number): number {
-  return Math.min(FIRST_RETRY_MS * 2 ** attempt, MAX_RETRY_MS);
+  return backoffMs(BACKOFF, attempt);
 }
 
 /** Errors: TypeError without the URL, which may contain a password. */

@@ -6,13 +6,12 @@
  * one by one, so that a client's malformed metrics don't affect the others.
  */
 import { unescape as decodePercents } from 'node:querystring';
-import type { Clock, Logger, Timer } from '@skarab/base';
+import { backoffMs, type Clock, type Logger, sleep } from '@skarab/base';
 
 const MAX_QUEUED_BYTES = 16 << 20;
 const MAX_REQUEST_BYTES = 4 << 20;
 const TIMEOUT_MS = 10_000;
-const MIN_BACKOFF_MS = 1000;
-const MAX_BACKOFF_MS = 30_000;
+const BACKOFF = { initialMs: 1000, maxMs: 30_000 };
 const WARNING_INTERVAL_MS = 60_000;
 /** The statuses after which OTLP allows the same request again. */
 const RETRIABLE: ReadonlySet<number> = new Set([429, 502, 503, 504]);
@@ -41,7 +40,6 @@ export class OtlpExporter {
   #queuedBytes = 0;
   #isSending = false;
   #warnedMs = Number.NEGATIVE_INFINITY;
-  #wait: { readonly timer: Timer; readonly resolve: () => void } | undefined;
 
   constructor(options: OtlpExporterOptions) {
     this.#options = options;
@@ -71,8 +69,6 @@ export class OtlpExporter {
   /** Drops all messages that the collector has not received. */
   stop(): void {
     this.#stop.abort();
-    this.#wait?.timer.cancel();
-    this.#wait?.resolve();
   }
 
   async #sendAll(): Promise<void> {
@@ -104,10 +100,10 @@ export class OtlpExporter {
   async #deliver(batch: readonly Uint8Array[]): Promise<Outcome> {
     // Concatenated messages are one message with the resources of all.
     const body = Buffer.concat(batch);
-    for (let backoffMs = MIN_BACKOFF_MS; ; backoffMs = Math.min(2 * backoffMs, MAX_BACKOFF_MS)) {
+    for (let failures = 0; ; failures++) {
       const outcome = await this.#post(body);
       if (outcome !== 'failed' || this.#stop.signal.aborted) return outcome;
-      await this.#pause(backoffMs);
+      await sleep(this.#options.clock, backoffMs(BACKOFF, failures), this.#stop.signal);
       if (this.#stop.signal.aborted) return outcome;
     }
   }
@@ -125,12 +121,6 @@ export class OtlpExporter {
       this.#warn(String(cause ?? message));
       return 'failed';
     }
-  }
-
-  #pause(ms: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.#wait = { timer: this.#options.clock.after(ms, resolve), resolve };
-    });
   }
 
   #warn(reason: string): void {

@@ -8,7 +8,7 @@
 import { Buffer } from 'node:buffer';
 import type { webcrypto } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { type Clock, crypto, type Logger } from '@skarab/base';
+import { backoffMs, type Clock, crypto, type Logger } from '@skarab/base';
 import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
 import type { ProviderFetch } from './provider-fetch.ts';
 
@@ -79,7 +79,7 @@ export class KeySet {
 
   get #isPausing(): boolean {
     const { retry, clock } = this.#options;
-    const pauseMs = this.#failures === 0 ? retry.maxMs : Math.min(retry.maxMs, retry.initialMs * 2 ** this.#failures);
+    const pauseMs = this.#failures === 0 ? retry.maxMs : backoffMs(retry, this.#failures);
     return this.#loading === undefined && clock.monotonicMs() - this.#attemptedAtMs < pauseMs;
   }
 

@@ -5,8 +5,7 @@
  * ClientAssertionRequestFormatter, JwtBearerRequestFormatter.
  */
 import { Buffer } from 'node:buffer';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { StateError } from '@skarab/base';
+import { backoffMs, foregroundClock, StateError, sleep } from '@skarab/base';
 import type { ProviderFetch } from './provider-fetch.ts';
 
 /** How the node proves its identity. */
@@ -38,11 +37,12 @@ const RETRIABLE: ReadonlySet<number> = new Set([408, 425, 429]);
 export async function requestToken(options: TokenEndpointOptions): Promise<string> {
   const { grant, scope, retry } = options;
   const deadlineMs = performance.now() + retry.maxMs;
-  for (let delayMs = retry.initialMs; ; delayMs *= 2) {
+  for (let failures = 0; ; failures++) {
+    const delayMs = backoffMs(retry, failures);
     const result = await post(options, await requestOf(grant, scope));
     if ('token' in result) return result.token;
     if (!result.isRetriable || performance.now() + delayMs > deadlineMs) throw new StateError(result.failure);
-    await sleep(delayMs);
+    await sleep(foregroundClock, delayMs);
   }
 }
 
