@@ -5,14 +5,11 @@
  * request is repeated, and the oldest waiting messages are dropped once they exceed `MAX_QUEUED_BYTES`. If it rejects several messages, they are sent
  * one by one, so that a client's malformed metrics don't affect the others.
  */
-
 import { unescape as decodePercents } from 'node:querystring';
 import { backoffMs, type Clock, type Logger, sleep } from '@skarab/base';
-import { HttpClient } from '@skarab/http-client';
 
 const MAX_QUEUED_BYTES = 16 << 20;
 const MAX_REQUEST_BYTES = 4 << 20;
-const MAX_RESPONSE_BYTES = 1 << 20;
 const TIMEOUT_MS = 10_000;
 const BACKOFF = { initialMs: 1000, maxMs: 30_000 };
 const WARNING_INTERVAL_MS = 60_000;
@@ -37,8 +34,7 @@ type Outcome = 'sent' | 'rejected' | 'failed';
 export class OtlpExporter {
   readonly #options: OtlpExporterOptions;
   readonly #address: string;
-  readonly #headers: Record<string, string>;
-  readonly #client = new HttpClient({ timeoutMs: TIMEOUT_MS, maxResponseBytes: MAX_RESPONSE_BYTES });
+  readonly #headers: Headers;
   readonly #queue: Uint8Array[] = [];
   readonly #stop = new AbortController();
   #queuedBytes = 0;
@@ -53,8 +49,9 @@ export class OtlpExporter {
     url.username = '';
     url.password = '';
     this.#address = url.href;
-    this.#headers = { ...options.headers, 'content-type': 'application/x-protobuf' };
-    if (credentials !== ':') this.#headers['authorization'] = `Basic ${Buffer.from(credentials).toString('base64')}`;
+    this.#headers = new Headers(options.headers);
+    this.#headers.set('content-type', 'application/x-protobuf');
+    if (credentials !== ':') this.#headers.set('authorization', `Basic ${Buffer.from(credentials).toString('base64')}`);
   }
 
   /** Queues an encoded MetricsData or TracesData message. */
@@ -112,16 +109,16 @@ export class OtlpExporter {
   }
 
   async #post(body: Buffer<ArrayBuffer>): Promise<Outcome> {
-    const request = { method: 'POST', headers: this.#headers, body, signal: this.#stop.signal };
+    const signal = AbortSignal.any([this.#stop.signal, AbortSignal.timeout(TIMEOUT_MS)]);
     try {
-      const response = await this.#client.request(this.#address, request);
+      const response = await fetch(this.#address, { method: 'POST', headers: this.#headers, body, signal });
+      const text = await response.text();
       if (response.ok) return 'sent';
-      this.#warn(`status ${response.status} ${response.text().slice(0, 200)}`.trimEnd());
+      this.#warn(`status ${response.status} ${text.slice(0, 200)}`.trimEnd());
       return RETRIABLE.has(response.status) ? 'failed' : 'rejected';
     } catch (error) {
-      // The error of a host with several addresses has no message.
-      const { message, code } = error as NodeJS.ErrnoException;
-      this.#warn(message || String(code));
+      const { message, cause } = error as Error;
+      this.#warn(String(cause ?? message));
       return 'failed';
     }
   }
