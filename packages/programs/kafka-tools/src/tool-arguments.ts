@@ -4,6 +4,7 @@
  *
  * Source: joptsimple, org.apache.kafka.server.util.CommandLineUtils.
  */
+import { getOrInsert } from '@skarab/base';
 import { UsageError } from '@skarab/command-line';
 
 export interface ToolOption {
@@ -113,8 +114,7 @@ export function parseToolArguments<Name extends string>(
     const option = known.get(name);
     // A word after a single dash can also be a series of one-letter options, which these tools don't have.
     if (option === undefined) throw new UsageError(`${dashes === '-' ? name[0] : name} is not a recognized option`);
-    const given = values.get(name) ?? [];
-    values.set(name, given);
+    const given = getOrInsert(values, name, () => []);
     sequence.push(name);
     if (option.value === undefined) continue;
     if (attached !== undefined) given.push(attached);

@@ -24,6 +24,7 @@ export {
   TransportError,
 } from './errors.ts';
 export { type BackoffSettings, backoffMs, ExponentialBackoff } from './exponential-backoff.ts';
+export { getOrInsert } from './get-or-insert.ts';
 export { keepingAlive } from './keeping-alive.ts';
 export { listed } from './listed.ts';
 export { listenError } from './listen-error.ts';
@@ -31,6 +32,7 @@ export { LevelledLogger, LOGGER_LEVELS, type LoggerLevel, LogLevels, ROOT_LOGGER
 export { type LogFields, type Logger, silentLogger } from './logger.ts';
 export { nearest } from './nearest.ts';
 export { crypto } from './node-crypto.ts';
+export { PriorityQueue } from './priority-queue.ts';
 export { type Random, seededRandom } from './random.ts';
 export { realTimers } from './real-timers.ts';
 export { holdMemory, ReusedMemory, releaseMemory } from './reused-memory.ts';

@@ -1,6 +1,7 @@
 /**
  * The partitions that the application has paused. They stay paused when the group assigns them again, until the run ends.
  */
+import { getOrInsert } from '@skarab/base';
 
 /** Identifies a partition by its topic and its number. */
 export interface TopicPartition {
@@ -33,8 +34,7 @@ export class PausedPartitions {
     for (const { topic, partitions } of selection) {
       if (partitions === undefined) this.#topics.set(topic, { isWhole: isPaused, exceptions: new Set() });
       else {
-        const known = this.#topics.get(topic) ?? { isWhole: false, exceptions: new Set() };
-        this.#topics.set(topic, known);
+        const known = getOrInsert(this.#topics, topic, () => ({ isWhole: false, exceptions: new Set<number>() }));
         for (const partition of partitions.map(Number))
           if (known.isWhole === isPaused) known.exceptions.delete(partition);
           else known.exceptions.add(partition);

@@ -1,8 +1,7 @@
 /** What the dumps of all kinds of files share: their findings, and the texts of their entries. */
 
-import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
-import { StateError } from '@skarab/base';
+import { getOrInsert } from '@skarab/base';
 import type { Output } from '@skarab/command-line';
 
 /** Problems by their title and file, printed after everything else. */
@@ -11,9 +10,7 @@ export class Findings {
 
   add(title: string, file: string, line: string): void {
     const heading = `${title}${resolve(file)}`;
-    const lines = this.#lines.get(heading) ?? [];
-    this.#lines.set(heading, lines);
-    lines.push(line);
+    getOrInsert(this.#lines, heading, () => []).push(line);
   }
 
   print(stderr: Output): void {
@@ -23,14 +20,6 @@ export class Findings {
 
 /** Prints an entry of an index. */
 export type PrintEntry = (fields: Readonly<Record<string, unknown>>) => void;
-
-export function readBytes(file: string): Uint8Array {
-  try {
-    return readFileSync(file);
-  } catch (error) {
-    throw new StateError(`cannot read ${file}: ${(error as NodeJS.ErrnoException).code}`);
-  }
-}
 
 export const optionalText = (value: number | null): string =>
   value === null ? 'OptionalLong.empty' : `OptionalLong[${value}]`;

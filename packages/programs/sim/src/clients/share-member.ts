@@ -3,7 +3,7 @@
  *
  * One fetch or acknowledgement is in flight, besides heartbeats.
  */
-import { randomUuid, toBytes } from '@skarab/base';
+import { getOrInsert, randomUuid, toBytes } from '@skarab/base';
 import { CoordinatorType, type PartitionLeader } from '@skarab/connections';
 import {
   EMPTY_BYTES,
@@ -146,8 +146,7 @@ export class ShareMember extends RunningClient {
     for (const partition of this.#assigned) {
       const leader = await cluster.leaderOf(topic, partition).catch(() => undefined);
       if (leader === undefined) continue;
-      const at = led.get(leader.nodeId) ?? { ...leader, partitions: [] };
-      led.set(leader.nodeId, at);
+      const at = getOrInsert(led, leader.nodeId, () => ({ ...leader, partitions: [] }));
       at.partitions.push(partition);
     }
     for (const [nodeId, at] of led)
@@ -222,8 +221,7 @@ export class ShareMember extends RunningClient {
   }
 
   #decide(partition: number, offset: number, deliveryCount: number): void {
-    const types = this.#pending.get(partition) ?? new Map<number, number>();
-    this.#pending.set(partition, types);
+    const types = getOrInsert(this.#pending, partition, () => new Map<number, number>());
     // A pending acknowledgement belongs to the previous delivery.
     types.delete(offset);
     const mood = deliveryCount < MANY_DELIVERIES ? this.simulation.random.next() : 1;

@@ -5,6 +5,7 @@
  * partitions and the offsets of groups itself. A request that was given up may then arrive late and count for the next transaction (the reason for
  * KIP-890). So the producer gets a new epoch after each transaction in which it repeated a request.
  */
+import { getOrInsert } from '@skarab/base';
 import { Attempts, type ClusterClient, CoordinatorType, type PartitionLeader } from '@skarab/connections';
 import {
   type Api,
@@ -252,12 +253,8 @@ export class TransactionalProducer implements Transactor {
   }
 
   #groupOf(groupId: string): CoordinatorClient {
-    let group = this.#groups.get(groupId);
-    if (group === undefined) {
-      group = new CoordinatorClient(this.#cluster, CoordinatorType.GROUP, groupId);
-      this.#groups.set(groupId, group);
-    }
-    return group;
+    const create = () => new CoordinatorClient(this.#cluster, CoordinatorType.GROUP, groupId);
+    return getOrInsert(this.#groups, groupId, create);
   }
 
   #check(what: string, errorCode: ErrorCode): void {

@@ -3,7 +3,7 @@
  *
  * Timers with the same time run in the order of their creation. They are in a heap, because a cluster has thousands of them.
  */
-import type { Clock, Timer } from '@skarab/base';
+import { type Clock, PriorityQueue, type Timer } from '@skarab/base';
 
 interface Pending {
   readonly atMs: number;
@@ -13,7 +13,10 @@ interface Pending {
 
 export class VirtualClock implements Clock {
   readonly #startMs: number;
-  readonly #heap: Pending[] = [];
+  readonly #timers = new PriorityQueue<Pending>(
+    ({ atMs }) => atMs,
+    ({ sequence }) => sequence,
+  );
   #soon: (() => void)[] = [];
   #elapsedMs = 0;
   #sequence = 0;
@@ -33,7 +36,7 @@ export class VirtualClock implements Clock {
 
   after(delayMs: number, callback: () => void): Timer {
     const timer: Pending = { atMs: this.#elapsedMs + Math.max(0, delayMs), sequence: this.#sequence++, callback };
-    this.#push(timer);
+    this.#timers.add(timer);
     return {
       cancel: () => {
         timer.callback = undefined;
@@ -58,7 +61,7 @@ export class VirtualClock implements Clock {
 
   /** Advances to the next timer and runs it. Errors: throws if there is none, which is a deadlock. */
   runNext(): void {
-    for (let next = this.#pop(); next !== undefined; next = this.#pop()) {
+    for (let next = this.#timers.poll(); next !== undefined; next = this.#timers.poll()) {
       if (next.callback === undefined) continue;
       this.#elapsedMs = next.atMs;
       next.callback();
@@ -66,39 +69,4 @@ export class VirtualClock implements Clock {
     }
     throw new Error('deadlock: no timer is left');
   }
-
-  #push(timer: Pending): void {
-    const heap = this.#heap;
-    let at = heap.length;
-    heap.push(timer);
-    while (at > 0) {
-      const parent = (at - 1) >> 1;
-      if (!isBefore(timer, heap[parent]!)) break;
-      heap[at] = heap[parent]!;
-      at = parent;
-    }
-    heap[at] = timer;
-  }
-
-  #pop(): Pending | undefined {
-    const heap = this.#heap;
-    const first = heap[0];
-    const last = heap.pop();
-    if (last === undefined || heap.length === 0) return first;
-    let at = 0;
-    for (;;) {
-      let child = 2 * at + 1;
-      if (child >= heap.length) break;
-      if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) child++;
-      if (!isBefore(heap[child]!, last)) break;
-      heap[at] = heap[child]!;
-      at = child;
-    }
-    heap[at] = last;
-    return first;
-  }
-}
-
-function isBefore(a: Pending, b: Pending): boolean {
-  return a.atMs < b.atMs || (a.atMs === b.atMs && a.sequence < b.sequence);
 }

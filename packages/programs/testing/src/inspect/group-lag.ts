@@ -1,6 +1,7 @@
 /**
  * Waits until a group has consumed all messages of its topics and committed its offsets.
  */
+import { getOrInsert } from '@skarab/base';
 import {
   describeShareGroupOffsetsApi,
   newDescribeShareGroupOffsetsRequest,
@@ -63,14 +64,12 @@ class LagMeter {
     if (group.type === 'share') return shareLags(group);
     const committed = await this.#committedOffsets(group);
     for (const { topic, partitions } of group.members.flatMap(({ assigned }) => assigned)) {
-      const offsets = committed.get(topic) ?? new Map<number, number | undefined>();
-      committed.set(topic, offsets);
+      const offsets = getOrInsert(committed, topic, () => new Map<number, number | undefined>());
       for (const partition of partitions) if (!offsets.has(partition)) offsets.set(partition, undefined);
     }
     const lags: PartitionLag[] = [];
     for (const [topic, offsets] of [...committed].sort()) {
-      const reader = this.#readers.get(topic) ?? new TopicReader(this.#brokers, topic);
-      this.#readers.set(topic, reader);
+      const reader = getOrInsert(this.#readers, topic, () => new TopicReader(this.#brokers, topic));
       await reader.read();
       for (const [partition, offset] of [...offsets].sort(([a], [b]) => a - b))
         lags.push({ topic, partition, lag: reader.countFrom(partition, offset ?? 0), committed: offset });

@@ -4,7 +4,7 @@
  * Only the outer layers of the Protocol Buffers message are read; metrics are copied as they are.
  * Source: opentelemetry/proto/metrics/v1/metrics.proto.
  */
-import { CorruptDataError } from '@skarab/base';
+import { CorruptDataError, getOrInsert } from '@skarab/base';
 import { delimited, encodeAttributes } from '@skarab/telemetry';
 
 interface Field {
@@ -43,11 +43,7 @@ export function withResourceAttributes(metrics: Uint8Array, attributes: Readonly
     if (number !== RESOURCE_METRICS || value === undefined) continue;
     const [scopes, head] = partition([...fields.of(value)], (field) => field.number === SCOPE_METRICS);
     const key = head.map(({ raw }) => raw.toString('latin1')).join('');
-    let group = groups.get(key);
-    if (group === undefined) {
-      group = { head, scopes: [] };
-      groups.set(key, group);
-    }
+    const group = getOrInsert(groups, key, () => ({ head, scopes: [] }));
     if (groups.size > MAX_RESOURCES) throw new CorruptDataError('too many resources in client metrics');
     for (const { raw } of scopes) group.scopes.push(raw);
   }

@@ -4,6 +4,7 @@
  * A partition belongs to at most one fetcher. Fetchers without partitions are stopped. Source: kafka.server.ReplicaFetcherManager,
  * AbstractFetcherManager.
  */
+import { getOrInsert } from '@skarab/base';
 import type { Partition } from '../replica/partition.ts';
 import type { FollowerFetchers } from '../replica/replica-manager.ts';
 import type { FetcherHost } from './fetcher-host.ts';
@@ -41,11 +42,7 @@ export class FetcherManager implements FollowerFetchers {
     const fetcherId = fetcherIdOf(partition, this.#options.fetcherCount());
     const key = `${leader}-${fetcherId}`;
     if (this.#fetcherOf.get(partition) !== key) this.unfollow(partition);
-    let fetcher = this.#fetchers.get(key);
-    if (fetcher === undefined) {
-      fetcher = this.#options.createFetcher(leader, fetcherId);
-      this.#fetchers.set(key, fetcher);
-    }
+    const fetcher = getOrInsert(this.#fetchers, key, () => this.#options.createFetcher(leader, fetcherId));
     this.#fetcherOf.set(partition, key);
     fetcher.add(partition);
   }

@@ -3,6 +3,7 @@
  *
  * v2 flexible; v3 top-level error; v4 KIP-827 total and usable bytes; v5 KIP-1066 cordoned directories.
  */
+import { getOrInsert } from '@skarab/base';
 import type { LogManager, PartitionLog } from '@skarab/log';
 import {
   type DescribeLogDirsRequest,
@@ -65,11 +66,7 @@ function describe(
   for (const log of logs.logsIn(directory)) {
     const { topic, partition } = log.topicPartition;
     if (!isRequested(topic, partition)) continue;
-    let entry = topics.get(topic);
-    if (entry === undefined) {
-      entry = { name: topic, partitions: [] };
-      topics.set(topic, entry);
-    }
+    const entry = getOrInsert(topics, topic, () => ({ name: topic, partitions: [] }));
     entry.partitions.push({
       partitionIndex: partition,
       partitionSize: BigInt(log.size),

@@ -3,7 +3,7 @@
  */
 
 import { hostname, totalmem } from 'node:os';
-import type { Clock, Logger, Random } from '@skarab/base';
+import { type Clock, getOrInsert, type Logger, type Random } from '@skarab/base';
 import type { BrokerConfig, Endpoint, SecurityProtocol } from '@skarab/config';
 import { lookUpAddresses } from '@skarab/connections';
 import type { MetadataImage, RegisteredEndpoint } from '@skarab/metadata';
@@ -248,9 +248,7 @@ export class NodeListeners {
 
   #probeOf(listener: string): NetworkProbe {
     const { metrics, clock } = this.#options;
-    const probe = this.#probes.get(listener) ?? networkProbe(metrics, listener, clock);
-    this.#probes.set(listener, probe);
-    return probe;
+    return getOrInsert(this.#probes, listener, () => networkProbe(metrics, listener, clock));
   }
 
   #connectionRate(limitPerSecond: () => number): ConnectionRate {

@@ -1,6 +1,7 @@
 /**
  * The replicas of this broker, by topic and partition index.
  */
+import { getOrInsert } from '@skarab/base';
 import type { Partition } from './partition.ts';
 import { Traffic } from './traffic.ts';
 
@@ -15,11 +16,7 @@ export class ReplicaSet {
   }
 
   put(partition: Partition): void {
-    let partitions = this.#byTopic.get(partition.topic);
-    if (partitions === undefined) {
-      partitions = [];
-      this.#byTopic.set(partition.topic, partitions);
-    }
+    const partitions = getOrInsert(this.#byTopic, partition.topic, () => []);
     partitions[partition.index] = partition;
   }
 

@@ -4,7 +4,7 @@
  * A share partition is created by the first fetch of a member, and removed when the broker is no longer the leader or no member is connected.
  * Source: kafka.server.share.SharePartitionManager, SharePartitionCache.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, getOrInsert } from '@skarab/base';
 import type { AcknowledgementBatch, ShareProblem } from '@skarab/coordinator';
 import { ErrorCode } from '@skarab/protocol';
 import type { ReplicaSet } from '../replica/replica-set.ts';
@@ -79,12 +79,7 @@ export class SharePartitionManager {
       onFailed: (failed) => this.#remove(failed),
       clock,
     });
-    let hosts = this.#groups.get(groupId);
-    if (hosts === undefined) {
-      hosts = new Map();
-      this.#groups.set(groupId, hosts);
-    }
-    hosts.set(partitionKeyOf(at), host);
+    getOrInsert(this.#groups, groupId, () => new Map()).set(partitionKeyOf(at), host);
     return host;
   }
 

@@ -4,6 +4,7 @@
  * A binary heap ordered by deadline. Moving a timer later (as every heartbeat does) only updates the entry; its position in the heap is corrected
  * when it reaches the top. A reschedule is therefore O(1) and the heap holds one live entry per key. Ties fire in the order they were scheduled.
  */
+import { PriorityQueue } from '@skarab/base';
 
 interface Entry<T> {
   readonly key: string;
@@ -26,7 +27,10 @@ export interface DueTimer<T> {
 /** Timers by key. `T` describes the work of a timer. */
 export class TimerQueue<T> {
   readonly #byKey = new Map<string, Entry<T>>();
-  readonly #heap: Entry<T>[] = [];
+  readonly #heap = new PriorityQueue<Entry<T>>(
+    ({ heapDeadlineMs }) => heapDeadlineMs,
+    ({ heapSequence }) => heapSequence,
+  );
   #sequence = 0;
 
   get size(): number {
@@ -58,7 +62,7 @@ export class TimerQueue<T> {
       isCancelled: false,
     };
     this.#byKey.set(key, fresh);
-    this.#push(fresh);
+    this.#heap.add(fresh);
   }
 
   cancel(key: string): void {
@@ -66,17 +70,17 @@ export class TimerQueue<T> {
     if (entry === undefined) return;
     entry.isCancelled = true;
     this.#byKey.delete(key);
-    if (this.#heap.length > 2 * this.#byKey.size + 16) this.#compact();
+    if (this.#heap.size > 2 * this.#byKey.size + 16) this.#heap.retain(({ isCancelled }) => !isCancelled);
   }
 
   clear(): void {
     this.#byKey.clear();
-    this.#heap.length = 0;
+    this.#heap.retain(() => false);
   }
 
   /** Moves all deadlines by `byMs` (negative: earlier), which keeps their order. */
   shift(byMs: number): void {
-    for (const entry of this.#heap) {
+    for (const entry of this.#heap.items) {
       entry.deadlineMs += byMs;
       entry.heapDeadlineMs += byMs;
     }
@@ -90,7 +94,7 @@ export class TimerQueue<T> {
   takeDue(nowMs: number): DueTimer<T> | null {
     const top = this.#settleTop();
     if (top === undefined || top.deadlineMs > nowMs) return null;
-    this.#pop();
+    this.#heap.poll();
     this.#byKey.delete(top.key);
     return top;
   }
@@ -98,54 +102,16 @@ export class TimerQueue<T> {
   /** Moves the earliest live entry to the top of the heap, with its actual deadline. */
   #settleTop(): Entry<T> | undefined {
     for (;;) {
-      const top = this.#heap[0];
+      const top = this.#heap.peek();
       if (top === undefined) return undefined;
-      if (top.isCancelled) this.#pop();
+      if (top.isCancelled) this.#heap.poll();
       else if (top.heapSequence === top.sequence) return top;
       else {
-        this.#pop();
+        this.#heap.poll();
         top.heapDeadlineMs = top.deadlineMs;
         top.heapSequence = top.sequence;
-        this.#push(top);
+        this.#heap.add(top);
       }
     }
   }
-
-  #compact(): void {
-    const live = this.#heap.filter((entry) => !entry.isCancelled);
-    this.#heap.length = 0;
-    for (const entry of live) this.#push(entry);
-  }
-
-  #push(entry: Entry<T>): void {
-    const heap = this.#heap;
-    let index = heap.push(entry) - 1;
-    while (index > 0) {
-      const parent = (index - 1) >> 1;
-      if (!isBefore(entry, heap[parent]!)) break;
-      heap[index] = heap[parent]!;
-      index = parent;
-    }
-    heap[index] = entry;
-  }
-
-  #pop(): void {
-    const heap = this.#heap;
-    const last = heap.pop()!;
-    if (heap.length === 0) return;
-    let index = 0;
-    for (;;) {
-      let child = 2 * index + 1;
-      if (child >= heap.length) break;
-      if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) child++;
-      if (!isBefore(heap[child]!, last)) break;
-      heap[index] = heap[child]!;
-      index = child;
-    }
-    heap[index] = last;
-  }
-}
-
-function isBefore<T>(a: Entry<T>, b: Entry<T>): boolean {
-  return a.heapDeadlineMs !== b.heapDeadlineMs ? a.heapDeadlineMs < b.heapDeadlineMs : a.heapSequence < b.heapSequence;
 }

@@ -4,7 +4,7 @@
  * All state is hard: a snapshot replaces the state of its key, an update is merged into it, a tombstone removes it. Deciders have their own files.
  * Shape: decider and replayer. Source: org.apache.kafka.coordinator.share.ShareCoordinatorShard.
  */
-import type { Uuid } from '@skarab/base';
+import { getOrInsert, type Uuid } from '@skarab/base';
 import type { CoordinatorShard, ReplaySource, ShardEnvironment } from '../runtime/coordinator-shard.ts';
 import type { Timeline } from '../runtime/timeline.ts';
 import { TimelineMap } from '../runtime/timeline-map.ts';
@@ -87,12 +87,7 @@ export class ShareStateShard implements CoordinatorShard<ShareRecord> {
 
   #set(state: SharePartitionState): void {
     const { key } = state;
-    let states = this.#groups.get(key.groupId);
-    if (states === undefined) {
-      states = new TimelineMap(this.#timeline);
-      this.#groups.set(key.groupId, states);
-    }
-    states.set(partitionOf(key), state);
+    getOrInsert(this.#groups, key.groupId, () => new TimelineMap(this.#timeline)).set(partitionOf(key), state);
   }
 
   #delete(key: SharePartitionKey): void {

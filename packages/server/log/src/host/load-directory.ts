@@ -4,7 +4,7 @@
  * After a clean shutdown, a thousand logs are loaded in a fraction of a second, in slices. Otherwise the logs are recovered one after the other, with
  * asynchronous reads. Source: kafka.log.LogManager (loadLogs).
  */
-import { finishInTurns, mapSliced } from '@skarab/base';
+import { finishInTurns, getOrInsert, mapSliced } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
 import { parseLogDirectoryName, type TopicPartition } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
@@ -48,9 +48,7 @@ export async function loadDirectory(
   // Shared by all partitions of a topic.
   const configs = new Map<string, LogConfig>();
   const configOf = (topic: string): LogConfig => {
-    const known = configs.get(topic) ?? options.configFor(topic);
-    configs.set(topic, known);
-    return known;
+    return getOrInsert(configs, topic, () => options.configFor(topic));
   };
   // After a clean shutdown, the checkpoints match the logs.
   const checkpointed = (path: string, log: string): CheckpointedOffsets =>

@@ -1,7 +1,9 @@
 /**
  * A clock that tests advance manually. Timers fire in the order of their deadlines.
  */
+
 import type { Clock, Timer } from '../clock.ts';
+import { PriorityQueue } from '../priority-queue.ts';
 
 interface Pending {
   readonly atMs: number;
@@ -13,7 +15,10 @@ export class ManualClock implements Clock {
   #elapsedMs = 0;
   readonly #startMs: number;
   #sequence = 0;
-  #timers: Pending[] = [];
+  readonly #timers = new PriorityQueue<Pending>(
+    ({ atMs }) => atMs,
+    ({ sequence }) => sequence,
+  );
   #soon: (() => void)[] = [];
 
   /** `startMs` is the initial wall-clock time. */
@@ -31,12 +36,8 @@ export class ManualClock implements Clock {
 
   after(delayMs: number, callback: () => void): Timer {
     const timer = { atMs: this.#elapsedMs + Math.max(0, delayMs), sequence: this.#sequence++, callback };
-    this.#timers.push(timer);
-    return {
-      cancel: () => {
-        this.#timers = this.#timers.filter((other) => other !== timer);
-      },
-    };
+    this.#timers.add(timer);
+    return { cancel: () => this.#timers.retain((other) => other !== timer) };
   }
 
   soon(callback: () => void): void {
@@ -52,26 +53,12 @@ export class ManualClock implements Clock {
   advance(byMs: number): void {
     const end = this.#elapsedMs + byMs;
     this.runSoon();
-    for (let next = this.#earliest(end); next !== undefined; next = this.#earliest(end)) {
-      const due = next;
-      this.#timers = this.#timers.filter((other) => other !== due);
+    while (this.#timers.size > 0 && this.#timers.peek()!.atMs <= end) {
+      const due = this.#timers.poll()!;
       this.#elapsedMs = due.atMs;
       due.callback();
       this.runSoon();
     }
     this.#elapsedMs = end;
-  }
-
-  #earliest(endMs: number): Pending | undefined {
-    let earliest: Pending | undefined;
-    for (const timer of this.#timers) {
-      if (timer.atMs > endMs) continue;
-      const isEarlier =
-        earliest === undefined ||
-        timer.atMs < earliest.atMs ||
-        (timer.atMs === earliest.atMs && timer.sequence < earliest.sequence);
-      if (isEarlier) earliest = timer;
-    }
-    return earliest;
   }
 }

@@ -3,6 +3,7 @@
  *
  * Source: org.apache.kafka.server.transaction.AddPartitionsToTxnManager, kafka.coordinator.transaction.TransactionMarkerChannelManager.
  */
+import { getOrInsert } from '@skarab/base';
 
 export interface BatchPerBrokerOptions<Item, Result> {
   /** Items with equal keys never share a request, because its results could not be told apart. */
@@ -32,9 +33,7 @@ export class BatchPerBroker<Item, Result> {
   /** Resolves with the result for one item. */
   submit(brokerId: number, item: Item): Promise<Result> {
     return new Promise((resolve, reject) => {
-      const pending = this.#pending.get(brokerId);
-      if (pending === undefined) this.#pending.set(brokerId, [{ item, resolve, reject }]);
-      else pending.push({ item, resolve, reject });
+      getOrInsert(this.#pending, brokerId, () => []).push({ item, resolve, reject });
       if (!this.#busy.has(brokerId)) void this.#run(brokerId);
     });
   }

@@ -5,7 +5,7 @@
  * torn. Names keep all changes up to the last directory sync and a random prefix of the later ones, as on journaling file systems.
  * Truncations take part in that order: none survives without the earlier changes of names.
  */
-import type { Random } from '@skarab/base';
+import { getOrInsert, type Random } from '@skarab/base';
 import type { MemoryNode } from '../memory/memory-node.ts';
 import {
   failure,
@@ -143,9 +143,7 @@ export class FaultyStorage extends MemoryStorage implements StorageObserver {
   }
 
   #note(node: MemoryNode, change: Change): void {
-    const changes = this.#changes.get(node);
-    if (changes === undefined) this.#changes.set(node, [change]);
-    else changes.push(change);
+    getOrInsert(this.#changes, node, () => []).push(change);
   }
 
   #replay(node: MemoryNode, changes: readonly Change[]): void {

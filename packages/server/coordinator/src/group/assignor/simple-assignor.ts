@@ -4,7 +4,7 @@
  * Members keep their partitions as far as the balance allows. Ties are broken by the order of the input; the JVM follows its hash tables.
  * Source: org.apache.kafka.coordinator.group.assignor.SimpleAssignor (homogeneous and heterogeneous).
  */
-import type { Uuid } from '@skarab/base';
+import { getOrInsert, type Uuid } from '@skarab/base';
 import { type Assignment, assignmentOf } from '../consumer/assignment.ts';
 
 /** A member to assign partitions to. */
@@ -75,9 +75,7 @@ function parsed(texts: ReadonlySet<string>): Assignment {
     const at = text.lastIndexOf(':');
     const topicId = text.slice(0, at);
     const partition = Number(text.slice(at + 1));
-    const partitions = byTopic.get(topicId);
-    if (partitions === undefined) byTopic.set(topicId, [partition]);
-    else partitions.push(partition);
+    getOrInsert(byTopic, topicId, () => []).push(partition);
   }
   return assignmentOf([...byTopic].map(([topicId, partitions]) => ({ topicId, partitions })));
 }

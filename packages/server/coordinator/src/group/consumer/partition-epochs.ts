@@ -3,7 +3,7 @@
  *
  * A partition keeps its owner until the owner has revoked it. Source: ConsumerGroup.currentPartitionEpoch.
  */
-import type { Uuid } from '@skarab/base';
+import { getOrInsert, type Uuid } from '@skarab/base';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { TimelineMap } from '../../runtime/timeline-map.ts';
 import { Claims } from '../claims.ts';
@@ -54,11 +54,7 @@ export class PartitionEpochs {
 
   #add(assignment: EpochAssignment, epoch: number): void {
     for (const [topicId, partitions] of assignment) {
-      let epochs = this.#epochs.get(topicId);
-      if (epochs === undefined) {
-        epochs = new Claims(this.#timeline);
-        this.#epochs.set(topicId, epochs);
-      }
+      const epochs = getOrInsert(this.#epochs, topicId, () => new Claims(this.#timeline));
       for (const partition of partitions.keys()) epochs.add(partition, epoch);
     }
   }

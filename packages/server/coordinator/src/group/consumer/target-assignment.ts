@@ -3,6 +3,7 @@
  *
  * Source: GroupMetadataManager.maybeUpdateTargetAssignment, org.apache.kafka.coordinator.group.modern.TargetAssignmentBuilder.
  */
+import { getOrInsert } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
 import { type Refusal, refused } from '../../runtime/decision.ts';
 import type { GroupSpec, MemberSpec } from '../assignor/assignor.ts';
@@ -71,11 +72,7 @@ function groupSpecOf({ topics }: TargetParts, { group, subscriptionType, after }
   const topicIds = new Map<readonly string[], SubscribedTopicIds>();
   const specOf = (member: ConsumerMember, assignment: Assignment): MemberSpec => {
     const names = subscribedNames(group, member);
-    let ids = topicIds.get(names);
-    if (ids === undefined) {
-      ids = new SubscribedTopicIds(names, image);
-      topicIds.set(names, ids);
-    }
+    const ids = getOrInsert(topicIds, names, () => new SubscribedTopicIds(names, image));
     return { memberId: member.memberId, instanceId: member.instanceId, topicIds: ids, assignment };
   };
   const specs = new Map<string, MemberSpec>();

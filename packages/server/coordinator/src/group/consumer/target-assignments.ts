@@ -3,7 +3,7 @@
  *
  * Source: org.apache.kafka.coordinator.group.modern.ModernGroup (targetAssignment, invertedTargetAssignment).
  */
-import type { Uuid } from '@skarab/base';
+import { getOrInsert, type Uuid } from '@skarab/base';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { TimelineMap } from '../../runtime/timeline-map.ts';
 import { type Assignment, NO_PARTITIONS } from './assignment.ts';
@@ -65,11 +65,6 @@ export class TargetAssignments {
   }
 
   #ownersOf(topicId: Uuid): TimelineMap<number, string> {
-    let owners = this.#owners.get(topicId);
-    if (owners === undefined) {
-      owners = new TimelineMap(this.#timeline);
-      this.#owners.set(topicId, owners);
-    }
-    return owners;
+    return getOrInsert(this.#owners, topicId, () => new TimelineMap(this.#timeline));
   }
 }

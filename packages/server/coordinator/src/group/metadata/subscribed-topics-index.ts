@@ -4,6 +4,7 @@
  * Subscriptions are hard state on the timeline; the rest can be computed again. Source: GroupMetadataManager (metadataImage, topicHashCache,
  * groupsByTopics, onMetadataUpdate).
  */
+import { getOrInsert } from '@skarab/base';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { TimelineMap } from '../../runtime/timeline-map.ts';
 import { type ClusterChange, type ClusterImage, EMPTY_CLUSTER } from './cluster-image.ts';
@@ -63,12 +64,7 @@ export class SubscribedTopicsIndex {
   }
 
   #subscribe(groupId: string, topic: string): void {
-    let groups = this.#groupsByTopic.get(topic);
-    if (groups === undefined) {
-      groups = new TimelineMap(this.#timeline);
-      this.#groupsByTopic.set(topic, groups);
-    }
-    groups.set(groupId, true);
+    getOrInsert(this.#groupsByTopic, topic, () => new TimelineMap(this.#timeline)).set(groupId, true);
   }
 
   #unsubscribe(groupId: string, topic: string): void {
@@ -84,8 +80,7 @@ export class SubscribedTopicsIndex {
     for (const name of topics) {
       const topic = this.#image.topicByName(name);
       if (topic === undefined) continue;
-      const hash = this.#hashes.get(name) ?? topicHash(topic);
-      this.#hashes.set(name, hash);
+      const hash = getOrInsert(this.#hashes, name, () => topicHash(topic));
       hashes.set(name, hash);
     }
     return groupHash(hashes);

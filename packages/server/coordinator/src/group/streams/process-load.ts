@@ -3,9 +3,9 @@
  *
  * Source: org.apache.kafka.coordinator.group.streams.assignor.ProcessState.
  */
+import { getOrInsert, PriorityQueue } from '@skarab/base';
 import { JavaHashMap } from '../java-hash-order.ts';
 import { javaHashCode } from '../java-string.ts';
-import { PriorityQueue } from './priority-queue.ts';
 
 /** A task; `key` identifies it. */
 export interface Task {
@@ -72,9 +72,7 @@ export class ProcessLoad {
     this.#taskCount++;
     this.#tasks.add(task.key);
     const given = isActive ? this.active : this.standby;
-    const tasks = given.get(memberId);
-    if (tasks === undefined) given.set(memberId, [task]);
-    else tasks.push(task);
+    getOrInsert(given, memberId, () => []).push(task);
     const count = this.countOf(memberId) + 1;
     this.#counts.put(memberId, count);
     return count;

@@ -5,9 +5,9 @@
  * same order, but never go to a process that has the task already. Ties are broken by the order of Java's hash tables and heaps.
  * Source: org.apache.kafka.coordinator.group.streams.assignor.StickyTaskAssignor.
  */
+import { getOrInsert, PriorityQueue } from '@skarab/base';
 import { JavaHashMap, tableSizeFor } from '../java-hash-order.ts';
 import { javaHashCode } from '../java-string.ts';
-import { PriorityQueue } from './priority-queue.ts';
 import { ProcessLoad, type Task } from './process-load.ts';
 import { NO_TASKS, type TaskSet, type Tasks } from './tasks.ts';
 
@@ -86,9 +86,7 @@ class StickyAssignment {
     this.#processOf(member).addMember(memberId);
     for (const { key } of tasksOf(target.active)) this.#hadActive.set(key, member);
     for (const { key } of tasksOf(target.standby)) {
-      const others = this.#hadStandby.get(key);
-      if (others === undefined) this.#hadStandby.set(key, [member]);
-      else others.push(member);
+      getOrInsert(this.#hadStandby, key, () => []).push(member);
     }
   }
 

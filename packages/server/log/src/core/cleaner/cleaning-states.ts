@@ -8,7 +8,7 @@
  * ```
  * Source: org.apache.kafka.storage.internals.log.LogCleanerManager and LogCleaningState.
  */
-import { assert } from '@skarab/base';
+import { assert, getOrInsert } from '@skarab/base';
 
 interface State {
   /** Cancels the running cleaning; null if there is none. */
@@ -71,11 +71,12 @@ export class CleaningStates {
 
   /** Cancels the running cleaning and prevents further ones until `resume` has been called as many times as `pause`. */
   pause(log: string): void {
-    let state = this.#states.get(log);
-    if (state === undefined) {
-      state = { cancel: null, isCancelled: false, pauseCount: 0, waiters: [] };
-      this.#states.set(log, state);
-    }
+    const state = getOrInsert(this.#states, log, () => ({
+      cancel: null,
+      isCancelled: false,
+      pauseCount: 0,
+      waiters: [],
+    }));
     state.pauseCount++;
     this.cancel(log);
   }

@@ -1,6 +1,7 @@
 /**
  * The ACLs of an image, indexed by resource name and by prefix.
  */
+import { getOrInsert } from '@skarab/base';
 import type { AclsImage, StandardAcl } from '../image/acls-image.ts';
 
 /** Resource name that matches all resources of a type, and host that matches all hosts. */
@@ -27,9 +28,7 @@ export class AclIndex {
       entries.all.push(acl);
       if (acl.patternType === PREFIXED) entries.prefixLengths.add(acl.resourceName.length);
       const byName = acl.patternType === PREFIXED ? entries.prefixed : entries.byName;
-      const named = byName.get(acl.resourceName);
-      if (named === undefined) byName.set(acl.resourceName, [acl]);
-      else named.push(acl);
+      getOrInsert(byName, acl.resourceName, () => []).push(acl);
     }
   }
 
@@ -51,11 +50,11 @@ export class AclIndex {
   }
 
   #entriesOf(resourceType: number): TypeEntries {
-    let entries = this.#byType.get(resourceType);
-    if (entries === undefined) {
-      entries = { all: [], byName: new Map(), prefixed: new Map(), prefixLengths: new Set() };
-      this.#byType.set(resourceType, entries);
-    }
-    return entries;
+    return getOrInsert(this.#byType, resourceType, () => ({
+      all: [],
+      byName: new Map(),
+      prefixed: new Map(),
+      prefixLengths: new Set(),
+    }));
   }
 }

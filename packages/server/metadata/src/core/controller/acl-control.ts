@@ -3,7 +3,7 @@
  *
  * Source: org.apache.kafka.controller.AclControlManager, kafka.server.AclApis; KIP-290, KIP-801.
  */
-import { type Random, randomUuid, type Uuid } from '@skarab/base';
+import { getOrInsert, type Random, randomUuid, type Uuid } from '@skarab/base';
 import {
   type AclCreation,
   type CreateAclsRequest,
@@ -92,8 +92,9 @@ export function describeAcls(image: AclsImage, filter: DescribeAclsRequest): Des
     if (!aclMatches(filter, acl)) continue;
     const { resourceType, resourceName, patternType, principal, host, operation, permissionType } = acl;
     const key = `${resourceType}:${patternType}:${resourceName}`;
-    const resource = resources.get(key) ?? newDescribeAclsResource({ resourceType, resourceName, patternType });
-    resources.set(key, resource);
+    const resource = getOrInsert(resources, key, () =>
+      newDescribeAclsResource({ resourceType, resourceName, patternType }),
+    );
     resource.acls.push({ principal, host, operation, permissionType });
   }
   return [...resources.values()];

@@ -5,6 +5,7 @@
  * whole cluster, not for single brokers, and changing it clears the eligible replicas.
  * Source: org.apache.kafka.controller.ConfigurationControlManager; KIP-226, KIP-339, KIP-966, KIP-1066.
  */
+import { getOrInsert } from '@skarab/base';
 import { ConfigResourceType } from '@skarab/config';
 import { ErrorCode, newClearElrRecord } from '@skarab/protocol';
 import { isCordonedLogDirsSupported, metadataVersionName } from '../feature/metadata-version.ts';
@@ -148,14 +149,8 @@ export class ConfigurationControl {
     const { configs } = this.#state.image;
     if (this.#effective.configs !== configs) this.#effective = { configs, byTopic: new Map() };
     const topic = configs.get(ConfigResourceType.TOPIC, topicName);
-    let known = this.#effective.byTopic.get(topic);
-    if (known === undefined) {
-      known = new Map();
-      this.#effective.byTopic.set(topic, known);
-    }
-    const config = known.get(name) ?? this.#options.schema.effectiveTopicConfig(name, this.#layers(topic));
-    known.set(name, config);
-    return config;
+    const known = getOrInsert(this.#effective.byTopic, topic, () => new Map());
+    return getOrInsert(known, name, () => this.#options.schema.effectiveTopicConfig(name, this.#layers(topic)));
   }
 
   #layers(topic: ReadonlyMap<string, string>): ConfigLayers {

@@ -4,14 +4,13 @@
  * It is updated with each delta and rebuilt after a snapshot or a revert. Invariant: it equals an index built from the image.
  * Source: org.apache.kafka.controller.BrokersToIsrs, BrokersToElrs and the maps of ReplicationControlManager.
  */
-import type { Uuid } from '@skarab/base';
+import { getOrInsert, type Uuid } from '@skarab/base';
 import type { TopicsDelta } from '../delta/topics-delta.ts';
 import { isReservedDirectory } from '../directory-id.ts';
 import type { TopicImage, TopicsImage } from '../image/topics-image.ts';
 import {
   hasPreferredLeader,
   isReassigning,
-  NO_LEADER,
   type PartitionRegistration,
 } from '../registration/partition-registration.ts';
 import { hasCollisionCharacters, unifyCollisionCharacters } from '../topic-name.ts';
@@ -77,9 +76,7 @@ export class PartitionIndex {
   #addName(name: string): void {
     if (!hasCollisionCharacters(name)) return;
     const unified = unifyCollisionCharacters(name);
-    const names = this.#collidingNames.get(unified);
-    if (names === undefined) this.#collidingNames.set(unified, new Set([name]));
-    else names.add(name);
+    getOrInsert(this.#collidingNames, unified, () => new Set()).add(name);
   }
 
   #add(topicId: Uuid, partition: number, registration: PartitionRegistration): void {
@@ -104,9 +101,5 @@ export class PartitionIndex {
 
   hasLeaderships(brokerId: number): boolean {
     return this.led.has(brokerId);
-  }
-
-  get hasLeaderless(): boolean {
-    return this.led.has(NO_LEADER);
   }
 }

@@ -3,6 +3,7 @@
  *
  * Source: org.apache.kafka.controller.ReplicationControlManager (alterPartitionReassignments, listPartitionReassignments); KIP-455, KIP-860.
  */
+import { getOrInsert } from '@skarab/base';
 import {
   type AlterPartitionReassignmentsRequest,
   type AlterPartitionReassignmentsResponse,
@@ -104,9 +105,7 @@ export function listReassignments(
     for (const { topicId, partition } of reassigning) {
       const topic = image.topics.byId.get(topicId);
       if (topic === undefined) continue;
-      const partitions = wanted.get(topic);
-      if (partitions === undefined) wanted.set(topic, [partition]);
-      else partitions.push(partition);
+      getOrInsert(wanted, topic, () => []).push(partition);
     }
   } else {
     for (const { name, partitionIndexes } of request.topics) {

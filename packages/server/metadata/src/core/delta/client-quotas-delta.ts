@@ -3,6 +3,7 @@
  *
  * Source: org.apache.kafka.image.ClientQuotasDelta, ClientQuotaDelta.
  */
+import { getOrInsert } from '@skarab/base';
 import type { ClientQuotaRecord } from '@skarab/protocol';
 import {
   type ClientQuotaImage,
@@ -49,11 +50,6 @@ export class ClientQuotasDelta {
 
   #changesOf(entity: QuotaEntity): Changes<string, number> {
     const key = quotaEntityKey(entity);
-    let entry = this.changes.get(key);
-    if (entry === undefined) {
-      entry = { entity, changes: new Map() };
-      this.changes.set(key, entry);
-    }
-    return entry.changes;
+    return getOrInsert(this.changes, key, () => ({ entity, changes: new Map() })).changes;
   }
 }

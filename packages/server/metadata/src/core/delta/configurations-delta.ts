@@ -3,6 +3,7 @@
  *
  * Source: org.apache.kafka.image.ConfigurationsDelta, ConfigurationDelta.
  */
+import { getOrInsert } from '@skarab/base';
 import { ConfigResourceType } from '@skarab/config';
 import type { ConfigRecord } from '@skarab/protocol';
 import {
@@ -63,11 +64,6 @@ export class ConfigurationsDelta {
 
   #changesOf(resource: ConfigResource): Changes<string, string> {
     const key = keyOf(resource.type, resource.name);
-    let entry = this.#changes.get(key);
-    if (entry === undefined) {
-      entry = { resource, changes: new Map() };
-      this.#changes.set(key, entry);
-    }
-    return entry.changes;
+    return getOrInsert(this.#changes, key, () => ({ resource, changes: new Map() })).changes;
   }
 }

@@ -8,7 +8,7 @@
  * After as many partitions as there are unfenced brokers, all lists are shuffled so that assignments don't repeat.
  * Source: org.apache.kafka.metadata.placement.StripedReplicaPlacer.
  */
-import type { Random } from '@skarab/base';
+import { getOrInsert, type Random } from '@skarab/base';
 import { shuffle } from '../shuffle.ts';
 
 export interface UsableBroker {
@@ -111,11 +111,7 @@ class RackList {
     let total = 0;
     let unfenced = 0;
     for (const broker of brokers) {
-      let rack = byName.get(broker.rack);
-      if (rack === undefined) {
-        rack = new Rack();
-        byName.set(broker.rack, rack);
-      }
+      const rack = getOrInsert(byName, broker.rack, () => new Rack());
       (broker.fenced ? rack.fenced : rack.unfenced).add(broker.id);
       total++;
       if (!broker.fenced) unfenced++;

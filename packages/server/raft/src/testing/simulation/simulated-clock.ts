@@ -1,7 +1,7 @@
 /**
  * Simulated time that jumps from event to event. All nodes share it, but each process has its own clock, whose timers end with the process.
  */
-import type { Clock, Timer } from '@skarab/base';
+import { type Clock, PriorityQueue, type Timer } from '@skarab/base';
 
 interface Event {
   readonly atMs: number;
@@ -12,28 +12,21 @@ interface Event {
 /** Wall-clock time at the start. */
 const START_MS = 1_700_000_000_000;
 
-/** The scheduled events: a binary heap ordered by time, then by the order of scheduling. */
+/** The scheduled events, ordered by time, then by the order of scheduling. */
 export class SimulatedTime {
   #nowMs = 0;
   #sequence = 0;
-  readonly #heap: Event[] = [];
+  readonly #events = new PriorityQueue<Event>(
+    ({ atMs }) => atMs,
+    ({ sequence }) => sequence,
+  );
 
   get nowMs(): number {
     return this.#nowMs;
   }
 
   at(atMs: number, callback: () => void): void {
-    const event = { atMs: Math.max(atMs, this.#nowMs), sequence: this.#sequence++, callback };
-    const heap = this.#heap;
-    let index = heap.length;
-    heap.push(event);
-    while (index > 0) {
-      const parent = (index - 1) >>> 1;
-      if (!isBefore(event, heap[parent]!)) break;
-      heap[index] = heap[parent]!;
-      index = parent;
-    }
-    heap[index] = event;
+    this.#events.add({ atMs: Math.max(atMs, this.#nowMs), sequence: this.#sequence++, callback });
   }
 
   after(delayMs: number, callback: () => void): void {
@@ -42,31 +35,15 @@ export class SimulatedTime {
 
   /** Runs the next event unless it is later than `untilMs`. Returns whether there was one. */
   step(untilMs: number): boolean {
-    const next = this.#heap[0];
+    const next = this.#events.peek();
     if (next === undefined || next.atMs > untilMs) {
       this.#nowMs = Math.max(this.#nowMs, untilMs);
       return false;
     }
-    this.#removeFirst();
+    this.#events.poll();
     this.#nowMs = next.atMs;
     next.callback();
     return true;
-  }
-
-  #removeFirst(): void {
-    const heap = this.#heap;
-    const last = heap.pop()!;
-    if (heap.length === 0) return;
-    let index = 0;
-    for (;;) {
-      let child = 2 * index + 1;
-      if (child >= heap.length) break;
-      if (child + 1 < heap.length && isBefore(heap[child + 1]!, heap[child]!)) child++;
-      if (!isBefore(heap[child]!, last)) break;
-      heap[index] = heap[child]!;
-      index = child;
-    }
-    heap[index] = last;
   }
 }
 
@@ -107,8 +84,4 @@ export class ProcessClock implements Clock {
   die(): void {
     this.#isDead = true;
   }
-}
-
-function isBefore(a: Event, b: Event): boolean {
-  return a.atMs < b.atMs || (a.atMs === b.atMs && a.sequence < b.sequence);
 }
