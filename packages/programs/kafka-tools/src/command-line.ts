@@ -3,6 +3,7 @@
  *
  * Accepts `--name value`, `--name=value`, `-x value`, `-x=value`, `-xvalue`, and unambiguous prefixes of long names. Source: argparse4j.
  */
+import { StateError } from '@skarab/base';
 import { UsageError } from '@skarab/command-line';
 import { ToolArguments, type ToolOption, type ToolOptions } from './tool-arguments.ts';
 
@@ -227,4 +228,10 @@ function packLines(prefix: string, items: readonly string[]): string {
     line += ` ${item}`;
   }
   return `${[...lines, line].join('\n')}\n`;
+}
+
+/** Errors: `StateError`. */
+export function parseBrokerId(text: string): number {
+  if (/^[+-]?\d+$/.test(text)) return Number(text);
+  throw new StateError(`For input string: "${text}"`);
 }

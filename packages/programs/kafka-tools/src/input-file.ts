@@ -3,22 +3,31 @@ import { readFileSync } from 'node:fs';
 import { StateError } from '@skarab/base';
 
 /** Errors: `StateError`. */
-export function readTextFile(file: string): string {
+export function readBytes(file: string): Buffer {
   try {
-    return readFileSync(file, 'utf8');
+    return readFileSync(file);
   } catch (error) {
     throw new StateError(`cannot read ${file}: ${(error as NodeJS.ErrnoException).code}`);
   }
 }
 
+/** Errors: `StateError`. */
+export function readTextFile(file: string): string {
+  return readBytes(file).toString();
+}
+
 /** Reads a file with a JSON object. Errors: `StateError`. */
 export function readJsonFile(file: string): Record<string, unknown> {
-  const text = readTextFile(file);
+  return parseObject(readTextFile(file), `${file} does not contain a JSON object`);
+}
+
+/** Errors: `StateError` with `message` if the text is not a JSON object. */
+export function parseObject(text: string, message: string): Record<string, unknown> {
   try {
     const value: unknown = JSON.parse(text);
     if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
   } catch {
     // Reported below.
   }
-  throw new StateError(`${file} does not contain a JSON object`);
+  throw new StateError(message);
 }

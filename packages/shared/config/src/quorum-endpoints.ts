@@ -3,7 +3,7 @@
  *
  * Source: QuorumConfig.
  */
-import { ConfigError } from '@skarab/base';
+import { ruleError } from './broker/requirement.ts';
 import { type HostPort, parseHostPort } from './host-port.ts';
 import { parseInteger } from './java-text.ts';
 
@@ -25,7 +25,7 @@ export function parseQuorumVoters(entries: readonly string[], routable: boolean)
   for (const entry of entries) {
     const voter = parseQuorumVoter(entry);
     if (routable && voter.host === nonRoutableHost)
-      throw failure(voters, `Host string (${voter.host}) is not routeable`);
+      throw ruleError(voters, `Host string (${voter.host}) is not routeable`);
     found.set(voter.id, voter);
   }
   return found;
@@ -37,7 +37,7 @@ export function parseQuorumBootstrapServers(entries: readonly string[]): HostPor
     const address = parseHostPort(entry);
     if (address === undefined) {
       const form = 'Each entry should be in the form "{host}:{port}"';
-      throw failure(servers, `Failed to parse host name from ${entry} for the configuration ${servers}. ${form}`);
+      throw ruleError(servers, `Failed to parse host name from ${entry} for the configuration ${servers}. ${form}`);
     }
     return boundedPort(servers, address);
   });
@@ -48,12 +48,12 @@ function parseQuorumVoter(entry: string): QuorumVoter {
   // Java's split drops empty strings at the end: "1@" has only one part.
   const parts = entry.replace(/@+$/, '').split('@');
   const [idText = '', addressText = ''] = parts;
-  if (parts.length !== 2) throw failure(voters, `Invalid configuration value for ${voters}. ${form}`);
+  if (parts.length !== 2) throw ruleError(voters, `Invalid configuration value for ${voters}. ${form}`);
   const id = parseInteger(idText, 32);
-  if (id === undefined) throw failure(voters, `Failed to parse voter ID as an integer from ${idText}`);
+  if (id === undefined) throw ruleError(voters, `Failed to parse voter ID as an integer from ${idText}`);
   const address = parseHostPort(addressText);
   if (address === undefined) {
-    throw failure(voters, `Failed to parse host name from entry ${entry} for the configuration ${voters}. ${form}`);
+    throw ruleError(voters, `Failed to parse host name from entry ${entry} for the configuration ${voters}. ${form}`);
   }
   return { id: Number(id), ...boundedPort(voters, address) };
 }
@@ -61,11 +61,7 @@ function parseQuorumVoter(entry: string): QuorumVoter {
 /** Rejects invalid ports with the messages of Java's Integer.parseInt and InetSocketAddress. */
 function boundedPort(option: string, address: HostPort): HostPort {
   const { port } = address;
-  if (port > 0x7fff_ffff) throw failure(option, `For input string: "${port}"`);
-  if (port > 0xffff) throw failure(option, `port out of range:${port}`);
+  if (port > 0x7fff_ffff) throw ruleError(option, `For input string: "${port}"`);
+  if (port > 0xffff) throw ruleError(option, `port out of range:${port}`);
   return address;
-}
-
-function failure(option: string, text: string): ConfigError {
-  return new ConfigError(option, null, '', text);
 }

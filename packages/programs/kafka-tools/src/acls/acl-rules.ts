@@ -107,7 +107,7 @@ function parseOperation(text: string): string {
 function entriesFor(args: Arguments, operations: readonly string[]): AclEntry[] {
   return (['allow', 'deny'] as const).flatMap((permission) => {
     const hosts = args.has(`${permission}-host`) ? args.values(`${permission}-host`) : ['*'];
-    return selectedPrincipals(args, `${permission}-principal`).flatMap((principal) =>
+    return principalsIn(args.values(`${permission}-principal`)).flatMap((principal) =>
       operations.flatMap((operation) =>
         hosts.map((host) => ({
           principal,
@@ -121,11 +121,8 @@ function entriesFor(args: Arguments, operations: readonly string[]): AclEntry[] 
 }
 
 /** Errors: `StateError`. */
-export function selectedPrincipals(
-  args: Arguments,
-  option: 'allow-principal' | 'deny-principal' | 'principal',
-): string[] {
-  return args.values(option).map((text) => {
+export function principalsIn(texts: readonly string[]): string[] {
+  return texts.map((text) => {
     const principal = parsePrincipal(text.trim());
     if (principal !== undefined) return formatPrincipal(principal);
     throw new StateError(`expected a string in format principalType:principalName but got ${text.trim()}`);

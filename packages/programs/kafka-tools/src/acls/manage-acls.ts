@@ -8,9 +8,9 @@ import {
   type AclResource,
   type AclRule,
   entryText,
+  principalsIn,
   resourceText,
   selectedPatternType,
-  selectedPrincipals,
   selectedResources,
   selectedRules,
 } from './acl-rules.ts';
@@ -85,7 +85,7 @@ export async function removeAcls(context: AclsContext): Promise<void> {
 
 export async function listAcls(context: AclsContext): Promise<void> {
   const { args, stdout, connect } = context;
-  const principals = selectedPrincipals(args, 'principal');
+  const principals = principalsIn(args.values('principal'));
   const resources = selectedResources(args);
   const client = await connect();
   const found = resources.length === 0 ? await rulesOf(client) : [];

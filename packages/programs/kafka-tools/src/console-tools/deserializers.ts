@@ -1,6 +1,6 @@
 /** Kafka's Java deserializers, which turn bytes into the texts that Java prints. Source: org.apache.kafka.common.serialization. */
 
-import { StateError } from '@skarab/base';
+import { doubleToText, StateError } from '@skarab/base';
 import { UsageError } from '@skarab/command-line';
 
 type ToText = (bytes: Buffer) => string | Buffer;
@@ -15,7 +15,7 @@ const DESERIALIZERS: Readonly<Record<string, ToText>> = {
   ShortDeserializer: fixed('ShortDeserializer', 2, (bytes) => String(bytes.readInt16BE())),
   IntegerDeserializer: fixed('IntegerDeserializer', 4, (bytes) => String(bytes.readInt32BE())),
   LongDeserializer: fixed('LongDeserializer', 8, (bytes) => String(bytes.readBigInt64BE())),
-  DoubleDeserializer: fixed('DoubleDeserializer', 8, (bytes) => javaDouble(bytes.readDoubleBE())),
+  DoubleDeserializer: fixed('DoubleDeserializer', 8, (bytes) => doubleToText(bytes.readDoubleBE())),
 };
 
 /** Errors: `UsageError` for an unknown class. */
@@ -31,14 +31,4 @@ function fixed(name: string, size: number, read: ToText): ToText {
     if (bytes.length !== size) throw new StateError(`Size of data received by ${name} is not ${size}`);
     return read(bytes);
   };
-}
-
-/** Source: java.lang.Double.toString. */
-export function javaDouble(value: number): string {
-  const size = Math.abs(value);
-  if (Object.is(value, -0)) return '-0.0';
-  if (!Number.isFinite(value) || value === 0 || (size >= 1e-3 && size < 1e7))
-    return Number.isInteger(value) ? value.toFixed(1) : String(value);
-  const [digits = '', exponent = ''] = value.toExponential().split('e');
-  return `${digits.includes('.') ? digits : `${digits}.0`}E${Number(exponent)}`;
 }

@@ -1,6 +1,5 @@
 /** The actions of `skarab delegation-tokens`. */
 
-import { StateError } from '@skarab/base';
 import type { DelegationToken } from '@skarab/client';
 import {
   createDelegationToken,
@@ -9,7 +8,7 @@ import {
   renewDelegationToken,
 } from '@skarab/client/admin';
 import type { Output } from '@skarab/command-line';
-import { formatPrincipal, parsePrincipal } from '@skarab/security';
+import { principalsIn } from '../acls/acl-rules.ts';
 import { columns } from '../columns.ts';
 import type { DelegationTokensContext } from './delegation-tokens-options.ts';
 
@@ -61,15 +60,6 @@ export async function describeTokens({ args, stdout, connect }: DelegationTokens
   const tokens = await describeDelegationTokens(await connect(), owners.length === 0 ? undefined : owners);
   if (!isJson) stdout.write(`Total number of tokens : ${tokens.length}`);
   printTokens(tokens, isJson, stdout);
-}
-
-/** Errors: `StateError`. */
-function principalsIn(texts: readonly string[]): string[] {
-  return texts.map((text) => {
-    const principal = parsePrincipal(text.trim());
-    if (principal !== undefined) return formatPrincipal(principal);
-    throw new StateError(`expected a string in format principalType:principalName but got ${text.trim()}`);
-  });
 }
 
 const listText = (principals: readonly string[]): string => `[${principals.join(', ')}]`;

@@ -4,7 +4,7 @@ import type { DeletionPoint } from '@skarab/client';
 import { deleteRecords as deleteThem } from '@skarab/client/admin';
 import { apiException } from '../client/api-exception.ts';
 import { partitionName } from '../client/leader-requests.ts';
-import { readTextFile } from '../input-file.ts';
+import { parseObject, readTextFile } from '../input-file.ts';
 import type { DeleteRecordsContext } from './delete-records-options.ts';
 
 export async function deleteRecords({ args, stdout, connect }: DeleteRecordsContext): Promise<void> {
@@ -31,7 +31,7 @@ export async function deleteRecords({ args, stdout, connect }: DeleteRecordsCont
 
 /** Errors: `StateError`. */
 function parseOffsets(text: string): DeletionPoint[] {
-  const { version = 1, partitions } = parseObject(text);
+  const { version = 1, partitions } = parseObject(text, 'The input string is not a valid JSON');
   if (version !== 1) throw new StateError(`Not supported version field value ${String(version)}`);
   if (partitions === undefined) throw new StateError('Missing partitions field');
   if (!Array.isArray(partitions)) throw new StateError('partitions must be a list');
@@ -48,14 +48,4 @@ function parseOffsets(text: string): DeletionPoint[] {
   if (duplicates.size > 0)
     throw new StateError(`Offset json file contains duplicate topic partitions: ${[...duplicates].join(',')}`);
   return offsets;
-}
-
-function parseObject(text: string): Record<string, unknown> {
-  try {
-    const value: unknown = JSON.parse(text);
-    if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
-  } catch {
-    // Reported below.
-  }
-  throw new StateError('The input string is not a valid JSON');
 }

@@ -4,11 +4,12 @@ import { basename, normalize } from 'node:path';
 import { CorruptDataError } from '@skarab/base';
 import { decodeSnapshot } from '@skarab/log';
 import { decrementSequence } from '@skarab/records';
+import { readBytes } from '../input-file.ts';
 import { type Outputs, outputsOf } from '../json-output.ts';
 import { dumpOffsetIndex, dumpTimeIndex, dumpTransactionIndex } from './dump-indexes.ts';
 import type { DumpLogContext } from './dump-log-options.ts';
 import { dumpSegment } from './dump-segment.ts';
-import { Findings, fieldTexts, optionalText, type PrintEntry, readBytes } from './findings.ts';
+import { Findings, fieldTexts, optionalText, type PrintEntry } from './findings.ts';
 
 export function dumpFiles(given: DumpLogContext): void {
   const { text, printJson } = outputsOf(given);

@@ -1,9 +1,11 @@
 /** Prints the indexes of a segment, and compares them with its log. */
+
 import { CorruptDataError } from '@skarab/base';
 import { Reader } from '@skarab/protocol';
+import { readBytes } from '../input-file.ts';
 import { SegmentFile } from '../segment-file.ts';
 import type { DumpLogContext } from './dump-log-options.ts';
-import { type Findings, type PrintEntry, readBytes } from './findings.ts';
+import type { Findings, PrintEntry } from './findings.ts';
 
 const OFFSET_ENTRY_BYTES = 8;
 const TIME_ENTRY_BYTES = 12;

@@ -1,6 +1,6 @@
 /** Times records on their way from a producer to a consumer. Source: org.apache.kafka.tools.EndToEndLatency. */
 
-import { StateError } from '@skarab/base';
+import { doubleToText, StateError } from '@skarab/base';
 import { type ConsumerRecord, Kafka, type TopicPartition } from '@skarab/client';
 import { createTopics, onlyResult } from '@skarab/client/admin';
 import type { Output } from '@skarab/command-line';
@@ -8,7 +8,6 @@ import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { leadersOf } from '../client/leader-requests.ts';
 import { mergedProperties } from '../client-options.ts';
-import { javaDouble } from '../console-tools/deserializers.ts';
 import { outputsOf } from '../json-output.ts';
 import { StopRequest } from '../stop-request.ts';
 import type { E2eLatencyContext } from './e2e-latency-options.ts';
@@ -53,7 +52,7 @@ export async function measureLatency(context: E2eLatencyContext): Promise<number
       if (done) throw new StateError(`poll() timed out before finding a result (timeout:[${TIMEOUT_MS}ms])`);
       checkReceived(record, sent);
       if (i % PROGRESS_INTERVAL === 0)
-        text.write(`${i}\t${javaDouble(Math.round(elapsedMs * NS_PER_MS) / NS_PER_MS)}\n`);
+        text.write(`${i}\t${doubleToText(Math.round(elapsedMs * NS_PER_MS) / NS_PER_MS)}\n`);
       latenciesMs.push(elapsedMs);
     }
   } finally {

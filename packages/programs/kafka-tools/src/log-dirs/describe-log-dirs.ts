@@ -1,8 +1,10 @@
 /** `--describe` of `skarab log-dirs`. */
+
 import { StateError } from '@skarab/base';
 import type { LogDir } from '@skarab/client';
 import { allResults, describeLogDirs as describeThem } from '@skarab/client/admin';
 import { exceptionClass } from '../client/api-exception.ts';
+import { parseBrokerId } from '../command-line.ts';
 import type { LogDirsContext } from './log-dirs-options.ts';
 
 export async function describeLogDirs({ args, stdout, connect }: LogDirsContext): Promise<void> {
@@ -28,12 +30,6 @@ export async function describeLogDirs({ args, stdout, connect }: LogDirsContext)
 }
 
 const namesIn = (list = ''): string[] => list.split(',').filter(Boolean);
-
-/** Errors: `StateError`. */
-function parseBrokerId(text: string): number {
-  if (/^[+-]?\d+$/.test(text)) return Number(text);
-  throw new StateError(`For input string: "${text}"`);
-}
 
 function directoryJson({ path: logDir, error, replicas }: LogDir, wanted: readonly string[]): unknown {
   const partitions = replicas

@@ -1,7 +1,9 @@
 /** `--generate` of `skarab reassign-partitions`. */
+
 import { StateError, systemRandom } from '@skarab/base';
 import { placeReplicas } from '@skarab/metadata';
 import type { AdminClient } from '../client/admin-client.ts';
+import { parseBrokerId } from '../command-line.ts';
 import { readJsonFile } from '../input-file.ts';
 import { directoriesOf, partitionsOfExisting } from './current-assignment.ts';
 import type { ReassignContext } from './reassign-partitions-options.ts';
@@ -25,12 +27,6 @@ export async function generateAssignment({ args, stdout, connect }: ReassignCont
   );
   stdout.write(`Current partition replica assignment\n${formatReassignment(current, directories)}\n\n`);
   stdout.write(`Proposed partition reassignment configuration\n${formatReassignment(proposed, [])}\n`);
-}
-
-/** Errors: `StateError`. */
-function parseBrokerId(text: string): number {
-  if (/^[+-]?\d+$/.test(text)) return Number(text);
-  throw new StateError(`For input string: "${text}"`);
 }
 
 /** Errors: `StateError`. */

@@ -1,4 +1,5 @@
 /** `--create`, `--alter` and `--delete` of `skarab topics`. */
+
 import { KafkaError, StateError } from '@skarab/base';
 import {
   allResults,
@@ -7,6 +8,7 @@ import {
   deleteTopics as deleteThem,
   describeTopics,
 } from '@skarab/client/admin';
+import { parseBrokerId } from '../command-line.ts';
 import { findTopics } from './find-topics.ts';
 import type { TopicsContext } from './topics-options.ts';
 
@@ -82,9 +84,4 @@ function parseAssignment(text: string | undefined): number[][] {
       throw new StateError(`Partition ${index} has different replication factor: [${brokers.join(', ')}]`);
   }
   return partitions;
-}
-
-function parseBrokerId(text: string): number {
-  if (!/^[+-]?\d+$/.test(text)) throw new StateError(`For input string: "${text}"`);
-  return Number(text);
 }

@@ -67,10 +67,6 @@ export class SimNode {
     return this.#process?.kafka;
   }
 
-  get hasProcess(): boolean {
-    return this.#process !== undefined;
-  }
-
   get isPaused(): boolean {
     return this.#isPaused;
   }

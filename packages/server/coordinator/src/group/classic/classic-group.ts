@@ -100,11 +100,6 @@ export class ClassicGroup implements Group {
   get isEmpty(): boolean {
     return this.#state === 'Empty';
   }
-
-  /** Whether the group only holds offsets that were committed without membership; the log has no record of such a group. */
-  get isSimple(): boolean {
-    return this.protocolType === null && this.isEmpty && this.pendingJoinMembers.size === 0;
-  }
   isIn(...states: readonly ClassicGroupState[]): boolean {
     return states.includes(this.#state);
   }

@@ -3,7 +3,7 @@
  *
  * Used on the event loop, to which it yields every few milliseconds, and in worker threads.
  */
-import { type Clock, nextTurn } from '@skarab/base';
+import { type Clock, nextTurn, sleep } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import type { CleanedSegmentWriter } from '../../core/cleaner/cleaned-segment-writer.ts';
 import { ioBytesOf } from '../../core/cleaner/cleaner-stats.ts';
@@ -131,7 +131,7 @@ class CleaningRun {
     const waitMs = this.#throttle.observe(ioBytes - this.#observedBytes, this.#nowMs());
     this.#observedBytes = ioBytes;
     if (waitMs > 0) {
-      await this.#sleep(waitMs);
+      await sleep(this.#environment.clock, waitMs, this.#signal);
       this.#throttle.onWaited(this.#nowMs());
       this.#sliceStartMs = this.#nowMs();
     } else if (this.#nowMs() - this.#sliceStartMs >= sliceMs) {
@@ -139,18 +139,6 @@ class CleaningRun {
       this.#sliceStartMs = this.#nowMs();
     }
     if (this.#signal.aborted) throw new CleaningAborted();
-  }
-
-  #sleep(delayMs: number): Promise<void> {
-    return new Promise((resolve) => {
-      const wake = (): void => {
-        timer.cancel();
-        this.#signal.removeEventListener('abort', wake);
-        resolve();
-      };
-      const timer = this.#environment.clock.after(delayMs, wake);
-      this.#signal.addEventListener('abort', wake);
-    });
   }
 
   #nowMs(): number {

@@ -12,14 +12,13 @@ import {
   newBeginQuorumEpochRequest,
   newBeginQuorumEpochRequestPartitionData,
   newBeginQuorumEpochResponse,
-  newBeginQuorumEpochResponsePartitionData,
 } from '@skarab/protocol';
 import { CLUSTER_METADATA_TOPIC } from '../describe-quorum.ts';
-import { endpointsOf, leaderAddresses } from '../endpoints.ts';
+import { endpointsOf } from '../endpoints.ts';
 import type { Quorum } from '../quorum.ts';
 import type { RaftRequest, RequestContext } from '../raft-messages.ts';
 import { type ReplicaKey, replicaKey } from '../replica-key.ts';
-import { contradicts, followIfNewer, handleCommonResponse, type Outcome } from './current-leader.ts';
+import { contradicts, epochResponse, followIfNewer, handleCommonResponse, type Outcome } from './current-leader.ts';
 import { onlyPartition } from './only-partition.ts';
 
 export function handleBeginQuorumEpochRequest(
@@ -34,12 +33,12 @@ export function handleBeginQuorumEpochRequest(
   if (partition === null) return newBeginQuorumEpochResponse({ errorCode: ErrorCode.INVALID_REQUEST });
   const { leaderId, leaderEpoch } = partition;
   const error = quorum.voterRequestError(leaderId, leaderEpoch);
-  if (error !== ErrorCode.NONE) return beginQuorumEpochResponse(quorum, context, error);
+  if (error !== ErrorCode.NONE) return epochResponse(quorum, context, error);
   const leader = { leaderId, epoch: leaderEpoch, endpoints: request.leaderEndpoints };
-  if (contradicts(quorum, leader)) return beginQuorumEpochResponse(quorum, context, ErrorCode.INVALID_REQUEST);
+  if (contradicts(quorum, leader)) return epochResponse(quorum, context, ErrorCode.INVALID_REQUEST);
   followIfNewer(quorum, leader);
   const isAddressee = quorum.isAddressee(replicaKey(request.voterId, partition.voterDirectoryId));
-  return beginQuorumEpochResponse(quorum, context, isAddressee ? ErrorCode.NONE : ErrorCode.INVALID_VOTER_KEY);
+  return epochResponse(quorum, context, isAddressee ? ErrorCode.NONE : ErrorCode.INVALID_VOTER_KEY);
 }
 
 export function handleBeginQuorumEpochResponse(quorum: Quorum, response: BeginQuorumEpochResponse): Outcome {
@@ -65,21 +64,4 @@ export function buildBeginQuorumEpochRequest(quorum: Quorum, voter: ReplicaKey):
     leaderEndpoints: endpoints.map(({ name, host, port }) => ({ name, host, port })),
   });
   return { apiKey: ApiKey.BEGIN_QUORUM_EPOCH, message };
-}
-
-function beginQuorumEpochResponse(
-  { role }: Quorum,
-  context: RequestContext,
-  errorCode: ErrorCode,
-): BeginQuorumEpochResponse {
-  const { leaderId, epoch, leaderEndpoints } = role;
-  const partition = newBeginQuorumEpochResponsePartitionData({
-    errorCode,
-    leaderId: leaderId ?? -1,
-    leaderEpoch: epoch,
-  });
-  return newBeginQuorumEpochResponse({
-    topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partition] }],
-    nodeEndpoints: leaderAddresses(leaderId, leaderEndpoints, context, 1),
-  });
 }

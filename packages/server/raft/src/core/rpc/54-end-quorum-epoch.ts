@@ -13,15 +13,14 @@ import {
   newEndQuorumEpochRequest,
   newEndQuorumEpochRequestPartitionData,
   newEndQuorumEpochResponse,
-  newEndQuorumEpochResponsePartitionData,
 } from '@skarab/protocol';
 import { CLUSTER_METADATA_TOPIC } from '../describe-quorum.ts';
-import { endpointsOf, leaderAddresses } from '../endpoints.ts';
+import { endpointsOf } from '../endpoints.ts';
 import type { Quorum } from '../quorum.ts';
 import type { NodeAddress, RaftRequest, RequestContext } from '../raft-messages.ts';
 import { matchesReplica, type ReplicaKey, replicaKey } from '../replica-key.ts';
 import type { ResignedRole } from '../roles/resigned.ts';
-import { contradicts, followIfNewer, handleCommonResponse, type Outcome } from './current-leader.ts';
+import { contradicts, epochResponse, followIfNewer, handleCommonResponse, type Outcome } from './current-leader.ts';
 import { onlyPartition } from './only-partition.ts';
 
 export function handleEndQuorumEpochRequest(
@@ -36,15 +35,15 @@ export function handleEndQuorumEpochRequest(
   if (partition === null) return newEndQuorumEpochResponse({ errorCode: ErrorCode.INVALID_REQUEST });
   const { leaderId, leaderEpoch } = partition;
   const error = quorum.voterRequestError(leaderId, leaderEpoch);
-  if (error !== ErrorCode.NONE) return endQuorumEpochResponse(quorum, context, error);
+  if (error !== ErrorCode.NONE) return epochResponse(quorum, context, error);
   const leader = { leaderId, epoch: leaderEpoch, endpoints: request.leaderEndpoints };
-  if (contradicts(quorum, leader)) return endQuorumEpochResponse(quorum, context, ErrorCode.INVALID_REQUEST);
+  if (contradicts(quorum, leader)) return epochResponse(quorum, context, ErrorCode.INVALID_REQUEST);
   followIfNewer(quorum, leader);
   const { role } = quorum;
   if (role.kind === 'follower' && role.leaderId === leaderId) {
     role.fetchDeadlineMs = quorum.nowMs + electionBackoffMs(quorum, candidatesOf(partition));
   }
-  return endQuorumEpochResponse(quorum, context, ErrorCode.NONE);
+  return epochResponse(quorum, context, ErrorCode.NONE);
 }
 
 export function handleEndQuorumEpochResponse(
@@ -106,21 +105,4 @@ function electionBackoffMs({ local, options }: Quorum, candidates: readonly Repl
   if (position === -1) return electionBackoffMaxMs;
   const baseMs = electionBackoffMaxMs >> (candidates.length - 1);
   return Math.min(electionBackoffMaxMs, baseMs * 2 ** (position - 1));
-}
-
-function endQuorumEpochResponse(
-  { role }: Quorum,
-  context: RequestContext,
-  errorCode: ErrorCode,
-): EndQuorumEpochResponse {
-  const { leaderId, epoch, leaderEndpoints } = role;
-  const partition = newEndQuorumEpochResponsePartitionData({
-    errorCode,
-    leaderId: leaderId ?? -1,
-    leaderEpoch: epoch,
-  });
-  return newEndQuorumEpochResponse({
-    topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partition] }],
-    nodeEndpoints: leaderAddresses(leaderId, leaderEndpoints, context, 1),
-  });
 }

@@ -3,8 +3,12 @@
  *
  * Source: KafkaRaftClient (maybeHandleCommonResponse, maybeTransition, handleTopLevelError).
  */
-import { ErrorCode } from '@skarab/protocol';
+
+import { type BeginQuorumEpochResponse, ErrorCode } from '@skarab/protocol';
+import { CLUSTER_METADATA_TOPIC } from '../describe-quorum.ts';
+import { leaderAddresses } from '../endpoints.ts';
 import type { Quorum } from '../quorum.ts';
+import type { RequestContext } from '../raft-messages.ts';
 import type { VoterEndpoint } from '../voter-set.ts';
 
 /** Result of a response: `retry` allows the next request to its node immediately, `backOff` after `retry.backoff.ms`. */
@@ -71,4 +75,19 @@ export function contradicts({ role, local }: Quorum, { leaderId, epoch }: Curren
   if (leaderId < 0) return false;
   if (leaderId === local.key.id) return role.kind !== 'leader' || epoch !== role.epoch;
   return epoch === role.epoch && role.leaderId !== null && role.leaderId !== leaderId;
+}
+
+/** Builds the response to BeginQuorumEpoch or EndQuorumEpoch, which have the same fields. */
+export function epochResponse(
+  { role }: Quorum,
+  context: RequestContext,
+  errorCode: ErrorCode,
+): BeginQuorumEpochResponse {
+  const { leaderId, epoch, leaderEndpoints } = role;
+  const partition = { partitionIndex: 0, errorCode, leaderId: leaderId ?? -1, leaderEpoch: epoch };
+  return {
+    errorCode: ErrorCode.NONE,
+    topics: [{ topicName: CLUSTER_METADATA_TOPIC, partitions: [partition] }],
+    nodeEndpoints: leaderAddresses(leaderId, leaderEndpoints, context, 1),
+  };
 }
