@@ -21,13 +21,7 @@ import { removeAbandonedClients } from './abandoned-clients.ts';
 import type { BrokerClock } from './clock/broker-clock.ts';
 import { Conditions } from './conditions.ts';
 import type { Faults } from './faults/faults.ts';
-import type { GroupStableOptions } from './inspect/group-stability.ts';
-import { type GivenMessages, type Inspection, Inspector, type MessagesOptions } from './inspect/inspector.ts';
-import type { LocalBrokers } from './inspect/local-brokers.ts';
-import type { ExpectedMessages } from './inspect/message-wait.ts';
-import type { MessagePosition } from './inspect/message-writer.ts';
-import type { StoredMessage } from './inspect/stored-message.ts';
-import type { WaitOptions } from './inspect/waiting.ts';
+import { Inspector } from './inspect/inspector.ts';
 import type { NetworkFaults } from './network/network-faults.ts';
 import { type ClientOptions, newClient } from './new-client.ts';
 import { checkBrokerConfigs } from './options/config-names.ts';
@@ -90,14 +84,8 @@ const NODE_ID = 1;
 const LOG_DIR = '/memory';
 
 /** A real broker inside the test process, with its data in memory. `startBroker()` returns it. */
-export class TestBroker implements Inspection, AsyncDisposable {
-  readonly #brokers: LocalBrokers = {
-    image: () => this.#running().metadata.image,
-    servers: () => new Map([[NODE_ID, this.#running().broker!]]),
-    nowMs: () => this.clock.now(),
-  };
-  readonly #inspector = new Inspector(this.#brokers);
-  readonly #conditions = new Conditions({ image: this.#brokers.image, brokers: this.#brokers.servers });
+export class TestBroker extends Inspector implements AsyncDisposable {
+  readonly #conditions = new Conditions({ image: this.localBrokers.image, brokers: this.localBrokers.servers });
   /** Scripted faults for the next requests. */
   readonly faults: Faults = this.#conditions.faults;
   /** Faults of the network between clients and the broker. */
@@ -117,6 +105,11 @@ export class TestBroker implements Inspection, AsyncDisposable {
 
   /** Use `startBroker()` instead. */
   constructor(options: StartBrokerOptions) {
+    super({
+      image: () => this.#running().metadata.image,
+      servers: () => new Map([[NODE_ID, this.#running().broker!]]),
+      nowMs: () => this.clock.now(),
+    });
     checkFields('the options of a broker', options, OPTIONS);
     this.#options = options;
     this.#storage = options.from === undefined ? new MemoryStorage() : storageOf(options.from);
@@ -170,7 +163,7 @@ export class TestBroker implements Inspection, AsyncDisposable {
     this.#listeners.onBound((name) => this.#node!.port(name));
     await this.#createTopics();
     if (this.#initialImage !== undefined) return;
-    if (this.#options.from !== undefined) await removeAbandonedClients(this.#brokers);
+    if (this.#options.from !== undefined) await removeAbandonedClients(this.localBrokers);
     this.#initialImage = this.#node.metadata.image;
   }
 
@@ -197,26 +190,6 @@ export class TestBroker implements Inspection, AsyncDisposable {
     return newClient(this, options);
   }
 
-  produce(topic: string, messages: GivenMessages, options?: WaitOptions): Promise<MessagePosition[]> {
-    return this.#inspector.produce(topic, messages, options);
-  }
-
-  messages(topic: string, options?: MessagesOptions): Promise<StoredMessage[]> {
-    return this.#inspector.messages(topic, options);
-  }
-
-  waitForMessages(topic: string, expected: ExpectedMessages, options?: WaitOptions): Promise<StoredMessage[]> {
-    return this.#inspector.waitForMessages(topic, expected, options);
-  }
-
-  untilGroupStable(groupId: string, options?: GroupStableOptions): Promise<void> {
-    return this.#inspector.untilGroupStable(groupId, options);
-  }
-
-  untilConsumed(groupId: string, options?: WaitOptions): Promise<void> {
-    return this.#inspector.untilConsumed(groupId, options);
-  }
-
   /**
    * Returns the broker to its state after the start, within milliseconds: its topics are empty, and everything else that clients have created is gone,
    * such as other topics, groups and their offsets, transactions, quotas, ACLs, dynamic configurations, scripted faults and those of the network.
@@ -230,8 +203,8 @@ export class TestBroker implements Inspection, AsyncDisposable {
       const initial = { image: this.#initialImage!, createTopics: () => this.#createTopics() };
       // It would keep the schemas, whose topic is deleted.
       await this.#registry?.close();
-      await resetBrokers(this.#brokers, initial);
-      this.#initialImage = this.#brokers.image();
+      await resetBrokers(this.localBrokers, initial);
+      this.#initialImage = this.localBrokers.image();
       if (this.#registry !== undefined) await this.#startRegistry(Number(new URL(this.#registry.url).port));
     });
   }

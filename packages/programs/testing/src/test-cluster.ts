@@ -12,13 +12,9 @@ import type { MetadataImage } from '@skarab/metadata';
 import type { BrokerClock } from './clock/broker-clock.ts';
 import { Conditions } from './conditions.ts';
 import type { Faults } from './faults/faults.ts';
-import type { GroupStableOptions } from './inspect/group-stability.ts';
-import { type GivenMessages, type Inspection, Inspector, type MessagesOptions } from './inspect/inspector.ts';
-import { describeMissingTopic, type LocalBrokers, topicOf } from './inspect/local-brokers.ts';
-import type { ExpectedMessages } from './inspect/message-wait.ts';
-import type { MessagePosition } from './inspect/message-writer.ts';
-import type { StoredMessage } from './inspect/stored-message.ts';
-import { type WaitOptions, waitFor } from './inspect/waiting.ts';
+import { Inspector } from './inspect/inspector.ts';
+import { describeMissingTopic, topicOf } from './inspect/local-brokers.ts';
+import { waitFor } from './inspect/waiting.ts';
 import type { NetworkFaults } from './network/network-faults.ts';
 import { type ClientOptions, newClient } from './new-client.ts';
 import { checkBrokerConfigs } from './options/config-names.ts';
@@ -63,7 +59,7 @@ const OPTIONS = ['brokers', 'topics', 'config', 'racks', 'topicsOnDemand', 'logg
 const TEST_DEFAULTS = { 'transaction.abort.timed.out.transaction.cleanup.interval.ms': '1000' };
 
 /** Several real brokers inside the test process, which a test can kill, pause and disconnect. `startCluster()` returns it. */
-export class TestCluster implements Inspection, AsyncDisposable {
+export class TestCluster extends Inspector implements AsyncDisposable {
   /** Scripted faults for the next requests, whichever broker receives them. */
   readonly faults: Faults;
   /** Faults of the network between clients and brokers. */
@@ -74,8 +70,6 @@ export class TestCluster implements Inspection, AsyncDisposable {
   readonly #topics: readonly (string | ClusterTestTopic)[];
   /** The metadata before clients changed it. */
   #initialImage: MetadataImage;
-  readonly #brokers: LocalBrokers;
-  readonly #inspector: Inspector;
   /** Rejects when the cluster is closed. */
   readonly #closed = Promise.withResolvers<never>();
 
@@ -84,6 +78,7 @@ export class TestCluster implements Inspection, AsyncDisposable {
     { faults, network, clock }: Conditions,
     topics: readonly (string | ClusterTestTopic)[],
   ) {
+    super({ image: () => cluster.controller.image, servers: () => serversOf(cluster), nowMs: () => clock.now() });
     this.#closed.promise.catch(() => {});
     this.#cluster = cluster;
     this.faults = faults;
@@ -91,12 +86,6 @@ export class TestCluster implements Inspection, AsyncDisposable {
     this.clock = clock;
     this.#topics = topics;
     this.#initialImage = cluster.controller.image;
-    this.#brokers = {
-      image: () => cluster.controller.image,
-      servers: () => serversOf(cluster),
-      nowMs: () => clock.now(),
-    };
-    this.#inspector = new Inspector(this.#brokers);
   }
 
   /** Use `startCluster()` instead. */
@@ -159,33 +148,13 @@ export class TestCluster implements Inspection, AsyncDisposable {
     await this.#whileOpen(() => this.#cluster.createTopic({ topic, partitions, configs, ...factor }));
   }
 
-  produce(topic: string, messages: GivenMessages, options?: WaitOptions): Promise<MessagePosition[]> {
-    return this.#inspector.produce(topic, messages, options);
-  }
-
-  messages(topic: string, options?: MessagesOptions): Promise<StoredMessage[]> {
-    return this.#inspector.messages(topic, options);
-  }
-
-  waitForMessages(topic: string, expected: ExpectedMessages, options?: WaitOptions): Promise<StoredMessage[]> {
-    return this.#inspector.waitForMessages(topic, expected, options);
-  }
-
-  untilGroupStable(groupId: string, options?: GroupStableOptions): Promise<void> {
-    return this.#inspector.untilGroupStable(groupId, options);
-  }
-
-  untilConsumed(groupId: string, options?: WaitOptions): Promise<void> {
-    return this.#inspector.untilConsumed(groupId, options);
-  }
-
   /** As `reset()` of a broker. Stopped brokers are not started, and brokers that are disconnected from each other stay so. */
   async reset(): Promise<void> {
     this.faults.clear();
     this.network.heal();
     const initial = { image: this.#initialImage, createTopics: () => this.#createTopics() };
-    await this.#whileOpen(() => resetBrokers(this.#brokers, initial));
-    this.#initialImage = this.#brokers.image();
+    await this.#whileOpen(() => resetBrokers(this.localBrokers, initial));
+    this.#initialImage = this.localBrokers.image();
   }
 
   /** Returns the current leader and replicas of a partition. Errors: RangeError if the partition does not exist. */
@@ -274,8 +243,8 @@ export class TestCluster implements Inspection, AsyncDisposable {
   }
 
   #states(topic: string): readonly PartitionState[] {
-    const found = topicOf(this.#brokers, topic);
-    if (found === undefined) throw new Error(describeMissingTopic(this.#brokers, topic));
+    const found = topicOf(this.localBrokers, topic);
+    if (found === undefined) throw new Error(describeMissingTopic(this.localBrokers, topic));
     return found.partitions;
   }
 }

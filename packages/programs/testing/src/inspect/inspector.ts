@@ -52,12 +52,15 @@ export interface Inspection {
   untilConsumed(groupId: string, options?: WaitOptions): Promise<void>;
 }
 
-export class Inspector implements Inspection {
-  readonly #brokers: LocalBrokers;
+/** The part that `TestBroker` and `TestCluster` have in common. */
+export abstract class Inspector implements Inspection {
+  /** @internal */
+  protected readonly localBrokers: LocalBrokers;
   readonly #writer: MessageWriter;
 
+  /** @internal */
   constructor(brokers: LocalBrokers) {
-    this.#brokers = brokers;
+    this.localBrokers = brokers;
     this.#writer = new MessageWriter(brokers);
   }
 
@@ -67,22 +70,23 @@ export class Inspector implements Inspection {
 
   messages(topic: string, { isolationLevel, ...options }: MessagesOptions = {}): Promise<StoredMessage[]> {
     const attempt = async (): Promise<StoredMessage[] | undefined> => {
-      if (topicOf(this.#brokers, topic) === undefined) throw new Error(describeMissingTopic(this.#brokers, topic));
-      const reader = new TopicReader(this.#brokers, topic);
+      if (topicOf(this.localBrokers, topic) === undefined)
+        throw new Error(describeMissingTopic(this.localBrokers, topic));
+      const reader = new TopicReader(this.localBrokers, topic);
       return (await reader.read(isolationLevel)) ? reader.messages : undefined;
     };
     return waitFor(attempt, options, (within) => `cannot read topic '${topic}' ${within}: a partition has no leader`);
   }
 
   waitForMessages(topic: string, expected: ExpectedMessages, options: WaitOptions = {}): Promise<StoredMessage[]> {
-    return waitForMessages(this.#brokers, topic, expected, options);
+    return waitForMessages(this.localBrokers, topic, expected, options);
   }
 
   untilGroupStable(groupId: string, options: GroupStableOptions = {}): Promise<void> {
-    return untilGroupStable(this.#brokers, groupId, options);
+    return untilGroupStable(this.localBrokers, groupId, options);
   }
 
   untilConsumed(groupId: string, options: WaitOptions = {}): Promise<void> {
-    return untilConsumed(this.#brokers, groupId, options);
+    return untilConsumed(this.localBrokers, groupId, options);
   }
 }
