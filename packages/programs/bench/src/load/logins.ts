@@ -5,28 +5,24 @@
 import { systemClock, systemRandom } from '@skarab/base';
 import { type Address, ClientConnection, tcpDialer } from '@skarab/connections';
 import { plainClient, type SaslClient, scramClient, scramMechanism } from '@skarab/security';
-import { now } from '../process/time.ts';
-import { Samples } from '../stats/samples.ts';
+import { type LaneOptions, repeatOnLanes } from './lanes.ts';
 import type { LoadMarks, RawLoadResult } from './raw-load.ts';
 
-interface LoginOptions {
+interface LoginOptions extends LaneOptions {
   readonly address: Address;
   /** PLAIN or a SCRAM mechanism. */
   readonly mechanism: string;
   readonly user: string;
   readonly password: string;
-  readonly connections: number;
-  readonly seconds: number;
 }
 
 const TIMEOUT_MS = 20_000;
 
 /** Each request of the result is a connection with ApiVersions and a login. */
-export async function logins(options: LoginOptions, marks: LoadMarks): Promise<RawLoadResult> {
-  const { address, connections, seconds } = options;
+export function logins(options: LoginOptions, marks: LoadMarks): Promise<RawLoadResult> {
   const sasl = clientOf(options);
   const logIn = async (): Promise<void> => {
-    const connection = await ClientConnection.open(address, {
+    const connection = await ClientConnection.open(options.address, {
       dialer: tcpDialer,
       clientId: 'bench',
       maxInFlight: 1,
@@ -38,22 +34,7 @@ export async function logins(options: LoginOptions, marks: LoadMarks): Promise<R
     });
     connection.close();
   };
-  const latencies = new Samples();
-  let requests = 0;
-  await logIn();
-  marks.onBegin();
-  const start = now();
-  const lane = async (): Promise<void> => {
-    while (now() < start + seconds * 1000) {
-      const startedAt = now();
-      await logIn();
-      latencies.add(now() - startedAt);
-      requests++;
-    }
-  };
-  await Promise.all(Array.from({ length: connections }, lane));
-  marks.onEnd();
-  return { requests, bytes: 0, seconds: (now() - start) / 1000, latencies };
+  return repeatOnLanes(logIn, options, marks);
 }
 
 function clientOf({ mechanism: name, user, password }: LoginOptions): SaslClient {

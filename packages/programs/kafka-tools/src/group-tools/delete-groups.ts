@@ -1,4 +1,4 @@
-/** `--delete` of the tools for share groups and streams groups. */
+/** `--delete` of the tools for groups. */
 
 import { KafkaError, StateError } from '@skarab/base';
 import type { GroupListing } from '@skarab/client';
@@ -9,7 +9,7 @@ import type { AdminClient } from '../client/admin-client.ts';
 import { apiException } from '../client/api-exception.ts';
 
 export interface GroupKind {
-  /** `Share` or `Streams`. */
+  /** `Consumer`, `Share` or `Streams`. */
   readonly name: string;
   /** Kafka's text for a group that is missing or of another type. */
   readonly missing: (groupId: string) => string;
@@ -41,6 +41,16 @@ export async function deletePresentGroups(
       failures.set(groupId, `${prefix}${apiException(error)}`);
     }
   }
+  return printDeletion(groupIds, failures, { name, end }, stdout);
+}
+
+/** Prints the outcome of a deletion; `failures` has the reasons by group. Returns the groups that were deleted. */
+export function printDeletion(
+  groupIds: readonly string[],
+  failures: ReadonlyMap<string, string>,
+  { name, end }: Pick<GroupKind, 'name' | 'end'>,
+  stdout: Output,
+): string[] {
   const kind = name.toLowerCase();
   const deleted = groupIds.filter((groupId) => !failures.has(groupId));
   if (failures.size === 0) stdout.write(`Deletion of requested ${kind} groups (${quoted(deleted)}) was successful.\n`);

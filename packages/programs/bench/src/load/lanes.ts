@@ -1,0 +1,34 @@
+/** Repeats one operation on several concurrent lanes, and measures it. */
+import { now } from '../process/time.ts';
+import { Samples } from '../stats/samples.ts';
+import type { LoadMarks, RawLoadResult } from './raw-load.ts';
+
+export interface LaneOptions {
+  /** The number of lanes. */
+  readonly connections: number;
+  readonly seconds: number;
+}
+
+/** Each request of the result is a call of `operation`. One call before the measurement warms it up. */
+export async function repeatOnLanes(
+  operation: () => Promise<void>,
+  { connections, seconds }: LaneOptions,
+  marks: LoadMarks,
+): Promise<RawLoadResult> {
+  const latencies = new Samples();
+  let requests = 0;
+  await operation();
+  marks.onBegin();
+  const start = now();
+  const lane = async (): Promise<void> => {
+    while (now() < start + seconds * 1000) {
+      const startedAt = now();
+      await operation();
+      latencies.add(now() - startedAt);
+      requests++;
+    }
+  };
+  await Promise.all(Array.from({ length: connections }, lane));
+  marks.onEnd();
+  return { requests, bytes: 0, seconds: (now() - start) / 1000, latencies };
+}
