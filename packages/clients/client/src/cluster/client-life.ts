@@ -22,10 +22,6 @@ export class ClientLife {
     this.#clock = clock;
   }
 
-  get isOpen(): boolean {
-    return this.#state === 'open';
-  }
-
   get isClosed(): boolean {
     return this.#state === 'closed';
   }

@@ -97,10 +97,6 @@ export class LineProcess {
     });
   }
 
-  get hasEnded(): boolean {
-    return this.#ended !== undefined;
-  }
-
   /** Closes the process's input, and kills it if it does not exit within 5 seconds. */
   async close(): Promise<void> {
     if (this.#ended !== undefined) return;

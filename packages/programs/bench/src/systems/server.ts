@@ -12,14 +12,12 @@ import type { SystemUnderTest } from './system.ts';
 const ADMIN_TIMEOUT_MS = 60_000;
 
 export class Server {
-  readonly system: SystemUnderTest;
   readonly nodes: readonly ServerNode[];
 
   /** The options that make a load use a secured listener instead of the plain one. */
   securedAccess: Options | undefined;
 
-  private constructor(system: SystemUnderTest, nodes: readonly ServerNode[]) {
-    this.system = system;
+  private constructor(nodes: readonly ServerNode[]) {
     this.nodes = nodes;
   }
 
@@ -31,10 +29,7 @@ export class Server {
     properties: AdditionalProperties = {},
   ): Promise<Server> {
     const files = await createNodeFiles(workDirectory, system.name, size, properties);
-    const server = new Server(
-      system,
-      files.map((one) => new ServerNode(system, one)),
-    );
+    const server = new Server(files.map((one) => new ServerNode(system, one)));
     for (const node of server.nodes) await node.format();
     return server;
   }

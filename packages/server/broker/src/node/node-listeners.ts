@@ -15,7 +15,6 @@ import {
   Listener,
   type ListenerOptions,
   type NetworkProbe,
-  type PeerConnection,
   RequestBudget,
   type ServerListener,
 } from '@skarab/network';
@@ -157,11 +156,6 @@ export class NodeListeners {
   /** Closes all connections, but not the listeners. */
   dropConnections(): void {
     for (const listener of this.#listeners) listener.closeAll();
-  }
-
-  /** Closes the matching connections. */
-  closeWhere(matches: (connection: PeerConnection) => boolean): void {
-    for (const listener of this.#listeners) listener.closeWhere(matches);
   }
 
   /** Returns the port that a listener is bound to; -1 if it is unknown. */

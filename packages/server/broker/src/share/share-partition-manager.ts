@@ -42,13 +42,6 @@ export class SharePartitionManager {
     this.#options = options;
   }
 
-  /** The number of share partitions. */
-  get size(): number {
-    let size = 0;
-    for (const hosts of this.#groups.values()) size += hosts.size;
-    return size;
-  }
-
   settings(groupId: string): ShareGroupSettings {
     return this.#options.settings(groupId);
   }

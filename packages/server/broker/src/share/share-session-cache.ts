@@ -45,10 +45,6 @@ export class ShareSessionCache {
     this.#listener = listener;
   }
 
-  get size(): number {
-    return this.#sessions.size;
-  }
-
   /** Creates, updates or looks up the session of a fetch; returns an error code if the request does not fit the session. */
   onFetch(request: SessionRequest): SessionFetch | ErrorCode {
     const { groupId, memberId, epoch } = request;

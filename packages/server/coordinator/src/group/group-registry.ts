@@ -50,10 +50,6 @@ export class GroupRegistry {
     this.#groups.delete(groupId);
   }
 
-  ids(): string[] {
-    return [...this.#groups.keys()];
-  }
-
   values(): MapIterator<Group> {
     return this.#groups.values();
   }

@@ -20,10 +20,6 @@ export class AcquisitionLocks {
   readonly #timers = new TimerQueue<AcquisitionLock>();
   #lastKey = 0;
 
-  get size(): number {
-    return this.#timers.size;
-  }
-
   add(memberId: string, firstOffset: number, lastOffset: number, expirationMs: number): AcquisitionLock {
     const key = String(++this.#lastKey);
     const lock = { key, memberId, firstOffset, lastOffset, expirationMs, hasExpired: false };

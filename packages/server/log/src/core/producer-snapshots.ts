@@ -88,13 +88,6 @@ export class ProducerSnapshots {
     }
   }
 
-  /** Deletes the snapshots before `offset`. */
-  deleteBefore(offset: number): void {
-    for (const candidate of [...this.#offsets]) {
-      if (candidate < offset) this.delete(candidate);
-    }
-  }
-
   deleteAll(): void {
     for (const offset of [...this.#offsets]) this.delete(offset);
     this.#lastSnapshotOffset = 0;

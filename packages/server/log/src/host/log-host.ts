@@ -25,8 +25,6 @@ export interface LogHostOptions {
   readonly listener?: LogListener;
   /** Memory budget of the tail cache; 0 for in-memory storage. Default 16 MiB. */
   readonly tailCacheBytes?: number;
-  /** Number of written bytes that the operating system probably keeps in its page cache; default 512 MiB. */
-  readonly pageCacheBytes?: number;
   /** Called once for each log directory that fails, in a separate event-loop turn. */
   readonly onLogDirFailure?: (logDir: string, error: StorageError) => void;
 }
@@ -61,7 +59,7 @@ export class LogHost implements LogEnvironment {
     this.settings = { ...defaultLogSettings, ...options.settings };
     this.listener = options.listener ?? silentListener;
     this.tailCache = new TailCache(options.tailCacheBytes ?? DEFAULT_TAIL_CACHE_BYTES);
-    this.recentWrites = new RecentWrites(options.pageCacheBytes);
+    this.recentWrites = new RecentWrites();
     this.expansion = new ExpansionAllowance((callback) => options.clock.soon(callback));
     if (options.onLogDirFailure !== undefined) this.#failureListeners.push(options.onLogDirFailure);
     this.writer = new LogWriter(this);

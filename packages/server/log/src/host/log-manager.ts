@@ -298,11 +298,6 @@ export class LogManager implements UpkeepOwner {
     this.host.onStorageError(logDir, error);
   }
 
-  /** Applies retention now. */
-  async deleteOldSegments(): Promise<void> {
-    await this.#upkeep?.deleteOldSegments();
-  }
-
   /** Applies retention and removes expired producers now. */
   async deleteExpired(): Promise<void> {
     await this.#upkeep?.deleteOldSegments();

@@ -30,10 +30,6 @@ export class SnapshotBuilder {
     file.append(this.#batches.header(header, clock.nowMs()));
   }
 
-  get sizeInBytes(): number {
-    return this.#file.sizeInBytes;
-  }
-
   /** Writes records as one batch, or several if they exceed the maximum batch size. */
   append(values: Iterable<Uint8Array>): void {
     for (const bytes of this.#batches.data(values, this.#clock.nowMs())) this.#file.append(bytes);

@@ -49,10 +49,6 @@ export class TransactionState {
     return this.#phase;
   }
 
-  get error(): ClientError | undefined {
-    return this.#error;
-  }
-
   get isStarted(): boolean {
     return this.#isStarted;
   }

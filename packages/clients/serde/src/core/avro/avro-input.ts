@@ -109,10 +109,6 @@ export class AvroInput {
     return this.#buffer.toString('utf8', start, start + size);
   }
 
-  skip(size: number): void {
-    this.#advance(size);
-  }
-
   /** Moves past the next `size` bytes, and returns the position where they start. */
   #advance(size: number): number {
     const start = this.#at;

@@ -19,14 +19,6 @@ export class TargetAssignments {
     this.#owners = new TimelineMap(timeline);
   }
 
-  get size(): number {
-    return this.#byMember.size;
-  }
-
-  has(memberId: string): boolean {
-    return this.#byMember.has(memberId);
-  }
-
   get(memberId: string): Assignment | undefined {
     return this.#byMember.get(memberId);
   }

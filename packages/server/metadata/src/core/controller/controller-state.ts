@@ -42,10 +42,6 @@ export class ControllerState {
     return this.#metadata.transactionStartOffset;
   }
 
-  get isActive(): boolean {
-    return this.#heartbeats !== null;
-  }
-
   /** Errors: asserts that this controller is active. */
   get heartbeats(): BrokerHeartbeats {
     assert(this.#heartbeats !== null, 'the controller is not active');

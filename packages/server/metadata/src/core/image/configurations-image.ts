@@ -26,10 +26,6 @@ export class ConfigurationsImage {
     this.#byKey = byKey;
   }
 
-  get size(): number {
-    return this.#byKey.size;
-  }
-
   /** Returns the dynamic configurations of a resource; empty if there are none. */
   get(type: ConfigResourceType, name: string): ReadonlyMap<string, string> {
     return this.#byKey.get(keyOf(type, name))?.data ?? NO_CONFIGS;

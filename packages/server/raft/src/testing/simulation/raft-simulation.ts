@@ -18,11 +18,11 @@ import { Violation } from './violation.ts';
 const CONTEXT = { listener: 'CONTROLLER', apiVersion: 18 };
 /** How long the nodes may take to catch up after the fault phase. */
 const SETTLING_MS = 20_000;
+/** Length of the fault phase, in simulated time. */
+const FAULT_PHASE_MS = 2500;
 
 export interface SimulationOptions {
   readonly seed: number;
-  /** Length of the fault phase, in simulated time. */
-  readonly faultPhaseMs?: number;
   readonly onTrace?: (line: string) => void;
 }
 
@@ -34,7 +34,6 @@ export interface SimulationResult {
   readonly committedOffset: number;
   readonly snapshotsLoaded: number;
   readonly voterChanges: number;
-  readonly disksReplaced: number;
 }
 
 /** Runs one simulation. Errors: rejects with `Violation`. */
@@ -59,7 +58,6 @@ class RaftSimulation {
   #eventCount = 0;
   #appendCount = 0;
   #voterChanges = 0;
-  #diskCount = 0;
   #hasFaults = true;
   readonly #isStatic: boolean;
 
@@ -95,10 +93,9 @@ class RaftSimulation {
   }
 
   async run(): Promise<SimulationResult> {
-    const { faultPhaseMs = 2500 } = this.#options;
     for (const node of this.#nodes) this.#time.at(this.#random.int(100), () => node.start());
     this.#beginFaults();
-    await this.#runUntil(faultPhaseMs);
+    await this.#runUntil(FAULT_PHASE_MS);
     this.#endFaults();
     await this.#settle();
     return {
@@ -108,7 +105,6 @@ class RaftSimulation {
       committedOffset: this.#book.endOffset,
       snapshotsLoaded: this.#nodes.reduce((sum, { state }) => sum + (state?.snapshotCount ?? 0), 0),
       voterChanges: this.#voterChanges,
-      disksReplaced: this.#diskCount,
     };
   }
 
@@ -276,7 +272,6 @@ class RaftSimulation {
     if (voters.size < 3 || !this.#haveDisks(voters) || highWatermark !== logEndOffset) return;
     this.#trace(`replace the disk of ${node.id}`);
     node.replaceDisk();
-    this.#diskCount++;
     this.#time.after(this.#random.int(300), () => {
       if (!node.isAlive) node.start();
     });
