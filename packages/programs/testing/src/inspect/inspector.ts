@@ -52,7 +52,7 @@ export interface Inspection {
   untilConsumed(groupId: string, options?: WaitOptions): Promise<void>;
 }
 
-/** The part that `TestBroker` and `TestCluster` have in common. */
+/** The methods for messages and groups that `TestBroker` and `TestCluster` inherit. */
 export abstract class Inspector implements Inspection {
   /** @internal */
   protected readonly localBrokers: LocalBrokers;
@@ -68,14 +68,15 @@ export abstract class Inspector implements Inspection {
     return keepingAlive(() => this.#writer.produce(topic, Array.isArray(messages) ? messages : [messages], options));
   }
 
-  messages(topic: string, { isolationLevel, ...options }: MessagesOptions = {}): Promise<StoredMessage[]> {
+  messages(topic: string, options: MessagesOptions = {}): Promise<StoredMessage[]> {
+    const { isolationLevel, ...wait } = options;
     const attempt = async (): Promise<StoredMessage[] | undefined> => {
       if (topicOf(this.localBrokers, topic) === undefined)
         throw new Error(describeMissingTopic(this.localBrokers, topic));
       const reader = new TopicReader(this.localBrokers, topic);
       return (await reader.read(isolationLevel)) ? reader.messages : undefined;
     };
-    return waitFor(attempt, options, (within) => `cannot read topic '${topic}' ${within}: a partition has no leader`);
+    return waitFor(attempt, wait, (within) => `cannot read topic '${topic}' ${within}: a partition has no leader`);
   }
 
   waitForMessages(topic: string, expected: ExpectedMessages, options: WaitOptions = {}): Promise<StoredMessage[]> {
