@@ -272,6 +272,15 @@ test('drops records that still wait for their partition when the client has left
   assert.deepEqual(values, ['stayed']);
 });
 
+test('a null or a long number in the place of an object gets 422, like any other wrong type', async () => {
+  const event = { 'content-type': 'application/cloudevents+json' };
+  for (const wrong of ['null', '9007199254740993']) {
+    for (const body of [`[${wrong}]`, `[{"text":"a","headers":${wrong}}]`])
+      assert.equal((await post('/v1/topics/refused/batch', body, JSON_TYPE)).status, 422, body);
+    assert.equal((await post('/v1/topics/refused/records', wrong, event)).status, 422, wrong);
+  }
+});
+
 test('accepts and returns CloudEvents in both modes', async () => {
   const event = { specversion: '1.0', id: '1', source: '/shop', type: 'order.paid' };
   const path = '/v1/topics/events/records';

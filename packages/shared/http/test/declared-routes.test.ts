@@ -87,6 +87,7 @@ test('names the field that does not fit, and reports an unknown field first', as
     [{}, 'users must be a list'],
     [Array(101).fill(1), 'users may have at most 100 elements'],
     [[[]], 'users[0] must be an object'],
+    [[null], 'users[0] must be an object'],
     [[{ name: 'a' }, { name: 1 }], 'users[1].name must be a string'],
     [[{ nmae: 'a' }], 'users[0].nmae is not a known field'],
     [[{ name: 'a', age: -1 }], 'users[0].age must be an integer from 0 to 150'],

@@ -8,7 +8,7 @@ type Path = readonly (string | number)[];
 
 /** The reason why a request does not fit its schema. */
 export interface Problem {
-  /** `missing` also covers null, and `type` is a value of another JSON type. */
+  /** `missing` also covers a body that is null, and `type` is a value of another JSON type. */
   readonly kind: 'missing' | 'unknown' | 'type' | 'value';
   /** The keys and indexes that lead to the field. It is empty for the body itself. */
   readonly path: Path;
@@ -35,16 +35,16 @@ const TYPES: Readonly<Record<string, string>> = {
   custom: 'an object',
 };
 
-function kindOf({ type, expected, input, message }: v.BaseIssue<unknown>): Problem['kind'] {
+function kindOf({ type, expected, input, message }: v.BaseIssue<unknown>, path: Path): Problem['kind'] {
   if (expected === 'never') return 'unknown';
-  if (input == null) return 'missing';
+  if (input === undefined || (input === null && path.length === 0)) return 'missing';
   return message === `must be ${TYPES[type]}` ? 'type' : 'value';
 }
 
 /** Returns the reason for a schema without a message. It never quotes the value, which may be long or secret. */
 function reasonOf({ type, expected, input }: v.BaseIssue<unknown>): string {
   if (expected === 'never') return 'is not a known field';
-  if (input == null) return 'is missing';
+  if (input === undefined) return 'is missing';
   if (type === 'integer') return 'must be an integer';
   if (type === 'non_empty') return 'must not be empty';
   if (type.endsWith('length')) return `must have a length of ${expected}`;
@@ -61,7 +61,7 @@ export function check<Value>(schema: Schema<Value>, value: unknown, refuse = bad
   const path = [...at, ...(issue.path ?? []).map(({ key }) => key as string | number)];
   const field = path.map((key, i) => (typeof key === 'number' ? `[${key}]` : i === 0 ? key : `.${key}`)).join('');
   const reason = issue.message;
-  throw refuse({ kind: kindOf(issue), path, reason, message: `${field || 'The request body'} ${reason}` });
+  throw refuse({ kind: kindOf(issue, path), path, reason, message: `${field || 'The request body'} ${reason}` });
 }
 
 /** Checks the declared parameters and ignores all others. A list gets all values of its parameter, and any other schema the first. Errors: as for `check`. */

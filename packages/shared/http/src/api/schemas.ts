@@ -15,8 +15,12 @@ export type Shape<Of extends v.GenericSchema> = Frozen<v.InferOutput<Of>>;
 
 type Fields<Entries extends v.ObjectEntries> = v.InferOutput<v.ObjectSchema<Entries, undefined>>;
 
+/** Not in TypeScript's library yet. */
+const { isRawJSON } = JSON as unknown as { readonly isRawJSON: (value: unknown) => boolean };
+
+/** Returns whether a value is an object of JSON. The result of `JSON.rawJSON`, in which a parser keeps the digits of a long number, is none. */
 export function isObject(value: unknown): value is Readonly<Record<string, unknown>> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
+  return typeof value === 'object' && value !== null && !Array.isArray(value) && !isRawJSON(value);
 }
 
 /** Returns a schema that checks as `schema` does, and that OpenAPI describes as `description`. */
