@@ -14,10 +14,11 @@ import type { IncomingHttpHeaders } from 'node:http';
 import { type Clock, mapSliced } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import { HttpError } from '@skarab/http';
-import { ANY_OBJECT, check } from '@skarab/http/api';
+import { ANY_OBJECT, check, maybe } from '@skarab/http/api';
 import * as v from 'valibot';
 import { jsonIn, recordJsonIn } from '../requests/json-body.ts';
 import { refuseV1 } from '../requests/kafka-route.ts';
+import { scalarText } from '../requests/scalar-text.ts';
 import { type DecodedFields, isJson, keyTextOf, onOneLine } from './record-json.ts';
 import type { RecordToWrite } from './record-to-write.ts';
 
@@ -26,6 +27,8 @@ const BATCH_TYPE = 'application/cloudevents-batch+json';
 const REQUIRED = ['specversion', 'id', 'source', 'type'];
 const JSON_TYPE = /^[^;]*[/+]json\s*(;|$)/i;
 const LIST = v.pipe(v.array(v.unknown()), v.nonEmpty('must be a list of CloudEvents'));
+/** In the JSON format, an attribute that is null counts as absent. */
+const KEY = maybe(v.string());
 const HTTP_PREFIX = 'ce-';
 const KAFKA_PREFIX = 'ce_';
 
@@ -47,8 +50,7 @@ export async function cloudEventsIn(
 function structured(event: unknown, value: string | Uint8Array): RecordToWrite {
   const attributes = check(ANY_OBJECT, event, refuseV1, ['a CloudEvent']);
   checkAttributes(attributes);
-  const { partitionkey } = attributes;
-  const key = partitionkey === undefined ? undefined : String(partitionkey);
+  const key = check(KEY, scalarText(attributes['partitionkey']), refuseV1, ['partitionkey']);
   return { key, value, headers: { 'content-type': `${EVENT_TYPE}; charset=UTF-8` } };
 }
 

@@ -1,18 +1,15 @@
 /** The values in requests to the REST Proxy. As in Confluent's proxy, a string is accepted for a number or a boolean, and the other way round. */
-import { integer, orDigits, type Schema } from '@skarab/http/api';
+import { describedAs, integer, orDigits, type Schema } from '@skarab/http/api';
 import * as v from 'valibot';
 import { RestError } from '../requests/rest-error.ts';
+import { scalarText } from '../requests/scalar-text.ts';
 
 const MAX_INT32 = 2 ** 31 - 1;
 
-/** Like `TEXT`, for fields in which numbers and booleans are common, so that the description names them. */
-export const SCALAR = v.pipe(v.union([v.string(), v.number(), v.boolean()], 'must be a string'), v.transform(String));
+export const TEXT: Schema<string> = v.pipe(v.unknown(), v.transform(scalarText), v.string());
 
-export const TEXT: Schema<string> = v.pipe(
-  v.unknown(),
-  v.transform((value) => (typeof value === 'number' || typeof value === 'boolean' ? String(value) : value)),
-  v.string(),
-);
+/** Like `TEXT`, for fields in which numbers and booleans are common, so that the description names them. */
+export const SCALAR = describedAs(v.union([v.string(), v.number(), v.boolean()]), TEXT);
 
 export const FLAG: Schema<boolean> = v.pipe(
   v.unknown(),
