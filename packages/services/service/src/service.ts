@@ -118,6 +118,8 @@ export class Service implements AsyncDisposable {
     createLogic: (context: ServiceContext) => ServiceLogic,
   ) {
     checkNames([...COMMON_OPTIONS, ...ownOptions], options);
+    if (options.kafka == null)
+      throw new ConfigError('kafka', null, '', 'The option kafka is missing; pass new Kafka({ bootstrapServers })');
     const { host = '127.0.0.1', port = kind.defaultPort, keepsProcessAlive, tracing } = options;
     const { clock = systemClock, random = systemRandom, logger = silentLogger } = options;
     const { promise, reject } = Promise.withResolvers<never>();
@@ -130,7 +132,8 @@ export class Service implements AsyncDisposable {
     this.#scheme = options.http?.certificates === undefined ? 'http' : 'https';
     const metrics = new MetricsRegistry();
     const health = healthRoutes(metrics, () => this.#reasonNotReady(), clock);
-    const advertisedHost = options.advertisedHost ?? (WILDCARD.test(host) ? hostname() : host);
+    const advertisedHost =
+      options.advertisedHost?.replace(/^\[(.*)\]$/, '$1') || (WILDCARD.test(host) ? hostname() : host);
     this.#logic = createLogic({
       clock,
       random,

@@ -21,7 +21,7 @@ const kafka = new Kafka({ bootstrapServers: 'localhost:1' });
 
 class Greeter extends Service {
   static async start(options: GreeterOptions): Promise<Greeter> {
-    return new Greeter(definition, options, ['greeting', 'logic'], ({ metrics, fail }) => {
+    return new Greeter(definition, options, ['greeting', 'logic'], ({ metrics, fail, address }) => {
       const greetings = metrics.counter('greetings_total', 'Greetings');
       const greet = () => {
         greetings.add();
@@ -33,6 +33,7 @@ class Greeter extends Service {
       };
       const routes = [
         { method: 'GET', path: '/', handle: greet },
+        { method: 'GET', path: '/host', handle: () => text(200, address().host) },
         { method: 'GET', path: '/break', handle: breakDown },
       ];
       return { api: { routes }, reasonNotReady: () => undefined, close: async () => {}, ...options.logic };
@@ -138,4 +139,19 @@ test('a hanging request delays the stop for five seconds of the given clock', as
   assert.equal(timers, 1);
   clock.advance(5000);
   await Promise.all([closed, probe]);
+});
+
+test('an empty advertised host counts as none, and brackets around an IPv6 address are dropped', async () => {
+  for (const [advertisedHost, expected] of [
+    ['', '127.0.0.1'],
+    ['[::1]', '::1'],
+  ]) {
+    await using service = await Greeter.start({ kafka, advertisedHost });
+    assert.equal(await get(service, '/host'), `200 ${expected}`);
+  }
+});
+
+test('does not start without a Kafka cluster', async () => {
+  const started = Greeter.start({} as GreeterOptions).then((service) => service.close());
+  await assert.rejects(started, { code: 'CONFIG', message: /option kafka/ });
 });

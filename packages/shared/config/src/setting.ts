@@ -18,6 +18,8 @@ export interface Setting<T> {
   readonly fallback: T;
   /** Describes the valid values, for documentation and error messages. */
   readonly values: string;
+  /** Replaces `values` in error messages, if `values` leaves out a limit that rarely matters. */
+  readonly exactValues?: string;
   /** Returns whether a value is valid. */
   readonly accepts: (value: unknown) => boolean;
   /** Converts a value from a property file. The result may be invalid. */
@@ -50,7 +52,8 @@ export function integer<Fallback extends number | undefined>(
 ): Setting<number | Extract<Fallback, undefined>> {
   const values = max === MAX_INT ? `an integer of at least ${min}` : `an integer from ${min} to ${max}`;
   const accepts = (value: unknown): boolean => Number.isInteger(value) && Number(value) >= min && Number(value) <= max;
-  return { kafkaName, fallback: fallback as number, values, accepts, parse: numberOf };
+  const exactValues = max === MAX_INT ? `${values} and at most ${max}` : values;
+  return { kafkaName, fallback: fallback as number, values, exactValues, accepts, parse: numberOf };
 }
 
 export function flag(kafkaName: string, fallback: boolean): Setting<boolean> {
@@ -135,8 +138,12 @@ export function readSetting<T>(setting: Setting<T>, given: string): T {
   return value as T;
 }
 
-function invalidValue({ isSecret, values }: Setting<unknown>, name: string, value: unknown): ConfigError {
-  return new ConfigError(name, isSecret ? '[hidden]' : String(value), `must be ${values}`);
+function invalidValue(
+  { isSecret, values, exactValues = values }: Setting<unknown>,
+  name: string,
+  value: unknown,
+): ConfigError {
+  return new ConfigError(name, isSecret ? '[hidden]' : String(value), `must be ${exactValues}`);
 }
 
 function numberOf(value: string): unknown {

@@ -4,9 +4,11 @@ import { createServer } from 'node:https';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { silentLogger, systemClock } from '@skarab/base';
+import { Kafka } from '@skarab/client';
 import { CertificateAuthority } from '@skarab/network/testing';
 import { SchemaRegistry } from '@skarab/serde';
 import { parseGatewayProperties } from './gateway-properties.ts';
+import { GatewayServer } from './gateway-server.ts';
 
 const environment = { env: {}, clock: systemClock, logger: silentLogger };
 
@@ -61,8 +63,14 @@ test('refuses values that it cannot honour', () => {
     ['consumer.instance.timeout.ms', ''],
     ['consumer.instance.timeout.ms', '-5'],
     ['confluent.rest.auth.propagate.method', 'SSL'],
+    ['webhooks.file', 'no-such-file.json'],
   ] as const)
     assert.throws(() => parseGatewayProperties(new Map([[name, value]]), environment), { code: 'CONFIG' });
+});
+
+test('names the upper limit of an integer that is too large', () => {
+  const properties = new Map([['consumer.instance.timeout.ms', '9999999999']]);
+  assert.throws(() => parseGatewayProperties(properties, environment), /at most 2147483647/);
 });
 
 test('reaches a schema registry that has a private issuer and requires certificates', async (t) => {
@@ -82,4 +90,14 @@ test('reaches a schema registry that has a private issuer and requires certifica
   };
   const { options } = parseGatewayProperties(new Map(Object.entries(properties)), environment);
   assert.deepEqual(await new SchemaRegistry(options.schemaRegistry!).call('GET', '/subjects'), ['orders-value']);
+});
+
+test('puts an advertised IPv6 address in brackets in its URLs', async () => {
+  const { consumers, options } = parseGatewayProperties(new Map([['host.name', '::1']]), environment);
+  await using gateway = await GatewayServer.start({ ...options, port: 0, kafka: Kafka.fromProperties(consumers) });
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: '{"name":"one"}' };
+  assert.deepEqual(await (await fetch(`${gateway.url}/consumers/readers`, request)).json(), {
+    instance_id: 'one',
+    base_uri: `http://[::1]:${new URL(gateway.url).port}/consumers/readers/instances/one`,
+  });
 });

@@ -70,7 +70,7 @@ export function parseGatewayProperties(
       tokenMechanism,
       ...loginsOf(settings, consumers.get('sasl.mechanism')),
       ...(webhooksFile !== undefined && {
-        webhooks: parseWebhooks(readFileSync(webhooksFile, 'utf8'), environment.env),
+        webhooks: parseWebhooks(webhooksText(webhooksFile), environment.env),
       }),
     },
   };
@@ -86,6 +86,14 @@ export const serviceCode: ServiceCode<GatewayOptions> = {
   },
   start: (options) => GatewayServer.start(options),
 };
+
+function webhooksText(path: string): string {
+  try {
+    return readFileSync(path, 'utf8');
+  } catch (error) {
+    throw new ConfigError(gatewaySettings.webhooksFile.kafkaName, path, `cannot be read: ${(error as Error).message}`);
+  }
+}
 
 /** Returns the properties for one kind of Kafka client. Those with its own prefix override those with the prefix `client.`. */
 function clientProperties(kind: string, bootstrapServers: string, properties: Properties): Properties {

@@ -110,7 +110,8 @@ function gatewayLogic(options: GatewayOptions, service: ServiceContext): Service
     topicSchemas: schemas && new TopicSchemas(schemas, clock),
     baseUrl: ({ headers }) => {
       const { scheme, host, port } = service.address();
-      const authority = options.advertisedHost ? `${host}:${port}` : (headers.host ?? headers[':authority']);
+      const own = `${host.includes(':') ? `[${host}]` : host}:${port}`;
+      const authority = options.advertisedHost ? own : (headers.host ?? headers[':authority']);
       return options.advertisedUrl ?? (authority === undefined ? service.url() : `${scheme}://${authority}`);
     },
   };
