@@ -4,8 +4,8 @@
  * A member owns a partition from its assignment until it has revoked the partition or was killed. If it reports the partition as lost, its
  * ownership ended with its last use, because it could not know earlier that it had been removed from the group. Two cases are exempt from the
  * checks:
- * - After a stall, the Java consumer first continues with its old partitions before it learns that it was removed. Its deliveries and new
- *   assignments count only once it uses these.
+ * - After a stall, the Java consumer first continues with its old partitions before it learns that it was removed. It may even take up an
+ *   assignment from before the stall, and deliver its records while it reports the new generation. Such an assignment counts from its first commit.
  * - A doomed member, whose group.instance.id was taken over by another one, may continue until it is fenced.
  */
 import { type GroupEvent, offsetsOf } from './group-events.ts';
@@ -15,7 +15,7 @@ interface Ownership {
   readonly member: string;
   readonly partition: number;
   fromMs: number;
-  /** True if the assignment arrived just after a stall and has not been used: it may be outdated. */
+  /** True if the assignment arrived just after a stall and has no commit yet: it may be outdated. */
   isDoubtful: boolean;
   /** Infinity while it lasts. */
   untilMs: number;
@@ -209,7 +209,8 @@ export class GroupHistory {
   #deliver({ member, atMs, words }: GroupEvent): void {
     const [partition, first, next] = words.map(Number) as [number, number, number];
     const end = this.#deliveredEnds.get(partition) ?? 0;
-    this.#use(member, partition, atMs, `records from ${first}`);
+    if (this.#owned.get(keyOf(member, partition))?.isDoubtful !== true)
+      this.#use(member, partition, atMs, `records from ${first}`);
     if (first > end)
       this.#violate(atMs, `${member} received ${partition}-${first}, but ${partition}-${end} was never delivered`);
     this.#deliveredEnds.set(partition, Math.max(end, next));
