@@ -11,8 +11,8 @@ const marked = (name: string, mark: string): string =>
 function render(source: string, walk = 'produce'): string {
   const root = mkdtempSync(join(tmpdir(), 'walks-'));
   try {
-    mkdirSync(join(root, 'packages/a/src'), { recursive: true });
-    writeFileSync(join(root, 'packages/a/src/a.ts'), source);
+    mkdirSync(join(root, 'packages/shared/a/src'), { recursive: true });
+    writeFileSync(join(root, 'packages/shared/a/src/a.ts'), source);
     return renderWalks(root, `Before.\n<!-- walk ${walk} -->\nold\n<!-- end walk -->\nAfter.`);
   } finally {
     rmSync(root, { recursive: true });
@@ -25,8 +25,8 @@ test('renders the steps of a walk in the order of their numbers', () => {
     [
       'Before.\n<!-- walk produce -->',
       '| Step | Where | What |\n|---|---|---|',
-      '| 1 | `first` in packages/a/src/a.ts | decodes |',
-      '| 2 | `second` in packages/a/src/a.ts | appends |',
+      '| 1 | `first` in packages/shared/a/src/a.ts | decodes |',
+      '| 2 | `second` in packages/shared/a/src/a.ts | appends |',
       '<!-- end walk -->\nAfter.',
     ].join('\n'),
   );
