@@ -210,7 +210,11 @@ export class GroupChurn {
     for (const member of this.#roster.everyone.filter((one) => one.home === home && !this.#roster.hasEnded(one))) {
       const { group, name } = member;
       if (this.#roster.remove(member)) this.#count(group, 1);
-      this.#onEvent({ what: 'killed', group, member: name, atMs: Date.now(), words: [] });
+      const event = { group, member: name, atMs: Date.now(), words: [] };
+      // The group may have removed a stalled member, which has had no time to learn of that.
+      const isStalled = event.atMs < member.stallsUntilMs + this.#options.sessionTimeoutMs;
+      if (isStalled) this.#onEvent({ ...event, what: 'awoke' });
+      this.#onEvent({ ...event, what: 'killed' });
     }
     this.#homes.push(await this.#startMembers());
   }

@@ -85,6 +85,10 @@ test('a removed member may receive an outdated assignment after a stall', () => 
   assert.deepEqual(historyOf([...lines, '252 lost a 0', '253 generation a 4', '254 left a']).violations, []);
 });
 
+test('the ownership of a member that is killed after a stall ends with its last use', () => {
+  assert.deepEqual(violationsOf([...valid, '200 assigned b 1', '300 awoke a', '300 killed a']), []);
+});
+
 test('the ownership of a fenced member ends when another one takes over its instance ID', () => {
   const lines = [...valid, '200 doomed a', '210 assigned c 1', '211 delivered a 1 5 7', '212 delivered c 1 5 6'];
   const history = historyOf([...lines, '220 fenced a FencedInstanceIdException']);
