@@ -4,21 +4,23 @@
  * Source: ConfigDef.
  */
 import { ConfigError } from '@skarab/base';
-import type { ConfigKey } from './config-key.ts';
+import type { ConfigKey, ValueRule } from './config-key.ts';
 import { type ConfigValue, defaultValue, parseType } from './config-value.ts';
 import { ensureValid } from './validator.ts';
+
+export type { ConfigType, Validator } from './config-key.ts';
 
 /**
  * Parses and validates one value, like ConfigDef.
  *
  * Errors: `ConfigError` with Kafka's message.
  */
-export function parseConfigValue(key: ConfigKey, text: string): ConfigValue {
+export function parseConfigValue(key: ValueRule, text: string): ConfigValue {
   return checkedValue(key, parseType(key.name, key.type, text));
 }
 
 /** Validates a parsed value, such as a broker's default for a topic. Errors: `ConfigError`. */
-function checkedValue(key: ConfigKey, parsed: ConfigValue): ConfigValue {
+function checkedValue(key: ValueRule, parsed: ConfigValue): ConfigValue {
   // In lists, duplicates are removed instead of rejected.
   const value = key.validator?.kind === 'list' && Array.isArray(parsed) ? [...new Set(parsed)] : parsed;
   ensureValid(key, value);

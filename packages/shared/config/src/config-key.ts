@@ -55,3 +55,6 @@ export interface ConfigKey {
    */
   readonly synonyms: readonly ConfigSynonym[];
 }
+
+/** The part of a definition that says how a value is parsed and validated. */
+export type ValueRule = Pick<ConfigKey, 'name' | 'type' | 'validator'>;

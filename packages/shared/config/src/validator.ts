@@ -4,7 +4,7 @@
  * Source: the validators of ConfigDef and of individual configurations.
  */
 import { ConfigError } from '@skarab/base';
-import type { ConfigKey, Validator } from './config-key.ts';
+import type { Validator, ValueRule } from './config-key.ts';
 import { type ConfigValue, printValue } from './config-value.ts';
 import { parseQuorumBootstrapServers, parseQuorumVoters } from './quorum-endpoints.ts';
 import { parseShareAutoOffsetReset } from './share-auto-offset-reset.ts';
@@ -13,7 +13,7 @@ import { parseThrottledReplicas } from './throttled-replicas.ts';
 type ListRule = Extract<Validator, { kind: 'list' }>;
 
 /** Errors: `ConfigError` if the value is invalid. */
-export function ensureValid(key: ConfigKey, value: ConfigValue): void {
+export function ensureValid(key: ValueRule, value: ConfigValue): void {
   const validator = key.validator;
   if (validator === null) return;
   if (validator.kind === 'list') {
