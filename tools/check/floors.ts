@@ -24,6 +24,7 @@ export const floors: Readonly<Record<string, Place>> = {
   'shared/storage': { floor: 1 },
   'shared/schemas': { floor: 1, pure: true, nodeModules: ['node:module'] },
   'shared/security': { floor: 2 },
+  'shared/object-store': { floor: 2 },
   'shared/network': { floor: 3 },
   'shared/connections': { floor: 3 },
   'shared/http': { floor: 3 },
@@ -39,15 +40,23 @@ export const floors: Readonly<Record<string, Place>> = {
   'clients/serde': { floor: 5 },
 
   'services/service': { floor: 6 },
+  'services/connector': { floor: 6 },
   'services/schema-registry': { floor: 7 },
   'services/gateway': { floor: 7 },
+  'services/connect-plugins': { floor: 7 },
+  'services/connect-http': { floor: 8 },
+  'services/connect-mirror': { floor: 8 },
+  'services/connect-postgres': { floor: 8 },
+  'services/connect-s3': { floor: 8 },
+  'services/connect': { floor: 9 },
+  'services/replicator': { floor: 10 },
 
-  'programs/command-line': { floor: 8 },
-  'programs/testing': { floor: 8 },
-  'programs/kafka-tools': { floor: 9 },
-  'programs/cli': { floor: 10 },
-  'programs/bench': { floor: 10 },
-  'programs/sim': { floor: 10 },
+  'programs/command-line': { floor: 11 },
+  'programs/testing': { floor: 11 },
+  'programs/kafka-tools': { floor: 12 },
+  'programs/cli': { floor: 13 },
+  'programs/bench': { floor: 13 },
+  'programs/sim': { floor: 13 },
 };
 
 /** Returns why the package in the directory `from` must not import the one in `to`, or undefined if it may. */

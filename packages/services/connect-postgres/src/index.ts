@@ -1,0 +1,3 @@
+import type { Plugin } from '@skarab/connector';
+
+export const plugins: readonly Plugin[] = [];

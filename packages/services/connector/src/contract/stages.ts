@@ -1,0 +1,84 @@
+/** The contracts of the stages between a connector and Kafka: transforms, their predicates, and converters. */
+import type { ConnectRecord, Data } from '../data/record.ts';
+import type { PluginSettings } from '../settings/setting.ts';
+import type { PluginContext, PluginIdentity } from './plugin.ts';
+import type { SinkConnector } from './sink.ts';
+import type { SourceConnector } from './source.ts';
+
+/** Returns the record, a changed copy such as `{ ...record, topic }`, or null to drop it. Errors: `DataError`. */
+export type Transform = (record: ConnectRecord) => ConnectRecord | null;
+
+/** A single message transform. Create it with `defineTransform`. */
+export interface TransformPlugin<Table extends PluginSettings = PluginSettings> extends PluginIdentity<Table> {
+  /** Tells this plugin from other kinds. */
+  readonly kind: 'transformation';
+  /** Creates the transform for one task. Validation calls it too, so it must not open anything. Errors: `ConfigError`. */
+  create(context: PluginContext<Table>): Transform;
+}
+
+/** Decides whether a transform applies to a record. Create it with `definePredicate`. */
+export interface PredicatePlugin<Table extends PluginSettings = PluginSettings> extends PluginIdentity<Table> {
+  /** Tells this plugin from other kinds. */
+  readonly kind: 'predicate';
+  /** Creates the predicate for one task. Errors: `ConfigError`. */
+  create(context: PluginContext<Table>): (record: ConnectRecord) => boolean;
+}
+
+/** The bytes of a key, a value or a header. A string is written as UTF-8. */
+export type Encoded = string | Uint8Array | null;
+
+/** Converts the keys or the values of one task. Its methods return a promise only if they must wait, such as for a registry. Errors: `DataError`, `RetriableError`. */
+export interface Converter {
+  /** Converts a value to bytes. */
+  encode(topic: string, data: Data): Encoded | Promise<Encoded>;
+  /** Converts bytes to a value. It returns the same schema object for equal schemas. `header` returns the last value of one of the record's headers. */
+  decode(
+    topic: string,
+    bytes: Uint8Array | null,
+    header: (name: string) => Uint8Array | null | undefined,
+  ): Data | Promise<Data>;
+  /** Releases everything. */
+  close?(): void | Promise<void>;
+}
+
+/** Converts the values of headers. Errors: `DataError`. */
+export interface HeaderConverter {
+  /** Converts a value to bytes. */
+  encode(topic: string, data: Data): Encoded;
+  /** Converts bytes to a value. */
+  decode(topic: string, bytes: Uint8Array | null): Data;
+}
+
+/** A converter for keys and values, for headers, or for both. Create it with `defineConverter`. */
+export interface ConverterPlugin<Table extends PluginSettings = PluginSettings> extends PluginIdentity<Table> {
+  /** Tells this plugin from other kinds. */
+  readonly kind: 'converter';
+  /** Creates the converter for `key.converter` or `value.converter`. It must not connect yet. Errors: `ConfigError`. */
+  create?(context: PluginContext<Table>, isKey: boolean): Converter;
+  /** Creates the converter for `header.converter`. Errors: `ConfigError`. */
+  createForHeaders?(context: PluginContext<Table>): HeaderConverter;
+}
+
+/** Anything that a package can offer in its export `plugins`. */
+export type Plugin = SourceConnector | SinkConnector | TransformPlugin | PredicatePlugin | ConverterPlugin;
+
+/** Defines a single message transform. */
+export function defineTransform<Table extends PluginSettings>(
+  transform: Omit<TransformPlugin<Table>, 'kind'>,
+): TransformPlugin<Table> {
+  return { kind: 'transformation', ...transform };
+}
+
+/** Defines a predicate. */
+export function definePredicate<Table extends PluginSettings>(
+  predicate: Omit<PredicatePlugin<Table>, 'kind'>,
+): PredicatePlugin<Table> {
+  return { kind: 'predicate', ...predicate };
+}
+
+/** Defines a converter. */
+export function defineConverter<Table extends PluginSettings>(
+  converter: Omit<ConverterPlugin<Table>, 'kind'>,
+): ConverterPlugin<Table> {
+  return { kind: 'converter', ...converter };
+}

@@ -1,0 +1,78 @@
+export { type Clock, ConfigError, type Logger, type Random, sleep } from '@skarab/base';
+export { DataError, PermanentError, RetriableError } from './contract/errors.ts';
+export type {
+  Connector,
+  ConnectorContext,
+  PluginContext,
+  PluginIdentity,
+  PluginMetrics,
+  Problem,
+  Sample,
+} from './contract/plugin.ts';
+export {
+  defineSink,
+  type SinkConnector,
+  type SinkOffsetChange,
+  type SinkTask,
+  type SinkTaskContext,
+} from './contract/sink.ts';
+export {
+  defineSource,
+  type SourceConnector,
+  type SourceItem,
+  type SourceOffsetChange,
+  type SourceTask,
+  type SourceTaskContext,
+  type TransactionEnd,
+} from './contract/source.ts';
+export {
+  type Converter,
+  type ConverterPlugin,
+  defineConverter,
+  definePredicate,
+  defineTransform,
+  type Encoded,
+  type HeaderConverter,
+  type Plugin,
+  type PredicatePlugin,
+  type Transform,
+  type TransformPlugin,
+} from './contract/stages.ts';
+export { Decimal } from './data/decimal.ts';
+export { parseJson, stringifyJson } from './data/json.ts';
+export type {
+  ConnectRecord,
+  Data,
+  Header,
+  PartitionOffset,
+  SinkRecord,
+  SourceKey,
+  SourcePosition,
+  SourceRecord,
+  TopicPartition,
+} from './data/record.ts';
+export {
+  type ArraySchema,
+  type Field,
+  LogicalType,
+  type MapSchema,
+  type PrimitiveSchema,
+  type PrimitiveType,
+  perSchema,
+  type Schema,
+  type SchemaDetails,
+  type StructSchema,
+  schemaOf,
+} from './data/schema.ts';
+export { javaPattern, javaReplacement, javaSearchPattern } from './settings/java-pattern.ts';
+export {
+  type PluginSetting,
+  type PluginSettings,
+  type Properties,
+  type Range,
+  readSettings,
+  type SettingOptions,
+  type SettingsOf,
+  setting,
+  withoutPrefix,
+} from './settings/setting.ts';

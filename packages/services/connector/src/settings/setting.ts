@@ -1,0 +1,160 @@
+/** The settings of plugins, which document and validate themselves. Types, rules and error messages are those of Kafka's ConfigDef. */
+import { ConfigError } from '@skarab/base';
+import { type ConfigType, parseConfigValue, type Validator } from '@skarab/config/config-def';
+import { javaPattern } from './java-pattern.ts';
+
+/** A configuration: texts by the names of settings. */
+export type Properties = Readonly<Record<string, string>>;
+
+/** What may be said about a setting of any type. */
+export interface SettingOptions<Value> {
+  /** The default as a configuration would write it, or null for a setting that may be missing. Without a default, the setting is required. */
+  readonly default?: string | number | boolean | null;
+  /** How prominently a form shows the setting. Default: HIGH if it is required, otherwise MEDIUM. */
+  readonly importance?: 'HIGH' | 'MEDIUM' | 'LOW';
+  /** The heading under which a form or a page shows the setting. */
+  readonly group?: string;
+  /** Returns why a value is invalid, or undefined if it is valid. */
+  readonly check?: (value: Value) => string | undefined;
+}
+
+/** The limits of a number. */
+export interface Range {
+  /** The lowest valid value. */
+  readonly min?: number;
+  /** The highest valid value. */
+  readonly max?: number;
+}
+
+/** The declaration of a setting whose parsed value has the type `Value`. */
+export interface PluginSetting<Value = unknown> {
+  /** The type that the REST API shows. The value of a PASSWORD is never shown. */
+  readonly type: ConfigType;
+  /** Says what the setting does, in whole sentences. */
+  readonly documentation: string;
+  /** The default as text. It is null if the setting may be missing, and undefined if it is required. */
+  readonly defaultText: string | null | undefined;
+  /** How prominently a form shows the setting. */
+  readonly importance: 'HIGH' | 'MEDIUM' | 'LOW';
+  /** The heading under which a form or a page shows the setting. */
+  readonly group: string | undefined;
+  /** All valid values, if there are only a few. */
+  readonly choices: readonly string[] | undefined;
+  /** Parses and checks the text of the setting called `name`, or its default if the text is undefined. Errors: `ConfigError`. */
+  read(name: string, text: string | undefined): Value;
+}
+
+/** Settings by their names in configurations. */
+export type PluginSettings = Readonly<Record<string, PluginSetting>>;
+
+/** The parsed values of a table of settings. */
+export type SettingsOf<Table extends PluginSettings> = {
+  readonly [Name in keyof Table]: Table[Name] extends PluginSetting<infer Value> ? Value : never;
+};
+
+/** A setting is null only if its default is. */
+type Declared<Value, Default> = PluginSetting<Default extends null ? Value | null : Value>;
+type DefaultText = string | number | boolean | null | undefined;
+type Options<Value, Default> = SettingOptions<Value> & { readonly default?: Default };
+
+function declare<Value, Default extends DefaultText>(
+  type: ConfigType,
+  documentation: string,
+  options: Options<Value, Default> = {},
+  validator: Validator | null = null,
+  convert: (parsed: never, name: string) => Value = (parsed) => parsed,
+): Declared<Value, Default> {
+  const defaultText = options.default == null ? options.default : String(options.default);
+  const { importance = defaultText === undefined ? 'HIGH' : 'MEDIUM', group, check } = options;
+  const read = (name: string, given: string | undefined): Value | null => {
+    const text = given ?? defaultText;
+    if (text === null) return null;
+    if (text === undefined)
+      throw new ConfigError(name, null, '', `Missing required configuration "${name}" which has no default value.`);
+    const value = convert(parseConfigValue({ name, type, validator }, text) as never, name);
+    const reason = check?.(value);
+    if (reason !== undefined) throw new ConfigError(name, type === 'PASSWORD' ? '[hidden]' : text, reason);
+    return value;
+  };
+  return { type, documentation, defaultText, importance, group, choices: undefined, read } as Declared<Value, Default>;
+}
+
+const plain =
+  <Value>(type: ConfigType) =>
+  <const Default extends DefaultText = undefined>(documentation: string, options?: Options<Value, Default>) =>
+    declare<Value, Default>(type, documentation, options);
+
+const numeric =
+  (type: ConfigType) =>
+  <const Default extends DefaultText = undefined>(
+    documentation: string,
+    options?: Options<number, Default> & Range,
+  ) => {
+    const [min, max] = [options?.min?.toString() ?? null, options?.max?.toString() ?? null];
+    return declare<number, Default>(type, documentation, options, { kind: 'range', min, max, text: '' }, Number);
+  };
+
+function patternOf(text: string, name: string): RegExp {
+  try {
+    return javaPattern(text);
+  } catch (error) {
+    throw new ConfigError(name, text, `Invalid regex: ${(error as Error).message}`);
+  }
+}
+
+/**
+ * Declares settings. The first argument is always the documentation.
+ *
+ * @example
+ * const settings = {
+ *   url: setting.string('The address of the service.'),
+ *   'batch.size': setting.int('The most records in one request.', { default: 100, min: 1 }),
+ *   token: setting.password('The bearer token.', { default: null }),
+ * };
+ */
+export const setting = {
+  /** A text, without the spaces around it. */
+  string: plain<string>('STRING'),
+  /** A text that no error and no validation shows. */
+  password: plain<string>('PASSWORD'),
+  /** `true` or `false`, in any case. */
+  boolean: plain<boolean>('BOOLEAN'),
+  /** Texts that are separated by commas. */
+  list: plain<readonly string[]>('LIST'),
+  /** An integer of 16 bits. */
+  short: numeric('SHORT'),
+  /** An integer of 32 bits. */
+  int: numeric('INT'),
+  /** An integer of 64 bits, such as a duration or a size. It is a number, and so it is exact up to 2^53. */
+  long: numeric('LONG'),
+  /** Any number. */
+  double: numeric('DOUBLE'),
+  /** One of `choices`. A configuration may write it in any case. */
+  choice<const Choice extends string, const Default extends Choice | null | undefined = undefined>(
+    documentation: string,
+    choices: readonly Choice[],
+    options?: Options<Choice, Default>,
+  ): Declared<Choice, Default> {
+    const choose = (text: string, name: string): Choice => {
+      const found = choices.find((choice) => choice.toLowerCase() === text.toLowerCase());
+      if (found === undefined) throw new ConfigError(name, text, `String must be one of: ${choices.join(', ')}`);
+      return found;
+    };
+    return { ...declare<Choice, Default>('STRING', documentation, options, null, choose), choices };
+  },
+  /** A regular expression in Java's syntax, which must match a whole text. */
+  pattern: <const Default extends DefaultText = undefined>(documentation: string, options?: Options<RegExp, Default>) =>
+    declare<RegExp, Default>('STRING', documentation, options, null, patternOf),
+};
+
+/** Returns the values of all settings of a table. Other properties are ignored. Errors: `ConfigError` for the first setting that is invalid or missing. */
+export function readSettings<Table extends PluginSettings>(table: Table, properties: Properties): SettingsOf<Table> {
+  const values = Object.entries(table).map(([name, declared]) => [name, declared.read(name, properties[name])]);
+  return Object.fromEntries(values) as SettingsOf<Table>;
+}
+
+/** Returns the properties whose names begin with `prefix`, without it. */
+export function withoutPrefix(properties: Properties, prefix: string): Properties {
+  const found = Object.entries(properties).filter(([name]) => name.startsWith(prefix) && name !== prefix);
+  return Object.fromEntries(found.map(([name, value]) => [name.slice(prefix.length), value]));
+}

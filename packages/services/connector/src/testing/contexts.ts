@@ -1,0 +1,86 @@
+/** The contexts that a worker would give to plugins. */
+import {
+  type Clock,
+  ConfigError,
+  foregroundClock,
+  type Logger,
+  type Random,
+  silentLogger,
+  systemRandom,
+} from '@skarab/base';
+import { Kafka } from '@skarab/client';
+import type {
+  Connector,
+  ConnectorContext,
+  PluginContext,
+  PluginIdentity,
+  Problem,
+  Sample,
+} from '../contract/plugin.ts';
+import { type PluginSettings, type Properties, readSettings } from '../settings/setting.ts';
+
+/** The surroundings of a plugin in a test. */
+export interface KitOptions {
+  /** The time and timers. Default: the system's. */
+  readonly clock?: Clock;
+  /** The source of randomness. Default: the system's. */
+  readonly random?: Random;
+  /** Receives the plugin's log messages. Default: no logs. */
+  readonly logger?: Logger;
+}
+
+/** The functions that read the metrics of a plugin, by name. */
+export type MetricReaders = Map<string, () => number | Iterable<Sample>>;
+
+/**
+ * Returns the context for a transform, a predicate or a converter. Errors: `ConfigError`.
+ *
+ * @example
+ * const transform = upperCase.create(pluginContext(upperCase, { field: 'name' }));
+ */
+export function pluginContext<Table extends PluginSettings>(
+  plugin: PluginIdentity<Table>,
+  properties: Properties,
+  { clock = foregroundClock, logger = silentLogger }: KitOptions = {},
+): PluginContext<Table> {
+  return { settings: readSettings(plugin.settings, properties), properties, clock, logger };
+}
+
+export function connectorContext<Table extends PluginSettings>(
+  connector: Connector<Table>,
+  properties: Properties,
+  options: KitOptions,
+  signal: AbortSignal,
+  metrics: MetricReaders = new Map(),
+): ConnectorContext<Table> {
+  const add = (name: string, _: string, read: () => number | Iterable<Sample>): void => void metrics.set(name, read);
+  return {
+    ...pluginContext(connector, properties, options),
+    name: properties['name'] ?? 'test',
+    signal,
+    random: options.random ?? systemRandom,
+    metrics: { gauge: add, counter: add },
+    kafka: (clientProperties) => Kafka.fromProperties(clientProperties),
+  };
+}
+
+/** Validates a configuration as the REST API does, and returns its problems. */
+export async function validateConnector<Table extends PluginSettings>(
+  connector: Connector<Table>,
+  properties: Properties,
+  options: KitOptions = {},
+): Promise<readonly Problem[]> {
+  const problems = Object.entries(connector.settings).flatMap(([setting, declared]) => {
+    try {
+      declared.read(setting, properties[setting]);
+      return [];
+    } catch (error) {
+      if (error instanceof ConfigError) return [{ setting, message: error.message }];
+      throw error;
+    }
+  });
+  if (problems.length > 0) return problems;
+  return (
+    (await connector.validate?.(connectorContext(connector, properties, options, new AbortController().signal))) ?? []
+  );
+}

@@ -1,0 +1,108 @@
+/** Runs a sink task without a worker and without Kafka. */
+import type { SinkConnector, SinkTask } from '../contract/sink.ts';
+import type { ConnectRecord, PartitionOffset, SinkRecord, TopicPartition } from '../data/record.ts';
+import type { PluginSettings, Properties } from '../settings/setting.ts';
+import { connectorContext, type KitOptions, type MetricReaders } from './contexts.ts';
+
+/** A record for a sink under test. Its partition is 0 unless it says otherwise. */
+export interface TestRecord extends ConnectRecord {
+  /** Default: the offset after the last record of its partition, or 0. */
+  readonly offset?: number;
+}
+
+const keyOf = ({ topic, partition }: TopicPartition): string => `${topic} ${partition}`;
+
+/**
+ * A sink task under test.
+ *
+ * @example
+ * await using run = await SinkRun.start(printer, { prefix: '>' });
+ * await run.put([{ topic: 'orders', value: 'tea' }]);
+ * assert.deepEqual(await run.flush(), [{ topic: 'orders', partition: 0, offset: 1 }]);
+ */
+export class SinkRun implements AsyncDisposable {
+  /** The records that the task has rejected. Without `errors.tolerance=all`, a rejection throws instead. */
+  readonly rejected: { readonly record: SinkRecord; readonly error: unknown }[] = [];
+  /** The functions that read the task's metrics, by name. */
+  readonly metrics: MetricReaders = new Map();
+  /** Whether the task has requested a commit since the last `flush`. */
+  wantsCommit = false;
+  readonly #stop = new AbortController();
+  readonly #positions = new Map<string, PartitionOffset>();
+  #task!: SinkTask;
+  #closing: Promise<void> | undefined;
+
+  private constructor() {}
+
+  /** Starts a task with the configuration of a task. Errors: `ConfigError`, and those of the connector's `start`. */
+  static async start<Table extends PluginSettings>(
+    connector: SinkConnector<Table>,
+    properties: Properties,
+    options: KitOptions = {},
+  ): Promise<SinkRun> {
+    const run = new SinkRun();
+    run.#task = await connector.start({
+      ...connectorContext(connector, properties, options, run.#stop.signal, run.metrics),
+      taskId: 0,
+      reject: (record, error) => {
+        if (properties['errors.tolerance'] !== 'all') throw error;
+        run.rejected.push({ record, error });
+      },
+      requestCommit: () => {
+        run.wantsCommit = true;
+      },
+    });
+    return run;
+  }
+
+  /** Assigns partitions, and returns where the task wants to continue. `put` assigns the partitions that it needs. */
+  async assign(partitions: readonly TopicPartition[]): Promise<readonly PartitionOffset[]> {
+    const wanted = (await this.#task.onAssigned?.(partitions)) ?? [];
+    for (const { topic, partition } of partitions)
+      this.#positions.set(keyOf({ topic, partition }), { topic, partition, offset: 0 });
+    for (const position of wanted) this.#positions.set(keyOf(position), position);
+    return wanted;
+  }
+
+  /** Passes records to the task. Errors: those of the task. The next call then has the same offsets, like a retry. */
+  async put(records: readonly TestRecord[]): Promise<void> {
+    const after = new Map<string, PartitionOffset>();
+    const batch: SinkRecord[] = [];
+    for (const { offset: given, partition = 0, ...record } of records) {
+      const { topic } = record;
+      const key = keyOf({ topic, partition });
+      if (!this.#positions.has(key)) await this.assign([{ topic, partition }]);
+      const offset = given ?? (after.get(key) ?? this.#positions.get(key)!).offset;
+      after.set(key, { topic, partition, offset: offset + 1 });
+      batch.push({ ...record, partition, origin: { topic, partition, offset }, timestampType: 'CreateTime' });
+    }
+    await this.#task.put(batch);
+    for (const [key, position] of after) this.#positions.set(key, position);
+  }
+
+  /** Has the task flush, and returns the offsets that a worker would commit. */
+  async flush(isLast = false): Promise<readonly PartitionOffset[]> {
+    this.wantsCommit = false;
+    const offsets = [...this.#positions.values()];
+    return (await this.#task.flush?.(offsets, isLast)) ?? offsets;
+  }
+
+  /** Takes all partitions away, without a flush. */
+  async revoke(): Promise<void> {
+    const partitions = [...this.#positions.values()].map(({ topic, partition }) => ({ topic, partition }));
+    this.#positions.clear();
+    await this.#task.onRevoked?.(partitions);
+  }
+
+  /** Stops the task, without a flush. */
+  close(): Promise<void> {
+    this.#stop.abort();
+    this.#closing ??= Promise.resolve(this.#task.close?.());
+    return this.#closing;
+  }
+
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+}

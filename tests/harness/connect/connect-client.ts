@@ -1,0 +1,55 @@
+/** Calls the REST API of Kafka Connect, for tests of either implementation. */
+import assert from 'node:assert/strict';
+import { setTimeout as sleep } from 'node:timers/promises';
+
+export interface RestResponse {
+  readonly status: number;
+  /** The parsed JSON, or undefined if the response has no body. */
+  // biome-ignore lint/suspicious/noExplicitAny: tests compare responses of every shape.
+  readonly body: any;
+}
+
+export class ConnectClient {
+  readonly url: string;
+
+  constructor(url: string) {
+    this.url = url;
+  }
+
+  async request(method: string, path: string, body?: unknown): Promise<RestResponse> {
+    const response = await fetch(`${this.url}${path}`, {
+      method,
+      ...(body !== undefined && { headers: { 'content-type': 'application/json' }, body: JSON.stringify(body) }),
+    });
+    const text = await response.text();
+    return { status: response.status, body: text === '' ? undefined : JSON.parse(text) };
+  }
+
+  /** Sends a request, and repeats it while the group is rebalancing. Errors: rejects unless it succeeds. */
+  async call(method: string, path: string, body?: unknown): Promise<RestResponse['body']> {
+    for (;;) {
+      const response = await this.request(method, path, body);
+      if (response.status < 300) return response.body;
+      assert.equal(response.status, 409, `${method} ${path}: ${JSON.stringify(response.body)}`);
+      await sleep(100);
+    }
+  }
+
+  /** Creates or changes a connector, and waits until it runs with `taskCount` tasks. Errors: rejects with the trace if it fails. */
+  async run(name: string, config: Readonly<Record<string, string>>, taskCount = 1): Promise<void> {
+    await this.call('PUT', `/connectors/${name}/config`, config);
+    await this.reaches(name, 'RUNNING', taskCount);
+  }
+
+  /** Waits until a connector and its `taskCount` tasks are in a state. Errors: rejects with the trace if one fails. */
+  async reaches(name: string, state: string, taskCount = 1): Promise<void> {
+    for (;;) {
+      const { status, body } = await this.request('GET', `/connectors/${name}/status`);
+      const parts: { state: string; trace?: string }[] = status === 200 ? [body.connector, ...body.tasks] : [];
+      if (parts.length === taskCount + 1 && parts.every((part) => part.state === state)) return;
+      const failed = parts.find((part) => part.state === 'FAILED');
+      assert.equal(failed, undefined, `${name} has failed: ${failed?.trace}`);
+      await sleep(50);
+    }
+  }
+}
