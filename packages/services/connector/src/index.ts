@@ -64,6 +64,7 @@ export {
   type StructSchema,
   schemaOf,
 } from './data/schema.ts';
+export { WholeFloat } from './data/whole-float.ts';
 export { javaPattern, javaReplacement, javaSearchPattern } from './settings/java-pattern.ts';
 export {
   type PluginSetting,

@@ -3,6 +3,9 @@
  *
  * With a schema, its type says what a value is. Without one, a value is null, a boolean, a string, a number, a bigint for an integer beyond 2^53, a
  * Uint8Array, an array, or a plain object. A struct's property that is missing counts as null. Nobody changes a record or a value; a transform copies it.
+ *
+ * Without a schema, a number that is a safe integer counts as an integer, and so a `1.0` is a `WholeFloat`. Only TimestampConverter puts a `Date` into a value
+ * without a schema. As on the JVM, JsonConverter refuses it.
  */
 import type { Schema } from './schema.ts';
 

@@ -1,0 +1,48 @@
+/** Floating-point numbers without a schema. */
+
+/** Marks the boxes of every copy of this file, because a plugin brings its own copy. */
+const BRAND = Symbol.for('skarab.WholeFloat');
+
+/**
+ * A floating-point number that has no fraction and no schema, such as the `1.0` of a JSON text. As a plain number it would become the integer `1`.
+ * `Number(value)` and `JSON.stringify` unwrap it.
+ *
+ * @example
+ * WholeFloat.orNumber(1); // WholeFloat { value: 1 }
+ * WholeFloat.orNumber(1.5); // 1.5
+ */
+export class WholeFloat {
+  /** The number. */
+  readonly value: number;
+
+  private constructor(value: number) {
+    this.value = value;
+  }
+
+  static {
+    Object.defineProperty(WholeFloat.prototype, BRAND, { value: true });
+    Object.defineProperty(WholeFloat, Symbol.hasInstance, {
+      value: (value: unknown) => typeof value === 'object' && value !== null && BRAND in value,
+    });
+  }
+
+  /** Returns a floating-point number as a value without a schema: in a box if it would otherwise count as an integer. */
+  static orNumber(value: number): WholeFloat | number {
+    return Number.isSafeInteger(value) ? new WholeFloat(value) : value;
+  }
+
+  /** Returns the number, for arithmetic. */
+  valueOf(): number {
+    return this.value;
+  }
+
+  /** Returns the number, for `JSON.stringify`. */
+  toJSON(): number {
+    return this.value;
+  }
+
+  /** Returns the digits of the number with `.0`. */
+  toString(): string {
+    return this.value.toFixed(1);
+  }
+}
