@@ -1,0 +1,71 @@
+/** Values as Java's `toString` prints them. */
+import { doubleToText } from '@skarab/base';
+import { type Data, type Schema, WholeFloat } from '@skarab/connector';
+import { asBuffer, type Fields, fieldOf, isFields, timeMsOf } from './values.ts';
+
+const SMALLEST_NORMAL_FLOAT = 2 ** -126;
+
+/** Returns the number with the fewest digits that has the same single-precision value, such as 0.1 for 0.10000000149011612. */
+export function shortestFloat(value: number): number {
+  const float = Math.fround(value);
+  if (float === 0 || !Number.isFinite(float)) return float;
+  for (let digits = Math.abs(float) < SMALLEST_NORMAL_FLOAT ? 2 : 6; ; digits++) {
+    const short = Number(float.toPrecision(digits));
+    if (Math.fround(short) === float) return short;
+  }
+}
+
+/** Prints a number of the given type. Without a type, a safe integer has no point. */
+export function numberText(value: number, type?: Schema['type']): string {
+  if (type === 'float32') return doubleToText(shortestFloat(value));
+  return type !== 'float64' && Number.isSafeInteger(value) ? String(value) : doubleToText(value);
+}
+
+/** Prints a time as java.util.Date does in UTC. */
+function dateText(timeMs: number): string {
+  const [weekday, day, month, year, time] = new Date(timeMs).toUTCString().split(/,? /);
+  return time === undefined ? String(timeMs) : `${weekday} ${month} ${day} ${time} UTC ${Number(year)}`;
+}
+
+/**
+ * Returns a value as StringConverter and the file sink write it. Bytes are printed in base64, where Java prints the address of the array.
+ *
+ * @example
+ * javaText({ schema: schemaOf.struct({ price: schemaOf.float64() }), value: { price: 1 } }); // 'Struct{price=1.0}'
+ */
+export function javaText({ schema, value }: Data): string {
+  if (typeof value === 'string') return value;
+  if (value === null || value === undefined) return 'null';
+  const timeMs = timeMsOf(schema, value);
+  if (timeMs !== undefined) return dateText(timeMs);
+  if (typeof value === 'number') return numberText(value, schema?.type);
+  if (value instanceof WholeFloat) return doubleToText(value.value);
+  if (value instanceof Uint8Array) return asBuffer(value).toString('base64');
+  if (Array.isArray(value)) return `[${elementsOf(schema, value).map(javaText).join(', ')}]`;
+  if (!(value instanceof Map) && !isFields(value)) return String(value);
+  const entries = entriesOf(schema, value);
+  const print = ([key, part]: readonly [Data, Data]): string => `${javaText(key)}=${javaText(part)}`;
+  if (schema?.type !== 'struct') return `{${entries.map(print).join(', ')}}`;
+  const present = entries.filter(([, part]) => part.value !== null);
+  return `Struct{${present.map(print).join(',')}}`;
+}
+
+/** Returns the elements of an array with their schema. */
+export function elementsOf(schema: Schema | undefined, array: readonly unknown[]): Data[] {
+  const items = schema?.type === 'array' ? schema.items : undefined;
+  return array.map((value) => ({ schema: items, value }));
+}
+
+/** Returns the keys and values of a struct, a map or an object, with their schemas. */
+export function entriesOf(schema: Schema | undefined, whole: Map<unknown, unknown> | Fields): [Data, Data][] {
+  if (schema?.type === 'struct')
+    return schema.fields.map((field) => [
+      { value: field.name },
+      { schema: field.schema, value: fieldOf(whole as Fields, field.name) },
+    ]);
+  const map = schema?.type === 'map' ? schema : undefined;
+  return (whole instanceof Map ? [...whole] : Object.entries(whole)).map(([key, value]) => [
+    { schema: map?.keys, value: key },
+    { schema: map?.values, value },
+  ]);
+}

@@ -1,0 +1,75 @@
+/** The envelopes `{"schema":…,"payload":…}` of JsonConverter. A schema is often ten times as long as its payload, so it is written and read only once. */
+import { Buffer, isUtf8 } from 'node:buffer';
+import { type Data, DataError, perSchema, type Schema } from '@skarab/connector';
+import { RecentlyUsed } from '../data/recently-used.ts';
+import { JsonCursor, notJson } from './json-cursor.ts';
+import { type JsonReader, members } from './json-reader.ts';
+import { parseSchema, schemaText } from './json-schema.ts';
+import type { JsonWriter } from './json-writer.ts';
+
+const NO_ENVELOPE =
+  'JsonConverter with schemas.enable requires "schema" and "payload" fields and may not contain additional fields. ' +
+  'If you are trying to deserialize plain JSON data, set schemas.enable=false in your converter configuration.';
+
+interface KnownSchema {
+  readonly schema: Schema | undefined;
+  /** The bytes before the payload in an envelope without spaces. */
+  readonly prefix: Buffer;
+}
+
+const prefixOf = (schema: string): string => ['{"schema":', schema, ',"payload":'].join('');
+
+/** Returns a cursor for UTF-8 bytes, from `start` on. Errors: `DataError`. */
+export function cursorOf(bytes: Buffer, start = 0): JsonCursor {
+  const text = bytes.toString('utf8', start);
+  if (text.includes('\ufffd') && !isUtf8(bytes)) throw notJson('the bytes are not UTF-8');
+  return new JsonCursor(text.startsWith('\ufeff') ? text.slice(1) : text);
+}
+
+/** Returns a function that writes a value in its envelope. Errors: `DataError`. */
+export function envelopeWriter(writer: JsonWriter): (data: Data) => string {
+  const prefix = perSchema((schema: Schema) => prefixOf(schemaText(schema, writer)));
+  return (data) => `${data.schema === undefined ? prefixOf('null') : prefix(data.schema)}${writer.write(data)}}`;
+}
+
+/** Reads envelopes, and returns the same object for schemas with the same text. Errors: `DataError`. */
+export class EnvelopeReader {
+  readonly #reader: JsonReader;
+  readonly #byText: RecentlyUsed<string, KnownSchema>;
+  readonly #lastOfTopic: RecentlyUsed<string, KnownSchema>;
+
+  constructor(reader: JsonReader, cacheSize: number) {
+    this.#reader = reader;
+    this.#byText = new RecentlyUsed(cacheSize);
+    this.#lastOfTopic = new RecentlyUsed(cacheSize);
+  }
+
+  read(topic: string, bytes: Buffer): Data {
+    const last = this.#lastOfTopic.get(topic);
+    if (
+      last !== undefined &&
+      bytes.length > last.prefix.length &&
+      last.prefix.compare(bytes, 0, last.prefix.length) === 0
+    ) {
+      const cursor = cursorOf(bytes, last.prefix.length);
+      const value = this.#reader.read(last.schema, cursor);
+      if (cursor.takes('}')) return { schema: last.schema, value };
+    }
+    const cursor = cursorOf(bytes);
+    if (cursor.peek() !== 'OBJECT') throw new DataError(NO_ENVELOPE);
+    const parts = new Map(members(cursor, () => cursor.skip())) as Map<string, string>;
+    const [text, payload] = [parts.get('schema'), parts.get('payload')];
+    if (parts.size !== 2 || text === undefined || payload === undefined) throw new DataError(NO_ENVELOPE);
+    const known = this.#byText.get(text) ?? this.#learn(text);
+    this.#lastOfTopic.set(topic, known);
+    return { schema: known.schema, value: this.#reader.read(known.schema, new JsonCursor(payload)) };
+  }
+
+  #learn(slice: string): KnownSchema {
+    // A slice would keep the text of the whole record alive.
+    const text = Buffer.from(slice).toString();
+    const known = { schema: parseSchema(text, this.#reader), prefix: Buffer.from(prefixOf(text)) };
+    this.#byText.set(text, known);
+    return known;
+  }
+}

@@ -1,0 +1,192 @@
+/** Reads values as JsonConverter does, except that a value of the wrong type is an error, where the JVM makes it 0, false or null. */
+import { Buffer } from 'node:buffer';
+import {
+  DataError,
+  Decimal,
+  LogicalType,
+  type MapSchema,
+  perSchema,
+  type Schema,
+  type StructSchema,
+  WholeFloat,
+} from '@skarab/connector';
+import { type Entry, hashedFields, inHashOrder } from '../data/hash-order.ts';
+import { type Fields, inField, scaleOf, setField, typeCheckOf } from '../data/values.ts';
+import { JsonCursor, type JsonKind } from './json-cursor.ts';
+import { type OnDefault, quoted } from './json-writer.ts';
+
+type Read = (cursor: JsonCursor) => unknown;
+/** Reads a value that is not null. It returns undefined if the value does not fit. */
+type ReadPresent = (cursor: JsonCursor, kind: JsonKind) => unknown;
+
+const NOT_INTEGER = /[.eE]/;
+const NOT_FINITE = new Set(['NaN', 'Infinity', '-Infinity']);
+const BASE64 = /^[\w+/\s-]*={0,2}\s*$/;
+
+/** Reads values, and compiles a function for each schema object. Errors: `DataError`. */
+export class JsonReader {
+  readonly #replacesNull: boolean;
+  readonly #onDefault: OnDefault | undefined;
+  readonly #readerOf = perSchema((schema: Schema) => this.#compile(schema, undefined));
+
+  constructor(replacesNullWithDefault: boolean, onDefault?: OnDefault) {
+    this.#replacesNull = replacesNullWithDefault;
+    this.#onDefault = onDefault;
+  }
+
+  /** Reads the next value. */
+  read(schema: Schema | undefined, cursor: JsonCursor): unknown {
+    return schema === undefined ? schemaless(cursor) : this.#readerOf(schema)(cursor);
+  }
+
+  #compile(schema: Schema, field: string | undefined): Read {
+    const [fits, read] = [typeCheckOf(schema), this.#present(schema, field)];
+    return (cursor) => {
+      const kind = cursor.peek();
+      if (kind === 'NULL') return cursor.word() ?? this.#missing(schema, field);
+      const value = read(cursor, kind);
+      if (fits(value)) return value;
+      throw new DataError(`The JSON ${kind} is not a valid ${schema.type.toUpperCase()}${inField(field)}`);
+    };
+  }
+
+  #missing(schema: Schema, field: string | undefined): unknown {
+    if (this.#replacesNull && schema.defaultValue !== undefined) {
+      if (schema.optional) this.#onDefault?.(field);
+      return schema.defaultValue;
+    }
+    if (schema.optional) return null;
+    throw new DataError(`Invalid null value for required ${schema.type.toUpperCase()} field${inField(field)}`);
+  }
+
+  #present(schema: Schema, field: string | undefined): ReadPresent {
+    if (schema.name === LogicalType.decimal) return decimal(schema);
+    switch (schema.type) {
+      case 'string':
+        return (cursor, kind) => (kind === 'STRING' ? cursor.string() : undefined);
+      case 'boolean':
+        return (cursor, kind) => (kind === 'BOOLEAN' ? cursor.word() : undefined);
+      case 'bytes':
+        return bytes;
+      case 'float32':
+        return (cursor, kind) => roundedToFloat(double(cursor, kind));
+      case 'float64':
+        return double;
+      case 'int64':
+        return (cursor, kind) => (kind === 'NUMBER' ? long(cursor.number()) : undefined);
+      case 'array': {
+        const item = this.#compile(schema.items, field);
+        return (cursor, kind) => (kind === 'ARRAY' ? elements(cursor, item) : undefined);
+      }
+      case 'map':
+        return this.#map(schema, field);
+      case 'struct':
+        return this.#struct(schema);
+      default:
+        return (cursor, kind) => (kind === 'NUMBER' ? Number(cursor.number()) + 0 : undefined);
+    }
+  }
+
+  #map(schema: MapSchema, field: string | undefined): ReadPresent {
+    const [key, value] = [this.#compile(schema.keys, field), this.#compile(schema.values, field)];
+    if (schema.keys.type === 'string')
+      return (cursor, kind) => (kind === 'OBJECT' ? new Map(inHashOrder(members(cursor, value))) : undefined);
+    const pair = (cursor: JsonCursor): Entry<unknown> => {
+      const first = cursor.peek() === 'ARRAY' && cursor.enter(']') ? key(cursor) : undefined;
+      const second = first !== undefined && cursor.hasMore(']') ? value(cursor) : undefined;
+      if (second !== undefined && !cursor.hasMore(']')) return [first, second];
+      throw new DataError(`Found invalid map entry, expected an array of a key and a value${inField(field)}`);
+    };
+    return (cursor, kind) => (kind === 'ARRAY' ? new Map(inHashOrder(elements(cursor, pair))) : undefined);
+  }
+
+  #struct(schema: StructSchema): ReadPresent {
+    const fields = schema.fields.map((field) => ({
+      ...field,
+      label: [quoted(field.name), ':'].join(''),
+      read: this.#compile(field.schema, field.name),
+    }));
+    const byName = new Map(fields.map((field) => [field.name, field]));
+    return (cursor, kind) => {
+      if (kind !== 'OBJECT') return undefined;
+      const struct: Fields = {};
+      // Fields nearly always come in the order of the schema, and then their names need not be read.
+      let next = 0;
+      for (let more = cursor.enter('}'); more; more = cursor.hasMore('}')) {
+        const field =
+          next < fields.length && cursor.takes(fields[next]!.label) ? fields[next++] : byName.get(cursor.name());
+        if (field === undefined) cursor.skip();
+        else setField(struct, field.name, field.read(cursor));
+      }
+      for (; next < fields.length; next++) {
+        const { name, schema: part } = fields[next]!;
+        if (!Object.hasOwn(struct, name)) setField(struct, name, this.#missing(part, name));
+      }
+      return struct;
+    };
+  }
+}
+
+function elements<Item>(cursor: JsonCursor, read: (cursor: JsonCursor) => Item): Item[] {
+  const items: Item[] = [];
+  for (let more = cursor.enter(']'); more; more = cursor.hasMore(']')) items.push(read(cursor));
+  return items;
+}
+
+/** Reads the properties of an object, in the order of the text. */
+export function members(cursor: JsonCursor, read: Read): Entry[] {
+  const entries: Entry[] = [];
+  for (let more = cursor.enter('}'); more; more = cursor.hasMore('}')) entries.push([cursor.name(), read(cursor)]);
+  return entries;
+}
+
+function long(text: string): bigint | undefined {
+  if (!NOT_INTEGER.test(text)) return BigInt(text);
+  return Math.abs(Number(text)) < 2 ** 64 ? Decimal.parse(text).withScale(0).unscaled : undefined;
+}
+
+function double(cursor: JsonCursor, kind: JsonKind): number | undefined {
+  if (kind === 'NUMBER') return Number(cursor.number());
+  const text = kind === 'STRING' ? cursor.string() : '';
+  return NOT_FINITE.has(text) ? Number(text) : undefined;
+}
+
+const roundedToFloat = (value: number | undefined): number | undefined =>
+  value === undefined ? value : Math.fround(value);
+
+function bytes(cursor: JsonCursor, kind: JsonKind): Buffer | undefined {
+  const text = kind === 'STRING' ? cursor.string().trim() : undefined;
+  return text !== undefined && BASE64.test(text) ? Buffer.from(text, 'base64') : undefined;
+}
+
+function decimal(schema: Schema): ReadPresent {
+  return (cursor, kind) => {
+    if (kind === 'NUMBER') return Decimal.parse(cursor.number());
+    const unscaled = bytes(cursor, kind);
+    return unscaled && Decimal.fromBytes(unscaled, scaleOf(schema));
+  };
+}
+
+function schemaless(cursor: JsonCursor): unknown {
+  switch (cursor.peek()) {
+    case 'STRING':
+      return cursor.string();
+    case 'OBJECT':
+      return hashedFields(members(cursor, schemaless));
+    case 'ARRAY':
+      return elements(cursor, schemaless);
+    case 'NUMBER': {
+      const text = cursor.number();
+      const value = Number(text);
+      if (NOT_INTEGER.test(text)) return WholeFloat.orNumber(value);
+      return Number.isSafeInteger(value) ? value + 0 : BigInt(text);
+    }
+    default:
+      return cursor.word();
+  }
+}
+
+/** Reads a JSON text as JsonConverter does without a schema. Errors: `DataError`. */
+export function parseSchemaless(text: string): unknown {
+  return schemaless(new JsonCursor(text));
+}

@@ -1,0 +1,185 @@
+/** Writes values as JsonConverter does, byte for byte. Source: org.apache.kafka.connect.json.JsonConverter. */
+import {
+  type Data,
+  DataError,
+  type Decimal,
+  LogicalType,
+  type MapSchema,
+  perSchema,
+  type Schema,
+  type StructSchema,
+  WholeFloat,
+} from '@skarab/connector';
+import { numberText } from '../data/java-text.ts';
+import {
+  asBuffer,
+  decimalBytes,
+  type Fields,
+  fieldOf,
+  inField,
+  invalidType,
+  isFields,
+  kindOf,
+  MAX_DEPTH,
+  scaleOf,
+  typeCheckOf,
+} from '../data/values.ts';
+
+/** How values become JSON. */
+export interface JsonOptions {
+  /** Whether a decimal is written as its bytes or as a number. Default: base64. */
+  readonly decimalFormat?: 'base64' | 'numeric';
+  /** Whether a null becomes the default of its schema. Default: true. */
+  readonly replacesNullWithDefault?: boolean;
+}
+
+/** Is called when a null that its schema allows is replaced with the default. */
+export type OnDefault = (field: string | undefined) => void;
+
+type Write = (value: unknown) => string;
+
+/** Jackson escapes control characters, quotes, backslashes, and both halves of a surrogate pair. */
+const ESCAPED = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
+const ALL_ESCAPED = new RegExp(ESCAPED, 'g');
+
+function escapeOf(character: string): string {
+  const short = JSON.stringify(character).slice(1, -1);
+  return short.length === 2 ? short : `\\u${character.charCodeAt(0).toString(16).toUpperCase().padStart(4, '0')}`;
+}
+
+/** Returns a string as JSON. */
+export function quoted(text: string): string {
+  return ESCAPED.test(text) ? `"${text.replace(ALL_ESCAPED, escapeOf)}"` : `"${text}"`;
+}
+
+const base64 = (bytes: Uint8Array): string => `"${asBuffer(bytes).toString('base64')}"`;
+const float = (value: number, type?: Schema['type']): string =>
+  Number.isFinite(type === 'float32' ? Math.fround(value) : value)
+    ? numberText(value, type)
+    : `"${numberText(value, type)}"`;
+
+/** Writes values, and compiles a function for each schema object. Errors: `DataError` if a value does not fit its schema. */
+export class JsonWriter {
+  readonly #isNumeric: boolean;
+  readonly #replacesNull: boolean;
+  readonly #onDefault: OnDefault | undefined;
+  readonly #writerOf = perSchema((schema: Schema) => this.#compile(schema, undefined));
+
+  constructor(options: JsonOptions, onDefault?: OnDefault) {
+    this.#isNumeric = options.decimalFormat === 'numeric';
+    this.#replacesNull = options.replacesNullWithDefault ?? true;
+    this.#onDefault = onDefault;
+  }
+
+  /** Returns the JSON text of a value. */
+  write({ schema, value }: Data): string {
+    return schema === undefined ? schemaless(value, 0) : this.#writerOf(schema)(value);
+  }
+
+  #compile(schema: Schema, field: string | undefined): Write {
+    const [fits, write] = [typeCheckOf(schema), this.#present(schema, field)];
+    const fallback = this.#replacesNull ? (schema.defaultValue ?? null) : null;
+    return (given) => {
+      const value = given ?? fallback;
+      if (value === null) {
+        if (schema.optional) return 'null';
+        throw new DataError(
+          `Conversion error: null value for field that is required and has no default value${inField(field)}`,
+        );
+      }
+      if (fallback !== null && schema.optional && (given ?? null) === null) this.#onDefault?.(field);
+      if (!fits(value)) throw invalidType(schema, value, field);
+      return write(value as never);
+    };
+  }
+
+  #present(schema: Schema, field: string | undefined): (value: never) => string {
+    if (schema.name === LogicalType.decimal) {
+      if (this.#isNumeric) return String;
+      const scale = scaleOf(schema);
+      return (value: Decimal) => base64(decimalBytes(value, scale));
+    }
+    switch (schema.type) {
+      case 'string':
+        return quoted;
+      case 'bytes':
+        return base64;
+      case 'float32':
+      case 'float64':
+        return (value: number) => float(value, schema.type);
+      case 'array': {
+        const item = this.#compile(schema.items, field);
+        return (values: unknown[]) => `[${Array.from(values, item).join(',')}]`;
+      }
+      case 'map':
+        return this.#map(schema, field);
+      case 'struct':
+        return this.#struct(schema);
+      default:
+        return String;
+    }
+  }
+
+  #map(schema: MapSchema, field: string | undefined): (map: Map<unknown, unknown>) => string {
+    const [key, value] = [this.#compile(schema.keys, field), this.#compile(schema.values, field)];
+    if (schema.keys.type !== 'string')
+      return (map) => `[${Array.from(map, (entry) => `[${key(entry[0])},${value(entry[1])}]`).join(',')}]`;
+    const name = (text: string): string => (text === 'null' ? '"null"' : text);
+    return (map) => `{${Array.from(map, (entry) => `${name(key(entry[0]))}:${value(entry[1])}`).join(',')}}`;
+  }
+
+  #struct(schema: StructSchema): (struct: Fields) => string {
+    const fields = schema.fields.map(({ name, schema: part }, index) => ({
+      name,
+      isInherited: name in Object.prototype,
+      // `join` returns a flat string, which is cheaper to copy for each record than a concatenation.
+      prefix: [index === 0 ? '' : ',', quoted(name), ':'].join(''),
+      write: this.#compile(part, name),
+    }));
+    return (struct) => {
+      let text = '{';
+      for (const { name, isInherited, prefix, write } of fields)
+        text += prefix + write(isInherited ? fieldOf(struct, name) : struct[name]);
+      return `${text}}`;
+    };
+  }
+}
+
+function schemaless(value: unknown, depth: number): string {
+  if (typeof value === 'string') return quoted(value);
+  if (typeof value === 'number') return float(value);
+  if (typeof value === 'boolean' || typeof value === 'bigint') return String(value);
+  if (value === null || value === undefined) return 'null';
+  if (depth >= MAX_DEPTH) throw new DataError(`The value is nested more than ${MAX_DEPTH} levels deep`);
+  const write: Write = (part) => schemaless(part, depth + 1);
+  if (isFields(value))
+    return `{${Object.keys(value)
+      .map((name) => `${quoted(name)}:${write(value[name])}`)
+      .join(',')}}`;
+  if (Array.isArray(value)) return `[${Array.from(value, write).join(',')}]`;
+  if (value instanceof WholeFloat) return float(value.value, 'float64');
+  if (value instanceof Uint8Array) return base64(value);
+  if (!(value instanceof Map))
+    throw new DataError(`A value of the type ${kindOf(value)} does not have corresponding schema type.`);
+  if (value.keys().every((key) => typeof key === 'string'))
+    return `{${Array.from(value, ([name, part]) => `${quoted(name)}:${write(part)}`).join(',')}}`;
+  return write([...value]);
+}
+
+const writers = (['base64', 'numeric'] as const).map((decimalFormat) =>
+  [true, false].map((replacesNullWithDefault) => new JsonWriter({ decimalFormat, replacesNullWithDefault })),
+);
+
+/**
+ * Returns a value as JsonConverter writes it without an envelope. Errors: `DataError` if the value does not fit its schema.
+ *
+ * @example
+ * jsonText({ schema: schemaOf.decimal(2), value: Decimal.parse('1.50') }, { decimalFormat: 'numeric' }); // '1.50'
+ */
+export function jsonText(data: Data, options: JsonOptions = {}): string {
+  const [format, nulls] = [
+    options.decimalFormat === 'numeric' ? 1 : 0,
+    options.replacesNullWithDefault === false ? 1 : 0,
+  ];
+  return writers[format]![nulls]!.write(data);
+}

@@ -1,0 +1,68 @@
+/** Splits bytes into lines, which end with LF, CR or CRLF. */
+import { Buffer } from 'node:buffer';
+import { PermanentError } from '@skarab/connector';
+
+const [LF, CR] = [0x0a, 0x0d];
+/** No broker takes a larger record by default, and a file without line breaks must not fill the memory. */
+const MAX_LINE_SIZE = 64 * 1024 * 1024;
+
+export interface Line {
+  readonly text: string;
+  /** The position after the line's end, in bytes. */
+  readonly position: number;
+}
+
+/** Takes the chunks of a stream, and returns each line once its end has arrived. */
+export class LineSplitter {
+  /** The position after the last chunk. */
+  position: number;
+  /** The beginning of a line whose end has not arrived. */
+  #rest: Buffer[] = [];
+  #restSize = 0;
+  /** Whether the last chunk has ended with a CR, to which an LF may belong. */
+  #endsWithCr = false;
+
+  constructor(position: number) {
+    this.position = position;
+  }
+
+  /** Returns the lines that `chunk` completes. Errors: `PermanentError` if a line is longer than 64 MiB. */
+  split(chunk: Buffer): Line[] {
+    const lines: Line[] = [];
+    let start = 0;
+    if (this.#endsWithCr) {
+      start = chunk[0] === LF ? 1 : 0;
+      lines.push(this.#line(chunk, 0, 0, start));
+    }
+    this.#endsWithCr = chunk.at(-1) === CR;
+    const end = this.#endsWithCr ? chunk.length - 1 : chunk.length;
+    for (let index = start; index < end; index++) {
+      if (chunk[index] !== LF && chunk[index] !== CR) continue;
+      const next = chunk[index] === CR && chunk[index + 1] === LF ? index + 2 : index + 1;
+      lines.push(this.#line(chunk, start, index, next));
+      start = next;
+      index = next - 1;
+    }
+    if (start < end) this.#keep(chunk.subarray(start, end));
+    this.position += chunk.length;
+    return lines;
+  }
+
+  #keep(part: Buffer): void {
+    this.#restSize += part.length;
+    if (this.#restSize > MAX_LINE_SIZE)
+      throw new PermanentError(
+        `The line at position ${this.position} is longer than 64 MiB. Check that the file contains text.`,
+      );
+    this.#rest.push(Buffer.from(part));
+  }
+
+  #line(chunk: Buffer, start: number, end: number, next: number): Line {
+    const position = this.position + next;
+    if (this.#restSize === 0) return { text: chunk.toString('utf8', start, end), position };
+    const text = Buffer.concat([...this.#rest, chunk.subarray(start, end)]).toString();
+    this.#rest = [];
+    this.#restSize = 0;
+    return { text, position };
+  }
+}

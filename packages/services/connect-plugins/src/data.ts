@@ -1,0 +1,4 @@
+/** Values as the standard converters write and read them, for other plugins. */
+export { javaText } from './core/data/java-text.ts';
+export { parseSchemaless } from './core/json/json-reader.ts';
+export { type JsonOptions, jsonText } from './core/json/json-writer.ts';

@@ -1,0 +1,18 @@
+/** The warning that a null has become a default, which changes data in a way that surprises users (KAFKA-8713). */
+import type { Logger } from '@skarab/connector';
+import type { OnDefault } from './core/json/json-writer.ts';
+
+const MAX_WARNINGS = 100;
+
+/** Returns a function that warns once for each field. `settingName` is the setting that switches the replacement off. */
+export function defaultWarning(logger: Logger, settingName = 'replace.null.with.default'): OnDefault {
+  const warned = new Set<string | undefined>();
+  return (field) => {
+    if (warned.has(field) || warned.size >= MAX_WARNINGS) return;
+    warned.add(field);
+    logger.warn(
+      { field },
+      `A null was replaced with the default of its schema. To keep nulls, set ${settingName}=false.`,
+    );
+  };
+}
