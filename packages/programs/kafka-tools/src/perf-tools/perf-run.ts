@@ -1,8 +1,10 @@
 /** The settings of a run that `PERF_OPTIONS` describe. */
+
+import { dateFormat } from '@skarab/base/dates';
 import { mergedProperties } from '../client-options.ts';
 import { MAX_TIMER_MS } from '../stop-request.ts';
 import type { ToolArguments } from '../tool-arguments.ts';
-import { DEFAULT_DATE_FORMAT, dateFormat } from './date-format.ts';
+import { DEFAULT_DATE_FORMAT } from './default-date-format.ts';
 import type { PERF_OPTIONS } from './perf-options.ts';
 
 export const BYTES_PER_MB = 1024 * 1024;

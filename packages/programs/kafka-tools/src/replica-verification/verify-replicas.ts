@@ -4,11 +4,12 @@
  * A broker that does not respond delays the verification of its partitions. Source: org.apache.kafka.tools.ReplicaVerificationTool.
  */
 import { foregroundClock, StateError, sleep } from '@skarab/base';
+import { dateFormat } from '@skarab/base/dates';
 import type { AdminClient } from '../client/admin-client.ts';
 import { partitionName } from '../client/leader-requests.ts';
 import { offsetsAt } from '../group-tools/new-offsets.ts';
 import { outputsOf } from '../json-output.ts';
-import { DEFAULT_DATE_FORMAT, dateFormat } from '../perf-tools/date-format.ts';
+import { DEFAULT_DATE_FORMAT } from '../perf-tools/default-date-format.ts';
 import { StopRequest } from '../stop-request.ts';
 import { topicPattern } from '../topic-pattern.ts';
 import { allTopics } from '../topics/find-topics.ts';

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DEFAULT_DATE_FORMAT, dateFormat } from './date-format.ts';
+import { dateFormat } from './date-format.ts';
 
 const time = new Date(2026, 0, 31, 21, 5, 0, 42).getTime();
 
 test('formats local time as SimpleDateFormat does', () => {
   const texts = {
-    [DEFAULT_DATE_FORMAT]: '2026-01-31 21:05:00:042',
+    'yyyy-MM-dd HH:mm:ss:SSS': '2026-01-31 21:05:00:042',
     "EEE, d MMM yy 'o''clock' h:mm a": "Sat, 31 Jan 26 o'clock 9:05 PM",
     "yyyyMMdd'T'HHmmss.S": '20260131T210500.42',
     "MMMM ''EEEE''": "January 'Saturday'",

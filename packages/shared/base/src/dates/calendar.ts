@@ -1,0 +1,70 @@
+/** Java's calendar, which is the Julian one before 15 October 1582, and time zones. Source: java.util.GregorianCalendar. */
+import { StateError } from '../errors.ts';
+
+export const [MINUTE_MS, HOUR_MS, DAY_MS] = [60_000, 3_600_000, 86_400_000];
+const FIRST_GREGORIAN_DAY = -141_427;
+/** The day of 1 March of the year 0 in the Julian calendar. A year that begins in March has its leap day at the end. */
+const JULIAN_ORIGIN = -719_470;
+
+export const MONTHS = 'January February March April May June July August September October November December'.split(
+  ' ',
+);
+export const WEEKDAYS = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturday'.split(' ');
+
+/** The year before 1 is 0, and January is 0. */
+export type CalendarDate = readonly [year: number, month: number, day: number];
+
+/** The remainder that is never negative. */
+export const modulo = (value: number, divisor: number): number => ((value % divisor) + divisor) % divisor;
+
+/** Returns the days since 1970-01-01. A month or a day beyond its range moves the date on. */
+export function dayOf([year, month, day]: CalendarDate): number {
+  const gregorian = new Date(0).setUTCFullYear(year, month, day) / DAY_MS;
+  if (!(gregorian < FIRST_GREGORIAN_DAY)) return gregorian;
+  const years = year + Math.floor((month - 2) / 12);
+  return JULIAN_ORIGIN + Math.floor((1461 * years) / 4) + Math.floor((153 * modulo(month - 2, 12) + 2) / 5) + day - 1;
+}
+
+/** Returns the date of a day since 1970-01-01. */
+export function dateOf(days: number): CalendarDate {
+  if (days >= FIRST_GREGORIAN_DAY) {
+    const date = new Date(days * DAY_MS);
+    return [date.getUTCFullYear(), date.getUTCMonth(), date.getUTCDate()];
+  }
+  const years = Math.floor((4 * (days - JULIAN_ORIGIN) + 3) / 1461);
+  const dayOfYear = days - JULIAN_ORIGIN - Math.floor((1461 * years) / 4);
+  const months = Math.floor((5 * dayOfYear + 2) / 153);
+  return [months < 10 ? years : years + 1, (months + 2) % 12, dayOfYear - Math.floor((153 * months + 2) / 5) + 1];
+}
+
+/** Returns the weekday of a day since 1970-01-01, where Sunday is 0. */
+export const weekdayOf = (days: number): number => modulo(days + 4, 7);
+
+/** Returns a function that gives the zone's distance from UTC at a time, in milliseconds. Errors: `StateError` for an unknown zone. */
+export function zoneOffsets(timeZone: string | undefined): (timeMs: number) => number {
+  if (timeZone === 'UTC') return () => 0;
+  if (timeZone === undefined) return (timeMs) => -new Date(timeMs).getTimezoneOffset() * MINUTE_MS;
+  const name = zoneNames(timeZone, 'longOffset');
+  // Intl is slow, and zones change their offsets only at whole minutes.
+  let [lastMinute, lastOffsetMs] = [Number.NaN, 0];
+  return (timeMs) => {
+    if (Math.floor(timeMs / MINUTE_MS) === lastMinute) return lastOffsetMs;
+    const [, sign, hours = 0, minutes = 0, seconds = 0] = /([+-])(\d+):(\d+)(?::(\d+))?/.exec(name(timeMs)) ?? [];
+    lastMinute = Math.floor(timeMs / MINUTE_MS);
+    lastOffsetMs = (sign === '-' ? -1000 : 1000) * (3600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
+    return lastOffsetMs;
+  };
+}
+
+/** Returns a function that gives the zone's English name at a time. Errors: `StateError` for an unknown zone. */
+export function zoneNames(
+  timeZone: string | undefined,
+  timeZoneName: 'short' | 'long' | 'longOffset',
+): (timeMs: number) => string {
+  try {
+    const format = new Intl.DateTimeFormat('en-US', { timeZone, timeZoneName });
+    return (timeMs) => format.formatToParts(timeMs).find(({ type }) => type === 'timeZoneName')!.value;
+  } catch (cause) {
+    throw new StateError(`Unknown time zone ${timeZone}; use a name such as UTC or Europe/Berlin`, { cause });
+  }
+}

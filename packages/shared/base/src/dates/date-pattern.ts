@@ -1,0 +1,23 @@
+/** The patterns of java.text.SimpleDateFormat. */
+import { StateError } from '../errors.ts';
+
+const LETTERS = 'GyYMLwWDdFEuaHkKhmsSzZX';
+/** Two quotes, text in quotes, a run of one letter, or a character that stands for itself. */
+const PART = /''|'((?:[^']|'')*)'|([A-Za-z])\2*|./gs;
+
+/** A run of one letter, which stands for a part of the time. */
+export interface DateField {
+  readonly letter: string;
+  readonly width: number;
+}
+
+/** Splits a pattern into fields and literal texts. Errors: `StateError`. */
+export function partsOf(pattern: string): (DateField | string)[] {
+  return [...pattern.matchAll(PART)].map(([text, quoted, letter]) => {
+    if (text === "'") throw new StateError('Unterminated quote');
+    if (letter === undefined) return (quoted ?? text).replaceAll("''", "'");
+    if (!LETTERS.includes(letter)) throw new StateError(`Illegal pattern character '${letter}'; use only ${LETTERS}`);
+    if (letter === 'X' && text.length > 3) throw new StateError(`invalid ISO 8601 format: length=${text.length}`);
+    return { letter, width: text.length };
+  });
+}

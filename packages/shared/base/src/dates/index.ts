@@ -1,0 +1,2 @@
+export { type DateFormatOptions, dateFormat } from './date-format.ts';
+export { type DateParserOptions, dateParser } from './date-parser.ts';
