@@ -4,15 +4,15 @@ import type { OnDefault } from './core/json/json-writer.ts';
 
 const MAX_WARNINGS = 100;
 
-/** Returns a function that warns once for each field. `settingName` is the setting that switches the replacement off. */
-export function defaultWarning(logger: Logger, settingName = 'replace.null.with.default'): OnDefault {
+/** Returns a function that warns once for each field. `advice` says how to keep the nulls. */
+export function defaultWarning(
+  logger: Logger,
+  advice = 'To keep nulls, set replace.null.with.default=false.',
+): OnDefault {
   const warned = new Set<string | undefined>();
   return (field) => {
     if (warned.has(field) || warned.size >= MAX_WARNINGS) return;
     warned.add(field);
-    logger.warn(
-      { field },
-      `A null was replaced with the default of its schema. To keep nulls, set ${settingName}=false.`,
-    );
+    logger.warn({ field }, `A null was replaced with the default of its schema. ${advice}`);
   };
 }

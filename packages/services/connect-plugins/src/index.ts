@@ -8,6 +8,7 @@ import {
 } from './converters/simple-converters.ts';
 import { fileSink } from './file/file-sink.ts';
 import { fileSource } from './file/file-source.ts';
+import { transforms } from './transforms/index.ts';
 
 export { byteArrayConverter, fileSink, fileSource, jsonConverter, simpleHeaderConverter, stringConverter };
 
@@ -20,4 +21,5 @@ export const plugins: readonly Plugin[] = [
   byteArrayConverter,
   ...fixedSizeConverters,
   simpleHeaderConverter,
+  ...transforms,
 ];

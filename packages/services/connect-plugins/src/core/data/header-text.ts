@@ -24,7 +24,7 @@ function embeddedText(data: Data): string {
 }
 
 /** The value selects the form, and not the schema. */
-function temporalText(timeMs: number): string {
+export function temporalText(timeMs: number): string {
   const [day, time] = (new Date(timeMs).toJSON() ?? '').split('T');
   if (time === undefined) return String(timeMs);
   if (timeMs >= 0 && timeMs < DAY_MS) return time;
