@@ -83,6 +83,12 @@ export interface ForeignSoftware {
   readonly grpcurl: string;
   /** The directory with Connect's conformance runner and its .proto files. */
   readonly rpc: string;
+  /** The directory with the programs of Debian's PostgreSQL. */
+  readonly postgres15: string;
+  /** The directory with the programs of conda-forge's PostgreSQL. */
+  readonly postgresNewest: string;
+  /** The `plugin.path` with Debezium's connector for PostgreSQL. */
+  readonly debezium: string;
   /** Returns the path of one of our Go programs. */
   go(program: string): string;
 }
@@ -94,11 +100,14 @@ export async function requireForeign(
   t: SkippableTest,
   what:
     | 'actionlint'
+    | 'debezium'
     | 'kcat'
     | 'kerberos'
     | 'opa'
     | 'python'
     | 'go'
+    | 'postgres-15'
+    | 'postgres-newest'
     | 'prometheus'
     | 'registries'
     | 'rpc'
@@ -118,6 +127,9 @@ export async function requireForeign(
       actionlint: join(cache, 'actionlint', 'bin', 'actionlint'),
       grpcurl: join(cache, 'grpcurl', 'bin', 'grpcurl'),
       rpc: join(cache, 'rpc'),
+      postgres15: '/usr/lib/postgresql/15/bin',
+      postgresNewest: join(cache, 'postgres', 'bin'),
+      debezium: join(cache, 'debezium'),
       go: (program) => join(cache, 'go', program),
     };
   }
