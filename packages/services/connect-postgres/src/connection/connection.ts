@@ -1,0 +1,154 @@
+/** A session of PostgreSQL whose values are texts in fixed formats, and whose every call has a deadline. */
+import { type Clock, withDeadline } from '@skarab/base';
+import type { RetriableError } from '@skarab/connector';
+import type { Client, ClientConfig } from 'pg';
+import { DatabaseError, translateError } from './database-error.ts';
+import { type TlsOptions, tlsAttempts } from './tls.ts';
+
+export interface ConnectionOptions {
+  readonly host: string;
+  readonly port: number;
+  readonly database: string;
+  readonly user: string;
+  readonly password: string | null;
+  readonly tls: TlsOptions;
+  /** What `pg_stat_activity` shows. */
+  readonly applicationName: string;
+  /** The deadline of a query, or 0 for none. A query that misses it ends the connection. */
+  readonly queryTimeoutMs: number;
+  /** Whether TCP probes an idle connection. Default: true. */
+  readonly keepAlive?: boolean;
+  /** Whether the session accepts the commands of logical replication. Its queries cannot have parameters. */
+  readonly isReplication?: boolean;
+}
+
+/** The values of a row as PostgreSQL prints them. */
+export type TextRow = (string | null)[];
+
+const CONNECT_TIMEOUT_MS = 30_000;
+const CLOSE_TIMEOUT_MS = 2000;
+/** The parsers of `pg` would drop microseconds and digits. */
+const KEEP_TEXT = { getTypeParser: () => (text: string) => text } as NonNullable<ClientConfig['types']>;
+/** The formats of values must not depend on the settings of the server or the user. */
+const FORMATS = `set client_encoding = 'UTF8'; set datestyle = 'ISO'; set intervalstyle = 'postgres'; set timezone = 'UTC';
+  set extra_float_digits = 3; set bytea_output = 'hex'; set standard_conforming_strings = on`;
+
+/** All methods reject with `RetriableError` if the database is away or busy, and otherwise with `DatabaseError`. */
+export class Connection implements AsyncDisposable {
+  /** The client of `pg`, for COPY. Pass its errors to `translate`. */
+  readonly client: Client;
+  /** Resolves with the reason when the connection has ended, other than by `close` or `destroy`. */
+  readonly lost: Promise<Error>;
+  readonly #options: ConnectionOptions;
+  readonly #clock: Clock;
+  readonly #ended: Promise<void>;
+  #isClosing = false;
+  #lastQuery: Promise<unknown> = Promise.resolve();
+
+  private constructor(client: Client, options: ConnectionOptions, clock: Clock) {
+    this.client = client;
+    this.#options = options;
+    this.#clock = clock;
+    this.#ended = new Promise((resolve) => client.connection.once('end', resolve));
+    this.lost = new Promise((resolve) =>
+      client.on('error', (error) => {
+        if (!this.#isClosing) resolve(this.translate(error));
+      }),
+    );
+  }
+
+  /** Connects and logs in. Aborting `signal` destroys the connection, also later, and so ends every wait for it. */
+  static async open(options: ConnectionOptions, clock: Clock, signal: AbortSignal): Promise<Connection> {
+    const { Client } = (await import('pg')).default;
+    let refusal: unknown;
+    for (const ssl of await tlsAttempts(options.tls)) {
+      signal.throwIfAborted();
+      const connection = new Connection(new Client(configOf(options, ssl)), options, clock);
+      try {
+        await connection.#logIn(signal);
+        return connection;
+      } catch (error) {
+        connection.destroy();
+        if (!(error instanceof DatabaseError)) throw error;
+        if (refusal === undefined || /does not support SSL|no pg_hba.conf entry/.test(String(refusal))) refusal = error;
+      }
+    }
+    throw refusal;
+  }
+
+  /** Runs statements after all earlier ones, and returns the rows of the last. With `values`, there must be only one statement. */
+  query(sql: string, values: readonly unknown[] = [], timeoutMs = this.#options.queryTimeoutMs): Promise<TextRow[]> {
+    const result = this.#lastQuery.then(async () => {
+      const results = this.client.query({ text: sql, values: [...values], rowMode: 'array' });
+      return [await this.#within(timeoutMs, results)].flat().at(-1)!.rows as TextRow[];
+    });
+    this.#lastQuery = result.catch(() => {});
+    return result;
+  }
+
+  /** Runs a query, and returns each row as an object, with the types that JSON gives its values. */
+  async objects<Row>(sql: string, values: readonly unknown[] = []): Promise<Row[]> {
+    const rows = await this.query(`select to_json(result) from (${sql}) result`, values);
+    return rows.map(([json]) => JSON.parse(json!));
+  }
+
+  /** Translates an error of `pg`. */
+  translate(error: unknown): RetriableError | DatabaseError {
+    return translateError(error, `${this.#options.host}:${this.#options.port}`);
+  }
+
+  /** Ends the session after the server has read all that was sent. It never rejects. */
+  async close(): Promise<void> {
+    if (!this.#isClosing) {
+      this.#isClosing = true;
+      this.client.connection.stream.resume();
+      this.client.connection.end();
+    }
+    await withDeadline(this.#clock, CLOSE_TIMEOUT_MS, this.#ended, () => this.destroy());
+  }
+
+  /** Ends the connection at once. Pending queries reject. */
+  destroy(): void {
+    this.#isClosing = true;
+    this.client.connection.stream.destroy();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #logIn(signal: AbortSignal): Promise<void> {
+    const destroy = (): void => this.destroy();
+    signal.addEventListener('abort', destroy);
+    void this.#ended.then(() => signal.removeEventListener('abort', destroy));
+    await this.#within(CONNECT_TIMEOUT_MS, this.client.connect());
+    await this.query(FORMATS, [], CONNECT_TIMEOUT_MS);
+  }
+
+  #within<Result>(timeoutMs: number, work: Promise<Result>): Promise<Result> {
+    const translated = work.catch((error) => Promise.reject(this.translate(error)));
+    if (timeoutMs === 0) return translated;
+    return withDeadline(this.#clock, timeoutMs, translated, () => {
+      this.client.connection.stream.destroy();
+      throw this.translate(new Error(`no response within the timeout of ${timeoutMs} ms`));
+    });
+  }
+}
+
+function configOf(options: ConnectionOptions, ssl: NonNullable<ClientConfig['ssl']>): ClientConfig {
+  return {
+    host: options.host,
+    port: options.port,
+    database: options.database,
+    user: options.user,
+    // Without a function, `pg` would send the worker's PGPASSWORD to any host that a configuration names.
+    password: () => options.password ?? '',
+    ssl: ssl && { ...(ssl as object) },
+    enableChannelBinding: true,
+    application_name: options.applicationName,
+    keepAlive: options.keepAlive ?? true,
+    keepAliveInitialDelayMillis: 60_000,
+    types: KEEP_TEXT,
+    ...(options.isReplication && { replication: 'database' }),
+  };
+}

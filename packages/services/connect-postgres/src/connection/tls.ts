@@ -1,0 +1,47 @@
+/** TLS with the modes and files of PostgreSQL's JDBC driver. */
+import { readFile } from 'node:fs/promises';
+import type { ConnectionOptions } from 'node:tls';
+import { crypto } from '@skarab/base';
+
+export const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
+
+export interface TlsOptions {
+  readonly mode: (typeof SSL_MODES)[number];
+  /** The path of the trusted certificates, in PEM or DER. Default: those that Node trusts. */
+  readonly rootCertificate?: string | null;
+  /** The path of the client's certificate, in PEM or DER. */
+  readonly certificate?: string | null;
+  /** The path of the client's key, in PEM, in PKCS #8, or with its certificate in PKCS #12 (`.p12`, `.pfx`). */
+  readonly key?: string | null;
+  readonly keyPassword?: string | null;
+}
+
+/** Returns the ways to connect, in the order in which to try them. False means without TLS. Errors: those of reading the files. */
+export async function tlsAttempts(tls: TlsOptions): Promise<(ConnectionOptions | false)[]> {
+  if (tls.mode === 'disable') return [false];
+  const verifies = tls.mode.startsWith('verify');
+  const secure: ConnectionOptions = {
+    rejectUnauthorized: verifies,
+    ...(tls.mode === 'verify-ca' && { checkServerIdentity: () => undefined }),
+    ...(verifies && tls.rootCertificate && { ca: await readCertificates(tls.rootCertificate) }),
+    ...(tls.certificate && { cert: await readCertificates(tls.certificate) }),
+    ...(tls.key && (await readKey(tls.key, tls.keyPassword ?? ''))),
+  };
+  if (tls.mode === 'allow') return [false, secure];
+  return tls.mode === 'prefer' ? [secure, false] : [secure];
+}
+
+const isPem = (bytes: Buffer): boolean => bytes.includes('-----BEGIN');
+
+async function readCertificates(path: string): Promise<string> {
+  const bytes = await readFile(path);
+  return isPem(bytes) ? bytes.toString() : new (crypto().X509Certificate)(bytes).toString();
+}
+
+async function readKey(path: string, passphrase: string): Promise<ConnectionOptions> {
+  const key = await readFile(path);
+  if (/\.(p12|pfx)$/.test(path)) return { pfx: key, passphrase };
+  if (isPem(key)) return { key, passphrase };
+  const parsed = crypto().createPrivateKey({ key, format: 'der', type: 'pkcs8', passphrase });
+  return { key: parsed.export({ format: 'pem', type: 'pkcs8' }) };
+}
