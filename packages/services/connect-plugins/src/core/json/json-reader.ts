@@ -69,7 +69,7 @@ export class JsonReader {
       case 'bytes':
         return bytes;
       case 'float32':
-        return (cursor, kind) => roundedToFloat(double(cursor, kind));
+        return (cursor, kind) => (kind === 'NUMBER' ? float(cursor.number()) : double(cursor, kind));
       case 'float64':
         return double;
       case 'int64':
@@ -151,8 +151,17 @@ function double(cursor: JsonCursor, kind: JsonKind): number | undefined {
   return NOT_FINITE.has(text) ? Number(text) : undefined;
 }
 
-const roundedToFloat = (value: number | undefined): number | undefined =>
-  value === undefined ? value : Math.fround(value);
+/** Rounds a number to single precision. If its double lies halfway between two floats, only the text can say which is nearer. */
+function float(text: string): number {
+  const value = Number(text);
+  const even = Math.fround(value);
+  const odd = 2 * value - even;
+  if (even === value || !Number.isFinite(odd) || Math.fround(odd) !== odd) return even;
+  const [given, halfway] = [Decimal.parse(text), Decimal.parse(value.toPrecision(100))];
+  const scale = Math.max(given.scale, halfway.scale);
+  const excess = given.withScale(scale).unscaled - halfway.withScale(scale).unscaled;
+  return excess === 0n || excess > 0n === even > odd ? even : odd;
+}
 
 function bytes(cursor: JsonCursor, kind: JsonKind): Buffer | undefined {
   const text = kind === 'STRING' ? cursor.string().trim() : undefined;
