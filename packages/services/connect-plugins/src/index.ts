@@ -8,6 +8,7 @@ import {
 } from './converters/simple-converters.ts';
 import { fileSink } from './file/file-sink.ts';
 import { fileSource } from './file/file-source.ts';
+import { registryConverters } from './registry/registry-converters.ts';
 import { transforms } from './transforms/index.ts';
 
 export { byteArrayConverter, fileSink, fileSource, jsonConverter, simpleHeaderConverter, stringConverter };
@@ -21,5 +22,6 @@ export const plugins: readonly Plugin[] = [
   byteArrayConverter,
   ...fixedSizeConverters,
   simpleHeaderConverter,
+  ...registryConverters,
   ...transforms,
 ];

@@ -55,7 +55,7 @@ function create({ settings: values, logger }: PluginContext<typeof settings>): H
   const decimalFormat = values['decimal.format'] === 'NUMERIC' ? 'numeric' : 'base64';
   const warn = defaultWarning(logger);
   const writer = new JsonWriter({ decimalFormat, replacesNullWithDefault }, warn);
-  const reader = new JsonReader(replacesNullWithDefault, warn);
+  const reader = new JsonReader({ replacesNullWithDefault }, warn);
   const [writeEnvelope, envelopes] = [envelopeWriter(writer), new EnvelopeReader(reader, values['schemas.cache.size'])];
   const configured = configuredSchema(values['schema.content'], reader);
   return {

@@ -19,6 +19,15 @@ type Read = (cursor: JsonCursor) => unknown;
 /** Reads a value that is not null. It returns undefined if the value does not fit. */
 type ReadPresent = (cursor: JsonCursor, kind: JsonKind) => unknown;
 
+/** Lets another converter read some schemas in its own way. It returns undefined for the others. `compile` returns the reader of a part. */
+export type ReaderDialect = (schema: Schema, compile: (part: Schema) => Read) => ReadPresent | undefined;
+
+interface ReaderOptions {
+  readonly replacesNullWithDefault: boolean;
+  /** Whether an object may lack a required field, which is then null. Default: false. */
+  readonly allowsAbsent?: boolean;
+}
+
 const NOT_INTEGER = /[.eE]/;
 const NOT_FINITE = new Set(['NaN', 'Infinity', '-Infinity']);
 const BASE64 = /^[\w+/\s-]*={0,2}\s*$/;
@@ -27,9 +36,17 @@ const BASE64 = /^[\w+/\s-]*={0,2}\s*$/;
 export class JsonReader {
   readonly #replacesNull: boolean;
   readonly #onDefault: OnDefault | undefined;
+  readonly #allowsAbsent: boolean;
+  readonly #dialect: ReaderDialect | undefined;
   readonly #readerOf = perSchema((schema: Schema) => this.#compile(schema, undefined));
 
-  constructor(replacesNullWithDefault: boolean, onDefault?: OnDefault) {
+  constructor(
+    { replacesNullWithDefault, allowsAbsent = false }: ReaderOptions,
+    onDefault?: OnDefault,
+    dialect?: ReaderDialect,
+  ) {
+    this.#dialect = dialect;
+    this.#allowsAbsent = allowsAbsent;
     this.#replacesNull = replacesNullWithDefault;
     this.#onDefault = onDefault;
   }
@@ -40,7 +57,8 @@ export class JsonReader {
   }
 
   #compile(schema: Schema, field: string | undefined): Read {
-    const [fits, read] = [typeCheckOf(schema), this.#present(schema, field)];
+    const fits = typeCheckOf(schema);
+    const read = this.#dialect?.(schema, (part) => this.#compile(part, field)) ?? this.#present(schema, field);
     return (cursor) => {
       const kind = cursor.peek();
       if (kind === 'NULL') return cursor.word() ?? this.#missing(schema, field);
@@ -120,7 +138,8 @@ export class JsonReader {
       }
       for (; next < fields.length; next++) {
         const { name, schema: part } = fields[next]!;
-        if (!Object.hasOwn(struct, name)) setField(struct, name, this.#missing(part, name));
+        if (Object.hasOwn(struct, name)) continue;
+        setField(struct, name, this.#allowsAbsent ? (part.defaultValue ?? null) : this.#missing(part, name));
       }
       return struct;
     };
@@ -136,6 +155,7 @@ function elements<Item>(cursor: JsonCursor, read: (cursor: JsonCursor) => Item):
 /** Reads the properties of an object, in the order of the text. */
 export function members(cursor: JsonCursor, read: Read): Entry[] {
   const entries: Entry[] = [];
+  cursor.peek();
   for (let more = cursor.enter('}'); more; more = cursor.hasMore('}')) entries.push([cursor.name(), read(cursor)]);
   return entries;
 }

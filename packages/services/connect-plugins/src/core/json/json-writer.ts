@@ -38,6 +38,12 @@ export type OnDefault = (field: string | undefined) => void;
 
 type Write = (value: unknown) => string;
 
+/** Lets another converter write some schemas in its own way. It returns undefined for the others. `compile` returns the writer of a part. */
+export type WriterDialect = (
+  schema: Schema,
+  compile: (part: Schema) => Write,
+) => ((value: never) => string) | undefined;
+
 /** Jackson escapes control characters, quotes, backslashes, and both halves of a surrogate pair. */
 const ESCAPED = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
 const ALL_ESCAPED = new RegExp(ESCAPED, 'g');
@@ -63,9 +69,11 @@ export class JsonWriter {
   readonly #isNumeric: boolean;
   readonly #replacesNull: boolean;
   readonly #onDefault: OnDefault | undefined;
+  readonly #dialect: WriterDialect | undefined;
   readonly #writerOf = perSchema((schema: Schema) => this.#compile(schema, undefined));
 
-  constructor(options: JsonOptions, onDefault?: OnDefault) {
+  constructor(options: JsonOptions, onDefault?: OnDefault, dialect?: WriterDialect) {
+    this.#dialect = dialect;
     this.#isNumeric = options.decimalFormat === 'numeric';
     this.#replacesNull = options.replacesNullWithDefault ?? true;
     this.#onDefault = onDefault;
@@ -77,7 +85,8 @@ export class JsonWriter {
   }
 
   #compile(schema: Schema, field: string | undefined): Write {
-    const [fits, write] = [typeCheckOf(schema), this.#present(schema, field)];
+    const fits = typeCheckOf(schema);
+    const write = this.#dialect?.(schema, (part) => this.#compile(part, field)) ?? this.#present(schema, field);
     const fallback = this.#replacesNull ? (schema.defaultValue ?? null) : null;
     return (given) => {
       const value = given ?? fallback;

@@ -1,0 +1,89 @@
+/** Access tokens of OAuth 2, by the grant "client credentials". Source: RFC 6749, section 4.4. */
+import { Buffer } from 'node:buffer';
+import { type Clock, RetriableError } from '@skarab/connector';
+import type { HttpClient } from '@skarab/http-client';
+
+/** How to request a token. */
+export interface TokenRequest {
+  readonly url: string;
+  /** The fields of the body. Those that are null are left out. */
+  readonly form: Readonly<Record<string, string | null>>;
+  /** `id:secret`, if the client names itself in a header. */
+  readonly credentials: string | undefined;
+  /** The property of the response that has the token. */
+  readonly property: string;
+}
+
+interface Token {
+  readonly type: string;
+  readonly text: string;
+  readonly renewAtMs: number;
+}
+
+/** A token is renewed after this share of its lifetime. */
+const RENEWAL_SHARE = 0.8;
+const PRINTABLE = /^[!-~]+$/;
+
+/** Requests a token, and keeps it until it is about to expire. */
+export class AccessTokens {
+  readonly #http: HttpClient;
+  readonly #clock: Clock;
+  readonly #request: TokenRequest;
+  #token: Token | undefined;
+
+  constructor(http: HttpClient, clock: Clock, request: TokenRequest) {
+    this.#http = http;
+    this.#clock = clock;
+    this.#request = request;
+  }
+
+  /** Returns a valid token. Errors: `RetriableError` if the provider is away or busy, and `Error` if it refuses the client. */
+  async current(signal?: AbortSignal): Promise<Pick<Token, 'type' | 'text'>> {
+    if (this.#token === undefined || this.#clock.monotonicMs() >= this.#token.renewAtMs)
+      this.#token = await this.#fetch(signal);
+    return this.#token;
+  }
+
+  /** Drops the token, because it was refused. */
+  forget(): void {
+    this.#token = undefined;
+  }
+
+  async #fetch(signal: AbortSignal | undefined): Promise<Token> {
+    const { url, form, credentials, property } = this.#request;
+    const provider = `The token endpoint at ${new URL(url).host}`;
+    const headers = {
+      'content-type': 'application/x-www-form-urlencoded',
+      ...(credentials !== undefined && { authorization: `Basic ${Buffer.from(credentials).toString('base64')}` }),
+    };
+    const body = String(
+      new URLSearchParams(Object.entries(form).filter((field): field is [string, string] => field[1] !== null)),
+    );
+    const response = await this.#http.request(url, { method: 'POST', headers, body, signal }).catch((error: Error) => {
+      throw new RetriableError(`${provider} cannot be reached: ${error.message}`);
+    });
+    const { status } = response;
+    if (status >= 500 || status === 408 || status === 429)
+      throw new RetriableError(`${provider} responded with the status ${status}`);
+    if (!response.ok)
+      throw new Error(`${provider} responded with the status ${status}. Check the client's ID, secret and scope.`);
+    const { [property]: text, token_type: type, expires_in: lifetime } = propertiesOf(response.text());
+    if (typeof text !== 'string' || !PRINTABLE.test(text))
+      throw new Error(`${provider} has sent no token in the property ${property}`);
+    const lifetimeMs = Number(lifetime) > 0 ? 1000 * Number(lifetime) : Number.POSITIVE_INFINITY;
+    return {
+      type: typeof type === 'string' ? type : 'Bearer',
+      text,
+      renewAtMs: this.#clock.monotonicMs() + RENEWAL_SHARE * lifetimeMs,
+    };
+  }
+}
+
+/** The message of a `SyntaxError` would quote the text, which may contain the token. */
+function propertiesOf(text: string): Readonly<Record<string, unknown>> {
+  try {
+    return JSON.parse(text) ?? {};
+  } catch {
+    return {};
+  }
+}

@@ -1,0 +1,60 @@
+/** What a schema language adds to a converter with a registry, and what the three languages share. */
+import { Buffer } from 'node:buffer';
+import { type Data, DataError, type Schema, type SchemaDetails } from '@skarab/connector';
+import type { ParsedSchema, SchemaType } from '@skarab/schemas';
+import type { PayloadReader, PayloadWriter } from '@skarab/serde/format';
+
+export interface ConnectFormat {
+  readonly type: SchemaType;
+  /** Returns the text of the registry's schema for a Connect schema, or undefined if the language has none for a value without a schema. */
+  schemaText(schema: Schema | undefined): string | undefined;
+  /** Returns the writer for values of `schema`. `target` is the schema from `schemaText`, or one that the registry already had. */
+  writer(schema: Schema | undefined, target: ParsedSchema): PayloadWriter<unknown> | Promise<PayloadWriter<unknown>>;
+  reader(written: ParsedSchema, indexes: readonly number[]): PayloadReader<Data> | Promise<PayloadReader<Data>>;
+}
+
+export const KEEP_NULLS = 'To keep nulls, set ignore.default.for.nullables=true.';
+export const PRECISION = 'connect.decimal.precision';
+
+/** Replaces the characters that Avro and Protobuf forbid in a name, as Confluent's converters do. */
+export function scrubbed(name: string, invalidStart = /^\d/): string {
+  const escaped = name.replace(/[^\w .*-]/gu, (character) =>
+    Buffer.from(character).toString('hex').toUpperCase().replace(/../g, '_$&'),
+  );
+  return `${invalidStart.test(name) ? 'x' : ''}${escaped.replace(/\W/g, '_')}`;
+}
+
+/** Returns the schema with those details that are defined. */
+export function withDetails<Kind extends Schema>(schema: Kind, details: SchemaDetails): Kind {
+  const parameters = { ...schema.parameters, ...details.parameters };
+  const all = { ...details, parameters: Object.keys(parameters).length > 0 ? parameters : undefined };
+  return { ...schema, ...Object.fromEntries(Object.entries(all).filter(([, detail]) => detail !== undefined)) };
+}
+
+/** Returns the symbols of an enum with their values. They are the parameters whose names begin with `name` and a dot. */
+export function symbolsOf({ parameters = {} }: Schema, name: string): [symbol: string, value: string][] {
+  return Object.entries(parameters).flatMap(([key, value]) =>
+    key.startsWith(`${name}.`) ? [[key.slice(name.length + 1), value]] : [],
+  );
+}
+
+const [MAX_PARTS, MAX_NESTING] = [100_000, 100];
+
+/** A Connect schema is a tree. This guard refuses a foreign schema whose tree would have no end, or would be too large. */
+export class Unfolding {
+  readonly #path = new Set<unknown>();
+  #parts = 0;
+
+  /** Returns what `unfold` returns for a part of the foreign schema. Errors: `DataError`. */
+  within<Result>(part: unknown, unfold: () => Result): Result {
+    if (this.#path.has(part)) throw new DataError('The schema contains itself, which the converter does not support');
+    if (++this.#parts > MAX_PARTS || this.#path.size >= MAX_NESTING)
+      throw new DataError(`The schema has more than ${MAX_PARTS} parts, or more than ${MAX_NESTING} levels`);
+    this.#path.add(part);
+    try {
+      return unfold();
+    } finally {
+      this.#path.delete(part);
+    }
+  }
+}

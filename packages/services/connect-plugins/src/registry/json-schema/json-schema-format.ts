@@ -1,0 +1,61 @@
+/** JSON Schema for the converter with a registry. */
+import { Buffer } from 'node:buffer';
+import { DataError, type Logger, type Schema } from '@skarab/connector';
+import type { JsonSchema, ParsedSchema } from '@skarab/schemas';
+import { jsonValidator } from '@skarab/serde/format';
+import { asBuffer } from '../../core/data/values.ts';
+import { cursorOf } from '../../core/json/json-envelopes.ts';
+import { JsonReader } from '../../core/json/json-reader.ts';
+import { JsonWriter } from '../../core/json/json-writer.ts';
+import { defaultWarning } from '../../default-warning.ts';
+import { type ConnectFormat, KEEP_NULLS } from '../connect-format.ts';
+import type { JsonSchemaSettings } from '../registry-settings.ts';
+import { JsonSchemaMapper } from './from-json-schema.ts';
+import { readerDialect, writerDialect } from './json-dialect.ts';
+import { jsonSchemaMapper } from './to-json-schema.ts';
+
+export function jsonSchemaFormat(settings: JsonSchemaSettings, logger: Logger): ConnectFormat {
+  const replacesNullWithDefault = !settings['ignore.default.for.nullables'];
+  const decimalFormat = settings['decimal.format'] === 'NUMERIC' ? 'numeric' : 'base64';
+  const warn = defaultWarning(logger, KEEP_NULLS);
+  const writer = new JsonWriter({ decimalFormat, replacesNullWithDefault }, warn, writerDialect);
+  const reader = new JsonReader({ replacesNullWithDefault, allowsAbsent: true }, warn, readerDialect);
+  const textOf = jsonSchemaMapper(settings, writer);
+  const validatorOf = (schema: ParsedSchema) =>
+    settings['json.fail.invalid.schema'] ? jsonValidator(schema as JsonSchema) : undefined;
+  const connectSchemaOf = (written: JsonSchema): Schema | undefined => {
+    try {
+      return new JsonSchemaMapper(written, settings, reader).map(written.root);
+    } catch (error) {
+      if (!(error instanceof DataError)) throw error;
+      logger.warn(
+        { title: written.name, reason: error.message },
+        'Connect cannot express a JSON Schema. Its values are read without a schema.',
+      );
+      return undefined;
+    }
+  };
+  return {
+    type: 'JSON',
+    schemaText: (schema) => schema && textOf(schema),
+    async writer(schema, target) {
+      const validate = await validatorOf(target);
+      return {
+        write(value, prefix) {
+          const text = writer.write({ schema, value });
+          validate?.(JSON.parse(text));
+          return Buffer.concat([prefix, Buffer.from(text)]);
+        },
+      };
+    },
+    async reader(written) {
+      const [schema, validate] = [connectSchemaOf(written as JsonSchema), await validatorOf(written)];
+      return (bytes, at) => {
+        const payload = asBuffer(bytes).subarray(at);
+        const value = reader.read(schema, cursorOf(payload));
+        validate?.(JSON.parse(payload.toString()));
+        return { schema, value };
+      };
+    },
+  };
+}

@@ -1,0 +1,50 @@
+/** Protobuf for the converter with a registry. */
+import { Buffer } from 'node:buffer';
+import { BinaryReader, BinaryWriter } from '@bufbuild/protobuf/wire';
+import { DataError, type Logger, type Schema } from '@skarab/connector';
+import type { ProtobufSchema } from '@skarab/schemas';
+import { invalidType, typeCheckOf } from '../../core/data/values.ts';
+import type { ConnectFormat } from '../connect-format.ts';
+import type { ProtobufSettings } from '../registry-settings.ts';
+import { META_FILE, wrapperNameOf } from './protobuf-names.ts';
+import { MessageMapper } from './protobuf-reader.ts';
+import { ProtobufWriterCompiler } from './protobuf-writer.ts';
+import { protoFileText } from './to-proto-file.ts';
+
+/** Returns the message with the name of the schema, or else the first one of the file. */
+function messageNameFor(schema: Schema, file: ProtobufSchema): string {
+  if (schema.type !== 'struct') return wrapperNameOf(schema);
+  const names = file.file.messageType.map((_, index) => file.messageName([index]));
+  return names.find((name) => `.${name}`.endsWith(`.${schema.name}`)) ?? file.messageName([0]);
+}
+
+export function protobufFormat(settings: ProtobufSettings, logger: Logger): ConnectFormat {
+  const compiler = new ProtobufWriterCompiler(settings, logger);
+  return {
+    type: 'PROTOBUF',
+    schemaText: (schema) => schema && protoFileText(schema, settings),
+    writer(schema, target) {
+      if (schema === undefined)
+        throw new DataError('The value has no schema, and so this converter cannot write it. Use JsonConverter.');
+      const file = target as ProtobufSchema;
+      const name = messageNameFor(schema, file);
+      const [fits, write] = [typeCheckOf(schema), compiler.message(schema, file.message(name))];
+      return {
+        indexes: file.messageIndexes(name),
+        write(value, prefix) {
+          if (!fits(value)) throw invalidType(schema, value);
+          const writer = new BinaryWriter();
+          write(writer, value as never);
+          return Buffer.concat([prefix, writer.finish()]);
+        },
+      };
+    },
+    reader(written, indexes) {
+      const file = written as ProtobufSchema;
+      // Confluent's converter uses its option without importing it, and linking drops the options that it does not know.
+      if (!file.file.dependency.includes(META_FILE)) file.file.dependency.push(META_FILE);
+      const { schema, read } = new MessageMapper(settings).root(file.message(file.messageName(indexes)));
+      return (bytes, at) => ({ schema, value: read(new BinaryReader(bytes.subarray(at)), bytes.length - at) });
+    },
+  };
+}

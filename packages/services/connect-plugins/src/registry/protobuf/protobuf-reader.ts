@@ -1,0 +1,279 @@
+/** Maps a Protobuf message to the Connect schema that Confluent's converter gives it, and to a function that reads it. Source: io.confluent.connect.protobuf.ProtobufData. */
+import { Buffer } from 'node:buffer';
+import { type DescEnum, type DescField, type DescMessage, getOption, type ScalarType } from '@bufbuild/protobuf';
+import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
+import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt';
+import { DataError, type Field, LogicalType, type PrimitiveType, type Schema, schemaOf } from '@skarab/connector';
+import { ProtobufSchema } from '@skarab/schemas';
+import { type Entry, inHashOrder } from '../../core/data/hash-order.ts';
+import { type Fields, setField } from '../../core/data/values.ts';
+import { PRECISION, Unfolding, withDetails } from '../connect-format.ts';
+import type { ProtobufSettings } from '../registry-settings.ts';
+import { ENUM, LOGICAL_MESSAGES, META_FILE, TAG, TYPE, UNION } from './protobuf-names.ts';
+import {
+  type EntryPart,
+  entryPartsOf,
+  isWrapper,
+  logicalReader,
+  scalarName,
+  type ValueType,
+  wireTypeOf,
+} from './wire.ts';
+
+/** A message, whose function reads fields up to the position `end`. */
+interface MappedMessage {
+  readonly schema: Schema;
+  read(reader: BinaryReader, end: number): unknown;
+}
+
+/** A value, whose function reads what follows a tag. */
+interface MappedValue {
+  readonly schema: Schema;
+  read(reader: BinaryReader): unknown;
+}
+
+/** A field. `read` receives what it has returned for earlier occurrences in the message, and `finish` receives its last result or undefined. */
+interface Slot {
+  readonly number: number;
+  readonly schema: Schema;
+  read(reader: BinaryReader, wireType: WireType, earlier: unknown): unknown;
+  finish(last: unknown): unknown;
+}
+
+const FIELD_META = new ProtobufSchema(`syntax = "proto3"; import "${META_FILE}";`).types.getExtension(
+  'confluent.field_meta',
+)!;
+/** Every scalar type reads these bytes as its zero. */
+const ZEROS = new Uint8Array(8);
+const TYPES: Readonly<Record<string, PrimitiveType>> = {
+  double: 'float64',
+  float: 'float32',
+  bool: 'boolean',
+  string: 'string',
+  bytes: 'bytes',
+  int32: 'int32',
+  sint32: 'int32',
+  sfixed32: 'int32',
+};
+const TEMPORAL = [schemaOf.date(), schemaOf.time(), schemaOf.timestamp()];
+
+type Params = Readonly<Record<string, string | undefined>>;
+
+const paramsOf = (field: DescField): Params =>
+  (getOption(field, FIELD_META) as { params?: Params } | undefined)?.params ?? {};
+
+function scalarOf(scalar: ScalarType, params: Params): MappedValue {
+  const name = scalarName(scalar);
+  const [type, narrow] = [TYPES[name] ?? 'int64', params['connect.type']];
+  if (type === 'int32' && (narrow === 'int8' || narrow === 'int16'))
+    return { schema: { type: narrow }, read: (reader) => reader[name]() };
+  const schema: Schema = /\d/.test(name) && name !== type ? { type, parameters: { [TYPE]: name } } : { type };
+  if (type === 'int64') return { schema, read: (reader) => BigInt.asIntN(64, BigInt(reader[name]())) };
+  return { schema, read: type === 'bytes' ? (reader) => Buffer.from(reader.bytes()) : (reader) => reader[name]() };
+}
+
+/** Reads the length of a nested message or of a packed list, and returns where it ends. */
+function endOf(reader: BinaryReader): number {
+  const end = reader.uint32() + reader.pos;
+  if (end > reader.len) throw new DataError('The record ends within a message');
+  return end;
+}
+
+/** Returns a function that reads a message as the values of its slots. */
+function slotsReader(slots: readonly Slot[]): (reader: BinaryReader, end: number) => unknown[] {
+  const indexes = new Map(slots.map(({ number }, index) => [number, index]));
+  return (reader, end) => {
+    const found = new Array<unknown>(slots.length);
+    while (reader.pos < end) {
+      const [number, wireType] = reader.tag();
+      const index = indexes.get(number);
+      if (index === undefined) reader.skip(wireType, number);
+      else found[index] = slots[index]!.read(reader, wireType, found[index]);
+    }
+    if (reader.pos > end) throw new DataError('A field is longer than its message');
+    return slots.map((slot, index) => slot.finish(found[index]));
+  };
+}
+
+function expect(found: WireType, expected: WireType, number: number): void {
+  if (found !== expected) throw new DataError(`The field ${number} has another type in the record than in its schema`);
+}
+
+/** Maps the types of one message. Errors: `DataError`. */
+export class MessageMapper {
+  readonly #settings: ProtobufSettings;
+  readonly #unfolding = new Unfolding();
+
+  constructor(settings: ProtobufSettings) {
+    this.#settings = settings;
+  }
+
+  /** Maps the message of a whole record. */
+  root(message: DescMessage): MappedMessage {
+    return isWrapper(message) && this.#settings['wrapper.for.raw.primitives']
+      ? this.#unwrapped(message, {})
+      : this.#struct(message);
+  }
+
+  #message(message: DescMessage, params: Params): MappedMessage {
+    if (message.typeName === LOGICAL_MESSAGES.get(LogicalType.decimal)![0]) {
+      const { scale, precision } = params;
+      const schema = schemaOf.decimal(
+        Number(scale ?? 0),
+        precision === undefined ? {} : { parameters: { [PRECISION]: precision } },
+      );
+      return { schema, read: logicalReader(schema, scale !== undefined) };
+    }
+    const schema = TEMPORAL.find(({ name }) => LOGICAL_MESSAGES.get(name)![0] === message.typeName);
+    if (schema !== undefined) return { schema, read: logicalReader(schema, false) };
+    return isWrapper(message) && this.#settings['wrapper.for.nullables']
+      ? this.#unwrapped(message, params)
+      : this.#struct(message);
+  }
+
+  #unwrapped(message: DescMessage, params: Params): MappedMessage {
+    const value = scalarOf(message.fields[0]!.scalar!, params);
+    const read = slotsReader([single({ number: 1, scalar: message.fields[0]!.scalar }, value, false)]);
+    return { schema: value.schema, read: (reader, end) => read(reader, end)[0] };
+  }
+
+  #struct(message: DescMessage): MappedMessage {
+    const slots = this.#unfolding.within(message, () =>
+      message.fields.map((field) => this.#unfolding.within(field, () => this.#slot(field))),
+    );
+    const columnOf = (field: DescField): Column => {
+      const index = message.fields.indexOf(field);
+      return { name: field.name, schema: slots[index]!.schema, pick: (values) => values[index] };
+    };
+    const unions = message.oneofs.flatMap((oneof, index): Column[] => {
+      const members = oneof.fields.map(columnOf);
+      if (this.#settings['flatten.unions']) return members;
+      const name = this.#settings['generate.index.for.unions'] ? `${oneof.name}_${index}` : oneof.name;
+      const schema = structOf(
+        members,
+        UNION + this.#nameOf({ name: oneof.name, typeName: `${message.typeName}.${oneof.name}` }),
+      );
+      const pick = (values: unknown[]): unknown =>
+        members.some((member) => member.pick(values) !== null) ? structValue(members, values) : null;
+      return [{ name, schema: { ...schema, optional: true }, pick }];
+    });
+    const columns = [...unions, ...message.fields.filter((field) => field.oneof === undefined).map(columnOf)];
+    const read = slotsReader(slots);
+    return {
+      schema: structOf(columns, this.#nameOf(message)),
+      read: (reader, end) => structValue(columns, read(reader, end)),
+    };
+  }
+
+  #nameOf({ name, typeName }: Pick<DescEnum, 'name' | 'typeName'>): string {
+    return this.#settings['enhanced.protobuf.schema.support'] ? typeName : name;
+  }
+
+  #slot(part: EntryPart): Slot {
+    const field = 'fieldKind' in part ? part : undefined;
+    const isRepeated = field?.fieldKind === 'map' || field?.fieldKind === 'list';
+    const hasPresence = part.message !== undefined || (field !== undefined && field.presence !== Presence.IMPLICIT);
+    const slot = isRepeated
+      ? this.#repeated(field)
+      : single(part, this.#value(part, field ? paramsOf(field) : {}), hasPresence);
+    // Without one of the two settings, no field is known to be required.
+    const knowsRequired = this.#settings['optional.for.nullables'] || this.#settings['wrapper.for.nullables'];
+    const optional = !knowsRequired || isRepeated || hasPresence || part.enum !== undefined || undefined;
+    return { ...slot, schema: withDetails(slot.schema, { optional, parameters: { [TAG]: String(part.number) } }) };
+  }
+
+  #repeated(field: DescField): Slot {
+    const parts = entryPartsOf(field);
+    if (parts === undefined) {
+      const item = this.#value(field, paramsOf(field));
+      return list(field.number, wireTypeOf(field), item, schemaOf.array({ ...item.schema, optional: true }));
+    }
+    const [keys, values] = parts.map((part) => this.#slot(part)) as [Slot, Slot];
+    const name =
+      field.fieldKind === 'map'
+        ? field.name
+        : field
+            .message!.name.replace(/Entry$/, '')
+            .replace(/(?<!^)[A-Z]/g, '_$&')
+            .toLowerCase();
+    const [schema, read] = [schemaOf.map(keys.schema, values.schema, { name }), slotsReader([keys, values])];
+    const entries = list(
+      field.number,
+      WireType.LengthDelimited,
+      { schema, read: (reader) => read(reader, endOf(reader)) },
+      schema,
+    );
+    return { ...entries, finish: (last) => new Map(inHashOrder((last ?? []) as Entry<unknown>[])) };
+  }
+
+  #value({ scalar, enum: symbols, message }: ValueType, params: Params): MappedValue {
+    if (scalar !== undefined) return scalarOf(scalar, params);
+    if (symbols !== undefined) return this.#enum(symbols);
+    const { schema, read } = this.#message(message!, params);
+    return { schema, read: (reader) => read(reader, endOf(reader)) };
+  }
+
+  #enum(symbols: DescEnum): MappedValue {
+    const parameters = {
+      [ENUM]: symbols.name,
+      ...Object.fromEntries(symbols.values.map(({ name, number }) => [`${ENUM}.${name}`, String(number)])),
+    };
+    const details = { name: this.#nameOf(symbols), parameters };
+    if (this.#settings['int.for.enums']) return { schema: schemaOf.int32(details), read: (reader) => reader.int32() };
+    return {
+      schema: schemaOf.string(details),
+      read(reader) {
+        const number = reader.int32();
+        return symbols.value[number]?.name ?? `UNKNOWN_ENUM_VALUE_${symbols.name}_${number}`;
+      },
+    };
+  }
+}
+
+/** A field of a struct, which picks its value from those of the slots. */
+interface Column extends Field {
+  pick(values: unknown[]): unknown;
+}
+
+const structOf = (columns: readonly Column[], name: string): Schema =>
+  schemaOf.struct(
+    columns.map((column) => ({ name: column.name, schema: column.schema })),
+    { name },
+  );
+
+function structValue(columns: readonly Column[], values: unknown[]): Fields {
+  const struct: Fields = {};
+  for (const { name, pick } of columns) setField(struct, name, pick(values));
+  return struct;
+}
+
+function single(part: EntryPart, value: MappedValue, hasPresence: boolean): Slot {
+  const [{ number }, expected] = [part, wireTypeOf(part)];
+  const absent = hasPresence ? null : value.read(new BinaryReader(ZEROS));
+  return {
+    number,
+    schema: value.schema,
+    read(reader, wireType) {
+      expect(wireType, expected, number);
+      return value.read(reader);
+    },
+    finish: (last) => last ?? absent,
+  };
+}
+
+function list(number: number, expected: WireType, item: MappedValue, schema: Schema): Slot {
+  return {
+    number,
+    schema,
+    read(reader, wireType, earlier = []) {
+      const items = earlier as unknown[];
+      if (wireType === expected) items.push(item.read(reader));
+      else {
+        expect(wireType, WireType.LengthDelimited, number);
+        for (const end = endOf(reader); reader.pos < end; ) items.push(item.read(reader));
+      }
+      return items;
+    },
+    finish: (last) => last ?? [],
+  };
+}

@@ -1,0 +1,99 @@
+/** The fields of messages as the wire has them, where a map is a list of entries, and the messages for Connect's logical types. */
+import { type DescEnum, type DescField, type DescMessage, ScalarType } from '@bufbuild/protobuf';
+import { type BinaryReader, type BinaryWriter, WireType } from '@bufbuild/protobuf/wire';
+import { DataError, Decimal, LogicalType, type Schema } from '@skarab/connector';
+import { DAY_MS, scaleOf } from '../../core/data/values.ts';
+import { PRECISION } from '../connect-format.ts';
+import { WRAPPERS } from './protobuf-names.ts';
+
+/** What a field, or the key or value of a map, holds. */
+export interface ValueType {
+  readonly scalar?: ScalarType | undefined;
+  readonly enum?: DescEnum | undefined;
+  readonly message?: DescMessage | undefined;
+}
+
+/** The key or the value of a map's entries. Those of a message that only resembles an entry are whole fields. */
+export type EntryPart = DescField | (ValueType & { readonly number: number });
+
+/** Returns the key and the value of a field that is a map. Confluent's converter writes maps as repeated messages whose names end with `Entry`. */
+export function entryPartsOf(field: DescField): readonly [EntryPart, EntryPart] | undefined {
+  if (field.fieldKind === 'map')
+    return [
+      { number: 1, scalar: field.mapKey },
+      { number: 2, scalar: field.scalar, enum: field.enum, message: field.message },
+    ];
+  if (field.fieldKind !== 'list' || !field.message?.name.endsWith('Entry')) return undefined;
+  const [key, value, more] = field.message.fields;
+  return key?.name === 'key' && value?.name === 'value' && more === undefined ? [key, value] : undefined;
+}
+
+export const isWrapper = (message: DescMessage): boolean =>
+  message.typeName.startsWith('google.protobuf.') && Object.values(WRAPPERS).includes(message.name);
+
+/** The name of a scalar type, which is also that of its method in a `BinaryReader` and a `BinaryWriter`. */
+export const scalarName = (type: ScalarType) => ScalarType[type].toLowerCase() as 'int64';
+
+export function wireTypeOf({ scalar, message }: ValueType): WireType {
+  const name: string = scalar === undefined ? 'enum' : scalarName(scalar);
+  if (message !== undefined || name === 'string' || name === 'bytes') return WireType.LengthDelimited;
+  if (name === 'double' || name.endsWith('fixed64')) return WireType.Bit64;
+  return name === 'float' || name.endsWith('fixed32') ? WireType.Bit32 : WireType.Varint;
+}
+
+/** Writes the fields 1, 2 and so on, which are integers. */
+function writeIntegers(writer: BinaryWriter, values: readonly (number | bigint)[], first = 1): void {
+  for (const [index, value] of values.entries())
+    if (Number(value) !== 0) writer.tag(first + index, WireType.Varint).int64(value);
+}
+
+/** Writes the fields of the message for a logical type. */
+export function logicalWriter(schema: Schema): (writer: BinaryWriter, value: never) => void {
+  switch (schema.name) {
+    case LogicalType.decimal:
+      return (writer, value: Decimal) => {
+        writer.tag(1, WireType.LengthDelimited).bytes(value.toBytes());
+        const digits = String(value.unscaled).replace('-', '').length;
+        writeIntegers(writer, [Math.max(Number(schema.parameters?.[PRECISION] ?? 0), digits), value.scale], 2);
+      };
+    case LogicalType.date:
+      return (writer, days: number) => {
+        const date = new Date(days * DAY_MS);
+        if (Number.isNaN(date.getTime())) throw new DataError('The date is more than 270,000 years away');
+        writeIntegers(writer, [date.getUTCFullYear(), date.getUTCMonth() + 1, date.getUTCDate()]);
+      };
+    case LogicalType.time:
+      return (writer, ms: number) =>
+        writeIntegers(writer, [
+          Math.trunc(ms / 3_600_000),
+          Math.trunc(ms / 60_000) % 60,
+          Math.trunc(ms / 1000) % 60,
+          (ms % 1000) * 1e6,
+        ]);
+    default:
+      return (writer, ms: bigint) => {
+        const rest = ((ms % 1000n) + 1000n) % 1000n;
+        writeIntegers(writer, [(ms - rest) / 1000n, rest * 1_000_000n]);
+      };
+  }
+}
+
+/** Reads the fields of the message for a logical type, up to the position `end`. */
+export function logicalReader(schema: Schema, hasScale: boolean): (reader: BinaryReader, end: number) => unknown {
+  return (reader, end) => {
+    const integers = [0n, 0n, 0n, 0n, 0n];
+    let bytes: Uint8Array = new Uint8Array(0);
+    while (reader.pos < end) {
+      const [number, type] = reader.tag();
+      if (type === WireType.Varint && number < integers.length) integers[number] = BigInt(reader.int64());
+      else if (type === WireType.LengthDelimited && number === 1) bytes = reader.bytes();
+      else reader.skip(type, number);
+    }
+    const [, first = 0, second = 0, third = 0, fourth = 0] = integers.map(Number);
+    if (schema.name === LogicalType.date) return new Date(0).setUTCFullYear(first, second - 1, third) / DAY_MS;
+    if (schema.name === LogicalType.time) return ((first * 60 + second) * 60 + third) * 1000 + Math.trunc(fourth / 1e6);
+    if (schema.name === LogicalType.timestamp) return integers[1]! * 1000n + integers[2]! / 1_000_000n;
+    const decimal = bytes.length === 0 ? new Decimal(0n, third) : Decimal.fromBytes(bytes, third);
+    return hasScale && third < scaleOf(schema) ? decimal.withScale(scaleOf(schema)) : decimal;
+  };
+}

@@ -1,0 +1,132 @@
+/** Joins a format with a registry. `SchemaSerde` registers and loads the schemas, and knows how a record names its schema. */
+import {
+  type Converter,
+  type Data,
+  DataError,
+  type Encoded,
+  perSchema,
+  RetriableError,
+  type Schema,
+  withoutPrefix,
+} from '@skarab/connector';
+import { HttpClient, type TlsFiles } from '@skarab/http-client';
+import type { ParsedSchema } from '@skarab/schemas';
+import { RegistryError, SchemaRegistry, SchemaSerde, type SerdeOptions } from '@skarab/serde/format';
+import { AccessTokens } from '../http/access-tokens.ts';
+import { loadTls } from '../http/tls-settings.ts';
+import type { ConnectFormat } from './connect-format.ts';
+import { type RegistryContext, STRATEGIES, shortName } from './registry-settings.ts';
+
+const TOKEN_LIMITS = { timeoutMs: 10_000, maxResponseBytes: 1 << 20 };
+
+function authOf({ settings, clock }: RegistryContext, tls: TlsFiles) {
+  const userInfo = settings['basic.auth.user.info'] ?? settings['schema.registry.basic.auth.user.info'];
+  if (settings['basic.auth.credentials.source'] === 'USER_INFO' && userInfo) {
+    const [username = '', ...rest] = userInfo.split(':');
+    return { username, password: rest.join(':') };
+  }
+  if (settings['bearer.auth.credentials.source'] === 'STATIC_TOKEN')
+    return settings['bearer.auth.token'] ? { token: settings['bearer.auth.token'] } : undefined;
+  const tokens = new AccessTokens(new HttpClient({ ...TOKEN_LIMITS, tls }), clock, {
+    url: settings['bearer.auth.issuer.endpoint.url']!,
+    form: { grant_type: 'client_credentials', scope: settings['bearer.auth.scope'] },
+    credentials: `${settings['bearer.auth.client.id']}:${settings['bearer.auth.client.secret']}`,
+    property: 'access_token',
+  });
+  return { token: async () => (await tokens.current()).text };
+}
+
+async function serdeOptionsOf(context: RegistryContext, isKey: boolean): Promise<SerdeOptions> {
+  const { settings, properties } = context;
+  const tls = await loadTls('schema.registry.', settings);
+  const [cluster, pool] = [settings['bearer.auth.logical.cluster'], settings['bearer.auth.identity.pool.id']];
+  const [autoRegister, schemaId, ttl] = [
+    settings['auto.register.schemas'],
+    settings['use.schema.id'],
+    settings['latest.cache.ttl.sec'],
+  ];
+  const registry = new SchemaRegistry({
+    url: settings['schema.registry.url'],
+    auth: authOf(context, tls),
+    tls,
+    headers: {
+      ...withoutPrefix(properties, 'request.header.'),
+      ...(cluster && { 'target-sr-cluster': cluster }),
+      ...(pool && { 'confluent-identity-pool-id': pool }),
+    },
+    cacheSize: settings['max.schemas.per.subject'],
+    latestTtlMs: ttl < 0 ? undefined : 1000 * ttl,
+  });
+  return {
+    registry,
+    subject:
+      STRATEGIES[
+        shortName(
+          settings[isKey ? 'key.subject.name.strategy' : 'value.subject.name.strategy'],
+        ) as keyof typeof STRATEGIES
+      ],
+    autoRegister,
+    useLatest: !autoRegister && settings['use.latest.version'],
+    schemaId: autoRegister || schemaId < 0 ? undefined : schemaId,
+    normalize: settings['normalize.schemas'],
+  };
+}
+
+/** A failure that concerns all records is no `DataError`, because `errors.tolerance=all` would then drop them all. */
+function rethrow(error: unknown): never {
+  if (error instanceof DataError || error instanceof RetriableError) throw error;
+  if (error instanceof RegistryError && error.retriable) throw new RetriableError(error.message, { cause: error });
+  if (error instanceof RegistryError && !error.isAboutSchema) throw error;
+  throw new DataError((error as Error).message, { cause: error });
+}
+
+function guarded<Result>(work: () => Result | Promise<Result>): Result | Promise<Result> {
+  try {
+    const result = work();
+    return result instanceof Promise ? result.catch(rethrow) : result;
+  } catch (error) {
+    return rethrow(error);
+  }
+}
+
+/** Returns a converter for values that are not null. Errors: `ConfigError` if a key store or trust store cannot be read. */
+export async function openConverter(
+  context: RegistryContext,
+  isKey: boolean,
+  format: ConnectFormat,
+): Promise<Converter> {
+  const options = await serdeOptionsOf(context, isKey);
+  const checked = (parsed: ParsedSchema): ParsedSchema => {
+    if (parsed.type === format.type) return parsed;
+    throw new DataError(`The schema has the type ${parsed.type}, but the converter is for ${format.type}`);
+  };
+  const serdeOf = (schema: Schema | undefined, text: string | undefined): SchemaSerde<unknown, Data> =>
+    new SchemaSerde(
+      options,
+      {
+        definition: async () => (text === undefined ? undefined : { schemaType: format.type, schema: text }),
+        writer: (target) => format.writer(schema, checked(target)),
+        reader: (written, _, indexes) => format.reader(checked(written), indexes),
+      },
+      { hasIndexes: format.type === 'PROTOBUF' },
+    );
+  const writers = perSchema((schema: Schema) => serdeOf(schema, format.schemaText(schema)));
+  const schemalessText = format.schemaText(undefined);
+  const takesSchemaless = schemalessText !== undefined || options.useLatest || options.schemaId !== undefined;
+  const [schemaless, readers] = [serdeOf(undefined, schemalessText), serdeOf(undefined, undefined)];
+  return {
+    encode: (topic, { schema, value }) =>
+      guarded(() => {
+        if (schema === undefined && !takesSchemaless)
+          throw new DataError('The value has no schema, and so this converter cannot write it. Use JsonConverter.');
+        return (schema === undefined ? schemaless : writers(schema)).serialize(value, { topic, isKey }) as
+          | Encoded
+          | Promise<Encoded>;
+      }),
+    decode: (topic, bytes, header) =>
+      guarded(() => {
+        const call = [bytes!, { topic, isKey }, { header }] as const;
+        return readers.prepare(...call)?.then(() => readers.deserialize(...call)) ?? readers.deserialize(...call);
+      }),
+  };
+}
