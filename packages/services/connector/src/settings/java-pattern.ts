@@ -1,7 +1,7 @@
 /** Translates regular expressions and replacements from Java's syntax, because users bring them in their configurations. Source: java.util.regex. */
 
-/** Java's classes of ASCII characters, as the contents of a character class. */
-const POSIX: Readonly<Record<string, string>> = {
+/** Java's named classes that JavaScript lacks, as the contents of a character class. */
+const NAMED_CLASSES: Readonly<Record<string, string>> = {
   Lower: 'a-z',
   Upper: 'A-Z',
   ASCII: '\\x00-\\x7f',
@@ -15,69 +15,118 @@ const POSIX: Readonly<Record<string, string>> = {
   Cntrl: '\\x00-\\x1f\\x7f',
   XDigit: '0-9a-fA-F',
   Space: '\\x20\\t-\\r',
+  javaLowerCase: '\\p{Lowercase}',
+  javaUpperCase: '\\p{Uppercase}',
 };
 
-const ESCAPES: Readonly<Record<string, string>> = {
-  A: '(?<![\\s\\S])',
-  z: '(?![\\s\\S])',
-  Z: '(?=\\n?(?![\\s\\S]))',
-  a: '\\x07',
-  e: '\\x1b',
-  s: `[${POSIX['Space']}]`,
-  S: `[^${POSIX['Space']}]`,
-  h: '[\\x20\\t\\xa0]',
+/** The classes that a small letter names. Its capital names the opposite. */
+const LETTER_CLASSES: Readonly<Record<string, string>> = {
+  d: '0-9',
+  w: '\\w',
+  s: '\\x20\\t-\\r',
+  h: '\\t\\u180e\\p{Zs}',
+  v: '\\n-\\r\\x85\\u2028\\u2029',
+};
+
+const ASSERTIONS: Readonly<Record<string, string>> = {
+  '\\A': '(?<![\\s\\S])',
+  '\\z': '(?![\\s\\S])',
+  '\\Z': '(?=(?:\\r\\n|[\\n\\r])?(?![\\s\\S]))',
+  '\\R': `(?:\\r\\n|[${LETTER_CLASSES['v']}])`,
 };
 
 const LEADING_FLAGS = /^\(\?([imsu]+)\)/;
-/** A quoted part, a named class, a code point, another escape, or one character. */
-const TOKEN = /\\Q(.*?)(?:\\E|$)|\\([pP])(?:\{(\w+)\}|(\w))|\\x\{(\w+)\}|\\(.)|./gsu;
+const QUOTED = /\\Q(.*?)(?:\\E|$)|\\./gs;
+/** An escape, the beginning of a group or flags, a count, or one character. */
+const TOKEN =
+  /\\(?:[pPx]\{[^}]*\}|[pPc].|x\w\w|u\w{4}|0[0-3]?[0-7]{1,2}|k<\w+>|.)|\(\?[a-zA-Z-]+\)|\{\d+,?\d*\}|&&|./gsu;
+const FLAGS_TOKEN = /^\(\?([a-zA-Z-]+)\)$/;
 
+const codePoint = (code: number): string => `\\u{${code.toString(16)}}`;
 const literal = (text: string): string =>
-  text.replace(/[^\p{L}\p{N}]/gu, (character) => `\\u{${character.codePointAt(0)!.toString(16)}}`);
+  text.replace(/[^a-zA-Z]/gu, (character) => codePoint(character.codePointAt(0)!));
 
 /**
  * Returns a regular expression that matches a text if Java's pattern matches all of it. `flags` are added to those that the pattern begins with, as in `(?i)`.
  * Errors: `SyntaxError` if the pattern is invalid, or uses what JavaScript lacks, such as possessive quantifiers.
  */
 export function javaPattern(pattern: string, flags = ''): RegExp {
-  const [source, all] = translate(pattern, flags);
   // The pattern is compiled alone first, so that it cannot close the group around it.
-  return new RegExp(`${ESCAPES['A']}(?:${new RegExp(source, all).source})${ESCAPES['z']}`, all);
+  const alone = javaSearchPattern(pattern, flags);
+  return new RegExp(`${ASSERTIONS['\\A']}(?:${alone.source})${ASSERTIONS['\\z']}`, alone.flags);
 }
 
 /** Like `javaPattern`, but the result finds the pattern anywhere in a text. */
 export function javaSearchPattern(pattern: string, flags = ''): RegExp {
-  return new RegExp(...translate(pattern, flags));
-}
-
-function translate(pattern: string, flags: string): [source: string, flags: string] {
   const leading = LEADING_FLAGS.exec(pattern);
-  const text = pattern.slice(leading?.[0].length ?? 0);
-  let depth = 0;
-  const source = text.replace(TOKEN, (token, quoted, p, longName, letter, codePoint, escaped, at: number) => {
-    if (quoted !== undefined) return literal(quoted);
-    if (p !== undefined) return namedClass(longName ?? letter, p === 'P');
-    if (codePoint !== undefined) return `\\u{${codePoint}}`;
-    if (escaped !== undefined) return ESCAPES[escaped] ?? (/[a-zA-Z0-9]/.test(escaped) ? token : literal(escaped));
-    if (token === '[') depth++;
-    else if (token === ']') return depth > 0 && depth-- ? token : literal(token);
-    else if (depth > 0) return isOperator(text, at) ? token : literal(token);
-    return token === '}' && !/\{\d+,?\d*$/.test(text.slice(0, at)) ? literal(token) : token;
-  });
-  return [source, [...new Set(`${flags}${leading?.[1]?.replace('u', '') ?? ''}v`)].join('')];
+  const text = pattern
+    .slice(leading?.[0].length ?? 0)
+    .replace(QUOTED, (escaped, quoted?: string) =>
+      quoted === undefined
+        ? escaped
+        : quoted.replace(/[^a-zA-Z]/gu, (character) => `\\x{${character.codePointAt(0)!.toString(16)}}`),
+    );
+  const all = new Set(`${flags}${leading?.[1]?.replace('u', '') ?? ''}v`);
+  return new RegExp(translate((text.match(TOKEN) ?? []).reverse()), [...all].join(''));
 }
 
-/** Within a character class, JavaScript reserves more characters than Java does. */
-function isOperator(text: string, at: number): boolean {
-  const [before, character, after] = [text.slice(0, at), text[at], text[at + 1]];
-  if (character === '^') return /(?<!\\)\[$/.test(before);
-  if (character === '&') return after === '&' || before.endsWith('&');
-  return character === '-' && after !== ']' && !/(?<!\\)\[\^?$|\\[dws]$|[^[\\]-[^\\]$/i.test(before);
+/** `tokens` are in reverse order, and are used up. */
+function translate(tokens: string[]): string {
+  let source = '';
+  // Flags such as (?i) last to the end of their group, also across alternatives. JavaScript has them only for a whole group.
+  const groups: string[][] = [[]];
+  const close = (): string => ')'.repeat(groups.at(-1)?.length ?? 0);
+  for (let token = tokens.pop(); token !== undefined; token = tokens.pop()) {
+    const flags = FLAGS_TOKEN.exec(token)?.[1];
+    if (flags !== undefined) groups.at(-1)?.push(`(?${flags}:`);
+    if (flags !== undefined) source += `(?${flags}:`;
+    else if (token === '|') source += `${close()}|${groups.at(-1)?.join('') ?? ''}`;
+    else if (token === ')') source += `${close()})`;
+    else if (token === '[') source += characterClass(tokens);
+    else if (token === ']' || token === '}') source += literal(token);
+    else source += token.startsWith('\\') ? (ASSERTIONS[token] ?? escapeOf(token)) : token;
+    if (token === '(') groups.push([]);
+    if (token === ')') groups.pop();
+  }
+  return source + close();
 }
 
-function namedClass(name: string, isNegated: boolean): string {
-  const members = POSIX[name] ?? `\\p{${name.replace(/^Is/, '')}}`;
-  return `[${isNegated ? '^' : ''}${members}]`;
+/** Translates what follows a `[`. JavaScript reserves more characters there, and wants brackets around the operands of `&&`. */
+function characterClass(tokens: string[]): string {
+  const negation = tokens.at(-1) === '^' ? tokens.pop() : '';
+  const operands = [''];
+  const member = (token: string): string =>
+    token === '[' ? characterClass(tokens) : token.startsWith('\\') ? escapeOf(token) : literal(token);
+  for (let isFirst = true, token = tokens.pop(); isFirst || token !== ']'; isFirst = false, token = tokens.pop()) {
+    if (token === undefined) throw new SyntaxError('Unclosed character class');
+    if (token === '&&') {
+      operands.push('');
+      continue;
+    }
+    const start = member(token);
+    const isRange = !start.startsWith('[') && tokens.at(-1) === '-' && !['[', ']', undefined].includes(tokens.at(-2));
+    operands[operands.length - 1] += isRange ? `${start}${tokens.pop()}${member(tokens.pop()!)}` : start;
+  }
+  return `[${negation}${operands.length === 1 ? operands[0] : operands.map((operand) => `[${operand}]`).join('&&')}]`;
+}
+
+function escapeOf(token: string): string {
+  const [letter = '', rest] = [[...token][1], token.slice(2).replace(/[{}]/g, '')];
+  const members = /p/i.test(letter) ? namedClass(rest) : LETTER_CLASSES[letter.toLowerCase()];
+  if (members !== undefined) return `[${letter === letter.toLowerCase() ? '' : '^'}${members}]`;
+  if (letter === 'x' || letter === '0') return codePoint(Number.parseInt(rest, letter === 'x' ? 16 : 8));
+  if (letter === 'a' || letter === 'e') return codePoint(letter === 'a' ? 0x07 : 0x1b);
+  return /^[a-zA-Z0-9]?$/.test(letter) ? token : literal(letter);
+}
+
+function namedClass(name: string): string {
+  if (Object.hasOwn(NAMED_CLASSES, name)) return NAMED_CLASSES[name]!;
+  const property = name.replace(/^Is/, '');
+  try {
+    return new RegExp(`\\p{Script=${property}}`, 'v').source;
+  } catch {
+    return `\\p{${property}}`;
+  }
 }
 
 /** Translates a replacement with `$1`, `${name}` and `\$` for `String.replace`. */
