@@ -6,6 +6,7 @@ import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@skarab/base';
 import { type SourceKey, schemaOf } from '@skarab/connector';
 import { SinkRun, SourceRun } from '@skarab/connector/testing';
+import { recordedOutput } from '../../../../tests/harness/recordings.ts';
 import { LineSplitter } from '../src/core/line-splitter.ts';
 import { fileSink, fileSource } from '../src/index.ts';
 
@@ -95,4 +96,23 @@ test('the file sink appends each value as Java prints it', async (t) => {
   ]);
   assert.deepEqual(await run.flush(), [{ topic: 't', partition: 0, offset: 3 }]);
   assert.equal(readFileSync(file, 'utf8'), 'old\nü\nnull\nStruct{price=1.0}\n');
+});
+
+test("from each stored position, the file source has the JVM's lines and offsets", async (t) => {
+  const [file, content] = [temporaryFile(t), 'one\r\n\ntwo\rthree\nrest'];
+  writeFileSync(file, content);
+  const expected = await recordedOutput(t, new URL('comparison/FileLines.java', import.meta.url), content);
+  assert.ok(expected.length > 10);
+  for (const [position, line] of expected.entries()) {
+    const offsets = [{ sourcePartition: { filename: file }, sourceOffset: { position } }];
+    await using run = await SourceRun.start(fileSource, { file, topic: 't' }, { offsets });
+    const records = await run.take(JSON.parse(line).length);
+    const shown = records.map((one) => [
+      Object.keys(one.sourcePartition!),
+      one.sourceOffset,
+      one.valueSchema!.type,
+      one.value,
+    ]);
+    assert.equal(JSON.stringify(shown), line);
+  }
 });

@@ -46,7 +46,7 @@ test('JsonConverter refuses to read a value of the wrong type, which the JVM wou
   const cases = {
     int8: ['300', '"1"'],
     int32: ['1.5', 'true'],
-    int64: ['9223372036854775808', '0.5', '1e999999'],
+    int64: ['9223372036854775808', '0.5', '1e999999', '1e-199999'],
     double: ['"1"'],
     boolean: ['1'],
     string: ['1', '{}'],
@@ -79,7 +79,7 @@ test('JsonConverter keeps numbers that the JVM loses: NaN, negative zero, and in
     '["NaN","-Infinity",-0.0]',
   );
   for (const text of [doubles, envelope(null, '[123456789012345678901234567890]')])
-    assert.equal(converterOf(EXACT).encode('t', decode(text)), text);
+    assert.equal(String(converterOf(EXACT).encode('t', decode(text))), text);
 });
 
 test('equal schemas are the same object until the cache drops them', () => {

@@ -34,7 +34,7 @@ const registry = new SchemaRegistry({ url });
 
 const FORMATS: readonly Format[] = ['Avro', 'JsonSchema', 'Protobuf'];
 const exact = converterOf(EXACT);
-const exactText = (data: Data): string => exact.encode('t', data) as string;
+const exactText = (data: Data): string => String(exact.encode('t', data));
 const plain = (data: Data): unknown =>
   JSON.parse(jsonText(data, { decimalFormat: 'numeric', replacesNullWithDefault: false }));
 

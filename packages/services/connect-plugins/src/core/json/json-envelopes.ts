@@ -27,9 +27,19 @@ export function cursorOf(bytes: Buffer, start = 0): JsonCursor {
 }
 
 /** Returns a function that writes a value in its envelope. Errors: `DataError`. */
-export function envelopeWriter(writer: JsonWriter): (data: Data) => string {
-  const prefix = perSchema((schema: Schema) => prefixOf(schemaText(schema, writer)));
-  return (data) => `${data.schema === undefined ? prefixOf('null') : prefix(data.schema)}${writer.write(data)}}`;
+export function envelopeWriter(writer: JsonWriter): (data: Data) => Buffer {
+  const prefixes = perSchema((schema: Schema) => Buffer.from(prefixOf(schemaText(schema, writer))));
+  const withoutSchema = Buffer.from(prefixOf('null'));
+  return (data) => {
+    const [prefix, rest] = [
+      data.schema === undefined ? withoutSchema : prefixes(data.schema),
+      `${writer.write(data)}}`,
+    ];
+    const bytes = Buffer.allocUnsafe(prefix.length + Buffer.byteLength(rest));
+    bytes.set(prefix);
+    bytes.write(rest, prefix.length);
+    return bytes;
+  };
 }
 
 /** Reads envelopes, and returns the same object for schemas with the same text. Errors: `DataError`. */

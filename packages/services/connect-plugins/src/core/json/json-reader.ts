@@ -29,8 +29,9 @@ interface ReaderOptions {
 }
 
 const NOT_INTEGER = /[.eE]/;
+const ZERO = /^-?[0.]+(?:[eE]|$)/;
 const NOT_FINITE = new Set(['NaN', 'Infinity', '-Infinity']);
-const BASE64 = /^[\w+/\s-]*={0,2}\s*$/;
+const BASE64 = /^[\w+/\s-]*={0,2}$/;
 
 /** Reads values, and compiles a function for each schema object. Errors: `DataError`. */
 export class JsonReader {
@@ -162,7 +163,10 @@ export function members(cursor: JsonCursor, read: Read): Entry[] {
 
 function long(text: string): bigint | undefined {
   if (!NOT_INTEGER.test(text)) return BigInt(text);
-  return Math.abs(Number(text)) < 2 ** 64 ? Decimal.parse(text).withScale(0).unscaled : undefined;
+  if (ZERO.test(text)) return 0n;
+  // The size is checked first, because a large exponent would take long to apply.
+  const size = Math.abs(Number(text));
+  return size >= 1 && size < 2 ** 64 ? Decimal.parse(text).withScale(0).unscaled : undefined;
 }
 
 function double(cursor: JsonCursor, kind: JsonKind): number | undefined {

@@ -64,6 +64,13 @@ const float = (value: number, type?: Schema['type']): string =>
     ? numberText(value, type)
     : `"${numberText(value, type)}"`;
 
+/** Faster than `map` and `join`. */
+function joined<Item>(items: Iterable<Item>, write: (item: Item) => string): string {
+  let text = '';
+  for (const item of items) text += text === '' ? write(item) : `,${write(item)}`;
+  return text;
+}
+
 /** Writes values, and compiles a function for each schema object. Errors: `DataError` if a value does not fit its schema. */
 export class JsonWriter {
   readonly #isNumeric: boolean;
@@ -118,7 +125,7 @@ export class JsonWriter {
         return (value: number) => float(value, schema.type);
       case 'array': {
         const item = this.#compile(schema.items, field);
-        return (values: unknown[]) => `[${Array.from(values, item).join(',')}]`;
+        return (values: unknown[]) => `[${joined(values, item)}]`;
       }
       case 'map':
         return this.#map(schema, field);
@@ -132,9 +139,9 @@ export class JsonWriter {
   #map(schema: MapSchema, field: string | undefined): (map: Map<unknown, unknown>) => string {
     const [key, value] = [this.#compile(schema.keys, field), this.#compile(schema.values, field)];
     if (schema.keys.type !== 'string')
-      return (map) => `[${Array.from(map, (entry) => `[${key(entry[0])},${value(entry[1])}]`).join(',')}]`;
+      return (map) => `[${joined(map, (entry) => `[${key(entry[0])},${value(entry[1])}]`)}]`;
     const name = (text: string): string => (text === 'null' ? '"null"' : text);
-    return (map) => `{${Array.from(map, (entry) => `${name(key(entry[0]))}:${value(entry[1])}`).join(',')}}`;
+    return (map) => `{${joined(map, (entry) => `${name(key(entry[0]))}:${value(entry[1])}`)}}`;
   }
 
   #struct(schema: StructSchema): (struct: Fields) => string {
@@ -161,17 +168,14 @@ function schemaless(value: unknown, depth: number): string {
   if (value === null || value === undefined) return 'null';
   if (depth >= MAX_DEPTH) throw new DataError(`The value is nested more than ${MAX_DEPTH} levels deep`);
   const write: Write = (part) => schemaless(part, depth + 1);
-  if (isFields(value))
-    return `{${Object.keys(value)
-      .map((name) => `${quoted(name)}:${write(value[name])}`)
-      .join(',')}}`;
-  if (Array.isArray(value)) return `[${Array.from(value, write).join(',')}]`;
+  if (isFields(value)) return `{${joined(Object.keys(value), (name) => `${quoted(name)}:${write(value[name])}`)}}`;
+  if (Array.isArray(value)) return `[${joined(value, write)}]`;
   if (value instanceof WholeFloat) return float(value.value, 'float64');
   if (value instanceof Uint8Array) return base64(value);
   if (!(value instanceof Map))
     throw new DataError(`A value of the type ${kindOf(value)} does not have corresponding schema type.`);
   if (value.keys().every((key) => typeof key === 'string'))
-    return `{${Array.from(value, ([name, part]) => `${quoted(name)}:${write(part)}`).join(',')}}`;
+    return `{${joined(value, ([name, part]) => `${quoted(name)}:${write(part)}`)}}`;
   return write([...value]);
 }
 
