@@ -1,3 +1,7 @@
 import type { Plugin } from '@skarab/connector';
+import { httpSink } from './http-sink.ts';
 
-export const plugins: readonly Plugin[] = [];
+export { httpSink };
+
+/** The sink for HTTP endpoints. */
+export const plugins: readonly Plugin[] = [httpSink];
