@@ -1,1 +1,1 @@
-export {};
+export { type ObjectStore, ObjectStoreError } from './object-store.ts';

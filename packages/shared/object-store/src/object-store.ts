@@ -1,0 +1,48 @@
+/** The port for stores that keep immutable objects by key, such as S3. */
+import { KafkaError } from '@skarab/base';
+
+/** What a store knows about an object. */
+export interface ObjectInfo {
+  /** The size in bytes. */
+  readonly size: number;
+  /** An opaque text that changes when the content does, such as S3's ETag. */
+  readonly version: string;
+}
+
+export interface StoredObject extends ObjectInfo {
+  readonly bytes: Uint8Array;
+}
+
+export interface PutOptions {
+  readonly signal: AbortSignal;
+  /** The version that the put may replace, or null if the key must be unused. Default: it replaces any object. */
+  readonly replaces?: string | null | undefined;
+}
+
+/** Every call ends when its signal is aborted. Errors: `ObjectStoreError`. */
+export interface ObjectStore {
+  /** Stores the concatenation of `parts`. Readers see all of it or nothing. A put that has failed may still take effect later. */
+  put(key: string, parts: readonly Uint8Array[], options: PutOptions): Promise<ObjectInfo>;
+  /** Returns a whole object, or undefined if there is none. */
+  get(key: string, signal: AbortSignal): Promise<StoredObject | undefined>;
+  /** Returns undefined if there is no such object. */
+  describe(key: string, signal: AbortSignal): Promise<ObjectInfo | undefined>;
+  /** Closes the connections. */
+  close(): void;
+}
+
+/**
+ * - `UNAVAILABLE`: the store cannot be reached, is overloaded or has not responded in time. Only this is retriable.
+ * - `CONFLICT`: the key does not have the version that the put may replace.
+ * - `REFUSED`: the credentials, the rights, the bucket or the region are wrong.
+ */
+export type ObjectStoreErrorCode = 'UNAVAILABLE' | 'CONFLICT' | 'REFUSED';
+
+export class ObjectStoreError extends KafkaError {
+  override readonly name = 'ObjectStoreError';
+  declare readonly code: ObjectStoreErrorCode;
+
+  constructor(code: ObjectStoreErrorCode, message: string) {
+    super(code, message, { retriable: code === 'UNAVAILABLE' });
+  }
+}

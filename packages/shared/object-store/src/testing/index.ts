@@ -1,0 +1,2 @@
+export { objectStoreContract } from './contract.ts';
+export { MemoryObjectStore } from './memory-store.ts';
