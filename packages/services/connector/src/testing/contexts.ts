@@ -5,8 +5,8 @@ import {
   foregroundClock,
   type Logger,
   type Random,
+  seededRandom,
   silentLogger,
-  systemRandom,
 } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import type {
@@ -23,7 +23,7 @@ import { type PluginSettings, type Properties, readSettings } from '../settings/
 export interface KitOptions {
   /** The time and timers. Default: the system's. */
   readonly clock?: Clock;
-  /** The source of randomness. Default: the system's. */
+  /** The source of randomness. Default: the same numbers in every run. */
   readonly random?: Random;
   /** Receives the plugin's log messages. Default: no logs. */
   readonly logger?: Logger;
@@ -58,7 +58,7 @@ export function connectorContext<Table extends PluginSettings>(
     ...pluginContext(connector, properties, options),
     name: properties['name'] ?? 'test',
     signal,
-    random: options.random ?? systemRandom,
+    random: options.random ?? seededRandom(1),
     metrics: { gauge: add, counter: add },
     kafka: (clientProperties) => Kafka.fromProperties(clientProperties),
   };
