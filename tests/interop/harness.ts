@@ -89,6 +89,9 @@ export interface ForeignSoftware {
   readonly postgresNewest: string;
   /** The `plugin.path` with Debezium's connector for PostgreSQL. */
   readonly debezium: string;
+  /** The program of SeaweedFS. */
+  readonly weed: string;
+  readonly duckdb: string;
   /** Returns the path of one of our Go programs. */
   go(program: string): string;
 }
@@ -101,6 +104,7 @@ export async function requireForeign(
   what:
     | 'actionlint'
     | 'debezium'
+    | 'duckdb'
     | 'kcat'
     | 'kerberos'
     | 'opa'
@@ -111,6 +115,7 @@ export async function requireForeign(
     | 'prometheus'
     | 'registries'
     | 'rpc'
+    | 'seaweedfs'
     | 'chromium'
     | 'zsh'
     | 'fish',
@@ -130,6 +135,8 @@ export async function requireForeign(
       postgres15: '/usr/lib/postgresql/15/bin',
       postgresNewest: join(cache, 'postgres', 'bin'),
       debezium: join(cache, 'debezium'),
+      weed: join(cache, 'weed', 'bin', 'weed'),
+      duckdb: join(cache, 'duckdb', 'bin', 'duckdb'),
       go: (program) => join(cache, 'go', program),
     };
   }

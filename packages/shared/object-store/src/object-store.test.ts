@@ -26,7 +26,7 @@ async function storeAt(t: TestContext, listener: RequestListener, clock: Clock =
 test('the store in memory keeps the contract', (t) => objectStoreContract(t, new MemoryObjectStore()));
 
 test('a call to S3 that gets no response fails at its deadline, and is retriable', async (t) => {
-  const clock = new ManualClock();
+  const clock = new ManualClock(0);
   const store = await storeAt(t, () => clock.advance(30_000), clock);
   await assert.rejects(store.get('a', signal), { retriable: true, message: /no response within 30000 ms/ });
 });

@@ -113,7 +113,9 @@ export class S3Store implements ObjectStore {
   #address(key: string): Pick<PutObjectCommandInput, 'Bucket' | 'Key' | 'SSECustomerAlgorithm' | 'SSECustomerKey'> {
     const { bucket, customerKey } = this.#options;
     const address = { Bucket: bucket, Key: key };
-    return customerKey === undefined ? address : { ...address, SSECustomerAlgorithm: 'AES256', SSECustomerKey: customerKey };
+    return customerKey === undefined
+      ? address
+      : { ...address, SSECustomerAlgorithm: 'AES256', SSECustomerKey: customerKey };
   }
 
   /** Runs a request with a deadline. Returns undefined if the key does not exist. */

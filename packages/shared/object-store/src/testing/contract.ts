@@ -26,7 +26,10 @@ export async function objectStoreContract(t: TestContext, store: ObjectStore): P
   });
 
   await t.test('returns undefined for a key without an object', async () => {
-    assert.deepEqual([await store.get('missing', signal), await store.describe('missing', signal)], [undefined, undefined]);
+    assert.deepEqual(
+      [await store.get('missing', signal), await store.describe('missing', signal)],
+      [undefined, undefined],
+    );
   });
 
   await t.test('refuses a put that would replace another version', async () => {

@@ -1,0 +1,218 @@
+/**
+ * Divides the records of one partition into files. All open files are closed together, so that each set has one range of offsets.
+ *
+ * Shape: pure state, with the time as an argument. The host uploads the sets in `closed`, in order, and removes them.
+ */
+import { Buffer } from 'node:buffer';
+import { DataError, type SinkRecord } from '@skarab/connector';
+import type { S3Settings } from '../s3-settings.ts';
+import type { Place, Placement } from './placement.ts';
+import type { FoundPlan, Plan } from './plan.ts';
+import { type Formats, partsOf, RecordFile } from './record-file.ts';
+
+/** What all partitions of a task share. */
+export interface Layout {
+  readonly settings: S3Settings;
+  readonly placement: Placement;
+  readonly formats: Formats;
+}
+
+/** Files that are ready to be uploaded. */
+export interface ClosedFiles {
+  readonly fromOffset: number;
+  /** The plan to store first. It is undefined if the files complete a plan that is stored already. */
+  readonly plan: Plan | undefined;
+  readonly files: readonly RecordFile[];
+  readonly size: number;
+}
+
+interface OpenFiles {
+  readonly fromOffset: number;
+  /** The time of the first record, if the partitioner uses times. */
+  readonly firstTimeMs: number | undefined;
+  /** When the clock closes the files. */
+  readonly dueMs: number;
+  readonly byDirectory: Map<string, RecordFile>;
+  recordCount: number;
+}
+
+/** S3 allows 1,024 bytes, and the longest extension must fit too. */
+const MAX_STEM_SIZE = 1000;
+
+export class PartitionFiles {
+  readonly closed: ClosedFiles[] = [];
+  /** How many records were passed over because the bucket has them. */
+  skippedCount = 0;
+  readonly #layout: Layout;
+  /** The plan of the former owner, until the records have passed its end. */
+  #found: FoundPlan | undefined;
+  #open: OpenFiles | undefined;
+  #startOffset: number | undefined;
+  #nextOffset = 0;
+  #maxTimestamp = -1;
+
+  constructor(layout: Layout, found: FoundPlan | undefined) {
+    this.#layout = layout;
+    this.#found = found;
+  }
+
+  /** The memory of the open files, in bytes. */
+  get openSize(): number {
+    let size = 0;
+    for (const file of this.#open?.byDirectory.values() ?? []) size += file.size;
+    return size;
+  }
+
+  /** Whether `close` would close something. The files of a found plan close only at its end. */
+  get canClose(): boolean {
+    return this.#open !== undefined && this.#found === undefined;
+  }
+
+  /** When `advance` must be called, in milliseconds since the epoch. */
+  get dueMs(): number {
+    return this.canClose ? this.#open!.dueMs : Number.POSITIVE_INFINITY;
+  }
+
+  /** The offset of the first record that is not in the bucket yet, or undefined if all are. */
+  get pendingOffset(): number | undefined {
+    return (this.closed[0] ?? this.#open)?.fromOffset;
+  }
+
+  /** Takes a record. Errors: `DataError`, after which the record counts as taken. */
+  add(record: SinkRecord, nowMs: number): void {
+    const { offset } = record.origin;
+    if (offset < this.#nextOffset) this.#startAgain();
+    if (this.#found !== undefined && !covers(this.#found.plan, record)) this.#leaveFoundPlan(offset);
+    this.#startOffset ??= offset;
+    try {
+      if (record.value === null && !this.#writesTombstone()) return;
+      const place = this.#layout.placement.placeOf(record, nowMs);
+      if (this.#found === undefined) this.#append(record, place, nowMs);
+      else this.#repeat(this.#found, record, place);
+    } finally {
+      this.#nextOffset = offset + 1;
+      this.#maxTimestamp = Math.max(this.#maxTimestamp, record.timestamp ?? -1);
+    }
+    const isFull = (this.#open?.recordCount ?? 0) >= this.#layout.settings['flush.size'];
+    this.advance(offset + 1, isFull ? Number.POSITIVE_INFINITY : nowMs);
+  }
+
+  /** Closes the files if their time has come, or if the consumer's position has passed the end of the found plan. */
+  advance(position: number, nowMs: number): void {
+    if (this.#found !== undefined && position >= this.#found.plan.nextOffset) this.#leaveFoundPlan(position);
+    if (nowMs >= this.dueMs) this.close();
+  }
+
+  /** Closes the open files, if `canClose`. */
+  close(): void {
+    if (!this.canClose) return;
+    const { fromOffset, byDirectory } = this.#open!;
+    const files = Array.from(byDirectory.values(), ({ directory, stem, keys }) => ({ directory, stem, keys }));
+    const startOffset = this.#startOffset!;
+    this.#finish({ startOffset, fromOffset, nextOffset: this.#nextOffset, maxTimestamp: this.#maxTimestamp, files });
+  }
+
+  /** Offsets go back if the topic was truncated or created again. The files so far keep their records. */
+  #startAgain(): void {
+    if (this.#found !== undefined) this.#leaveFoundPlan(0);
+    this.close();
+    this.#startOffset = undefined;
+  }
+
+  #finish(plan: Plan | undefined): void {
+    if (this.#open === undefined) return;
+    const { fromOffset, byDirectory } = this.#open;
+    this.closed.push({ fromOffset, plan, files: [...byDirectory.values()], size: this.openSize });
+    this.#open = undefined;
+  }
+
+  /** A position before the plan's end means that the records are other ones, and then the plan says nothing about the bucket. */
+  #leaveFoundPlan(position: number): void {
+    const { plan } = this.#found!;
+    this.#finish(undefined);
+    this.#found = undefined;
+    if (position < plan.nextOffset) return;
+    this.#startOffset = plan.startOffset;
+    this.#maxTimestamp = Math.max(this.#maxTimestamp, plan.maxTimestamp);
+  }
+
+  #writesTombstone(): boolean {
+    const behavior = this.#layout.settings['behavior.on.null.values'];
+    if (behavior === 'fail')
+      throw new DataError('The record is a tombstone; set behavior.on.null.values to ignore or write');
+    return behavior === 'write';
+  }
+
+  #append(record: SinkRecord, place: Place, nowMs: number): void {
+    const { settings, formats } = this.#layout;
+    const existing = this.#open?.byDirectory.get(place.directory);
+    const fitted = existing === undefined ? record : existing.fitted(record, settings);
+    if (fitted === undefined || this.#mustCloseBefore(place, existing === undefined)) this.close();
+    const kept = this.#open?.byDirectory.get(place.directory);
+    const file = kept ?? new RecordFile(place.directory, this.#stemOf(record, place), record);
+    file.append(partsOf(kept === undefined ? record : fitted!, formats));
+    this.#keep(file, record, place, nowMs);
+  }
+
+  /** Adds a record of the found plan to its missing file, if it has one. */
+  #repeat({ plan, missing }: FoundPlan, record: SinkRecord, place: Place): void {
+    const { settings, formats } = this.#layout;
+    // With the wall clock, a plan has one file, and its directory cannot be computed again.
+    const planned =
+      plan.files.length === 1 ? plan.files[0] : plan.files.find((one) => one.directory === place.directory);
+    if (record.origin.offset < plan.fromOffset || missing.length === 0 || (planned && !missing.includes(planned))) {
+      // A record that cannot be encoded must be rejected again, because the first rejection may not have reached the dead letter queue.
+      partsOf(record, formats);
+      this.skippedCount++;
+      return;
+    }
+    const { directory, stem } = planned ?? { directory: place.directory, stem: this.#stemOf(record, place) };
+    const file = this.#open?.byDirectory.get(directory) ?? new RecordFile(directory, stem, record);
+    const fitted = file.fitted(record, settings);
+    if (fitted === undefined)
+      throw new DataError(`The record does not have the schema of ${stem}, which was planned with other settings`);
+    file.append(partsOf(fitted, formats));
+    this.#keep(file, record, place, 0);
+  }
+
+  #keep(file: RecordFile, record: SinkRecord, place: Place, nowMs: number): void {
+    this.#open ??= {
+      fromOffset: record.origin.offset,
+      firstTimeMs: place.timeMs,
+      dueMs: this.#layout.placement.closingTimeOf(nowMs),
+      byDirectory: new Map(),
+      recordCount: 0,
+    };
+    this.#open.byDirectory.set(file.directory, file);
+    this.#open.recordCount++;
+  }
+
+  #mustCloseBefore({ timeMs }: Place, isNewDirectory: boolean): boolean {
+    const { settings, placement } = this.#layout;
+    if (this.#open === undefined) return false;
+    const { firstTimeMs, byDirectory } = this.#open;
+    if (isNewDirectory && (placement.usesWallClock || byDirectory.size === settings['partitioner.max.open.files']))
+      return true;
+    const intervalMs = settings['rotate.interval.ms'];
+    if (intervalMs <= 0 || timeMs === undefined || firstTimeMs === undefined) return false;
+    return timeMs - firstTimeMs >= intervalMs || (isNewDirectory && settings['rotate.file.on.partition.change']);
+  }
+
+  /** The name has the topic from before the transforms, so that two topics that are routed to one directory cannot replace each other's files. */
+  #stemOf({ origin }: SinkRecord, { directory }: Place): string {
+    const { settings } = this.#layout;
+    const offset = String(origin.offset).padStart(settings['filename.offset.zero.pad.width'], '0');
+    const stem = keyOf(settings, directory, [origin.topic, origin.partition, offset].join(settings['file.delim']));
+    if (Buffer.byteLength(stem) <= MAX_STEM_SIZE && stem.isWellFormed()) return stem;
+    throw new DataError(`The name of the record's file would not be valid Unicode of at most ${MAX_STEM_SIZE} bytes`);
+  }
+}
+
+/** Returns the key of a path below the prefix of all objects. */
+export function keyOf(settings: S3Settings, ...path: string[]): string {
+  return (settings['topics.dir'] === '' ? path : [settings['topics.dir'], ...path]).join(settings['directory.delim']);
+}
+
+function covers(plan: Plan, { origin: { offset }, timestamp = -1 }: SinkRecord): boolean {
+  return offset >= plan.startOffset && offset < plan.nextOffset && timestamp <= plan.maxTimestamp;
+}

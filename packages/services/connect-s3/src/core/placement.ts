@@ -1,0 +1,140 @@
+/** Selects the directory of a record, and the time at which its file closes. Source: the partitioners of Confluent's storage connectors. */
+import { DAY_MS, dateFormat, HOUR_MS, zoneOffsets } from '@skarab/base/dates';
+import { fieldOf, isFields, timeMsOf } from '@skarab/connect-plugins/data';
+import { ConfigError, type Data, DataError, type SinkRecord } from '@skarab/connector';
+import { extractorNameOf, partitionerNameOf, type S3Settings } from '../s3-settings.ts';
+
+/** The range of `Date`. */
+const MAX_TIME_MS = 8.64e15;
+
+export interface Place {
+  /** The path below the prefix of all objects, beginning with the topic. */
+  readonly directory: string;
+  /** The record's time, if the directory depends on one. */
+  readonly timeMs: number | undefined;
+}
+
+export class Placement {
+  /** Whether the directory of a record depends on when the sink receives it. */
+  readonly usesWallClock: boolean;
+  readonly #settings: S3Settings;
+  readonly #periodOf: ((timeMs: number) => string) | undefined;
+  readonly #extractor: string;
+  readonly #fields: readonly string[];
+  readonly #zoneOffsetAt: (timeMs: number) => number;
+
+  /** Errors: `ConfigError` for an invalid `path.format`. */
+  constructor(settings: S3Settings) {
+    this.#settings = settings;
+    this.#zoneOffsetAt = zoneOffsets(settings.timezone);
+    this.#periodOf = periodsOf(settings);
+    this.#extractor = extractorNameOf(settings['timestamp.extractor']);
+    this.#fields = partitionerNameOf(settings['partitioner.class']) === 'field' ? settings['partition.field.name'] : [];
+    this.usesWallClock = this.#periodOf !== undefined && this.#extractor === 'Wallclock';
+  }
+
+  /** Errors: `DataError` if the record lacks what the partitioner needs. */
+  placeOf(record: SinkRecord, nowMs: number): Place {
+    const { 'directory.delim': delimiter, 's3.schema.partition.affix.type': affix } = this.#settings;
+    if (record.value === null)
+      return {
+        directory: `${record.topic}${delimiter}${this.#settings['tombstone.encoded.partition']}`,
+        timeMs: undefined,
+      };
+    const timeMs = this.#periodOf && this.#timeOf(record, nowMs);
+    let path =
+      timeMs === undefined
+        ? this.#partsOf(record).join(delimiter)
+        : this.#periodOf!(timeMs + this.#zoneOffsetAt(timeMs));
+    if (affix !== 'NONE') {
+      const name = `schema_name=${escaped(record.valueSchema?.name ?? 'null')}`;
+      path = affix === 'PREFIX' ? `${name}${delimiter}${path}` : `${path}${delimiter}${name}`;
+    }
+    return { directory: `${record.topic}${delimiter}${path}`, timeMs };
+  }
+
+  /** Returns when the clock closes files that are opened now. The schedule counts from midnight. */
+  closingTimeOf(nowMs: number): number {
+    const { 'rotate.interval.ms': intervalMs, 'rotate.schedule.interval.ms': scheduleMs } = this.#settings;
+    const afterIntervalMs = intervalMs > 0 ? nowMs + intervalMs : Number.POSITIVE_INFINITY;
+    if (scheduleMs <= 0) return afterIntervalMs;
+    const sinceMidnightMs = (nowMs + this.#zoneOffsetAt(nowMs)) % DAY_MS;
+    const nextMs = Math.min((Math.floor(sinceMidnightMs / scheduleMs) + 1) * scheduleMs, DAY_MS);
+    return Math.min(afterIntervalMs, nowMs - sinceMidnightMs + nextMs);
+  }
+
+  #partsOf(record: SinkRecord): string[] {
+    if (this.#fields.length === 0) return [`partition=${record.origin.partition}`];
+    return this.#fields.map((name) => {
+      const { value } = nestedField(record, name);
+      if (typeof value === 'object' && value !== null)
+        throw new DataError(`The field ${name} cannot name a directory; it must be a string, an integer or a boolean`);
+      return `${name}=${escaped(String(value))}`;
+    });
+  }
+
+  #timeOf(record: SinkRecord, nowMs: number): number {
+    if (this.#extractor === 'Wallclock') return nowMs;
+    const name = this.#settings['timestamp.field'];
+    const timeMs = this.#extractor === 'Record' ? record.timestamp : timeIn(nestedField(record, name));
+    if (timeMs !== undefined && Math.abs(timeMs) < MAX_TIME_MS - DAY_MS) return timeMs;
+    throw new DataError(`The ${this.#extractor === 'Record' ? 'record' : `field ${name}`} has no valid time`);
+  }
+}
+
+/** Returns the function that names the period of a local time, or undefined if the partitioner does not use times. */
+function periodsOf(settings: S3Settings): ((timeMs: number) => string) | undefined {
+  const delimiter = settings['directory.delim'];
+  const day = ["'year'=YYYY", "'month'=MM", "'day'=dd"].join(delimiter);
+  const periods: Partial<Record<string, readonly [durationMs: number, pattern: string]>> = {
+    hourly: [HOUR_MS, `${day}${delimiter}'hour'=HH`],
+    daily: [DAY_MS, day],
+    timebased: [settings['partition.duration.ms'], settings['path.format']],
+  };
+  const period = periods[partitionerNameOf(settings['partitioner.class'])];
+  if (period === undefined) return undefined;
+  const [durationMs, pattern] = period;
+  const format = formatOf(pattern.endsWith(delimiter) ? pattern.slice(0, -delimiter.length) : pattern);
+  let last = { localMs: Number.NaN, name: '' };
+  return (timeMs) => {
+    const localMs = Math.floor(timeMs / durationMs) * durationMs;
+    if (localMs !== last.localMs) last = { localMs, name: format(localMs) };
+    return last.name;
+  };
+}
+
+/** Confluent's patterns are those of Joda-Time, whose Y is the calendar year. */
+function formatOf(pattern: string): (localMs: number) => string {
+  try {
+    return dateFormat(
+      pattern.replace(/'[^']*'|Y/g, (part) => (part === 'Y' ? 'y' : part)),
+      { timeZone: 'UTC' },
+    );
+  } catch (error) {
+    throw new ConfigError('path.format', pattern, (error as Error).message);
+  }
+}
+
+/** A slash in a value would add a directory, so it is escaped as in Hive. */
+const escaped = (text: string): string => text.replaceAll('/', '%2F');
+
+function nestedField({ valueSchema, value }: SinkRecord, path: string): Data {
+  let data: Data = { schema: valueSchema, value };
+  for (const name of path.split('.')) {
+    const { schema, value: whole } = data;
+    const field = schema?.type === 'struct' ? schema.fields.find((one) => one.name === name) : undefined;
+    if (schema === undefined ? whole !== null && !isFields(whole) : field === undefined)
+      throw new DataError(`The value has no field ${path}`);
+    data = { schema: field?.schema, value: isFields(whole) ? fieldOf(whole, name) : null };
+  }
+  return data;
+}
+
+function timeIn({ schema, value }: Data): number | undefined {
+  if (typeof value === 'number' || typeof value === 'bigint') return timeMsOf(schema, value) ?? Number(value);
+  if (typeof value !== 'string') return timeMsOf(undefined, value);
+  if (/^-?\d+$/.test(value)) return Number(value);
+  if (!/^\d{4}-\d\d/.test(value)) return undefined;
+  // Without a zone, JavaScript would use that of the machine, and two workers could disagree.
+  return Date.parse(/T[\d:.]+$/.test(value) ? `${value}Z` : value);
+}

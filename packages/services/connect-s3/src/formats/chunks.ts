@@ -1,0 +1,49 @@
+/** Collects the bytes of a file in chunks, so that a file is never copied as a whole and holds on to no fetch response. */
+import { Buffer } from 'node:buffer';
+
+/** Chunks begin small, because a task may have thousands of files with a few records. */
+const [FIRST_CHUNK_SIZE, MAX_CHUNK_SIZE] = [512, 1 << 17];
+
+/** Some consecutive rows. */
+export interface Chunk {
+  readonly bytes: Buffer;
+  readonly rowCount: number;
+}
+
+export class Chunks {
+  /** The memory of all chunks, in bytes. */
+  size = 0;
+  readonly #full: Chunk[] = [];
+  #last = Buffer.alloc(0);
+  #used = 0;
+  #rowCount = 0;
+
+  /** Copies a row and the bytes that follow it into one chunk. */
+  append(row: string | Uint8Array, end?: Uint8Array): void {
+    const size = (typeof row === 'string' ? Buffer.byteLength(row) : row.length) + (end?.length ?? 0);
+    if (this.#used + size > this.#last.length) this.#begin(size);
+    if (typeof row === 'string') this.#last.write(row, this.#used);
+    else this.#last.set(row, this.#used);
+    this.#used += size;
+    if (end !== undefined) this.#last.set(end, this.#used - end.length);
+    this.#rowCount++;
+  }
+
+  /** Returns all chunks. Nothing may be appended afterwards. */
+  finish(): Chunk[] {
+    this.#keepLast();
+    return this.#full;
+  }
+
+  #begin(size: number): void {
+    if (this.#rowCount > 0) this.#keepLast();
+    this.#last = Buffer.allocUnsafeSlow(Math.max(size, Math.min(this.size + FIRST_CHUNK_SIZE, MAX_CHUNK_SIZE)));
+    this.size += this.#last.length;
+  }
+
+  #keepLast(): void {
+    this.#full.push({ bytes: this.#last.subarray(0, this.#used), rowCount: this.#rowCount });
+    this.#used = 0;
+    this.#rowCount = 0;
+  }
+}

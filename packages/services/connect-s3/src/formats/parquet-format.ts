@@ -1,0 +1,84 @@
+/** Parquet files. Their rows wait in V8's serialization, and a thread turns them into columns, because the library cannot yield to the event loop. */
+import { once } from 'node:events';
+import { serialize } from 'node:v8';
+import { Worker } from 'node:worker_threads';
+import { ConcurrencyLimit } from '@skarab/base';
+import { type Data, DataError, perSchema, type Schema } from '@skarab/connector';
+import type { S3Settings } from '../s3-settings.ts';
+import type { FileWriter, Format } from './format.ts';
+import { type SchemaElement, tableOf } from './parquet-schema.ts';
+
+type Codec = S3Settings['parquet.codec'];
+
+/** A file for the thread to write. */
+export interface ParquetRequest {
+  readonly codec: Codec;
+  readonly elements: SchemaElement[];
+  readonly names: string[];
+  /** Each is a serialized array of rows. */
+  readonly blocks: Uint8Array[];
+}
+
+/** Blocks begin small, so that the size of the rows that are not serialized yet can be estimated from those before them. */
+const MAX_BLOCK_ROWS = 128;
+
+export class ParquetFormat implements Format<unknown[]> {
+  readonly extension: string;
+  readonly #codec: Codec;
+  readonly #tableOf = perSchema(tableOf);
+  readonly #oneAtATime = new ConcurrencyLimit(1);
+  readonly #closed = new AbortController();
+  #thread: Worker | undefined;
+
+  constructor(codec: Codec) {
+    this.#codec = codec;
+    this.extension = `${{ none: '', snappy: '.snappy', gzip: '.gz', brotli: '.br', zstd: '.zstd' }[codec]}.parquet`;
+  }
+
+  encode({ schema, value }: Data): unknown[] {
+    if (schema === undefined)
+      throw new DataError('Parquet needs records with schemas; use Avro, Protobuf, or JSON with schemas');
+    return this.#tableOf(schema).rowOf(value);
+  }
+
+  open(schema: Schema | undefined): FileWriter<unknown[]> {
+    const { elements, names } = this.#tableOf(schema!);
+    const blocks: Uint8Array[] = [];
+    let [rows, size, rowSize]: [unknown[][], number, number] = [[], 0, 0];
+    const endBlock = (): void => {
+      const block = serialize(rows);
+      blocks.push(block);
+      [rows, size, rowSize] = [[], size + block.length, block.length / rows.length];
+    };
+    return {
+      get size() {
+        return size + rows.length * rowSize;
+      },
+      append(row) {
+        if (rows.push(row) >= Math.min(2 ** blocks.length, MAX_BLOCK_ROWS)) endBlock();
+      },
+      finish: () => {
+        if (rows.length > 0) endBlock();
+        return this.#oneAtATime.run(() => this.#write({ codec: this.#codec, elements, names, blocks }));
+      },
+    };
+  }
+
+  /** Ends the thread. A file that is being written fails. */
+  close(): void {
+    this.#closed.abort();
+    void this.#thread?.terminate();
+  }
+
+  async #write(request: ParquetRequest): Promise<Uint8Array[]> {
+    const { signal } = this.#closed;
+    signal.throwIfAborted();
+    const entry = import.meta.url.endsWith('.ts') ? './parquet-thread.ts' : './parquet-thread.mjs';
+    this.#thread ??= new Worker(new URL(entry, import.meta.url));
+    this.#thread.postMessage(
+      request,
+      request.blocks.map(({ buffer }) => buffer as ArrayBuffer),
+    );
+    return await once(this.#thread, 'message', { signal });
+  }
+}

@@ -1,0 +1,124 @@
+/** Maps Connect's schemas and values to those of Parquet. Source: the logical types of parquet-format. */
+import { fieldOf, invalidType, scaleOf, typeCheckOf } from '@skarab/connect-plugins/data';
+import { DataError, type Decimal, LogicalType, type Schema } from '@skarab/connector';
+import type { ParquetWriter } from 'hyparquet-writer';
+
+export type SchemaElement = ParquetWriter['schema'][number];
+type Leaf = Omit<SchemaElement, 'name'>;
+
+/** A field with all fields below it. */
+interface Node {
+  readonly elements: SchemaElement[];
+  /** Checks a value and converts it for the writer. Errors: `DataError`. */
+  readonly convert: (value: unknown) => unknown;
+}
+
+/** The columns of a file. */
+export interface Table {
+  readonly elements: SchemaElement[];
+  readonly names: string[];
+  /** Returns the values of a row's columns. Errors: `DataError`. */
+  readonly rowOf: (value: unknown) => unknown[];
+}
+
+/** The most digits that common readers keep exact. It applies to a decimal whose schema names no precision. */
+const USUAL_PRECISION = 38;
+
+const PRIMITIVES: Readonly<Record<string, Leaf>> = {
+  int8: { type: 'INT32', converted_type: 'INT_8' },
+  int16: { type: 'INT32', converted_type: 'INT_16' },
+  int32: { type: 'INT32' },
+  int64: { type: 'INT64' },
+  float32: { type: 'FLOAT' },
+  float64: { type: 'DOUBLE' },
+  boolean: { type: 'BOOLEAN' },
+  string: { type: 'BYTE_ARRAY', converted_type: 'UTF8' },
+  bytes: { type: 'BYTE_ARRAY' },
+};
+
+/** By the type and name of a schema. Debezium's own types of time stay numbers, as they do with Confluent's sink. */
+const LOGICAL: Readonly<Record<string, Leaf>> = {
+  [`int32 ${LogicalType.date}`]: { type: 'INT32', converted_type: 'DATE' },
+  [`int32 ${LogicalType.time}`]: { type: 'INT32', converted_type: 'TIME_MILLIS' },
+  [`int64 ${LogicalType.timestamp}`]: { type: 'INT64', converted_type: 'TIMESTAMP_MILLIS' },
+};
+
+/** A struct has a column for each field, and any other value the one column `value`. Errors: `DataError` for a struct without fields. */
+export function tableOf(schema: Schema): Table {
+  const isStruct = schema.type === 'struct';
+  const fields = isStruct ? schema.fields : [{ name: 'value', schema }];
+  const nodes = fields.map((field) => nodeOf(field.name, field.schema));
+  const names = fields.map(({ name }) => name);
+  const rowOf = (value: unknown): unknown[] => {
+    if (isStruct && !typeCheckOf(schema)(value)) throw invalidType(schema, value);
+    return nodes.map(({ convert }, index) => convert(isStruct ? fieldOf(value as never, names[index]!) : value));
+  };
+  return { elements: groupOf({ name: 'root' }, nodes), names, rowOf };
+}
+
+function groupOf(element: SchemaElement, children: readonly Pick<Node, 'elements'>[]): SchemaElement[] {
+  if (children.length === 0)
+    throw new DataError(`Parquet cannot store the struct ${element.name}, which has no fields`);
+  return [{ ...element, num_children: children.length }, ...children.flatMap(({ elements }) => elements)];
+}
+
+function nodeOf(name: string, schema: Schema): Node {
+  const { elements, convert } = presentNodeOf(
+    { name, repetition_type: schema.optional ? 'OPTIONAL' : 'REQUIRED' },
+    schema,
+  );
+  const fits = typeCheckOf(schema);
+  return {
+    elements,
+    convert: (given) => {
+      const value = given ?? (schema.optional ? null : schema.defaultValue);
+      if (value === null) return null;
+      if (!fits(value)) throw invalidType(schema, value, name);
+      return convert(value);
+    },
+  };
+}
+
+function presentNodeOf(element: SchemaElement, schema: Schema): Node {
+  if (schema.type === 'struct') {
+    const fields = schema.fields.map(({ name, schema: part }) => ({ name, ...nodeOf(name, part) }));
+    const convert = (struct: unknown): unknown =>
+      Object.fromEntries(fields.map((field) => [field.name, field.convert(fieldOf(struct as never, field.name))]));
+    return { elements: groupOf(element, fields), convert };
+  }
+  if (schema.type === 'array') {
+    const item = nodeOf('element', schema.items);
+    const list = groupOf({ name: 'list', repetition_type: 'REPEATED' }, [item]);
+    const convert = (items: unknown): unknown => Array.from(items as unknown[], item.convert);
+    return { elements: groupOf({ ...element, converted_type: 'LIST' }, [{ elements: list }]), convert };
+  }
+  if (schema.type === 'map') {
+    const [key, value] = [nodeOf('key', { ...schema.keys, optional: false }), nodeOf('value', schema.values)];
+    const entries = groupOf({ name: 'key_value', repetition_type: 'REPEATED' }, [key, value]);
+    const convert = (map: unknown): unknown =>
+      Array.from(map as Map<unknown, unknown>, (entry) => ({
+        key: key.convert(entry[0]),
+        value: value.convert(entry[1]),
+      }));
+    return { elements: groupOf({ ...element, converted_type: 'MAP' }, [{ elements: entries }]), convert };
+  }
+  if (schema.name === LogicalType.decimal) return decimalNodeOf(element, schema);
+  const leaf = LOGICAL[`${schema.type} ${schema.name}`] ?? PRIMITIVES[schema.type];
+  // Bytes are a view of a fetch response, which must not stay in memory.
+  const convert = (value: unknown): unknown => (value instanceof Uint8Array ? new Uint8Array(value) : value);
+  return { elements: [{ ...element, ...leaf }], convert };
+}
+
+/** Parquet has no negative scales, and no scales above the precision. */
+function decimalNodeOf(element: SchemaElement, schema: Schema): Node {
+  const declared = Number(schema.parameters?.['connect.decimal.precision'] ?? Number.NaN);
+  const scale = Math.max(0, scaleOf(schema));
+  const precision = Math.max(scale, declared > 0 ? declared + scale - scaleOf(schema) : USUAL_PRECISION);
+  const limit = 10n ** BigInt(Math.min(precision, 2000));
+  const convert = (value: unknown): bigint => {
+    const { unscaled } = (value as Decimal).withScale(scale);
+    if (unscaled < limit && unscaled > -limit) return unscaled;
+    throw new DataError(`The decimal ${element.name} has more than the ${precision} digits of its column`);
+  };
+  return { elements: [{ ...element, type: 'BYTE_ARRAY', converted_type: 'DECIMAL', precision, scale }], convert };
+}

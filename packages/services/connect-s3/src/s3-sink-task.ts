@@ -1,0 +1,193 @@
+/** A task of the S3 sink. It keeps the files of all its partitions within one limit on memory, and closes them on time. */
+import { ConcurrencyLimit, KafkaError, type Timer, withDeadline } from '@skarab/base';
+import {
+  DataError,
+  type PartitionOffset,
+  RetriableError,
+  type SinkRecord,
+  type SinkTask,
+  type SinkTaskContext,
+  type TopicPartition,
+} from '@skarab/connector';
+import { type ObjectStore, ObjectStoreError } from '@skarab/object-store';
+import { type Layout, PartitionFiles } from './core/partition-files.ts';
+import { PartitionUploader, type Uploads } from './partition-uploader.ts';
+import { PlanStore } from './plan-store.ts';
+import type { s3Settings } from './s3-settings.ts';
+
+const CONCURRENT_UPLOADS = 8;
+/** How long `put` waits for free memory, and `flush` for uploads. The worker must get back to its consumer meanwhile. */
+const PATIENCE_MS = 3000;
+
+const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
+
+export class S3SinkTask implements SinkTask {
+  readonly #context: SinkTaskContext<typeof s3Settings>;
+  readonly #layout: Layout;
+  readonly #uploads: Uploads;
+  /** The uploaders by partition. One is created with the first record of its partition. */
+  readonly #partitions = new Map<string, PartitionUploader>();
+  readonly #release: () => void;
+  #timer: { readonly atMs: number; readonly timer: Timer } | undefined;
+  #failure: unknown;
+  /** Whether another task has replaced a plan. This task must then read its partitions again. */
+  #isSuperseded = false;
+
+  /** `release` closes what the formats have opened. */
+  constructor(context: SinkTaskContext<typeof s3Settings>, store: ObjectStore, layout: Layout, release: () => void) {
+    const { settings, name, clock, logger, metrics } = context;
+    let [fileCount, byteCount] = [0, 0];
+    this.#context = context;
+    this.#layout = layout;
+    this.#release = release;
+    this.#uploads = {
+      store,
+      settings,
+      name,
+      clock,
+      logger,
+      limit: new ConcurrencyLimit(CONCURRENT_UPLOADS),
+      onUploaded: (size) => {
+        fileCount++;
+        byteCount += size;
+      },
+      onFailed: (error) => {
+        if (error instanceof ObjectStoreError && error.code === 'CONFLICT') this.#isSuperseded = true;
+        else this.#failure ??= error;
+        context.requestCommit();
+      },
+    };
+    metrics.counter('s3_sink_uploaded_files_total', 'Files that were uploaded.', () => fileCount);
+    metrics.counter('s3_sink_uploaded_bytes_total', 'Bytes of the files that were uploaded.', () => byteCount);
+    metrics.gauge('s3_sink_buffered_bytes', 'Memory of the files that are not uploaded yet.', () => this.#size());
+  }
+
+  /** A `RetriableError` comes before any of the records is taken. */
+  async put(records: readonly SinkRecord[]): Promise<void> {
+    await this.#takeUp(records);
+    await this.#makeRoom();
+    const nowMs = this.#context.clock.nowMs();
+    for (const record of records) {
+      try {
+        this.#partitions.get(nameOf(record.origin))!.files.add(record, nowMs);
+      } catch (error) {
+        if (!(error instanceof DataError)) throw error;
+        this.#context.reject(record, error);
+      }
+    }
+    void this.#wake();
+  }
+
+  /** Open files stay open also before a revocation. The next owner reads their records again, so that a rebalance makes no small files. */
+  async flush(offsets: readonly PartitionOffset[], isLast: boolean): Promise<PartitionOffset[]> {
+    const nowMs = this.#context.clock.nowMs();
+    for (const position of offsets) this.#partitions.get(nameOf(position))?.files.advance(position.offset, nowMs);
+    await this.#awaitUploads(Promise.all(this.#wake()));
+    if (this.#isSuperseded && !isLast) {
+      this.#isSuperseded = false;
+      throw new RetriableError('Another task has written files of a partition that this task owns');
+    }
+    return offsets.map((position) => {
+      const files = this.#partitions.get(nameOf(position))?.files;
+      if (files !== undefined) this.#reportSkipped(position, files);
+      return { ...position, offset: files?.pendingOffset ?? position.offset };
+    });
+  }
+
+  onRevoked(partitions: readonly TopicPartition[]): void {
+    for (const partition of partitions) {
+      this.#partitions.get(nameOf(partition))?.stop();
+      this.#partitions.delete(nameOf(partition));
+    }
+  }
+
+  close(): void {
+    this.#timer?.timer.cancel();
+    for (const uploader of this.#partitions.values()) uploader.stop();
+    this.#uploads.store.close();
+    this.#release();
+  }
+
+  /** Reads the plans of the partitions that have no uploader yet. */
+  async #takeUp(records: readonly SinkRecord[]): Promise<void> {
+    const wanted = new Map<string, TopicPartition>();
+    for (const { origin } of records) if (!this.#partitions.has(nameOf(origin))) wanted.set(nameOf(origin), origin);
+    for (const [name, partition] of wanted) {
+      const plans = new PlanStore(this.#uploads, partition);
+      const found = await plans.find(this.#context.signal).catch((error: unknown) => {
+        throw error instanceof KafkaError && error.retriable ? new RetriableError(error.message) : error;
+      });
+      this.#partitions.set(name, new PartitionUploader(new PartitionFiles(this.#layout, found), plans, this.#uploads));
+    }
+  }
+
+  /**
+   * Keeps half of the memory for uploads, by closing the largest files. If nothing is being uploaded, the memory belongs to found plans, which fitted it
+   * before and need more records to close.
+   */
+  async #makeRoom(): Promise<void> {
+    const maxSize = this.#layout.settings['s3.buffer.max.bytes'];
+    const open = [...this.#partitions.values()].map(({ files }) => ({
+      files,
+      size: files.canClose ? files.openSize : 0,
+    }));
+    let excess = open.reduce((sum, { size }) => sum + size, -maxSize / 2);
+    for (const { files, size } of excess > 0 ? open.sort((a, b) => b.size - a.size) : []) {
+      files.close();
+      excess -= size;
+      if (excess <= 0) break;
+    }
+    if (this.#failure !== undefined) throw this.#failure;
+    for (let running = this.#wake(); this.#size() > maxSize && running.length > 0; running = this.#wake())
+      if (!(await this.#awaitUploads(Promise.race(running))))
+        throw new RetriableError(
+          'The memory for files is full (s3.buffer.max.bytes), because uploads are slow or fail',
+        );
+  }
+
+  /** Returns false if the uploads take too long. Errors: the reason why an uploader has stopped. */
+  async #awaitUploads(uploads: Promise<unknown>): Promise<boolean> {
+    const hasEnded = await withDeadline(
+      this.#context.clock,
+      PATIENCE_MS,
+      uploads.then(() => true),
+      () => false,
+    );
+    if (this.#failure !== undefined) throw this.#failure;
+    return hasEnded;
+  }
+
+  /** Starts the uploads of closed files, and sets the timer for open ones. Returns the running uploads. */
+  #wake(): Promise<void>[] {
+    const running: Promise<void>[] = [];
+    let atMs = Number.POSITIVE_INFINITY;
+    for (const uploader of this.#partitions.values()) {
+      uploader.wake();
+      if (uploader.running !== undefined) running.push(uploader.running);
+      atMs = Math.min(atMs, uploader.files.dueMs);
+    }
+    if (atMs < (this.#timer?.atMs ?? Number.POSITIVE_INFINITY)) {
+      const { clock } = this.#context;
+      this.#timer?.timer.cancel();
+      const timer = clock.after(atMs - clock.nowMs(), () => {
+        this.#timer = undefined;
+        this.#context.requestCommit();
+      });
+      this.#timer = { atMs, timer };
+    }
+    return running;
+  }
+
+  #size(): number {
+    return this.#partitions.values().reduce((sum, { size }) => sum + size, 0);
+  }
+
+  #reportSkipped({ topic, partition }: TopicPartition, files: PartitionFiles): void {
+    if (files.skippedCount === 0) return;
+    this.#context.logger.info(
+      { topic, partition, count: files.skippedCount },
+      'passed over records that the bucket has already; to write them again, reset the offsets through the REST API',
+    );
+    files.skippedCount = 0;
+  }
+}
