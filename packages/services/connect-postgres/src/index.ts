@@ -1,3 +1,4 @@
 import type { Plugin } from '@skarab/connector';
+import { confluentSink, debeziumSink } from './sink/postgres-sink.ts';
 
-export const plugins: readonly Plugin[] = [];
+export const plugins: readonly Plugin[] = [debeziumSink, confluentSink];

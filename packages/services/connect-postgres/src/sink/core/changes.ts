@@ -1,0 +1,186 @@
+/** Turns records into changes of tables. A value is a row, or Debezium's envelope around one. */
+import { Buffer } from 'node:buffer';
+import { type Fields, fieldOf, isFields } from '@skarab/connect-plugins/data';
+import { DataError, type Field, type Schema, type SinkRecord, type StructSchema, schemaOf } from '@skarab/connector';
+import { quoteName } from '../../connection/sql.ts';
+import type { SinkOptions } from './sink-options.ts';
+
+/** The table and the columns of changes. Consecutive records of a topic with the same schemas share one object. */
+export interface Shape {
+  /** The quoted name of the table. */
+  readonly table: string;
+  /** The columns of the primary key come first. */
+  readonly columns: readonly Field[];
+  readonly keyCount: number;
+}
+
+export interface Change {
+  readonly record: SinkRecord;
+  readonly kind: 'write' | 'delete' | 'truncate';
+  readonly shape: Shape;
+  /** The values of the shape's columns. A delete has only the key, and a truncation has none. */
+  readonly values: readonly unknown[];
+}
+
+/** Where the columns of a shape are in a record. */
+interface Layout extends Shape {
+  readonly keySchema: Schema | undefined;
+  readonly rowSchema: StructSchema | undefined;
+  /** The names of the fields, which may differ in case from those of the columns. */
+  readonly fields: readonly string[];
+}
+
+const MAX_NAME_SIZE = 63;
+const KAFKA_KEY: readonly Field[] = [
+  { name: '__connect_topic', schema: schemaOf.string() },
+  { name: '__connect_partition', schema: schemaOf.int32() },
+  { name: '__connect_offset', schema: schemaOf.int64() },
+];
+
+export class ChangeReader {
+  readonly #options: SinkOptions;
+  /** The last layout by kind, table and topic. */
+  readonly #layouts = new Map<string, Layout>();
+
+  constructor(options: SinkOptions) {
+    this.#options = options;
+  }
+
+  /** Returns undefined for a record that the settings or its kind leave out. Errors: `DataError`. */
+  read(record: SinkRecord): Change | undefined {
+    const { kind, row, rowSchema, source } = unwrap(record);
+    const { deletes, truncates, tableFormat, replacesDots } = this.#options;
+    if (kind === undefined || (kind === 'delete' && !deletes) || (kind === 'truncate' && !truncates)) return undefined;
+    // A tombstone names no source, but it only repeats the delete before it.
+    if (record.value === null && tableFormat.includes('${source.')) return undefined;
+    const table = tableFormat.replace(/\$\{(?:topic|source\.(\w+))\}/g, (_, name?: string) => {
+      if (name === undefined) return replacesDots ? record.topic.replaceAll('.', '_') : record.topic;
+      const part = isFields(source) ? fieldOf(source, name) : null;
+      if (part === null) throw new DataError(`The name of the table needs source.${name}, which the record lacks`);
+      return String(part);
+    });
+    const id = `${kind} ${record.topic} ${table}`;
+    let shape = this.#layouts.get(id);
+    if (shape === undefined || shape.keySchema !== record.keySchema || shape.rowSchema !== rowSchema) {
+      shape = this.#layoutOf(record, kind, table, rowSchema);
+      this.#layouts.set(id, shape);
+    }
+    return { record, kind, shape, values: this.#valuesOf(record, row, shape) };
+  }
+
+  #layoutOf(record: SinkRecord, kind: Change['kind'], table: string, rowSchema: StructSchema | undefined): Layout {
+    const { includedFields, excludedFields } = this.#options;
+    const key = kind === 'truncate' ? [] : this.#keyOf(record, rowSchema);
+    const isIn = (list: readonly string[], name: string): boolean =>
+      list.includes(name) || list.includes(`${record.topic}:${name}`);
+    const others = (kind === 'write' ? rowSchema!.fields : []).filter(
+      ({ name }) =>
+        !key.some((field) => field.name === name) &&
+        (includedFields.length === 0 || isIn(includedFields, name)) &&
+        !isIn(excludedFields, name),
+    );
+    const fields = [...key, ...others];
+    if (fields.length === 0 && kind !== 'truncate') throw new DataError('The record has no field to write');
+    return {
+      table: table
+        .split('.')
+        .map((part) => quoteName(this.#nameOf(part)))
+        .join('.'),
+      columns: fields.map(({ name, schema }) => ({ name: this.#nameOf(name), schema })),
+      keyCount: key.length,
+      keySchema: record.keySchema,
+      rowSchema,
+      fields: fields.map(({ name }) => name),
+    };
+  }
+
+  #keyOf({ keySchema, headers = [] }: SinkRecord, rowSchema: StructSchema | undefined): readonly Field[] {
+    const { keyMode, keyFields } = this.#options;
+    if (keyMode === 'none') return [];
+    if (keyMode === 'kafka')
+      return KAFKA_KEY.map((field, index) => ({ ...field, name: keyFields[index] ?? field.name }));
+    let fields = rowSchema?.fields ?? [];
+    if (keyMode === 'record_header') fields = headers.map(({ name, schema = schemaOf.string() }) => ({ name, schema }));
+    if (keyMode === 'record_key') {
+      if (keySchema === undefined) throw new DataError('The primary key needs a record key with a schema');
+      if (keySchema.type !== 'struct' && keyFields.length !== 1)
+        throw new DataError(
+          'A record key that is not a struct needs exactly one name for the field of the primary key',
+        );
+      fields = keySchema.type === 'struct' ? keySchema.fields : [{ name: keyFields[0]!, schema: keySchema }];
+    }
+    if (keyFields.length === 0 && fields.length > 0) return fields;
+    const found = keyFields.flatMap((name) => fields.findLast((field) => field.name === name) ?? []);
+    if (found.length === keyFields.length && found.length > 0) return found;
+    throw new DataError(`The record lacks a field of the primary key (${keyFields.join(', ')})`);
+  }
+
+  #valuesOf(record: SinkRecord, row: Fields | undefined, { fields, keyCount }: Layout): unknown[] {
+    const values = fields.map((name, index) =>
+      index < keyCount ? this.#keyValueOf(record, row, name, index) : fieldOf(row!, name),
+    );
+    const nullAt = values.indexOf(null);
+    if (nullAt >= 0 && nullAt < keyCount) throw new DataError(`The field ${fields[nullAt]} of the primary key is null`);
+    return values;
+  }
+
+  #keyValueOf(
+    { origin, key = null, headers }: SinkRecord,
+    row: Fields | undefined,
+    name: string,
+    index: number,
+  ): unknown {
+    switch (this.#options.keyMode) {
+      case 'kafka':
+        return [origin.topic, origin.partition, BigInt(origin.offset)][index];
+      case 'record_key':
+        return isFields(key) ? fieldOf(key, name) : key;
+      case 'record_header':
+        return headers?.findLast((header) => header.name === name)?.value ?? null;
+      default:
+        return fieldOf(row!, name);
+    }
+  }
+
+  /** PostgreSQL would shorten a long name, and two names could then be the same. */
+  #nameOf(name: string): string {
+    if (name === '' || name.includes('\0') || Buffer.byteLength(name) > MAX_NAME_SIZE)
+      throw new DataError(`The name "${name.slice(0, 200)}" does not have 1 to ${MAX_NAME_SIZE} bytes without NUL`);
+    return this.#options.keepsCase ? name : name.replace(/[A-Z]/g, (letter) => letter.toLowerCase());
+  }
+}
+
+interface Unwrapped {
+  /** Undefined for an event that changes no row, such as a logical message. */
+  readonly kind: Change['kind'] | undefined;
+  /** Only a write has a row, because a delete takes its key from the record's key. */
+  readonly row?: Fields;
+  readonly rowSchema?: StructSchema;
+  readonly source?: unknown;
+}
+
+const KINDS: Readonly<Record<string, Change['kind']>> = {
+  c: 'write',
+  r: 'write',
+  u: 'write',
+  d: 'delete',
+  t: 'truncate',
+};
+
+function unwrap({ value, valueSchema: schema }: SinkRecord): Unwrapped {
+  if (value === null) return { kind: 'delete' };
+  if (schema?.type !== 'struct' || !isFields(value))
+    throw new DataError(
+      'The value must be a struct with a schema; use Avro, Protobuf, or JsonConverter with schemas.enable=true',
+    );
+  if (schema.name?.endsWith('.MessageValue')) return { kind: undefined };
+  const rowSchema = schema.name?.endsWith('Envelope')
+    ? schema.fields.find(({ name }) => name === 'after')?.schema
+    : undefined;
+  if (rowSchema?.type !== 'struct') return { kind: 'write', row: value, rowSchema: schema };
+  const kind = KINDS[String(value['op'])];
+  const { after: row, source } = value;
+  if (kind === undefined || (kind === 'write' && !isFields(row)))
+    throw new DataError('The envelope has no known op, or lacks its row');
+  return kind === 'write' ? { kind, row: row as Fields, rowSchema, source } : { kind, source };
+}

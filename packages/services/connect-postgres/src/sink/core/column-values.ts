@@ -1,0 +1,161 @@
+/** The type of the column that the sink creates for a schema, and the text that PostgreSQL reads for a value. */
+import { Buffer } from 'node:buffer';
+import { jsonText, scaleOf } from '@skarab/connect-plugins/data';
+import { Decimal, LogicalType, type Schema } from '@skarab/connector';
+import { dateText, isoText, timestampText, timeText } from './time-texts.ts';
+
+/** Returns the text of a value that is not null. */
+export type Print = (value: never) => string;
+
+type Mapping = readonly [type: string, print: Print];
+type Point = { readonly x: number; readonly y: number };
+type Geometry = { readonly wkb: Uint8Array; readonly srid?: number | null };
+
+const hex = (bytes: Uint8Array): string => Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('hex');
+const float = (value: number): string => (Object.is(value, -0) ? '-0' : String(value));
+const point = ({ x, y }: Point): string => `(${x},${y})`;
+const geometry = ({ wkb, srid }: Geometry): string => `${srid == null ? '' : `SRID=${srid};`}${hex(wkb)}`;
+const vector = (numbers: number[]): string => `[${numbers.join(',')}]`;
+/** Quotes an element of an array or of hstore. */
+const element = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
+
+const PRIMITIVES: Readonly<Record<string, Mapping>> = {
+  int8: ['smallint', String],
+  int16: ['smallint', String],
+  int32: ['integer', String],
+  int64: ['bigint', String],
+  float32: ['real', float],
+  float64: ['double precision', float],
+  boolean: ['boolean', String],
+  string: ['text', String],
+  bytes: ['bytea', (bytes: Uint8Array) => `\\x${hex(bytes)}`],
+};
+
+const DATE: Mapping = ['date', dateText];
+const MILLI_TIME: Mapping = ['time', (time: number) => timeText(time, 3)];
+const MILLI_TIMESTAMP: Mapping = ['timestamp', timestampText(3)];
+
+/** By the type of a schema, and its name without `io.debezium.`. */
+const NAMED: Readonly<Record<string, Mapping>> = {
+  [`int32 ${LogicalType.date}`]: DATE,
+  [`int32 ${LogicalType.time}`]: MILLI_TIME,
+  [`int64 ${LogicalType.timestamp}`]: MILLI_TIMESTAMP,
+  'int32 time.Date': DATE,
+  'int32 time.Time': MILLI_TIME,
+  'int64 time.MicroTime': ['time', (time: bigint) => timeText(Number(time), 6)],
+  'int64 time.NanoTime': ['time', (time: bigint) => timeText(Number(time), 9)],
+  'int64 time.Timestamp': MILLI_TIMESTAMP,
+  'int64 time.MicroTimestamp': ['timestamp', timestampText(6)],
+  'int64 time.NanoTimestamp': ['timestamp', timestampText(9)],
+  'int64 time.MicroDuration': ['interval', (micros: bigint) => `${micros} microseconds`],
+  'string time.Interval': ['interval', String],
+  'string time.IsoDate': ['date', isoText],
+  'string time.IsoTime': ['time', String],
+  'string time.IsoTimestamp': ['timestamp', isoText],
+  'string time.ZonedTime': ['timetz', String],
+  'string time.ZonedTimestamp': ['timestamptz', isoText],
+  'string data.Json': ['json', String],
+  'string data.Uuid': ['uuid', String],
+  'string data.Xml': ['xml', String],
+  'string data.Ltree': ['ltree', String],
+  'string data.Tsvector': ['tsvector', String],
+  'array data.DoubleVector': ['vector', vector],
+  'array data.FloatVector': ['halfvec', vector],
+  'struct data.SparseDoubleVector': [
+    'sparsevec',
+    (sparse: { dimensions: number; vector: Map<number, number> }) =>
+      `{${Array.from(sparse.vector, (pair) => pair.join(':')).join(',')}}/${sparse.dimensions}`,
+  ],
+  'struct data.VariableScaleDecimal': [
+    'numeric',
+    ({ value, scale }: { value: Uint8Array; scale: number }) => Decimal.fromBytes(value, scale).toPlainString(),
+  ],
+  'struct data.geometry.Point': ['point', point],
+  'struct data.geometry.Circle': [
+    'circle',
+    (circle: { center: Point; radius: number }) => `<${point(circle.center)},${circle.radius}>`,
+  ],
+  'struct data.geometry.Line': ['line', ({ a, b, c }: Record<string, number>) => `{${a},${b},${c}}`],
+  'struct data.geometry.Geometry': ['geometry', geometry],
+  'struct data.geometry.Geography': ['geography', geometry],
+};
+
+/** The types of PostgreSQL that a source may have named with `column.propagate.source.type`, and whose values Debezium passes on as they are. */
+const SOURCE_TYPES =
+  /^(jsonb|citext|inet|cidr|macaddr8?|(int4|int8|num|date|ts|tstz)range|money|oid|point|lseg|path|polygon|box)$/;
+/** Debezium has these as WKB: little-endian, with the coordinates after the type and the counts. */
+const SHAPE_HEADER_SIZES: Readonly<Record<string, number>> = { lseg: 9, path: 9, polygon: 13, box: 13 };
+
+/** Returns the type for a new column. */
+export function columnTypeOf(schema: Schema): string {
+  const { '__debezium.source.column.type': named = '', '__debezium.source.column.length': length } =
+    schema.parameters ?? {};
+  const sourceType = named.toLowerCase();
+  if (SOURCE_TYPES.test(sourceType)) return sourceType;
+  const isLimited = sourceType === 'varchar' && schema.type === 'string' && /^[1-9]\d{0,5}$/.test(length ?? '');
+  return isLimited ? `varchar(${length})` : mappingOf(schema, undefined)[0];
+}
+
+/** Returns the printer of a schema's values for a column. `target` is the name of the column's type in `pg_type`, or of its base type. */
+export function printerOf(schema: Schema, target: string): Print {
+  return mappingOf(schema, target)[1];
+}
+
+function mappingOf(schema: Schema, target: string | undefined): Mapping {
+  const name = schema.name?.replace('io.debezium.', '');
+  if (name === 'data.geometry.Geometry' && target !== undefined && Object.hasOwn(SHAPE_HEADER_SIZES, target))
+    return [target, (shape: Geometry) => shapeText(shape, target)];
+  if (schema.type === 'boolean' && (target === 'bit' || target === 'varbit'))
+    return [target, (bit: boolean) => (bit ? '1' : '0')];
+  if (schema.type === 'bytes' && name === 'data.Bits') return bitsMapping(Number(schema.parameters?.['length']));
+  if (name === LogicalType.decimal) return [numericOf(schema), (decimal: Decimal) => decimal.toPlainString()];
+  return NAMED[`${schema.type} ${name}`] ?? PRIMITIVES[schema.type] ?? compositeMapping(schema, target);
+}
+
+/** What is not an array of simple values becomes JSON, unless the column has the type hstore. */
+function compositeMapping(schema: Schema, target: string | undefined): Mapping {
+  if (schema.type === 'map' && target === 'hstore') {
+    const pair = ([key, value]: [unknown, unknown]): string =>
+      `${element(String(key))}=>${value === null ? 'NULL' : element(String(value))}`;
+    return [target, (map: Map<unknown, unknown>) => Array.from(map, pair).join(',')];
+  }
+  const json: Mapping = [
+    'jsonb',
+    (value) => jsonText({ schema, value }, { decimalFormat: 'numeric', replacesNullWithDefault: false }),
+  ];
+  if (schema.type !== 'array' || (target !== undefined && !target.startsWith('_'))) return json;
+  const [type, print] = mappingOf(schema.items, target?.slice(1));
+  if (target === undefined && (type === 'jsonb' || type.endsWith('[]'))) return json;
+  const item = (value: unknown): string => (value === null ? 'NULL' : element(print(value as never)));
+  return [`${type}[]`, (items: unknown[]) => `{${items.map(item).join(target === '_box' ? ';' : ',')}}`];
+}
+
+function numericOf(schema: Schema): string {
+  const [precision, scale] = [Number(schema.parameters?.['connect.decimal.precision']), scaleOf(schema)];
+  return Number.isInteger(precision) && precision <= 1000 && scale >= 0 && scale <= precision
+    ? `numeric(${precision},${scale})`
+    : 'numeric';
+}
+
+/** Debezium's bytes are little-endian. It does not say how many leading zeros a value of `varbit` had. */
+function bitsMapping(length: number): Mapping {
+  const isFixed = length < 2 ** 20;
+  const print = (bytes: Uint8Array): string =>
+    BigInt(`0x0${hex(Uint8Array.from(bytes).reverse())}`)
+      .toString(2)
+      .padStart(isFixed ? length : 1, '0');
+  return [isFixed ? `bit(${length})` : 'varbit', print];
+}
+
+function shapeText(shape: Geometry & { readonly extensions?: Map<string, string> | null }, type: string): string {
+  const bytes = Buffer.from(shape.wkb);
+  const points: string[] = [];
+  for (let at = SHAPE_HEADER_SIZES[type]!; at + 16 <= bytes.length; at += 16)
+    points.push(point({ x: bytes.readDoubleLE(at), y: bytes.readDoubleLE(at + 8) }));
+  if (type === 'box') return `${points[0]},${points[2]}`;
+  // A ring of WKB repeats its first point.
+  if (type === 'polygon' && points.length > 1) points.pop();
+  return type === 'polygon' || shape.extensions?.get('closed') === 'true'
+    ? `(${points.join(',')})`
+    : `[${points.join(',')}]`;
+}

@@ -1,0 +1,104 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readSettings, type Schema, type SinkRecord, schemaOf } from '@skarab/connector';
+import { debeziumOptions, debeziumSinkSettings } from '../sink-settings.ts';
+import { ChangeReader, type Shape } from './changes.ts';
+import { parseJdbcUrl } from './jdbc-url.ts';
+import { placeholderTest } from './placeholders.ts';
+import { rowOf, statementsOf, type Target, targetOf } from './statements.ts';
+import { tableChanges } from './table-changes.ts';
+
+const PLACEHOLDER = '__debezium_unavailable_value';
+const options = debeziumOptions(
+  readSettings(debeziumSinkSettings, {
+    'connection.url': 'jdbc:postgresql://db/shop',
+    'insert.mode': 'upsert',
+    'primary.key.mode': 'record_key',
+    'delete.enabled': 'true',
+    'schema.evolution': 'basic',
+  }),
+);
+const keySchema = schemaOf.struct({ id: schemaOf.int32() });
+const valueSchema = schemaOf.struct({ id: schemaOf.int32(), Note: schemaOf.string() });
+
+function statementsFor(changes: readonly [id: number, note: string | null][]): string[] {
+  const [reader, targets] = [new ChangeReader(options), new Map<Shape, Target>()];
+  const columns = ['id', 'note'].map((name) => ({ name, type: 'text', typeName: 'text' }));
+  const rows = changes.map(([id, Note]) => {
+    const record = { topic: 'a.b', keySchema, key: { id }, valueSchema, value: Note === null ? null : { id, Note } };
+    const change = reader.read(record as SinkRecord)!;
+    if (!targets.has(change.shape)) targets.set(change.shape, targetOf(change.shape, columns));
+    return rowOf(change, targets.get(change.shape)!, placeholderTest(PLACEHOLDER));
+  });
+  return statementsOf(rows, 'upsert');
+}
+
+test('changes share a statement until a key comes again, and keep their order', () => {
+  const upsert = (values: string): string =>
+    `insert into "a_b" ("id","note") overriding system value values ${values} on conflict ("id") do update set "note"=excluded."note"`;
+  assert.deepEqual(
+    statementsFor([
+      [1, "it's"],
+      [2, 'b'],
+      [1, 'c'],
+      [1, null],
+      [2, null],
+      [1, 'd'],
+    ]),
+    [
+      upsert("('1','it''s'),('2','b')"),
+      upsert("('1','c')"),
+      `delete from "a_b" where ("id") in (('1'),('2'))`,
+      upsert("('1','d')"),
+    ],
+  );
+});
+
+test('no statement contains a placeholder or the character NUL', () => {
+  const statements = statementsFor([
+    [1, 'a'],
+    [2, PLACEHOLDER],
+    [3, 'c'],
+  ]);
+  assert.deepEqual([statements.length, statements.join().includes(PLACEHOLDER)], [3, false]);
+  assert.throws(() => statementsFor([[1, 'a\0']]), { code: 'DATA' });
+});
+
+test('a column is widened only to a type that holds its old values too', () => {
+  const changeOf = (type: string, schema: Schema): string | undefined =>
+    tableChanges(
+      { table: 't', columns: [{ name: 'a', schema }], keyCount: 0 },
+      [{ name: 'a', type, typeName: '' }],
+      options,
+    )[0]?.split(' type ')[1];
+  const decimal = schemaOf.decimal(4, { parameters: { 'connect.decimal.precision': '6' } });
+  assert.deepEqual(
+    [
+      changeOf('integer', schemaOf.int64()),
+      changeOf('real', schemaOf.float64()),
+      changeOf('numeric(10,2)', decimal),
+      changeOf('bigint', decimal),
+    ],
+    ['bigint', 'double precision', 'numeric(12,4)', 'numeric'],
+  );
+  for (const type of ['bigint', 'numeric', 'numeric(20,0)', 'text'])
+    assert.equal(changeOf(type, schemaOf.int32()), undefined);
+  assert.equal(changeOf('character varying(5)', schemaOf.string()), undefined);
+});
+
+test('a JDBC URL gives the database, the login and the mode of TLS', () => {
+  const { tls, ...rest } = parseJdbcUrl(
+    'jdbc:postgresql://[::1]:6543/my%20shop?user=ann&password=p%26w&ssl=true&currentSchema=s',
+  )!;
+  assert.deepEqual(rest, {
+    host: '::1',
+    port: 6543,
+    database: 'my shop',
+    user: 'ann',
+    password: 'p&w',
+    currentSchema: 's',
+  });
+  assert.equal(tls.mode, 'verify-full');
+  for (const url of ['jdbc:mysql://db/shop', 'jdbc:postgresql://a,b/shop', 'jdbc:postgresql://db/shop?sslmode=maybe'])
+    assert.equal(parseJdbcUrl(url), undefined);
+});

@@ -1,0 +1,73 @@
+/** Decides how a table must be created or widened, so that it holds the changes of a shape. */
+import { DataError } from '@skarab/connector';
+import { quoteName } from '../../connection/sql.ts';
+import type { Shape } from './changes.ts';
+import { columnTypeOf } from './column-values.ts';
+import type { SinkOptions } from './sink-options.ts';
+
+/** A column as the catalog describes it. */
+export interface Column {
+  readonly name: string;
+  /** The type as `format_type` prints it, such as `numeric(10,2)`. */
+  readonly type: string;
+  /** The name of the type in `pg_type`, or of its base type if it is a domain. */
+  readonly typeName: string;
+}
+
+/** Each type holds all values of those before it. */
+const LADDERS = [
+  ['smallint', 'integer', 'bigint', 'numeric'],
+  ['real', 'double precision'],
+];
+
+/** Returns the statements that the table needs. `columns` is undefined if it does not exist. Errors: `DataError` if the settings forbid them. */
+export function tableChanges(shape: Shape, columns: readonly Column[] | undefined, options: SinkOptions): string[] {
+  const { table } = shape;
+  const wanted = shape.columns.map(({ name, schema }) => ({
+    name,
+    quoted: quoteName(name),
+    type: columnTypeOf(schema),
+  }));
+  if (columns === undefined) {
+    if (!options.createsTables)
+      throw new DataError(`The table ${table} does not exist, and the settings do not let the sink create it`);
+    // Other columns may be null, so that the table still takes rows after the source has dropped one of them.
+    const parts = wanted.map(({ quoted, type }) => `${quoted} ${type}`);
+    const key = wanted.slice(0, shape.keyCount).map(({ quoted }) => quoted);
+    return [
+      `create table ${table} (${[...parts, ...(key.length > 0 ? [`primary key (${key.join(', ')})`] : [])].join(', ')})`,
+    ];
+  }
+  return wanted.flatMap(({ name, quoted, type }) => {
+    const present = columns.find((column) => column.name === name)?.type;
+    if (present === undefined && !options.widensTables)
+      throw new DataError(`The table ${table} has no column ${quoted}, and the settings do not let the sink add it`);
+    if (present === undefined) return `alter table ${table} add column ${quoted} ${type}`;
+    const wider = options.widensTables ? widerType(present, type) : undefined;
+    return wider === undefined ? [] : `alter table ${table} alter column ${quoted} type ${wider}`;
+  });
+}
+
+/** Returns the type that holds the values of both, or undefined if the present one does or no such type is known. A limit that a text does not declare stays. */
+function widerType(present: string, needed: string): string | undefined {
+  const [presentLength, neededLength] = [
+    /^character varying\((\d+)\)$/.exec(present),
+    /^varchar\((\d+)\)$/.exec(needed),
+  ];
+  if (presentLength && neededLength) return Number(neededLength[1]) > Number(presentLength[1]) ? needed : undefined;
+  const [has, needs] = [digitsOf(present), digitsOf(needed)];
+  if (has !== undefined && needs !== undefined) {
+    const [whole, scale] = [Math.max(has.whole, needs.whole), Math.max(has.scale, needs.scale)];
+    return whole === has.whole && scale === has.scale ? undefined : `numeric(${whole + scale},${scale})`;
+  }
+  if (has !== undefined) return needed === 'numeric' ? needed : undefined;
+  const target = needs === undefined ? needed : 'numeric';
+  const isHigher = (ladder: string[]): boolean =>
+    ladder.includes(present) && ladder.indexOf(target) > ladder.indexOf(present);
+  return LADDERS.some(isHigher) ? target : undefined;
+}
+
+function digitsOf(type: string): { whole: number; scale: number } | undefined {
+  const match = /^numeric\((\d+),(\d+)\)$/.exec(type);
+  return match === null ? undefined : { whole: Number(match[1]) - Number(match[2]), scale: Number(match[2]) };
+}

@@ -1,0 +1,38 @@
+/** Prints Connect's and Debezium's dates and times so that PostgreSQL reads them without loss. */
+import { DAY_MS } from '@skarab/base/dates';
+
+/** The years 1 to 9999, and all dates of PostgreSQL, in days since 1970. */
+const [FIRST_ISO_DAY, LAST_ISO_DAY, FIRST_DAY, LAST_DAY] = [-719_162, 2_932_896, -2_440_588, 2_145_042_905];
+/** What Debezium gives an infinite timestamp, in any unit. */
+const [MINUS_INFINITY, INFINITY] = [-9_223_372_036_832_400_000n, 9_223_372_036_825_200_000n];
+
+export function dateText(days: number): string {
+  if (days >= FIRST_ISO_DAY && days <= LAST_ISO_DAY) return new Date(days * DAY_MS).toISOString().slice(0, 10);
+  if (days < FIRST_DAY || days > LAST_DAY) return days < 0 ? '-infinity' : 'infinity';
+  return `J${days - FIRST_DAY}`;
+}
+
+/** Prints a time of day that counts units of 10^-`digits` seconds. */
+export function timeText(time: number, digits: number): string {
+  const unit = 10 ** digits;
+  const seconds = Math.floor(time / unit);
+  const parts = [Math.floor(seconds / 3600), Math.floor(seconds / 60) % 60, seconds % 60];
+  return `${parts.map((part) => String(part).padStart(2, '0')).join(':')}.${String(time % unit).padStart(digits, '0')}`;
+}
+
+/** Returns the printer of timestamps that count units of 10^-`digits` seconds since 1970. */
+export function timestampText(digits: number): (time: bigint) => string {
+  const perDay = 86_400n * 10n ** BigInt(digits);
+  return (time) => {
+    if (time >= INFINITY || time <= MINUS_INFINITY) return time < 0n ? '-infinity' : 'infinity';
+    const ofDay = ((time % perDay) + perDay) % perDay;
+    return `${dateText(Number((time - ofDay) / perDay))} ${timeText(Number(ofDay), digits)}`;
+  };
+}
+
+/** PostgreSQL reads ISO 8601, except for years with a sign and the year 0. */
+export function isoText(text: string): string {
+  const [, year, rest] = /^([+-]\d+|0000)(-.*)$/.exec(text) ?? [];
+  if (year === undefined) return text;
+  return Number(year) > 0 ? `${Number(year)}${rest}` : `${String(1 - Number(year)).padStart(4, '0')}${rest} BC`;
+}

@@ -1,0 +1,182 @@
+/** The settings of the PostgreSQL sink, with the names of Debezium's JDBC sink and with those of Confluent's. */
+import { type SettingsOf, setting } from '@skarab/connector';
+import { parseJdbcUrl } from './core/jdbc-url.ts';
+import type { SinkOptions } from './core/sink-options.ts';
+
+// biome-ignore lint/suspicious/noTemplateCurlyInString: users write this placeholder in their configurations.
+const TOPIC = '${topic}';
+const [database, rows, tables] = [{ group: 'Database' }, { group: 'Rows' }, { group: 'Tables' }];
+
+const onlyDefault = (documentation: string, value: string, allowed: RegExp) =>
+  setting.string(documentation, {
+    default: value,
+    importance: 'LOW',
+    check: (given) => (allowed.test(given) ? undefined : `only ${value} is supported`),
+  });
+
+const common = {
+  // A password, because the URL may contain one.
+  'connection.url': setting.password(
+    'The database, as jdbc:postgresql://HOST:PORT/DATABASE. The parameters user, password, currentSchema, ssl, sslmode, sslrootcert, sslcert, sslkey and sslpassword apply.',
+    {
+      ...database,
+      check: (url) =>
+        parseJdbcUrl(url)
+          ? undefined
+          : 'must be jdbc:postgresql://HOST:PORT/DATABASE, with one host and a known sslmode; other databases are not supported',
+    },
+  ),
+  'connection.password': setting.password('The password of the user.', { ...database, default: null }),
+  'query.timeout.ms': setting.int(
+    'How long a statement may take, before the task connects again and repeats it. 0 means for ever.',
+    { ...database, default: 600_000, min: 0 },
+  ),
+  'insert.mode': setting.choice(
+    'Whether a record inserts a row, inserts or updates it, or only updates it. Only upsert leaves no duplicates after a crash.',
+    ['insert', 'upsert', 'update'],
+    { ...rows, default: 'insert' },
+  ),
+  'delete.enabled': setting.boolean(
+    'Whether tombstones and delete events delete their rows. Otherwise they are left out.',
+    { ...rows, default: false },
+  ),
+  'truncate.enabled': setting.boolean('Whether truncate events empty their table. Otherwise they are left out.', {
+    ...rows,
+    default: false,
+  }),
+  'unavailable.value.placeholder': setting.string(
+    'What the source writes for a TOAST value that an update has not changed. The column then keeps its value.',
+    { ...rows, default: '__debezium_unavailable_value' },
+  ),
+};
+
+const batchSize = (fallback: number) =>
+  setting.int('The most records in one transaction.', { ...rows, default: fallback, min: 0, max: 100_000 });
+const user = setting.string('The user that logs in.', { ...database, default: null });
+const keyFields = setting.list(
+  'The fields of the primary key. By default, these are all fields of the key, the value or the headers.',
+  { ...rows, default: '' },
+);
+const includedFields = setting.list('The fields to write, each as FIELD or TOPIC:FIELD. By default, all are written.', {
+  ...rows,
+  default: '',
+});
+const KEY_MODE = 'Where the primary key comes from. With kafka, it is the topic, partition and offset.';
+const TIME_ZONE = 'Timestamps without a zone are written in UTC.';
+const UTC = /^(Etc\/)?(UTC|GMT|Z)$/i;
+
+export const debeziumSinkSettings = {
+  ...common,
+  'connection.username': user,
+  'primary.key.mode': setting.choice(KEY_MODE, ['none', 'kafka', 'record_key', 'record_value', 'record_header'], {
+    ...rows,
+    default: 'none',
+  }),
+  'primary.key.fields': keyFields,
+  'field.include.list': includedFields,
+  'field.exclude.list': setting.list('The fields to leave out, each as FIELD or TOPIC:FIELD.', {
+    ...rows,
+    default: '',
+  }),
+  'batch.size': batchSize(500),
+  'collection.name.format': setting.string(
+    `The name of the table, or of a schema and a table. ${TOPIC} is the topic with underscores for its dots, and \${source.FIELD} is a field of the envelope's source.`,
+    { ...tables, default: TOPIC },
+  ),
+  'table.name.format': setting.string('The former name of collection.name.format.', {
+    ...tables,
+    default: null,
+    importance: 'LOW',
+  }),
+  'schema.evolution': setting.choice(
+    'With basic, the sink creates tables, adds columns, and widens the types of numbers.',
+    ['none', 'basic'],
+    { ...tables, default: 'none' },
+  ),
+  'quote.identifiers': setting.boolean(
+    'Whether the names of tables and columns keep their case. Otherwise they become lower case.',
+    { ...tables, default: false },
+  ),
+  'use.time.zone': onlyDefault(TIME_ZONE, 'UTC', UTC),
+  'database.time_zone': onlyDefault('The former name of use.time.zone.', 'UTC', UTC),
+  'collection.naming.strategy': onlyDefault(
+    'Other classes cannot be loaded; rename topics with a transform.',
+    'DefaultCollectionNamingStrategy',
+    /Default\w+Strategy$/,
+  ),
+  'table.naming.strategy': onlyDefault(
+    'The former name of collection.naming.strategy.',
+    'DefaultTableNamingStrategy',
+    /Default\w+Strategy$/,
+  ),
+  'column.naming.strategy': onlyDefault(
+    'Other classes cannot be loaded; rename fields with a transform.',
+    'DefaultColumnNamingStrategy',
+    /Default\w+Strategy$/,
+  ),
+};
+
+export const confluentSinkSettings = {
+  ...common,
+  'connection.user': user,
+  'pk.mode': setting.choice(KEY_MODE, ['none', 'kafka', 'record_key', 'record_value'], { ...rows, default: 'none' }),
+  'pk.fields': keyFields,
+  'fields.whitelist': includedFields,
+  'batch.size': batchSize(3000),
+  'table.name.format': setting.string(`The name of the table, or of a schema and a table. ${TOPIC} is the topic.`, {
+    ...tables,
+    default: TOPIC,
+  }),
+  'auto.create': setting.boolean('Whether the sink creates tables.', { ...tables, default: false }),
+  'auto.evolve': setting.boolean('Whether the sink adds columns, and widens the types of numbers.', {
+    ...tables,
+    default: false,
+  }),
+  'quote.sql.identifiers': setting.choice(
+    'With never, the names of tables and columns become lower case.',
+    ['always', 'never'],
+    { ...tables, default: 'always' },
+  ),
+  'db.timezone': onlyDefault(TIME_ZONE, 'UTC', UTC),
+};
+
+export type CommonSinkSettings = SettingsOf<typeof common>;
+
+const commonOptions = (settings: CommonSinkSettings & { readonly 'batch.size': number }) => ({
+  insertMode: settings['insert.mode'],
+  deletes: settings['delete.enabled'],
+  truncates: settings['truncate.enabled'],
+  placeholder: settings['unavailable.value.placeholder'],
+  batchSize: settings['batch.size'],
+});
+
+export function debeziumOptions(settings: SettingsOf<typeof debeziumSinkSettings>): SinkOptions {
+  const evolves = settings['schema.evolution'] === 'basic';
+  return {
+    ...commonOptions(settings),
+    keyMode: settings['primary.key.mode'],
+    keyFields: settings['primary.key.fields'],
+    createsTables: evolves,
+    widensTables: evolves,
+    tableFormat: settings['table.name.format'] ?? settings['collection.name.format'],
+    replacesDots: true,
+    keepsCase: settings['quote.identifiers'],
+    includedFields: settings['field.include.list'],
+    excludedFields: settings['field.exclude.list'],
+  };
+}
+
+export function confluentOptions(settings: SettingsOf<typeof confluentSinkSettings>): SinkOptions {
+  return {
+    ...commonOptions(settings),
+    keyMode: settings['pk.mode'],
+    keyFields: settings['pk.fields'],
+    createsTables: settings['auto.create'],
+    widensTables: settings['auto.evolve'],
+    tableFormat: settings['table.name.format'],
+    replacesDots: false,
+    keepsCase: settings['quote.sql.identifiers'] === 'always',
+    includedFields: settings['fields.whitelist'],
+    excludedFields: [],
+  };
+}

@@ -1,0 +1,63 @@
+/** Looks tables up, and creates and widens them. Several tasks may do that at once, so each holds a lock on the table's name meanwhile. */
+import type { Logger } from '@skarab/connector';
+import type { Connection } from '../connection/connection.ts';
+import type { Change, Shape } from './core/changes.ts';
+import type { SinkOptions } from './core/sink-options.ts';
+import { type Target, targetOf } from './core/statements.ts';
+import { type Column, tableChanges } from './core/table-changes.ts';
+
+const COLUMNS = `
+  select a.attname as name, format_type(a.atttypid, a.atttypmod) as type, coalesce(base.typname, t.typname) as "typeName"
+  from pg_attribute a join pg_type t on t.oid = a.atttypid left join pg_type base on base.oid = t.typbasetype
+  where a.attrelid = to_regclass($1) and a.attnum > 0 and not a.attisdropped`;
+
+export class Tables {
+  readonly #connection: Connection;
+  readonly #options: SinkOptions;
+  readonly #logger: Logger;
+  readonly #targets = new WeakMap<Shape, Target>();
+
+  constructor(connection: Connection, options: SinkOptions, logger: Logger) {
+    this.#connection = connection;
+    this.#options = options;
+    this.#logger = logger;
+  }
+
+  /** Returns the target of a shape that `prepare` has seen. */
+  known(shape: Shape): Target | undefined {
+    return this.#targets.get(shape);
+  }
+
+  /** Returns undefined if there is no table to delete from yet, although the sink may create it. Errors: `DataError`, and those of `Connection`. */
+  async prepare({ shape, kind }: Change): Promise<Target | undefined> {
+    let columns = await this.#columnsOf(shape);
+    if (columns === undefined && kind !== 'write' && this.#options.createsTables) return undefined;
+    if (tableChanges(shape, columns, this.#options).length > 0) columns = await this.#change(shape);
+    const target = targetOf(shape, columns!);
+    this.#targets.set(shape, target);
+    return target;
+  }
+
+  async #change(shape: Shape): Promise<Column[] | undefined> {
+    const connection = this.#connection;
+    await connection.query('begin isolation level read committed');
+    try {
+      await connection.query('select pg_advisory_xact_lock(hashtextextended($1, 0))', [shape.table]);
+      for (const statement of tableChanges(shape, await this.#columnsOf(shape), this.#options)) {
+        this.#logger.info({ statement }, 'changing a table');
+        await connection.query(statement);
+      }
+      const columns = await this.#columnsOf(shape);
+      await connection.query('commit');
+      return columns;
+    } catch (error) {
+      await connection.query('rollback').catch(() => {});
+      throw error;
+    }
+  }
+
+  async #columnsOf({ table }: Shape): Promise<Column[] | undefined> {
+    const columns = await this.#connection.objects<Column>(COLUMNS, [table]);
+    return columns.length === 0 ? undefined : columns;
+  }
+}

@@ -1,0 +1,156 @@
+/** The PostgreSQL sink against a real database. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { plugins } from '@skarab/connect-postgres';
+import { type Properties, RetriableError, type Schema, type SinkConnector, schemaOf } from '@skarab/connector';
+import { SinkRun, type TestRecord, validateConnector } from '@skarab/connector/testing';
+import { type Postgres, startPostgres } from '../../harness/postgres/postgres.ts';
+
+const pluginOf = (className: string) => plugins.find((plugin) => plugin.className === className) as SinkConnector;
+const sink = pluginOf('io.debezium.connector.jdbc.JdbcSinkConnector');
+const PLACEHOLDER = '__debezium_unavailable_value';
+
+function propertiesOf({ port }: Postgres, more: Properties = {}): Properties {
+  return {
+    'connection.url': `jdbc:postgresql://127.0.0.1:${port}/postgres`,
+    'connection.username': 'postgres',
+    'insert.mode': 'upsert',
+    'primary.key.mode': 'record_key',
+    'delete.enabled': 'true',
+    'schema.evolution': 'basic',
+    ...more,
+  };
+}
+
+const keySchema = schemaOf.struct({ id: schemaOf.int32() });
+
+/** Returns a function that makes Debezium's events for a table with the column `id` and further ones. */
+function eventsOf(table: string, columns: Readonly<Record<string, Schema>>) {
+  const row = schemaOf.struct({ id: schemaOf.int32(), ...columns }, { optional: true });
+  const source = schemaOf.struct({ table: schemaOf.string() });
+  const valueSchema = schemaOf.struct(
+    { before: row, after: row, source, op: schemaOf.string() },
+    { name: `${table}.Envelope` },
+  );
+  return (op: string, id: number, values?: object): TestRecord => ({
+    topic: `shop.${table}`,
+    keySchema,
+    key: { id },
+    valueSchema,
+    value: { op, after: values && { id, ...values }, source: { table } },
+  });
+}
+
+test('the PostgreSQL sink', async (t) => {
+  const postgres = await startPostgres(t);
+  if (postgres === undefined) return;
+  const start = async (more?: Properties): Promise<SinkRun> => SinkRun.start(sink, propertiesOf(postgres, more));
+
+  await t.test('keeps the order of each key within a batch, and the old value for a placeholder', async () => {
+    await postgres.query('create table shop_notes (id int primary key, n int, body jsonb not null, tags int[])');
+    const tags = schemaOf.array(schemaOf.int32());
+    const event = eventsOf('notes', {
+      n: schemaOf.int32(),
+      body: schemaOf.string({ name: 'io.debezium.data.Json' }),
+      tags,
+    });
+    const unchanged = { body: PLACEHOLDER, tags: [...Buffer.from(PLACEHOLDER)] };
+    await using run = await start();
+    await run.put([
+      event('c', 1, { n: 1, body: '"a"', tags: [1] }),
+      event('c', 2, { n: 1, body: '"b"', tags: [2] }),
+      event('u', 1, { n: 2, ...unchanged }),
+      event('u', 2, { n: 2, ...unchanged }),
+      event('d', 1),
+      { topic: 'shop.notes', keySchema, key: { id: 1 }, value: null },
+      event('c', 1, { n: 3, body: '"c"', tags: [] }),
+      event('u', 3, { n: 4, body: '"d"', tags: unchanged.tags }),
+    ]);
+    assert.deepEqual(await postgres.query('select * from shop_notes order by id'), [
+      { id: 1, n: 3, body: 'c', tags: [] },
+      { id: 2, n: 2, body: 'b', tags: [2] },
+      { id: 3, n: 4, body: 'd', tags: null },
+    ]);
+    assert.equal(run.metrics.get('postgres_sink_incomplete_batches_total')!(), 1);
+  });
+
+  await t.test('lets several tasks create and widen the same table at once', async () => {
+    const runs = await Promise.all(
+      [0, 1, 2, 3].map(() => start({ 'collection.name.format': `public.\${source.table}` })),
+    );
+    const [narrow, wide] = [
+      eventsOf('Shared', { n: schemaOf.int16() }),
+      eventsOf('Shared', { n: schemaOf.int64(), note: schemaOf.string() }),
+    ];
+    await Promise.all(runs.map((run, id) => run.put([narrow('d', id), narrow('r', id, { n: id })])));
+    await Promise.all(runs.map((run, id) => run.put([wide('c', 4 + id, { n: 2n ** 63n - 1n, note: "'; --" })])));
+    await Promise.all(runs.map((run) => run.close()));
+    const summary = await postgres.query('select count(*), max(n), max(note) as note from shared');
+    assert.deepEqual(summary, [{ count: '8', max: '9223372036854775807', note: "'; --" }]);
+  });
+
+  await t.test('rejects only the records that PostgreSQL refuses, and never shortens a text', async () => {
+    await postgres.query('create table shop_codes (id int primary key check (id <> 5), code varchar(3))');
+    const event = eventsOf('codes', { code: schemaOf.string() });
+    const records = [0, 1, 2, 3, 4, 5, 6].map((id) => event('c', id, { code: id === 2 ? 'long' : 'ok' }));
+    await using strict = await start();
+    await assert.rejects(strict.put(records), /value too long/);
+    await using run = await start({ 'errors.tolerance': 'all' });
+    await run.put([...records, { topic: 'shop.codes', value: 'no struct' }]);
+    assert.deepEqual(run.rejected.map(({ record }) => record.origin.offset).sort(), [2, 5, 7]);
+    assert.deepEqual(await postgres.query('select array_agg(id order by id) as ids from shop_codes'), [
+      { ids: [0, 1, 3, 4, 6] },
+    ]);
+  });
+
+  await t.test('updates only existing rows with insert.mode=update, and truncates only if asked', async () => {
+    await postgres.query('create table shop_stock (id int primary key, n int); insert into shop_stock values (1, 0)');
+    const event = eventsOf('stock', { n: schemaOf.int32() });
+    await using run = await start({ 'insert.mode': 'update' });
+    await run.put([event('u', 1, { n: 5 }), event('u', 2, { n: 6 }), event('t', 0)]);
+    assert.deepEqual(await postgres.query('table shop_stock'), [{ id: 1, n: 5 }]);
+    await using truncating = await start({ 'truncate.enabled': 'true' });
+    await truncating.put([event('t', 0), event('c', 7, { n: 7 })]);
+    assert.deepEqual(await postgres.query('table shop_stock'), [{ id: 7, n: 7 }]);
+  });
+
+  await t.test('takes the settings of Confluent’s sink, and says why it cannot create a table', async () => {
+    const confluent = pluginOf('io.confluent.connect.jdbc.JdbcSinkConnector');
+    const properties = {
+      'connection.url': `jdbc:postgresql://127.0.0.1:${postgres.port}/postgres?user=postgres`,
+      'pk.mode': 'kafka',
+    };
+    const record = { topic: 'Visits', valueSchema: schemaOf.struct({ At: schemaOf.timestamp() }), value: { At: -1n } };
+    await using refused = await SinkRun.start(confluent, properties);
+    await assert.rejects(refused.put([record]), /The table "Visits" does not exist/);
+    await using run = await SinkRun.start(confluent, { ...properties, 'auto.create': 'true' });
+    await run.put([record]);
+    assert.deepEqual(await postgres.query('select v::text from "Visits" v'), [
+      { v: '(Visits,0,0,"1969-12-31 23:59:59.999")' },
+    ]);
+  });
+
+  await t.test('refuses a wrong database or a missing primary key at validation', async () => {
+    const problemsOf = async (more: Properties) =>
+      (await validateConnector(sink, propertiesOf(postgres, more))).map(({ setting }) => setting);
+    assert.deepEqual(await problemsOf({}), []);
+    assert.deepEqual(await problemsOf({ 'primary.key.mode': 'none' }), ['primary.key.mode']);
+    assert.deepEqual(await problemsOf({ 'connection.username': 'nobody' }), ['connection.url']);
+  });
+
+  await t.test('goes on after a dropped table and after a crash of the database', async () => {
+    const event = eventsOf('again', {});
+    await using run = await start();
+    const putAfterRetry = async (id: number): Promise<void> => {
+      await assert.rejects(run.put([event('c', id, {})]), RetriableError);
+      await run.put([event('c', id, {})]);
+    };
+    await run.put([event('c', 1, {})]);
+    await postgres.query('drop table shop_again');
+    await putAfterRetry(2);
+    await postgres.kill();
+    await postgres.start();
+    await putAfterRetry(3);
+    assert.deepEqual(await postgres.query('table shop_again'), [{ id: 2 }, { id: 3 }]);
+  });
+});
