@@ -1,13 +1,14 @@
 /**
  * `npm run docs [-- --check]`: writes the generated documents, or only checks that they are up to date.
  */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { renderCode, withoutOtherCode } from './code.ts';
 import { renderCoverage } from './coverage.ts';
 import { renderDashboard } from './dashboard.ts';
 import { renderKips } from './kips.ts';
 import { renderMetrics } from './metrics.ts';
+import { pluginPages } from './plugins.ts';
 import { settingsPages } from './settings.ts';
 import { renderWalks } from './walks.ts';
 
@@ -17,6 +18,8 @@ const check = process.argv.includes('--check');
 
 /** Its examples are files that tests run. */
 const renderRunCode = (old: string): string => withoutOtherCode(renderCode(root, old));
+
+const pages = { ...(await settingsPages(root)), ...(await pluginPages(root)) };
 
 const documents: Readonly<Record<string, (old: string) => string>> = {
   'docs/client/README.md': renderRunCode,
@@ -30,7 +33,7 @@ const documents: Readonly<Record<string, (old: string) => string>> = {
   'docs/client/share-groups.md': renderRunCode,
   'docs/client/testing.md': renderRunCode,
   'docs/client/transactions.md': renderRunCode,
-  ...Object.fromEntries(Object.entries(await settingsPages(root)).map(([name, text]) => [name, () => text])),
+  ...Object.fromEntries(Object.entries(pages).map(([name, text]) => [name, () => text])),
   'docs/coverage.md': () =>
     renderCoverage([
       { listener: 'broker', file: join(nodes, 'broker-handlers.ts') },
@@ -60,6 +63,7 @@ for (const [name, render] of Object.entries(documents)) {
     stale++;
     console.error(`${name} is out of date: run \`npm run docs\``);
   } else {
+    mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, fresh);
     console.log(`wrote ${name}`);
   }
