@@ -5,6 +5,8 @@ import { avroWriter } from './core/avro/avro-writer.ts';
 
 export { AvroInput } from './core/avro/avro-input.ts';
 export { AvroOutput } from './core/avro/avro-output.ts';
+export { SUBJECT_NAMES } from './core/subject-name.ts';
+export { schemaHeader } from './core/wire-format.ts';
 export { jsonValidator } from './json-validator.ts';
 export { RegistryError } from './registry/registry-error.ts';
 export { SchemaRegistry } from './registry/schema-registry.ts';

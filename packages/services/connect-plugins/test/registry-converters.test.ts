@@ -35,6 +35,7 @@ const registry = new SchemaRegistry({ url });
 const FORMATS: readonly Format[] = ['Avro', 'JsonSchema', 'Protobuf'];
 const exact = converterOf(EXACT);
 const exactText = (data: Data): string => String(exact.encode('t', data));
+const asFirstVersion = ({ schema, value }: Data): Data => ({ schema: { version: 1, ...schema! }, value });
 const plain = (data: Data): unknown =>
   JSON.parse(jsonText(data, { decimalFormat: 'numeric', replacesNullWithDefault: false }));
 
@@ -71,8 +72,8 @@ for (const format of ['Avro', 'JsonSchema'] as const) {
         .replace(/a\.b|größe/g, (name) => `x${name.length}`);
       const data = exact.decode('t', Buffer.from(json));
       assert.deepEqual(
-        JSON.parse(exactText(await roundTrip(`random${format}`, data))),
-        JSON.parse(exactText(data)),
+        JSON.parse(exactText(await roundTrip(`random${format}${index}`, data))),
+        JSON.parse(exactText(asFirstVersion(data))),
         json,
       );
     }
@@ -116,7 +117,7 @@ test('each format returns primitives and tombstones, and refuses foreign bytes a
       { schema: schemaOf.int64(), value: 0n },
       { schema: schemaOf.bytes(), value: Buffer.alloc(200, 1) },
     ]) {
-      assert.deepEqual(await roundTrip(`${format}-${data.schema.type}`, data), data);
+      assert.deepEqual(await roundTrip(`${format}-${data.schema.type}`, data), asFirstVersion(data));
       assert.ok(
         !(converter.encode(`${format}-${data.schema.type}`, data) instanceof Promise),
         'a known schema needs no wait',
@@ -286,4 +287,19 @@ test('subjects follow the strategy, and settings without an implementation are r
     () => registryConverter('Avro', 'ann:secret@host'),
     (error: Error) => !error.message.includes('secret'),
   );
+});
+
+test('a schema without a version gets its version within the subject of each topic', async () => {
+  const { encode, decode } = registryConverter('Avro', url);
+  const data = { schema: schemaOf.struct({}, { name: 'Versioned' }), value: {} };
+  await encode('second', { schema: schemaOf.int8(), value: 1 });
+  await encode('second', data);
+  const bytes = await encode('first', data);
+  const schemas = [];
+  for (const topic of ['first', 'second', 'unknown', 'first']) schemas.push((await decode(topic, bytes)).schema!);
+  assert.deepEqual(
+    schemas.map(({ version }) => version),
+    [1, 2, undefined, 1],
+  );
+  assert.equal(schemas[0], schemas[3]);
 });

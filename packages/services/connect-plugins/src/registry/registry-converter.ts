@@ -11,11 +11,12 @@ import {
 } from '@skarab/connector';
 import { HttpClient, type TlsFiles } from '@skarab/http-client';
 import type { ParsedSchema } from '@skarab/schemas';
-import { RegistryError, SchemaRegistry, SchemaSerde, type SerdeOptions } from '@skarab/serde/format';
+import { RegistryError, SchemaRegistry, SchemaSerde, type SerdeOptions, schemaHeader } from '@skarab/serde/format';
 import { AccessTokens } from '../http/access-tokens.ts';
 import { loadTls } from '../http/tls-settings.ts';
 import type { ConnectFormat } from './connect-format.ts';
 import { type RegistryContext, STRATEGIES, shortName } from './registry-settings.ts';
+import { SubjectVersions } from './subject-versions.ts';
 
 const TOKEN_LIMITS = { timeoutMs: 10_000, maxResponseBytes: 1 << 20 };
 
@@ -114,6 +115,7 @@ export async function openConverter(
   const schemalessText = format.schemaText(undefined);
   const takesSchemaless = schemalessText !== undefined || options.useLatest || options.schemaId !== undefined;
   const [schemaless, readers] = [serdeOf(undefined, schemalessText), serdeOf(undefined, undefined)];
+  const [versions, idHeader] = [new SubjectVersions(options, isKey), schemaHeader(isKey)];
   return {
     encode: (topic, { schema, value }) =>
       guarded(() => {
@@ -126,7 +128,11 @@ export async function openConverter(
     decode: (topic, bytes, header) =>
       guarded(() => {
         const call = [bytes!, { topic, isKey }, { header }] as const;
-        return readers.prepare(...call)?.then(() => readers.deserialize(...call)) ?? readers.deserialize(...call);
+        const read = (): Data | Promise<Data> => {
+          const data = readers.deserialize(...call);
+          return header(idHeader) ? data : versions.added(topic, bytes!, data);
+        };
+        return readers.prepare(...call)?.then(read) ?? read();
       }),
   };
 }

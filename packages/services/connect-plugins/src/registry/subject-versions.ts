@@ -1,0 +1,42 @@
+/** Gives a schema without a version the one that it has within its subject. Sinks compare versions to follow the changes of a schema. */
+import { type Data, perSchema, type Schema } from '@skarab/connector';
+import { RegistryError, type SerdeOptions, SUBJECT_NAMES } from '@skarab/serde/format';
+import { RecentlyUsed } from '../core/data/recently-used.ts';
+import { asBuffer } from '../core/data/values.ts';
+
+const REMEMBERED_TOPICS = 10_000;
+
+export class SubjectVersions {
+  readonly #options: SerdeOptions;
+  readonly #isKey: boolean;
+  readonly #byTopic = perSchema(() => new RecentlyUsed<string, Schema>(REMEMBERED_TOPICS));
+
+  constructor(options: SerdeOptions, isKey: boolean) {
+    this.#options = options;
+    this.#isKey = isKey;
+  }
+
+  /** Returns the data that was read from `bytes`, which begin with a zero and the ID of the schema, with the version. Errors: `RegistryError` if the registry is away. */
+  added(topic: string, bytes: Uint8Array, data: Data): Data | Promise<Data> {
+    const { schema, value } = data;
+    if (schema === undefined || schema.version !== undefined) return data;
+    const known = this.#byTopic(schema).get(topic);
+    if (known !== undefined) return { schema: known, value };
+    return this.#versionOf(topic, schema, asBuffer(bytes).readUInt32BE(1)).then((version) => {
+      const versioned = this.#byTopic(schema).get(topic) ?? (version === undefined ? schema : { ...schema, version });
+      this.#byTopic(schema).set(topic, versioned);
+      return { schema: versioned, value };
+    });
+  }
+
+  async #versionOf(topic: string, { name = '' }: Schema, id: number): Promise<number | undefined> {
+    const { registry, subject: strategy } = this.#options;
+    const subject = SUBJECT_NAMES[strategy as keyof typeof SUBJECT_NAMES]({ topic, isKey: this.#isKey }, name);
+    try {
+      return (await registry.lookUp(subject, await registry.schema(id, subject))).version;
+    } catch (error) {
+      if (error instanceof RegistryError && !error.retriable) return undefined;
+      throw error;
+    }
+  }
+}
