@@ -89,7 +89,8 @@ test('equal schemas are the same object until the cache drops them', () => {
   const first = read('a', 'int8');
   assert.equal(read('a', 'int16')!.type, 'int16');
   for (const topic of ['a', 'a', 'b']) assert.equal(read(topic, 'int8'), first);
-  read('c', 'int32');
+  assert.equal(read('c', 'int16')!.type, 'int16');
+  assert.equal(read('c', 'int32')!.type, 'int32');
   read('d', 'int64');
   assert.notEqual(read('a', 'int8'), first);
 });

@@ -15,7 +15,7 @@ export const WEEKDAYS = 'Sunday Monday Tuesday Wednesday Thursday Friday Saturda
 export type CalendarDate = readonly [year: number, month: number, day: number];
 
 /** The remainder that is never negative. */
-export const modulo = (value: number, divisor: number): number => ((value % divisor) + divisor) % divisor;
+const modulo = (value: number, divisor: number): number => ((value % divisor) + divisor) % divisor;
 
 /** Returns the days since 1970-01-01. A month or a day beyond its range moves the date on. */
 export function dayOf([year, month, day]: CalendarDate): number {

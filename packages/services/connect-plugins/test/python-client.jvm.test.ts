@@ -4,11 +4,11 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { SchemaRegistryServer } from '@skarab/schema-registry';
 import { startBroker } from '@skarab/testing';
-import { envelope } from '../../../packages/services/connect-plugins/test/envelope.ts';
-import { type Format, registryConverter } from '../../../packages/services/connect-plugins/test/registry-harness.ts';
-import { requireForeign, runProgram } from '../harness.ts';
+import { requireForeign, runProgram } from '../../../../tests/interop/harness.ts';
+import { envelope } from './envelope.ts';
+import { type Format, registryConverter } from './registry-harness.ts';
 
-const program = join(import.meta.dirname, '../python/converters_with_confluent.py');
+const program = join(import.meta.dirname, '../../../../tests/interop/python/converters_with_confluent.py');
 
 /** How Python prints some columns. */
 const COLUMNS: Readonly<Record<Format, Readonly<Record<string, string>>>> = {
