@@ -34,6 +34,7 @@ const documents: Readonly<Record<string, (old: string) => string>> = {
   'docs/client/testing.md': renderRunCode,
   'docs/client/transactions.md': renderRunCode,
   ...Object.fromEntries(Object.entries(pages).map(([name, text]) => [name, () => text])),
+  'docs/connect/writing-connectors.md': (old) => renderCode(root, old),
   'docs/coverage.md': () =>
     renderCoverage([
       { listener: 'broker', file: join(nodes, 'broker-handlers.ts') },
