@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
+import type { TLSSocket } from 'node:tls';
 import { type Clock, Decimal, type Properties, RetriableError, schemaOf } from '@skarab/connector';
 import { SinkRun, validateConnector } from '@skarab/connector/testing';
 import { retryAfterMs } from '../src/core/responses.ts';
@@ -16,6 +17,7 @@ interface Received {
   readonly path: string;
   readonly headers: IncomingHttpHeaders;
   readonly body: string;
+  readonly hasCertificate: boolean;
 }
 
 /** A status, or a whole response. The status 0 closes the connection. */
@@ -28,7 +30,8 @@ type Respond = (
 async function endpoint(t: TestContext, respond: Respond = () => 204, tls?: ServerOptions) {
   const received: Received[] = [];
   const listener: RequestListener = async (request, response) => {
-    const one = { path: request.url!, headers: request.headers, body: await text(request) };
+    const hasCertificate = tls !== undefined && (request.socket as TLSSocket).getPeerX509Certificate() !== undefined;
+    const one = { hasCertificate, path: request.url!, headers: request.headers, body: await text(request) };
     const result = respond(one, received.push(one));
     const { status, headers = {}, body = '' } = typeof result === 'number' ? { status: result } : result;
     if (status === 0) request.socket.destroy();
@@ -184,9 +187,11 @@ test('a token is kept until it is refused or about to expire', async (t) => {
   assert.equal(received.at(-2)!.body, 'grant_type=client_credentials&client_id=id&client_secret=s%26');
 });
 
-test('with TLS, the endpoint must be trusted', async (t) => {
+test('with TLS, the endpoint must be trusted, and the sink shows the certificate of its key store', async (t) => {
   const stores = join(import.meta.dirname, '../../../shared/security/src/tls/testdata');
-  const { start, bodies } = await endpoint(t, undefined, {
+  const { start, bodies, received } = await endpoint(t, undefined, {
+    requestCert: true,
+    rejectUnauthorized: false,
     pfx: readFileSync(join(stores, 'broker-keytool.p12')),
     passphrase: 'secret1',
   });
@@ -195,11 +200,17 @@ test('with TLS, the endpoint must be trusted', async (t) => {
   await using trusting = await start({
     'http.ssl.truststore.location': join(stores, 'trust.jks'),
     'http.ssl.truststore.password': 'secret1',
+    'http.ssl.keystore.location': join(stores, 'broker-keytool.p12'),
+    'http.ssl.keystore.password': 'secret1',
   });
   await trusting.put(records('b'));
   await using careless = await start({ 'http.ssl.trust.all.certs': 'true' });
   await careless.put(records('c'));
   assert.deepEqual(bodies(), ['b', 'c']);
+  assert.deepEqual(
+    received.map(({ hasCertificate }) => hasCertificate),
+    [true, false],
+  );
 });
 
 test('validation names each setting that cannot work, and quotes no header', async () => {
