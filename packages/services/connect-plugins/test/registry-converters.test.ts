@@ -303,3 +303,32 @@ test('a schema without a version gets its version within the subject of each top
   );
   assert.equal(schemas[0], schemas[3]);
 });
+
+test('Avro keeps the parameters of each use of a named struct', async () => {
+  const point = (column: string) =>
+    schemaOf.struct({ x: schemaOf.float64() }, { name: 'geo.Point', optional: true, parameters: { column } });
+  const data = {
+    schema: schemaOf.struct({ a: point('a'), b: point('b') }, { version: 1 }),
+    value: { a: null, b: { x: 1 } },
+  };
+  assert.deepEqual(await registryConverter('Avro', url).roundTrip('points', data), data);
+});
+
+test("each format keeps decimals with PostgreSQL's unusual scales, and floats that are not finite", async () => {
+  const schema = schemaOf.struct({
+    hundreds: schemaOf.decimal(-2, { parameters: { 'connect.decimal.precision': '5' } }),
+    tiny: schemaOf.decimal(7, { parameters: { 'connect.decimal.precision': '2' } }),
+    floats: schemaOf.array(schemaOf.float64()),
+  });
+  const value = {
+    hundreds: Decimal.parse('-1.23E+4'),
+    tiny: Decimal.parse('1.2E-6'),
+    floats: [Number.NaN, -Infinity, -0],
+  };
+  for (const format of FORMATS)
+    assert.deepEqual(
+      (await registryConverter(format, url).roundTrip(`unusual${format}`, { schema, value })).value,
+      value,
+      format,
+    );
+});

@@ -9,7 +9,7 @@ import {
   type StructSchema,
   WholeFloat,
 } from '@skarab/connector';
-import { type AvroRecord, type AvroType, avroTypeName, decimalDigitsOf, isNamed } from '@skarab/schemas';
+import { type AvroRecord, type AvroType, avroTypeName, isNamed, jsonValueOf } from '@skarab/schemas';
 import { type AvroOutput, encodedDefault } from '@skarab/serde/format';
 import {
   type Fields,
@@ -144,8 +144,13 @@ export class AvroWriterCompiler {
     if (type.type === 'union' || !TARGETS[schema.type].includes(type.type)) throw mismatch(schema, type, field);
     const [logical, wanted] = [LOGICAL_TYPES.get(schema.name), type.properties.get('logicalType')];
     if (logical !== undefined && wanted !== undefined && wanted !== logical) throw mismatch(schema, type, field);
+    // A scale counts even if Avro calls it invalid, such as a negative one.
     if (schema.name === LogicalType.decimal)
-      return decimalWriter(wanted === undefined ? scaleOf(schema) : decimalDigitsOf(type).scale, type, field);
+      return decimalWriter(
+        wanted === undefined ? scaleOf(schema) : Number(jsonValueOf(type.properties.get('scale') ?? null)),
+        type,
+        field,
+      );
     if (schema.type === 'struct' && type.type === 'record') return this.#record(schema, type);
     if (schema.type === 'map') return this.#map(schema, type, field);
     if (schema.type === 'array' && type.type === 'array') {

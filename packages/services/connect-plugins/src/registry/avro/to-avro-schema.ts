@@ -137,11 +137,20 @@ class SchemaMapper {
   #field({ name, schema }: Field, doc?: string): Fields {
     const hasDefault = schema.defaultValue !== undefined && !(schema.type === 'struct' && schema.optional);
     const fallback = hasDefault ? this.#json(schema, schema.defaultValue) : schema.optional ? null : undefined;
-    return defined({ name: this.#name(name), type: this.typeOf(schema), doc, default: fallback });
+    // A type that is used again has the parameters of its first use, so the field carries its own.
+    const isReused = schema.name !== undefined && this.#defined.has(this.#parts(schema.name).join('.'));
+    const parameters = isReused ? this.#metadata(schema)['connect.parameters'] : undefined;
+    return defined({
+      name: this.#name(name),
+      type: this.typeOf(schema),
+      doc,
+      default: fallback,
+      'connect.parameters': parameters,
+    });
   }
 
   #named(type: string, fullName: string, define: () => Fields): Fields | string {
-    const parts = fullName.split('.').map((part) => this.#name(part));
+    const parts = this.#parts(fullName);
     if (this.#defined.has(parts.join('.'))) return parts.join('.');
     this.#defined.add(parts.join('.'));
     return defined({ type, name: parts.at(-1), namespace: parts.slice(0, -1).join('.'), ...define() });
@@ -153,6 +162,10 @@ class SchemaMapper {
     if (!known.includes(text)) this.#madeUp.set(prefix, [...known, text]);
     const index = this.#madeUp.get(prefix)!.indexOf(text);
     return index === 0 ? prefix : `${prefix}${index + 1}`;
+  }
+
+  #parts(fullName: string): string[] {
+    return fullName.split('.').map((part) => this.#name(part));
   }
 
   #name(name: string): string {
