@@ -28,9 +28,20 @@ export function resolveConfigVariables(
 ): ReadonlyMap<string, string> {
   const providers = configuredProviders(properties, providerFor);
   if (providers.size === 0) return properties;
-  const replace = (variable: string, name: string, path: string | undefined, key: string): string =>
-    providers.get(name)?.get(path ?? '', key) ?? variable;
-  return new Map([...properties].map(([name, value]) => [name, value.replace(variablePattern, replace)]));
+  return new Map([...properties].map(([name, value]) => [name, replaceVariables(value, providers)]));
+}
+
+/** Replaces the variables of one text, and passes each to `onReplaced` with its value. Errors: `ConfigError` if a provider fails. */
+export function replaceVariables(
+  text: string,
+  providers: ReadonlyMap<string, ConfigProvider>,
+  onReplaced?: (variable: string, value: string) => void,
+): string {
+  return text.replace(variablePattern, (variable: string, name: string, path: string | undefined, key: string) => {
+    const value = providers.get(name)?.get(path ?? '', key);
+    if (value !== undefined) onReplaced?.(variable, value);
+    return value ?? variable;
+  });
 }
 
 /**
@@ -79,7 +90,8 @@ export function providerDefinitions(properties: ReadonlyMap<string, string>): Pr
   });
 }
 
-function configuredProviders(
+/** Creates the providers that the properties configure, by name. Errors: `ConfigError` for an unknown class. */
+export function configuredProviders(
   properties: ReadonlyMap<string, string>,
   providerFor: ConfigProviderFactory,
 ): Map<string, ConfigProvider> {

@@ -26,6 +26,8 @@ export { formatValue } from './config-value.ts';
 export {
   type ConfigProvider,
   type ConfigProviderFactory,
+  configuredProviders,
+  replaceVariables,
   resolveConfigVariables,
   withResolvedVariables,
 } from './config-variables.ts';
