@@ -1,13 +1,14 @@
 /**
  * A cluster and how to reach it. Connections are opened by the clients, on their first call.
  */
+import { ConfigError } from '@skarab/base';
 import { resolveSettings } from '@skarab/config/settings';
 import type { Address, SeenBrokers } from '@skarab/connections';
 import { clientSecurity } from '@skarab/connections/client-security';
 import type { Topic } from '../producer/producer-record.ts';
 import { type ConnectionOptions, connectionSettings } from '../settings/connection-settings.ts';
 import { consumerSettings } from '../settings/consumer-settings.ts';
-import { type JavaProperties, translateProperties } from '../settings/java-properties.ts';
+import { isKnownProperty, type JavaProperties, translateProperties } from '../settings/java-properties.ts';
 import { checkNames } from '../settings/option-names.ts';
 import { producerSettings } from '../settings/producer-settings.ts';
 import { type ClientKind, metricsResource } from '../telemetry/client-metrics.ts';
@@ -84,6 +85,23 @@ export class Cluster {
     const { dialer, sasl } = clientSecurity(security);
     cluster.#endpoint = { ...cluster.#endpoint, dialer: surroundings.dialer ?? dialer, sasl };
     cluster.#options = options;
+    return cluster;
+  }
+
+  /** Returns whether a name is that of a property of Java clients that `fromProperties` knows. @internal */
+  static knows(name: string): boolean {
+    return isKnownProperty(name, TABLES);
+  }
+
+  /** Returns the same cluster with the same login, whose clients have these properties as further defaults. Errors: `ConfigError`. @internal */
+  withSettings(properties: Readonly<Record<string, string>>): this {
+    const { security, options } = translateProperties({ ...properties, 'bootstrap.servers': '' }, TABLES);
+    const [name] = security.keys();
+    if (name !== undefined) throw new ConfigError(name, null, '', `${name} needs bootstrap.servers beside it`);
+    const Self = this.constructor as new (options: KafkaOptions) => this;
+    const cluster = new Self({ bootstrapServers: [], ...this.#surroundings });
+    cluster.#endpoint = this.#endpoint;
+    cluster.#options = { ...this.#options, ...options };
     return cluster;
   }
 

@@ -20,6 +20,7 @@ import {
   type TopicRecord,
   type WrittenRecords,
 } from './producer-record.ts';
+import type { RecordDelivery } from './record-entry.ts';
 import { RecordIntake, type Serializers, type Turn } from './record-intake.ts';
 import { SendDelivery } from './send-delivery.ts';
 import { tiedDeliveries } from './tied-deliveries.ts';
@@ -145,11 +146,20 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   write<K, V>(record: TopicRecord<K, V>): boolean;
   /** Writes one record with the serializers of a topic from `Kafka.topic`, without a promise. Result and errors are the same as with a topic name. */
   write(record: ProducerRecord<Key, Value> | TopicRecord<unknown, unknown>): boolean {
+    return this.#write(record, undefined);
+  }
+
+  /** Like `write`, but passes the record's outcome to `delivery`, whose methods must not throw. It costs less than a promise. @internal */
+  writeTracked(record: ProducerRecord<Key, Value>, delivery: RecordDelivery): boolean {
+    return this.#write(record, delivery);
+  }
+
+  #write(record: AnyRecord, delivery: RecordDelivery | undefined): boolean {
     try {
       checkRecord(record);
       if (this.#buffered() >= this.#config.intake.bufferMemory)
         throw new ClientError('BUFFER_FULL', 'bufferMemory is full: await drained() when write() returns false');
-      this.#add(this.#context.tracing?.write(record) ?? record, undefined);
+      this.#add(this.#context.tracing?.write(record) ?? record, delivery);
     } catch (error) {
       throw this.#refused(error);
     }
@@ -274,7 +284,7 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
   }
 
   /** Walk: client-produce 1 — takes the record from `send` or `write`, checks that the producer and its transaction are open, and schedules a step. */
-  #add(record: AnyRecord, delivery: SendDelivery | undefined): void {
+  #add(record: AnyRecord, delivery: RecordDelivery | undefined): void {
     const turn = this.#beginRecord();
     const { topic } = record;
     if (typeof topic === 'string')

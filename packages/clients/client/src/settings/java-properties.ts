@@ -72,6 +72,14 @@ export function translateProperties(properties: JavaProperties, tables: readonly
   return { bootstrapServers, security, options };
 }
 
+/** Returns whether `translateProperties` knows a name. */
+export function isKnownProperty(name: string, tables: readonly SettingTable[]): boolean {
+  if (name === BOOTSTRAP || name === PARTITIONER || JAVA_ONLY.has(name) || SECURITY_PROPERTIES.has(name)) return true;
+  return (
+    Object.hasOwn(FIXED, name) || tables.some((table) => Object.values(table).some((one) => one.kafkaName === name))
+  );
+}
+
 function checkFixed(name: string, value: string): void {
   if (value.trim().toLowerCase() !== FIXED[name]) throw new ConfigError(name, value, `must be ${FIXED[name]}`);
 }
