@@ -98,6 +98,17 @@ export class GroupWorker {
     return this.#membership;
   }
 
+  /** Whether the worker is joining, and when the coordinator last confirmed its membership. */
+  get contact(): Readonly<Pick<ClassicMembership, 'phase' | 'lastHeartbeatMs'>> {
+    return this.#membership;
+  }
+
+  /** Joins again as the same member. Does nothing while the worker is already joining. */
+  rejoin(): void {
+    this.#membership.rejoin();
+    this.#step();
+  }
+
   /** Sends the next heartbeat now, because its response shows whether the group is rebalancing. */
   hasten(): void {
     this.#membership.hasten();

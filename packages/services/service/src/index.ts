@@ -1,7 +1,8 @@
+export { ForwardingError, forwardRequest, sendToNode } from './forwarding.ts';
 export { GroupWorker, type WorkerRole } from './group-worker.ts';
 export { OnDemand } from './on-demand.ts';
-export { type PreparedTopic, prepareTopic } from './own-topic.ts';
+export { type OwnTopic, type PreparedTopic, prepareTopic } from './own-topic.ts';
 export { PropertyCatalogue } from './property-catalogue.ts';
 export { Service, type ServiceContext, type ServiceLogic, type ServiceOptions } from './service.ts';
-export type { ServiceCode, ServiceDefinition } from './start-service.ts';
+export type { ServiceCode, ServiceDefinition, ServiceEnvironment } from './start-service.ts';
 export { LostRecordsError, TopicLog } from './topic-log.ts';

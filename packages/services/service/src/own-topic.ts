@@ -1,11 +1,15 @@
 /** Creates and checks a topic in which a service keeps its state or passes messages between its nodes. */
-import { StateError } from '@skarab/base';
+import { type KafkaError, StateError } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 
 export interface OwnTopic {
   readonly name: string;
   /** How many partitions a new topic gets. */
   readonly partitions: number;
+  /** How many replicas a new topic gets. Default: three, or as many as there are brokers. */
+  readonly replicationFactor?: number | undefined;
+  /** Whether the service also starts if it may not read the topic's configuration, and so cannot check it. Default: false. */
+  readonly mayBeUnchecked?: boolean;
   /** The configuration of a new topic. If `cleanup.policy` is `compact`, an existing topic must have that policy too. */
   readonly configs: Readonly<Record<string, string>>;
   /** Whether the service depends on the order of all records, which only a single partition preserves. Default: false. */
@@ -23,12 +27,16 @@ export interface PreparedTopic extends Pick<OwnTopic, 'name' | 'from'> {
 /** Creates the topic if it is missing. Errors: AdminError; StateError if an existing topic would lose the service's records or their order. */
 export async function prepareTopic(
   admin: Admin,
-  { name, partitions, configs, isOrdered, from }: OwnTopic,
+  { name, partitions, replicationFactor, configs, isOrdered, mayBeUnchecked, from }: OwnTopic,
 ): Promise<PreparedTopic> {
-  const found = (await admin.ensureTopic({ name, partitions, configs })).partitions;
+  const replicas = replicationFactor === undefined ? {} : { replicationFactor };
+  const found = (await admin.ensureTopic({ name, partitions, configs, ...replicas })).partitions;
   if (isOrdered === true && found.length > 1)
     throw new StateError(`the topic ${name} has ${found.length} partitions, but the service needs a topic with one`);
-  if (configs['cleanup.policy'] === 'compact') await checkCompacted(admin, name);
+  if (configs['cleanup.policy'] === 'compact')
+    await checkCompacted(admin, name).catch((error: KafkaError) => {
+      if (mayBeUnchecked !== true || error.code !== 'TOPIC_AUTHORIZATION_FAILED') throw error;
+    });
   const starts = await admin.listOffsets(found.map((_, partition) => ({ topic: name, partition, at: from })));
   return { name, from, starts };
 }

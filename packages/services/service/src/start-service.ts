@@ -25,6 +25,8 @@ export interface ServiceDefinition extends ServiceKind {
   >;
   /** The property with the addresses of the Kafka cluster. */
   readonly bootstrapProperty: string;
+  /** Whether the service receives the properties `config.providers*`, which otherwise only serve to read its file. Default: false. */
+  readonly usesProviders?: boolean;
   /** The environment variable in which `skarab dev` passes the service's URL to a command. */
   readonly urlVariable: string;
   /** The property in which `skarab dev` passes the service's URL to the services that start after it. */

@@ -103,8 +103,11 @@ export class TopicLog {
     }
   }
 
-  /** Appends a record without delay, and resolves when the broker has acknowledged it. Errors: ClientError, after 5 s at the latest. */
-  async append(partition: number, key: string, value: string | null): Promise<void> {
+  /**
+   * Appends a record without delay, and resolves when the broker has acknowledged it. Without a partition, the key selects one.
+   * Errors: ClientError, after 5 s at the latest.
+   */
+  async append(partition: number | undefined, key: string, value: string | null): Promise<void> {
     if (this.#isClosed) throw this.#error;
     this.#producer ??= this.#options.kafka.producer({
       key: text,

@@ -1,5 +1,7 @@
 export {
   HttpClient,
+  type OutgoingRequest,
+  type ReceivedResponse,
   type TlsFiles,
 } from './http-client.ts';
 export { requestSync } from './request-sync.ts';
