@@ -52,5 +52,6 @@ await build('skarab', 'packages/programs/cli/src/main.ts');
 await build('cleaner-thread', 'packages/server/log/src/host/cleaner/cleaner-thread.ts');
 await build('writer-thread', 'packages/shared/storage/src/write-behind/writer-thread.ts');
 await build('parquet-thread', 'packages/services/connect-s3/src/formats/parquet-thread.ts');
+await build('plugin-thread', 'packages/services/connect/src/plugins/plugin-thread.ts');
 await build('launch', 'packages/programs/cli/src/launch.ts');
 chmodSync(join(directory, 'launch.mjs'), 0o755);

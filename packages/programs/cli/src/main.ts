@@ -23,10 +23,14 @@ process.on('uncaughtException', (error) => {
   process.exit(1);
 });
 
+const isConnectScript = (name: string | undefined): boolean =>
+  name === 'connect-distributed' || name === 'connect-standalone';
+
 async function chooseProgram(name: string | undefined): Promise<Program> {
   if (name === 'kafka-server-start') {
     return (await import('./kafka-server-start/kafka-server-start.ts')).kafkaServerStart(loadStartNode);
   }
+  if (isConnectScript(name)) return (await import('./service/connect-scripts.ts')).connectScript(name!);
   const loadTool = name?.startsWith('kafka-') ? KAFKA_TOOLS[name] : undefined;
   if (loadTool !== undefined) {
     const [{ toolScript }, tool] = await Promise.all([import('@skarab/kafka-tools/kafka-tool'), loadTool()]);
@@ -37,7 +41,7 @@ async function chooseProgram(name: string | undefined): Promise<Program> {
 }
 
 /** The commands that run as services. */
-const SERVICES = ['kafka-server-start', 'broker', 'container', 'schema-registry', 'gateway'];
+const SERVICES = ['kafka-server-start', 'broker', 'container', 'schema-registry', 'gateway', 'connect'];
 
 /** Resolves with the first SIGINT or SIGTERM. A second one exits at once. */
 function endRequested(): Promise<string> {
@@ -76,10 +80,10 @@ async function* readLines({ prompt, complete }: Dialog = { prompt: '', complete:
 setInterval(() => {}, 2 ** 31 - 1);
 const [name, ...rest] = process.argv.slice(2);
 // Without a listener, SIGHUP kills the process: when its terminal is closed, even with nohup, or when logs are rotated during the start.
-if (SERVICES.includes(name ?? '')) process.on('SIGHUP', () => {});
+if (SERVICES.includes(name ?? '') || isConnectScript(name)) process.on('SIGHUP', () => {});
 const program = await chooseProgram(name);
 process.exitCode = await program({
-  args: name?.startsWith('kafka-') ? rest : process.argv.slice(2),
+  args: name?.startsWith('kafka-') || isConnectScript(name) ? rest : process.argv.slice(2),
   env: process.env,
   stdout: process.stdout,
   stderr: process.stderr,

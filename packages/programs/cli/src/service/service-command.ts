@@ -93,7 +93,7 @@ async function start(
   const own = Object.entries(definition.options).map(([name, { property }]) => [property, Reflect.get(values, name)]);
   const given = [...own, ['host.name', values['advertised-host']]] as [string, string][];
   return startService(definition, {
-    file: readClientProperties(values.config),
+    file: readClientProperties(values.config, definition.usesProviders),
     env: withoutServiceLinks(env),
     overrides: new Map(given.filter(([, value]) => value !== undefined)),
     bootstrapServers: values['bootstrap-server'],

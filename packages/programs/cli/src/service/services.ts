@@ -1,3 +1,4 @@
+import { connectService } from '@skarab/connect/definition';
 import { gatewayService } from '@skarab/gateway/definition';
 import { schemaRegistryService } from '@skarab/schema-registry/definition';
 import type { LoadableService } from '@skarab/service/start';
@@ -6,4 +7,5 @@ import type { LoadableService } from '@skarab/service/start';
 export const SERVICES: readonly LoadableService[] = [
   { ...schemaRegistryService, load: () => import('@skarab/schema-registry') },
   { ...gatewayService, load: () => import('@skarab/gateway') },
+  { ...connectService, load: () => import('@skarab/connect') },
 ];

@@ -9,7 +9,7 @@ import { systemProperties } from '@skarab/security';
 import { configProviders } from '../config/config-providers.ts';
 
 /** Returns no properties without a file. Errors: `StateError` if it cannot be read, `ConfigError` of its configuration providers. */
-export function readClientProperties(file: string | undefined): Map<string, string> {
+export function readClientProperties(file: string | undefined, keepsProviders = false): Map<string, string> {
   if (file === undefined) return new Map();
   let text: string;
   try {
@@ -19,5 +19,5 @@ export function readClientProperties(file: string | undefined): Map<string, stri
   }
   const providers = allowedProviders(configProviders(process.env), systemProperties(process.env));
   const properties = resolveConfigVariables(parseProperties(text), providers);
-  return new Map([...properties].filter(([name]) => !name.startsWith('config.providers')));
+  return new Map([...properties].filter(([name]) => keepsProviders || !name.startsWith('config.providers')));
 }

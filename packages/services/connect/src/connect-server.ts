@@ -1,0 +1,157 @@
+/** A worker of Kafka Connect with its REST API. */
+import type { Properties } from '@skarab/connector';
+import { type HttpError, type HttpResponse, json, type Route } from '@skarab/http';
+import { openApiRoute } from '@skarab/http/api';
+import { Service, type ServiceContext, type ServiceLogic, type ServiceOptions } from '@skarab/service';
+import { ConnectWorker, type WorkerOptions } from './connect-worker.ts';
+import type { TargetState } from './core/config-records.ts';
+import { ConnectError } from './core/connect-error.ts';
+import { connectService } from './definition.ts';
+import type { Herder } from './herder/herder.ts';
+import { ERROR } from './rest/api-schemas.ts';
+import { configRoutes, stateRoutes } from './rest/connector-routes.ts';
+import { loggerRoutes, pluginRoutes } from './rest/worker-info-routes.ts';
+import { errorResponse, httpLeaderPort, workerRoutes } from './rest/worker-routes.ts';
+import { clusterSettings, taskSettings } from './worker-settings.ts';
+
+/** A connector that a standalone worker creates when it starts. */
+export interface InitialConnector {
+  /** The name of the connector. */
+  readonly name: string;
+  /** Its configuration. */
+  readonly config: Properties;
+  /** The state in which it begins. Default: it runs. */
+  readonly target?: TargetState | undefined;
+}
+
+/** The options of `ConnectServer.start`. */
+export interface ConnectServerOptions extends ServiceOptions, WorkerOptions {
+  /** The port by which other workers reach this one. Default: the one that it listens on. */
+  readonly advertisedPort?: number | undefined;
+  /** The scheme by which other workers reach this one. Default: that of its listener. */
+  readonly advertisedScheme?: 'http' | 'https' | undefined;
+  /** Whether `/admin/loggers` is served. Default: true. */
+  readonly servesLoggers?: boolean | undefined;
+  /** The connectors of a standalone worker. The start fails if one is invalid. */
+  readonly connectors?: readonly InitialConnector[] | undefined;
+}
+
+const OWN_OPTIONS: readonly (keyof ConnectServerOptions)[] = [
+  'properties',
+  'plugins',
+  'offsetFile',
+  'clients',
+  'providers',
+  'onRebalanced',
+  'advertisedPort',
+  'advertisedScheme',
+  'servesLoggers',
+  'connectors',
+];
+const STARTING = 'Worker is still starting up.';
+/** The JVM's messages for errors that occur before a handler runs, by status. */
+const TEXTS: Readonly<Record<number, string>> = {
+  404: 'HTTP 404 Not Found',
+  405: 'HTTP 405 Method Not Allowed',
+  415: 'HTTP 415 Unsupported Media Type',
+};
+
+/**
+ * A worker with the REST API of Kafka Connect. Workers with the same `groupId` and topics form one cluster.
+ *
+ * @example
+ * await using server = await ConnectServer.start({ kafka: new Kafka({ bootstrapServers: 'localhost:9092' }) });
+ * console.log(server.url); // http://127.0.0.1:8083
+ */
+export class ConnectServer extends Service {
+  #logic!: ConnectLogic;
+
+  /** Starts a worker, by default on port 8083, and resolves when it has joined its group. Errors: those of `ConnectWorker.start`; TransportError LISTEN. */
+  static async start(options: ConnectServerOptions): Promise<ConnectServer> {
+    const ownOptions = [...Object.keys(taskSettings), ...Object.keys(clusterSettings), ...OWN_OPTIONS];
+    let logic!: ConnectLogic;
+    const server = new ConnectServer(connectService, options, ownOptions, (context) => {
+      logic = new ConnectLogic(options, context);
+      return logic;
+    });
+    server.#logic = logic;
+    return server.open();
+  }
+
+  /** Creates, changes and shows connectors without HTTP. */
+  get herder(): Herder {
+    return this.#logic.worker().herder;
+  }
+}
+
+class ConnectLogic implements ServiceLogic {
+  readonly api: ServiceLogic['api'];
+  readonly #options: ConnectServerOptions;
+  readonly #context: ServiceContext;
+  #worker: ConnectWorker | undefined;
+  #failure: Error | undefined;
+
+  constructor(options: ConnectServerOptions, context: ServiceContext) {
+    const { http: security = {}, servesLoggers = true } = options;
+    this.#options = options;
+    this.#context = context;
+    const parts = { worker: () => this.worker(), security, clock: context.clock, logger: context.logger };
+    const health: Route = {
+      method: 'GET',
+      path: '/health',
+      summary: 'Returns whether the worker is ready',
+      handle: () => this.#health(),
+    };
+    const described = [
+      ...pluginRoutes(parts),
+      health,
+      ...configRoutes(parts),
+      ...stateRoutes(parts),
+      ...(servesLoggers ? loggerRoutes(parts) : []),
+    ];
+    const about = { title: 'Skarab Connect', description: 'The REST API of Kafka Connect.', error: ERROR };
+    this.api = {
+      routes: [
+        ...described,
+        ...workerRoutes(() => this.worker().herder, security),
+        openApiRoute(about, [...described, ...context.healthRoutes]),
+      ],
+      renderError: ({ status, message }: HttpError) => errorResponse(status, TEXTS[status] ?? message),
+    };
+  }
+
+  worker(): ConnectWorker {
+    if (this.#worker === undefined) throw new ConnectError(503, STARTING, { retriable: true });
+    return this.#worker;
+  }
+
+  async open(): Promise<void> {
+    const options = this.#options;
+    const { address, metrics, fail } = this.#context;
+    const { scheme, host, port } = address();
+    const authority = `${host.includes(':') ? `[${host}]` : host}:${options.advertisedPort ?? port}`;
+    const url = `${options.advertisedScheme ?? scheme}://${authority}/`;
+    const worker = await ConnectWorker.start({ ...options, url, metrics, leaderPort: httpLeaderPort(options.http) });
+    this.#worker = worker;
+    worker.failed.catch((error: Error) => {
+      this.#failure = error;
+      fail(error);
+    });
+    for (const { name, config, target } of options.connectors ?? [])
+      await worker.herder.put(name, config, { mayReplace: false, target });
+  }
+
+  reasonNotReady(): string | undefined {
+    return this.#worker === undefined ? 'the worker has not joined its group yet' : undefined;
+  }
+
+  async close(): Promise<void> {
+    await this.#worker?.close();
+  }
+
+  #health(): HttpResponse {
+    if (this.#worker === undefined) return json(503, { status: 'starting', message: STARTING });
+    if (this.#failure !== undefined) return json(500, { status: 'unhealthy', message: this.#failure.message });
+    return json(200, { status: 'healthy', message: 'Worker has completed startup and is ready to handle requests.' });
+  }
+}

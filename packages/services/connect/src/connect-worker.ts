@@ -1,0 +1,255 @@
+/** A worker of Kafka Connect without an HTTP server: it connects the stores, the group, the supervisor and the herder. */
+import {
+  type Clock,
+  ConfigError,
+  LevelledLogger,
+  type Logger,
+  type Random,
+  silentLogger,
+  systemClock,
+  systemRandom,
+} from '@skarab/base';
+import type { Kafka } from '@skarab/client';
+import { type ConfigProviderFactory, configuredProviders, kafkaProviders } from '@skarab/config';
+import { type OptionsOf, resolveSettings } from '@skarab/config/settings';
+import type { Plugin, Properties } from '@skarab/connector';
+import type { ServiceEnvironment } from '@skarab/service';
+import type { Labels, MetricsRegistry } from '@skarab/telemetry';
+import { CONVERTER_ROLES, converterUse, type WorkerProfile } from './core/connector-config.ts';
+import { PluginCatalogue } from './core/plugin-catalogue.ts';
+import { Herder } from './herder/herder.ts';
+import { Leader } from './herder/leader.ts';
+import { LeaderRequests } from './herder/leader-requests.ts';
+import { Loggers, levelNamed } from './herder/loggers.ts';
+import { type Membership, standaloneMembership } from './herder/membership.ts';
+import { Supervisor } from './herder/supervisor.ts';
+import { WorkerGroup } from './herder/worker-group.ts';
+import { addWorkerMetrics } from './herder/worker-metrics.ts';
+import type { LeaderPort } from './herder/worker-request.ts';
+import type { Surroundings } from './job/surroundings.ts';
+import { builtInPlugins } from './plugins/built-in-plugins.ts';
+import { PluginHosts } from './plugins/plugin-hosts.ts';
+import { pluginsIn } from './plugins/plugin-path.ts';
+import { httpLeaderPort } from './rest/worker-routes.ts';
+import { WorkerStores } from './store/worker-stores.ts';
+import { clusterSettings, taskSettings, type WorkerSettings } from './worker-settings.ts';
+
+/** The options that a worker has with and without an HTTP server. */
+export interface WorkerOptions extends OptionsOf<typeof taskSettings>, OptionsOf<typeof clusterSettings> {
+  /**
+   * The properties that the worker passes on, such as `producer.*`, `value.converter.*` and `config.providers.*`. With `bootstrap.servers`, the clients
+   * of tasks are made from them alone, as on the JVM. Without it, they have the address and the login of `kafka`.
+   */
+  readonly properties?: Properties | undefined;
+  /** Plugins besides the built-in ones. They run on the worker's thread. */
+  readonly plugins?: readonly Plugin[] | undefined;
+  /** Makes the worker standalone: it has no group and no topics, and stores the offsets of sources in this file. */
+  readonly offsetFile?: string | undefined;
+  /** The surroundings of the Kafka clients that are made from properties, such as a simulation's dialer. Default: the worker's clock and randomness. */
+  readonly clients?: ServiceEnvironment['clients'] | undefined;
+  /** Creates the providers of placeholders. Default: Kafka's three, with the variables of this process. */
+  readonly providers?: ConfigProviderFactory | undefined;
+  /** Called after each rebalance, when the worker has its assignment. It must not throw. */
+  readonly onRebalanced?: ((herder: Herder) => void) | undefined;
+}
+
+/** The options of `ConnectWorker.start`. */
+export interface ConnectWorkerOptions extends WorkerOptions {
+  /** The Kafka cluster, with the worker's own login. */
+  readonly kafka: Kafka;
+  /** The URL by which the other workers reach this one, such as `http://10.0.0.7:8083/`. It must be unique in the group. */
+  readonly url: string;
+  /** The name of the worker in states. Default: the host and port of `url`. */
+  readonly workerId?: string | undefined;
+  /** Takes the requests of this worker to the leader. Default: HTTP in cleartext. */
+  readonly leaderPort?: LeaderPort | undefined;
+  /** Receives the metrics of the worker and its plugins. Default: there are none. */
+  readonly metrics?: MetricsRegistry | undefined;
+  /** Labels for all these metrics, if several workers share the registry. */
+  readonly metricLabels?: Labels | undefined;
+  /** Ends a start that still waits for its group. */
+  readonly signal?: AbortSignal | undefined;
+  /** Receives the worker's log messages. Default: no logs. */
+  readonly logger?: Logger | undefined;
+  /** The source of time and timers. Pass the same clock to `new Kafka()`. Default: the system's clock. */
+  readonly clock?: Clock | undefined;
+  /** The source of randomness. Default: the system's. */
+  readonly random?: Random | undefined;
+}
+
+/**
+ * A worker of Kafka Connect that a program embeds. `ConnectServer` adds the REST API.
+ *
+ * @example
+ * await using worker = await ConnectWorker.start({ kafka, url: 'http://127.0.0.1:8083/' });
+ * await worker.herder.put('lines', { 'connector.class': 'FileStreamSource', file: 'lines.txt', topic: 'lines' });
+ */
+export class ConnectWorker implements AsyncDisposable {
+  /** Creates, changes and shows connectors. */
+  readonly herder: Herder;
+  /** Rejects when the worker cannot read one of its topics any more. It must then be closed. */
+  readonly failed: Promise<never>;
+  /** The ID of the Kafka cluster. */
+  readonly clusterId: string;
+  /** @internal */
+  readonly loggers: Loggers;
+  readonly #stores: WorkerStores;
+  readonly #membership: Membership;
+  readonly #leader: Leader;
+  readonly #supervisor: Supervisor;
+  readonly #joined = Promise.withResolvers<void>();
+  #closing: Promise<void> | undefined;
+
+  private constructor(options: ConnectWorkerOptions, { settings, stores, hosts, failed, root }: Foundation) {
+    const { kafka, url, leaderPort = httpLeaderPort(), metrics, metricLabels = {} } = options;
+    const { clock, random, logger } = hosts.surroundings;
+    const onRebalanced = (): void => this.#onRebalanced(options);
+    const settle = (): Promise<void> => this.#supervisor.settle();
+    const membership =
+      options.offsetFile === undefined
+        ? new WorkerGroup({ kafka, clock, logger, settings, stores, url, settle, onRebalanced })
+        : standaloneMembership(stores.config);
+    const workerId = options.workerId ?? url.replace(/^\w+:\/\/|\/$/g, '');
+    const parts = { kafka, clock, random, logger, settings, workerId, stores, hosts, membership };
+    this.failed = failed;
+    this.clusterId = stores.clusterId;
+    this.loggers = new Loggers(root.levels, clock);
+    this.#stores = stores;
+    this.#membership = membership;
+    this.#leader = new Leader(parts);
+    const linkParts = { ...parts, requests: new LeaderRequests(parts, this.#leader, leaderPort) };
+    this.#supervisor = new Supervisor(linkParts);
+    this.herder = new Herder(linkParts, this.#leader, this.#supervisor);
+    if (metrics !== undefined) addWorkerMetrics(metrics, metricLabels, parts, this.#supervisor);
+    this.#listen();
+    if (options.offsetFile !== undefined) onRebalanced();
+  }
+
+  /** Starts a worker, and resolves when it has joined its group. Errors: ConfigError, AdminError, StateError; the reason of the signal. */
+  static async start(options: ConnectWorkerOptions): Promise<ConnectWorker> {
+    const worker = new ConnectWorker(options, await openFoundation(options));
+    const { signal } = options;
+    const onAbort = (): void => worker.#joined.reject(signal?.reason);
+    signal?.addEventListener('abort', onAbort);
+    try {
+      signal?.throwIfAborted();
+      await Promise.race([worker.#joined.promise, worker.failed]);
+      return worker;
+    } catch (error) {
+      await worker.close();
+      throw error;
+    } finally {
+      signal?.removeEventListener('abort', onAbort);
+    }
+  }
+
+  /** Call this when another worker did not respond, so that this one learns early who leads now. @internal */
+  hasten(): void {
+    this.#membership.hasten();
+  }
+
+  /** Stops all connectors and tasks, which store their offsets, and then leaves the group. */
+  close(): Promise<void> {
+    this.#closing ??= (async () => {
+      await this.#supervisor.close();
+      await Promise.all([this.#leader.close(), this.#membership.close()]);
+      await this.#stores.close();
+    })();
+    return this.#closing;
+  }
+
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #listen(): void {
+    let isScheduled = false;
+    // The records that arrive together cause one comparison.
+    const onChanged = (): void => {
+      isScheduled = false;
+      this.#supervisor.reconcile();
+      if (this.#closing === undefined) this.#membership.onConfigChanged();
+    };
+    this.#stores.listener = {
+      onStatus: (job) => this.#supervisor.defendStatus(job),
+      onConfig: (command) => {
+        if (command?.kind === 'restart') this.#supervisor.restartAll(command.connector, command);
+        const level = command?.kind === 'logLevel' ? levelNamed(command.level) : undefined;
+        if (command?.kind === 'logLevel' && level !== undefined) this.loggers.set(command.namespace, level);
+        if (!isScheduled) void Promise.resolve().then(onChanged);
+        isScheduled = true;
+      },
+    };
+  }
+
+  #onRebalanced({ onRebalanced }: WorkerOptions): void {
+    if (this.#closing !== undefined) return;
+    this.#stores.statuses.table.onGeneration(this.#membership.generation);
+    this.#supervisor.reconcile();
+    for (const { job } of this.#supervisor.jobs()) this.#supervisor.defendStatus(job);
+    this.#leader.onRebalanced();
+    this.#joined.resolve();
+    onRebalanced?.(this.herder);
+  }
+}
+
+/** What a worker opens before it joins its group. */
+interface Foundation {
+  readonly settings: WorkerSettings;
+  readonly stores: WorkerStores;
+  readonly hosts: PluginHosts;
+  readonly failed: Promise<never>;
+  readonly root: LevelledLogger;
+}
+
+async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation> {
+  const { kafka, properties = {}, offsetFile, clock = systemClock, random = systemRandom } = options;
+  const { clients = { clock: options.clock, random: options.random }, providers = kafkaProviders(process.env) } =
+    options;
+  const root = LevelledLogger.over(options.logger ?? silentLogger);
+  const logger = root.child({ component: 'org.apache.kafka.connect.runtime' });
+  const settings = { ...resolveSettings(taskSettings, options), ...resolveSettings(clusterSettings, options) };
+  const cluster =
+    offsetFile === undefined ? { groupId: settings.groupId, offsetTopic: settings.offsetTopic } : undefined;
+  const profile: WorkerProfile = { settings, properties, cluster };
+  checkProfile(profile);
+  const plugins = new PluginCatalogue([
+    ...builtInPlugins(options.plugins),
+    ...(await pluginsIn(settings.pluginPath, clock, logger)),
+  ]);
+  for (const role of CONVERTER_ROLES) {
+    const { setting, className, type } = converterUse(role, {}, profile);
+    plugins.require(setting, className, [type]);
+  }
+  const surroundings = { plugins, clock, random, logger, kafka, clients } satisfies Surroundings;
+  const hosts = new PluginHosts(
+    surroundings,
+    profile,
+    configuredProviders(new Map(Object.entries(properties)), providers),
+  );
+  const { promise: failed, reject: fail } = Promise.withResolvers<never>();
+  failed.catch(() => {});
+  const stores = new WorkerStores({ ...surroundings, settings, properties, offsetFile, fail });
+  await stores.open().catch(async (error: unknown) => {
+    await stores.close();
+    throw error;
+  });
+  return { settings, stores, hosts, failed, root };
+}
+
+function checkProfile({ settings, properties, cluster }: WorkerProfile): void {
+  if (settings.pluginPath.length > 0 && properties['bootstrap.servers'] === undefined)
+    throw new ConfigError(
+      'pluginPath',
+      null,
+      '',
+      'pluginPath needs bootstrap.servers in the option properties, because threads cannot share `kafka`',
+    );
+  if (cluster === undefined && settings.exactlyOnce !== 'disabled')
+    throw new ConfigError(
+      'exactly.once.source.support',
+      settings.exactlyOnce,
+      'only a distributed worker can write exactly once',
+    );
+}

@@ -1,0 +1,33 @@
+/** Reads the files that name the connectors of a standalone worker. Source: ConnectStandalone. */
+import { readFileSync } from 'node:fs';
+import { ConfigError } from '@skarab/base';
+import { parseProperties } from '@skarab/config';
+import { check } from '@skarab/http/api';
+import type { InitialConnector } from './connect-server.ts';
+import { codeOf } from './core/connect-error.ts';
+import { GIVEN_CONFIG, NEW_CONNECTOR } from './rest/api-schemas.ts';
+import { parseConfigJson } from './rest/api-style.ts';
+import { withoutNulls } from './rest/connector-routes.ts';
+
+/** A file has properties, or a configuration in JSON, or the body of `POST /connectors`. Errors: ConfigError. */
+export function readConnectorFile(path: string): InitialConnector {
+  const refusal = ({ message }: { message: string }): Error =>
+    new ConfigError(path, null, '', `Connector configuration at '${path}' ${message}`);
+  let content: unknown;
+  try {
+    const text = readFileSync(path, 'utf8');
+    content = text.trimStart().startsWith('{') ? parseConfigJson(text) : Object.fromEntries(parseProperties(text));
+  } catch (error) {
+    throw refusal({ message: error instanceof SyntaxError ? 'is not valid JSON' : `cannot be read: ${codeOf(error)}` });
+  }
+  const refuse = ({ message }: { message: string }): Error => refusal({ message: `is invalid: ${message}` });
+  const isRequest = typeof (content as { config?: unknown }).config === 'object';
+  const request = check(NEW_CONNECTOR, isRequest ? content : { config: check(GIVEN_CONFIG, content, refuse) }, refuse);
+  const name = request.name ?? request.config['name'];
+  if (name == null) throw refusal({ message: "is missing the mandatory 'name' configuration" });
+  return {
+    name,
+    config: withoutNulls(request.config),
+    target: request.initial_state === 'RUNNING' ? 'STARTED' : request.initial_state,
+  };
+}

@@ -1,0 +1,187 @@
+/** The connectors and tasks of a cluster, as the records of the config topic describe them. Source: KafkaConfigBackingStore. */
+import { CorruptDataError, getOrInsert } from '@skarab/base';
+import type { Properties } from '@skarab/connector';
+import type { RestartScope, SessionKey, TargetState } from './config-records.ts';
+import { connectorJob, isTask, type Job, parseTask } from './job.ts';
+
+export interface ConnectorState {
+  readonly name: string;
+  /** The configuration, with its placeholders. */
+  readonly config: Properties;
+  readonly target: TargetState;
+  /** The offset after the last change of the configuration or the target. */
+  readonly revision: number;
+  /** The committed configurations of the tasks, with their placeholders. */
+  readonly tasks: readonly Properties[];
+  /** The offset after their commit record. It identifies the generation of the tasks. */
+  readonly tasksRevision: number;
+  /** The connector's configuration at the time of that record. It is undefined if the tasks must be computed again. */
+  readonly appliedConfig: Properties | undefined;
+  /** Whether the tasks of the former generation have not been fenced yet. */
+  readonly needsFencing: boolean;
+}
+
+/** A record that asks running workers to do something once. */
+export type ConfigCommand =
+  | ({ readonly kind: 'restart'; readonly connector: string } & RestartScope)
+  | { readonly kind: 'logLevel'; readonly namespace: string; readonly level: string };
+
+type Fields = Readonly<Record<string, unknown>>;
+
+const KEY = /^(target-state|connector|tasks-fencing|task|commit|restart-connector|logger-cluster)-(.*)$/s;
+const TARGETS: readonly unknown[] = ['STARTED', 'PAUSED', 'STOPPED'];
+const WITHOUT_TASKS = { tasks: [], tasksRevision: -1, appliedConfig: undefined, needsFencing: false };
+
+export class ConfigState {
+  /** The offset after the last record, or -1. The workers of a group compare it. */
+  offset = -1;
+  /** The offset after the last record that calls for a rebalance. */
+  jobsOffset = -1;
+  sessionKey: SessionKey | undefined;
+  readonly #connectors = new Map<string, ConnectorState>();
+  /** A target may precede its connector. */
+  readonly #targets = new Map<string, TargetState>();
+  /** The configurations of tasks that wait for their commit record. */
+  readonly #uncommitted = new Map<string, Map<number, Properties>>();
+  /** It outlives a connector, because its tasks may too. */
+  readonly #fencedCounts = new Map<string, number>();
+
+  get(name: string): ConnectorState | undefined {
+    return this.#connectors.get(name);
+  }
+
+  names(): string[] {
+    return [...this.#connectors.keys()];
+  }
+
+  jobs(): Job[] {
+    return [...this.#connectors.values()].flatMap(({ name, tasks }) => [
+      connectorJob(name),
+      ...tasks.map((_, task) => ({ connector: name, task })),
+    ]);
+  }
+
+  has(job: Job): boolean {
+    const connector = this.get(job.connector);
+    return connector !== undefined && (!isTask(job) || job.task < connector.tasks.length);
+  }
+
+  /** Returns how many tasks the last generation had that was allowed to start transactions. */
+  transactionalTasksOf(name: string): number {
+    return this.#fencedCounts.get(name) ?? 0;
+  }
+
+  /** Applies the record at `offset`. Errors: CorruptDataError, whose message does not quote the record. */
+  apply(key: string, value: string | null, offset: number): ConfigCommand | undefined {
+    const fields = value === null ? undefined : parseFields(value);
+    this.offset = offset + 1;
+    const [, kind = key, name = ''] = KEY.exec(key) ?? [];
+    if (kind === 'connector') this.#setConfig(name, fields && propertiesOf(fields));
+    else if (kind === 'target-state') this.#setTarget(name, fields && targetOf(fields));
+    else if (fields !== undefined) return this.#applyFields(kind, name, fields);
+    return undefined;
+  }
+
+  #applyFields(kind: string, name: string, fields: Fields): ConfigCommand | undefined {
+    if (kind === 'restart-connector') {
+      const [includeTasks, onlyFailed] = [fields['include-tasks'] === true, fields['only-failed'] === true];
+      return { kind: 'restart', connector: name, includeTasks, onlyFailed };
+    }
+    if (kind === 'logger-cluster') return { kind: 'logLevel', namespace: name, level: textOf(fields, 'level') };
+    if (kind === 'task') this.#addTask(parseTask(name), propertiesOf(fields));
+    else if (kind === 'commit') this.#commit(name, countOf(fields, 'tasks'));
+    else if (kind === 'tasks-fencing') {
+      this.#fencedCounts.set(name, countOf(fields, 'task-count'));
+      this.#change(name, { needsFencing: false });
+    } else if (kind === 'session-key') {
+      const createdMs = countOf(fields, 'creation-timestamp');
+      this.sessionKey = { key: textOf(fields, 'key'), algorithm: textOf(fields, 'algorithm'), createdMs };
+    }
+    return undefined;
+  }
+
+  #setConfig(name: string, config: Properties | undefined): void {
+    const known = this.get(name);
+    if ((known === undefined) !== (config === undefined)) this.jobsOffset = this.offset;
+    if (config === undefined) {
+      this.#connectors.delete(name);
+      this.#uncommitted.delete(name);
+    } else {
+      const target = this.#targets.get(name) ?? 'STARTED';
+      this.#connectors.set(name, { ...WITHOUT_TASKS, ...known, name, config, target, revision: this.offset });
+    }
+  }
+
+  #setTarget(name: string, given: TargetState | undefined): void {
+    if (given === undefined) this.#targets.delete(name);
+    else this.#targets.set(name, given);
+    const target = given ?? 'STARTED';
+    if (this.get(name)?.target !== target) this.#change(name, { target, revision: this.offset });
+  }
+
+  #addTask(job: Job | undefined, properties: Properties): void {
+    if (job === undefined) throw new CorruptDataError('the key names no task');
+    getOrInsert(this.#uncommitted, job.connector, () => new Map()).set(job.task, properties);
+  }
+
+  /** Compaction can remove some of the tasks that a commit record counts. The connector then has none until it has computed them again. */
+  #commit(name: string, count: number): void {
+    const written = this.#uncommitted.get(name) ?? new Map<number, Properties>();
+    this.#uncommitted.delete(name);
+    const connector = this.get(name);
+    if (connector === undefined) return;
+    const tasks: Properties[] = [];
+    while (tasks.length < count && written.has(tasks.length)) tasks.push(written.get(tasks.length)!);
+    const committed = tasks.length === count ? { tasks, appliedConfig: connector.config } : WITHOUT_TASKS;
+    this.#change(name, { ...committed, tasksRevision: this.offset, needsFencing: true });
+    this.jobsOffset = this.offset;
+  }
+
+  #change(name: string, change: Partial<ConnectorState>): void {
+    const known = this.get(name);
+    if (known !== undefined) this.#connectors.set(name, { ...known, ...change });
+  }
+}
+
+/** Returns whether the tasks must be written. Any change of the connector's configuration counts, because tasks also take their converters from it. */
+export function needsTasks({ config, appliedConfig, tasks }: ConnectorState, wanted: readonly Properties[]): boolean {
+  if (appliedConfig === undefined || !areEqual(config, appliedConfig)) return true;
+  return tasks.length !== wanted.length || tasks.some((task, i) => !areEqual(task, wanted[i]!));
+}
+
+function areEqual(a: Properties, b: Properties): boolean {
+  const names = Object.keys(a);
+  return names.length === Object.keys(b).length && names.every((name) => a[name] === b[name]);
+}
+
+/** Errors: CorruptDataError. The error of the parser would quote the text, which may contain a password. */
+export function parseFields(text: string): Fields {
+  try {
+    const fields: unknown = JSON.parse(text);
+    if (typeof fields === 'object' && fields !== null) return fields as Fields;
+  } catch {}
+  throw new CorruptDataError('the value is not an object of JSON');
+}
+
+function propertiesOf({ properties }: Fields): Properties {
+  if (typeof properties !== 'object' || properties === null) throw new CorruptDataError('the value has no properties');
+  return Object.fromEntries(Object.entries(properties).filter(([, value]) => typeof value === 'string'));
+}
+
+function targetOf(fields: Fields): TargetState {
+  const target = fields['state.v2'] ?? fields['state'];
+  if (!TARGETS.includes(target)) throw new CorruptDataError('the target state is unknown');
+  return target as TargetState;
+}
+
+function countOf(fields: Fields, name: string): number {
+  const value = fields[name];
+  if (!Number.isInteger(value) || Number(value) < 0) throw new CorruptDataError(`${name} is not a count`);
+  return value as number;
+}
+
+function textOf(fields: Fields, name: string): string {
+  const value = fields[name];
+  if (typeof value !== 'string') throw new CorruptDataError(`${name} is not a text`);
+  return value;
+}

@@ -1,0 +1,36 @@
+import { KafkaError } from '@skarab/base';
+
+/** A call of the herder was refused. The REST API responds with its status and message. */
+export class ConnectError extends KafkaError {
+  override readonly name: string = 'ConnectError';
+  /** The HTTP status. */
+  readonly status: number;
+
+  constructor(status: number, message: string, options: { retriable?: boolean; cause?: unknown } = {}) {
+    super('CONNECT', message, options);
+    this.status = status;
+  }
+}
+
+/** Another worker must serve the call: the leader, or the owner of a connector or task. */
+export class WrongWorkerError extends ConnectError {
+  override readonly name = 'WrongWorkerError';
+  /** The URL of that worker. It is undefined while it is unknown. */
+  readonly url: string | undefined;
+
+  constructor(url: string | undefined) {
+    const message =
+      url === undefined
+        ? 'Cannot complete request momentarily due to no known leader URL, likely because a rebalance was underway.'
+        : 'Cannot complete request because of a conflicting operation (e.g. worker rebalance)';
+    super(409, message, { retriable: true });
+    this.url = url;
+  }
+}
+
+export const messageOf = (error: unknown): string => (error instanceof Error ? error.message : String(error));
+
+/** Looks at a property, because an error may come from another thread or another copy of its class. */
+export const isRetriable = (error: unknown): boolean => (error as Partial<KafkaError> | null)?.retriable === true;
+
+export const codeOf = (error: unknown): string | undefined => (error as Partial<KafkaError> | null)?.code;

@@ -1,0 +1,223 @@
+/** The settings that the worker reads from the configuration of every connector. Source: ConnectorConfig, SourceConnectorConfig, SinkConnectorConfig. */
+import { ConfigError } from '@skarab/base';
+import { javaPattern, type Properties, setting, withoutPrefix } from '@skarab/connector';
+import type { TaskSettings } from '../worker-settings.ts';
+import { messageOf } from './connect-error.ts';
+import type { PluginType } from './plugin-catalogue.ts';
+
+/** What a job must know about its worker. It can be sent to another thread. */
+export interface WorkerProfile {
+  readonly settings: TaskSettings;
+  /** The properties that the worker passes on to clients and converters. */
+  readonly properties: Properties;
+  /** Undefined for a standalone worker. */
+  readonly cluster: { readonly groupId: string; readonly offsetTopic: string } | undefined;
+}
+
+const common = { group: 'Common' } as const;
+const errors = { group: 'Error Handling' } as const;
+const exactlyOnce = { group: 'Exactly Once Support' } as const;
+const optional = { ...common, default: null, importance: 'LOW' } as const;
+
+const oneOf = (...choices: string[]) => ({
+  check: (value: string) => (choices.includes(value) ? undefined : `String must be one of: ${choices.join(', ')}`),
+});
+
+const oneOfAnyCase = (...choices: string[]) => ({
+  check: (value: string) =>
+    choices.includes(value.toUpperCase())
+      ? undefined
+      : `String must be one of (case insensitive): ${choices.join(', ')}`,
+});
+
+const aliases = (group: string) =>
+  ({
+    group,
+    default: '',
+    importance: 'LOW',
+    check: (names: readonly string[]) => (new Set(names).size < names.length ? 'Duplicate alias provided.' : undefined),
+  }) as const;
+
+function checkName(name: string): string | undefined {
+  if (name === '') return 'String may not be empty';
+  const controls = [...name.matchAll(/\p{Cc}/gu)].map(([character]) => character.charCodeAt(0));
+  if (controls.length === 0) return undefined;
+  return `String may not contain control sequences but had the following ASCII chars: ${controls.join(', ')}`;
+}
+
+export function checkPatterns(...patterns: readonly string[]): string | undefined {
+  try {
+    for (const pattern of patterns) javaPattern(pattern);
+    return undefined;
+  } catch (error) {
+    return `Invalid regex: ${messageOf(error)}`;
+  }
+}
+
+const VERSION = 'The version that the plugin must have, or a range of versions in the notation of Maven.';
+
+export const commonConfig = {
+  name: setting.string('The name of the connector, which is unique in its cluster.', { ...common, check: checkName }),
+  'connector.class': setting.string('The plugin, by its class name or a short name.', common),
+  'connector.plugin.version': setting.string(VERSION, { ...common, default: null }),
+  'tasks.max': setting.int('The most tasks that share the work.', {
+    ...common,
+    default: 1,
+    min: 1,
+    importance: 'HIGH',
+  }),
+  'tasks.max.enforce': setting.boolean('Whether a connector fails if it wants more than tasks.max tasks.', {
+    ...optional,
+    default: true,
+  }),
+  'key.converter': setting.string("The converter for keys. By default, it is the worker's.", optional),
+  'key.converter.plugin.version': setting.string(VERSION, optional),
+  'value.converter': setting.string("The converter for values. By default, it is the worker's.", optional),
+  'value.converter.plugin.version': setting.string(VERSION, optional),
+  'header.converter': setting.string("The converter for headers. By default, it is the worker's.", optional),
+  'header.converter.plugin.version': setting.string(VERSION, optional),
+  transforms: setting.list('The names of the transforms, in the order in which they apply.', aliases('Transforms')),
+  predicates: setting.list('The names of the predicates that transforms refer to.', aliases('Predicates')),
+  'config.action.reload': setting.string(
+    "What happens when the value of a placeholder expires. The values of this worker's providers never do.",
+    { ...optional, default: 'restart', ...oneOf('none', 'restart') },
+  ),
+  'errors.retry.timeout': setting.long(
+    'How many milliseconds a converter or transform is retried after a retriable error. With -1, there is no limit.',
+    { ...errors, default: 0 },
+  ),
+  'errors.retry.delay.max.ms': setting.long('The longest time between two such retries.', {
+    ...errors,
+    default: 60_000,
+  }),
+  'errors.tolerance': setting.string('Whether a bad record fails the task (none), or is skipped (all).', {
+    ...errors,
+    default: 'none',
+    ...oneOf('none', 'all'),
+  }),
+  'errors.log.enable': setting.boolean('Whether each bad record is logged.', { ...errors, default: false }),
+  'errors.log.include.messages': setting.boolean(
+    "Whether that log line has the place of a sink's record, or the content of a source's record.",
+    { ...errors, default: false },
+  ),
+};
+
+export const sourceConfig = {
+  ...commonConfig,
+  'topic.creation.groups': setting.list(
+    'The names of the groups of topics that have their own settings topic.creation.NAME.*.',
+    aliases('Topic Creation'),
+  ),
+  'exactly.once.support': setting.string(
+    'With required, the connector is refused unless both it and the worker support exactly-once delivery.',
+    { ...exactlyOnce, default: 'requested', ...oneOfAnyCase('REQUIRED', 'REQUESTED') },
+  ),
+  'transaction.boundary': setting.string(
+    'When a transaction ends: after each batch (poll), after a time (interval), or where the connector says (connector).',
+    { ...exactlyOnce, default: 'poll', ...oneOfAnyCase('INTERVAL', 'POLL', 'CONNECTOR') },
+  ),
+  'transaction.boundary.interval.ms': setting.long(
+    "That time. By default, it is the worker's offset.flush.interval.ms.",
+    {
+      ...optional,
+      ...exactlyOnce,
+      min: 0,
+    },
+  ),
+  'offsets.storage.topic': setting.string(
+    "A topic for the offsets of this connector. By default, it is the worker's.",
+    {
+      ...optional,
+      group: 'offsets.topic',
+      check: (name) => (name === '' ? 'String must be non-empty' : undefined),
+    },
+  ),
+};
+
+export const sinkConfig = {
+  ...commonConfig,
+  topics: setting.list('The topics to read.', { ...common, default: '', importance: 'HIGH' }),
+  'topics.regex': setting.string('A regular expression for the topics to read, instead of topics.', {
+    ...common,
+    default: '',
+    importance: 'HIGH',
+    check: checkPatterns,
+  }),
+  'errors.deadletterqueue.topic.name': setting.string('The topic that takes bad records. By default, there is none.', {
+    ...errors,
+    default: '',
+  }),
+  'errors.deadletterqueue.topic.replication.factor': setting.short('The replicas of that topic, if it is missing.', {
+    ...errors,
+    default: 3,
+  }),
+  'errors.deadletterqueue.context.headers.enable': setting.boolean(
+    'Whether its records get headers that say where they come from and what has failed.',
+    { ...errors, default: false },
+  ),
+};
+
+/** The settings that the JVM's worker lacks. */
+export const ownConfig = {
+  'task.restart.enable': setting.boolean(
+    "Whether the connector and its tasks restart by themselves after a failure. By default, the worker's setting applies.",
+    { ...errors, default: null },
+  ),
+};
+
+/** The settings that each transform has besides its own. */
+export const conditionConfig = {
+  predicate: setting.string('The name of the predicate that decides whether the transform applies.', { default: null }),
+  negate: setting.boolean('Whether the transform applies where the predicate is false.', { default: false }),
+};
+
+/** A plugin that a configuration names, apart from the connector. */
+export interface PluginUse {
+  /** The setting that names it. */
+  readonly setting: string;
+  readonly className: string;
+  readonly type: PluginType;
+  /** Its own properties, without their prefix. */
+  readonly properties: Properties;
+}
+
+export type ConverterRole = 'key' | 'value' | 'header';
+export const CONVERTER_ROLES: readonly ConverterRole[] = ['header', 'key', 'value'];
+
+/** A connector that names its own converter inherits none of the worker's properties for it. */
+export function converterUse(role: ConverterRole, config: Properties, worker: WorkerProfile): PluginUse {
+  const name = `${role}.converter`;
+  const own = config[name];
+  return {
+    setting: name,
+    className: own ?? worker.settings[`${role}Converter`],
+    type: role === 'header' ? 'header_converter' : 'converter',
+    properties: withoutPrefix(own === undefined ? worker.properties : config, `${name}.`),
+  };
+}
+
+export type StageList = 'transforms' | 'predicates';
+
+export function aliasesIn(list: StageList | 'topic.creation.groups', config: Properties): string[] {
+  return [...new Set(config[list]?.split(',').flatMap((alias) => alias.trim() || []))];
+}
+
+export function stageUse(list: StageList, alias: string, config: Properties): PluginUse {
+  const { type: className = '', ...properties } = withoutPrefix(config, `${list}.${alias}.`);
+  const type = list === 'transforms' ? 'transformation' : 'predicate';
+  return { setting: `${list}.${alias}.type`, className, type, properties };
+}
+
+export function pluginUses(config: Properties, worker: WorkerProfile): PluginUse[] {
+  const stages = (list: StageList) => aliasesIn(list, config).map((alias) => stageUse(list, alias, config));
+  const converters = CONVERTER_ROLES.map((role) => converterUse(role, config, worker));
+  return [...converters, ...stages('transforms'), ...stages('predicates')];
+}
+
+/** Returns the alias of the predicate that a transform refers to. Errors: ConfigError if `predicates` does not list it. */
+export function predicateOf(alias: string, config: Properties): string | undefined {
+  const name = `transforms.${alias}.predicate`;
+  const predicate = config[name]?.trim();
+  if (predicate === undefined || aliasesIn('predicates', config).includes(predicate)) return predicate;
+  throw new ConfigError(name, predicate, 'The setting predicates does not list this name');
+}

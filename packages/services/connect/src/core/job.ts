@@ -1,0 +1,26 @@
+/** The unit of work that the group assigns to a worker: a connector, or one of its tasks. */
+export interface Job {
+  readonly connector: string;
+  /** The number of the task, or `CONNECTOR`. */
+  readonly task: number;
+}
+
+/** The task number that stands for the connector itself, as in the group's protocol. */
+export const CONNECTOR = -1;
+
+export const connectorJob = (connector: string): Job => ({ connector, task: CONNECTOR });
+
+export const isTask = ({ task }: Job): boolean => task !== CONNECTOR;
+
+/** Returns a text that identifies the job in a map. */
+export const keyOf = ({ connector, task }: Job): string => `${task} ${connector}`;
+
+/** Parses the name of a task, such as `orders-0`. */
+export function parseTask(name: string): Job | undefined {
+  const [, connector, task] = /^(.*)-(\d{1,9})$/s.exec(name) ?? [];
+  return connector === undefined ? undefined : { connector, task: Number(task) };
+}
+
+/** Returns the transactional ID of a source task. */
+export const transactionalIdOf = (groupId: string, { connector, task }: Job): string =>
+  `${groupId}-${connector}-${task}`;

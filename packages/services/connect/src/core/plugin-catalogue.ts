@@ -1,0 +1,98 @@
+/** The plugins that a worker has, by the names that configurations use. */
+import { ConfigError } from '@skarab/base';
+import type { Plugin, PluginSetting } from '@skarab/connector';
+
+/** What a plugin can be used as. The REST API shows these names, in this order. */
+export const PLUGIN_TYPES = ['sink', 'source', 'transformation', 'predicate', 'converter', 'header_converter'] as const;
+export type PluginType = (typeof PLUGIN_TYPES)[number];
+export const CONNECTOR_TYPES: readonly PluginType[] = ['sink', 'source'];
+
+export type SettingDescription = Omit<PluginSetting, 'read'>;
+
+/** What the worker knows about a plugin without its code. It can be sent to another thread. */
+export interface PluginDescription {
+  readonly className: string;
+  readonly aliases: readonly string[];
+  readonly version: string;
+  readonly types: readonly PluginType[];
+  readonly settings: Readonly<Record<string, SettingDescription>>;
+  /** The URL of the module, for a plugin from `plugin.path`. */
+  readonly module: string | undefined;
+}
+
+export interface CatalogueEntry extends PluginDescription {
+  /** Undefined in a thread that has not loaded the plugin. */
+  readonly plugin: Plugin | undefined;
+}
+
+const SUFFIX = /(?<=.)(Connector|HeaderConverter|Converter|Transformation|Predicate)$/;
+
+export function describePlugin(plugin: Plugin, packageVersion: string, module?: string): PluginDescription {
+  const { className, aliases = [], version = packageVersion } = plugin;
+  const settings = Object.entries(plugin.settings).map(([name, { read: _, ...described }]) => [name, described]);
+  return { className, aliases, version, types: typesOf(plugin), settings: Object.fromEntries(settings), module };
+}
+
+function typesOf(plugin: Plugin): PluginType[] {
+  if (plugin.kind !== 'converter') return [plugin.kind];
+  const types: PluginType[] = plugin.create === undefined ? [] : ['converter'];
+  return plugin.createForHeaders === undefined ? types : [...types, 'header_converter'];
+}
+
+export class PluginCatalogue {
+  readonly entries: readonly CatalogueEntry[];
+
+  /** A later entry replaces an earlier one with the same class name. */
+  constructor(entries: readonly CatalogueEntry[]) {
+    const distinct = new Map(entries.map((entry) => [entry.className, entry]));
+    this.entries = [...distinct.values()].sort((a, b) => (a.className < b.className ? -1 : 1));
+  }
+
+  ofTypes(types: readonly PluginType[]): CatalogueEntry[] {
+    return this.entries.filter((entry) => entry.types.some((type) => types.includes(type)));
+  }
+
+  /** Finds a plugin by its class name or an alias, or else by a short name that only it has, such as `FileStreamSource`. */
+  find(given: string | undefined, types: readonly PluginType[]): CatalogueEntry | undefined {
+    const name = given?.trim() ?? '';
+    const candidates = this.ofTypes(types);
+    const exact = candidates.find(({ className, aliases }) => className === name || aliases.includes(name));
+    if (exact !== undefined) return exact;
+    const short = candidates.filter(({ className, aliases }) =>
+      [className, ...aliases].some((full) => {
+        const simple = full.slice(full.lastIndexOf('.') + 1);
+        return simple === name || simple.replace(SUFFIX, '') === name;
+      }),
+    );
+    return short.length === 1 ? short[0] : undefined;
+  }
+
+  /** Like `find`, for the value of the setting `setting`. Errors: ConfigError, which lists the plugins that exist. */
+  require(setting: string, name: string, types: readonly PluginType[]): CatalogueEntry {
+    const entry = this.find(name, types);
+    if (entry !== undefined) return entry;
+    const available = this.ofTypes(types).map(({ className }) => className);
+    if (!types.includes('source'))
+      throw new ConfigError(setting, name, `Class ${name} could not be found. Available are: ${available.join(', ')}`);
+    const text = `Failed to find any class that implements Connector and which name matches ${name}, available connectors are: ${available.join(', ')}`;
+    throw new ConfigError(setting, name, text, text);
+  }
+}
+
+/** Returns the code of a plugin. Errors: ConfigError if this thread cannot have it. */
+export function codeOfPlugin<Kind extends Plugin>({ plugin, className }: CatalogueEntry): Kind {
+  if (plugin !== undefined) return plugin as Kind;
+  const text = `${className} was passed as an option of the worker, and so it cannot work with plugins from plugin.path`;
+  throw new ConfigError('plugin.path', null, text, text);
+}
+
+/** Returns whether a version is the required one, or lies in one of the required ranges of Maven, such as `[1.2,2.0)`. */
+export function hasVersion(version: string, requirement: string): boolean {
+  const compare = (other: string): number => version.localeCompare(other.trim(), 'en', { numeric: true });
+  const ranges = [...requirement.matchAll(/([[(])([^,\])]*)(?:,([^\])]*))?([\])])/g)];
+  if (ranges.length === 0) return requirement === 'latest' || compare(requirement) === 0;
+  return ranges.some(([, open, low = '', high = low, close]) => {
+    const isAbove = low.trim() === '' || compare(low) >= (open === '[' ? 0 : 1);
+    return isAbove && (high.trim() === '' || compare(high) <= (close === ']' ? 0 : -1));
+  });
+}

@@ -1,0 +1,66 @@
+/** Keeps the values of placeholders, and passwords, out of topics, responses and logs. */
+import { type ConfigProvider, replaceVariables } from '@skarab/config';
+import type { Properties } from '@skarab/connector';
+
+/** What stands for each secret: its placeholder, or `[hidden]`. It can be sent to another thread. */
+export type Secrets = ReadonlyMap<string, string>;
+
+export const HIDDEN = '[hidden]';
+/** Shorter values occur in any text. */
+const MIN_LENGTH = 4;
+const SECRET_NAME = /(password|secret|token|jaas\.config|user\.info|keystore\.key|secret\.access\.key)$/i;
+
+/** Replaces the placeholders, and adds their values to `secrets`. Errors: ConfigError if a provider fails. */
+export function resolvePlaceholders(
+  properties: Properties,
+  providers: ReadonlyMap<string, ConfigProvider>,
+  secrets: Map<string, string>,
+): Properties {
+  const remember = (placeholder: string, value: string): void => void secrets.set(value, placeholder);
+  const entries = Object.entries(properties).map(([name, text]) => [name, replaceVariables(text, providers, remember)]);
+  return Object.fromEntries(entries);
+}
+
+/** Adds the values of properties that are passwords, by their type or by their name. */
+export function addPasswords(properties: Properties, passwords: readonly string[], secrets: Map<string, string>): void {
+  for (const [name, value] of Object.entries(properties))
+    if ((passwords.includes(name) || SECRET_NAME.test(name)) && !secrets.has(value)) secrets.set(value, HIDDEN);
+}
+
+/** Returns a function that replaces the secrets in a text. It also finds them trimmed, and in the quotes of JSON. */
+export function hiding(secrets: Secrets): (text: string) => string {
+  const spellings = [...secrets].flatMap(([value, mask]) =>
+    [value, value.trim(), JSON.stringify(value).slice(1, -1)].map((spelling) => [spelling, mask] as const),
+  );
+  return replacing(new Map(spellings));
+}
+
+/** Puts the placeholders back into the configuration of a task, also where the connector has moved a value to another property. */
+export function restorePlaceholders(
+  task: Properties,
+  connector: { readonly stored: Properties; readonly resolved: Properties },
+  secrets: Secrets,
+): Properties {
+  const restore = replacing(new Map([...secrets].filter(([, mask]) => mask !== HIDDEN)));
+  const restored = Object.entries(task).map(([name, value]) => [
+    name,
+    connector.resolved[name] === value ? connector.stored[name] : restore(value),
+  ]);
+  return Object.fromEntries(restored);
+}
+
+function replacing(masks: Secrets): (text: string) => string {
+  const values = [...masks.keys()].filter(({ length }) => length >= MIN_LENGTH).sort((a, b) => b.length - a.length);
+  if (values.length === 0) return (text) => text;
+  // A regular expression would do, but V8 refuses one that is as long as a large certificate.
+  return (text) => {
+    let parts = [text];
+    for (const value of values)
+      parts = parts.flatMap((part, i) =>
+        i % 2 === 1
+          ? [part]
+          : part.split(value).flatMap((piece, j) => (j === 0 ? [piece] : [masks.get(value)!, piece])),
+      );
+    return parts.join('');
+  };
+}

@@ -1,0 +1,91 @@
+/** The stored offsets of sources, in the JVM's format: the key is `["CONNECTOR",{PARTITION}]`, and the value is the offset, both as JSON. */
+import { getOrInsert } from '@skarab/base';
+import { inHashSetOrder } from '@skarab/config';
+import {
+  parseJson,
+  type SourceKey,
+  type SourceOffsetChange,
+  type SourcePosition,
+  stringifyJson,
+} from '@skarab/connector';
+import type { TextRecord } from './config-records.ts';
+
+/** The values of one connector's offsets, by their keys. */
+export type StoredOffsets = ReadonlyMap<string, string>;
+
+const offsetKey = (connector: string, partition: SourceKey | null): string => stringifyJson([connector, partition]);
+
+const partitionIn = (key: string): SourceKey => (parseJson(key) as [string, SourceKey])[1];
+
+export function offsetRecord(connector: string, { sourcePartition, sourceOffset }: SourceOffsetChange): TextRecord {
+  return [offsetKey(connector, sourcePartition), sourceOffset === null ? null : stringifyJson(sourceOffset)];
+}
+
+export function positionsIn(stored: StoredOffsets): SourcePosition[] {
+  return [...stored].map(([key, value]) => {
+    return { sourcePartition: partitionIn(key), sourceOffset: parseJson(value) as SourceKey };
+  });
+}
+
+/** Returns the offset of each partition. One that was stored with its fields in another order counts too, because users may have set it. */
+export function lookUp(
+  connector: string,
+  stored: StoredOffsets,
+  partitions: readonly SourceKey[],
+): (SourceKey | undefined)[] {
+  let spellings: Map<string, string[]> | undefined;
+  return partitions.map((partition) => {
+    let key = offsetKey(connector, partition);
+    if (!stored.has(key)) {
+      spellings ??= spellingsIn(stored);
+      key = spellings.get(normalized(partition))?.[0] ?? key;
+    }
+    const value = stored.get(key);
+    return value === undefined ? undefined : (parseJson(value) as SourceKey);
+  });
+}
+
+/** Returns the records for the changes that a user requests. They have the keys that exist, or else the order of fields that the JVM would use. */
+export function changeRecords(
+  connector: string,
+  stored: StoredOffsets,
+  changes: readonly SourceOffsetChange[],
+): TextRecord[] {
+  const spellings = spellingsIn(stored);
+  return changes.flatMap(({ sourcePartition, sourceOffset }) => {
+    const [newKey, value] = offsetRecord(connector, { sourcePartition: inJavaOrder(sourcePartition), sourceOffset });
+    return (spellings.get(normalized(sourcePartition)) ?? [newKey]).map((key): TextRecord => [key, value]);
+  });
+}
+
+const spellingsIn = (stored: StoredOffsets): Map<string, string[]> =>
+  Map.groupBy(stored.keys(), (key) => normalized(partitionIn(key)));
+
+/** JVM connectors may have the partition null. */
+const normalized = (partition: SourceKey | null): string =>
+  stringifyJson(partition && Object.entries(partition).sort(([a], [b]) => (a < b ? -1 : 1)));
+
+const inJavaOrder = (partition: SourceKey): SourceKey =>
+  partition && Object.fromEntries(inHashSetOrder(Object.keys(partition)).map((name) => [name, partition[name]!]));
+
+/** The offsets of all connectors in one topic or file. */
+export class OffsetTable {
+  readonly #connectors = new Map<string, Map<string, string>>();
+
+  of(connector: string): StoredOffsets {
+    return new Map(this.#connectors.get(connector));
+  }
+
+  records(): TextRecord[] {
+    return [...this.#connectors.values()].flatMap((offsets) => [...offsets]);
+  }
+
+  /** Errors: SyntaxError and TypeError for a key of another format. */
+  apply(key: string, value: string | null): void {
+    const [connector] = JSON.parse(key) as [string];
+    const offsets = getOrInsert(this.#connectors, connector, () => new Map());
+    if (value === null) offsets.delete(key);
+    else offsets.set(key, value);
+    if (offsets.size === 0) this.#connectors.delete(connector);
+  }
+}

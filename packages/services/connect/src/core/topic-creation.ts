@@ -1,0 +1,38 @@
+/** The settings with which a source creates its topics. Source: KIP-158. */
+import type { NewTopic } from '@skarab/client';
+import { javaPattern, type Properties, setting, withoutPrefix } from '@skarab/connector';
+import { aliasesIn, checkPatterns } from './connector-config.ts';
+
+const PREFIX = 'topic.creation.';
+const check = (count: number): string | undefined =>
+  count > 0 || count === -1 ? undefined : "Must be positive, or -1 to use the broker's default";
+const PARTITIONS = setting.int('The partitions of a new topic.', { check });
+const REPLICAS = setting.short('The replicas of a new topic.', { check });
+const PATTERNS = setting.list('Patterns of topic names.', { default: '', check: (texts) => checkPatterns(...texts) });
+
+export const createsTopics = (config: Properties): boolean =>
+  Object.keys(config).some((name) => name.startsWith(PREFIX));
+
+/** Returns a function that describes a new topic, by the first group that includes it. Errors: ConfigError. */
+export function topicCreation(config: Properties): (name: string) => NewTopic {
+  const defaults = withoutPrefix(config, `${PREFIX}default.`);
+  const groupOf = (alias: string) => {
+    const prefix = `${PREFIX}${alias}.`;
+    const { include, exclude, partitions, 'replication.factor': replicas, ...configs } = withoutPrefix(config, prefix);
+    const patterns = (name: string, text: string | undefined): RegExp[] =>
+      PATTERNS.read(prefix + name, text).map((pattern) => javaPattern(pattern));
+    const [included, excluded] = [patterns('include', include), patterns('exclude', exclude)];
+    return {
+      matches: (name: string) => included.some((one) => one.test(name)) && !excluded.some((one) => one.test(name)),
+      topic: {
+        replicationFactor: REPLICAS.read(`${prefix}replication.factor`, replicas ?? defaults['replication.factor']),
+        partitions: PARTITIONS.read(`${prefix}partitions`, partitions ?? defaults['partitions']),
+        configs,
+      },
+    };
+  };
+  const fallback = groupOf('default');
+  const aliases = aliasesIn('topic.creation.groups', config).filter((alias) => alias !== 'default');
+  const groups = aliases.map(groupOf);
+  return (name) => ({ name, ...(groups.find((group) => group.matches(name)) ?? fallback).topic });
+}

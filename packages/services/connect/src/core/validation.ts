@@ -1,0 +1,209 @@
+/** Checks the configuration of a connector, as far as that needs no other system. Source: AbstractHerder. */
+import { ConfigError } from '@skarab/base';
+import {
+  javaPattern,
+  type Plugin,
+  type Properties,
+  readSettings,
+  type SinkConnector,
+  type SourceConnector,
+  setting,
+  withoutPrefix,
+} from '@skarab/connector';
+import { groupOfSink, reasonForbidden } from './client-properties.ts';
+import { messageOf } from './connect-error.ts';
+import {
+  aliasesIn,
+  CONVERTER_ROLES,
+  type ConverterRole,
+  conditionConfig,
+  converterUse,
+  ownConfig,
+  type PluginUse,
+  predicateOf,
+  type StageList,
+  sinkConfig,
+  sourceConfig,
+  stageUse,
+  type WorkerProfile,
+} from './connector-config.ts';
+import { type CatalogueEntry, codeOfPlugin, hasVersion, type PluginCatalogue } from './plugin-catalogue.ts';
+import { createsTopics, topicCreation } from './topic-creation.ts';
+import { type Definition, formOf, type ValidationReport } from './validation-report.ts';
+
+export interface Subject {
+  /** The configuration, with its placeholders replaced. */
+  readonly config: Properties;
+  readonly connector: CatalogueEntry;
+  readonly worker: WorkerProfile;
+  readonly plugins: PluginCatalogue;
+  readonly report: ValidationReport;
+  /** Creates a converter, transform or predicate and drops it. Errors: those of the plugin. */
+  tryOut(plugin: Plugin, use: PluginUse): void;
+  /** Errors: ConfigError if a Kafka client would refuse the property. */
+  checkClientProperty(name: string, value: string): void;
+}
+
+const OPTIONAL_TEXT = setting.string('The version that the plugin must have.', { default: null, importance: 'HIGH' });
+
+export function checkConfig(subject: Subject): void {
+  const { config, connector, report } = subject;
+  const plugin = codeOfPlugin<SourceConnector | SinkConnector>(connector);
+  report.addAll('', plugin.kind === 'source' ? sourceConfig : sinkConfig, formOf);
+  checkVersion(subject, 'connector.plugin.version', connector, sourceConfig['connector.plugin.version'], formOf);
+  for (const [name, declared] of Object.entries(ownConfig)) if (name in config) report.add(name, declared);
+  for (const list of ['transforms', 'predicates'] as const)
+    for (const alias of aliasesIn(list, config)) checkStage(subject, list, alias);
+  const isValid = report.addAll('', plugin.settings);
+  if (plugin.kind === 'sink') checkSink(subject);
+  else checkSource(subject, plugin, isValid);
+  checkOverrides(subject);
+  for (const role of CONVERTER_ROLES) checkConverter(subject, role);
+}
+
+function checkVersion(
+  { config, report }: Subject,
+  name: string,
+  { className, version }: CatalogueEntry,
+  declared: typeof OPTIONAL_TEXT,
+  form: (name: string) => Partial<Definition>,
+): void {
+  report.add(name, declared, { ...form(name), default_value: version }, [version]);
+  const required = config[name]?.trim() ?? '';
+  if (required !== '' && !hasVersion(version, required))
+    report.refuse(
+      name,
+      `Plugin ${className} not found that matches the version range ${required}, available versions: [${version}]`,
+    );
+}
+
+/** Adds the setting that names a plugin, and returns the plugin if it exists. */
+function checkClass(
+  { plugins, report, config }: Subject,
+  { setting: name, className, type }: PluginUse,
+  declared: typeof OPTIONAL_TEXT,
+  form: Partial<Definition>,
+): CatalogueEntry | undefined {
+  const classes = plugins.ofTypes([type]).map((entry) => entry.className);
+  if (!report.add(name, declared, { ...form, type: 'CLASS' }, classes)) return undefined;
+  const entry = plugins.find(className, [type]);
+  if (name in config) report.show(name, entry?.className ?? null);
+  report.check(name, () => codeOfPlugin(plugins.require(name, className, [type])));
+  return entry?.plugin && entry;
+}
+
+function checkStage(subject: Subject, list: StageList, alias: string): void {
+  const { config, report } = subject;
+  const use = stageUse(list, alias, config);
+  const prefix = `${list}.${alias}.`;
+  const [group, kind] =
+    list === 'transforms' ? [`Transforms: ${alias}`, 'Transformation'] : [`Predicates: ${alias}`, 'Predicate'];
+  const form = (order: number, what: string) => {
+    return { group, order_in_group: order, width: 'LONG', display_name: `${kind} ${what} for ${alias}` };
+  };
+  const entry = checkClass(subject, use, setting.string(`The class of ${alias}.`), form(0, 'type'));
+  if (entry === undefined) return;
+  checkVersion(subject, `${prefix}plugin.version`, entry, OPTIONAL_TEXT, () => form(1, 'version'));
+  const table = { ...(list === 'transforms' && conditionConfig), ...entry.plugin!.settings };
+  const isValid = report.addAll(prefix, table, (name, i) => ({ group, order_in_group: i + 2, display_name: name }));
+  if (list === 'transforms') {
+    report.check(`${prefix}predicate`, () => predicateOf(alias, config));
+    if (`${prefix}negate` in config && !(`${prefix}predicate` in config)) {
+      const message = `Config '${prefix}negate' was provided but there is no config '${prefix}predicate' defining a predicate to be negated.`;
+      report.refuse(use.setting, message);
+    }
+  }
+  if (isValid) tryOut(subject, entry.plugin!, use, prefix);
+}
+
+function checkConverter(subject: Subject, role: ConverterRole): void {
+  const { config, worker, report } = subject;
+  const use = converterUse(role, config, worker);
+  const name = `${role}.converter` as const;
+  const form = { ...formOf(name), default_value: worker.settings[`${role}Converter`] };
+  const entry = checkClass(subject, use, sourceConfig[name], form);
+  if (entry === undefined) return;
+  checkVersion(subject, `${name}.plugin.version`, entry, sourceConfig[`${name}.plugin.version`], formOf);
+  if (name in config && report.addAll(`${name}.`, entry.plugin!.settings))
+    tryOut(subject, entry.plugin!, use, `${name}.`);
+}
+
+function tryOut(subject: Subject, plugin: Plugin, use: PluginUse, prefix: string): void {
+  try {
+    subject.tryOut(plugin, use);
+  } catch (error) {
+    const { option = '' } = error as Partial<ConfigError>;
+    subject.report.refuse(Object.hasOwn(plugin.settings, option) ? prefix + option : use.setting, messageOf(error));
+  }
+}
+
+function checkSink({ config, worker, report }: Subject): void {
+  const topics = config['topics']?.split(',').flatMap((topic) => topic.trim() || []) ?? [];
+  const pattern = config['topics.regex']?.trim() ?? '';
+  const deadLetters = config['errors.deadletterqueue.topic.name']?.trim() ?? '';
+  if ((topics.length === 0) === (pattern === '')) {
+    const message =
+      pattern === ''
+        ? 'Must configure one of topics or topics.regex'
+        : 'topics and topics.regex are mutually exclusive options, but both are set.';
+    for (const name of ['topics', 'topics.regex']) report.refuse(name, message);
+  }
+  const refusal = `The DLQ topic '${deadLetters}' may not be included in the`;
+  if (topics.includes(deadLetters))
+    report.refuse('topics', `${refusal} list of topics ('topics=[${topics.join(', ')}]') consumed by the connector`);
+  if (deadLetters !== '' && report.errorCount === 0 && javaPattern(pattern).test(deadLetters))
+    report.refuse(
+      'topics.regex',
+      `${refusal} regex matching the topics ('topics.regex=${pattern}') consumed by the connector`,
+    );
+  const name = config['name'] ?? '';
+  const group = groupOfSink(name, config, worker);
+  if (group !== worker.cluster?.groupId) return;
+  const conflict = `conflicts with Connect worker group ${group}`;
+  if ('consumer.override.group.id' in config)
+    report.refuse('consumer.override.group.id', `Consumer group ${group} ${conflict}`);
+  else report.refuse('name', `Consumer group for sink connector named ${name} ${conflict}`);
+}
+
+function checkSource({ config, worker, report }: Subject, plugin: SourceConnector, isValid: boolean): void {
+  const has = (name: string, value: string): boolean => config[name]?.trim().toLowerCase() === value;
+  const settings = isValid ? readSettings(plugin.settings, config) : undefined;
+  if (has('exactly.once.support', 'required')) {
+    const refuse = (message: string): void => report.refuse('exactly.once.support', message);
+    if (worker.settings.exactlyOnce !== 'enabled')
+      refuse('This worker does not have exactly-once source support enabled.');
+    if (plugin.isExactlyOnce === undefined)
+      refuse(
+        'The connector does not say whether it supports exactly-once semantics. Use the value "requested" to skip this check.',
+      );
+    else if (settings !== undefined && !plugin.isExactlyOnce(settings))
+      refuse('The connector does not support exactly-once semantics with the provided configuration.');
+  }
+  if (
+    has('transaction.boundary', 'connector') &&
+    settings !== undefined &&
+    plugin.definesTransactions?.(settings) !== true
+  )
+    report.refuse(
+      'transaction.boundary',
+      'The connector does not support connector-defined transaction boundaries with the given configuration. ' +
+        'Please reconfigure it to use a different transaction boundary definition.',
+    );
+  try {
+    if (worker.settings.createsTopics && createsTopics(config)) topicCreation(config);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    report.refuse(error.option, error.message);
+  }
+}
+
+function checkOverrides(subject: Subject): void {
+  const { config, worker, report } = subject;
+  for (const prefix of ['producer.override.', 'admin.override.', 'consumer.override.'])
+    for (const [name, value] of Object.entries(withoutPrefix(config, prefix))) {
+      report.show(prefix + name, /password|jaas|keystore\.key|secret/.test(name) ? '[hidden]' : value);
+      const reason = reasonForbidden(name, worker.settings);
+      if (reason !== undefined) report.refuse(prefix + name, reason);
+      else report.check(prefix + name, () => subject.checkClientProperty(name, value));
+    }
+}

@@ -1,0 +1,34 @@
+import type { ServiceDefinition } from '@skarab/service';
+
+/** Describes the worker to the programs that can run it. */
+export const connectService: ServiceDefinition = {
+  name: 'connect',
+  title: 'worker of Kafka Connect',
+  traceName: 'kafka-connect',
+  defaultPort: 8083,
+  help: {
+    summary: 'run a worker of Kafka Connect',
+    description: [
+      'Runs connectors, which move records between Kafka and other systems, and serves the REST API of Kafka Connect. Start it on several ' +
+        'machines to share the work: all workers with the same group are one cluster, which may also have JVM workers.',
+      'By default, every client that reaches the address may create connectors, and so read and write files of this machine. A property ' +
+        'file can configure TLS and authentication.',
+      "The property file of Kafka's distributed worker works as it is. Variables such as CONNECT_GROUP_ID override the file, as in the " +
+        'usual container images. Options override both.',
+    ],
+    examples: [
+      'skarab connect --bootstrap-server kafka1:9092,kafka2:9092 --listen-addr 0.0.0.0:8083',
+      'skarab connect --config connect-distributed.properties',
+    ],
+  },
+  options: {
+    'plugin-path': {
+      value: 'DIRECTORY,…',
+      help: 'Directories with npm packages that offer further plugins.',
+      property: 'plugin.path',
+    },
+  },
+  bootstrapProperty: 'bootstrap.servers',
+  usesProviders: true,
+  urlVariable: 'KAFKA_CONNECT_URL',
+};

@@ -1,0 +1,255 @@
+/** Everything that users can do with the connectors of a cluster. The REST API is a thin layer over it. */
+import { ConfigError } from '@skarab/base';
+import type { Properties } from '@skarab/connector';
+import { configRecords, type RestartScope, type TargetState } from '../core/config-records.ts';
+import { ConnectError, WrongWorkerError } from '../core/connect-error.ts';
+import { connectorJob, isTask, type Job } from '../core/job.ts';
+import { CONNECTOR_TYPES, type PluginCatalogue } from '../core/plugin-catalogue.ts';
+import type { Validation } from '../core/validation-report.ts';
+import {
+  type ConnectorInfo,
+  type ConnectorStatus,
+  type ConnectorType,
+  isRestarted,
+  stateView,
+  type TaskStateView,
+} from '../core/views.ts';
+import type { LinkParts } from './job-link.ts';
+import type { Leader } from './leader.ts';
+import { type ConnectorOffset, OffsetAdmin } from './offset-admin.ts';
+import type { Supervisor } from './supervisor.ts';
+import type { WorkerRequest } from './worker-request.ts';
+
+/** How `Herder.put` treats a connector. */
+export interface PutOptions {
+  /** Whether it may replace one of the same name. Default: true. */
+  readonly mayReplace?: boolean;
+  /** The state in which it begins. By default, a new connector runs, and an existing one keeps its state. */
+  readonly target?: TargetState | undefined;
+}
+
+/** The group's protocol limits the size of a name. */
+const MAX_NAME_LENGTH = 1000;
+
+/**
+ * The connectors of a cluster, as one worker sees them. Errors are `ConnectError`s with the status of the REST API. A call that only the leader or the owner
+ * of a task can serve fails on other workers with a `WrongWorkerError`.
+ */
+export class Herder {
+  readonly #parts: LinkParts;
+  readonly #leader: Leader;
+  readonly #supervisor: Supervisor;
+  readonly #offsets: OffsetAdmin;
+
+  /** @internal Use `ConnectWorker.start` instead. */
+  constructor(parts: LinkParts, leader: Leader, supervisor: Supervisor) {
+    this.#parts = parts;
+    this.#leader = leader;
+    this.#supervisor = supervisor;
+    this.#offsets = new OffsetAdmin(parts, leader, supervisor);
+  }
+
+  /** Whether this worker leads its group. */
+  get isLeader(): boolean {
+    return this.#parts.membership.isLeader;
+  }
+
+  /** The plugins that this worker has. */
+  get plugins(): PluginCatalogue {
+    return this.#parts.hosts.surroundings.plugins;
+  }
+
+  /** Resolves when this worker has read all changes of connectors that were made before the call. */
+  refresh(): Promise<void> {
+    return this.#parts.stores.configLog.readToEnd();
+  }
+
+  /** Returns the names of all connectors. */
+  connectors(): string[] {
+    return this.#parts.stores.config.names();
+  }
+
+  /** Returns a connector's configuration, with its placeholders, and its tasks. */
+  info(name: string): ConnectorInfo {
+    const { config, tasks } = this.#leader.existing(name);
+    return { name, config, tasks: tasks.map((_, task) => ({ connector: name, task })), type: this.#typeOf(config) };
+  }
+
+  /** Returns the configurations of a connector's tasks. */
+  tasks(name: string): { readonly id: Job; readonly config: Properties }[] {
+    return this.#leader.existing(name).tasks.map((config, task) => ({ id: { connector: name, task }, config }));
+  }
+
+  /** Returns the states of a connector and its tasks. It fails with 404 until the connector's owner has reported one. */
+  status(name: string): ConnectorStatus {
+    const { table } = this.#parts.stores.statuses;
+    const missing = `No status found for connector ${name}`;
+    const { config, tasks } = this.#leader.existing(name, missing);
+    const status = table.get(connectorJob(name));
+    if (status === undefined) throw new ConnectError(404, missing);
+    const reported = tasks.map((_, task) => ({ connector: name, task })).filter((job) => table.get(job) !== undefined);
+    return {
+      name,
+      connector: stateView(status),
+      tasks: reported.map((job) => this.taskStatus(job)),
+      type: this.#typeOf(config),
+    };
+  }
+
+  /** Returns the state of a task. */
+  taskStatus(job: Job): TaskStateView {
+    const { statuses, config } = this.#parts.stores;
+    const status = isTask(job) && config.has(job) ? statuses.table.get(job) : undefined;
+    if (status === undefined) throw new ConnectError(404, `No status found for task ${job.connector}-${job.task}`);
+    return { id: job.task, ...stateView(status) };
+  }
+
+  /** Returns the topics that a connector has used since its creation, or since `resetTopics`. */
+  topics(name: string): string[] {
+    this.#checkTracking();
+    return [...this.#parts.stores.statuses.table.topicsOf(name)];
+  }
+
+  /** Forgets the topics that a connector has used. */
+  async resetTopics(name: string): Promise<void> {
+    this.#checkTracking();
+    if (!this.#parts.settings.allowsTopicReset) throw new ConnectError(403, 'Topic tracking reset is disabled.');
+    this.#parts.stores.statuses.clearTopics(name);
+    await this.#parts.stores.statuses.flush();
+  }
+
+  /** Checks a configuration. It fails with 400 only if the connector's class is missing or unknown, or a provider fails. */
+  async validate(config: Properties): Promise<Validation> {
+    const { hosts } = this.#parts;
+    const className = config['connector.class'];
+    if (className === undefined)
+      throw new ConnectError(400, 'Connector config contains no connector type: set connector.class');
+    try {
+      this.plugins.require('connector.class', className, CONNECTOR_TYPES);
+      return await hosts.inquire(config['name'] ?? '', config, (host) => host.validate(config));
+    } catch (error) {
+      throw error instanceof ConfigError ? new ConnectError(400, error.message) : error;
+    }
+  }
+
+  /** Validates a configuration, and creates or replaces its connector. Only the leader can do that. */
+  async put(
+    name: string,
+    given: Properties,
+    options: PutOptions = {},
+  ): Promise<{ isNew: boolean; info: ConnectorInfo }> {
+    const { mayReplace = true, target } = options;
+    const config = { ...given, name: given['name'] ?? name };
+    if (config.name !== name)
+      throw new ConnectError(
+        400,
+        `Connector name configuration (${config.name}) doesn't match connector name in the URL (${name})`,
+      );
+    if (name.length > MAX_NAME_LENGTH)
+      throw new ConnectError(400, `The name of a connector has at most ${MAX_NAME_LENGTH} characters`);
+    this.#leader.check();
+    refuseInvalid((await this.validate(config)).configs.flatMap(({ value }) => value.errors));
+    return this.#leader.change(async (append) => {
+      const known = this.#parts.stores.config.get(name);
+      if (known !== undefined && !mayReplace) throw new ConnectError(409, `Connector ${name} already exists`);
+      const tasks = known === undefined ? [] : this.info(name).tasks;
+      await append(
+        ...(target === undefined ? [] : [configRecords.target(name, target)]),
+        configRecords.connector(name, config),
+      );
+      return { isNew: known === undefined, info: { name, config, tasks, type: this.#typeOf(config) } };
+    });
+  }
+
+  /** Changes some settings of a connector, and removes those whose value is null. Only the leader can do that. */
+  async patch(name: string, changes: Readonly<Record<string, string | null>>): Promise<ConnectorInfo> {
+    const { config } = await this.#leader.change(async () => this.#leader.existing(name));
+    const patched = Object.entries({ ...config, ...changes }).filter(
+      (entry): entry is [string, string] => entry[1] !== null,
+    );
+    return (await this.put(name, Object.fromEntries(patched))).info;
+  }
+
+  /** Deletes a connector, but not its offsets. Only the leader can do that. */
+  delete(name: string): Promise<void> {
+    return this.#leader.change(async (append) => {
+      this.#leader.existing(name);
+      await append(...configRecords.deletion(name));
+    });
+  }
+
+  /** Resumes, pauses or stops a connector. A stopped one has no tasks. Only the leader can stop one. */
+  async setTarget(name: string, target: TargetState): Promise<void> {
+    const unknown = `Unknown connector ${name}`;
+    if (target === 'STOPPED')
+      return this.#leader.change(async (append) => {
+        this.#leader.existing(name, unknown);
+        await append(configRecords.commit(name, 0), configRecords.target(name, target));
+      });
+    await this.refresh();
+    this.#leader.existing(name, unknown);
+    await this.#parts.stores.configLog.append([configRecords.target(name, target)]);
+    await this.refresh();
+  }
+
+  /** Restarts one task, or a connector without its tasks if the task is -1. Only its owner can do that. */
+  async restartJob(job: Job): Promise<void> {
+    const { membership, stores } = this.#parts;
+    this.#leader.existing(job.connector, `Unknown connector: ${job.connector}`);
+    if (!stores.config.has(job)) throw new ConnectError(404, `Unknown task: ${job.connector}-${job.task}`);
+    if (this.#supervisor.has(job)) return this.#supervisor.restart(job);
+    throw new WrongWorkerError(membership.isLeader ? membership.ownerUrl(job) : membership.leaderUrl);
+  }
+
+  /** Has all workers restart their parts of a connector, and returns the states that they are about to have. Only the leader can do that. */
+  restart(name: string, scope: RestartScope): Promise<ConnectorStatus> {
+    return this.#leader.change(async (append) => {
+      this.#leader.existing(name, `Unknown connector: ${name}`);
+      const status = this.status(name);
+      const planned = <View extends ConnectorStatus['connector']>(view: View, job: Job): View =>
+        isRestarted(job, view.state, scope) ? { ...view, state: 'RESTARTING' } : view;
+      await append(configRecords.restart(name, scope));
+      const tasks = status.tasks.map((task) => planned(task, { connector: name, task: task.id }));
+      return { ...status, connector: planned(status.connector, connectorJob(name)), tasks };
+    });
+  }
+
+  /** Returns the stored offsets of a connector. */
+  offsets(name: string): Promise<ConnectorOffset[]> {
+    return this.#offsets.read(name);
+  }
+
+  /** Changes offsets of a stopped connector, or without `changes` deletes them all. Resolves with a message. Only the leader can do that. */
+  changeOffsets(name: string, changes?: readonly ConnectorOffset[]): Promise<string> {
+    return this.#offsets.change(name, changes);
+  }
+
+  /** Has all workers set the level of a logger. */
+  setClusterLogLevel(namespace: string, level: string): Promise<void> {
+    return this.#parts.stores.configLog.append([configRecords.logLevel(namespace, level)]);
+  }
+
+  /** Serves the request of another worker. `mustBeSigned` demands a signature even if the group's protocol has none. */
+  onWorkerRequest(request: WorkerRequest, mustBeSigned = false): Promise<void> {
+    return this.#parts.requests.receive(request, mustBeSigned);
+  }
+
+  #typeOf(config: Properties): ConnectorType {
+    return (this.#parts.hosts.connectorOf(config)?.types[0] as ConnectorType | undefined) ?? 'unknown';
+  }
+
+  #checkTracking(): void {
+    if (!this.#parts.settings.tracksTopics) throw new ConnectError(403, 'Topic tracking is disabled.');
+  }
+}
+
+/** Errors: ConnectError 400 unless the list is empty. */
+export function refuseInvalid(errors: readonly string[]): void {
+  if (errors.length === 0) return;
+  const lines = [
+    `Connector configuration is invalid and contains the following ${errors.length} error(s):`,
+    ...errors,
+    'You can also find the above list of errors at the endpoint `/connector-plugins/{connectorType}/config/validate`',
+  ];
+  throw new ConnectError(400, lines.join('\n'));
+}

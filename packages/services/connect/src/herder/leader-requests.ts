@@ -1,0 +1,60 @@
+/** Both ends of the requests that a job needs the leader for. */
+import { Buffer } from 'node:buffer';
+import type { Properties } from '@skarab/connector';
+import { ConnectError, WrongWorkerError } from '../core/connect-error.ts';
+import type { Leader } from './leader.ts';
+import type { WorkerParts } from './worker-parts.ts';
+import { checkSignature, type LeaderPort, sign, type WorkerRequest } from './worker-request.ts';
+
+export class LeaderRequests {
+  readonly #parts: WorkerParts;
+  readonly #leader: Leader;
+  readonly #port: LeaderPort;
+
+  constructor(parts: WorkerParts, leader: Leader, port: LeaderPort) {
+    this.#parts = parts;
+    this.#leader = leader;
+    this.#port = port;
+  }
+
+  /** Resolves when the leader has served the request, and this worker has read the result. */
+  async send(kind: WorkerRequest['kind'], connector: string, tasks: readonly Properties[] = []): Promise<void> {
+    const { membership, stores, settings } = this.#parts;
+    if (membership.isLeader) return this.#serve(kind, connector, tasks);
+    if (membership.leaderUrl === undefined) throw new WrongWorkerError(undefined);
+    const body = Buffer.from(kind === 'tasks' ? JSON.stringify(tasks) : '');
+    const signature = sign(body, settings.signatureAlgorithm, stores.config.sessionKey);
+    try {
+      await this.#port(membership.leaderUrl, { kind, connector, body, signature });
+    } catch (error) {
+      membership.hasten();
+      // The first session key may not have arrived yet.
+      if (signature === undefined && membership.isSessioned) throw new WrongWorkerError(membership.leaderUrl);
+      throw error;
+    }
+    await stores.configLog.readToEnd();
+  }
+
+  /** `mustBeSigned` demands a signature even if the group's protocol has none. Errors: ConnectError. */
+  async receive(request: WorkerRequest, mustBeSigned: boolean): Promise<void> {
+    const { membership, stores, settings } = this.#parts;
+    if (membership.isSessioned || mustBeSigned)
+      checkSignature(request, settings.verificationAlgorithms, stores.config.sessionKey);
+    await this.#serve(request.kind, request.connector, request.kind === 'tasks' ? parseTasks(request.body) : []);
+  }
+
+  #serve(kind: WorkerRequest['kind'], connector: string, tasks: readonly Properties[]): Promise<void> {
+    const leader = this.#leader;
+    return kind === 'tasks'
+      ? leader.putTasks(connector, tasks)
+      : leader.change((append) => leader.fence(connector, append));
+  }
+}
+
+function parseTasks(body: Uint8Array): Properties[] {
+  try {
+    const tasks: unknown = JSON.parse(Buffer.from(body).toString());
+    if (Array.isArray(tasks) && tasks.every((task) => typeof task === 'object' && task !== null)) return tasks;
+  } catch {}
+  throw new ConnectError(400, 'The request body must be a list of configurations');
+}

@@ -1,0 +1,178 @@
+/** What only the leader does: it changes connectors and tasks, one change at a time, fences former tasks, and renews the session key. */
+import { Buffer } from 'node:buffer';
+import { ConcurrencyLimit, type Timer } from '@skarab/base';
+import type { Producer } from '@skarab/client';
+import type { Properties } from '@skarab/connector';
+import { clientProperties } from '../core/client-properties.ts';
+import { configRecords, type TextRecord } from '../core/config-records.ts';
+import type { ConnectorState } from '../core/config-state.ts';
+import { ConnectError, messageOf, WrongWorkerError } from '../core/connect-error.ts';
+import { connectorJob, transactionalIdOf } from '../core/job.ts';
+import { kafkaOf } from '../job/surroundings.ts';
+import type { WorkerParts } from './worker-parts.ts';
+
+/** Appends records to the config topic, and resolves when this worker has applied them. */
+export type Append = (...records: TextRecord[]) => Promise<void>;
+
+const RETRY_MS = 1000;
+const WRITE_TIMEOUT_MS = 30_000;
+
+export class Leader {
+  readonly #parts: WorkerParts;
+  readonly #changes = new ConcurrencyLimit(1);
+  /** With exactly-once sources, the leader writes in transactions, so that its successor can fence it. */
+  #producer: Producer | undefined;
+  #timer: Timer | undefined;
+  #isClosed = false;
+
+  constructor(parts: WorkerParts) {
+    this.#parts = parts;
+  }
+
+  /** Errors: WrongWorkerError unless this worker leads. */
+  check(): void {
+    const { isLeader, leaderUrl } = this.#parts.membership;
+    if (!isLeader || this.#isClosed) throw new WrongWorkerError(this.#isClosed ? undefined : leaderUrl);
+  }
+
+  /** Runs `decide` alone, and with all earlier changes applied. Errors: WrongWorkerError; those of `decide` and of Kafka. */
+  async change<Result>(decide: (append: Append) => Promise<Result>): Promise<Result> {
+    this.check();
+    return this.#changes.run(async () => {
+      this.check();
+      await this.#claim();
+      await this.#parts.stores.configLog.readToEnd();
+      return decide((...records) => this.#append(records));
+    });
+  }
+
+  /** Errors: ConnectError 404. */
+  existing(name: string, message = `Connector ${name} not found`): ConnectorState {
+    const connector = this.#parts.stores.config.get(name);
+    if (connector === undefined) throw new ConnectError(404, message);
+    return connector;
+  }
+
+  /** The commit record follows only when all tasks are stored. */
+  putTasks(name: string, tasks: readonly Properties[]): Promise<void> {
+    return this.change(async (append) => {
+      if (this.existing(name).target === 'STOPPED' && tasks.length > 0)
+        throw new ConnectError(400, `Cannot submit non-empty set of task configs for stopped connector ${name}`);
+      if (tasks.length > 0) await append(...tasks.map((task, i) => configRecords.task(name, i, task)));
+      await append(configRecords.commit(name, tasks.length));
+    });
+  }
+
+  /** Fences the producers of all tasks of the former generation, and records that the new ones may start. Call it within `change`. */
+  async fence(name: string, append: Append): Promise<void> {
+    const { stores, hosts, settings } = this.#parts;
+    const { needsFencing, tasks, config } = this.existing(name);
+    if (!needsFencing) return;
+    const former = stores.config.transactionalTasksOf(name);
+    // A single task fences its single predecessor by itself.
+    if (former > 0 && (former > 1 || tasks.length !== 1)) {
+      const spec = hosts.specOf(connectorJob(name), config);
+      await using admin = kafkaOf(hosts.surroundings, clientProperties('admin', spec.config, spec.worker)).admin();
+      const ids = Array.from({ length: former }, (_, task) =>
+        transactionalIdOf(settings.groupId, { connector: name, task }),
+      );
+      await admin.fenceProducers(ids, { timeoutMs: WRITE_TIMEOUT_MS });
+    }
+    await append(configRecords.fencing(name, tasks.length));
+  }
+
+  /** Takes up or lays down the leader's duties. */
+  onRebalanced(): void {
+    const { membership, stores } = this.#parts;
+    this.#timer?.cancel();
+    if (!membership.isLeader) return void this.#changes.run(() => this.#resign());
+    const { statuses, config } = stores;
+    for (const job of statuses.table.jobs()) if (!config.has(job)) statuses.put(job, undefined);
+    for (const name of statuses.table.connectorsWithTopics())
+      if (config.get(name) === undefined) statuses.clearTopics(name);
+    void this.#keepSessionKey();
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#timer?.cancel();
+    await this.#resign();
+  }
+
+  async #keepSessionKey(): Promise<void> {
+    const { clock, random, logger, settings, membership } = this.#parts;
+    let delayMs = RETRY_MS;
+    try {
+      if (this.#keyLifeMs() <= 0 || (this.#producer === undefined && settings.exactlyOnce !== 'disabled'))
+        await this.change(async (append) => {
+          if (this.#keyLifeMs() > 0) return;
+          const key = Buffer.from(random.bytes(this.#keySize())).toString('base64');
+          await append(configRecords.sessionKey({ key, algorithm: settings.keyAlgorithm, createdMs: clock.nowMs() }));
+        });
+      delayMs = this.#keyLifeMs();
+    } catch (error) {
+      if (!this.#isClosed && membership.isLeader)
+        logger.warn({ error: messageOf(error) }, 'cannot write to the config topic, retrying');
+    }
+    this.#timer?.cancel();
+    if (!this.#isClosed && membership.isLeader && Number.isFinite(delayMs))
+      this.#timer = clock.after(delayMs, () => void this.#keepSessionKey());
+  }
+
+  #keySize(): number {
+    const { keyBits, keyAlgorithm } = this.#parts.settings;
+    return Math.ceil((keyBits ?? (keyAlgorithm === 'HmacSHA1' ? 512 : Number(keyAlgorithm.slice(-3)))) / 8);
+  }
+
+  /** Returns for how long the session key will do. */
+  #keyLifeMs(): number {
+    const { stores, settings, clock, membership } = this.#parts;
+    const { sessionKey } = stores.config;
+    if (!membership.isSessioned) return Number.POSITIVE_INFINITY;
+    if (
+      sessionKey?.algorithm !== settings.keyAlgorithm ||
+      Buffer.byteLength(sessionKey.key, 'base64') !== this.#keySize()
+    )
+      return 0;
+    return settings.keyTtlMs === 0
+      ? Number.POSITIVE_INFINITY
+      : sessionKey.createdMs + settings.keyTtlMs - clock.nowMs();
+  }
+
+  /** Fences the former leader, which also ends a transaction that it has left open. */
+  async #claim(): Promise<void> {
+    const { kafka, settings } = this.#parts;
+    if (this.#producer !== undefined || settings.exactlyOnce === 'disabled') return;
+    this.#producer = kafka.producer({
+      transactionalId: `connect-cluster-${settings.groupId}`,
+      maxBlockMs: WRITE_TIMEOUT_MS,
+    });
+    await this.#transact([]);
+  }
+
+  async #append(records: readonly TextRecord[]): Promise<void> {
+    const { stores, settings } = this.#parts;
+    this.check();
+    await (settings.exactlyOnce === 'disabled' ? stores.configLog.append(records) : this.#transact(records));
+    await stores.configLog.readToEnd();
+  }
+
+  async #transact(records: readonly TextRecord[]): Promise<void> {
+    const topic = this.#parts.settings.configTopic;
+    try {
+      const transaction = await this.#producer!.beginTransaction();
+      for (const [key, value] of records) if (!transaction.write({ topic, key, value })) await transaction.drained();
+      await transaction.commit();
+    } catch (cause) {
+      await this.#resign();
+      const message = `Failed to write to config topic; the request can be safely retried: ${messageOf(cause)}`;
+      throw new ConnectError(500, message, { cause, retriable: true });
+    }
+  }
+
+  async #resign(): Promise<void> {
+    const producer = this.#producer;
+    this.#producer = undefined;
+    await producer?.close({ timeoutMs: RETRY_MS }).catch(() => {});
+  }
+}

@@ -1,0 +1,206 @@
+/** Reads, alters and resets the offsets of a connector. Source: KIP-875. */
+import { sleep } from '@skarab/base';
+import type { Admin } from '@skarab/client';
+import type { SinkOffsetChange, SourceKey, SourceOffsetChange } from '@skarab/connector';
+import { clientProperties, groupOfSink } from '../core/client-properties.ts';
+import type { TextRecord } from '../core/config-records.ts';
+import type { ConnectorState } from '../core/config-state.ts';
+import { ConnectError, codeOf, messageOf, WrongWorkerError } from '../core/connect-error.ts';
+import { connectorJob, transactionalIdOf } from '../core/job.ts';
+import { CONNECTOR_TYPES } from '../core/plugin-catalogue.ts';
+import { hiding } from '../core/secrets.ts';
+import { changeRecords, positionsIn } from '../core/stored-offsets.ts';
+import type { JobSpec, OffsetChanges } from '../job/job-contract.ts';
+import { kafkaOf } from '../job/surroundings.ts';
+import type { Leader } from './leader.ts';
+import type { Supervisor } from './supervisor.ts';
+import type { WorkerParts } from './worker-parts.ts';
+
+/** The offset of one partition. A sink's has the fields `kafka_topic`, `kafka_partition` and `kafka_offset`. */
+export interface ConnectorOffset {
+  /** The part of the source system, or the partition of a topic. */
+  readonly partition: SourceKey;
+  /** In a change, null deletes the offset. */
+  readonly offset: SourceKey | null;
+}
+
+const STOP_CHECKS = 400;
+const STOP_CHECK_MS = 25;
+
+export class OffsetAdmin {
+  readonly #parts: WorkerParts;
+  readonly #leader: Leader;
+  readonly #supervisor: Supervisor;
+
+  constructor(parts: WorkerParts, leader: Leader, supervisor: Supervisor) {
+    this.#parts = parts;
+    this.#leader = leader;
+    this.#supervisor = supervisor;
+  }
+
+  async read(name: string): Promise<ConnectorOffset[]> {
+    return this.#with(this.#leader.existing(name), async (spec, isSink) => {
+      if (isSink) {
+        await using admin = this.#adminOf(spec);
+        const { offsets } = await admin.listGroupOffsets(groupOfSink(name, spec.config, spec.worker));
+        return offsets.map(({ topic, partition, offset }) => {
+          return { partition: { kafka_partition: partition, kafka_topic: topic }, offset: { kafka_offset: offset } };
+        });
+      }
+      const offsets = this.#parts.stores.offsetsOf(spec);
+      const stored = await offsets.read().finally(() => offsets.close());
+      return positionsIn(stored).map(({ sourcePartition, sourceOffset }) => ({
+        partition: sourcePartition,
+        offset: sourceOffset,
+      }));
+    });
+  }
+
+  /** Without `changes`, all offsets are deleted. Resolves with the message for the user. */
+  change(name: string, changes: readonly ConnectorOffset[] | undefined): Promise<string> {
+    return this.#leader.change(async (append) => {
+      const connector = this.#leader.existing(name);
+      if (connector.target !== 'STOPPED' || connector.tasks.length > 0)
+        throw new ConnectError(
+          400,
+          'Connectors must be in the STOPPED state before their offsets can be modified. This can be done for the specified connector by ' +
+            `issuing a 'PUT' request to the '/connectors/${name}/stop' endpoint`,
+        );
+      await this.#untilStopped(connector);
+      const isKnown = await this.#with(connector, async (spec, isSink) => {
+        const check = (all: OffsetChanges) =>
+          this.#parts.hosts.inquire(name, connector.config, (host) => host.checkOffsets(all));
+        if (isSink) return this.#changeSink(spec, changes?.map(sinkChangeOf), check);
+        if (this.#parts.settings.exactlyOnce === 'enabled') await this.#leader.fence(name, append);
+        return this.#changeSource(spec, changes, check);
+      });
+      const done = changes === undefined ? 'reset' : 'altered';
+      return isKnown
+        ? `The offsets for this connector have been ${done} successfully`
+        : `The Connect framework-managed offsets for this connector have been ${done} successfully. However, if this connector manages ` +
+            `offsets externally, they will need to be manually ${done} in the system that the connector uses.`;
+    });
+  }
+
+  /** The last commit of a task would write over the change. All workers have stopped their tasks once the rebalance has ended. */
+  async #untilStopped({ tasksRevision }: ConnectorState): Promise<void> {
+    const { membership, clock } = this.#parts;
+    for (let checks = 0; membership.offset < tasksRevision; checks++) {
+      if (checks === STOP_CHECKS) throw new WrongWorkerError(undefined);
+      await sleep(clock, STOP_CHECK_MS);
+    }
+    await this.#supervisor.settle();
+  }
+
+  async #with<Result>(
+    { name, config }: ConnectorState,
+    work: (spec: JobSpec, isSink: boolean) => Promise<Result>,
+  ): Promise<Result> {
+    const { hosts } = this.#parts;
+    const spec = hosts.specOf(connectorJob(name), config);
+    try {
+      const entry = hosts.surroundings.plugins.require(
+        'connector.class',
+        spec.config['connector.class'] ?? '',
+        CONNECTOR_TYPES,
+      );
+      return await work(spec, entry.types.includes('sink'));
+    } catch (error) {
+      throw error instanceof ConnectError ? error : new ConnectError(500, hiding(spec.secrets)(messageOf(error)));
+    }
+  }
+
+  #adminOf({ config, worker }: JobSpec): Admin {
+    return kafkaOf(this.#parts.hosts.surroundings, clientProperties('admin', config, worker)).admin();
+  }
+
+  async #changeSink(
+    spec: JobSpec,
+    changes: readonly SinkOffsetChange[] | undefined,
+    check: (changes: OffsetChanges) => Promise<boolean>,
+  ): Promise<boolean> {
+    const group = groupOfSink(spec.job.connector, spec.config, spec.worker);
+    await using admin = this.#adminOf(spec);
+    if (changes === undefined) {
+      const { offsets } = await admin.listGroupOffsets(group);
+      const isKnown = await check(offsets.map(({ topic, partition }) => ({ topic, partition, offset: null })));
+      await admin.deleteGroups(group).catch(unlessMissing);
+      return isKnown;
+    }
+    const isKnown = await check(changes);
+    const altered = changes.flatMap(({ topic, partition, offset }) =>
+      offset === null ? [] : [{ topic, partition, offset }],
+    );
+    const deleted = changes.flatMap(({ topic, partition, offset }) => (offset === null ? [{ topic, partition }] : []));
+    if (altered.length > 0) await admin.alterGroupOffsets(group, altered);
+    if (deleted.length > 0) await admin.deleteGroupOffsets(group, deleted).catch(unlessMissing);
+    return isKnown;
+  }
+
+  async #changeSource(
+    spec: JobSpec,
+    given: readonly ConnectorOffset[] | undefined,
+    check: (changes: OffsetChanges) => Promise<boolean>,
+  ): Promise<boolean> {
+    const offsets = this.#parts.stores.offsetsOf(spec);
+    try {
+      const stored = await offsets.read();
+      const changes: SourceOffsetChange[] =
+        given?.map(({ partition, offset }) => ({ sourcePartition: partition, sourceOffset: offset })) ??
+        positionsIn(stored).map(({ sourcePartition }) => ({ sourcePartition, sourceOffset: null }));
+      const isKnown = await check(changes);
+      const inTransaction = (records: readonly TextRecord[]): Promise<void> => this.#transact(spec, records);
+      const isTransactional = this.#parts.settings.exactlyOnce === 'enabled';
+      await offsets.write(
+        changeRecords(spec.job.connector, stored, changes),
+        isTransactional ? inTransaction : undefined,
+      );
+      return isKnown;
+    } finally {
+      await offsets.close();
+    }
+  }
+
+  async #transact({ job, config, worker }: JobSpec, records: readonly TextRecord[]): Promise<void> {
+    const { hosts, settings } = this.#parts;
+    const topic = config['offsets.storage.topic']?.trim() ?? settings.offsetTopic;
+    const transactionalId = transactionalIdOf(settings.groupId, { connector: job.connector, task: 0 });
+    await using producer = kafkaOf(hosts.surroundings, clientProperties('producer', config, worker)).producer({
+      transactionalId,
+    });
+    await producer.transaction(async (transaction) => {
+      for (const [key, value] of records) if (!transaction.write({ topic, key, value })) await transaction.drained();
+    });
+  }
+}
+
+function unlessMissing(error: unknown): void {
+  if (codeOf(error) !== 'GROUP_ID_NOT_FOUND') throw error;
+}
+
+/** Errors: ConnectError 400. */
+function sinkChangeOf({ partition: given, offset }: ConnectorOffset): SinkOffsetChange {
+  const refuse = (message: string): never => {
+    throw new ConnectError(400, message);
+  };
+  const count = (what: string, value: unknown): number => {
+    if (/^\d{1,15}$/.test(String(value))) return Number(value);
+    const title = what[0]!.toUpperCase() + what.slice(1);
+    return refuse(
+      `Failed to parse the following Kafka ${what} value in the provided offsets: '${value}'. ${title} values for sink connectors need to be integers.`,
+    );
+  };
+  const { kafka_topic: topic, kafka_partition: partition } =
+    given ?? refuse('The partition for a sink connector offset cannot be null or missing');
+  if (topic === undefined || partition === undefined)
+    refuse("The partition for a sink connector offset must contain the keys 'kafka_topic' and 'kafka_partition'");
+  if (topic === null) refuse('Kafka topic names must be valid strings and may not be null');
+  if (partition === null) refuse('Kafka partitions must be valid numbers and may not be null');
+  if (offset !== null && offset['kafka_offset'] === undefined)
+    refuse("The offset for a sink connector should either be null or contain the key 'kafka_offset'");
+  return {
+    topic: String(topic),
+    partition: count('partition', partition),
+    offset: offset && count('offset', offset['kafka_offset']),
+  };
+}

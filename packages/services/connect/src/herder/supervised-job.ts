@@ -1,0 +1,148 @@
+/** One revision of a connector or task on this worker: starts it, reports its state, restarts it after failures, and stops it in time. */
+import { sleep, type Timer } from '@skarab/base';
+import type { TargetState } from '../core/config-records.ts';
+import type { ConnectorState } from '../core/config-state.ts';
+import { isTask, type Job } from '../core/job.ts';
+import { type Failure, failureOf, RestartPolicy } from '../core/restart-policy.ts';
+import type { JobState } from '../core/status-table.ts';
+import type { MetricSample, PluginHost } from '../job/job-contract.ts';
+import { type LinkParts, linkOf } from './job-link.ts';
+
+export class SupervisedJob {
+  readonly job: Job;
+  readonly revision: number;
+  /** Resolves when the job has stopped. */
+  readonly ended: Promise<void>;
+  /** It is undefined until the job has started or failed. */
+  state: JobState | undefined;
+  /** The last generation in which this worker has owned the job. */
+  generation: number;
+  failures = 0;
+  readonly #parts: LinkParts;
+  readonly #stop = new AbortController();
+  #connector: ConnectorState;
+  #trace: string | undefined;
+  #host: PluginHost | undefined;
+  #hasStarted = false;
+  #onTargetChanged: (() => void) | undefined;
+
+  /** The job starts once its `predecessors` have stopped. */
+  constructor(parts: LinkParts, job: Job, connector: ConnectorState, predecessors: Promise<unknown>) {
+    this.#parts = parts;
+    this.job = job;
+    this.#connector = connector;
+    this.revision = revisionOf(job, connector);
+    this.generation = parts.membership.generation;
+    this.ended = predecessors.then(() => this.#supervise());
+  }
+
+  get #target(): TargetState {
+    return this.#connector.target;
+  }
+
+  /** Call this when the connector or the group has changed, but not the job's revision. */
+  update(connector: ConnectorState): void {
+    const isChanged = connector.target !== this.#target;
+    this.#connector = connector;
+    this.generation = this.#parts.membership.generation;
+    if (!isChanged) return;
+    this.#host?.setPaused(this.#target !== 'STARTED');
+    this.#onTargetChanged?.();
+    if (this.#hasStarted) this.#showTarget();
+  }
+
+  stop(): void {
+    this.#stop.abort();
+    this.#onTargetChanged?.();
+  }
+
+  async metrics(): Promise<readonly MetricSample[]> {
+    return (await this.#host?.metrics()) ?? [];
+  }
+
+  /** Writes a state to the status topic. Default: the current one again. */
+  report(state = this.state, trace = state === this.state ? this.#trace : undefined): void {
+    const { stores, workerId, hosts } = this.#parts;
+    [this.state, this.#trace] = [state, trace];
+    const version = hosts.connectorOf(this.#connector.config)?.version;
+    if (state !== undefined)
+      stores.statuses.put(this.job, { state, trace, workerId, generation: this.generation, version });
+  }
+
+  #showTarget(): void {
+    if (this.#stop.signal.aborted) return;
+    const idle = isTask(this.job) ? 'PAUSED' : (this.#target as JobState);
+    this.#trace = undefined;
+    this.report(this.#target === 'STARTED' ? 'RUNNING' : idle);
+  }
+
+  async #supervise(): Promise<void> {
+    const { clock, logger, settings } = this.#parts;
+    const { signal } = this.#stop;
+    const own = this.#connector.config['task.restart.enable']?.trim().toLowerCase();
+    const backoff = { initialMs: settings.restartBackoffMs, maxMs: settings.restartBackoffMaxMs };
+    const policy = new RestartPolicy(backoff, own === undefined ? settings.restartsFailed : own === 'true');
+    while (!signal.aborted) {
+      if (this.#target !== 'STARTED') {
+        this.#showTarget();
+        await new Promise<void>((resolve) => {
+          this.#onTargetChanged = resolve;
+        });
+        continue;
+      }
+      const startMs = clock.monotonicMs();
+      const failure = await this.#runOnce().catch((error: unknown) => failureOf(error, (text) => text));
+      if (failure === undefined || signal.aborted) return;
+      const { state, delayMs } = policy.onFailure(failure, clock.monotonicMs() - startMs);
+      const fields = { ...this.job, error: failure.trace, restartsInMs: delayMs };
+      logger[state === 'FAILED' ? 'error' : 'warn'](
+        fields,
+        `the ${isTask(this.job) ? 'task' : 'connector'} has failed`,
+      );
+      this.failures++;
+      this.report(state, failure.trace);
+      if (delayMs === undefined) return;
+      await sleep(clock, delayMs, signal);
+    }
+  }
+
+  async #runOnce(): Promise<Failure | undefined> {
+    const { hosts, clock, logger, settings } = this.#parts;
+    const { job } = this;
+    const { signal } = this.#stop;
+    const connector = this.#connector;
+    const spec = hosts.specOf(job, connector.config, connector.tasks[job.task]);
+    const onStarted = (): void => {
+      this.#hasStarted = true;
+      this.#showTarget();
+    };
+    const { link, close } = linkOf(this.#parts, { spec, connector, signal, onStarted });
+    const host = hosts.open(spec, link, isTask(job));
+    const late = Promise.withResolvers<undefined>();
+    let timer: Timer | undefined;
+    const stop = (): void => {
+      host.stop();
+      timer = clock.after(settings.stopTimeoutMs, () => {
+        logger.error(
+          { ...job },
+          'a connector or task has not stopped within task.shutdown.graceful.timeout.ms, and is ended',
+        );
+        late.resolve(undefined);
+      });
+    };
+    signal.addEventListener('abort', stop);
+    this.#host = host;
+    try {
+      return await Promise.race([host.run(), late.promise]);
+    } finally {
+      signal.removeEventListener('abort', stop);
+      timer?.cancel();
+      [this.#host, this.#hasStarted] = [undefined, false];
+      await Promise.all([host.dispose(), close()]);
+    }
+  }
+}
+
+/** A job restarts when its revision changes. */
+export const revisionOf = (job: Job, connector: ConnectorState): number =>
+  isTask(job) ? connector.tasksRevision : connector.revision;

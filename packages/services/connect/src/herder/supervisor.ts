@@ -1,0 +1,108 @@
+/** Makes the jobs that run on this worker equal to those that it should have. It compares the two after every change, and so it cannot miss an event. */
+import type { RestartScope } from '../core/config-records.ts';
+import type { ConnectorState } from '../core/config-state.ts';
+import { isTask, type Job, keyOf } from '../core/job.ts';
+import { isRestarted } from '../core/views.ts';
+import type { LinkParts } from './job-link.ts';
+import { revisionOf, SupervisedJob } from './supervised-job.ts';
+
+export class Supervisor {
+  readonly #parts: LinkParts;
+  readonly #running = new Map<string, SupervisedJob>();
+  readonly #stopping = new Map<SupervisedJob, Promise<void>>();
+  #isClosed = false;
+
+  constructor(parts: LinkParts) {
+    this.#parts = parts;
+  }
+
+  jobs(): SupervisedJob[] {
+    return [...this.#running.values()];
+  }
+
+  has(job: Job): boolean {
+    return this.#running.has(keyOf(job));
+  }
+
+  reconcile(): void {
+    const wanted = this.#wanted();
+    for (const [key, running] of this.#running) {
+      const connector = wanted.get(key)?.connector;
+      if (connector !== undefined && revisionOf(running.job, connector) === running.revision) running.update(connector);
+      else this.#retire(running);
+    }
+    for (const [key, { job, connector }] of wanted) {
+      if (this.#running.has(key)) continue;
+      const isPredecessor = (former: Job): boolean =>
+        former.connector === job.connector && isTask(former) === isTask(job);
+      const predecessors = [...this.#stopping].flatMap(([former, stopped]) =>
+        isPredecessor(former.job) ? [stopped] : [],
+      );
+      this.#running.set(key, new SupervisedJob(this.#parts, job, connector, Promise.all(predecessors)));
+    }
+  }
+
+  /** Resolves when the jobs have stopped that this worker should not have, and their states are stored. */
+  async settle(): Promise<void> {
+    this.reconcile();
+    if (this.#stopping.size === 0) return;
+    await Promise.all(this.#stopping.values());
+    await this.#parts.stores.statuses.flush();
+  }
+
+  /** Resolves when the job has stopped, and so its next run begins. */
+  async restart(job: Job): Promise<void> {
+    const running = this.#running.get(keyOf(job));
+    if (running === undefined) return;
+    running.report('RESTARTING');
+    const stopped = this.#retire(running);
+    this.reconcile();
+    await stopped;
+  }
+
+  restartAll(connector: string, scope: RestartScope): void {
+    for (const { job, state } of this.jobs())
+      if (job.connector === connector && isRestarted(job, state, scope)) void this.restart(job);
+  }
+
+  /** Writes the state of a job again if a former owner has written over it, because compaction would keep that record. */
+  defendStatus(job: Job): void {
+    const { stores, workerId, membership } = this.#parts;
+    const last = stores.statuses.table.lastOf(job);
+    if (last?.workerId !== workerId && (last?.generation ?? -1) <= membership.generation && stores.config.has(job))
+      this.#running.get(keyOf(job))?.report();
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true;
+    return this.settle();
+  }
+
+  /** A new generation of tasks waits for a rebalance, in which all workers stop the former one. */
+  #wanted(): Map<string, { job: Job; connector: ConnectorState }> {
+    const { membership, stores } = this.#parts;
+    const wanted = new Map<string, { job: Job; connector: ConnectorState }>();
+    for (const job of this.#isClosed ? [] : membership.jobs()) {
+      const connector = stores.config.get(job.connector);
+      if (connector === undefined || !stores.config.has(job)) continue;
+      if (!isTask(job) || connector.tasksRevision <= membership.offset) wanted.set(keyOf(job), { job, connector });
+    }
+    return wanted;
+  }
+
+  #retire(running: SupervisedJob): Promise<void> {
+    const { stores } = this.#parts;
+    const { job } = running;
+    this.#running.delete(keyOf(job));
+    running.stop();
+    const stopped = running.ended.then(() => {
+      this.#stopping.delete(running);
+      if (this.has(job)) return;
+      if (stores.config.has(job)) return running.report('UNASSIGNED');
+      stores.statuses.put(job, undefined);
+      if (stores.config.get(job.connector) === undefined) stores.statuses.clearTopics(job.connector);
+    });
+    this.#stopping.set(running, stopped);
+    return stopped;
+  }
+}

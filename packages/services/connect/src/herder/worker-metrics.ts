@@ -1,0 +1,66 @@
+/** The metrics of a worker, of its connectors and tasks, and of their plugins. The names follow those that the JMX exporter gives the JVM's. */
+import { withDeadline } from '@skarab/base';
+import type { CollectedSeries, Labels, MetricsRegistry } from '@skarab/telemetry';
+import { isTask } from '../core/job.ts';
+import type { MetricSample } from '../job/job-contract.ts';
+import type { SupervisedJob } from './supervised-job.ts';
+import type { Supervisor } from './supervisor.ts';
+import type { WorkerParts } from './worker-parts.ts';
+
+/** A scrape leaves out the metrics of a thread that is blocked for this long. */
+const SAMPLE_TIMEOUT_MS = 1000;
+
+export function addWorkerMetrics(
+  registry: MetricsRegistry,
+  common: Labels,
+  parts: WorkerParts,
+  supervisor: Supervisor,
+): void {
+  const { membership, clock } = parts;
+  const labelsOf = ({ job }: SupervisedJob): Labels => ({
+    ...common,
+    connector: job.connector,
+    ...(isTask(job) && { task: String(job.task) }),
+  });
+  const ofKind = (tasks: boolean): SupervisedJob[] => supervisor.jobs().filter(({ job }) => isTask(job) === tasks);
+  const gauge = (name: string, help: string, read: () => number): void =>
+    registry.gauge(`kafka_connect_worker_${name}`, help, read, common);
+  gauge('connector_count', 'Connectors on this worker', () => ofKind(false).length);
+  gauge('task_count', 'Tasks on this worker', () => ofKind(true).length);
+  gauge('rebalance_epoch', 'The generation of the group', () => membership.generation);
+  gauge('leader', '1 if this worker leads its group', () => Number(membership.isLeader));
+  for (const [name, tasks] of [
+    ['connector', false],
+    ['connector_task', true],
+  ] as const) {
+    const names = [...Object.keys(common), 'connector', ...(tasks ? ['task'] : [])];
+    registry.collected(`kafka_connect_${name}_status`, '1 for the current state', 'gauge', [...names, 'status'], () =>
+      ofKind(tasks).map((job) => [{ ...labelsOf(job), status: (job.state ?? 'UNASSIGNED').toLowerCase() }, 1]),
+    );
+    registry.collected(
+      `kafka_connect_${name}_failures_total`,
+      'Failures since the last change or restart by hand',
+      'counter',
+      names,
+      () => ofKind(tasks).map((job) => [labelsOf(job), job.failures]),
+    );
+  }
+
+  const series = new Map<string, CollectedSeries[]>();
+  const add = (job: SupervisedJob, { name, help, type, labels, value }: MetricSample): void => {
+    const all = { ...labels, ...labelsOf(job) };
+    if (!series.has(name)) registry.collected(name, help, type, Object.keys(all), () => series.get(name)!);
+    series
+      .set(name, series.get(name) ?? [])
+      .get(name)!
+      .push([all, value]);
+  };
+  registry.beforeScrape(async () => {
+    const jobs = supervisor.jobs();
+    const sampled = await Promise.all(
+      jobs.map((job) => withDeadline(clock, SAMPLE_TIMEOUT_MS, job.metrics(), () => []).catch(() => [])),
+    );
+    for (const name of series.keys()) series.set(name, []);
+    for (const [i, samples] of sampled.entries()) for (const sample of samples) add(jobs[i]!, sample);
+  });
+}

@@ -1,0 +1,52 @@
+/** The requests that workers send to their leader, and their signatures. Source: KIP-507. */
+import { Buffer } from 'node:buffer';
+import { crypto } from '@skarab/base';
+import type { SessionKey } from '../core/config-records.ts';
+import { ConnectError } from '../core/connect-error.ts';
+
+/** A request of a worker to its leader. */
+export interface WorkerRequest {
+  /** `tasks` stores the configurations of a connector's tasks, and `fence` fences the tasks of its former generation. */
+  readonly kind: 'tasks' | 'fence';
+  /** The name of the connector. */
+  readonly connector: string;
+  /** The configurations as JSON, or nothing. */
+  readonly body: Uint8Array;
+  /** The HMAC of the body in base64, with the session key. */
+  readonly signature: { readonly algorithm: string; readonly value: string } | undefined;
+}
+
+/** Takes a request to the `herder.onWorkerRequest` of the worker with this URL, and settles as that call does. A `retriable` error is retried. */
+export type LeaderPort = (leaderUrl: string, request: WorkerRequest) => Promise<void>;
+
+const hashOf = (algorithm: string): string => algorithm.replace(/^Hmac/i, '').toLowerCase();
+
+const hmac = (algorithm: string, { key }: SessionKey, body: Uint8Array): Buffer =>
+  crypto().createHmac(hashOf(algorithm), Buffer.from(key, 'base64')).update(body).digest();
+
+export function sign(body: Uint8Array, algorithm: string, key: SessionKey | undefined): WorkerRequest['signature'] {
+  return key && { algorithm, value: hmac(algorithm, key, body).toString('base64') };
+}
+
+/** Errors: ConnectError. */
+export function checkSignature(
+  { body, signature }: WorkerRequest,
+  accepted: readonly string[],
+  key: SessionKey | undefined,
+): void {
+  if (signature === undefined) throw new ConnectError(400, 'Internal request missing required signature');
+  if (!accepted.includes(signature.algorithm))
+    throw new ConnectError(
+      400,
+      `This worker accepts only signatures by ${accepted.join(', ')}. Check inter.worker.verification.algorithms.`,
+    );
+  if (key === undefined) {
+    const message =
+      'This worker is still starting up and has not been able to read a session key from the config topic yet';
+    throw new ConnectError(503, message, { retriable: true });
+  }
+  const [given, expected] = [Buffer.from(signature.value, 'base64'), hmac(signature.algorithm, key, body)];
+  // The key may have changed a moment ago.
+  if (given.length !== expected.length || !crypto().timingSafeEqual(given, expected))
+    throw new ConnectError(403, 'Internal request contained invalid signature.', { retriable: true });
+}

@@ -1,0 +1,97 @@
+/** The dead letter queue of a sink task. Source: DeadLetterQueueReporter. */
+import { stackOf } from '@skarab/base';
+import type { ConsumerRecord, HeaderValue, Producer } from '@skarab/client';
+import type { SettingsOf } from '@skarab/connector';
+import { codeOf, messageOf } from '../core/connect-error.ts';
+import type { sinkConfig } from '../core/connector-config.ts';
+import type { JobScope } from './job-scope.ts';
+import type { Stage } from './record-stages.ts';
+
+/** The JVM's classes for the codes of errors, because users select dead letters by them. */
+const EXCEPTIONS: Readonly<Record<string, string>> = {
+  DATA: 'org.apache.kafka.connect.errors.DataException',
+  RETRIABLE: 'org.apache.kafka.connect.errors.RetriableException',
+};
+/** An error may quote its record, which the dead letter contains already. */
+const MAX_TEXT_LENGTH = 8000;
+
+export class DeadLetters {
+  readonly #scope: JobScope;
+  readonly #topic: string;
+  readonly #hasContext: boolean;
+  readonly #producer: Producer;
+  #count = 0;
+  /** Stays set, because no offset after a lost dead letter may be committed. */
+  #failure: Error | undefined;
+
+  private constructor(scope: JobScope, topic: string, hasContext: boolean) {
+    this.#scope = scope;
+    this.#topic = topic;
+    this.#hasContext = hasContext;
+    const onError = ({ error }: { error: Error }): void => this.#fail(error);
+    this.#producer = scope.own(scope.kafkaFor('producer', scope.clientId('dlq-producer')).producer({ onError }));
+    const name = 'kafka_connect_task_error_deadletterqueue_produce_requests_total';
+    scope.addMetric('counter', name, 'Records for the dead letter queue', () => this.#count);
+  }
+
+  /** Creates the topic if it is missing. Resolves with undefined if the connector has no queue. Errors: AdminError. */
+  static async open(scope: JobScope, settings: SettingsOf<typeof sinkConfig>): Promise<DeadLetters | undefined> {
+    const name = settings['errors.deadletterqueue.topic.name'];
+    if (name === '') return undefined;
+    const replicationFactor = settings['errors.deadletterqueue.topic.replication.factor'];
+    await using admin = scope.kafkaFor('admin', scope.clientId('dlq-adminclient')).admin();
+    await admin.ensureTopic({ name, partitions: 1, replicationFactor }, { signal: scope.signal });
+    return new DeadLetters(scope, name, settings['errors.deadletterqueue.context.headers.enable']);
+  }
+
+  write(record: ConsumerRecord, stage: Stage, error: unknown): void {
+    const { keyBytes: key, valueBytes: value, timestamp } = record;
+    const headers = record.headers.map((header): [string, HeaderValue] => [header.key, header.value]);
+    if (this.#hasContext) headers.push(...this.#context(record, stage, error));
+    this.#count++;
+    try {
+      this.#producer.write({
+        topic: this.#topic,
+        key,
+        value,
+        headers,
+        timestamp: timestamp < 0 ? undefined : timestamp,
+      });
+    } catch (cause) {
+      this.#fail(cause);
+      throw this.#failure;
+    }
+  }
+
+  drained(): Promise<void> {
+    return this.#producer.drained();
+  }
+
+  /** Resolves when Kafka has all dead letters so far. Errors: Error if one was lost. */
+  async flush(): Promise<void> {
+    await this.#producer.flush();
+    if (this.#failure !== undefined) throw this.#failure;
+  }
+
+  #fail(cause: unknown): void {
+    this.#failure ??= new Error(`Cannot write to the dead letter queue ${this.#topic}`, { cause });
+    this.#scope.fail(this.#failure);
+  }
+
+  #context({ topic, partition, offset }: ConsumerRecord, stage: Stage, error: unknown): [string, string][] {
+    const { hide, spec } = this.#scope;
+    const context = {
+      topic,
+      partition,
+      offset,
+      'connector.name': spec.job.connector,
+      'task.id': spec.job.task,
+      stage: stage.name,
+      'class.name': stage.className,
+      'exception.class.name': EXCEPTIONS[codeOf(error) ?? ''] ?? (error as Error | null)?.name ?? 'Error',
+      'exception.message': hide(messageOf(error)).slice(0, MAX_TEXT_LENGTH),
+      'exception.stacktrace': hide(stackOf(error)).slice(0, MAX_TEXT_LENGTH),
+    };
+    return Object.entries(context).map(([name, value]) => [`__connect.errors.${name}`, String(value)]);
+  }
+}

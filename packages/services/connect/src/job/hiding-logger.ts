@@ -1,0 +1,26 @@
+import { type LogFields, type Logger, stackOf } from '@skarab/base';
+import { stringifyJson } from '@skarab/connector';
+
+/** Returns a logger that passes every text through `hide`. All fields become plain values, so that they can be sent to another thread. */
+export function hidingLogger(inner: Logger, hide: (text: string) => string): Logger {
+  const plain = (value: unknown): unknown => {
+    if (value == null || typeof value === 'number' || typeof value === 'boolean') return value;
+    if (value instanceof Error) return hide(stackOf(value));
+    try {
+      return hide(typeof value === 'object' ? stringifyJson(value) : String(value));
+    } catch {
+      return '[not printable]';
+    }
+  };
+  const safe = (fields: LogFields): LogFields =>
+    Object.fromEntries(Object.entries(fields).map(([name, value]) => [name, plain(value)]));
+  const at = (level: Exclude<keyof Logger, 'child'>) => (fields: LogFields, message: string) =>
+    inner[level](safe(fields), hide(message));
+  return {
+    debug: at('debug'),
+    info: at('info'),
+    warn: at('warn'),
+    error: at('error'),
+    child: (fields) => hidingLogger(inner.child(safe(fields)), hide),
+  };
+}

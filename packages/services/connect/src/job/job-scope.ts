@@ -1,0 +1,198 @@
+/** One run of a connector or task: its stop, its first failure, its metrics, and what it must release. */
+import { setMaxListeners } from 'node:events';
+import { type Clock, type Logger, StateError, type Timer } from '@skarab/base';
+import type { Kafka } from '@skarab/client';
+import {
+  type ConnectorContext,
+  type PluginContext,
+  type PluginIdentity,
+  type PluginSettings,
+  type Properties,
+  readSettings,
+  type Sample,
+} from '@skarab/connector';
+import { type ClientKind, clientProperties } from '../core/client-properties.ts';
+import { isTask } from '../core/job.ts';
+import type { PluginCatalogue } from '../core/plugin-catalogue.ts';
+import { type Failure, failureOf } from '../core/restart-policy.ts';
+import { hiding } from '../core/secrets.ts';
+import { hidingLogger } from './hiding-logger.ts';
+import type { JobSpec, MetricSample, WorkerLink } from './job-contract.ts';
+import { kafkaOf, type Surroundings } from './surroundings.ts';
+
+type ReadMetric = () => number | Iterable<Sample>;
+
+interface Client {
+  close(options: { timeoutMs: number }): Promise<void>;
+}
+
+/** The part of the time for stopping in which a sink may still write. */
+const FINISHING_SHARE = 0.8;
+const METRIC_NAME = /^[a-zA-Z_]\w*$/;
+
+export class JobScope {
+  readonly spec: JobSpec;
+  readonly link: WorkerLink;
+  readonly plugins: PluginCatalogue;
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly hide: (text: string) => string;
+  /** Resolves when `signal` is aborted. */
+  readonly stopping: Promise<void>;
+  /** The first error before the stop. */
+  failure: Failure | undefined;
+  isPaused = false;
+  onPauseChanged: (() => void) | undefined;
+  /** Whether the plugin's signal is aborted only late in a stop, so that it can finish its work first. */
+  finishesWork = false;
+  readonly #surroundings: Surroundings;
+  readonly #stop = new AbortController();
+  readonly #pluginStop = new AbortController();
+  readonly #metrics = new Map<string, Pick<MetricSample, 'help' | 'type'> & { read: ReadMetric }>();
+  readonly #releases: (() => unknown)[] = [];
+  readonly #clients: Client[] = [];
+  #resumed = Promise.withResolvers<void>();
+  #finishing: Timer | undefined;
+  #isDisposed = false;
+
+  constructor(spec: JobSpec, surroundings: Surroundings, link: WorkerLink) {
+    const { job, config, secrets } = spec;
+    const fields = {
+      component: config['connector.class'],
+      connector: job.connector,
+      ...(isTask(job) && { task: job.task }),
+    };
+    this.spec = spec;
+    this.link = link;
+    this.plugins = surroundings.plugins;
+    this.clock = surroundings.clock;
+    this.hide = hiding(secrets);
+    this.logger = hidingLogger(surroundings.logger, this.hide).child(fields);
+    this.#surroundings = { ...surroundings, logger: this.logger };
+    this.stopping = new Promise((resolve) => this.signal.addEventListener('abort', () => resolve()));
+    setMaxListeners(0, this.#pluginStop.signal);
+  }
+
+  /** Is aborted when the job must stop or has failed. */
+  get signal(): AbortSignal {
+    return this.#stop.signal;
+  }
+
+  /** Whether the plugin was told to end its waits. What it returns afterwards proves nothing. */
+  get isInterrupted(): boolean {
+    return this.#pluginStop.signal.aborted;
+  }
+
+  stop(): void {
+    if (this.signal.aborted) return;
+    this.#stop.abort();
+    this.#resumed.resolve();
+    if (!this.finishesWork) this.#pluginStop.abort();
+    else
+      this.#finishing = this.clock.after(this.spec.worker.settings.stopTimeoutMs * FINISHING_SHARE, () =>
+        this.interrupt(),
+      );
+  }
+
+  interrupt(): void {
+    this.#finishing?.cancel();
+    this.#pluginStop.abort();
+  }
+
+  readonly fail = (error: unknown): void => {
+    if (!this.signal.aborted) this.failure = failureOf(error, this.hide);
+    else if ((error as Error | null)?.name !== 'AbortError') this.logger.warn({ error }, 'an error while stopping');
+    this.stop();
+  };
+
+  setPaused(isPaused: boolean): void {
+    if (isPaused === this.isPaused || this.signal.aborted) return;
+    this.isPaused = isPaused;
+    if (isPaused) this.#resumed = Promise.withResolvers();
+    else this.#resumed.resolve();
+    this.onPauseChanged?.();
+  }
+
+  /** Waits while the job is paused. Resolves with false if it must stop. */
+  async mayContinue(): Promise<boolean> {
+    while (this.isPaused && !this.signal.aborted) await this.#resumed.promise;
+    return !this.signal.aborted;
+  }
+
+  /** Errors: ConfigError. */
+  pluginContext<Table extends PluginSettings>(
+    plugin: PluginIdentity<Table>,
+    properties: Properties,
+  ): PluginContext<Table> {
+    return { settings: readSettings(plugin.settings, properties), properties, logger: this.logger, clock: this.clock };
+  }
+
+  /** Errors: ConfigError. */
+  connectorContext<Table extends PluginSettings>(plugin: PluginIdentity<Table>): ConnectorContext<Table> {
+    return {
+      ...this.pluginContext(plugin, this.spec.properties),
+      name: this.spec.job.connector,
+      signal: this.#pluginStop.signal,
+      random: this.#surroundings.random,
+      metrics: {
+        gauge: (name, help, read) => this.addMetric('gauge', name, help, read),
+        counter: (name, help, read) => this.addMetric('counter', name, help, read),
+      },
+      kafka: (properties) => kafkaOf(this.#surroundings, properties),
+    };
+  }
+
+  /** Returns the cluster with the properties of the worker and the connector for one kind of client. Errors: ConfigError. */
+  kafkaFor(kind: ClientKind, defaults: Properties): Kafka {
+    return kafkaOf(this.#surroundings, clientProperties(kind, this.spec.config, this.spec.worker, defaults));
+  }
+
+  /** Returns the name of one of the job's clients, such as `connector-producer-orders-0`. */
+  clientId(role: string): Properties {
+    return { 'client.id': `connector-${role}-${this.spec.job.connector}-${this.spec.job.task}` };
+  }
+
+  addMetric(type: MetricSample['type'], name: string, help: string, read: ReadMetric): void {
+    if (!METRIC_NAME.test(name)) throw new StateError(`${name} is not a valid name of a metric`);
+    this.#metrics.set(name, { help, type, read });
+  }
+
+  samples(): MetricSample[] {
+    return [...this.#metrics].flatMap(([name, { help, type, read }]) => {
+      try {
+        const found = read();
+        const samples: Sample[] = typeof found === 'number' ? [[{}, found]] : [...found];
+        return samples.map(([labels, value]) => ({ name, help, type, labels, value }));
+      } catch (error) {
+        this.logger.warn({ name, error }, 'cannot read a metric');
+        return [];
+      }
+    });
+  }
+
+  /** Has `release` called at the end of the job, before those that were added earlier. */
+  defer(release: () => unknown): void {
+    this.#releases.push(release);
+  }
+
+  /** Has a Kafka client closed at the end of the job, even if the plugin never ends. */
+  own<Owned extends Client>(client: Owned): Owned {
+    this.#clients.push(client);
+    if (this.#isDisposed) void this.dispose();
+    return client;
+  }
+
+  async release(): Promise<void> {
+    this.stop();
+    this.interrupt();
+    for (const release of this.#releases.splice(0).reverse()) await (async () => release())().catch(this.fail);
+    await this.dispose();
+  }
+
+  async dispose(): Promise<void> {
+    this.#isDisposed = true;
+    this.stop();
+    this.interrupt();
+    await Promise.allSettled(this.#clients.splice(0).map((client) => client.close({ timeoutMs: 0 })));
+  }
+}

@@ -1,0 +1,151 @@
+/** Runs plugins in the current thread. */
+import { Kafka } from '@skarab/client';
+import {
+  type Plugin,
+  type Properties,
+  readSettings,
+  type SinkConnector,
+  type SourceConnector,
+} from '@skarab/connector';
+import { isClientProperty, knownToClients } from '../core/client-properties.ts';
+import { ConnectError, messageOf } from '../core/connect-error.ts';
+import { commonConfig, type PluginUse } from '../core/connector-config.ts';
+import { isTask } from '../core/job.ts';
+import { type CatalogueEntry, CONNECTOR_TYPES, codeOfPlugin } from '../core/plugin-catalogue.ts';
+import type { Failure } from '../core/restart-policy.ts';
+import { checkConfig } from '../core/validation.ts';
+import { type Validation, ValidationReport } from '../core/validation-report.ts';
+import type { JobSpec, MetricSample, OffsetChanges, PluginHost, WorkerLink } from './job-contract.ts';
+import { JobScope } from './job-scope.ts';
+import { runSinkTask } from './sink-task.ts';
+import { runSourceTask } from './source-task.ts';
+import type { Surroundings } from './surroundings.ts';
+
+type AnyConnector = SourceConnector | SinkConnector;
+
+/** Each task has connections and buffers, so that a mistyped `tasks.max` would use up the worker's memory. */
+const MAX_TASKS = 1000;
+
+export class LocalHost implements PluginHost {
+  readonly #scope: JobScope;
+
+  constructor(spec: JobSpec, surroundings: Surroundings, link: WorkerLink) {
+    this.#scope = new JobScope(spec, surroundings, link);
+  }
+
+  async run(): Promise<Failure | undefined> {
+    const scope = this.#scope;
+    await this.#run().catch(scope.fail);
+    // A plugin that has failed may also hang in `close`, and its failure must not wait for that.
+    const late = Promise.withResolvers<void>();
+    const timer = scope.clock.after(scope.spec.worker.settings.stopTimeoutMs, late.resolve);
+    await Promise.race([scope.release(), late.promise]);
+    timer.cancel();
+    return scope.failure;
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.#scope.setPaused(isPaused);
+  }
+
+  stop(): void {
+    this.#scope.stop();
+  }
+
+  async metrics(): Promise<readonly MetricSample[]> {
+    return this.#scope.samples();
+  }
+
+  async validate(stored: Properties): Promise<Validation> {
+    const scope = this.#scope;
+    const { config, worker } = scope.spec;
+    const connector = this.#entry();
+    const report = new ValidationReport(stored, config);
+    const tryOut = (plugin: Plugin, use: PluginUse): void => this.#tryOut(plugin, use);
+    checkConfig({ config, connector, worker, plugins: scope.plugins, report, tryOut, checkClientProperty });
+    const plugin = codeOfPlugin<AnyConnector>(connector);
+    if (isReadable(plugin, config))
+      try {
+        for (const { setting, message } of (await plugin.validate?.(scope.connectorContext(plugin))) ?? [])
+          report.refuse(setting, message);
+      } catch (error) {
+        report.refuse((error as { option?: string }).option ?? 'connector.class', messageOf(error));
+      }
+    return report.result(stored['connector.class']!, scope.hide);
+  }
+
+  async checkOffsets(changes: OffsetChanges): Promise<boolean> {
+    const scope = this.#scope;
+    try {
+      const plugin = codeOfPlugin<AnyConnector>(this.#entry());
+      return (await plugin.alterOffsets?.(scope.connectorContext(plugin), changes as never)) ?? false;
+    } catch (error) {
+      throw new ConnectError(500, scope.hide(messageOf(error)));
+    }
+  }
+
+  dispose(): Promise<void> {
+    return this.#scope.dispose();
+  }
+
+  #entry(): CatalogueEntry {
+    const { plugins, spec } = this.#scope;
+    return plugins.require('connector.class', spec.config['connector.class'] ?? '', CONNECTOR_TYPES);
+  }
+
+  async #run(): Promise<void> {
+    const scope = this.#scope;
+    const plugin = codeOfPlugin<AnyConnector>(this.#entry());
+    if (!isTask(scope.spec.job)) await runConnector(scope, plugin);
+    else await (plugin.kind === 'source' ? runSourceTask(scope, plugin) : runSinkTask(scope, plugin));
+  }
+
+  #tryOut(plugin: Plugin, { properties, type, setting }: PluginUse): void {
+    const context = this.#scope.pluginContext(plugin, properties);
+    if (plugin.kind === 'transformation' || plugin.kind === 'predicate') plugin.create(context);
+    else if (plugin.kind === 'converter' && type === 'header_converter') plugin.createForHeaders!(context);
+    else if (plugin.kind === 'converter')
+      Promise.resolve(plugin.create!(context, setting === 'key.converter').close?.()).catch(() => {});
+  }
+}
+
+async function runConnector(scope: JobScope, plugin: AnyConnector): Promise<void> {
+  const { config, job } = scope.spec;
+  const { 'tasks.max': maxTasks, 'tasks.max.enforce': isEnforced } = readSettings(commonConfig, config);
+  const context = scope.connectorContext(plugin);
+  const count = plugin.kind === 'source' ? 1 : Math.min(maxTasks, MAX_TASKS + 1);
+  const lists = plugin.tasks?.(context, maxTasks) ?? [Array.from({ length: count }, () => config)];
+  const { topics, 'topics.regex': pattern } = config;
+  const added = {
+    'task.class': plugin.taskClass ?? plugin.className,
+    ...(topics !== undefined && { topics }),
+    ...(pattern !== undefined && { 'topics.regex': pattern }),
+  };
+  scope.link.onStarted();
+  for await (const tasks of lists) {
+    if (scope.signal.aborted) return;
+    if (tasks.length > MAX_TASKS)
+      throw new RangeError(`A connector may have at most ${MAX_TASKS} tasks. Lower tasks.max.`);
+    if (isEnforced && tasks.length > maxTasks)
+      throw new RangeError(
+        `The connector ${job.connector} has generated ${tasks.length} tasks, which is greater than ${maxTasks}. Raise tasks.max, or set tasks.max.enforce=false.`,
+      );
+    await scope.link.publishTasks(tasks.map((task) => ({ ...task, ...added })));
+  }
+  await scope.stopping;
+}
+
+function isReadable({ settings }: AnyConnector, config: Properties): boolean {
+  try {
+    readSettings(settings, config);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** Security properties make sense only together, so that they are checked when the task starts. */
+function checkClientProperty(name: string, value: string): void {
+  if (!isClientProperty(name) || /^(ssl|sasl|security)\./.test(name)) return;
+  Kafka.fromProperties({ 'bootstrap.servers': 'localhost:9092', ...knownToClients({ [name]: value }) });
+}

@@ -1,0 +1,101 @@
+/** What a task does with a record that fails: retry, report, and then skip it or fail. Source: KIP-298. */
+import { backoffMs, KafkaError, type LogFields, sleep } from '@skarab/base';
+import { readSettings, type SettingsOf } from '@skarab/connector';
+import { isRetriable, messageOf } from '../core/connect-error.ts';
+import { commonConfig } from '../core/connector-config.ts';
+import type { JobScope } from './job-scope.ts';
+import type { Eventually, Stage } from './record-stages.ts';
+
+export interface ErrorRoute<Item> {
+  /** Returns what a log line says about a record with `errors.log.include.messages`. */
+  describe(item: Item): LogFields;
+  /** Writes a dead letter. */
+  report?(item: Item, stage: Stage, error: unknown): void;
+}
+
+const FIRST_DELAY_MS = 300;
+/** Without `errors.log.enable`, skipped records cause one warning in this time. */
+const WARNING_INTERVAL_MS = 60_000;
+
+export class RecordErrors<Item> {
+  readonly #scope: JobScope;
+  readonly #route: ErrorRoute<Item>;
+  readonly #settings: SettingsOf<typeof commonConfig>;
+  #errors = 0;
+  #skipped = 0;
+  #retries = 0;
+  #warnedMs = Number.NEGATIVE_INFINITY;
+
+  constructor(scope: JobScope, route: ErrorRoute<Item>) {
+    this.#scope = scope;
+    this.#route = route;
+    this.#settings = readSettings(commonConfig, scope.spec.config);
+    const count = (name: string, help: string, read: () => number): void =>
+      scope.addMetric('counter', `kafka_connect_task_error_${name}_total`, help, read);
+    count('record_errors', 'Records that have failed for good', () => this.#errors);
+    count('records_skipped', 'Records that errors.tolerance has skipped', () => this.#skipped);
+    count('retries', 'Retries of converters and transforms', () => this.#retries);
+  }
+
+  /** Returns `convert` with the handling of errors. It returns null for a record that is skipped. Errors: those of `giveUp`; AbortError. */
+  guard<Result>(
+    stages: { readonly current: Stage },
+    convert: (item: Item) => Eventually<Result | null>,
+  ): (item: Item) => Eventually<Result | null> {
+    const recover = async (item: Item, first: unknown): Promise<Result | null> => {
+      const { clock, signal } = this.#scope;
+      const { 'errors.retry.timeout': timeoutMs, 'errors.retry.delay.max.ms': maxMs } = this.#settings;
+      const endMs = timeoutMs < 0 ? Number.POSITIVE_INFINITY : clock.monotonicMs() + timeoutMs;
+      let error = first;
+      for (let attempt = 0; isRetriable(error) && clock.monotonicMs() < endMs; attempt++) {
+        this.#scope.logger.warn({ stage: stages.current.name, error: messageOf(error) }, 'retrying a record');
+        await sleep(
+          clock,
+          Math.min(backoffMs({ initialMs: FIRST_DELAY_MS, maxMs }, attempt), endMs - clock.monotonicMs()),
+          signal,
+        );
+        signal.throwIfAborted();
+        this.#retries++;
+        try {
+          return await convert(item);
+        } catch (next) {
+          error = next;
+        }
+      }
+      this.giveUp(item, stages.current, error);
+      return null;
+    };
+    return (item) => {
+      try {
+        const result = convert(item);
+        return result instanceof Promise ? result.catch((error: unknown) => recover(item, error)) : result;
+      } catch (error) {
+        return recover(item, error);
+      }
+    };
+  }
+
+  /** Reports a record, and returns if it may be skipped. Errors: KafkaError TOLERANCE, with `error` as its cause. */
+  giveUp(item: Item, stage: Stage, error: unknown): void {
+    const { logger, clock } = this.#scope;
+    const where = { stage: stage.name, class: stage.className };
+    const isLogged = this.#settings['errors.log.enable'];
+    this.#errors++;
+    if (isLogged) {
+      const details = this.#settings['errors.log.include.messages'] && this.#route.describe(item);
+      logger.error({ ...where, ...details, error }, 'a record has failed');
+    }
+    this.#route.report?.(item, stage, error);
+    if (this.#settings['errors.tolerance'] !== 'all') {
+      const message = `Tolerance exceeded in error handler, at the stage ${stage.name} of ${stage.className}`;
+      throw new KafkaError('TOLERANCE', message, { cause: error });
+    }
+    this.#skipped++;
+    if (isLogged || clock.monotonicMs() - this.#warnedMs < WARNING_INTERVAL_MS) return;
+    this.#warnedMs = clock.monotonicMs();
+    logger.warn(
+      { ...where, skipped: this.#skipped },
+      'skipping bad records: errors.log.enable=true logs each with its reason',
+    );
+  }
+}

@@ -1,0 +1,272 @@
+/** Runs a sink task: consumes records, converts them, passes them to the task, and commits what the task has made durable. */
+import { backoffMs, ConcurrencyLimit, sleep, TimeSlice } from '@skarab/base';
+import type { Consumer, ConsumerBatch, ConsumerRecord } from '@skarab/client';
+import {
+  javaPattern,
+  type PartitionOffset,
+  readSettings,
+  type SinkConnector,
+  type SinkRecord,
+  type SinkTask,
+  type TopicPartition,
+} from '@skarab/connector';
+import { isRetriable, messageOf } from '../core/connect-error.ts';
+import { sinkConfig } from '../core/connector-config.ts';
+import { SinkProgress } from '../core/sink-progress.ts';
+import { CommitTimer } from './commit-timer.ts';
+import { DeadLetters } from './dead-letters.ts';
+import type { JobScope } from './job-scope.ts';
+import { RecordErrors } from './record-errors.ts';
+import { type Eventually, RecordStages, type Stage } from './record-stages.ts';
+import { UsedTopics } from './used-topics.ts';
+
+/** A rebalance of the consumers waits for the current back-off. */
+const BACKOFF = { initialMs: 100, maxMs: 5000 };
+/** The classic protocol is the JVM's default, and tasks of both kinds may share a group. */
+const CONSUMER_DEFAULTS = { 'auto.offset.reset': 'earliest', 'group.protocol': 'classic' };
+
+/** The origin of a record that may become a dead letter, with the bytes for that. */
+class Origin implements PartitionOffset {
+  readonly topic: string;
+  readonly partition: number;
+  readonly offset: number;
+  readonly #consumed: ConsumerRecord;
+
+  constructor(consumed: ConsumerRecord) {
+    this.topic = consumed.topic;
+    this.partition = consumed.partition;
+    this.offset = consumed.offset;
+    this.#consumed = consumed;
+  }
+
+  static consumedOf(origin: PartitionOffset): ConsumerRecord {
+    if (#consumed in origin) return origin.#consumed;
+    throw new TypeError('reject() needs a record with the origin that put() has received');
+  }
+}
+
+export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promise<void> {
+  const { job, config, worker } = scope.spec;
+  const settings = readSettings(sinkConfig, config);
+  const stages = new RecordStages(scope);
+  const context = scope.connectorContext(plugin);
+  const defaults = { ...CONSUMER_DEFAULTS, ...scope.clientId('consumer'), 'group.id': `connect-${job.connector}` };
+  const kafka = scope.kafkaFor('consumer', defaults);
+  const deadLetters = await DeadLetters.open(scope, settings);
+  const errors = new RecordErrors<PartitionOffset>(scope, {
+    describe: ({ topic, partition, offset }) => ({ topic, partition, offset }),
+    report: (item, stage, error) =>
+      deadLetters?.write('keyBytes' in item ? (item as ConsumerRecord) : Origin.consumedOf(item), stage, error),
+  });
+  const decode = errors.guard(stages, (item) => {
+    const consumed = item as ConsumerRecord;
+    const { topic, partition, offset } = consumed;
+    return stages.decode(consumed, deadLetters === undefined ? { topic, partition, offset } : new Origin(consumed));
+  });
+  const timer = new CommitTimer(scope);
+  const put: Stage = { name: 'TASK_PUT', className: plugin.taskClass ?? plugin.className };
+  const reject = ({ origin }: SinkRecord, error: unknown): void => errors.giveUp(origin, put, error);
+  scope.signal.throwIfAborted();
+  const task = await plugin.start({ ...context, taskId: job.task, reject, requestCommit: timer.request });
+  scope.defer(() => task.close?.());
+  scope.finishesWork = true;
+  const topics = settings.topics.length > 0 ? settings.topics : javaPattern(settings['topics.regex']);
+  const pump = new SinkPump({ scope, task, decode, deadLetters }, (events) =>
+    kafka.consumer({ ...events, topics, autoCommit: false, signal: scope.signal }),
+  );
+  scope.link.onStarted();
+  await Promise.all([pump.run().catch(scope.fail), timer.run(worker.settings.commitIntervalMs, () => pump.commit())]);
+  await pump.finish();
+}
+
+interface SinkParts {
+  readonly scope: JobScope;
+  readonly task: SinkTask;
+  readonly decode: (consumed: ConsumerRecord) => Eventually<SinkRecord | null>;
+  readonly deadLetters: DeadLetters | undefined;
+}
+
+type Listeners = Record<
+  'onAssigned' | 'onRevoked' | 'onLost',
+  (partitions: readonly TopicPartition[]) => Promise<void>
+>;
+
+class SinkPump {
+  readonly #parts: SinkParts;
+  readonly #consumer: Consumer;
+  readonly #progress = new SinkProgress();
+  /** The task has one call at a time. */
+  readonly #calls = new ConcurrencyLimit(1);
+  /** Once the task has thrown, nothing that it reports is trusted. */
+  #isBroken = false;
+  #rewinds = 0;
+  #read = 0;
+  #sent = 0;
+
+  constructor(parts: SinkParts, createConsumer: (listeners: Listeners) => Consumer) {
+    const { scope } = parts;
+    this.#parts = parts;
+    this.#consumer = scope.own(
+      createConsumer({
+        onAssigned: (partitions) => this.#call(() => this.#assign(partitions)),
+        onRevoked: (partitions) => this.#call(() => this.#revoke(partitions, true)),
+        onLost: (partitions) => this.#call(() => this.#revoke(partitions, false)),
+      }),
+    );
+    scope.onPauseChanged = () => (scope.isPaused ? this.#consumer.pause() : this.#consumer.resume());
+    if (scope.isPaused) this.#consumer.pause();
+    const prefix = 'kafka_connect_sink_task';
+    scope.addMetric('counter', `${prefix}_sink_record_read_total`, 'Records that were consumed', () => this.#read);
+    scope.addMetric('counter', `${prefix}_sink_record_send_total`, 'Records that the task has taken', () => this.#sent);
+    scope.addMetric(
+      'gauge',
+      `${prefix}_partition_count`,
+      'Assigned partitions',
+      () => this.#progress.assigned().length,
+    );
+    scope.addMetric('gauge', `${prefix}_sink_record_lag_max`, 'The largest lag of a partition', () =>
+      this.#consumer.positions().reduce((most, { lag = 0 }) => Math.max(most, lag), 0),
+    );
+  }
+
+  /** Walk: connect-sink 1 — takes the next batch of one partition from the consumer, once the task has taken the last one. */
+  async run(): Promise<void> {
+    const { scope, decode, deadLetters } = this.#parts;
+    const topics = new UsedTopics(scope);
+    const slice = new TimeSlice(scope.clock);
+    for await (const batch of this.#consumer.batches()) {
+      topics.refresh();
+      topics.add(batch.topic);
+      const records: SinkRecord[] = [];
+      for (const consumed of batch.records) {
+        let record = decode(consumed);
+        if (record instanceof Promise) {
+          record = await record;
+          await deadLetters?.drained();
+          batch.keepAlive();
+        }
+        if (record !== null) records.push(record);
+        if ((++this.#read & 63) === 0 && slice.isOver) await slice.renew();
+      }
+      await this.#deliver(batch, records);
+      await deadLetters?.drained();
+    }
+  }
+
+  commit(): Promise<void> {
+    return this.#call(async () => {
+      if (await this.#flush(this.#progress.positions(), false)) this.#rewinds = 0;
+      else await this.#rewind();
+    });
+  }
+
+  async finish(): Promise<void> {
+    const { scope, deadLetters } = this.#parts;
+    await this.#call(() => this.#revoke(this.#progress.assigned(), true));
+    if (scope.failure !== undefined) await deadLetters?.flush().catch(() => {});
+    await this.#consumer.close({ timeoutMs: scope.spec.worker.settings.stopTimeoutMs / 4 });
+  }
+
+  /** Walk: connect-sink 3 — passes the records to the task's `put`, and again after a back-off while its target is away. */
+  async #deliver(batch: ConsumerBatch, records: readonly SinkRecord[]): Promise<void> {
+    const { scope, task } = this.#parts;
+    for (let failures = 0; ; failures++) {
+      let obstacle: unknown;
+      await this.#call(async () => {
+        // After a seek, a pause or a rebalance, the consumer returns these records again.
+        if (!batch.isCurrent) return;
+        try {
+          if (records.length > 0) await task.put(records);
+        } catch (error) {
+          if (!isRetriable(error)) throw error;
+          obstacle = error;
+          return;
+        }
+        this.#sent += records.length;
+        this.#progress.onPut(batch, batch.firstOffset, batch.lastOffset);
+      });
+      if (obstacle === undefined) return;
+      scope.logger.warn({ error: messageOf(obstacle) }, 'the target does not take the records, retrying');
+      await sleep(scope.clock, backoffMs(BACKOFF, failures), scope.signal);
+      batch.keepAlive();
+    }
+  }
+
+  /** Never rejects: an error fails the job. */
+  #call(work: () => Promise<void>): Promise<void> {
+    const { scope } = this.#parts;
+    return this.#calls.run(async () => {
+      try {
+        if (!this.#isBroken && !scope.isInterrupted) await work();
+      } catch (error) {
+        this.#isBroken = true;
+        scope.fail(error);
+      }
+    });
+  }
+
+  async #assign(partitions: readonly TopicPartition[]): Promise<void> {
+    if (partitions.length === 0 || this.#parts.scope.signal.aborted) return;
+    this.#progress.assign(partitions);
+    await this.#seek((await this.#parts.task.onAssigned?.(partitions)) ?? []);
+  }
+
+  async #revoke(given: readonly TopicPartition[], mayCommit: boolean): Promise<void> {
+    const partitions = this.#progress.assigned(given);
+    if (partitions.length === 0) return;
+    if (mayCommit) await this.#flush(this.#progress.positions(partitions), true);
+    this.#progress.revoke(partitions);
+    await this.#parts.task.onRevoked?.(partitions);
+  }
+
+  /** Partitions that were lost in the meantime are left out. */
+  async #seek(places: readonly PartitionOffset[]): Promise<void> {
+    for (const { topic, partition, offset } of places) {
+      if (!this.#consumer.assignment.some((one) => one.topic === topic && one.partition === partition)) continue;
+      this.#progress.onSeek({ topic, partition, offset });
+      await this.#consumer.seek(offset, [{ topic, partition }]);
+    }
+  }
+
+  /**
+   * Returns false if the task may have lost the records that were not durable.
+   *
+   * Walk: connect-sink 4 — has the task flush, waits for the dead letters, and commits the offsets that the task reports as durable.
+   */
+  async #flush(positions: readonly PartitionOffset[], isLast: boolean): Promise<boolean> {
+    const { scope, task, deadLetters } = this.#parts;
+    if (positions.length === 0) return true;
+    let durable: readonly PartitionOffset[];
+    try {
+      durable = (await task.flush?.(positions, isLast)) ?? positions;
+    } catch (error) {
+      if (!isRetriable(error)) throw error;
+      scope.logger.warn(
+        { error: messageOf(error) },
+        'cannot flush, so that the records since the last commit come again',
+      );
+      return false;
+    }
+    const offsets = this.#progress.committable(durable);
+    if (offsets.length === 0 || scope.isInterrupted) return true;
+    await deadLetters?.flush();
+    try {
+      await this.#consumer.commit(offsets, { timeoutMs: scope.spec.worker.settings.commitTimeoutMs });
+      this.#progress.onCommitted(offsets);
+    } catch (error) {
+      scope.logger.warn({ error: messageOf(error) }, 'cannot commit the offsets yet');
+    }
+    return true;
+  }
+
+  async #rewind(): Promise<void> {
+    const { scope } = this.#parts;
+    const [partitions, safe] = [this.#progress.assigned(), this.#progress.safeOffsets()];
+    await this.#revoke(partitions, false);
+    await sleep(scope.clock, backoffMs(BACKOFF, this.#rewinds++), scope.signal);
+    if (scope.signal.aborted) return;
+    this.#progress.assign(partitions);
+    await this.#seek(safe);
+    await this.#seek((await this.#parts.task.onAssigned?.(partitions)) ?? []);
+  }
+}

@@ -1,0 +1,183 @@
+/** Runs a source task: takes its batches, converts their records, and passes them to a writer. */
+import { TimeSlice, withDeadline } from '@skarab/base';
+import type { Admin, NewTopic } from '@skarab/client';
+import {
+  readSettings,
+  type SourceConnector,
+  type SourceItem,
+  type SourceRecord,
+  type SourceTask,
+} from '@skarab/connector';
+import { MAX_INT } from '../core/client-properties.ts';
+import { sourceConfig } from '../core/connector-config.ts';
+import { transactionalIdOf } from '../core/job.ts';
+import { lookUp } from '../core/stored-offsets.ts';
+import { createsTopics, topicCreation } from '../core/topic-creation.ts';
+import { CommitTimer } from './commit-timer.ts';
+import type { JobScope } from './job-scope.ts';
+import { RecordErrors } from './record-errors.ts';
+import { type EncodedRecord, type Eventually, RecordStages } from './record-stages.ts';
+import { AtLeastOnceWriter, type SourceWriter } from './source-writer.ts';
+import { TransactionalWriter } from './transactional-writer.ts';
+import { UsedTopics } from './used-topics.ts';
+
+/** A task waits for Kafka however long it is away, because giving up would only repeat records. */
+const PATIENT = { 'max.block.ms': String(MAX_INT), 'delivery.timeout.ms': String(MAX_INT) };
+const TRANSACTION_TIMEOUT_MS = 60_000;
+/** The default of the brokers' `transaction.max.timeout.ms`. */
+const MAX_TRANSACTION_TIMEOUT_MS = 900_000;
+/** The clock is read after this many items. It is one less than a power of two. */
+const CLOCK_MASK = 63;
+
+export async function runSourceTask(scope: JobScope, plugin: SourceConnector): Promise<void> {
+  const { job, worker } = scope.spec;
+  const stages = new RecordStages(scope);
+  const errors = new RecordErrors<SourceRecord>(scope, {
+    describe: ({ topic, key, value }) => ({ topic, key, value }),
+  });
+  const context = scope.connectorContext(plugin);
+  const transactions = await openTransactions(scope);
+  const producer =
+    transactions?.producer ??
+    scope.own(scope.kafkaFor('producer', { ...PATIENT, ...scope.clientId('producer') }).producer());
+  const timer = new CommitTimer(scope);
+  scope.signal.throwIfAborted();
+  const task = await plugin.start({
+    ...context,
+    taskId: job.task,
+    isExactlyOnce: transactions !== undefined,
+    storedOffsets: async (partitions) => lookUp(job.connector, await scope.link.readOffsets(), partitions),
+    requestCommit: timer.request,
+  });
+  scope.defer(() => task.close?.());
+  const parts = { scope, task, producer, errors };
+  const writer =
+    transactions === undefined ? new AtLeastOnceWriter(parts) : new TransactionalWriter({ ...parts, ...transactions });
+  const encode = errors.guard(stages, (record) => stages.encode(record));
+  const pump = new SourcePump(scope, writer, encode);
+  scope.link.onStarted();
+  const pumping = pump.run(task).catch(scope.fail);
+  await timer.run(transactions?.intervalMs ?? worker.settings.commitIntervalMs, () => writer.commit());
+  await writer.finish().catch(scope.fail);
+  await withDeadline(scope.clock, worker.settings.stopTimeoutMs / 4, pumping, () => {});
+}
+
+/** Returns undefined unless the worker writes exactly once. The offsets may be read only afterwards, when no other task can change them. */
+async function openTransactions(scope: JobScope) {
+  const { job, config, worker } = scope.spec;
+  const { cluster, settings } = worker;
+  if (cluster === undefined || settings.exactlyOnce !== 'enabled') return undefined;
+  const own = readSettings(sourceConfig, config);
+  const boundary = own['transaction.boundary'].toLowerCase();
+  const intervalMs = own['transaction.boundary.interval.ms'] ?? settings.commitIntervalMs;
+  const timeoutMs = Math.min(
+    TRANSACTION_TIMEOUT_MS + (boundary === 'interval' ? intervalMs : 0),
+    MAX_TRANSACTION_TIMEOUT_MS,
+  );
+  const kafka = scope.kafkaFor('producer', {
+    ...PATIENT,
+    ...scope.clientId('producer'),
+    'transaction.timeout.ms': String(timeoutMs),
+  });
+  await scope.link.fenceFormerTasks();
+  const producer = scope.own(
+    kafka.producer({ transactionalId: transactionalIdOf(cluster.groupId, job), idempotence: true }),
+  );
+  const transaction = await producer.beginTransaction();
+  await scope.link.confirmOwnership();
+  return {
+    producer,
+    transaction,
+    boundary,
+    intervalMs,
+    offsetTopic: own['offsets.storage.topic'] ?? cluster.offsetTopic,
+  };
+}
+
+class SourcePump {
+  readonly #scope: JobScope;
+  readonly #writer: SourceWriter;
+  readonly #encode: (record: SourceRecord) => Eventually<EncodedRecord | null>;
+  readonly #topics: UsedTopics;
+  readonly #slice: TimeSlice;
+  readonly #newTopic: ((name: string) => NewTopic) | undefined;
+  readonly #created = new Set<string>();
+  #admin: Admin | undefined;
+  #polled = 0;
+  #written = 0;
+
+  constructor(
+    scope: JobScope,
+    writer: SourceWriter,
+    encode: (record: SourceRecord) => Eventually<EncodedRecord | null>,
+  ) {
+    const { config, worker } = scope.spec;
+    this.#scope = scope;
+    this.#writer = writer;
+    this.#encode = encode;
+    this.#topics = new UsedTopics(scope);
+    this.#slice = new TimeSlice(scope.clock);
+    this.#newTopic = worker.settings.createsTopics && createsTopics(config) ? topicCreation(config) : undefined;
+    const prefix = 'kafka_connect_source_task_source_record';
+    scope.addMetric('counter', `${prefix}_poll_total`, 'Records that the task has read', () => this.#polled);
+    scope.addMetric(
+      'counter',
+      `${prefix}_write_total`,
+      'Records that the task has passed to Kafka',
+      () => this.#written,
+    );
+  }
+
+  /** Walk: connect-source 1 — asks the task for its next batch, unless it is paused or the producer is full. */
+  async run(task: SourceTask): Promise<void> {
+    if (!(await this.#scope.mayContinue())) return;
+    for await (const batch of task.batches()) {
+      if (!(await this.#scope.mayContinue())) return;
+      await this.#writer.withBatch(() => this.#send(batch));
+      if (this.#slice.isOver) await this.#slice.renew();
+      if (!(await this.#scope.mayContinue())) return;
+    }
+  }
+
+  async #send(batch: readonly SourceItem[]): Promise<void> {
+    const writer = this.#writer;
+    this.#topics.refresh();
+    for (let i = 0; i < batch.length; i++) {
+      const item = batch[i]!;
+      if ('topic' in item) {
+        this.#polled++;
+        let encoded = this.#encode(item);
+        if (encoded instanceof Promise) encoded = await this.#unlessStopped(encoded);
+        if (encoded === null) writer.pass(item, item);
+        else {
+          if (encoded.topic !== this.#topics.last && !this.#use(encoded.topic))
+            await this.#unlessStopped(this.#create(encoded.topic));
+          this.#written++;
+          if (!writer.write(item, encoded)) await this.#unlessStopped(writer.drained());
+        }
+      } else if ('transaction' in item) await writer.endTransaction(item.transaction === 'commit');
+      else writer.pass(item);
+      if ((i & CLOCK_MASK) === CLOCK_MASK && this.#slice.isOver) await this.#unlessStopped(this.#slice.renew());
+    }
+  }
+
+  /** Errors: AbortError, which ends the batch in its middle. */
+  async #unlessStopped<Result>(wait: Promise<Result>): Promise<Result> {
+    const result = await wait;
+    this.#scope.signal.throwIfAborted();
+    return result;
+  }
+
+  /** Returns false if the topic may have to be created. */
+  #use(topic: string): boolean {
+    this.#topics.add(topic);
+    return this.#newTopic === undefined || this.#created.has(topic);
+  }
+
+  async #create(topic: string): Promise<void> {
+    const scope = this.#scope;
+    this.#admin ??= scope.own(scope.kafkaFor('admin', scope.clientId('adminclient')).admin());
+    await this.#admin.ensureTopic(this.#newTopic!(topic), { signal: scope.signal });
+    this.#created.add(topic);
+  }
+}

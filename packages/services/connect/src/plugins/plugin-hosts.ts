@@ -1,0 +1,93 @@
+/** Prepares the configuration of a job, and decides in which thread its plugins run. */
+import { ConcurrencyLimit, StateError, withDeadline } from '@skarab/base';
+import type { ConfigProvider } from '@skarab/config';
+import type { Properties } from '@skarab/connector';
+import { ConnectError } from '../core/connect-error.ts';
+import { pluginUses, type WorkerProfile } from '../core/connector-config.ts';
+import { connectorJob, type Job } from '../core/job.ts';
+import { type CatalogueEntry, CONNECTOR_TYPES } from '../core/plugin-catalogue.ts';
+import { addPasswords, resolvePlaceholders } from '../core/secrets.ts';
+import type { JobSpec, PluginHost, WorkerLink } from '../job/job-contract.ts';
+import { LocalHost } from '../job/local-host.ts';
+import type { Surroundings } from '../job/surroundings.ts';
+import { ThreadHost } from './thread-host.ts';
+
+/** It is shorter than the time for which another worker waits for a forwarded request. */
+const INQUIRY_TIMEOUT_MS = 25_000;
+const MAX_INQUIRIES = 8;
+const MAX_WAITING_INQUIRIES = 1000;
+
+const refuse = (): never => {
+  throw new StateError('only a running connector or task can do that');
+};
+const NO_LINK: WorkerLink = {
+  onStarted: refuse,
+  onTopic: refuse,
+  publishTasks: refuse,
+  readOffsets: refuse,
+  writeOffsets: refuse,
+  copyOffsets: refuse,
+  fenceFormerTasks: refuse,
+  confirmOwnership: refuse,
+};
+
+export class PluginHosts {
+  readonly surroundings: Surroundings;
+  readonly #worker: WorkerProfile;
+  readonly #providers: ReadonlyMap<string, ConfigProvider>;
+  readonly #inquiries = new ConcurrencyLimit(MAX_INQUIRIES);
+
+  constructor(surroundings: Surroundings, worker: WorkerProfile, providers: ReadonlyMap<string, ConfigProvider>) {
+    this.surroundings = surroundings;
+    this.#worker = worker;
+    this.#providers = providers;
+  }
+
+  connectorOf(config: Properties): CatalogueEntry | undefined {
+    return this.surroundings.plugins.find(config['connector.class'], CONNECTOR_TYPES);
+  }
+
+  /** Replaces the placeholders, whose values may have changed since the last start. Errors: ConfigError if a provider fails. */
+  specOf(job: Job, stored: Properties, storedTask?: Properties): JobSpec {
+    const secrets = new Map<string, string>();
+    const config = resolvePlaceholders(stored, this.#providers, secrets);
+    const properties = storedTask === undefined ? config : resolvePlaceholders(storedTask, this.#providers, secrets);
+    const settings = Object.entries(this.connectorOf(config)?.settings ?? {});
+    const passwords = settings.filter(([, { type }]) => type === 'PASSWORD').map(([name]) => name);
+    for (const all of [config, properties, this.#worker.properties]) addPasswords(all, passwords, secrets);
+    return { job, config, properties, secrets, worker: this.#worker };
+  }
+
+  /** A job runs in a thread of its own if one of its plugins comes from `plugin.path`. The caller must dispose of the host. */
+  open(spec: JobSpec, link: WorkerLink, usesStages: boolean): PluginHost {
+    const { plugins, logger } = this.surroundings;
+    const stages = usesStages ? pluginUses(spec.config, spec.worker) : [];
+    const entries = [
+      this.connectorOf(spec.config),
+      ...stages.map(({ className, type }) => plugins.find(className, [type])),
+    ];
+    const modules = [...new Set(entries.flatMap((entry) => entry?.module ?? []))];
+    return modules.length === 0
+      ? new LocalHost(spec, this.surroundings, link)
+      : new ThreadHost(spec, plugins, modules, link, logger);
+  }
+
+  /** Has the plugins of a configuration do something outside a job. Errors: those of `ask`; ConnectError if it takes too long. */
+  async inquire<Result>(name: string, stored: Properties, ask: (host: PluginHost) => Promise<Result>): Promise<Result> {
+    if (this.#inquiries.waitingCount >= MAX_WAITING_INQUIRIES)
+      throw new ConnectError(503, 'Too many validations are pending. Try again later.');
+    return this.#inquiries.run(async () => {
+      const host = this.open(this.specOf(connectorJob(name), stored), NO_LINK, true);
+      try {
+        return await withDeadline(this.surroundings.clock, INQUIRY_TIMEOUT_MS, ask(host), (): never => {
+          throw new ConnectError(
+            500,
+            `Request timed out. The connector has not responded within ${INQUIRY_TIMEOUT_MS} ms.`,
+          );
+        });
+      } finally {
+        await host.dispose();
+      }
+    });
+  }
+}

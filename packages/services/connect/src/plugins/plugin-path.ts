@@ -1,0 +1,84 @@
+/** Finds the npm packages in `plugin.path`, and learns their plugins in a thread. */
+import { readdir, readFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { type Clock, ConcurrencyLimit, type Logger, withDeadline } from '@skarab/base';
+import { codeOf } from '../core/connect-error.ts';
+import type { CatalogueEntry } from '../core/plugin-catalogue.ts';
+import { startThread } from './thread-host.ts';
+
+interface Manifest {
+  readonly version?: string;
+  readonly main?: string;
+  readonly exports?: unknown;
+  readonly dependencies?: Readonly<Record<string, string>>;
+}
+
+const LOAD_TIMEOUT_MS = 60_000;
+const THREADS = 4;
+
+/** A package that cannot be loaded is logged and left out, so that it does not stop the connectors of others. */
+export async function pluginsIn(path: readonly string[], clock: Clock, logger: Logger): Promise<CatalogueEntry[]> {
+  const skip = (directory: string) => (error: unknown) => {
+    logger.error({ directory, error }, 'cannot load the plugins of a directory of plugin.path');
+    return [];
+  };
+  const directories = await Promise.all(path.map((entry) => packagesIn(resolve(entry), logger).catch(skip(entry))));
+  const limit = new ConcurrencyLimit(THREADS);
+  const found = directories
+    .flat()
+    .map((directory) => limit.run(() => describe(directory, clock)).catch(skip(directory)));
+  return (await Promise.all(found)).flat();
+}
+
+/** An entry is a package itself, or a directory in which `npm install` has installed some, or a directory of packages. */
+async function packagesIn(entry: string, logger: Logger): Promise<string[]> {
+  const own = await manifestOf(entry);
+  const names = await readdir(entry);
+  if (own !== undefined) {
+    if ((own.exports ?? own.main) !== undefined || names.includes('index.js')) return [entry];
+    return Object.keys(own.dependencies ?? {}).map((name) => join(entry, 'node_modules', name));
+  }
+  const packages: string[] = [];
+  for (const name of names.sort()) {
+    const directory = join(entry, name);
+    if (name.startsWith('@')) packages.push(...(await packagesIn(directory, logger)));
+    else if ((await manifestOf(directory)) !== undefined) packages.push(directory);
+    else
+      logger.info(
+        { directory },
+        'skipping a part of plugin.path that is not an npm package; Java classes cannot be loaded',
+      );
+  }
+  return packages;
+}
+
+async function manifestOf(directory: string): Promise<Manifest | undefined> {
+  try {
+    return JSON.parse(await readFile(join(directory, 'package.json'), 'utf8'));
+  } catch (error) {
+    if (codeOf(error) === 'ENOENT' || codeOf(error) === 'ENOTDIR') return undefined;
+    throw error;
+  }
+}
+
+/** Follows the conditions of `exports` that apply to an import by Node.js. */
+function entryPointOf(exports: unknown): string | undefined {
+  if (typeof exports !== 'object' || exports === null) return typeof exports === 'string' ? exports : undefined;
+  const applying = Object.entries(exports).filter(([key]) => /^(\.|node|import|default|\d+)$/.test(key));
+  return applying.map(([, target]) => entryPointOf(target)).find(Boolean);
+}
+
+async function describe(directory: string, clock: Clock): Promise<CatalogueEntry[]> {
+  const { exports, main = 'index.js', version = 'undefined' } = (await manifestOf(directory)) ?? {};
+  const module = pathToFileURL(join(directory, entryPointOf(exports) ?? main)).href;
+  const { calls, end } = startThread({});
+  try {
+    const described = await withDeadline(clock, LOAD_TIMEOUT_MS, calls.call('describe', module, version), (): never => {
+      throw new Error(`${module} has not loaded within ${LOAD_TIMEOUT_MS} ms`);
+    });
+    return described.map((description) => ({ ...description, plugin: undefined }));
+  } finally {
+    end();
+  }
+}

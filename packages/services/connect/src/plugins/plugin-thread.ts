@@ -1,0 +1,90 @@
+/** The entry point of a thread that runs plugins from `plugin.path`. The worker's own thread never loads their code. */
+import { registerHooks } from 'node:module';
+import { parentPort } from 'node:worker_threads';
+import { type LogFields, type Logger, systemClock, systemRandom } from '@skarab/base';
+import * as contract from '@skarab/connector';
+import { describePlugin, PluginCatalogue } from '../core/plugin-catalogue.ts';
+import type { WorkerLink } from '../job/job-contract.ts';
+import { LocalHost } from '../job/local-host.ts';
+import { builtInPlugins } from './built-in-plugins.ts';
+import { ThreadCalls } from './thread-calls.ts';
+import type { ThreadSide, WorkerSide } from './thread-contract.ts';
+
+/** Gives plugins the worker's own copy of the contract, so that both have the same classes, such as `Decimal`. */
+function shareContract(): void {
+  Reflect.set(globalThis, Symbol.for('@skarab/connector'), contract);
+  const source = `export const { ${Object.keys(contract).join(', ')} } = globalThis[Symbol.for('@skarab/connector')];`;
+  const url = `data:text/javascript,${encodeURIComponent(source)}`;
+  registerHooks({
+    resolve: (specifier, context, next) =>
+      specifier === '@skarab/connector' && context.conditions.includes('import')
+        ? { url, shortCircuit: true }
+        : next(specifier, context),
+  });
+}
+
+async function pluginsOf(module: string): Promise<readonly contract.Plugin[]> {
+  const loaded = await import(module);
+  const plugins: unknown = loaded.plugins ?? loaded.default?.plugins;
+  if (!Array.isArray(plugins)) throw new TypeError(`${module} does not export an array named plugins`);
+  return plugins;
+}
+
+function loggerWith(context: LogFields): Logger {
+  const at = (level: Exclude<keyof Logger, 'child'>) => (fields: LogFields, message: string) =>
+    worker.send('log', level, context, fields, message);
+  const child = (fields: LogFields): Logger => loggerWith({ ...context, ...fields });
+  return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
+}
+
+const link: WorkerLink = {
+  onStarted: () => worker.send('onStarted'),
+  onTopic: (topic) => worker.send('onTopic', topic),
+  copyOffsets: (records) => worker.send('copyOffsets', records),
+  publishTasks: (tasks) => worker.call('publishTasks', tasks),
+  readOffsets: () => worker.call('readOffsets'),
+  writeOffsets: (records) => worker.call('writeOffsets', records),
+  fenceFormerTasks: () => worker.call('fenceFormerTasks'),
+  confirmOwnership: () => worker.call('confirmOwnership'),
+};
+
+let host: LocalHost;
+
+const served: ThreadSide = {
+  describe: async (module, version) =>
+    (await pluginsOf(module)).map((plugin) => describePlugin(plugin, version, module)),
+  async load(spec, descriptions, modules) {
+    const clock = systemClock;
+    const random = systemRandom;
+    const code = new Map<string | undefined, readonly (contract.Plugin | undefined)[]>();
+    code.set(
+      undefined,
+      builtInPlugins().map(({ plugin }) => plugin),
+    );
+    for (const module of modules) code.set(module, await pluginsOf(module));
+    const entries = descriptions.map((described) => {
+      return {
+        ...described,
+        plugin: code.get(described.module)?.find((one) => one?.className === described.className),
+      };
+    });
+    const surroundings = {
+      plugins: new PluginCatalogue(entries),
+      clock,
+      random,
+      logger: loggerWith({}),
+      kafka: undefined,
+      clients: {},
+    };
+    host = new LocalHost(spec, surroundings, link);
+  },
+  run: () => host.run(),
+  setPaused: (isPaused) => host.setPaused(isPaused),
+  stop: () => host.stop(),
+  metrics: () => host.metrics(),
+  validate: (stored) => host.validate(stored),
+  checkOffsets: (changes) => host.checkOffsets(changes),
+};
+
+shareContract();
+const worker: ThreadCalls<WorkerSide> = new ThreadCalls(parentPort!, served);

@@ -1,0 +1,89 @@
+/** Runs plugins in a thread of their own, with their converters, transforms and Kafka clients. No record passes between the threads. */
+import { Worker } from 'node:worker_threads';
+import type { Logger } from '@skarab/base';
+import type { Properties } from '@skarab/connector';
+import { ConnectError, messageOf } from '../core/connect-error.ts';
+import type { PluginCatalogue } from '../core/plugin-catalogue.ts';
+import { type Failure, failureOf } from '../core/restart-policy.ts';
+import { hiding } from '../core/secrets.ts';
+import type { Validation } from '../core/validation-report.ts';
+import type { JobSpec, MetricSample, OffsetChanges, PluginHost, WorkerLink } from '../job/job-contract.ts';
+import { ThreadCalls } from './thread-calls.ts';
+import type { ThreadSide, WorkerSide } from './thread-contract.ts';
+
+/** Starts a thread. Its pending calls fail when it ends, also by an uncaught error or by `process.exit`. */
+export function startThread(served: Partial<WorkerSide>): { calls: ThreadCalls<ThreadSide>; end(): void } {
+  const file = import.meta.url.endsWith('.ts') ? './plugin-thread.ts' : './plugin-thread.mjs';
+  const thread = new Worker(new URL(file, import.meta.url));
+  const calls = new ThreadCalls<ThreadSide>(thread, served);
+  thread.on('error', (cause) =>
+    calls.close(new Error(`The plugin has not caught an error: ${messageOf(cause)}`, { cause })),
+  );
+  thread.on('exit', (code) => calls.close(new Error(`The plugin has ended its thread, with the exit code ${code}`)));
+  const end = (): void => {
+    calls.close(new Error('The worker has ended the thread of the plugin'));
+    // A thread that is blocked in a system call ends only afterwards.
+    thread.unref();
+    void thread.terminate();
+  };
+  return { calls, end };
+}
+
+export class ThreadHost implements PluginHost {
+  readonly #thread: ReturnType<typeof startThread>;
+  readonly #loaded: Promise<void>;
+  readonly #hide: (text: string) => string;
+  #sampling: Promise<readonly MetricSample[]> | undefined;
+
+  constructor(spec: JobSpec, plugins: PluginCatalogue, modules: readonly string[], link: WorkerLink, logger: Logger) {
+    const log: WorkerSide['log'] = (level, context, fields, message) => logger.child(context)[level](fields, message);
+    const descriptions = plugins.entries.map(({ plugin: _, ...described }) => described);
+    this.#hide = hiding(spec.secrets);
+    this.#thread = startThread({ ...link, log });
+    this.#loaded = this.#thread.calls.call('load', spec, descriptions, modules);
+    this.#loaded.catch(() => {});
+  }
+
+  async run(): Promise<Failure | undefined> {
+    return this.#loaded
+      .then(() => this.#thread.calls.call('run'))
+      .catch((error: unknown) => failureOf(error, this.#hide));
+  }
+
+  setPaused(isPaused: boolean): void {
+    this.#loaded.then(() => this.#thread.calls.send('setPaused', isPaused)).catch(() => {});
+  }
+
+  stop(): void {
+    this.#loaded.then(() => this.#thread.calls.send('stop')).catch(() => {});
+  }
+
+  /** Scrapes share a call, so that they do not pile up behind a blocked thread. */
+  metrics(): Promise<readonly MetricSample[]> {
+    this.#sampling ??= this.#inquire((calls) => calls.call('metrics')).finally(() => {
+      this.#sampling = undefined;
+    });
+    return this.#sampling;
+  }
+
+  validate(stored: Properties): Promise<Validation> {
+    return this.#inquire((calls) => calls.call('validate', stored));
+  }
+
+  checkOffsets(changes: OffsetChanges): Promise<boolean> {
+    return this.#inquire((calls) => calls.call('checkOffsets', changes));
+  }
+
+  async dispose(): Promise<void> {
+    this.#thread.end();
+  }
+
+  async #inquire<Result>(call: (calls: ThreadCalls<ThreadSide>) => Promise<Result>): Promise<Result> {
+    try {
+      await this.#loaded;
+      return await call(this.#thread.calls);
+    } catch (error) {
+      throw new ConnectError(error instanceof ConnectError ? error.status : 500, this.#hide(messageOf(error)));
+    }
+  }
+}

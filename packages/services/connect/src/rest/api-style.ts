@@ -1,0 +1,99 @@
+/** What all routes of the REST API share: content types, errors, and forwarding to the worker that can serve a request. */
+import { Buffer } from 'node:buffer';
+import { type Clock, KafkaError, type Logger } from '@skarab/base';
+import { parseJson } from '@skarab/connector';
+import { HttpError, type HttpRequest, type HttpResponse, type HttpSecurity } from '@skarab/http';
+import { type DeclareRoute, routesIn } from '@skarab/http/api';
+import { ForwardingError, forwardRequest } from '@skarab/service';
+import type { ConnectWorker } from '../connect-worker.ts';
+import { ConnectError, WrongWorkerError } from '../core/connect-error.ts';
+import type { Herder } from '../herder/herder.ts';
+import { errorResponse } from './worker-routes.ts';
+
+export interface ApiParts {
+  /** Errors: ConnectError 503 while the worker is starting. */
+  worker(): ConnectWorker;
+  readonly security: HttpSecurity;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** What a handler receives. `name` is the first parameter of the path. */
+export interface ApiCall {
+  readonly worker: ConnectWorker;
+  readonly herder: Herder;
+  readonly name: string;
+  readonly request: HttpRequest;
+}
+
+/** In a configuration, numbers and booleans count as their text, so that `1.0` stays what it is. */
+export const parseConfigJson = (text: string): unknown =>
+  JSON.parse(text, (_, value: unknown, context?: { source?: string }) =>
+    typeof value === 'number' || typeof value === 'boolean' ? (context?.source ?? String(value)) : value,
+  );
+
+export function connectRoutes(parts: ApiParts, parse: (text: string) => unknown = parseJson): DeclareRoute<ApiCall> {
+  const bodies = new WeakMap<HttpRequest, Uint8Array>();
+  return routesIn<ApiCall>({
+    clock: parts.clock,
+    readJson: async (request) => {
+      const body = await request.bytes();
+      bodies.set(request, body);
+      try {
+        return parse(Buffer.from(body).toString());
+      } catch {
+        throw new HttpError(400, 'The request body is not valid JSON');
+      }
+    },
+    serve: async (request, respond) => {
+      checkContentType(request);
+      try {
+        const worker = parts.worker();
+        const call = { worker, herder: worker.herder, name: Object.values(request.params)[0] ?? '', request };
+        return await respond(call).catch((error: unknown) => {
+          if (!(error instanceof WrongWorkerError)) throw error;
+          return forward(parts, request, bodies.get(request), error);
+        });
+      } catch (error) {
+        if (error instanceof ConnectError) return errorResponse(error.status, error.message);
+        if (error instanceof HttpError || !(error instanceof KafkaError)) throw error;
+        parts.logger.error({ error }, 'request failed');
+        return errorResponse(500, error.message);
+      }
+    },
+  });
+}
+
+/** Without a CORS preflight, a web page can make a browser send only other content types, or none. Browsers add the header `Origin`. */
+function checkContentType({ method, headers }: HttpRequest): void {
+  const type = headers['content-type'];
+  if (method === 'GET' || method === 'HEAD') return;
+  if (type === undefined ? method === 'POST' && headers.origin !== undefined : !/^application\/json\b/i.test(type))
+    throw new HttpError(415, '');
+}
+
+/** A request is forwarded at most twice, to the leader and on to the owner of a task. The parameter `forward` counts that, as on the JVM. */
+async function forward(
+  parts: ApiParts,
+  request: HttpRequest,
+  body: Uint8Array | undefined,
+  refusal: WrongWorkerError,
+): Promise<HttpResponse> {
+  const hops = request.query.get('forward');
+  if (refusal.url === undefined || (hops !== null && hops.toLowerCase() !== 'true')) throw refusal;
+  const query = new URLSearchParams(request.query);
+  query.set('forward', String(hops === null));
+  const path = `${request.url.split('?')[0]}?${query}`;
+  const worker = parts.worker();
+  const response = await forwardRequest(refusal.url, request, { path, body }, parts.security).catch(
+    (error: unknown) => {
+      if (!(error instanceof ForwardingError) || error.code === 'IDENTITY') throw error;
+      worker.hasten();
+      throw new ConnectError(error.isUnsent ? 409 : 500, `IO Error trying to forward REST request: ${error.message}`);
+    },
+  );
+  if (response.status >= 300) return response;
+  // The client may read its change from this worker next.
+  await worker.herder.refresh().catch((error: unknown) => parts.logger.warn({ error }, 'cannot read the change yet'));
+  return response.body === '' ? { ...response, headers: {} } : response;
+}

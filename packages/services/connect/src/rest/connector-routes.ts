@@ -1,0 +1,166 @@
+/** The routes below `/connectors`. Source: ConnectorsResource. */
+import { type Properties, stringifyJson } from '@skarab/connector';
+import { HttpError, type HttpResponse, json, text } from '@skarab/http';
+import { asIs, type DeclaredRoute } from '@skarab/http/api';
+import * as v from 'valibot';
+import { ConnectError } from '../core/connect-error.ts';
+import { connectorJob, type Job } from '../core/job.ts';
+import type { ConnectorInfo } from '../core/views.ts';
+import { type Herder, refuseInvalid } from '../herder/herder.ts';
+import type { ConnectorOffset } from '../herder/offset-admin.ts';
+import * as schemas from './api-schemas.ts';
+import { type ApiCall, type ApiParts, connectRoutes, parseConfigJson } from './api-style.ts';
+
+const ONE = '/connectors/:connector';
+const ACCEPTED = { statuses: [202] };
+
+/** Errors: ConnectError 400. */
+export function withoutNulls(config: Readonly<Record<string, string | null>>): Properties {
+  const nulls = Object.values(config).filter((value) => value === null);
+  refuseInvalid(nulls.map(() => 'Null value can not be supplied as the configuration value.'));
+  return config as Properties;
+}
+
+function created({ request }: ApiCall, info: ConnectorInfo, scheme: string): HttpResponse {
+  const { status, headers, body } = json(201, info);
+  const host = request.headers.host ?? request.headers[':authority'];
+  const location = `${host === undefined ? '' : `${scheme}://${host}`}/connectors/${encodeURIComponent(info.name.toWellFormed())}`;
+  return { status, headers: { ...headers, location }, body };
+}
+
+function taskOf({ name, request }: ApiCall): Job {
+  const task = request.params['task']!;
+  if (!/^\d{1,9}$/.test(task)) throw new HttpError(404, '');
+  return { connector: name, task: Number(task) };
+}
+
+/** A connector that has no status yet is left out, as on the JVM. */
+function expanded(herder: Herder, parts: readonly string[]) {
+  const entries = herder.connectors().flatMap((name) => {
+    try {
+      const status = parts.includes('status') && { status: herder.status(name) };
+      return [[name, { ...status, ...(parts.includes('info') && { info: herder.info(name) }) }] as const];
+    } catch (error) {
+      if (error instanceof ConnectError) return [];
+      throw error;
+    }
+  });
+  return Object.fromEntries(entries);
+}
+
+export function configRoutes(parts: ApiParts): DeclaredRoute[] {
+  const route = connectRoutes(parts, parseConfigJson);
+  const scheme = parts.security.certificates === undefined ? 'http' : 'https';
+  const list = { query: { expand: v.array(v.string()) }, returns: schemas.CONNECTORS };
+  const create = { body: schemas.NEW_CONNECTOR, returns: schemas.CONNECTOR, statuses: [201], acceptsEndSlash: true };
+  const change = { body: schemas.GIVEN_CONFIG, returns: schemas.CONNECTOR, acceptsEndSlash: true };
+  return [
+    route('GET /connectors', 'Lists the connectors', list, async ({ herder }, { query }) =>
+      query.expand.length === 0 ? herder.connectors() : expanded(herder, query.expand),
+    ),
+    route('POST /connectors', 'Creates a connector', create, async (call, { body }) => {
+      const { name = '', config, initial_state: state } = await body();
+      const target = state === 'RUNNING' ? 'STARTED' : state;
+      const { info } = await call.herder.put(name.trim(), withoutNulls(config), { mayReplace: false, target });
+      return asIs(created(call, info, scheme));
+    }),
+    route(`GET ${ONE}`, 'Returns a connector', { returns: schemas.CONNECTOR }, async ({ herder, name }) =>
+      herder.info(name),
+    ),
+    route(`DELETE ${ONE}`, 'Deletes a connector', { acceptsEndSlash: true }, ({ herder, name }) => herder.delete(name)),
+    route(
+      `GET ${ONE}/config`,
+      'Returns the configuration',
+      { returns: schemas.CONNECTOR_CONFIG },
+      async ({ herder, name }) => herder.info(name).config,
+    ),
+    route(
+      `PUT ${ONE}/config`,
+      'Creates or replaces a connector',
+      { ...change, statuses: [200, 201] },
+      async (call, { body }) => {
+        const { isNew, info } = await call.herder.put(call.name, withoutNulls(await body()));
+        return isNew ? asIs(created(call, info, scheme)) : info;
+      },
+    ),
+    route(`PATCH ${ONE}/config`, 'Changes some settings', change, async ({ herder, name }, { body }) =>
+      herder.patch(name, await body()),
+    ),
+    route(
+      `GET ${ONE}/tasks`,
+      'Returns the configurations of the tasks',
+      { returns: schemas.TASKS },
+      async ({ herder, name }) => herder.tasks(name),
+    ),
+  ];
+}
+
+export function stateRoutes(parts: ApiParts): DeclaredRoute[] {
+  const route = connectRoutes(parts);
+  const restart = {
+    query: { includeTasks: schemas.flag(false), onlyFailed: schemas.flag(false) },
+    returns: schemas.STATUS,
+    statuses: [202],
+  };
+  const message = { returns: schemas.MESSAGE };
+  return [
+    route(
+      `GET ${ONE}/status`,
+      'Returns the states of a connector and its tasks',
+      { returns: schemas.STATUS },
+      async ({ herder, name }) => herder.status(name),
+    ),
+    route(
+      `GET ${ONE}/tasks/:task/status`,
+      'Returns the state of a task',
+      { returns: schemas.TASK_STATUS },
+      async (call) => call.herder.taskStatus(taskOf(call)),
+    ),
+    route(`PUT ${ONE}/pause`, 'Pauses a connector', ACCEPTED, ({ herder, name }) => herder.setTarget(name, 'PAUSED')),
+    route(`PUT ${ONE}/resume`, 'Resumes a connector', ACCEPTED, ({ herder, name }) =>
+      herder.setTarget(name, 'STARTED'),
+    ),
+    route(`PUT ${ONE}/stop`, 'Stops a connector and removes its tasks', {}, ({ herder, name }) =>
+      herder.setTarget(name, 'STOPPED'),
+    ),
+    route(
+      `POST ${ONE}/restart`,
+      'Restarts a connector, and its tasks if asked',
+      restart,
+      async ({ herder, name }, { query }) => {
+        if (query.includeTasks || query.onlyFailed) return herder.restart(name, query);
+        await herder.restartJob(connectorJob(name));
+        return asIs({ status: 204, headers: {}, body: '' });
+      },
+    ),
+    route(`POST ${ONE}/tasks/:task/restart`, 'Restarts a task', {}, async (call) =>
+      call.herder.restartJob(taskOf(call)),
+    ),
+    route(
+      `GET ${ONE}/topics`,
+      'Lists the topics that a connector has used',
+      { returns: schemas.TOPICS },
+      async ({ herder, name }) => {
+        return { [name]: { topics: herder.topics(name) } };
+      },
+    ),
+    route(`PUT ${ONE}/topics/reset`, 'Forgets these topics', ACCEPTED, ({ herder, name }) => herder.resetTopics(name)),
+    route(`GET ${ONE}/offsets`, 'Returns the offsets', { returns: schemas.OFFSETS }, async ({ herder, name }) =>
+      asIs(text(200, stringifyJson({ offsets: await herder.offsets(name) }), 'application/json')),
+    ),
+    route(
+      `PATCH ${ONE}/offsets`,
+      'Alters offsets of a stopped connector',
+      { ...message, body: schemas.OFFSETS },
+      async ({ herder, name }, { body }) => {
+        const { offsets = [] } = await body();
+        if (offsets.length === 0)
+          throw new ConnectError(400, 'Partitions / offsets need to be provided for an alter offsets request');
+        return { message: await herder.changeOffsets(name, offsets as ConnectorOffset[]) };
+      },
+    ),
+    route(`DELETE ${ONE}/offsets`, 'Resets the offsets of a stopped connector', message, async ({ herder, name }) => {
+      return { message: await herder.changeOffsets(name) };
+    }),
+  ];
+}

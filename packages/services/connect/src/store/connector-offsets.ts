@@ -1,0 +1,81 @@
+/** The offsets of one source connector: in the worker's store, and first in a topic of its own if it has one. Source: ConnectorOffsetBackingStore. */
+import type { Logger } from '@skarab/base';
+import { OnDemand } from '@skarab/service';
+import type { TextRecord } from '../core/config-records.ts';
+import { messageOf } from '../core/connect-error.ts';
+import type { OffsetTable, StoredOffsets } from '../core/stored-offsets.ts';
+import type { RecordLog } from './record-log.ts';
+
+export interface OffsetStore {
+  readonly table: OffsetTable;
+  readonly log: RecordLog;
+}
+
+export interface OwnOffsetStore extends OffsetStore {
+  readonly isUsable: boolean;
+  close(): Promise<void>;
+}
+
+export class ConnectorOffsets {
+  readonly #name: string;
+  readonly #shared: OffsetStore;
+  readonly #own: OnDemand<OwnOffsetStore> | undefined;
+  readonly #logger: Logger;
+  /** The offsets that wait to be copied to the worker's store. */
+  readonly #copies = new Map<string, string | null>();
+  #copying: Promise<void> | undefined;
+
+  constructor(name: string, shared: OffsetStore, openOwn: (() => Promise<OwnOffsetStore>) | undefined, logger: Logger) {
+    this.#name = name;
+    this.#shared = shared;
+    this.#own = openOwn && new OnDemand(openOwn);
+    this.#logger = logger;
+  }
+
+  /** Creates the connector's own topic if it is missing. */
+  async open(): Promise<void> {
+    await this.#own?.get();
+  }
+
+  async read(): Promise<StoredOffsets> {
+    const own = await this.#own?.get();
+    await Promise.all([this.#shared.log.readToEnd(), own?.log.readToEnd()]);
+    return new Map([...this.#shared.table.of(this.#name), ...(own?.table.of(this.#name) ?? [])]);
+  }
+
+  /** `append` replaces the writing to the first store, such as by a transaction. */
+  async write(records: readonly TextRecord[], append?: RecordLog['append']): Promise<void> {
+    const own = await this.#own?.get();
+    // The worker's store is the fallback. An offset that is deleted only in the connector's topic would come back from there.
+    if (own !== undefined) await this.#shared.log.append(records.filter(([, value]) => value === null));
+    await (append === undefined ? (own ?? this.#shared).log.append(records) : append(records));
+    this.copy(records);
+  }
+
+  /** Copies offsets of the connector's own topic to the worker's store, so that the connector can go back to it. A failure is only logged. */
+  copy(records: readonly TextRecord[]): void {
+    if (this.#own === undefined) return;
+    for (const [key, value] of records) this.#copies.set(key, value);
+    this.#copying ??= Promise.resolve().then(() => this.#copyAll());
+  }
+
+  /** Waits for the copies, so that none can follow a later reset. */
+  async close(): Promise<void> {
+    await this.#copying;
+    await this.#own?.close();
+  }
+
+  async #copyAll(): Promise<void> {
+    while (this.#copies.size > 0) {
+      const records = [...this.#copies];
+      this.#copies.clear();
+      await this.#shared.log.append(records).catch((error: unknown) => {
+        this.#logger.warn(
+          { connector: this.#name, error: messageOf(error) },
+          "cannot copy offsets to the worker's topic",
+        );
+      });
+    }
+    this.#copying = undefined;
+  }
+}

@@ -1,0 +1,100 @@
+/** Where a worker keeps configurations, states or offsets: in a compacted topic, or, if it is standalone, in memory. */
+import { type Clock, type Logger, StateError } from '@skarab/base';
+import type { Admin, Kafka } from '@skarab/client';
+import { type OwnTopic, prepareTopic, TopicLog } from '@skarab/service';
+import type { TextRecord } from '../core/config-records.ts';
+import { ConnectError } from '../core/connect-error.ts';
+
+export type ApplyRecord = (key: string, value: string | null, offset: number) => void;
+
+export interface RecordLog {
+  /** Resolves when the records are stored. They may be applied later. */
+  append(records: readonly TextRecord[]): Promise<void>;
+  /** Resolves when all records are applied that were stored before the call. It waits for transactions that are open. */
+  readToEnd(): Promise<void>;
+  close(): Promise<void>;
+}
+
+export class MemoryLog implements RecordLog {
+  readonly #apply: ApplyRecord;
+  #offset = 0;
+
+  constructor(apply: ApplyRecord) {
+    this.#apply = apply;
+  }
+
+  async append(records: readonly TextRecord[]): Promise<void> {
+    for (const [key, value] of records) this.#apply(key, value, this.#offset++);
+  }
+
+  async readToEnd(): Promise<void> {}
+
+  async close(): Promise<void> {}
+}
+
+export interface LogClients {
+  readonly kafka: Kafka;
+  readonly admin: Admin;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export type TopicSpec = Omit<OwnTopic, 'from'>;
+
+const STALL_MS = 10_000;
+
+export class KafkaLog implements RecordLog {
+  readonly log: TopicLog;
+  readonly #admin: Admin;
+  readonly #partitions: readonly number[];
+
+  private constructor(log: TopicLog, admin: Admin, partitions: readonly number[]) {
+    this.log = log;
+    this.#admin = admin;
+    this.#partitions = partitions;
+  }
+
+  /** Creates the topic if it is missing, and begins to read it. Errors: AdminError; StateError if the topic is not compacted. */
+  static async open(
+    topic: TopicSpec,
+    { kafka, admin, clock, logger }: LogClients,
+    apply: ApplyRecord,
+  ): Promise<KafkaLog> {
+    const configs = { ...topic.configs, 'cleanup.policy': 'compact' };
+    const prepared = await prepareTopic(admin, { ...topic, configs, mayBeUnchecked: true, from: 'earliest' });
+    const log = new TopicLog(prepared, {
+      kafka,
+      clock,
+      logger,
+      isolationLevel: 'read_committed',
+      apply: ({ key, value, offset }) => {
+        if (key === null) throw new StateError('the record has no key');
+        apply(key, value, offset);
+      },
+    });
+    const partitions = prepared.starts.map(({ partition }) => partition);
+    return new KafkaLog(log, admin, partitions);
+  }
+
+  async append(records: readonly TextRecord[]): Promise<void> {
+    await Promise.all(records.map(([key, value]) => this.log.append(undefined, key, value)));
+  }
+
+  /**
+   * A committed record can lie behind the open transaction of another task, and so the end is the high watermark, unless `isolationLevel` says otherwise.
+   * Errors: AdminError; a retriable ConnectError if nothing is read for 10 s.
+   */
+  async readToEnd(isolationLevel: 'read_committed' | 'read_uncommitted' = 'read_uncommitted'): Promise<void> {
+    const { topic } = this.log;
+    const queries = this.#partitions.map((partition) => ({ topic, partition, at: 'latest' as const }));
+    for (const { partition, offset } of await this.#admin.listOffsets(queries, { isolationLevel }))
+      if (offset > 0 && !(await this.log.reaches(partition, offset, STALL_MS))) {
+        const message = `Cannot read to the end of ${topic}-${partition}. A broker may be away, or a transaction may still be open.`;
+        throw new ConnectError(500, message, { retriable: true });
+      }
+  }
+
+  close(): Promise<void> {
+    return this.log.close();
+  }
+}

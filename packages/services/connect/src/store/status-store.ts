@@ -1,0 +1,75 @@
+/** The states of all connectors and tasks, and this worker's changes of them, which it repeats until they are stored. */
+import { type Clock, type Logger, sleep, withDeadline } from '@skarab/base';
+import type { TextRecord } from '../core/config-records.ts';
+import { isRetriable, messageOf } from '../core/connect-error.ts';
+import type { Job } from '../core/job.ts';
+import { type Status, type StatusTable, statusRecord, topicRecord } from '../core/status-table.ts';
+import type { RecordLog } from './record-log.ts';
+
+const RETRY_MS = 1000;
+const FLUSH_TIMEOUT_MS = 2000;
+
+export class StatusStore {
+  readonly table: StatusTable;
+  readonly #log: RecordLog;
+  readonly #clock: Clock;
+  readonly #logger: Logger;
+  /** Only the last change of each key waits. */
+  readonly #pending = new Map<string, string | null>();
+  readonly #closed = new AbortController();
+  #writing: Promise<void> | undefined;
+
+  constructor(table: StatusTable, log: RecordLog, clock: Clock, logger: Logger) {
+    this.table = table;
+    this.#log = log;
+    this.#clock = clock;
+    this.#logger = logger;
+  }
+
+  /** Without a status, the job is removed. */
+  put(job: Job, status: Status | undefined): void {
+    this.#write(statusRecord(job, status));
+  }
+
+  addTopic({ connector, task }: Job, topic: string): void {
+    if (!this.table.topicsOf(connector).has(topic))
+      this.#write(topicRecord(connector, topic, { task, nowMs: this.#clock.nowMs() }));
+  }
+
+  clearTopics(connector: string): void {
+    for (const topic of [...this.table.topicsOf(connector)]) this.#write(topicRecord(connector, topic));
+  }
+
+  /** Resolves when the changes so far are stored, or after a short time. */
+  async flush(): Promise<void> {
+    if (this.#writing !== undefined) await withDeadline(this.#clock, FLUSH_TIMEOUT_MS, this.#writing, () => {});
+  }
+
+  async close(): Promise<void> {
+    await this.flush();
+    this.#closed.abort();
+  }
+
+  #write([key, value]: TextRecord): void {
+    this.#pending.set(key, value);
+    this.#writing ??= Promise.resolve().then(() => this.#writeAll());
+  }
+
+  async #writeAll(): Promise<void> {
+    const { signal } = this.#closed;
+    while (this.#pending.size > 0 && !signal.aborted) {
+      const records = [...this.#pending];
+      this.#pending.clear();
+      try {
+        await this.#log.append(records);
+      } catch (error) {
+        if (signal.aborted) break;
+        this.#logger.error({ error: messageOf(error) }, 'cannot store the states of connectors and tasks');
+        if (isRetriable(error))
+          for (const [key, value] of records) if (!this.#pending.has(key)) this.#pending.set(key, value);
+        await sleep(this.#clock, RETRY_MS, signal);
+      }
+    }
+    this.#writing = undefined;
+  }
+}

@@ -1,0 +1,151 @@
+/** The three stores of a worker, and the events of their records. */
+
+import type { Kafka } from '@skarab/client';
+import { type Properties, withoutPrefix } from '@skarab/connector';
+import { clientProperties } from '../core/client-properties.ts';
+import { type ConfigCommand, ConfigState } from '../core/config-state.ts';
+import type { Job } from '../core/job.ts';
+import { StatusTable } from '../core/status-table.ts';
+import { OffsetTable } from '../core/stored-offsets.ts';
+import type { JobSpec } from '../job/job-contract.ts';
+import { kafkaOf, type Surroundings } from '../job/surroundings.ts';
+import type { WorkerSettings } from '../worker-settings.ts';
+import { ConnectorOffsets, type OffsetStore, type OwnOffsetStore } from './connector-offsets.ts';
+import { FileLog } from './file-log.ts';
+import { type ApplyRecord, KafkaLog, MemoryLog, type RecordLog, type TopicSpec } from './record-log.ts';
+import { StatusStore } from './status-store.ts';
+
+export interface StoreListener {
+  onConfig(command: ConfigCommand | undefined): void;
+  onStatus(job: Job): void;
+}
+
+export interface StoreOptions extends Surroundings {
+  readonly kafka: Kafka;
+  readonly settings: WorkerSettings;
+  readonly properties: Properties;
+  /** Makes the worker standalone. */
+  readonly offsetFile: string | undefined;
+  /** Called if a topic cannot be read any more. */
+  readonly fail: (error: Error) => void;
+}
+
+/** The properties with the prefix of a store that do not configure its topic. */
+const NOT_OF_TOPIC = /^(topic|partitions|replication\.factor|file\.filename)$/;
+
+export class WorkerStores {
+  readonly config = new ConfigState();
+  /** It is set once the old records are read, so that their commands are not repeated. */
+  listener: StoreListener | undefined;
+  configLog!: RecordLog;
+  statuses!: StatusStore;
+  clusterId = '';
+  readonly #options: StoreOptions;
+  readonly #closers: (() => Promise<void>)[] = [];
+  #offsets!: OffsetStore;
+
+  constructor(options: StoreOptions) {
+    this.#options = options;
+  }
+
+  /** Creates the topics that are missing, and reads the configurations and states. Errors: AdminError, StateError. */
+  async open(): Promise<void> {
+    const { kafka, clock, logger, offsetFile } = this.#options;
+    const [statusTable, table] = [new StatusTable(), new OffsetTable()];
+    const admin = kafka.admin();
+    this.#closers.push(() => admin.close());
+    this.clusterId = (await admin.describeCluster()).clusterId;
+    const applyConfig: ApplyRecord = (key, value, offset) => {
+      const command = this.config.apply(key, value, offset);
+      this.listener?.onConfig(command);
+    };
+    const applyStatus: ApplyRecord = (key, value) => {
+      const job = statusTable.apply(key, value);
+      if (job !== undefined) this.listener?.onStatus(job);
+    };
+    const open = async (kind: 'config' | 'status' | 'offset', apply: ApplyRecord): Promise<RecordLog> => {
+      if (offsetFile !== undefined) return kind === 'offset' ? FileLog.open(offsetFile, table) : new MemoryLog(apply);
+      const opened = await KafkaLog.open(this.#topic(kind), { kafka, admin, clock, logger }, apply);
+      this.#closers.unshift(() => opened.close());
+      opened.log.failed.catch(this.#options.fail);
+      // A transaction that a dead leader has left open ends only when the next leader fences it.
+      if (kind !== 'offset') await opened.readToEnd('read_committed');
+      return opened;
+    };
+    const opening = [
+      open('config', applyConfig),
+      open('status', applyStatus),
+      open('offset', (key, value) => table.apply(key, value)),
+    ] as const;
+    await Promise.allSettled(opening);
+    const [configLog, statusLog, log] = await Promise.all(opening);
+    this.configLog = configLog;
+    this.statuses = new StatusStore(statusTable, statusLog, clock, logger);
+    this.#offsets = { table, log };
+  }
+
+  /** Resolves with false if the config topic has not been read up to `offset`, and no record has arrived for `worker.sync.timeout.ms`. */
+  async reachesConfig(offset: number): Promise<boolean> {
+    const { configLog } = this;
+    return !(configLog instanceof KafkaLog) || configLog.log.reaches(0, offset, this.#options.settings.syncTimeoutMs);
+  }
+
+  /** Returns the offsets of a source connector, which the caller must close. Errors: ConfigError. */
+  offsetsOf(spec: JobSpec): ConnectorOffsets {
+    const { job, config, worker } = spec;
+    const shared = worker.cluster?.offsetTopic;
+    const topic = config['offsets.storage.topic']?.trim();
+    const servers = clientProperties('producer', config, worker)['bootstrap.servers'];
+    const isElsewhere = servers !== worker.properties['bootstrap.servers'];
+    // A transaction can write the offsets only to the cluster of its records.
+    const hasOwn =
+      topic === undefined ? isElsewhere && worker.settings.exactlyOnce === 'enabled' : isElsewhere || topic !== shared;
+    const openOwn = shared !== undefined && hasOwn ? () => this.#openOwn(topic ?? shared, spec) : undefined;
+    return new ConnectorOffsets(job.connector, this.#offsets, openOwn, this.#options.logger);
+  }
+
+  async close(): Promise<void> {
+    await this.statuses?.close();
+    await Promise.all(this.#closers.map((close) => close()));
+  }
+
+  #topic(kind: 'config' | 'status' | 'offset'): TopicSpec {
+    const { settings, properties } = this.#options;
+    const given = Object.entries(withoutPrefix(properties, `${kind}.storage.`));
+    return {
+      name: settings[`${kind}Topic`],
+      partitions: kind === 'config' ? 1 : settings[`${kind}Partitions`],
+      replicationFactor: settings[`${kind}Replicas`],
+      configs: Object.fromEntries(given.filter(([name]) => !NOT_OF_TOPIC.test(name))),
+      isOrdered: kind === 'config',
+    };
+  }
+
+  /** The topic is read and written with the connector's own logins. */
+  async #openOwn(name: string, { config, worker }: JobSpec): Promise<OwnOffsetStore> {
+    const { clock, logger } = this.#options;
+    const kafkaFor = (kind: 'admin' | 'consumer' | 'producer') =>
+      kafkaOf(this.#options, clientProperties(kind, config, worker));
+    const [kafka, producer, admin] = [kafkaFor('consumer'), kafkaFor('producer').producer(), kafkaFor('admin').admin()];
+    const closeClients = () => Promise.allSettled([admin.close(), producer.close({ timeoutMs: 0 })]);
+    const table = new OffsetTable();
+    const apply: ApplyRecord = (key, value) => table.apply(key, value);
+    const read = await KafkaLog.open({ ...this.#topic('offset'), name }, { kafka, admin, clock, logger }, apply).catch(
+      async (error: unknown) => {
+        await closeClients();
+        throw error;
+      },
+    );
+    const close = async (): Promise<void> => void (await Promise.all([read.close(), closeClients()]));
+    const append: RecordLog['append'] = async (records) =>
+      void (await Promise.all(records.map(([key, value]) => producer.send({ topic: name, key, value }))));
+    return {
+      table,
+      log: { append, readToEnd: () => read.readToEnd(), close },
+      close,
+      get isUsable() {
+        return read.log.isUsable;
+      },
+    };
+  }
+}
