@@ -1,4 +1,18 @@
+/** The connectors for PostgreSQL, and Debezium's transforms. */
 import type { Plugin } from '@skarab/connector';
 import { confluentSink, debeziumSink } from './sink/postgres-sink.ts';
+import { postgresSource } from './source/postgres-source.ts';
+import { eventRouter } from './transforms/event-router.ts';
+import { extractNewRecordState } from './transforms/extract-new-record-state.ts';
+import { byLogicalTableRouter, toLogicalTopicRouter } from './transforms/logical-table-router.ts';
 
-export const plugins: readonly Plugin[] = [debeziumSink, confluentSink];
+/** What this package adds to a worker. */
+export const plugins: readonly Plugin[] = [
+  postgresSource,
+  debeziumSink,
+  confluentSink,
+  extractNewRecordState,
+  eventRouter,
+  byLogicalTableRouter,
+  toLogicalTopicRouter,
+];

@@ -80,7 +80,7 @@ export class Connection implements AsyncDisposable {
   query(sql: string, values: readonly unknown[] = [], timeoutMs = this.#options.queryTimeoutMs): Promise<TextRow[]> {
     const result = this.#lastQuery.then(async () => {
       const results = this.client.query({ text: sql, values: [...values], rowMode: 'array' });
-      return [await this.#within(timeoutMs, results)].flat().at(-1)!.rows as TextRow[];
+      return [await this.within(results, timeoutMs)].flat().at(-1)!.rows as TextRow[];
     });
     this.#lastQuery = result.catch(() => {});
     return result;
@@ -90,6 +90,27 @@ export class Connection implements AsyncDisposable {
   async objects<Row>(sql: string, values: readonly unknown[] = []): Promise<Row[]> {
     const rows = await this.query(`select to_json(result) from (${sql}) result`, values);
     return rows.map(([json]) => JSON.parse(json!));
+  }
+
+  /** Sets the formats of values again, after statements that may have changed them. */
+  async fixFormats(): Promise<void> {
+    await this.query(FORMATS, [], CONNECT_TIMEOUT_MS);
+  }
+
+  /** Returns the names of the columns of a query, without reading its rows. */
+  async columnsOf(sql: string): Promise<string[]> {
+    const result = this.client.query(`select * from (${sql}\n) result limit 0`);
+    return (await this.within(result)).fields.map(({ name }) => name);
+  }
+
+  /** Gives a wait for the database a deadline, and translates its errors. */
+  within<Result>(work: Promise<Result>, timeoutMs = this.#options.queryTimeoutMs): Promise<Result> {
+    const translated = work.catch((error) => Promise.reject(this.translate(error)));
+    if (timeoutMs === 0) return translated;
+    return withDeadline(this.#clock, timeoutMs, translated, () => {
+      this.client.connection.stream.destroy();
+      throw this.translate(new Error(`no response within the timeout of ${timeoutMs} ms`));
+    });
   }
 
   /** Translates an error of `pg`. */
@@ -121,17 +142,8 @@ export class Connection implements AsyncDisposable {
     const destroy = (): void => this.destroy();
     signal.addEventListener('abort', destroy);
     void this.#ended.then(() => signal.removeEventListener('abort', destroy));
-    await this.#within(CONNECT_TIMEOUT_MS, this.client.connect());
-    await this.query(FORMATS, [], CONNECT_TIMEOUT_MS);
-  }
-
-  #within<Result>(timeoutMs: number, work: Promise<Result>): Promise<Result> {
-    const translated = work.catch((error) => Promise.reject(this.translate(error)));
-    if (timeoutMs === 0) return translated;
-    return withDeadline(this.#clock, timeoutMs, translated, () => {
-      this.client.connection.stream.destroy();
-      throw this.translate(new Error(`no response within the timeout of ${timeoutMs} ms`));
-    });
+    await this.within(this.client.connect(), CONNECT_TIMEOUT_MS);
+    await this.fixFormats();
   }
 }
 

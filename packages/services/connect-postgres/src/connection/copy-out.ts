@@ -1,0 +1,87 @@
+/** Receives the data of `COPY TO` or `START_REPLICATION`, and stops reading from the socket while nobody takes it. */
+import type { Submittable, Connection as Wire } from 'pg';
+import type { Connection } from './connection.ts';
+
+/** More would only be decoded earlier. The buffers of the socket keep the server busy meanwhile. */
+const MAX_QUEUED_BYTES = 64 * 1024;
+
+export interface CopyListener<Item> {
+  /** Decodes one message. The result must not share memory with `bytes`, which are reused. */
+  decode(bytes: Buffer): Item;
+  /** Called when the queue is no longer empty, and when the command has ended. */
+  onChange(): void;
+}
+
+/** `pg` calls the methods whose names start with `submit` and `handle`. */
+export class CopyOut<Item> implements Submittable {
+  /** Why the command has failed. */
+  error: Error | undefined;
+  /** Whether the command has ended, in any way. Items may still be queued. */
+  hasEnded = false;
+  readonly #connection: Connection;
+  readonly #sql: string;
+  readonly #listener: CopyListener<Item>;
+  #items: Item[] = [];
+  #queuedBytes = 0;
+  #isDiscarding = false;
+
+  /** Starts the command. No query may be pending on the connection. */
+  constructor(connection: Connection, sql: string, listener: CopyListener<Item>) {
+    this.#connection = connection;
+    this.#sql = sql;
+    this.#listener = listener;
+    connection.client.query(this);
+  }
+
+  get isFull(): boolean {
+    return this.#queuedBytes >= MAX_QUEUED_BYTES;
+  }
+
+  /** Returns all queued items, and lets the socket read again. */
+  take(): Item[] {
+    const items = this.#items;
+    if (this.isFull) this.#connection.client.connection.stream.resume();
+    this.#items = [];
+    this.#queuedBytes = 0;
+    return items;
+  }
+
+  /** Drops all data from now on. */
+  discard(): void {
+    this.#isDiscarding = true;
+    this.take();
+  }
+
+  submit(wire: Wire): void {
+    wire.query(this.#sql);
+  }
+
+  handleCopyData({ chunk }: { chunk: Buffer }, wire: Wire): void {
+    if (this.#isDiscarding) return;
+    try {
+      this.#items.push(this.#listener.decode(chunk));
+    } catch (error) {
+      // An exception would reach the socket's event, and so end the process.
+      this.#isDiscarding = true;
+      this.handleError(error as Error);
+      return;
+    }
+    this.#queuedBytes += chunk.length;
+    if (this.isFull) wire.stream.pause();
+    if (this.#items.length === 1) this.#listener.onChange();
+  }
+
+  handleError(error: Error): void {
+    this.error ??= this.#connection.translate(error);
+    this.handleReadyForQuery();
+  }
+
+  handleReadyForQuery(): void {
+    this.hasEnded = true;
+    this.#listener.onChange();
+  }
+
+  handleCommandComplete(): void {}
+  handleRowDescription(): void {}
+  handleDataRow(): void {}
+}

@@ -1,0 +1,283 @@
+/** Turns the messages of the replication stream into records with offsets, and leaves out those that an earlier task has delivered. */
+import { DataError, type SourceItem, type SourceKey, type SourcePosition } from '@skarab/connector';
+import type { Capture } from './capture.ts';
+import { type Lsn, lsnToText } from './lsn.ts';
+import { compact, type ResumePoint, recordsSent } from './offset.ts';
+import type { Begin, LogicalMessage, Message, RowChange, Truncate } from './pgoutput.ts';
+import { type Draft, type Provenance, type RecordFactory, sequenceStartOf, timeOf } from './record-factory.ts';
+import type { Table } from './table.ts';
+import { TransactionCounts } from './transaction-counts.ts';
+
+export interface StreamStart {
+  /** The stream has the transactions that commit from here on. */
+  readonly lsn: Lsn;
+  /** Whether `lsn` comes from a stored offset. */
+  readonly isStored: boolean;
+  readonly resume: ResumePoint | undefined;
+  /** The end of the WAL at the start. The transaction of `resume` has committed before it. */
+  readonly walEnd: Lsn;
+  /** Whether each transaction of the database ends one of Kafka. */
+  readonly endsTransactions: boolean;
+}
+
+interface Transaction {
+  readonly xid: number;
+  provenance: Provenance;
+  readonly timeUs: number | bigint;
+  readonly counts: TransactionCounts | undefined;
+  /** The position of the latest change, and how many changes had it. */
+  lsn: Lsn;
+  count: number;
+  /** The offset after the latest change that had records. */
+  offset: SourceKey;
+}
+
+const NO_TABLE = { schema: '', name: '' };
+
+export class ChangeStream {
+  /** The captured tables by their oids. The host describes a table before it passes its changes. */
+  readonly tables = new Map<number, Table>();
+  /** Fields that every offset gets: the state of snapshots. */
+  extras: SourceKey | undefined;
+  readonly #capture: Capture;
+  readonly #records: RecordFactory;
+  readonly #start: StreamStart;
+  #reached: Lsn;
+  #lastCommit: Lsn | undefined;
+  #resume: ResumePoint | undefined;
+  #transaction: Transaction | undefined;
+
+  constructor(capture: Capture, records: RecordFactory, start: StreamStart) {
+    this.#capture = capture;
+    this.#records = records;
+    this.#start = start;
+    this.#reached = start.lsn;
+    this.#lastCommit = start.isStored ? start.lsn : undefined;
+    this.#resume = start.resume;
+  }
+
+  /** All transactions that committed before this position have been passed on. */
+  get reached(): Lsn {
+    return this.#reached;
+  }
+
+  /** Whether no transaction is partly delivered, by this task or an earlier one. Only then may `position` be stored. */
+  get isBetweenTransactions(): boolean {
+    return this.#transaction === undefined && this.#resume === undefined;
+  }
+
+  /** Returns whether all transactions before `lsn` have been passed on, given the message that comes next. */
+  hasPassed(lsn: Lsn, next: Message | undefined): boolean {
+    if (!this.isBetweenTransactions) return false;
+    if (next?.kind === 'BEGIN' ? next.commitLsn >= lsn : next?.kind === 'MESSAGE' && next.lsn > lsn) this.#advance(lsn);
+    return this.#reached >= lsn;
+  }
+
+  /** Returns whether no earlier task has delivered a change, which is the next message. */
+  isNew({ lsn }: RowChange): boolean {
+    const transaction = this.#transaction!;
+    return (
+      this.#resume === undefined ||
+      recordsSent(this.#resume, lsn, lsn === transaction.lsn ? transaction.count + 1 : 1, 1) === 0
+    );
+  }
+
+  /** Returns the position between two transactions. */
+  position(): SourcePosition {
+    const lsn = compact(this.#reached);
+    const sourceOffset = {
+      lsn_proc: lsn,
+      messageType: 'COMMIT',
+      lsn_commit: lsn,
+      lsn,
+      ts_usec: compact(this.#records.now.us),
+      ...this.extras,
+    };
+    return { sourcePartition: this.#records.partition, sourceOffset };
+  }
+
+  /** Appends the position between two transactions, with a record if there is one. */
+  checkpoint(out: SourceItem[], record?: Draft): void {
+    out.push({ ...record, ...this.position() });
+    if (this.#start.endsTransactions) out.push({ transaction: 'commit' });
+  }
+
+  /** Appends the items of a message. Errors: `DataError`. */
+  accept(message: Message, out: SourceItem[]): void {
+    switch (message.kind) {
+      case 'INSERT':
+      case 'UPDATE':
+      case 'DELETE':
+        this.#change(message, out);
+        break;
+      case 'BEGIN':
+        this.#begin(message, out);
+        break;
+      case 'COMMIT':
+        this.#commit(message.lsn, out);
+        break;
+      case 'TRUNCATE':
+        this.#truncate(message, out);
+        break;
+      case 'MESSAGE':
+        this.#message(message, out);
+        break;
+      case 'origin':
+        this.#transaction!.provenance = {
+          ...this.#transaction!.provenance,
+          origin: message.name,
+          originLsn: message.originLsn,
+        };
+        break;
+      case 'keepalive':
+        if (this.#transaction === undefined && message.lsn >= this.#start.walEnd) this.#resume = undefined;
+        if (this.isBetweenTransactions) this.#advance(message.lsn);
+    }
+  }
+
+  /** Applies `event.processing.failure.handling.mode` to an error of one change or row. */
+  tolerate(error: unknown, table: Table, lsn: Lsn): void {
+    if (!(error instanceof DataError)) throw error;
+    const mode = this.#capture.settings['event.processing.failure.handling.mode'];
+    const message = `A row of ${table.id} at ${lsnToText(lsn)} cannot become a record. ${error.message}`;
+    if (mode === 'fail') throw new DataError(message);
+    if (mode === 'warn') this.#capture.logger.warn({}, message);
+  }
+
+  #advance(lsn: Lsn): void {
+    if (lsn > this.#reached) this.#reached = lsn;
+  }
+
+  #begin({ xid, lsn, commitTimeUs }: Begin, out: SourceItem[]): void {
+    if (this.#resume?.xid !== xid) this.#resume = undefined;
+    const provenance = {
+      time: timeOf(commitTimeUs),
+      txId: BigInt(xid),
+      sequenceStart: sequenceStartOf(this.#lastCommit),
+    };
+    const counts = this.#capture.settings['provide.transaction.metadata']
+      ? new TransactionCounts(xid, provenance.time.ms)
+      : undefined;
+    const transaction = { xid, provenance, timeUs: compact(commitTimeUs), counts, lsn, count: 0, offset: {} };
+    this.#transaction = transaction;
+    transaction.offset = this.#offsetAt('BEGIN', lsn, false);
+    if (counts !== undefined && this.#resume === undefined)
+      out.push({ ...this.#records.ofTransaction(counts.begin(lsn)), sourceOffset: transaction.offset });
+  }
+
+  #commit(lsn: Lsn, out: SourceItem[]): void {
+    const { counts } = this.#transaction!;
+    this.#transaction = this.#resume = undefined;
+    this.#lastCommit = lsn;
+    this.#advance(lsn);
+    this.checkpoint(out, counts && this.#records.ofTransaction(counts.end(lsn)));
+  }
+
+  #change(change: RowChange, out: SourceItem[]): void {
+    const { provenance } = this.#count(change.lsn);
+    const table = this.tables.get(change.relationId);
+    if (table === undefined) return;
+    let records: Draft[] = [];
+    try {
+      records = this.#records.ofChange(table, change, this.#records.source(table.info, provenance, change.lsn));
+    } catch (error) {
+      this.tolerate(error, table, change.lsn);
+    }
+    this.#number(records, table.id, change.lsn);
+    this.#emit(records, change.kind, change.lsn, out);
+  }
+
+  #truncate({ lsn, relationIds }: Truncate, out: SourceItem[]): void {
+    const { provenance } = this.#count(lsn);
+    const records = relationIds.flatMap((id) => {
+      const table = this.tables.get(id);
+      return table
+        ? this.#number(
+            this.#records.ofTruncate(table, this.#records.source(table.info, provenance, lsn)),
+            table.id,
+            lsn,
+          )
+        : [];
+    });
+    this.#emit(records, 'TRUNCATE', lsn, out);
+  }
+
+  #message(message: LogicalMessage, out: SourceItem[]): void {
+    const { lsn } = message;
+    const provenance = this.#transaction?.provenance ?? {
+      time: this.#records.now,
+      txId: null,
+      sequenceStart: sequenceStartOf(lsn),
+    };
+    const isCaptured = this.#capture.selection.hasMessage(message.prefix);
+    const record = isCaptured
+      ? this.#records.ofMessage(message, this.#records.source(NO_TABLE, provenance, lsn))
+      : undefined;
+    if (message.isTransactional) {
+      if (record !== undefined)
+        this.#emit(this.#number([record], 'LOGICAL_DECODING_MESSAGE', lsn), 'MESSAGE', lsn, out);
+      return;
+    }
+    this.#resume = undefined;
+    this.#lastCommit = lsn;
+    this.#advance(lsn);
+    this.checkpoint(out, record);
+  }
+
+  /** The rows of one COPY share a position. */
+  #count(lsn: Lsn): Transaction {
+    const transaction = this.#transaction!;
+    transaction.count = lsn === transaction.lsn ? transaction.count + 1 : 1;
+    transaction.lsn = lsn;
+    return transaction;
+  }
+
+  /** Gives records their field `transaction`. */
+  #number(records: Draft[], tableId: string, lsn: Lsn): Draft[] {
+    const { counts } = this.#transaction!;
+    if (counts !== undefined)
+      for (const { value } of records) if (value !== null) value['transaction'] = counts.add(tableId, lsn);
+    return records;
+  }
+
+  /** Only the last record of a change gets its offset. The others keep the previous one, so that Debezium would repeat the change. */
+  #emit(records: readonly Draft[], type: string, lsn: Lsn, out: SourceItem[]): void {
+    const { length } = records;
+    if (length === 0) return;
+    const transaction = this.#transaction!;
+    const previous = transaction.offset;
+    transaction.offset = this.#offsetAt(type, lsn, length > 1);
+    const sent =
+      this.#resume === undefined
+        ? 0
+        : recordsSent(this.#resume, lsn, type === 'MESSAGE' ? 0 : transaction.count, length);
+    for (let index = sent; index < length; index++) {
+      const record = records[index]!;
+      record.sourceOffset =
+        index === length - 1
+          ? transaction.offset
+          : { ...previous, partial_lsn: compact(lsn), partial_records: index + 1 };
+      out.push(record);
+    }
+  }
+
+  #offsetAt(messageType: string, lsn: Lsn, hasSeveralRecords: boolean): SourceKey {
+    const transaction = this.#transaction!;
+    const offset = {
+      lsn_proc: compact(transaction.lsn),
+      lsn_events_processed: transaction.count,
+      messageType,
+      lsn_commit: compact(this.#reached),
+      lsn: compact(lsn),
+      txId: transaction.xid,
+      ts_usec: transaction.timeUs,
+    };
+    if (!hasSeveralRecords && transaction.counts === undefined && this.extras === undefined) return offset;
+    return {
+      ...offset,
+      ...(hasSeveralRecords && { change_complete: true }),
+      ...transaction.counts?.offsetFields(),
+      ...this.extras,
+    };
+  }
+}

@@ -1,0 +1,48 @@
+/** The default of a column's field. As in Debezium, a default that is computed, such as `now()`, becomes the zero of its type. */
+import { DataError, Decimal } from '@skarab/connector';
+import type { ColumnInfo } from './table-info.ts';
+import type { ColumnType } from './types/column-type.ts';
+import { precisionAndScale } from './types/numbers.ts';
+
+const COMPUTED = /^\(?[\w.]+\(.*\)|^(current_(timestamp|time|date)|localtime(stamp)?)$/is;
+const LITERAL = /'([^']*(?:''[^']*)*)'/;
+
+/** The types that have defaults, with the literals that are valid for them, and what replaces a computed default if that is not the zero. */
+const KINDS: readonly (readonly [types: RegExp, literal: RegExp, computed?: string])[] = [
+  [/^int[248]$/, /^-?\d+$/],
+  [/^float[48]$/, /^(-?[\d.]+(e[+-]?\d+)?|NaN|-?Infinity)$/],
+  [/^numeric$/, /^-?[\d.]+$/],
+  [/^bool$/, /^(true|false)$/],
+  [/^(bit|varbit)$/, /^[01]*$/],
+  [/^(bpchar|varchar|text|xml|interval)$/, /^/],
+  [/^jsonb?$/, /^/, '{}'],
+  [/^uuid$/, /^[\da-f-]{36}$/, '00000000-0000-0000-0000-000000000000'],
+  [/^(date|timestamp|timestamptz)$/, /^(\d{4,}-\d\d-\d\d|-?infinity)/],
+  [/^time$/, /^\d\d:\d\d:\d\d/],
+];
+
+function textOf({ type, default: expression }: ColumnInfo, zero: string): string | undefined {
+  if (expression == null || expression.startsWith('NULL::')) return undefined;
+  const literal = LITERAL.exec(expression)?.[1]?.replaceAll("''", "'") ?? expression;
+  if (type.labels !== undefined) return expression.startsWith("'") ? literal : undefined;
+  const [, valid, computed = zero] = KINDS.find(([types]) => types.test(type.name)) ?? [];
+  if (valid === undefined) return undefined;
+  if (COMPUTED.test(expression)) return computed;
+  if (!valid.test(literal)) return undefined;
+  return type.name === 'bool' ? literal[0] : literal;
+}
+
+/** Returns undefined if the field has no default. */
+export function defaultOf(column: ColumnInfo, type: ColumnType): unknown {
+  const text = textOf(column, type.zero);
+  if (text === undefined || type.schema.type === 'struct') return undefined;
+  try {
+    const hasScale = column.type.name === 'numeric' && column.modifier !== -1;
+    return type.parse(
+      hasScale ? Decimal.parse(text).withScale(precisionAndScale(column.modifier)[1]).toPlainString() : text,
+    );
+  } catch (error) {
+    if (error instanceof DataError) return undefined;
+    throw error;
+  }
+}

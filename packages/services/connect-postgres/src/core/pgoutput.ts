@@ -1,0 +1,213 @@
+/** The messages of logical replication. Source: PostgreSQL's "Streaming Replication Protocol" and "Logical Replication Message Formats", version 1. */
+import { Buffer } from 'node:buffer';
+import type { Lsn } from './lsn.ts';
+
+/** The values of a row as texts. Undefined stands for a TOAST value that an update has not changed, which the server leaves out. */
+export type Tuple = readonly (string | null | undefined)[];
+
+export interface RelationColumn {
+  readonly name: string;
+  readonly typeId: number;
+  /** The length, precision or scale of the type, or -1. */
+  readonly modifier: number;
+  /** Whether the column belongs to the replica identity. */
+  readonly isIdentity: boolean;
+}
+
+/** A table as it was when the following changes were made. */
+export interface Relation {
+  readonly kind: 'relation';
+  readonly id: number;
+  readonly schema: string;
+  readonly name: string;
+  /** The replica identity: d for the primary key, i for another index, f for all columns, n for nothing. */
+  readonly identity: string;
+  readonly columns: readonly RelationColumn[];
+}
+
+export interface RowChange {
+  readonly kind: 'INSERT' | 'UPDATE' | 'DELETE';
+  readonly lsn: Lsn;
+  readonly relationId: number;
+  readonly before: Tuple | undefined;
+  /** Whether `before` has all columns. Otherwise those outside the replica identity are null. */
+  readonly isBeforeWhole: boolean;
+  readonly after: Tuple | undefined;
+}
+
+export interface Begin {
+  readonly kind: 'BEGIN';
+  readonly lsn: Lsn;
+  /** Where the transaction's commit record starts. */
+  readonly commitLsn: Lsn;
+  /** Microseconds since 1970. */
+  readonly commitTimeUs: bigint;
+  readonly xid: number;
+}
+
+/** What `pg_logical_emit_message` has written. */
+export interface LogicalMessage {
+  readonly kind: 'MESSAGE';
+  readonly lsn: Lsn;
+  readonly isTransactional: boolean;
+  readonly prefix: string;
+  readonly content: Buffer;
+}
+
+export interface Truncate {
+  readonly kind: 'TRUNCATE';
+  readonly lsn: Lsn;
+  readonly relationIds: readonly number[];
+}
+
+export type Message =
+  | Relation
+  | RowChange
+  | Begin
+  | LogicalMessage
+  | Truncate
+  /** `lsn` is where the commit record ends. */
+  | { readonly kind: 'COMMIT'; readonly lsn: Lsn }
+  | { readonly kind: 'origin'; readonly name: string; readonly originLsn: Lsn }
+  /** The server has sent all transactions that committed before `lsn`. */
+  | { readonly kind: 'keepalive'; readonly lsn: Lsn; readonly wantsReply: boolean }
+  | { readonly kind: 'type' };
+
+/** PostgreSQL counts microseconds from the year 2000. */
+const EPOCH_US = 946_684_800_000_000n;
+/** The type, two positions and a time precede the message of the output plugin. */
+const XLOG_DATA_HEADER_SIZE = 25;
+
+class Reader {
+  readonly #bytes: Buffer;
+  #at: number;
+
+  constructor(bytes: Buffer, at: number) {
+    this.#bytes = bytes;
+    this.#at = at;
+  }
+
+  letter(): string {
+    return String.fromCharCode(this.#bytes[this.#at++]!);
+  }
+
+  flag(): boolean {
+    return (this.#bytes[this.#at++]! & 1) === 1;
+  }
+
+  uint16(): number {
+    return this.#bytes.readUInt16BE(this.#skip(2));
+  }
+
+  uint32(): number {
+    return this.#bytes.readUInt32BE(this.#skip(4));
+  }
+
+  int64(): bigint {
+    return this.#bytes.readBigInt64BE(this.#skip(8));
+  }
+
+  name(): string {
+    const end = this.#bytes.indexOf(0, this.#at);
+    return this.#bytes.toString('utf8', this.#skip(end + 1 - this.#at), end);
+  }
+
+  copy(size: number): Buffer {
+    return Buffer.from(this.#bytes.subarray(this.#skip(size), this.#at));
+  }
+
+  tuple(): Tuple {
+    const values: (string | null | undefined)[] = [];
+    for (let left = this.uint16(); left > 0; left--) {
+      const form = this.letter();
+      if (form === 't') values.push(this.#bytes.toString(undefined, this.#skip(this.uint32()), this.#at));
+      else values.push(form === 'n' ? null : undefined);
+    }
+    return values;
+  }
+
+  #skip(size: number): number {
+    this.#at += size;
+    return this.#at - size;
+  }
+}
+
+/** Decodes the content of a CopyData message from the server. The result shares no memory with `bytes`. Errors: `RangeError` if it is malformed. */
+export function decodeMessage(bytes: Buffer): Message {
+  const lsn = bytes.readBigInt64BE(1);
+  if (bytes[0] === 0x6b) return { kind: 'keepalive', lsn, wantsReply: bytes[17] === 1 };
+  const reader = new Reader(bytes, XLOG_DATA_HEADER_SIZE);
+  const type = reader.letter();
+  switch (type) {
+    case 'I':
+      return decodeRowChange('INSERT', lsn, reader);
+    case 'U':
+      return decodeRowChange('UPDATE', lsn, reader);
+    case 'D':
+      return decodeRowChange('DELETE', lsn, reader);
+    case 'B':
+      return {
+        kind: 'BEGIN',
+        lsn,
+        commitLsn: reader.int64(),
+        commitTimeUs: reader.int64() + EPOCH_US,
+        xid: reader.uint32(),
+      };
+    case 'C':
+      reader.flag();
+      reader.int64();
+      return { kind: 'COMMIT', lsn: reader.int64() };
+    case 'R':
+      return decodeRelation(reader);
+    case 'T': {
+      const length = reader.uint32();
+      reader.flag();
+      return { kind: 'TRUNCATE', lsn, relationIds: Array.from({ length }, () => reader.uint32()) };
+    }
+    case 'M':
+      return {
+        kind: 'MESSAGE',
+        isTransactional: reader.flag(),
+        lsn: reader.int64(),
+        prefix: reader.name(),
+        content: reader.copy(reader.uint32()),
+      };
+    case 'O':
+      return { kind: 'origin', originLsn: reader.int64(), name: reader.name() };
+    case 'Y':
+      return { kind: 'type' };
+    default:
+      throw new RangeError(`pgoutput has sent a message of the unknown type ${type}`);
+  }
+}
+
+function decodeRowChange(kind: RowChange['kind'], lsn: Lsn, reader: Reader): RowChange {
+  const relationId = reader.uint32();
+  const first = reader.letter();
+  const before = first === 'N' ? undefined : reader.tuple();
+  if (before !== undefined && kind === 'UPDATE') reader.letter();
+  const after = kind === 'DELETE' ? undefined : reader.tuple();
+  return { kind, lsn, relationId, before, isBeforeWhole: first === 'O', after };
+}
+
+function decodeRelation(reader: Reader): Relation {
+  const [id, schema, name, identity] = [reader.uint32(), reader.name(), reader.name(), reader.letter()];
+  const columns = Array.from({ length: reader.uint16() }, () => ({
+    isIdentity: reader.flag(),
+    name: reader.name(),
+    typeId: reader.uint32(),
+    modifier: reader.uint32() | 0,
+  }));
+  return { kind: 'relation', id, schema, name, identity, columns };
+}
+
+/** Encodes a standby status update. The server may discard all that committed before `confirmed`; 0 confirms nothing. */
+export function encodeStatus(received: Lsn, confirmed: Lsn, nowMs: number, wantsReply: boolean): Buffer {
+  const bytes = Buffer.alloc(34, 'r');
+  bytes.writeBigInt64BE(received, 1);
+  bytes.writeBigInt64BE(confirmed, 9);
+  bytes.writeBigInt64BE(confirmed, 17);
+  bytes.writeBigInt64BE(BigInt(nowMs) * 1000n - EPOCH_US, 25);
+  bytes[33] = wantsReply ? 1 : 0;
+  return bytes;
+}

@@ -1,0 +1,259 @@
+/** Creates Debezium's records. Their offsets are set later, when it is known how many records a change has. */
+import { type Header, type Schema, type SourceKey, schemaOf } from '@skarab/connector';
+import {
+  DEBEZIUM_VERSION,
+  heartbeatSchemas,
+  messageSchemas,
+  type SnapshotMark,
+  transactionSchemas,
+} from './envelope.ts';
+import type { Lsn } from './lsn.ts';
+import type { LogicalMessage, RowChange, Tuple } from './pgoutput.ts';
+import type { Row } from './row-decoder.ts';
+import type { TableName } from './selection.ts';
+import type { SourceSettings } from './settings.ts';
+import type { Table } from './table.ts';
+import { binaryMode } from './types/texts.ts';
+
+export interface Draft {
+  readonly topic: string;
+  readonly keySchema: Schema | undefined;
+  readonly key: Row | null;
+  readonly valueSchema: Schema | undefined;
+  readonly value: Row | null;
+  readonly headers: readonly Header[] | undefined;
+  readonly sourcePartition: SourceKey;
+  sourceOffset: SourceKey;
+}
+
+/** A time since 1970 in the three units of Debezium's records. */
+export interface Time {
+  readonly ms: bigint;
+  readonly us: bigint;
+  readonly ns: bigint;
+}
+
+export const timeOf = (us: bigint): Time => ({ ms: us / 1000n, us, ns: us * 1000n });
+
+/** What the changes of one transaction or snapshot have in common. */
+export interface Provenance {
+  readonly time: Time;
+  readonly txId: bigint | null;
+  /** The start of the field `sequence`, with the end of the previous transaction. */
+  readonly sequenceStart: string;
+  readonly origin?: string;
+  readonly originLsn?: Lsn;
+}
+
+export const sequenceStartOf = (lastCommit: Lsn | undefined): string =>
+  lastCommit === undefined ? '[null,"' : `["${lastCommit}","`;
+
+const NO_OFFSET: SourceKey = {};
+
+export class RecordFactory {
+  readonly partition: SourceKey;
+  /** The slot's `catalog_xmin`, if the task reads it. */
+  xmin: bigint | null = null;
+  readonly #settings: SourceSettings;
+  readonly #prefix: string;
+  readonly #database: string;
+  readonly #headers: readonly Header[] | undefined;
+  readonly #skipped: ReadonlySet<string>;
+  readonly #messageSchemas: ReturnType<typeof messageSchemas>;
+  #now = timeOf(0n);
+
+  /** `runId` differs for each start of a task. */
+  constructor(settings: SourceSettings, runId: string) {
+    this.#settings = settings;
+    this.#prefix = settings['topic.prefix'];
+    this.#database = settings['database.dbname'];
+    this.partition = { server: this.#prefix };
+    this.#skipped = new Set(settings['skipped.operations']);
+    this.#messageSchemas = messageSchemas(binaryMode(settings).schema);
+    const context = Object.entries({
+      connectorLogicalName: this.#prefix,
+      taskId: '0',
+      connectorName: 'postgresql',
+      runId,
+    });
+    const headers = context.map(([name, value]) => ({
+      name: `__debezium.context.${name}`,
+      schema: schemaOf.string(),
+      value,
+    }));
+    this.#headers = settings['extended.headers.enabled'] ? headers : undefined;
+  }
+
+  /** The time at which the task processes the following records. */
+  get now(): Time {
+    return this.#now;
+  }
+
+  setNow(nowMs: number): void {
+    this.#now = timeOf(BigInt(nowMs) * 1000n);
+  }
+
+  /** Returns the field `source`. As in Debezium, the stream leaves `snapshot` to its default. */
+  source(table: TableName, from: Provenance, lsn: Lsn, snapshot: SnapshotMark | null = null): Row {
+    return {
+      version: DEBEZIUM_VERSION,
+      connector: 'postgresql',
+      name: this.#prefix,
+      ts_ms: from.time.ms,
+      snapshot,
+      db: this.#database,
+      sequence: `${from.sequenceStart}${lsn}"]`,
+      ts_us: from.time.us,
+      ts_ns: from.time.ns,
+      schema: table.schema,
+      table: table.name,
+      txId: from.txId,
+      lsn: snapshot === 'incremental' ? null : lsn,
+      xmin: from.txId === null ? null : this.xmin,
+      origin: from.origin ?? null,
+      origin_lsn: from.originLsn ?? null,
+    };
+  }
+
+  /** Returns the record of a row in a snapshot (`r`), or of an insert (`c`). Errors: `DataError`. */
+  ofRow(op: 'r' | 'c', table: Table, tuple: Tuple, source: Row): Draft {
+    const key = keyOf(table, tuple, true);
+    const after = table.value.decode(tuple);
+    if (key === undefined || after === undefined)
+      return this.ofRow(op, table.lenient(key === undefined), tuple, source);
+    return this.#change(
+      op,
+      table,
+      key,
+      null,
+      after,
+      source,
+      source['snapshot'] === 'incremental' ? undefined : this.#headers,
+    );
+  }
+
+  /** Returns the records of an insert, an update or a delete. Errors: `DataError`. */
+  ofChange(table: Table, change: RowChange, source: Row): Draft[] {
+    const { before: old, isBeforeWhole } = change;
+    if (change.kind === 'INSERT') return this.#skipped.has('c') ? [] : [this.ofRow('c', table, change.after!, source)];
+    const next = withOldValues(change);
+    const [oldKey, before] = old
+      ? [keyOf(table, old, isBeforeWhole), table.value.decode(old, isBeforeWhole)]
+      : [null, null];
+    const [key, after] = next ? [keyOf(table, next, true), table.value.decode(next)] : [null, null];
+    if (oldKey === undefined || key === undefined) return this.ofChange(table.lenient(true), change, source);
+    if (before === undefined || after === undefined) return this.ofChange(table.lenient(false), change, source);
+    if (next === undefined) return this.#deletion(table, oldKey, before, source, this.#headers);
+    if (old !== undefined && hasNewKey(table, change, next)) {
+      const headers = (name: string, value: unknown): Header[] => [
+        { name, schema: table.keySchema, value },
+        ...(this.#headers ?? []),
+      ];
+      const records = this.#deletion(table, oldKey, before, source, headers('__debezium.newkey', key));
+      if (!this.#skipped.has('c'))
+        records.push(this.#change('c', table, key, null, after, source, headers('__debezium.oldkey', oldKey)));
+      return records;
+    }
+    const isUnchanged =
+      this.#settings['skip.messages.without.change'] &&
+      isBeforeWhole &&
+      table.value.indexes.every((index) => old![index] === next[index]);
+    return isUnchanged || this.#skipped.has('u')
+      ? []
+      : [this.#change('u', table, key, before, after, source, this.#headers)];
+  }
+
+  ofTruncate(table: Table, source: Row): Draft[] {
+    return this.#skipped.has('t')
+      ? []
+      : [{ ...this.#change('t', table, null, null, null, source, this.#headers), keySchema: undefined }];
+  }
+
+  ofMessage({ prefix, content }: LogicalMessage, source: Row): Draft {
+    const message = { prefix, content: binaryMode(this.#settings).encode(content) };
+    const value = { op: 'm', ts_ms: this.#now.ms, source, transaction: null, message };
+    return this.#other(`${this.#prefix}.message`, this.#messageSchemas, { prefix }, value);
+  }
+
+  /** Returns the record for the start or the end of a transaction. */
+  ofTransaction(value: Row): Draft {
+    const topic = [this.#prefix, this.#settings['topic.transaction']].join(this.#settings['topic.delimiter']);
+    return this.#other(topic, transactionSchemas, { id: value['id'] }, value);
+  }
+
+  heartbeat(): Draft {
+    const settings = this.#settings;
+    const topic =
+      settings['topic.heartbeat.name'] ||
+      [settings['topic.heartbeat.prefix'], this.#prefix].join(settings['topic.delimiter']);
+    return this.#other(topic, heartbeatSchemas, { serverName: this.#prefix }, { ts_ms: this.#now.ms });
+  }
+
+  #deletion(table: Table, key: Row | null, before: Row | null, source: Row, headers: Draft['headers']): Draft[] {
+    if (this.#skipped.has('d')) return [];
+    const record = this.#change('d', table, key, before, null, source, headers);
+    return this.#settings['tombstones.on.delete']
+      ? [record, { ...record, valueSchema: undefined, value: null }]
+      : [record];
+  }
+
+  #change(
+    op: string,
+    table: Table,
+    key: Row | null,
+    before: Row | null,
+    after: Row | null,
+    source: Row,
+    headers: Draft['headers'],
+  ): Draft {
+    const now = this.#now;
+    const value = { before, after, source, transaction: null, op, ts_ms: now.ms, ts_us: now.us, ts_ns: now.ns };
+    const { topic, keySchema, envelopeSchema: valueSchema } = table;
+    return {
+      topic,
+      keySchema,
+      key,
+      valueSchema,
+      value,
+      headers,
+      sourcePartition: this.partition,
+      sourceOffset: NO_OFFSET,
+    };
+  }
+
+  #other(
+    topic: string,
+    { keySchema, valueSchema }: Pick<Draft, 'keySchema' | 'valueSchema'>,
+    key: Row,
+    value: Row,
+  ): Draft {
+    return {
+      topic,
+      keySchema,
+      key,
+      valueSchema,
+      value,
+      headers: undefined,
+      sourcePartition: this.partition,
+      sourceOffset: NO_OFFSET,
+    };
+  }
+}
+
+const keyOf = (table: Table, tuple: Tuple, isWhole: boolean): Row | null | undefined =>
+  table.keySchema === undefined ? null : table.key.decode(tuple, isWhole);
+
+/** Returns the new row of a change. It takes unchanged TOAST values from the old row, if that has them. */
+export function withOldValues({ before, after }: RowChange): Tuple | undefined {
+  if (before === undefined || !after?.includes(undefined)) return after;
+  return after.map((text, index) => (text === undefined ? (before[index] ?? undefined) : text));
+}
+
+/** A column that the old row lacks does not count. Its former value is unknown, and a delete of an invented key would be wrong. */
+function hasNewKey(table: Table, { before, isBeforeWhole }: RowChange, next: Tuple): boolean {
+  const { indexes } = table.key;
+  return (
+    (isBeforeWhole || indexes.every((index) => before![index] !== null)) &&
+    indexes.some((index) => before![index] !== next[index])
+  );
+}

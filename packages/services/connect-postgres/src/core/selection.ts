@@ -1,0 +1,65 @@
+/** Which tables and columns are captured, and what their topics are called. */
+import { javaPattern } from '@skarab/connector';
+import { adjustSchemaName } from './name-adjustment.ts';
+import { entriesOf, nameFilter } from './patterns.ts';
+import type { SourceSettings } from './settings.ts';
+
+export interface TableName {
+  readonly schema: string;
+  readonly name: string;
+}
+
+/** Returns `schema.table`, as settings and signals name a table. */
+export const idOf = ({ schema, name }: TableName): string => `${schema}.${name}`;
+
+const SYSTEM_SCHEMA = /^(pg_catalog|information_schema|pg_toast.*|pg_temp.*)$/;
+
+export class Selection {
+  readonly hasColumn: (columnId: string) => boolean;
+  readonly hasMessage: (prefix: string) => boolean;
+  readonly #settings: SourceSettings;
+  readonly #hasSchema: (name: string) => boolean;
+  readonly #hasTable: (id: string) => boolean;
+  readonly #keyColumns: readonly RegExp[];
+
+  constructor(settings: SourceSettings) {
+    this.#settings = settings;
+    this.#hasSchema = nameFilter(settings['schema.include.list'], settings['schema.exclude.list']);
+    this.#hasTable = nameFilter(settings['table.include.list'], settings['table.exclude.list']);
+    this.hasColumn = nameFilter(settings['column.include.list'], settings['column.exclude.list']);
+    this.hasMessage = nameFilter(settings['message.prefix.include.list'], settings['message.prefix.exclude.list']);
+    this.#keyColumns = entriesOf(settings['message.key.columns'], ';').flatMap(([table, columns]) =>
+      columns.split(',').map((column) => javaPattern(`${table}.${column.trim()}`, 'i')),
+    );
+  }
+
+  hasTable(table: TableName): boolean {
+    // PostGIS keeps its coordinate systems in a table beside the user's.
+    if (SYSTEM_SCHEMA.test(table.schema) || table.name === 'spatial_ref_sys') return false;
+    return this.isSignalTable(table) || (this.#hasSchema(table.schema) && this.#hasTable(idOf(table)));
+  }
+
+  isSignalTable(table: TableName): boolean {
+    const named = this.#settings['signal.data.collection']?.replaceAll('"', '');
+    return named === idOf(table) || named === `${this.#settings['database.dbname']}.${idOf(table)}`;
+  }
+
+  /** Returns the columns that `message.key.columns` chooses, if any. */
+  keyColumnsOf(table: TableName, columns: readonly string[]): string[] {
+    return [
+      ...new Set(
+        this.#keyColumns.flatMap((pattern) => columns.filter((name) => pattern.test(`${idOf(table)}.${name}`))),
+      ),
+    ];
+  }
+
+  topicOf({ schema, name }: TableName): string {
+    const strategy = this.#settings['topic.naming.strategy'];
+    const parts = [this.#settings['topic.prefix'], ...(strategy.includes('.Default') ? [] : [schema]), name];
+    const topic = parts.join(this.#settings['topic.delimiter']);
+    const valid = strategy.includes('Unicode')
+      ? topic.replace(/[^a-zA-Z\d.-]/g, (character) => adjustSchemaName(character, 'avro_unicode'))
+      : topic.replace(/[^\w.-]/g, '_');
+    return valid.slice(0, 249);
+  }
+}

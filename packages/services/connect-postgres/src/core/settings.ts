@@ -1,0 +1,395 @@
+/** The settings of the source, with Debezium's names and defaults. Those that only tune Debezium's JVM are not declared, and so they are ignored. */
+import { type SettingsOf, setting } from '@skarab/connector';
+import { SSL_MODES } from '../connection/tls.ts';
+import { ADJUSTMENT_MODES } from './name-adjustment.ts';
+import { checkPatterns, entriesOf } from './patterns.ts';
+
+const OFF = { default: false } as const;
+const MISSING = { default: null } as const;
+const FAILURE_MODES = ['fail', 'warn', 'skip', 'ignore'] as const;
+
+const patterns = (what: string) =>
+  setting.string(`Regular expressions, separated by commas, for ${what}. Each must match a whole name, in any case.`, {
+    default: null,
+    check: checkPatterns,
+  });
+
+const matching = (pattern: RegExp, reason: string) => (text: string) => (pattern.test(text) ? undefined : reason);
+const topicPart = matching(/^[\w.-]+$/, 'Only letters, digits, hyphens, dots and underscores are allowed');
+
+/** Declares a setting of which only some values work here. */
+const limited = (reason: string, allowed: RegExp) =>
+  setting.string(reason, { default: null, importance: 'LOW', check: matching(allowed, reason) });
+
+const grouped = <Table extends Record<string, object>>(group: string, table: Table): Table =>
+  Object.fromEntries(Object.entries(table).map(([name, declared]) => [name, { ...declared, group }])) as Table;
+
+const connection = grouped('Connection', {
+  'database.hostname': setting.string('The host of the database.'),
+  'database.port': setting.int('The port of the database.', { default: 5432, min: 1, max: 65535 }),
+  'database.user': setting.string('The user, who needs the right REPLICATION and must be able to read the tables.'),
+  'database.password': setting.password('The password of the user.', MISSING),
+  'database.dbname': setting.string('The database whose changes are read.'),
+  'database.sslmode': setting.choice(
+    'Whether TLS is used. Only `verify-ca` and `verify-full` check the certificate of the database.',
+    SSL_MODES,
+    { default: 'prefer' },
+  ),
+  'database.sslrootcert': setting.string(
+    'The file with the trusted certificates. Without it, those that Node trusts count.',
+    MISSING,
+  ),
+  'database.sslcert': setting.string("The file with the user's certificate.", MISSING),
+  'database.sslkey': setting.string("The file with the user's key, in PEM, PKCS #8 or PKCS #12.", MISSING),
+  'database.sslpassword': setting.password("The password of the user's key.", MISSING),
+  'database.tcpKeepAlive': setting.boolean('Whether TCP probes idle connections.', { default: true }),
+  'database.query.timeout.ms': setting.int(
+    'How long the database may be silent in a query or in the stream before the task connects again. 0 means for ever.',
+    { default: 600_000, min: 0 },
+  ),
+  'database.initial.statements': setting.string(
+    'Statements that run at the start of each session except that of the stream. A semicolon separates them, and two stand for one.',
+    MISSING,
+  ),
+});
+
+const replication = grouped('Replication', {
+  'plugin.name': setting.string('The decoder, which is always pgoutput. Every PostgreSQL has it.', {
+    default: 'pgoutput',
+    check: matching(
+      /^pgoutput$/i,
+      'Only pgoutput is supported. A slot of another decoder cannot be read, so also choose a new slot.name',
+    ),
+  }),
+  'slot.name': setting.string('The replication slot. Each connector needs its own.', {
+    default: 'debezium',
+    check: matching(
+      /^[a-z0-9_]{1,63}$/,
+      'Valid replication slot name must contain only digits, lowercase characters and underscores with length <= 63',
+    ),
+  }),
+  'slot.failover': setting.boolean(
+    'Whether standbys copy the slot, so that the connector can continue after a failover. It needs PostgreSQL 17.',
+    OFF,
+  ),
+  'slot.drop.on.stop': setting.boolean(
+    'Whether a task that stops drops its slot. Changes until the next start are then lost, so this is for tests.',
+    OFF,
+  ),
+  'slot.stream.params': setting.string(
+    '`origin=none` leaves out changes that were replicated into the database. It needs PostgreSQL 16.',
+    {
+      default: null,
+      check: matching(
+        /^(origin\s*=\s*(none|any);?)?$/,
+        'The only parameter of pgoutput that can be set is origin=none or origin=any',
+      ),
+    },
+  ),
+  'slot.max.retries': setting.int(
+    'Multiplied by `slot.retry.delay.ms`, how long a task waits for a slot that another session uses before it starts again.',
+    { default: 6, min: 0 },
+  ),
+  'slot.retry.delay.ms': setting.long('See `slot.max.retries`.', { default: 10_000, min: 0 }),
+  'slot.guard.interval.ms': setting.long(
+    'How often the guard measures the WAL that the slot retains. 0 turns it off.',
+    { default: 30_000, min: 0 },
+  ),
+  'slot.guard.warn.bytes': setting.long(
+    'The guard warns if the slot retains more WAL than this, or is near `max_slot_wal_keep_size`.',
+    { default: 2 ** 30, min: 0 },
+  ),
+  'offset.mismatch.strategy': setting.choice(
+    'What happens if the slot is ahead of the stored offset. With `trust_offset` the task fails. With the others it logs a warning and skips the gap.',
+    ['trust_offset', 'trust_slot', 'trust_greater_lsn', 'no_validation'],
+    { default: 'trust_offset' },
+  ),
+  'lsn.flush.mode': setting.choice(
+    'With `manual`, the connector confirms nothing, and you must advance the slot. The other modes are equal.',
+    ['connector', 'connector_and_driver', 'manual'],
+    MISSING,
+  ),
+  'flush.lsn.source': setting.boolean('The former way to choose `lsn.flush.mode`: false means `manual`.', {
+    default: true,
+    importance: 'LOW',
+  }),
+  'status.update.interval.ms': setting.int(
+    'How often the task reports to the database, and stores the position of a stream without changes.',
+    { default: 10_000, min: 1 },
+  ),
+  'xmin.fetch.interval.ms': setting.long(
+    "How often the slot's `catalog_xmin` is read for the field `source.xmin`. 0 leaves the field null.",
+    { default: 0, min: 0 },
+  ),
+  'publication.name': setting.string('The publication, which decides what the database sends.', {
+    default: 'dbz_publication',
+  }),
+  'publication.autocreate.mode': setting.choice(
+    'Whether a missing publication is created for all tables, for none, for the captured ones, or not at all. `filtered` also updates it at each start.',
+    ['all_tables', 'no_tables', 'filtered', 'disabled'],
+    { default: 'all_tables' },
+  ),
+  'publish.via.partition.root': setting.boolean(
+    'Whether a publication that the connector creates reports changes of partitions as those of their table.',
+    OFF,
+  ),
+  'replica.identity.autoset.values': setting.string(
+    'Sets the replica identity of tables at the start, such as `public.orders:FULL,public.log_.*:INDEX by_id`.',
+    {
+      default: null,
+      check: (list) =>
+        entriesOf(list, ',').every(
+          ([pattern, identity]) => !checkPatterns(pattern) && /^(default|full|nothing|index\s+\S+)$/i.test(identity),
+        )
+          ? undefined
+          : 'Each entry must be a pattern for schema.table, a colon, and DEFAULT, FULL, NOTHING or INDEX with a name',
+    },
+  ),
+});
+
+const selection = grouped('Tables and columns', {
+  'schema.include.list': patterns('the schemas that are captured'),
+  'schema.exclude.list': patterns('the schemas that are not captured'),
+  'table.include.list': patterns('the tables that are captured, as `schema.table`'),
+  'table.exclude.list': patterns('the tables that are not captured, as `schema.table`'),
+  'column.include.list': patterns('the columns that values have, as `schema.table.column`'),
+  'column.exclude.list': patterns('the columns that values lack, as `schema.table.column`'),
+  'message.prefix.include.list': patterns('the prefixes of the logical messages that are captured'),
+  'message.prefix.exclude.list': patterns('the prefixes of the logical messages that are not captured'),
+  'message.key.columns': setting.string(
+    'The columns of keys, instead of primary keys, such as `public.orders:shop,number;public.log_.*:id`.',
+    {
+      default: null,
+      check: (list) =>
+        entriesOf(list, ';').every(([table, columns]) => columns !== '' && !checkPatterns(`${table},${columns}`))
+          ? undefined
+          : 'Each entry must be a pattern for schema.table, a colon, and columns with commas between them',
+    },
+  ),
+  'skipped.operations': setting.list(
+    'The operations that yield no records: `c`, `u`, `d` and `t` (truncate), or `none`.',
+    {
+      default: 't',
+      check: (list) =>
+        matching(/^(none|[cudt]*)$/, 'The operations must be c, u, d and t, or none alone')(list.join('')),
+    },
+  ),
+  'skip.messages.without.change': setting.boolean(
+    'Whether an update that changes no captured column is left out. It needs REPLICA IDENTITY FULL.',
+    OFF,
+  ),
+  'guardrail.collections.max': setting.int(
+    'The most tables that the connector is expected to capture. 0 means any number.',
+    { default: 0, min: 0 },
+  ),
+  'guardrail.collections.limit.action': setting.choice(
+    'What happens at the start if there are more.',
+    ['warn', 'fail'],
+    { default: 'warn' },
+  ),
+});
+
+const records = grouped('Records', {
+  'topic.prefix': setting.string(
+    'The first part of all topic names. It also names the stored offset, so never change it.',
+    { check: topicPart },
+  ),
+  'topic.delimiter': setting.string('What separates prefix, schema and table in topic names.', {
+    default: '.',
+    check: topicPart,
+  }),
+  'topic.naming.strategy': setting.string(
+    'With `DefaultTopicNamingStrategy`, topic names lack the schema. The variants with `Unicode` escape other characters than letters and digits.',
+    {
+      default: 'io.debezium.schema.SchemaTopicNamingStrategy',
+      check: matching(
+        /^io\.debezium\.schema\.(Schema|Default)(Unicode)?TopicNamingStrategy$/,
+        'Only SchemaTopicNamingStrategy, DefaultTopicNamingStrategy and their variants with Unicode exist. Use a transform for other names',
+      ),
+    },
+  ),
+  'topic.transaction': setting.string('The last part of the topic for transaction metadata.', {
+    default: 'transaction',
+    check: topicPart,
+  }),
+  'topic.heartbeat.prefix': setting.string('The first part of the topic for heartbeats.', {
+    default: '__debezium-heartbeat',
+    check: topicPart,
+  }),
+  'topic.heartbeat.name': setting.string('The whole name of the topic for heartbeats.', MISSING),
+  'heartbeat.interval.ms': setting.int(
+    'How often a heartbeat record is written. 0 means never. The slot advances without heartbeats, too.',
+    { default: 0, min: 0 },
+  ),
+  'heartbeat.action.query': setting.string('A statement that runs with each heartbeat.', MISSING),
+  'tombstones.on.delete': setting.boolean(
+    'Whether a tombstone follows each delete, so that compaction can remove the key.',
+    { default: true },
+  ),
+  'provide.transaction.metadata': setting.boolean(
+    'Whether the start and end of each transaction are written to a topic, and changes name their transaction.',
+    OFF,
+  ),
+  'extended.headers.enabled': setting.boolean('Whether records have the headers `__debezium.context.*`.', {
+    default: true,
+  }),
+  'schema.name.adjustment.mode': setting.choice(
+    'Whether characters that Avro forbids in the names of schemas become underscores or escapes.',
+    ADJUSTMENT_MODES,
+    { default: 'none' },
+  ),
+  'field.name.adjustment.mode': setting.choice('The same for the names of fields.', ADJUSTMENT_MODES, {
+    default: 'none',
+  }),
+  'column.propagate.source.type': patterns(
+    'the columns whose schemas name their type, length and scale, as `schema.table.column`',
+  ),
+  'datatype.propagate.source.type': patterns('the types whose schemas do so, as `schema.table.type`'),
+  'max.batch.size': setting.int(
+    'The most changes that the task passes to the worker at once. More than 256 have no effect.',
+    { default: 2048, min: 1, importance: 'LOW' },
+  ),
+});
+
+const types = grouped('Types', {
+  'decimal.handling.mode': setting.choice(
+    'Whether `numeric` and `money` become decimals, doubles or strings.',
+    ['precise', 'double', 'string'],
+    { default: 'precise' },
+  ),
+  'money.fraction.digits': setting.short('The scale of `money` as a decimal.', { default: 2, min: 0 }),
+  'time.precision.mode': setting.choice(
+    'How dates, times and timestamps are represented. `adaptive` counts milliseconds or microseconds, as the column needs.',
+    ['adaptive', 'adaptive_time_microseconds', 'connect', 'isostring', 'microseconds', 'nanoseconds', 'structured'],
+    { default: 'adaptive' },
+  ),
+  'interval.handling.mode': setting.choice(
+    'Whether an interval becomes approximate microseconds or an exact string.',
+    ['numeric', 'string'],
+    { default: 'numeric' },
+  ),
+  'binary.handling.mode': setting.choice(
+    'Whether `bytea` stays bytes or becomes a string.',
+    ['bytes', 'base64', 'base64-url-safe', 'hex'],
+    { default: 'bytes' },
+  ),
+  'hstore.handling.mode': setting.choice('Whether `hstore` becomes a JSON text or a map.', ['json', 'map'], {
+    default: 'json',
+  }),
+  'include.unknown.datatypes': setting.boolean(
+    'Whether a column of another type becomes the bytes of its text. Otherwise it is left out with a warning.',
+    OFF,
+  ),
+  'unavailable.value.placeholder': setting.string(
+    'What stands for a TOAST value that an update has not changed. After `hex:`, it is bytes.',
+    { default: '__debezium_unavailable_value' },
+  ),
+  'event.converting.failure.handling.mode': setting.choice(
+    "Whether a value that its field cannot hold, such as a decimal's NaN, fails the task or becomes null, with or without a warning.",
+    FAILURE_MODES,
+    { default: 'warn' },
+  ),
+  'event.processing.failure.handling.mode': setting.choice(
+    'Whether a change that cannot become a record, such as one with that value in its key, fails the task or is left out, with or without a warning.',
+    FAILURE_MODES,
+    { default: 'fail' },
+  ),
+});
+
+const snapshots = grouped('Snapshots', {
+  'snapshot.mode': setting.choice(
+    'When the existing rows are read: at the first start, at each start, also after the slot was lost, at the first start without a stream afterwards, or never.',
+    ['initial', 'always', 'when_needed', 'initial_only', 'no_data', 'never', 'configuration_based'],
+    { default: 'initial' },
+  ),
+  'snapshot.mode.configuration.based.snapshot.data': setting.boolean(
+    'With `configuration_based`, whether each start takes a snapshot.',
+    OFF,
+  ),
+  'snapshot.mode.configuration.based.start.stream': setting.boolean(
+    'With `configuration_based`, whether changes are streamed.',
+    OFF,
+  ),
+  'snapshot.mode.configuration.based.snapshot.on.data.error': setting.boolean(
+    'With `configuration_based`, whether a lost slot leads to a new snapshot.',
+    OFF,
+  ),
+  'snapshot.include.collection.list': patterns('the captured tables that the snapshot reads, as `schema.table`'),
+  'snapshot.select.statement.overrides': setting.list(
+    'Tables as `schema.table` whose snapshot uses the query in `snapshot.select.statement.overrides.schema.table`.',
+    { default: '' },
+  ),
+  'snapshot.tables.order.by.row.count': setting.choice(
+    'Whether tables are read in the order of their estimated sizes.',
+    ['disabled', 'ascending', 'descending'],
+    { default: 'disabled' },
+  ),
+  'snapshot.locking.mode': setting.choice(
+    'With `shared`, no table can be altered until the snapshot ends. Neither mode blocks writers.',
+    ['none', 'shared'],
+    { default: 'none' },
+  ),
+  'snapshot.lock.timeout.ms': setting.long('How long `shared` waits for its locks.', { default: 10_000, min: 0 }),
+  'snapshot.delay.ms': setting.long('How long the task waits before it reads the rows.', { default: 0, min: 0 }),
+  'streaming.delay.ms': setting.long('How long the task waits between the snapshot and the stream.', {
+    default: 0,
+    min: 0,
+  }),
+  'signal.data.collection': setting.string(
+    'The table whose new rows are signals, as `schema.table`. Its three columns are an id, a type and JSON.',
+    MISSING,
+  ),
+  'incremental.snapshot.chunk.size': setting.int('The rows that an incremental snapshot reads with one query.', {
+    default: 1024,
+    min: 1,
+  }),
+});
+
+const unsupported = grouped('Not supported', {
+  converters: limited('Custom converters are Java classes, which cannot run here. Use a transform.', /^$/),
+  'post.processors': limited(
+    'Post processors are Java classes, which cannot run here. Instead of reselecting TOAST values, use REPLICA IDENTITY FULL.',
+    /^$/,
+  ),
+  'signal.enabled.channels': limited(
+    'The only channel for signals is source, which is the table in signal.data.collection.',
+    /^(source)?$/,
+  ),
+  'notification.enabled.channels': limited(
+    "The only channel for notifications is log. The worker's log always has the progress of snapshots.",
+    /^(log)?$/,
+  ),
+  'database.sslfactory': limited(
+    'Java classes for TLS cannot run here. Use database.sslmode and database.sslrootcert.',
+    /^(org\.postgresql\.ssl\.(jdbc4\.)?(LibPQ|DefaultJavaSSL|NonValidating)Factory)?$/,
+  ),
+  'database.connection.factory.class': limited(
+    'Java classes for logins cannot run here. Use database.password or a certificate.',
+    /^$/,
+  ),
+  'snapshot.query.mode': limited(
+    'The only mode is select_all. Use snapshot.select.statement.overrides for other queries.',
+    /^select_all$/i,
+  ),
+  'sourceinfo.struct.maker': limited(
+    "The field source always has Debezium's usual form.",
+    /\.PostgresSourceInfoStructMaker$/,
+  ),
+  'transaction.metadata.factory': limited(
+    "Transaction metadata always has Debezium's usual form.",
+    /\.DefaultTransactionMetadataFactory$/,
+  ),
+  'openlineage.integration.enabled': limited('OpenLineage is not supported.', /^false$/i),
+});
+
+export const sourceSettings = {
+  ...connection,
+  ...replication,
+  ...selection,
+  ...records,
+  ...types,
+  ...snapshots,
+  ...unsupported,
+};
+
+export type SourceSettings = SettingsOf<typeof sourceSettings>;

@@ -1,0 +1,93 @@
+/** The rows of the signal table. */
+import { javaPattern } from '@skarab/connector';
+import type { Tuple } from './pgoutput.ts';
+import { idOf, type TableName } from './selection.ts';
+
+/** A table that a signal wants to be read. */
+export interface SnapshotRequest {
+  /** `schema.table`. */
+  readonly table: string;
+  /** For an incremental snapshot a condition in SQL, and for a blocking one a whole query. */
+  readonly filter: string | null;
+  /** The column by which an incremental snapshot pages. */
+  readonly surrogateKey: string | null;
+}
+
+export type Signal =
+  | { readonly kind: 'incremental' | 'blocking'; readonly requests: readonly SnapshotRequest[] }
+  | { readonly kind: 'stop'; readonly tables: readonly string[] | 'all' }
+  | { readonly kind: 'pause' | 'resume' | 'ignore' }
+  | { readonly kind: 'log'; readonly message: string }
+  | { readonly kind: 'invalid'; readonly reason: string };
+
+type Data = Readonly<Record<string, unknown>>;
+
+/** A name with quotes, such as `"public"."My Table"`, is no pattern. */
+function matcherOf(pattern: unknown): (table: string) => boolean {
+  if (typeof pattern !== 'string') throw new TypeError('a data collection must be a string');
+  if (pattern.includes('"')) return (table) => table === pattern.trim().replaceAll('"', '');
+  const compiled = javaPattern(pattern.trim(), 'i');
+  return (table) => compiled.test(table);
+}
+
+function listOf(data: Data, name: string): readonly unknown[] {
+  const list = data[name] ?? [];
+  if (!Array.isArray(list)) throw new TypeError(`${name} must be an array`);
+  return list;
+}
+
+function textOf(data: Data, name: string): string | null {
+  const text = data[name] || null;
+  if (text !== null && typeof text !== 'string') throw new TypeError(`${name} must be a string`);
+  return text;
+}
+
+function tablesOf(data: Data, captured: readonly TableName[]): string[] {
+  return [
+    ...new Set(listOf(data, 'data-collections').flatMap((pattern) => captured.map(idOf).filter(matcherOf(pattern)))),
+  ];
+}
+
+function execute(data: Data, captured: readonly TableName[]): Signal {
+  const kind = textOf(data, 'type')?.toLowerCase() ?? 'incremental';
+  if (kind !== 'incremental' && kind !== 'blocking')
+    throw new TypeError('the type of a snapshot must be incremental or blocking');
+  const conditions = listOf(data, 'additional-conditions') as Data[];
+  const requests = tablesOf(data, captured).map((table) => {
+    const condition = conditions.find((each) => matcherOf(each['data-collection'])(table));
+    return { table, filter: textOf(condition ?? {}, 'filter'), surrogateKey: textOf(data, 'surrogate-key') };
+  });
+  if (requests.length === 0) throw new TypeError('data-collections matches no captured table');
+  return { kind, requests };
+}
+
+/** Reads a row with an id, a type and JSON. A bad signal must not fail the task, which would then read it again at each start. */
+export function parseSignal([, type, json]: Tuple, captured: readonly TableName[]): Signal {
+  // Debezium writes these rows around each chunk.
+  if (type === 'snapshot-window-open' || type === 'snapshot-window-close') return { kind: 'ignore' };
+  try {
+    const data: Data = JSON.parse(json || '{}') ?? {};
+    switch (type) {
+      case 'execute-snapshot':
+        return execute(data, captured);
+      case 'stop-snapshot':
+        return {
+          kind: 'stop',
+          tables: listOf(data, 'data-collections').length === 0 ? 'all' : tablesOf(data, captured),
+        };
+      case 'pause-snapshot':
+        return { kind: 'pause' };
+      case 'resume-snapshot':
+        return { kind: 'resume' };
+      case 'log':
+        return { kind: 'log', message: textOf(data, 'message') ?? '' };
+      default:
+        return {
+          kind: 'invalid',
+          reason: 'its type must be execute-snapshot, stop-snapshot, pause-snapshot, resume-snapshot or log',
+        };
+    }
+  } catch (error) {
+    return { kind: 'invalid', reason: (error as Error).message };
+  }
+}

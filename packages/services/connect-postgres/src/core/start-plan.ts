@@ -1,0 +1,90 @@
+/** Decides how a task starts, from its stored offset and the state of its slot. */
+import { PermanentError } from '@skarab/connector';
+import { type Lsn, lsnToText } from './lsn.ts';
+import type { StoredOffset } from './offset.ts';
+import type { SourceSettings } from './settings.ts';
+
+/** A row of `pg_replication_slots`. */
+export interface SlotState {
+  /** Null for a physical slot. */
+  readonly plugin: string | null;
+  readonly database: string | null;
+  readonly confirmedLsn: Lsn;
+  /** Whether the database has removed WAL or catalog rows that the slot needs. */
+  readonly isLost: boolean;
+}
+
+export interface StartPlan {
+  readonly slot: 'use' | 'create' | 'replace';
+  readonly takesSnapshot: boolean;
+  /** Where the stream of an existing slot continues. Without it, the stream starts at the slot's position. */
+  readonly offset: StoredOffset | undefined;
+  /** Reports a gap that the settings tolerate. */
+  readonly warning?: string | undefined;
+}
+
+/** Returns what `snapshot.mode` means for a task with this offset. */
+export function snapshotPolicy(settings: SourceSettings, offset: StoredOffset | undefined) {
+  const mode = settings['snapshot.mode'];
+  if (mode === 'configuration_based')
+    return {
+      takesSnapshot: settings['snapshot.mode.configuration.based.snapshot.data'],
+      streams: settings['snapshot.mode.configuration.based.start.stream'],
+      mendsGaps: settings['snapshot.mode.configuration.based.snapshot.on.data.error'],
+    };
+  const isFirst = offset === undefined || offset.isSnapshotInterrupted;
+  return {
+    takesSnapshot: mode === 'always' || (isFirst && mode !== 'no_data' && mode !== 'never'),
+    streams: mode !== 'initial_only',
+    mendsGaps: mode === 'always' || mode === 'when_needed',
+  };
+}
+
+/** `walEnd` is the end of the database's WAL. Errors: `PermanentError` if changes were lost, or if the slot has another purpose. */
+export function planStart(
+  settings: SourceSettings,
+  offset: StoredOffset | undefined,
+  slot: SlotState | undefined,
+  walEnd: Lsn,
+): StartPlan {
+  const name = settings['slot.name'];
+  if (slot !== undefined && (slot.plugin !== 'pgoutput' || slot.database !== settings['database.dbname']))
+    throw new PermanentError(
+      `The slot ${name} belongs to ${slot.plugin === null ? 'a standby' : `the decoder ${slot.plugin} in the database ${slot.database}`}, ` +
+        `but this connector needs pgoutput in ${settings['database.dbname']}. Choose another slot.name, and drop this slot if nothing uses it any more.`,
+    );
+  const { takesSnapshot, mendsGaps } = snapshotPolicy(settings, offset);
+  const existing = slot?.isLost ? 'replace' : 'use';
+  const action = slot === undefined ? 'create' : existing;
+  const gap = offset && gapOf(offset, slot, walEnd);
+  if (gap === undefined) return { slot: action, takesSnapshot, offset };
+  const problem = `The slot ${name} ${gap}, so the changes after the stored offset ${lsnToText(offset!.lsn)} cannot be read.`;
+  if (mendsGaps)
+    return {
+      slot: action,
+      takesSnapshot: true,
+      offset: undefined,
+      warning: `${problem} A new snapshot starts; it cannot report deleted rows.`,
+    };
+  const isAhead = action === 'use' && slot!.confirmedLsn > offset!.lsn;
+  const isTolerated = isAhead
+    ? settings['offset.mismatch.strategy'] !== 'trust_offset'
+    : slot === undefined && settings['slot.drop.on.stop'];
+  if (isTolerated) return { slot: action, takesSnapshot, offset: undefined, warning: `${problem} They are skipped.` };
+  throw new PermanentError(
+    `${problem} To read all tables again, set snapshot.mode=when_needed, or stop the connector and delete its offsets.` +
+      (isAhead
+        ? ' If no captured table has changed in between, set offset.mismatch.strategy=trust_slot for one start.'
+        : ''),
+  );
+}
+
+function gapOf(offset: StoredOffset, slot: SlotState | undefined, walEnd: Lsn): string | undefined {
+  if (slot === undefined) return 'does not exist';
+  if (slot.isLost) return 'was invalidated by the database, for example because of max_slot_wal_keep_size';
+  if (offset.isExact && offset.lsn > walEnd)
+    return `is in a database whose WAL ends at ${lsnToText(walEnd)}, as after a restore or a failover`;
+  // Without a commit, Debezium's offset may name a change that is older than the slot, in a transaction that committed later.
+  const isComparable = offset.isExact || offset.resume === undefined;
+  return isComparable && slot.confirmedLsn > offset.lsn ? `has advanced to ${lsnToText(slot.confirmedLsn)}` : undefined;
+}

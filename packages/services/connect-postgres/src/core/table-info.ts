@@ -1,0 +1,64 @@
+/** What is known about a table: from the stream's Relation message, and from the catalog. */
+import type { Relation } from './pgoutput.ts';
+import type { TableName } from './selection.ts';
+import type { CatalogType } from './types/column-type.ts';
+
+export interface ColumnInfo {
+  readonly name: string;
+  readonly typeId: number;
+  readonly type: CatalogType;
+  readonly modifier: number;
+  readonly isRequired: boolean;
+  /** The SQL of the column's default. */
+  readonly default?: string | null;
+}
+
+export interface TableInfo extends TableName {
+  /** The oid of the table. */
+  readonly id: number;
+  readonly columns: readonly ColumnInfo[];
+  /** The columns of the primary key, or else of a unique index. */
+  readonly key: readonly string[];
+}
+
+/**
+ * Describes a table as it was at a change. The columns and their types are those of `relation`. The catalog, which shows the table of today or none at all,
+ * only adds what the message lacks, and only to columns that still have the same name and type.
+ */
+export function describeRelation(
+  relation: Relation,
+  today: TableInfo | undefined,
+  typeOf: (id: number) => CatalogType,
+): TableInfo {
+  const columns = relation.columns.map(({ name, typeId, modifier, isIdentity }): ColumnInfo => {
+    const known = today?.columns.find(
+      (column) => column.name === name && column.typeId === typeId && column.modifier === modifier,
+    );
+    return (
+      known ?? { name, typeId, type: typeOf(typeId), modifier, isRequired: isIdentity && relation.identity !== 'f' }
+    );
+  });
+  return { schema: relation.schema, name: relation.name, id: relation.id, columns, key: keyOf(relation, today) };
+}
+
+function keyOf(relation: Relation, today: TableInfo | undefined): readonly string[] {
+  const names = relation.columns.map(({ name }) => name);
+  const key = (today?.key ?? []).map((name) => (names.includes(name) ? name : formerName(name, relation, today!)));
+  const identity = relation.columns
+    .filter(({ isIdentity }) => isIdentity && relation.identity !== 'f')
+    .map(({ name }) => name);
+  const isKnown = key.length > 0 && key.every((name) => name !== undefined);
+  if (!isKnown) return identity;
+  const isOtherPrimaryKey =
+    relation.identity === 'd' && identity.length > 0 && String(key.toSorted()) !== String(identity.toSorted());
+  return isOtherPrimaryKey ? identity : key;
+}
+
+/** A column that was renamed has kept its place and its type. */
+function formerName(name: string, relation: Relation, today: TableInfo): string | undefined {
+  const index = today.columns.findIndex((column) => column.name === name);
+  const former = relation.columns[index];
+  const isRenamed =
+    former?.typeId === today.columns[index]?.typeId && today.columns.every((column) => column.name !== former?.name);
+  return isRenamed ? former?.name : undefined;
+}

@@ -1,0 +1,73 @@
+/** A captured table with its topic, its schemas and its decoders. */
+import { getOrInsert } from '@skarab/base';
+import { type StructSchema, schemaOf } from '@skarab/connector';
+import type { Capture } from './capture.ts';
+import { envelopeSchema } from './envelope.ts';
+import { adjustSchemaName } from './name-adjustment.ts';
+import type { Tuple } from './pgoutput.ts';
+import { RowDecoder } from './row-decoder.ts';
+import { idOf } from './selection.ts';
+import type { TableInfo } from './table-info.ts';
+
+export class Table {
+  readonly info: TableInfo;
+  /** `schema.table`. */
+  readonly id: string;
+  readonly topic: string;
+  readonly isSignalTable: boolean;
+  readonly key: RowDecoder;
+  readonly value: RowDecoder;
+  /** Undefined if the records of the table have no key. */
+  readonly keySchema: StructSchema | undefined;
+  readonly envelopeSchema: StructSchema;
+  readonly #capture: Capture;
+  readonly #enums: { readonly index: number; readonly labels: Set<string> }[];
+  readonly #lenient = new Map<boolean, Table>();
+
+  /** Errors: `PermanentError` if the table cannot have a schema. */
+  constructor(info: TableInfo, capture: Capture, keyOf?: Table) {
+    const { settings, selection } = capture;
+    this.info = info;
+    this.#capture = capture;
+    this.id = idOf(info);
+    this.topic = selection.topicOf(info);
+    this.isSignalTable = selection.isSignalTable(info);
+    const names = info.columns.map(({ name }) => name);
+    const chosen = selection.keyColumnsOf(info, names);
+    const keyIndexes = (chosen.length > 0 ? chosen : info.key).map((name) => names.indexOf(name));
+    const valueIndexes = [...names.keys()].filter((index) => selection.hasColumn(`${this.id}.${names[index]}`));
+    this.key = keyOf?.key ?? new RowDecoder(info, keyIndexes, 'key', capture);
+    this.value = new RowDecoder(info, valueIndexes, 'value', capture);
+    const nameOf = (part: string): string =>
+      adjustSchemaName(`${this.topic}.${part}`, settings['schema.name.adjustment.mode']);
+    this.keySchema =
+      this.key.fields.length === 0 ? undefined : schemaOf.struct(this.key.fields, { name: nameOf('Key') });
+    this.envelopeSchema = envelopeSchema(
+      nameOf('Envelope'),
+      schemaOf.struct(this.value.fields, { name: nameOf('Value'), optional: true }),
+    );
+    this.#enums = info.columns.flatMap(({ type }, index) =>
+      type.labels === undefined ? [] : { index, labels: new Set(type.labels) },
+    );
+  }
+
+  /**
+   * Returns the table for a row with a null where the catalog forbids one, such as a row from before `SET NOT NULL`. All fields of its value are optional.
+   * So are those of its key if the key is affected.
+   */
+  lenient(isKeyAffected: boolean): Table {
+    return getOrInsert(this.#lenient, isKeyAffected, () => {
+      const columns = this.info.columns.map((column) => ({ ...column, isRequired: false, default: null }));
+      return new Table({ ...this.info, columns }, this.#capture, isKeyAffected ? undefined : this);
+    });
+  }
+
+  /** Returns true the first time that a row has a value of an enum that the schema does not list. The stream does not announce new values. */
+  noticesNewLabel(tuple: Tuple): boolean {
+    for (const { index, labels } of this.#enums) {
+      const label = tuple[index];
+      if (typeof label === 'string' && labels.size < labels.add(label).size) return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,146 @@
+/** Dates, times and timestamps in each `time.precision.mode`. */
+import { DataError, type Schema, schemaOf } from '@skarab/connector';
+import type { SourceSettings } from '../settings.ts';
+import { epochDays, epochMicros, isoDate, isoTime, type Moment, microsOfDay, parseMoment } from './calendar.ts';
+import { type ColumnType, debezium, OPTIONAL, type TypeMapper } from './column-type.ts';
+
+const INT64_LIMITS = [-(2n ** 63n), 2n ** 63n - 1n] as const;
+/** What PostgreSQL's JDBC driver takes for -infinity and infinity. */
+const JDBC_INFINITE_MS = [-9_223_372_036_832_400_000n, 9_223_372_036_825_200_000n] as const;
+const JDBC_INFINITE_TEXTS = ['-292275055-05-16T23:00:00Z', '+292278994-08-16T23:00:00Z'] as const;
+const INFINITE_TEXTS = ['-infinity', 'infinity'] as const;
+
+/** Returns the digits after the point of a time, a timestamp or an interval. */
+export const precisionOf = (modifier: number): number => Math.min(modifier & 0xffff, 6);
+
+/** `infinite` has the values of -infinity and infinity. */
+function momentType(
+  schema: Schema,
+  convert: (moment: Moment) => unknown,
+  infinite?: readonly [unknown, unknown],
+): ColumnType {
+  if (infinite === undefined) return { schema, parse: (text) => convert(parseMoment(text)), zero: '00:00:00' };
+  const parse = (text: string): unknown =>
+    text.endsWith('y') ? infinite[text[0] === '-' ? 0 : 1] : convert(parseMoment(text));
+  return { schema, parse, zero: '1970-01-01' };
+}
+
+const [int8, int32, string] = [schemaOf.int8(OPTIONAL), schemaOf.int32(OPTIONAL), schemaOf.string(OPTIONAL)];
+const DATE_FIELDS = { year: int32, month: int8, day: int8 };
+const TIME_FIELDS = { hour: int8, minute: int8, second: int8, nanos: int32 };
+
+function structured(name: string, fields: Record<string, Schema>, modifier: number): ColumnType {
+  const precision = precisionOf(modifier);
+  const pick = (all: Record<string, unknown>) =>
+    Object.fromEntries(Object.keys(fields).map((field) => [field, all[field] ?? null]));
+  const special = (specialValue: string) => pick({ specialValue, precision });
+  return momentType(
+    schemaOf.struct(fields, debezium(`time.Structured${name}`)),
+    (moment) => pick({ ...moment, nanos: moment.micros * 1000, zoneId: 'Z', precision }),
+    'specialValue' in fields ? [special('NEGATIVE_INFINITY'), special('POSITIVE_INFINITY')] : undefined,
+  );
+}
+
+function modeOf(settings: SourceSettings, modifier: number) {
+  const mode = settings['time.precision.mode'];
+  if (mode !== 'adaptive' && mode !== 'adaptive_time_microseconds') return mode;
+  return precisionOf(modifier) <= 3 ? 'milliseconds' : 'microseconds';
+}
+
+export const date: TypeMapper = (modifier, { 'time.precision.mode': mode }) => {
+  if (mode === 'structured') return structured('Date', { ...DATE_FIELDS, specialValue: string }, modifier);
+  if (mode === 'isostring')
+    return momentType(schemaOf.string(debezium('time.IsoDate')), (moment) => `${isoDate(moment)}Z`, INFINITE_TEXTS);
+  return momentType(mode === 'connect' ? schemaOf.date() : schemaOf.int32(debezium('time.Date')), epochDays, [
+    -(2 ** 31),
+    2 ** 31 - 1,
+  ]);
+};
+
+export const time: TypeMapper = (modifier, settings) => {
+  const millis = (moment: Moment): number => Math.floor(microsOfDay(moment) / 1000);
+  switch (modeOf(settings, settings['time.precision.mode'] === 'adaptive' ? modifier : -1)) {
+    case 'structured':
+      return structured('Time', { ...TIME_FIELDS, precision: int32 }, modifier);
+    case 'isostring':
+      return momentType(schemaOf.string(debezium('time.IsoTime')), (moment) => `${isoTime(microsOfDay(moment))}Z`);
+    case 'connect':
+      return momentType(schemaOf.time(), millis);
+    case 'milliseconds':
+      return momentType(schemaOf.int32(debezium('time.Time')), millis);
+    case 'microseconds':
+      return momentType(schemaOf.int64(debezium('time.MicroTime')), (moment) => BigInt(microsOfDay(moment)));
+    case 'nanoseconds':
+      return momentType(schemaOf.int64(debezium('time.NanoTime')), (moment) => BigInt(microsOfDay(moment) * 1000));
+  }
+};
+
+export const timetz: TypeMapper = (modifier, settings) => {
+  if (settings['time.precision.mode'] === 'structured')
+    return structured('ZonedTime', { ...TIME_FIELDS, offsetSeconds: int32, precision: int32 }, modifier);
+  return momentType(schemaOf.string(debezium('time.ZonedTime')), (moment) =>
+    moment.hour === 24 && moment.offsetSeconds === 0
+      ? '24:00:00Z'
+      : `${isoTime(microsOfDay(moment) - moment.offsetSeconds * 1e6)}Z`,
+  );
+};
+
+const epochMillis = (moment: Moment): bigint =>
+  BigInt(epochDays(moment)) * 86_400_000n + BigInt(Math.floor(microsOfDay(moment) / 1000));
+
+function checkedInt64(value: bigint): bigint {
+  if (value < INT64_LIMITS[0] || value > INT64_LIMITS[1])
+    throw new DataError('A timestamp does not fit 64 bits. Choose another time.precision.mode');
+  return value;
+}
+
+const isoTimestamp = (digits: number) => (moment: Moment) =>
+  `${isoDate(moment)}T${isoTime(microsOfDay(moment), digits)}Z`;
+
+export const timestamp: TypeMapper = (modifier, settings) => {
+  switch (modeOf(settings, modifier)) {
+    case 'structured':
+      return structured(
+        'Timestamp',
+        { ...DATE_FIELDS, ...TIME_FIELDS, specialValue: string, precision: int32 },
+        modifier,
+      );
+    case 'isostring':
+      return momentType(schemaOf.string(debezium('time.IsoTimestamp')), isoTimestamp(0), JDBC_INFINITE_TEXTS);
+    case 'connect':
+      return momentType(schemaOf.timestamp(), epochMillis, JDBC_INFINITE_MS);
+    case 'milliseconds':
+      return momentType(schemaOf.int64(debezium('time.Timestamp')), epochMillis, JDBC_INFINITE_MS);
+    case 'microseconds':
+      return momentType(
+        schemaOf.int64(debezium('time.MicroTimestamp')),
+        (moment) => checkedInt64(epochMicros(moment)),
+        INT64_LIMITS,
+      );
+    case 'nanoseconds':
+      return momentType(
+        schemaOf.int64(debezium('time.NanoTimestamp')),
+        (moment) => checkedInt64(epochMicros(moment) * 1000n),
+        INT64_LIMITS,
+      );
+  }
+};
+
+/** The sessions of the source have the time zone UTC. */
+export const timestamptz: TypeMapper = (modifier, settings) => {
+  const fields = {
+    ...DATE_FIELDS,
+    ...TIME_FIELDS,
+    offsetSeconds: int32,
+    zoneId: string,
+    specialValue: string,
+    precision: int32,
+  };
+  if (settings['time.precision.mode'] === 'structured') return structured('ZonedTimestamp', fields, modifier);
+  const type = momentType(
+    schemaOf.string(debezium('time.ZonedTimestamp')),
+    isoTimestamp(precisionOf(modifier)),
+    INFINITE_TEXTS,
+  );
+  return { ...type, absent: '1970-01-01T00:00:00Z' };
+};

@@ -1,0 +1,85 @@
+/** Debezium's mapping of every type that it knows. */
+import { crypto } from '@skarab/base';
+import { schemaOf } from '@skarab/connector';
+import type { SourceSettings } from '../settings.ts';
+import { arrayOf } from './array.ts';
+import { type CatalogType, type ColumnType, debezium, rootOf, type TypeMapper } from './column-type.ts';
+import { GEOMETRIC_TYPES } from './geometry.ts';
+import { interval } from './interval.ts';
+import { float32, float64, money, numeric, sparseVector, vector } from './numbers.ts';
+import { bits, bytea, hstore, textType, unknownType } from './texts.ts';
+import { date, time, timestamp, timestamptz, timetz } from './times.ts';
+
+const PLAIN_TEXTS =
+  'text varchar bpchar char name citext isbn inet cidr macaddr macaddr8 int4range int8range numrange daterange tsrange tstzrange'.split(
+    ' ',
+  );
+/** Debezium leaves out arrays of these types, even with `include.unknown.datatypes`. */
+const WITHOUT_ARRAYS = new Set(['money', 'name', 'interval', 'varbit', 'xml', 'point', 'refcursor']);
+
+/** Java's `UUID.nameUUIDFromBytes`. */
+function nameUuid(bytes: Buffer): string {
+  const hash = crypto().createHash('md5').update(bytes).digest();
+  hash[6] = (hash[6]! & 0x0f) | 0x30;
+  hash[8] = (hash[8]! & 0x3f) | 0x80;
+  return hash.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
+}
+
+const int64: ColumnType = { schema: schemaOf.int64(), parse: BigInt, zero: '0' };
+
+const TYPES = new Map<string, ColumnType | TypeMapper>(
+  Object.entries({
+    bool: { schema: schemaOf.boolean(), parse: (text: string) => text === 't', zero: 'f' },
+    int2: { schema: schemaOf.int16(), parse: Number, zero: '0' },
+    int4: { schema: schemaOf.int32(), parse: Number, zero: '0' },
+    int8: int64,
+    oid: int64,
+    float4: float32,
+    float8: float64,
+    numeric,
+    money,
+    ...Object.fromEntries(PLAIN_TEXTS.map((name) => [name, textType()])),
+    json: textType(debezium('data.Json')),
+    jsonb: textType(debezium('data.Json')),
+    xml: textType(debezium('data.Xml')),
+    ltree: textType(debezium('data.Ltree')),
+    tsvector: textType(debezium('data.Tsvector')),
+    uuid: { ...textType(debezium('data.Uuid')), placeholder: nameUuid },
+    bytea,
+    bit: bits,
+    varbit: bits,
+    hstore,
+    date,
+    time,
+    timetz,
+    timestamp,
+    timestamptz,
+    interval,
+    ...GEOMETRIC_TYPES,
+    vector: vector('DoubleVector', float64),
+    halfvec: vector('FloatVector', float32),
+    sparsevec: sparseVector,
+  }),
+);
+
+/** Returns how a column of a type is converted, or undefined if it is left out. */
+export function mapType(
+  declared: CatalogType,
+  declaredModifier: number,
+  settings: SourceSettings,
+): ColumnType | undefined {
+  const { type, modifier } = rootOf(declared, declaredModifier);
+  if (type.labels !== undefined)
+    return textType(debezium('data.Enum', { parameters: { allowed: type.labels.join(',') } }));
+  if (type.element !== undefined) return mapArray(type.element, modifier, settings);
+  const known = TYPES.get(type.name);
+  if (known === undefined) return settings['include.unknown.datatypes'] ? unknownType(settings) : undefined;
+  return typeof known === 'function' ? known(modifier, settings, type) : known;
+}
+
+/** As in Debezium, an array of a domain is unknown, and only the elements of standard types are optional. */
+function mapArray(element: CatalogType, modifier: number, settings: SourceSettings): ColumnType | undefined {
+  if (WITHOUT_ARRAYS.has(element.name)) return undefined;
+  const mapped = mapType(element.base === undefined ? element : { name: '' }, modifier, settings);
+  return mapped && arrayOf(mapped, TYPES.has(element.name), element.delimiter);
+}

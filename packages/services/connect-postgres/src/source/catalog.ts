@@ -1,0 +1,147 @@
+/** Reads tables and types from PostgreSQL's catalog. */
+import type { Connection } from '../connection/connection.ts';
+import type { Capture } from '../core/capture.ts';
+import type { Relation } from '../core/pgoutput.ts';
+import type { TableName } from '../core/selection.ts';
+import { Table } from '../core/table.ts';
+import { type ColumnInfo, describeRelation, type TableInfo } from '../core/table-info.ts';
+import type { CatalogType } from '../core/types/column-type.ts';
+
+export interface ListedTable extends TableName {
+  readonly id: number;
+  readonly estimatedRows: number;
+  /** Whether its changes are written to the WAL. */
+  readonly isLogged: boolean;
+  /** Whether it has partitions or is one. A publication lists only one of the two. */
+  readonly isPartitioned: boolean;
+}
+
+/** What a publication sends of a table. Before PostgreSQL 15, it is all. */
+export interface Published {
+  readonly attnames?: readonly string[] | null;
+  readonly rowfilter?: string | null;
+}
+
+interface TableRow extends Omit<TableInfo, 'columns'> {
+  readonly columns: readonly (Omit<ColumnInfo, 'type'> & { readonly isGenerated: boolean })[];
+  readonly version: number;
+}
+
+interface TypeRow extends Pick<CatalogType, 'name' | 'delimiter'> {
+  readonly id: number;
+  readonly baseId: number;
+  readonly modifier: number;
+  readonly elementId: number;
+  readonly labels: string[] | null;
+  readonly scale: number | null;
+}
+
+const TABLES = `select c.oid::int8 as id, nspname as schema, relname as name, reltuples as "estimatedRows", relpersistence = 'p' as "isLogged",
+    relkind = 'p' or relispartition as "isPartitioned"
+  from pg_class c join pg_namespace n on n.oid = relnamespace where relkind in ('r', 'p') and relpersistence <> 't' order by nspname, relname`;
+
+const TABLE = `select c.oid::int8 as id, nspname as schema, c.relname as name, current_setting('server_version_num')::int as version,
+    array(select json_build_object('name', attname, 'typeId', atttypid::int8, 'modifier', atttypmod, 'isRequired', attnotnull or typnotnull,
+        'isGenerated', attgenerated <> '', 'default', case when attgenerated = '' then pg_get_expr(adbin, adrelid) end)
+      from pg_attribute join pg_type t on t.oid = atttypid left join pg_attrdef on adrelid = attrelid and adnum = attnum
+      where attrelid = c.oid and attnum > 0 and not attisdropped order by attnum) as columns,
+    coalesce((select array(select attname from unnest(indkey) with ordinality k(number, place)
+        join pg_attribute on attrelid = c.oid and attnum = number where place <= indnkeyatts order by place)
+      from pg_index join pg_class i on i.oid = indexrelid where indrelid = c.oid and indisunique and indisvalid and indexprs is null
+      order by indisprimary desc, indisreplident desc, indpred is null desc, i.relname limit 1), '{}') as key
+  from pg_class c join pg_namespace n on n.oid = relnamespace where c.oid = $1`;
+
+const TYPES = `with recursive needed(id) as (
+    select unnest($1::oid[]) union select unnest(array[typbasetype, typelem]) from pg_type join needed on oid = id)
+  select t.oid::int8 as id, typname as name, typbasetype::int8 as "baseId", typtypmod as modifier, typdelim as delimiter,
+    case when typoutput = 'array_out'::regproc then typelem::int8 else 0 end as "elementId",
+    case when typtype = 'e' then array(select enumlabel from pg_enum where enumtypid = t.oid order by enumsortorder) end as labels,
+    case when typname = 'money' then scale(0::money::numeric) end as scale
+  from pg_type t join needed on t.oid = id`;
+
+export class Catalog {
+  readonly #capture: Capture;
+  /** The latest version of each table. While it stays the same, so do its schema objects. */
+  readonly #tables = new Map<number, Table>();
+
+  constructor(capture: Capture) {
+    this.#capture = capture;
+  }
+
+  /** Returns the captured tables, sorted by their names. */
+  async capturedTables(connection: Connection): Promise<ListedTable[]> {
+    return (await connection.objects<ListedTable>(TABLES)).filter((table) => this.#capture.selection.hasTable(table));
+  }
+
+  /** Returns what the connector's publication sends, by `schema.table`. */
+  async published(connection: Connection): Promise<Map<string, Published>> {
+    const rows = await connection.objects<Published & { schemaname: string; tablename: string }>(
+      'select * from pg_publication_tables where pubname = $1',
+      [this.#capture.settings['publication.name']],
+    );
+    return new Map(rows.map((row) => [`${row.schemaname}.${row.tablename}`, row]));
+  }
+
+  /** Describes a table of the stream. What was known about a table that has been dropped still counts. */
+  async ofRelation(connection: Connection, relation: Relation): Promise<Table> {
+    const [row] = await connection.objects<TableRow>(TABLE, [relation.id]);
+    const typeOf = await readTypes(connection, [...relation.columns, ...(row?.columns ?? [])]);
+    const today = row ? infoOf(row, row.columns, typeOf) : this.#tables.get(relation.id)?.info;
+    return this.#tableOf(describeRelation(relation, today, typeOf));
+  }
+
+  /** Describes a table for a snapshot, with the columns that the stream has. Returns undefined if it does not exist. */
+  async ofSnapshot(connection: Connection, id: number, published: Published | undefined): Promise<Table | undefined> {
+    const [row] = await connection.objects<TableRow>(TABLE, [id]);
+    if (row === undefined) return undefined;
+    const columns = row.columns.filter(({ name, isGenerated }) =>
+      isGenerated && row.version < 180_000 ? false : (published?.attnames?.includes(name) ?? !isGenerated),
+    );
+    return this.#tableOf(infoOf(row, columns, await readTypes(connection, columns)));
+  }
+
+  #tableOf(info: TableInfo): Table {
+    const known = this.#tables.get(info.id);
+    if (known !== undefined && JSON.stringify(known.info) === JSON.stringify(info)) return known;
+    const table = new Table(info, this.#capture);
+    this.#tables.set(info.id, table);
+    return table;
+  }
+}
+
+function infoOf(
+  { schema, name, id, key }: TableRow,
+  columns: TableRow['columns'],
+  typeOf: (id: number) => CatalogType,
+): TableInfo {
+  const hasKey = key.every((part) => columns.some((column) => column.name === part));
+  return {
+    schema,
+    name,
+    id,
+    columns: columns.map((column) => ({ ...column, type: typeOf(column.typeId) })),
+    key: hasKey ? key : [],
+  };
+}
+
+async function readTypes(
+  connection: Connection,
+  columns: readonly { readonly typeId: number }[],
+): Promise<(id: number) => CatalogType> {
+  const rows = await connection.objects<TypeRow>(TYPES, [columns.map(({ typeId }) => typeId)]);
+  const byId = new Map(rows.map((row) => [row.id, row]));
+  const typeOf = (id: number): CatalogType => {
+    const row = byId.get(id);
+    // The type has been dropped since the change. Its text loses nothing.
+    if (row === undefined) return { name: 'text' };
+    return {
+      name: row.name,
+      delimiter: row.delimiter,
+      base: row.baseId === 0 ? undefined : { type: typeOf(row.baseId), modifier: row.modifier },
+      element: row.elementId === 0 ? undefined : typeOf(row.elementId),
+      labels: row.labels ?? undefined,
+      scale: row.scale ?? undefined,
+    };
+  };
+  return typeOf;
+}

@@ -1,0 +1,179 @@
+/** Reads tables in chunks while the stream goes on. */
+import { type SourceItem, sleep } from '@skarab/connector';
+import type { Connection } from '../connection/connection.ts';
+import { DatabaseError } from '../connection/database-error.ts';
+import { quoteName, quoteTable } from '../connection/sql.ts';
+import type { ChangeStream } from '../core/change-stream.ts';
+import { parseLsn } from '../core/lsn.ts';
+import type { Message } from '../core/pgoutput.ts';
+import { sequenceStartOf } from '../core/record-factory.ts';
+import { idOf } from '../core/selection.ts';
+import type { SnapshotRequest } from '../core/signal.ts';
+import { type Chunk, pageKeyOf, SnapshotWindow, seesAll } from '../core/snapshot-window.ts';
+import type { Table } from '../core/table.ts';
+import type { Published } from './catalog.ts';
+import { openSession } from './sessions.ts';
+import { WAL_END } from './slot.ts';
+import { selectList } from './snapshot.ts';
+import type { TaskParts } from './task-parts.ts';
+
+/** How many of the latest transactions of the stream a query must have seen. */
+const RECENT_XIDS = 1024;
+const RETRY_DELAY_MS = 50;
+
+interface Target {
+  readonly request: SnapshotRequest;
+  readonly id: number;
+  readonly published: Published | undefined;
+}
+
+export class IncrementalSnapshot {
+  /** The chunk that waits for the stream. */
+  window: SnapshotWindow | undefined;
+  readonly #parts: TaskParts;
+  readonly #stream: ChangeStream;
+  readonly #recentXids: number[] = [];
+  #transactions = 0;
+  #connection: Connection | undefined;
+  #target: Target | undefined;
+
+  constructor(parts: TaskParts, stream: ChangeStream) {
+    this.#parts = parts;
+    this.#stream = stream;
+  }
+
+  get wantsChunk(): boolean {
+    const { queue } = this.#parts;
+    return this.window === undefined && queue.current !== undefined && !queue.isPaused;
+  }
+
+  /** Takes each message of the stream. */
+  observe(message: Message): void {
+    if (message.kind === 'BEGIN') this.#recentXids[this.#transactions++ % RECENT_XIDS] = message.xid;
+    this.window?.observe(message, this.#stream.tables);
+  }
+
+  /** Reads the next chunk into `window`. A table that cannot be read is given up with an error in the log, because the stream must go on. */
+  async openWindow(): Promise<void> {
+    const { context, queue, signal } = this.#parts;
+    const request = queue.current!;
+    this.#connection ??= await openSession(context, 'snapshot', signal);
+    try {
+      await this.#connection.query('begin isolation level repeatable read, read only');
+      const [row] = await this.#connection.query('select txid_current_snapshot()');
+      const chunk = seesAll(row![0]!, this.#recentXids) ? await this.#readChunk(this.#connection, request) : undefined;
+      await this.#connection.query('rollback');
+      if (chunk === undefined) await sleep(context.clock, RETRY_DELAY_MS, signal);
+      else this.window = new SnapshotWindow(chunk, context.settings['skipped.operations']);
+    } catch (error) {
+      if (!(error instanceof DatabaseError)) throw error;
+      context.logger.error(
+        { table: request.table },
+        `the incremental snapshot of a table is given up: ${error.message}`,
+      );
+      await this.#connection.query('rollback');
+      queue.endCurrent();
+      await this.onQueueChanged();
+    }
+  }
+
+  /** Yields the rows that remain in the window. The offset of each has its key, so that a restart continues after it. */
+  async *closeWindow(): AsyncGenerator<SourceItem[]> {
+    const { context, queue, records, batchLength } = this.#parts;
+    const [window, stream] = [this.window!, this.#stream];
+    this.window = undefined;
+    if (window.isStale) return;
+    const { table, rows, isLast } = window.chunk;
+    const provenance = { time: records.now, txId: null, sequenceStart: sequenceStartOf(stream.reached) };
+    let batch: SourceItem[] = [];
+    for (const { page, tuple } of window.rows()) {
+      queue.afterKey = page;
+      stream.extras = queue.offsetFields();
+      try {
+        const record = records.ofRow(
+          'r',
+          table,
+          tuple,
+          records.source(table.info, provenance, stream.reached, 'incremental'),
+        );
+        record.sourceOffset = stream.position().sourceOffset;
+        batch.push(record);
+      } catch (error) {
+        stream.tolerate(error, table, stream.reached);
+      }
+      if (batch.length < batchLength) continue;
+      yield batch;
+      batch = [];
+    }
+    if (isLast) {
+      queue.endCurrent();
+      context.logger.info({ table: table.id, tablesLeft: queue.length }, 'the incremental snapshot has read a table');
+    } else queue.afterKey = pageKeyOf(window.chunk, rows.at(-1)!);
+    await this.onQueueChanged();
+    stream.checkpoint(batch);
+    yield batch;
+  }
+
+  /** Puts the state of the queue into the offsets, and releases what it no longer needs. */
+  async onQueueChanged(): Promise<void> {
+    const { queue } = this.#parts;
+    this.#stream.extras = queue.offsetFields();
+    if (queue.current !== this.#target?.request || queue.isPaused) this.window = undefined;
+    if (queue.current !== undefined && !queue.isPaused) return;
+    await this.#connection?.close();
+    this.#connection = undefined;
+  }
+
+  async #readChunk(connection: Connection, request: SnapshotRequest): Promise<Chunk> {
+    const { context, catalog, queue } = this.#parts;
+    if (this.#target?.request !== request) {
+      const listed = (await catalog.capturedTables(connection)).find((each) => idOf(each) === request.table);
+      this.#target = {
+        request,
+        id: listed?.id ?? 0,
+        published: (await catalog.published(connection)).get(request.table),
+      };
+    }
+    const { id, published } = this.#target;
+    const table = await catalog.ofSnapshot(connection, id, published);
+    if (table === undefined) throw new DatabaseError('it does not exist or is not captured', undefined);
+    const { pageIndexes, keyIndexes } = pagingOf(table, request.surrogateKey);
+    const names = pageIndexes.map((index) => `t.${quoteName(table.info.columns[index]!.name)}`);
+    const filters = [request.filter, published?.rowfilter].map((filter) => `(${filter ?? 'true'}\n)`).join(' and ');
+    const from = `from (select ${selectList(table, pageIndexes)} from ${quoteTable(table.info)} where ${filters}) t`;
+    if (queue.lastKey?.length !== names.length) {
+      // Rows after the last one of now come with the stream. The parameter makes the server refuse a filter with further statements.
+      const [last] = await connection.query(
+        `select ${names} ${from} order by ${names.map((name) => `${name} desc`)} limit $1`,
+        [1],
+      );
+      queue.lastKey = last as string[] | undefined;
+      queue.afterKey = undefined;
+    }
+    const { afterKey = [], lastKey = [] } = queue;
+    const parameters = (first: number): string => names.map((_, index) => `$${first + index}`).join(', ');
+    const range = `(${names}) <= (${parameters(1)})${afterKey.length === 0 ? '' : ` and (${names}) > (${parameters(names.length + 1)})`}`;
+    const limit = context.settings['incremental.snapshot.chunk.size'];
+    const rows =
+      lastKey.length === 0
+        ? []
+        : await connection.query(`select * ${from} where ${range} order by ${names} limit ${limit}`, [
+            ...lastKey,
+            ...afterKey,
+          ]);
+    const [end] = await connection.query(`select ${WAL_END}`);
+    return { table, rows, pageIndexes, keyIndexes, lsn: parseLsn(end![0]!), isLast: rows.length < limit };
+  }
+}
+
+/** A table is paged by its whole key, which follows the surrogate key if there is one. A null in them would hide its row from the comparisons. */
+function pagingOf(table: Table, surrogateKey: string | null): Pick<Chunk, 'pageIndexes' | 'keyIndexes'> {
+  const { columns, key } = table.info;
+  const indexOf = (name: string): number => columns.findIndex((column) => column.name === name);
+  const own = key.map(indexOf);
+  const chosen = surrogateKey === null ? [] : [indexOf(surrogateKey)];
+  const pageIndexes = own.length + chosen.length === 0 ? table.key.indexes : [...new Set([...chosen, ...own])];
+  if (pageIndexes.length === 0 || pageIndexes.some((index) => columns[index]?.isRequired !== true))
+    throw new DatabaseError('it needs a primary key, or a surrogate-key that is unique and NOT NULL', undefined);
+  return { pageIndexes, keyIndexes: key.length > 0 ? own : pageIndexes };
+}

@@ -1,0 +1,65 @@
+/** Prepares the publication and the replica identities of the captured tables. */
+import { javaPattern, PermanentError } from '@skarab/connector';
+import type { Connection } from '../connection/connection.ts';
+import { quoteName, quoteTable } from '../connection/sql.ts';
+import { entriesOf } from '../core/patterns.ts';
+import { idOf } from '../core/selection.ts';
+import type { SourceSettings } from '../core/settings.ts';
+import type { ListedTable } from './catalog.ts';
+
+/** The publication must be older than the slot, because the stream reads it as it was at each change. Errors: `PermanentError`, and those of `Connection`. */
+export async function preparePublication(
+  connection: Connection,
+  settings: SourceSettings,
+  captured: readonly ListedTable[],
+): Promise<void> {
+  const [name, mode] = [settings['publication.name'], settings['publication.autocreate.mode']];
+  const [existing] = await connection.objects<{ isForAll: boolean; tables: number[] }>(
+    `select puballtables as "isForAll", array(select prrelid::int8 from pg_publication_rel where prpubid = p.oid) as tables from pg_publication p where pubname = $1`,
+    [name],
+  );
+  const tables = captured.filter(({ isLogged }) => isLogged);
+  if (mode === 'filtered' && tables.length === 0)
+    throw new PermanentError(
+      `No table matches the filters, so the publication ${name} would be empty. Check table.include.list.`,
+    );
+  const list = `table ${tables.map((table) => `only ${quoteTable(table)}`).join(', ')}`;
+  if (existing === undefined) {
+    if (mode === 'disabled')
+      throw new PermanentError(
+        `The publication ${name} does not exist. Create it, or change publication.autocreate.mode from disabled.`,
+      );
+    const content = { all_tables: 'for all tables', no_tables: '', filtered: `for ${list}` }[mode];
+    const options = settings['publish.via.partition.root'] ? 'with (publish_via_partition_root = true)' : '';
+    await connection.query(`create publication ${quoteName(name)} ${content} ${options}`);
+  } else if (mode === 'filtered' && !existing.isForAll) {
+    const present = new Set(existing.tables);
+    // Setting the same tables again would remove their row filters and column lists.
+    if (present.size !== tables.length || tables.some(({ id }) => !present.has(id)))
+      await connection.query(`alter publication ${quoteName(name)} set ${list}`);
+  }
+}
+
+/** Applies `replica.identity.autoset.values`. It alters only the tables that differ, because that locks them. */
+export async function setReplicaIdentities(
+  connection: Connection,
+  settings: SourceSettings,
+  captured: readonly ListedTable[],
+): Promise<void> {
+  const rules = entriesOf(settings['replica.identity.autoset.values'], ',').map(([pattern, identity]) => ({
+    pattern: javaPattern(pattern, 'i'),
+    identity,
+  }));
+  for (const table of captured) {
+    const [kind, index] = rules.find(({ pattern }) => pattern.test(idOf(table)))?.identity.split(/\s+/) ?? [];
+    if (kind === undefined) continue;
+    const [current] = await connection.query(
+      `select relreplident, (select relname from pg_index join pg_class i on i.oid = indexrelid where indrelid = c.oid and indisreplident) from pg_class c where oid = $1`,
+      [table.id],
+    );
+    if (current?.[0] === kind[0]!.toLowerCase() && current[1] === (index ?? null)) continue;
+    await connection.query(
+      `alter table ${quoteTable(table)} replica identity ${index === undefined ? kind : `using index ${quoteName(index)}`}`,
+    );
+  }
+}

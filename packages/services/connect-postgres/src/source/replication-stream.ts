@@ -1,0 +1,142 @@
+/** The session that streams a slot. It reports its status by a timer of its own, and so it survives while nobody takes its messages. */
+import type { Timer } from '@skarab/base';
+import { RetriableError } from '@skarab/connector';
+import type { Connection } from '../connection/connection.ts';
+import { CopyOut } from '../connection/copy-out.ts';
+import { quoteName, quoteText } from '../connection/sql.ts';
+import { type Lsn, lsnToText } from '../core/lsn.ts';
+import { decodeMessage, encodeStatus, type Message } from '../core/pgoutput.ts';
+import type { SourceContext } from './sessions.ts';
+
+/** The part of pg's protocol layer that its types lack. */
+interface CopyWriter {
+  sendCopyFromChunk(bytes: Buffer): void;
+}
+
+export class ReplicationStream {
+  readonly #connection: Connection;
+  readonly #context: SourceContext;
+  readonly #copy: CopyOut<Message>;
+  readonly #statusIntervalMs: number;
+  readonly #onChange: () => void;
+  #received: Lsn = 0n;
+  #confirmed: Lsn = 0n;
+  #timer: Timer | undefined;
+  #silentMs = 0;
+  #failure: Error | undefined;
+
+  private constructor(
+    connection: Connection,
+    context: SourceContext,
+    sql: string,
+    statusIntervalMs: number,
+    onChange: () => void,
+  ) {
+    this.#connection = connection;
+    this.#context = context;
+    this.#statusIntervalMs = statusIntervalMs;
+    this.#onChange = onChange;
+    this.#copy = new CopyOut(connection, sql, { decode: (bytes) => this.#decode(bytes), onChange });
+  }
+
+  /** Streams the transactions that commit from `lsn` on. `onChange` is called when there are messages, and on a failure. Errors: those of `Connection`. */
+  static async start(
+    connection: Connection,
+    context: SourceContext,
+    lsn: Lsn,
+    onChange: () => void,
+  ): Promise<ReplicationStream> {
+    const { settings } = context;
+    const [server] = await connection.query(
+      `select setting, current_setting('server_version_num') from pg_settings where name = 'wal_sender_timeout'`,
+    );
+    const [senderTimeoutMs, version] = server!.map(Number) as [number, number];
+    const options = [
+      `proto_version '1'`,
+      `publication_names ${quoteText(quoteName(settings['publication.name']))}`,
+      ...(version >= 140_000 ? [`messages 'true'`] : []),
+      ...(settings['slot.stream.params']?.includes('none') ? [`origin 'none'`] : []),
+    ];
+    const sql = `START_REPLICATION SLOT ${quoteName(settings['slot.name'])} LOGICAL ${lsnToText(lsn)} (${options.join(', ')})`;
+    // A stream that is not read does not see the server's requests for a status.
+    const intervalMs = Math.min(
+      settings['status.update.interval.ms'],
+      senderTimeoutMs === 0 ? Infinity : senderTimeoutMs / 4,
+    );
+    const started = Promise.withResolvers<void>();
+    connection.client.connection.once('replicationStart', started.resolve);
+    const stream = new ReplicationStream(connection, context, sql, intervalMs, () => {
+      started.resolve();
+      onChange();
+    });
+    await connection.within(started.promise);
+    stream.check();
+    stream.#tick();
+    return stream;
+  }
+
+  /** Throws if the stream has ended. */
+  check(): void {
+    if (this.#failure !== undefined) throw this.#failure;
+    if (this.#copy.hasEnded) throw this.#copy.error ?? new RetriableError('PostgreSQL has ended the stream');
+  }
+
+  /** Returns the messages that have arrived. */
+  take(): Message[] {
+    return this.#copy.take();
+  }
+
+  /** Lets the server discard all transactions that committed before `lsn`. A position before an earlier one has no effect. */
+  confirm(lsn: Lsn): void {
+    if (lsn <= this.#confirmed) return;
+    this.#confirmed = lsn;
+    this.#sendStatus(false);
+  }
+
+  /** Has the server say how far it has read. */
+  requestKeepalive(): void {
+    this.#sendStatus(true);
+  }
+
+  /** Ends the stream at once, with an error for `check`. */
+  fail(error: Error): void {
+    this.#failure ??= error;
+    this.#timer?.cancel();
+    this.#connection.destroy();
+    this.#onChange();
+  }
+
+  /** Ends the session after the server has read the last status. */
+  async close(): Promise<void> {
+    this.#timer?.cancel();
+    this.#copy.discard();
+    await this.#connection.close();
+  }
+
+  #decode(bytes: Buffer): Message {
+    const message = decodeMessage(bytes);
+    this.#silentMs = 0;
+    if (message.kind === 'keepalive') {
+      if (message.lsn > this.#received) this.#received = message.lsn;
+      if (message.wantsReply) this.#sendStatus(false);
+    }
+    return message;
+  }
+
+  #tick(): void {
+    const limitMs = this.#context.settings['database.query.timeout.ms'];
+    const isReading = !this.#copy.isFull;
+    if (limitMs > 0 && this.#silentMs > limitMs) {
+      this.fail(new RetriableError(`PostgreSQL has sent nothing for ${limitMs} ms (database.query.timeout.ms)`));
+      return;
+    }
+    this.#silentMs = isReading ? this.#silentMs + this.#statusIntervalMs : 0;
+    this.#sendStatus(isReading);
+    this.#timer = this.#context.clock.after(this.#statusIntervalMs, () => this.#tick());
+  }
+
+  #sendStatus(wantsReply: boolean): void {
+    const status = encodeStatus(this.#received, this.#confirmed, this.#context.clock.nowMs(), wantsReply);
+    (this.#connection.client.connection as unknown as CopyWriter).sendCopyFromChunk(status);
+  }
+}

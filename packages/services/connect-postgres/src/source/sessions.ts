@@ -1,0 +1,50 @@
+/** Opens the sessions of the source. */
+import type { ConnectorContext } from '@skarab/connector';
+import { Connection, type ConnectionOptions } from '../connection/connection.ts';
+import type { SourceSettings, sourceSettings } from '../core/settings.ts';
+
+export type SourceContext = ConnectorContext<typeof sourceSettings>;
+
+/** A slot's session waits for other transactions and for changes, and a snapshot's for Kafka. The limits of the server must not end them. */
+const NO_LIMITS = `select set_config(name, '0', false) from pg_catalog.pg_settings
+  where name in ('statement_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout', 'transaction_timeout')`;
+
+function optionsOf(settings: SourceSettings, purpose: string): ConnectionOptions {
+  return {
+    host: settings['database.hostname'],
+    port: settings['database.port'],
+    database: settings['database.dbname'],
+    user: settings['database.user'],
+    password: settings['database.password'],
+    tls: {
+      mode: settings['database.sslmode'],
+      rootCertificate: settings['database.sslrootcert'],
+      certificate: settings['database.sslcert'],
+      key: settings['database.sslkey'],
+      keyPassword: settings['database.sslpassword'],
+    },
+    applicationName: `Skarab ${purpose} ${settings['slot.name']}`,
+    queryTimeoutMs: settings['database.query.timeout.ms'],
+    keepAlive: settings['database.tcpKeepAlive'],
+    isReplication: purpose === 'replication',
+  };
+}
+
+/** Opens a session, which ends when `signal` is aborted. Errors: those of `Connection`. */
+export async function openSession(
+  { settings, clock }: SourceContext,
+  purpose: 'replication' | 'catalog' | 'snapshot' | 'guard',
+  signal: AbortSignal,
+): Promise<Connection> {
+  const connection = await Connection.open(optionsOf(settings, purpose), clock, signal);
+  const initial = purpose === 'replication' ? null : settings['database.initial.statements']?.match(/(?:;;|[^;])+/g);
+  try {
+    await connection.query(NO_LIMITS);
+    for (const statement of initial ?? []) await connection.query(statement.replaceAll(';;', ';'));
+    if (initial) await connection.fixFormats();
+    return connection;
+  } catch (error) {
+    connection.destroy();
+    throw error;
+  }
+}

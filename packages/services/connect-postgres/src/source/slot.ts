@@ -1,0 +1,105 @@
+/** Reads, creates and drops replication slots. */
+import { RetriableError, sleep } from '@skarab/connector';
+import type { Connection } from '../connection/connection.ts';
+import { quoteName } from '../connection/sql.ts';
+import { type Lsn, parseLsn } from '../core/lsn.ts';
+import type { SlotState } from '../core/start-plan.ts';
+import type { SourceContext } from './sessions.ts';
+
+export interface Slot extends SlotState {
+  /** The process of the database that uses the slot. */
+  readonly activePid: number | null;
+  readonly isFailover: boolean;
+  /** The WAL that the database keeps for the slot. */
+  readonly retainedBytes: number;
+  /** The WAL after the confirmed position. */
+  readonly lagBytes: number;
+  /** How much more WAL can be written until `max_slot_wal_keep_size` invalidates the slot, or null without that limit. */
+  readonly safeBytes: number | null;
+}
+
+/** The position at which a slot starts, and the name of a snapshot that shows exactly the transactions before it. */
+export interface ExportedSnapshot {
+  readonly lsn: Lsn;
+  readonly name: string;
+}
+
+/** The end of the WAL that a stream can reach, in SQL. */
+export const WAL_END =
+  'case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end';
+
+const POLL_INTERVAL_MS = 200;
+
+/** The columns differ between versions, so they are read as JSON. */
+interface SlotRow extends Pick<Slot, 'plugin' | 'database' | 'retainedBytes' | 'lagBytes'> {
+  readonly active_pid: number | null;
+  readonly confirmed_flush_lsn: string | null;
+  readonly wal_status?: string;
+  readonly safe_wal_size?: number | null;
+  readonly conflicting?: boolean | null;
+  readonly invalidation_reason?: string | null;
+  readonly failover?: boolean;
+}
+
+export async function readSlot(connection: Connection, name: string): Promise<Slot | undefined> {
+  const [row] = await connection.objects<SlotRow>(
+    `select *, coalesce(${WAL_END} - restart_lsn, 0) as "retainedBytes", coalesce(${WAL_END} - confirmed_flush_lsn, 0) as "lagBytes"
+     from pg_replication_slots where slot_name = $1`,
+    [name],
+  );
+  return (
+    row && {
+      plugin: row.plugin,
+      database: row.database,
+      confirmedLsn: parseLsn(row.confirmed_flush_lsn ?? '0/0'),
+      isLost: row.wal_status === 'lost' || row.conflicting === true || row.invalidation_reason != null,
+      activePid: row.active_pid,
+      isFailover: row.failover === true,
+      retainedBytes: row.retainedBytes,
+      lagBytes: row.lagBytes,
+      safeBytes: row.safe_wal_size ?? null,
+    }
+  );
+}
+
+/** Returns the connector's slot once no session uses it. That of a former task can outlive the task. Errors: `RetriableError` if that takes too long. */
+export async function readIdleSlot(
+  connection: Connection,
+  { settings, clock, logger, signal }: SourceContext,
+): Promise<Slot | undefined> {
+  const name = settings['slot.name'];
+  const deadlineMs = clock.monotonicMs() + settings['slot.max.retries'] * settings['slot.retry.delay.ms'];
+  for (let attempt = 0; ; attempt++) {
+    const slot = await readSlot(connection, name);
+    if (slot?.activePid == null) return slot;
+    if (clock.monotonicMs() >= deadlineMs)
+      throw new RetriableError(
+        `The slot ${name} is in use by the database's process ${slot.activePid}. If that is another connector, give each its own slot.name.`,
+      );
+    if (attempt === 0)
+      logger.info({ slot: name, pid: slot.activePid }, 'waiting until another session releases the slot');
+    await sleep(clock, POLL_INTERVAL_MS, signal);
+  }
+}
+
+/**
+ * Creates a slot, which waits for the transactions that are running but blocks none. Its snapshot is valid until the next command of the replication session.
+ * A temporary slot ends with that session.
+ */
+export async function createSlot(
+  replication: Connection,
+  name: string,
+  kind: 'lasting' | 'failover' | 'temporary',
+): Promise<ExportedSnapshot> {
+  const definition = {
+    lasting: 'LOGICAL pgoutput EXPORT_SNAPSHOT',
+    failover: `LOGICAL pgoutput (SNAPSHOT 'export', FAILOVER true)`,
+    temporary: 'TEMPORARY LOGICAL pgoutput EXPORT_SNAPSHOT',
+  }[kind];
+  const [row] = await replication.query(`CREATE_REPLICATION_SLOT ${quoteName(name)} ${definition}`);
+  return { lsn: parseLsn(row![1]!), name: row![2]! };
+}
+
+export async function dropSlot(replication: Connection, name: string): Promise<void> {
+  await replication.query(`DROP_REPLICATION_SLOT ${quoteName(name)} WAIT`);
+}

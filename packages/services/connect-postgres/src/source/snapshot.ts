@@ -1,0 +1,193 @@
+/** Reads whole tables as they were at one position of the WAL, with COPY. It blocks no writer. */
+import { RetriableError, type SourceItem } from '@skarab/connector';
+import type { Connection } from '../connection/connection.ts';
+import { CopyOut } from '../connection/copy-out.ts';
+import { quoteName, quoteTable, quoteText } from '../connection/sql.ts';
+import type { ChangeStream } from '../core/change-stream.ts';
+import { decodeCopyRow } from '../core/copy-row.ts';
+import { type Lsn, parseLsn } from '../core/lsn.ts';
+import { nameFilter, patternsOf } from '../core/patterns.ts';
+import type { Tuple } from '../core/pgoutput.ts';
+import { type Draft, type Provenance, sequenceStartOf } from '../core/record-factory.ts';
+import type { Row } from '../core/row-decoder.ts';
+import { idOf } from '../core/selection.ts';
+import type { Table } from '../core/table.ts';
+import type { ListedTable, Published } from './catalog.ts';
+import { openSession } from './sessions.ts';
+import { createSlot, type ExportedSnapshot, WAL_END } from './slot.ts';
+import type { TaskParts } from './task-parts.ts';
+import { Wakeup } from './wakeup.ts';
+
+const BEGIN = 'begin isolation level repeatable read, read only';
+
+/** After TRUNCATE and some forms of ALTER TABLE, an older snapshot sees an empty table. The query compares the files of then and now. */
+const REWRITTEN = `select from pg_class where oid in (select $1::oid union select relid from pg_partition_tree($1::oid))
+  and relkind = 'r' and relfilenode is distinct from pg_relation_filenode(oid)`;
+
+/** Returns the columns for a query. Those that no record has need no right to read them, and so they are null. */
+export function selectList(table: Table, alsoNeeded: readonly number[] = [], available?: readonly string[]): string {
+  const needed = new Set([...table.key.indexes, ...table.value.indexes, ...alsoNeeded]);
+  return table.info.columns
+    .map(({ name }, index) => (needed.has(index) && available?.includes(name) !== false ? quoteName(name) : 'null'))
+    .join(', ');
+}
+
+export class Snapshot {
+  /** The snapshot shows exactly the transactions that committed before this position. */
+  readonly lsn: Lsn;
+  readonly #connection: Connection;
+  readonly #parts: TaskParts;
+
+  private constructor(connection: Connection, lsn: Lsn, parts: TaskParts) {
+    this.#connection = connection;
+    this.lsn = lsn;
+    this.#parts = parts;
+  }
+
+  /** Takes over the snapshot that a new slot has exported. */
+  static async import(parts: TaskParts, exported: ExportedSnapshot): Promise<Snapshot> {
+    const connection = await openSession(parts.context, 'snapshot', parts.signal);
+    await connection.query(`${BEGIN}; set transaction snapshot ${quoteText(exported.name)}`);
+    return new Snapshot(connection, exported.lsn, parts);
+  }
+
+  /** Takes a snapshot beside a slot that exists already. Only a new slot ties a snapshot to a position, so it creates a temporary one. */
+  static async besideSlot(parts: TaskParts): Promise<Snapshot> {
+    await using replication = await openSession(parts.context, 'replication', parts.signal);
+    const name = `skarab_snapshot_${Buffer.from(parts.context.random.bytes(8)).toString('hex')}`;
+    return await Snapshot.import(parts, await createSlot(replication, name, 'temporary'));
+  }
+
+  /** Takes a snapshot that no stream will follow. Its position is only approximate. */
+  static async withoutSlot(parts: TaskParts): Promise<Snapshot> {
+    const connection = await openSession(parts.context, 'snapshot', parts.signal);
+    const [row] = await connection.query(`${BEGIN}; select ${WAL_END}`);
+    return new Snapshot(connection, parseLsn(row![0]!), parts);
+  }
+
+  /** Yields the rows of all pending tables. The offset of the last record says that the snapshot is complete. */
+  async *batches(stream: ChangeStream): AsyncGenerator<SourceItem[]> {
+    const { context, catalog, records, queue } = this.#parts;
+    const tables = await this.#tables();
+    const published = await catalog.published(this.#connection);
+    const [ids] = await this.#connection.query('select txid_snapshot_xmax(txid_current_snapshot())');
+    records.setNow(context.clock.nowMs());
+    const provenance: Provenance = {
+      time: records.now,
+      txId: BigInt(ids![0]!),
+      sequenceStart: sequenceStartOf(undefined),
+    };
+    const { sourceOffset } = stream.position();
+    // Each record is kept back until the next shows that it is not the last.
+    let held: Draft | undefined;
+    for (const [place, listed] of tables.entries()) {
+      const table = (await catalog.ofSnapshot(this.#connection, listed.id, published.get(idOf(listed))))!;
+      let count = 0;
+      for await (const rows of this.#rowsOf(table, published.get(table.id))) {
+        records.setNow(context.clock.nowMs());
+        const batch: SourceItem[] = [];
+        for (const tuple of rows) {
+          const first = place === 0 ? 'first' : 'first_in_data_collection';
+          try {
+            const record = records.ofRow(
+              'r',
+              table,
+              tuple,
+              records.source(listed, provenance, this.lsn, count === 0 ? first : 'true'),
+            );
+            record.sourceOffset = sourceOffset;
+            if (held !== undefined) batch.push(held);
+            held = record;
+            count++;
+          } catch (error) {
+            stream.tolerate(error, table, this.lsn);
+          }
+        }
+        yield batch;
+      }
+      if (count > (place === 0 ? 1 : 0)) mark(held, 'last_in_data_collection');
+      context.logger.info(
+        { table: table.id, rows: count, tablesLeft: tables.length - place - 1 },
+        'the snapshot has read a table',
+      );
+    }
+    await this.close();
+    mark(held, 'last');
+    queue.isInitialPending = false;
+    queue.blocking = [];
+    stream.extras = queue.offsetFields();
+    const batch: SourceItem[] = [];
+    stream.checkpoint(batch, held);
+    yield batch;
+  }
+
+  close(): Promise<void> {
+    return this.#connection.close();
+  }
+
+  async #tables(): Promise<ListedTable[]> {
+    const { context, catalog, queue } = this.#parts;
+    const { settings } = context;
+    const isChosen = nameFilter(settings['snapshot.include.collection.list']);
+    const tables = (await catalog.capturedTables(this.#connection)).filter(
+      (table) =>
+        (queue.isInitialPending && isChosen(idOf(table))) ||
+        queue.blocking.some((request) => request.table === idOf(table)),
+    );
+    // As in Debezium, table.include.list also gives the order.
+    const patterns = patternsOf(settings['table.include.list']);
+    const rank = new Map(tables.map((table) => [table, patterns.findIndex((pattern) => pattern.test(idOf(table)))]));
+    const direction = { disabled: 0, ascending: 1, descending: -1 }[settings['snapshot.tables.order.by.row.count']];
+    tables.sort((a, b) => direction * (a.estimatedRows - b.estimatedRows) || rank.get(a)! - rank.get(b)!);
+    if (settings['snapshot.locking.mode'] === 'shared' && tables.length > 0)
+      await this.#connection.query(
+        `set local lock_timeout = ${settings['snapshot.lock.timeout.ms']}; lock ${tables.map(quoteTable)} in access share mode`,
+      );
+    return tables;
+  }
+
+  async #queryOf(table: Table, published: Published | undefined): Promise<string> {
+    const { settings, properties } = this.#parts.context;
+    const isOverridden = settings['snapshot.select.statement.overrides'].some(
+      (id) => id.replaceAll('"', '') === table.id,
+    );
+    const [, override] =
+      Object.entries(properties).find(
+        ([name]) => name.replaceAll('"', '') === `snapshot.select.statement.overrides.${table.id}`,
+      ) ?? [];
+    const given =
+      this.#parts.queue.blocking.find((request) => request.table === table.id)?.filter ??
+      (isOverridden ? override : undefined);
+    if (given === undefined)
+      return `select ${selectList(table)} from ${quoteTable(table.info)} where ${published?.rowfilter ?? 'true'}`;
+    const query = given.replace(/;\s*$/, '');
+    return `select ${selectList(table, [], await this.#connection.columnsOf(query))} from (${query}\n) chosen`;
+  }
+
+  async *#rowsOf(table: Table, published: Published | undefined): AsyncGenerator<readonly Tuple[]> {
+    const connection = this.#connection;
+    const query = await this.#queryOf(table, published);
+    const wakeup = new Wakeup();
+    const copy = new CopyOut(connection, `copy (${query}) to stdout`, {
+      decode: decodeCopyRow,
+      onChange: wakeup.notify,
+    });
+    for (;;) {
+      if (copy.error !== undefined) throw copy.error;
+      const rows = copy.take();
+      for (let at = 0; at < rows.length; at += this.#parts.batchLength)
+        yield rows.slice(at, at + this.#parts.batchLength);
+      if (rows.length > 0) continue;
+      if (copy.hasEnded) break;
+      await connection.within(wakeup.wait());
+    }
+    if ((await connection.query(REWRITTEN, [table.info.id])).length > 0)
+      throw new RetriableError(
+        `The table ${table.id} was rewritten during the snapshot, which therefore starts again. snapshot.locking.mode=shared prevents that.`,
+      );
+  }
+}
+
+function mark(record: Draft | undefined, snapshot: 'last' | 'last_in_data_collection'): void {
+  if (record !== undefined) (record.value!['source'] as Row)['snapshot'] = snapshot;
+}

@@ -1,0 +1,193 @@
+/** Starts a task: checks the stored offset against the slot, prepares the database, and opens the stream. */
+import { PermanentError, type SourceItem, type SourceTask, sleep } from '@skarab/connector';
+import type { Connection } from '../connection/connection.ts';
+import { quoteName } from '../connection/sql.ts';
+import { captureOf } from '../core/capture.ts';
+import { ChangeStream, type StreamStart } from '../core/change-stream.ts';
+import { type Lsn, parseLsn } from '../core/lsn.ts';
+import { readOffset, type StoredOffset } from '../core/offset.ts';
+import { RecordFactory } from '../core/record-factory.ts';
+import { idOf } from '../core/selection.ts';
+import { SnapshotQueue } from '../core/snapshot-queue.ts';
+import { planStart, type StartPlan, snapshotPolicy } from '../core/start-plan.ts';
+import { Catalog } from './catalog.ts';
+import { preparePublication, setReplicaIdentities } from './publication.ts';
+import { ReplicationStream } from './replication-stream.ts';
+import { openSession } from './sessions.ts';
+import { createSlot, dropSlot, readIdleSlot, type Slot, WAL_END } from './slot.ts';
+import { Snapshot } from './snapshot.ts';
+import { StreamingTask } from './streaming-task.ts';
+import type { TaskParts } from './task-parts.ts';
+import { Wakeup } from './wakeup.ts';
+
+/** Transforms and converters need a few milliseconds for so many records. */
+const MAX_BATCH_LENGTH = 256;
+const DROP_TIMEOUT_MS = 10_000;
+
+/** Errors: `PermanentError` if changes were lost, `RetriableError` if the database is away, and `DatabaseError` if it refuses something. */
+export async function startTask(context: TaskParts['context']): Promise<SourceTask> {
+  const { settings } = context;
+  const capture = captureOf(context);
+  const records = new RecordFactory(
+    settings,
+    Buffer.from(context.random.bytes(16))
+      .toString('hex')
+      .replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-'),
+  );
+  const [stored] = await context.storedOffsets([records.partition]);
+  const offset = stored && readOffset(stored);
+  const closing = new AbortController();
+  const parts: TaskParts = {
+    context,
+    capture,
+    catalog: new Catalog(capture),
+    records,
+    queue: new SnapshotQueue(stored),
+    batchLength: Math.min(settings['max.batch.size'], MAX_BATCH_LENGTH),
+    signal: AbortSignal.any([context.signal, closing.signal]),
+  };
+  const { streams, takesSnapshot } = snapshotPolicy(settings, offset);
+  if (!streams) return { batches: () => snapshotOnly(parts, takesSnapshot), close: () => closing.abort() };
+  // The stream outlives the context's signal, so that it can confirm the last offsets.
+  const stopStart = (): void => closing.abort();
+  context.signal.addEventListener('abort', stopStart);
+  try {
+    const task = await openStream(parts, offset, closing.signal);
+    const close = async (): Promise<void> => {
+      await task.close();
+      closing.abort();
+      if (settings['slot.drop.on.stop'] && !task.hasFailed) await dropOnStop(parts);
+    };
+    return { batches: () => task.batches(), onCommitted: (positions) => task.onCommitted(positions), close };
+  } catch (error) {
+    closing.abort();
+    throw error;
+  } finally {
+    context.signal.removeEventListener('abort', stopStart);
+  }
+}
+
+function changeStreamOf(parts: TaskParts, start: Omit<StreamStart, 'endsTransactions'>): ChangeStream {
+  const { isExactlyOnce, properties } = parts.context;
+  const endsTransactions = isExactlyOnce && properties['transaction.boundary']?.toLowerCase() === 'connector';
+  const stream = new ChangeStream(parts.capture, parts.records, { ...start, endsTransactions });
+  stream.extras = parts.queue.offsetFields();
+  return stream;
+}
+
+async function* snapshotOnly(parts: TaskParts, takesSnapshot: boolean): AsyncGenerator<SourceItem[]> {
+  if (!takesSnapshot) return;
+  const { context, queue, signal } = parts;
+  queue.isInitialPending = true;
+  try {
+    await sleep(context.clock, context.settings['snapshot.delay.ms'], signal);
+    const snapshot = await Snapshot.withoutSlot(parts);
+    yield* snapshot.batches(
+      changeStreamOf(parts, { lsn: snapshot.lsn, isStored: false, resume: undefined, walEnd: snapshot.lsn }),
+    );
+    context.requestCommit();
+  } catch (error) {
+    if (!signal.aborted) throw error;
+  }
+}
+
+async function openStream(
+  parts: TaskParts,
+  stored: StoredOffset | undefined,
+  closed: AbortSignal,
+): Promise<StreamingTask> {
+  const { context, queue } = parts;
+  const session = await openSession(context, 'catalog', parts.signal);
+  const slot = await readIdleSlot(session, context);
+  const [end] = await session.query(`select ${WAL_END}`);
+  const walEnd = parseLsn(end![0]!);
+  const plan = planStart(context.settings, stored, slot, walEnd);
+  if (plan.warning !== undefined) context.logger.warn({}, plan.warning);
+  await prepareTables(parts, session);
+  const connection = await openSession(context, 'replication', closed);
+  queue.isInitialPending = plan.takesSnapshot;
+  const { lsn, snapshot } = await prepareSlot(parts, connection, plan, slot);
+  const wakeup = new Wakeup();
+  const replication = await ReplicationStream.start(connection, context, lsn, wakeup.notify);
+  const stream = changeStreamOf(parts, {
+    lsn,
+    isStored: plan.offset?.isExact === true,
+    resume: plan.offset?.resume,
+    walEnd,
+  });
+  return new StreamingTask(parts, { session, replication, stream, snapshot, wakeup });
+}
+
+async function prepareTables({ context, catalog }: TaskParts, session: Connection): Promise<void> {
+  const { settings, logger } = context;
+  const tables = await catalog.capturedTables(session);
+  const limit = settings['guardrail.collections.max'];
+  if (limit > 0 && tables.length > limit) {
+    const message = `The filters match ${tables.length} tables, but guardrail.collections.max is ${limit}.`;
+    if (settings['guardrail.collections.limit.action'] === 'fail') throw new PermanentError(message);
+    logger.warn({}, message);
+  }
+  if (tables.length === 0) logger.warn({}, 'no table matches the filters yet; check table.include.list');
+  await preparePublication(session, settings, tables);
+  await setReplicaIdentities(session, settings, tables);
+  const published = await catalog.published(session);
+  const missing = tables.filter((table) => !table.isPartitioned && !published.has(idOf(table))).map(idOf);
+  if (missing.length > 0)
+    logger.warn(
+      { tables: missing.slice(0, 20).join(), count: missing.length },
+      'the publication lacks captured tables, so their topics get no changes',
+    );
+}
+
+/**
+ * Returns where the stream starts, and the snapshot if one is due. With a slot that exists, the changes before the snapshot are streamed first. They
+ * may delete rows that an interrupted snapshot has delivered.
+ */
+async function prepareSlot(
+  parts: TaskParts,
+  connection: Connection,
+  plan: StartPlan,
+  slot: Slot | undefined,
+): Promise<{ lsn: Lsn; snapshot: Snapshot | undefined }> {
+  const name = parts.context.settings['slot.name'];
+  const isFailover = await wantsFailover(parts, connection);
+  if (plan.slot === 'use') {
+    if (isFailover && !slot!.isFailover)
+      await connection.query(`ALTER_REPLICATION_SLOT ${quoteName(name)} (FAILOVER true)`);
+    const stored = plan.offset?.lsn ?? 0n;
+    return {
+      lsn: stored > slot!.confirmedLsn ? stored : slot!.confirmedLsn,
+      snapshot: plan.takesSnapshot ? await Snapshot.besideSlot(parts) : undefined,
+    };
+  }
+  if (plan.slot === 'replace') await dropSlot(connection, name);
+  parts.context.logger.info({ slot: name }, 'creating the slot, which waits for the transactions that are running');
+  const exported = await createSlot(connection, name, isFailover ? 'failover' : 'lasting');
+  return { lsn: exported.lsn, snapshot: plan.takesSnapshot ? await Snapshot.import(parts, exported) : undefined };
+}
+
+async function wantsFailover({ context }: TaskParts, connection: Connection): Promise<boolean> {
+  if (!context.settings['slot.failover']) return false;
+  const [row] = await connection.query(
+    `select current_setting('server_version_num')::int >= 170000 and not pg_is_in_recovery()`,
+  );
+  if (row![0] !== 't')
+    context.logger.warn({}, 'slot.failover has no effect, because it needs a primary with PostgreSQL 17 or later');
+  return row![0] === 't';
+}
+
+async function dropOnStop({ context }: TaskParts): Promise<void> {
+  const deadline = new AbortController();
+  const timer = context.clock.after(DROP_TIMEOUT_MS, () => deadline.abort());
+  try {
+    await using connection = await openSession(context, 'replication', deadline.signal);
+    await dropSlot(connection, context.settings['slot.name']);
+  } catch (error) {
+    context.logger.warn(
+      { slot: context.settings['slot.name'] },
+      `the slot was not dropped: ${(error as Error).message}`,
+    );
+  } finally {
+    timer.cancel();
+  }
+}

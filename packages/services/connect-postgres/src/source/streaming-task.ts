@@ -1,0 +1,225 @@
+/** The loop of a task: it passes the stream's messages to the core, and runs each snapshot when the stream has reached its position. */
+import type { Timer } from '@skarab/base';
+import { type SourceItem, type SourcePosition, type SourceTask, sleep } from '@skarab/connector';
+import type { Connection } from '../connection/connection.ts';
+import { DatabaseError } from '../connection/database-error.ts';
+import type { ChangeStream } from '../core/change-stream.ts';
+import type { Lsn } from '../core/lsn.ts';
+import { readOffset } from '../core/offset.ts';
+import type { Message, Relation, RowChange } from '../core/pgoutput.ts';
+import { parseSignal } from '../core/signal.ts';
+import { IncrementalSnapshot } from './incremental-snapshot.ts';
+import type { ReplicationStream } from './replication-stream.ts';
+import { Snapshot } from './snapshot.ts';
+import type { TaskParts } from './task-parts.ts';
+import type { Wakeup } from './wakeup.ts';
+
+/** What the start of a task has opened. */
+export interface Opened {
+  /** The session for the catalog and other short queries. */
+  readonly session: Connection;
+  readonly replication: ReplicationStream;
+  readonly stream: ChangeStream;
+  readonly snapshot: Snapshot | undefined;
+  readonly wakeup: Wakeup;
+}
+
+export class StreamingTask implements SourceTask {
+  hasFailed = false;
+  readonly #parts: TaskParts;
+  readonly #session: Connection;
+  readonly #replication: ReplicationStream;
+  readonly #stream: ChangeStream;
+  readonly #wakeup: Wakeup;
+  readonly #incremental: IncrementalSnapshot;
+  readonly #relations = new Map<number, Relation>();
+  readonly #timers = new Map<string, Timer>();
+  #snapshot: Snapshot | undefined;
+  #messages: Message[] = [];
+  #next = 0;
+  /** The position of the latest checkpoint that was made without a change. */
+  #checkpointed: Lsn | undefined;
+  readonly #due = { checkpoint: true, heartbeat: false, xmin: false };
+
+  constructor(parts: TaskParts, opened: Opened) {
+    this.#parts = parts;
+    this.#session = opened.session;
+    this.#replication = opened.replication;
+    this.#stream = opened.stream;
+    this.#snapshot = opened.snapshot;
+    this.#wakeup = opened.wakeup;
+    this.#incremental = new IncrementalSnapshot(parts, opened.stream);
+    parts.signal.addEventListener('abort', opened.wakeup.notify);
+    // A shutdown of the database ends this session first, and then waits until the stream has been read and confirmed. That must not depend on Kafka.
+    void opened.session.lost.then((error) => this.#replication.fail(error));
+    const { settings } = parts.context;
+    this.#every('checkpoint', settings['status.update.interval.ms']);
+    this.#every('heartbeat', settings['heartbeat.interval.ms']);
+    this.#every('xmin', settings['xmin.fetch.interval.ms']);
+  }
+
+  async *batches(): AsyncGenerator<SourceItem[]> {
+    const { context, records, signal } = this.#parts;
+    try {
+      let hasDoneChores = false;
+      while (!signal.aborted) {
+        this.#replication.check();
+        records.setNow(context.clock.nowMs());
+        if (this.#next === this.#messages.length) [this.#messages, this.#next] = [this.#replication.take(), 0];
+        const message = this.#messages[this.#next];
+        if (this.#hasReachedSnapshot(message)) yield* this.#deliverSnapshot();
+        else if (this.#hasChores() && !(hasDoneChores && message)) {
+          // Chores that take longer than their intervals must not keep the stream waiting.
+          hasDoneChores = true;
+          yield* this.#doChores();
+        } else if (message === undefined) await this.#wakeup.wait();
+        else {
+          hasDoneChores = false;
+          const batch = await this.#read();
+          if (batch.length > 0) yield batch;
+        }
+      }
+    } catch (error) {
+      if (signal.aborted) return;
+      this.hasFailed = true;
+      throw error;
+    }
+  }
+
+  onCommitted(positions: readonly SourcePosition[]): void {
+    const { settings } = this.#parts.context;
+    const isManual =
+      (settings['lsn.flush.mode'] ?? (settings['flush.lsn.source'] ? 'connector' : 'manual')) === 'manual';
+    if (!isManual) for (const { sourceOffset } of positions) this.#replication.confirm(readOffset(sourceOffset).lsn);
+  }
+
+  async close(): Promise<void> {
+    for (const timer of this.#timers.values()) timer.cancel();
+    await Promise.all([this.#replication.close(), this.#session.close()]);
+  }
+
+  #every(chore: 'checkpoint' | 'heartbeat' | 'xmin', intervalMs: number): void {
+    if (intervalMs === 0) return;
+    this.#due[chore] = true;
+    this.#wakeup.notify();
+    this.#timers.set(
+      chore,
+      this.#parts.context.clock.after(intervalMs, () => this.#every(chore, intervalMs)),
+    );
+  }
+
+  /** Passes a batch of messages to the core. It stops before a snapshot's position. */
+  async #read(): Promise<SourceItem[]> {
+    const batch: SourceItem[] = [];
+    const end = Math.min(this.#messages.length, this.#next + this.#parts.batchLength);
+    do {
+      const message = this.#messages[this.#next++]!;
+      if (message.kind === 'relation') await this.#describe(message);
+      else if ('after' in message && message.after !== undefined) {
+        const table = this.#stream.tables.get(message.relationId);
+        if (table?.noticesNewLabel(message.after)) await this.#describe(this.#relations.get(message.relationId)!);
+        if (table?.isSignalTable && message.kind === 'INSERT' && this.#stream.isNew(message))
+          await this.#onSignal(message);
+      }
+      this.#incremental.observe(message);
+      this.#stream.accept(message, batch);
+    } while (this.#next < end && !this.#hasReachedSnapshot(this.#messages[this.#next]));
+    return batch;
+  }
+
+  async #describe(relation: Relation): Promise<void> {
+    const { capture, catalog } = this.#parts;
+    if (capture.selection.hasTable(relation)) {
+      this.#relations.set(relation.id, relation);
+      this.#stream.tables.set(relation.id, await catalog.ofRelation(this.#session, relation));
+    } else this.#stream.tables.delete(relation.id);
+  }
+
+  async #onSignal({ after }: RowChange): Promise<void> {
+    const { context, catalog, queue } = this.#parts;
+    const signal = parseSignal(after!, await catalog.capturedTables(this.#session));
+    const fields = { signal: after![0], type: after![1] };
+    if (signal.kind === 'ignore') return;
+    if (signal.kind === 'invalid') context.logger.warn(fields, `a signal is ignored: ${signal.reason}`);
+    else context.logger.info(fields, signal.kind === 'log' ? signal.message : 'a signal has arrived');
+    if (signal.kind === 'incremental') queue.add(signal.requests);
+    if (signal.kind === 'blocking')
+      queue.blocking = [
+        ...signal.requests,
+        ...queue.blocking.filter(({ table }) => signal.requests.every((request) => request.table !== table)),
+      ];
+    if (signal.kind === 'stop') queue.stop(signal.tables);
+    if (signal.kind === 'pause' || signal.kind === 'resume')
+      queue.isPaused = signal.kind === 'pause' && queue.current !== undefined;
+    await this.#incremental.onQueueChanged();
+  }
+
+  #hasReachedSnapshot(next: Message | undefined): boolean {
+    const lsn = this.#snapshot?.lsn ?? this.#incremental.window?.chunk.lsn;
+    return lsn !== undefined && this.#stream.hasPassed(lsn, next);
+  }
+
+  async *#deliverSnapshot(): AsyncGenerator<SourceItem[]> {
+    const { context, queue, signal } = this.#parts;
+    const snapshot = this.#snapshot;
+    if (snapshot === undefined) return yield* this.#incremental.closeWindow();
+    // The rows of the window would be older than those of the snapshot.
+    this.#snapshot = this.#incremental.window = undefined;
+    const isInitial = queue.isInitialPending;
+    try {
+      if (isInitial) await sleep(context.clock, context.settings['snapshot.delay.ms'], signal);
+      yield* snapshot.batches(this.#stream);
+    } catch (error) {
+      // A bad query in a signal would otherwise fail each start of the task.
+      if (isInitial || !(error instanceof DatabaseError)) throw error;
+      context.logger.error({}, `the blocking snapshot is given up: ${error.message}`);
+      queue.blocking = [];
+      await Promise.all([snapshot.close(), this.#incremental.onQueueChanged()]);
+    }
+    context.requestCommit();
+    if (isInitial) await sleep(context.clock, context.settings['streaming.delay.ms'], signal);
+  }
+
+  #hasChores(): boolean {
+    if (!this.#stream.isBetweenTransactions) return false;
+    const { checkpoint, heartbeat, xmin } = this.#due;
+    return (
+      checkpoint ||
+      heartbeat ||
+      xmin ||
+      (this.#snapshot === undefined && (this.#parts.queue.blocking.length > 0 || this.#incremental.wantsChunk))
+    );
+  }
+
+  /** Does one of the things that must happen between two transactions. */
+  async *#doChores(): AsyncGenerator<SourceItem[]> {
+    const { context, records, queue } = this.#parts;
+    const batch: SourceItem[] = [];
+    if (this.#snapshot === undefined && (queue.blocking.length > 0 || this.#incremental.wantsChunk)) {
+      if (queue.blocking.length > 0) this.#snapshot = await Snapshot.besideSlot(this.#parts);
+      else await this.#incremental.openWindow();
+      this.#replication.requestKeepalive();
+    }
+    if (this.#due.xmin) {
+      const [slot] = await this.#session.query('select catalog_xmin from pg_replication_slots where slot_name = $1', [
+        context.settings['slot.name'],
+      ]);
+      records.xmin = slot?.[0] ? BigInt(slot[0]) : null;
+    }
+    if (this.#due.heartbeat) {
+      const query = context.settings['heartbeat.action.query'];
+      if (query) await this.#session.query(query).catch((error) => this.#onHeartbeatError(error));
+      this.#stream.checkpoint(batch, records.heartbeat());
+    } else if (this.#due.checkpoint && this.#checkpointed !== this.#stream.reached) this.#stream.checkpoint(batch);
+    const isFirst = this.#checkpointed === undefined;
+    if (batch.length > 0) this.#checkpointed = this.#stream.reached;
+    this.#due.checkpoint = this.#due.heartbeat = this.#due.xmin = false;
+    if (batch.length > 0) yield batch;
+    if (isFirst) context.requestCommit();
+  }
+
+  #onHeartbeatError(error: Error): void {
+    if (!(error instanceof DatabaseError)) throw error;
+    this.#parts.context.logger.warn({}, `heartbeat.action.query has failed: ${error.message}`);
+  }
+}

@@ -1,0 +1,19 @@
+/** What the hosts of one task share. */
+import type { SourceTaskContext } from '@skarab/connector';
+import type { Capture } from '../core/capture.ts';
+import type { RecordFactory } from '../core/record-factory.ts';
+import type { sourceSettings } from '../core/settings.ts';
+import type { SnapshotQueue } from '../core/snapshot-queue.ts';
+import type { Catalog } from './catalog.ts';
+
+export interface TaskParts {
+  readonly context: SourceTaskContext<typeof sourceSettings>;
+  readonly capture: Capture;
+  readonly catalog: Catalog;
+  readonly records: RecordFactory;
+  readonly queue: SnapshotQueue;
+  /** The most changes or rows in a batch. */
+  readonly batchLength: number;
+  /** Is aborted when the task stops or closes, and ends all sessions but that of the stream. */
+  readonly signal: AbortSignal;
+}

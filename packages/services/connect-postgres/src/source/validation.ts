@@ -1,0 +1,50 @@
+/** Checks a configuration against itself and against the database. */
+import { ConfigError, type Problem } from '@skarab/connector';
+import { columnRules } from '../core/column-rules.ts';
+import { snapshotPolicy } from '../core/start-plan.ts';
+import { openSession, type SourceContext } from './sessions.ts';
+
+/** The attribute is not inherited, but the services of Amazon grant the right through a role. */
+const CHECKS = `select current_setting('wal_level'), current_setting('server_version_num'), rolsuper or rolreplication or exists(
+    select from pg_roles r where r.rolname in ('rds_replication', 'rds_superuser', 'rdsadmin', 'rdsrepladmin') and pg_has_role(r.oid, 'member'))
+  from pg_roles where rolname = current_user`;
+
+function conflictsOf({ settings, properties }: SourceContext): Problem[] {
+  const problems = (['schema', 'table', 'column', 'message.prefix'] as const)
+    .filter((name) => settings[`${name}.include.list`] && settings[`${name}.exclude.list`])
+    .map((name) => ({
+      setting: `${name}.exclude.list`,
+      message: `"${name}.include.list" is already specified. Use only one of the two lists.`,
+    }));
+  try {
+    columnRules(properties);
+  } catch (error) {
+    if (!(error instanceof ConfigError)) throw error;
+    problems.push({ setting: error.option, message: error.message });
+  }
+  return problems;
+}
+
+async function problemsOfDatabase(context: SourceContext): Promise<Problem[]> {
+  await using connection = await openSession(context, 'catalog', context.signal);
+  const [walLevel, version, mayReplicate] = (await connection.query(CHECKS))[0]!;
+  const { streams } = snapshotPolicy(context.settings, undefined);
+  const checks: [isMet: boolean, setting: string, message: string][] = [
+    [Number(version) >= 120_000, 'database.hostname', 'The source needs PostgreSQL 12 or later.'],
+    [
+      !streams || walLevel === 'logical',
+      'database.hostname',
+      `The wal_level is ${walLevel}. Run ALTER SYSTEM SET wal_level = logical, and restart the database.`,
+    ],
+    [!streams || mayReplicate === 't', 'database.user', 'The user may not replicate. Run ALTER ROLE name REPLICATION.'],
+  ];
+  return checks.filter(([isMet]) => !isMet).map(([, setting, message]) => ({ setting, message }));
+}
+
+export async function validateSource(context: SourceContext): Promise<Problem[]> {
+  const conflicts = conflictsOf(context);
+  if (conflicts.length > 0) return conflicts;
+  return problemsOfDatabase(context).catch((error: Error) => [
+    { setting: 'database.hostname', message: `Error while validating connector config: ${error.message}` },
+  ]);
+}

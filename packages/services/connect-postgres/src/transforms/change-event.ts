@@ -1,0 +1,33 @@
+/** What Debezium's transforms need to know about a change event. */
+import { type ConnectRecord, DataError, type Schema, type StructSchema } from '@skarab/connector';
+
+export type Struct = Readonly<Record<string, unknown>>;
+
+export interface ChangeEvent extends ConnectRecord {
+  readonly valueSchema: StructSchema;
+  readonly value: Struct;
+}
+
+export function isChangeEvent(record: ConnectRecord): record is ChangeEvent {
+  return (
+    record.value != null &&
+    record.valueSchema?.type === 'struct' &&
+    record.valueSchema.name?.endsWith('.Envelope') === true
+  );
+}
+
+export function fieldOf(schema: Schema | undefined, name: string): Schema | undefined {
+  return schema?.type === 'struct' ? schema.fields.find((field) => field.name === name)?.schema : undefined;
+}
+
+/** Returns the schema of a field. Errors: `DataError` if there is none. */
+export function requireField(schema: Schema, name: string): Schema {
+  const found = fieldOf(schema, name);
+  if (found === undefined) throw new DataError(`${name} is not a valid field name`);
+  return found;
+}
+
+/** Returns the value of a field, or its default instead of null. Errors: `DataError` if there is no such field. */
+export function fieldValue(struct: Struct, schema: Schema, name: string): unknown {
+  return struct[name] ?? requireField(schema, name).defaultValue ?? null;
+}
