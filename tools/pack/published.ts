@@ -30,6 +30,7 @@ export const PUBLISHED: Readonly<Record<string, Peculiarities>> = {
   '@skarab/testing': { hasShortNames: true },
   '@skarab/schema-registry': { manual: 'docs/schema-registry/README.md' },
   '@skarab/gateway': { manual: 'docs/gateway/running.md' },
+  '@skarab/connector': { manual: 'docs/connect/writing-connectors.md' },
 };
 
 export const LIBRARIES = Object.keys(PUBLISHED).filter((name) => name !== PROGRAM);

@@ -9,6 +9,7 @@ const ENTRY_POINTS: Readonly<Record<string, readonly string[]>> = {
   '@skarab/testing': ['startBroker', 'startCluster', 'KafkaContainer'],
   '@skarab/schema-registry': ['SchemaRegistryServer'],
   '@skarab/gateway': ['GatewayServer'],
+  '@skarab/connector': ['defineSource', 'defineSink', 'setting', 'schemaOf', 'SourceRun', 'SinkRun'],
 };
 
 /** Returns one sentence for each fault. */

@@ -107,6 +107,12 @@ const PROGRAMS: Readonly<Record<string, readonly [string, string]>> = {
     }
     assert.equal(hasLoadedGrpc(), true);`,
   ],
+  '@skarab/connector': [
+    'checks settings, and keeps large integers',
+    `const { parseJson, readSettings, setting, stringifyJson } = await import('@skarab/connector');
+    assert.throws(() => readSettings({ size: setting.int('The size.') }, { size: 'x' }), /Not a number of type INT/);
+    assert.equal(stringifyJson(parseJson('[9007199254740993]')), '[9007199254740993]');`,
+  ],
 };
 
 const TYPED = `

@@ -11,6 +11,7 @@ import { freePort } from '../../harness/kafka-jvm/program.ts';
 import { runProgram, scratchDirectory } from '../../interop/harness.ts';
 import { testClientPackage } from './client-package.ts';
 import { testCompiledCode } from './compiled-code.ts';
+import { testConnectorPackage } from './connector-package.ts';
 import { testKafkajs } from './kafkajs.ts';
 import { createLibraryProject, testLibraries } from './libraries.ts';
 import { testParallelFiles, testThousandBrokers } from './many-brokers.ts';
@@ -50,6 +51,7 @@ test('the published packages work in other projects', async (t) => {
     });
   }
   await testClientPackage(t, tarballs, libraries);
+  await testConnectorPackage(t, tarballs, libraries);
   await testRunners(t, testing);
   await testRecipes(t, tarballs);
   await testCompiledCode(t, testing);

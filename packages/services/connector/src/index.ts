@@ -77,3 +77,4 @@ export {
   setting,
   withoutPrefix,
 } from './settings/setting.ts';
+export * from './testing/index.ts';

@@ -8,6 +8,7 @@ export interface Timer {
   cancel(): void;
 }
 
+/** The source of time and timers. */
 export interface Clock {
   /** Milliseconds since the epoch, as an integer. May jump when the wall clock is set. */
   nowMs(): number;

@@ -51,9 +51,12 @@ export class TransportError extends KafkaError {
  */
 export class ConfigError extends KafkaError {
   override readonly name = 'ConfigError';
+  /** The name of the option. */
   readonly option: string;
+  /** The value that was refused, or null if the error is not about one value. */
   readonly value: string | null;
 
+  /** `reason` says what is allowed. Pass `[hidden]` as the value of a secret. */
   constructor(option: string, value: string | null, reason: string, text?: string) {
     super('CONFIG', text ?? `Invalid value ${value} for configuration ${option}: ${reason}`);
     this.option = option;

@@ -5,12 +5,17 @@
 /** The structured fields of a log line. */
 export type LogFields = Readonly<Record<string, unknown>>;
 
-/** `child` returns a logger that adds `fields` to every line. */
+/** Writes log lines, each with structured fields and a message. */
 export interface Logger {
+  /** Logs a detail that helps to find a fault. */
   debug(fields: LogFields, message: string): void;
+  /** Logs an ordinary event. */
   info(fields: LogFields, message: string): void;
+  /** Logs a problem from which the program recovers. */
   warn(fields: LogFields, message: string): void;
+  /** Logs a problem that needs a person. */
   error(fields: LogFields, message: string): void;
+  /** Returns a logger that adds `fields` to every line. */
   child(fields: LogFields): Logger;
 }
 

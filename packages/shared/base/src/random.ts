@@ -7,11 +7,13 @@
 /** Returns `length` random bytes. */
 export type RandomBytes = (length: number) => Uint8Array;
 
+/** The source of randomness. */
 export interface Random {
   /** Returns a float in [0, 1). */
   next(): number;
   /** Returns an integer in [0, bound). */
   int(bound: number): number;
+  /** Returns `length` random bytes. */
   bytes: RandomBytes;
 }
 

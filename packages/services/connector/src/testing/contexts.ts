@@ -5,10 +5,11 @@ import {
   foregroundClock,
   type Logger,
   type Random,
+  StateError,
   seededRandom,
   silentLogger,
 } from '@skarab/base';
-import { Kafka } from '@skarab/client';
+import type { Kafka } from '@skarab/client';
 import type {
   Connector,
   ConnectorContext,
@@ -27,6 +28,8 @@ export interface KitOptions {
   readonly random?: Random;
   /** Receives the plugin's log messages. Default: no logs. */
   readonly logger?: Logger;
+  /** Creates the clusters that a connector asks for, such as `(properties) => Kafka.fromProperties(properties)`. Default: it gets an error. */
+  readonly kafka?: (properties: Properties) => Kafka;
 }
 
 /** The functions that read the metrics of a plugin, by name. */
@@ -60,8 +63,14 @@ export function connectorContext<Table extends PluginSettings>(
     signal,
     random: options.random ?? seededRandom(1),
     metrics: { gauge: add, counter: add },
-    kafka: (clientProperties) => Kafka.fromProperties(clientProperties),
+    kafka: options.kafka ?? withoutKafka,
   };
+}
+
+function withoutKafka(): never {
+  throw new StateError(
+    'The connector uses Kafka; pass the option kafka: (properties) => Kafka.fromProperties(properties)',
+  );
 }
 
 /** Validates a configuration as the REST API does, and returns its problems. */
