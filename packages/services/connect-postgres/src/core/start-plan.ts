@@ -67,9 +67,8 @@ export function planStart(
       warning: `${problem} A new snapshot starts; it cannot report deleted rows.`,
     };
   const isAhead = action === 'use' && slot!.confirmedLsn > offset!.lsn;
-  const isTolerated = isAhead
-    ? settings['offset.mismatch.strategy'] !== 'trust_offset'
-    : slot === undefined && settings['slot.drop.on.stop'];
+  const isTrusted = isAhead && settings['offset.mismatch.strategy'] !== 'trust_offset';
+  const isTolerated = isTrusted || ((isAhead || slot === undefined) && settings['slot.drop.on.stop']);
   if (isTolerated) return { slot: action, takesSnapshot, offset: undefined, warning: `${problem} They are skipped.` };
   throw new PermanentError(
     `${problem} To read all tables again, set snapshot.mode=when_needed, or stop the connector and delete its offsets.` +

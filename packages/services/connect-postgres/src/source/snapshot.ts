@@ -2,6 +2,7 @@
 import { RetriableError, type SourceItem } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { CopyOut } from '../connection/copy-out.ts';
+import { DatabaseError } from '../connection/database-error.ts';
 import { quoteName, quoteTable, quoteText } from '../connection/sql.ts';
 import type { ChangeStream } from '../core/change-stream.ts';
 import { decodeCopyRow } from '../core/copy-row.ts';
@@ -19,6 +20,9 @@ import type { TaskParts } from './task-parts.ts';
 import { Wakeup } from './wakeup.ts';
 
 const BEGIN = 'begin isolation level repeatable read, read only';
+const OVERRIDES = 'snapshot.select.statement.overrides';
+/** The SQLSTATEs of an unknown table and an unknown column. */
+const UNKNOWN_NAME = /^(42P01|42703)$/;
 
 /** After TRUNCATE and some forms of ALTER TABLE, an older snapshot sees an empty table. The query compares the files of then and now. */
 const REWRITTEN = `select from pg_class where oid in (select $1::oid union select relid from pg_partition_tree($1::oid))
@@ -146,18 +150,21 @@ export class Snapshot {
     return tables;
   }
 
-  async #queryOf(table: Table, published: Published | undefined): Promise<string> {
-    const { settings, properties } = this.#parts.context;
-    const isOverridden = settings['snapshot.select.statement.overrides'].some(
-      (id) => id.replaceAll('"', '') === table.id,
+  /** Returns the query that a signal or a setting gives for a table. A signal cannot narrow the first snapshot. */
+  #overrideOf(table: Table): string | undefined {
+    const { context, queue } = this.#parts;
+    const signalled = queue.isInitialPending
+      ? null
+      : queue.blocking.find((request) => request.table === table.id)?.filter;
+    const isOverridden = context.settings[OVERRIDES].some((id) => id.replaceAll('"', '') === table.id);
+    const name = Object.keys(context.properties).find(
+      (each) => each.replaceAll('"', '') === `${OVERRIDES}.${table.id}`,
     );
-    const [, override] =
-      Object.entries(properties).find(
-        ([name]) => name.replaceAll('"', '') === `snapshot.select.statement.overrides.${table.id}`,
-      ) ?? [];
-    const given =
-      this.#parts.queue.blocking.find((request) => request.table === table.id)?.filter ??
-      (isOverridden ? override : undefined);
+    return signalled ?? (isOverridden && name ? context.properties[name] : undefined);
+  }
+
+  async #queryOf(table: Table, published: Published | undefined): Promise<string> {
+    const given = this.#overrideOf(table);
     if (given === undefined)
       return `select ${selectList(table)} from ${quoteTable(table.info)} where ${published?.rowfilter ?? 'true'}`;
     const query = given.replace(/;\s*$/, '');
@@ -173,7 +180,9 @@ export class Snapshot {
       onChange: wakeup.notify,
     });
     for (;;) {
-      if (copy.error !== undefined) throw copy.error;
+      const isAltered = copy.error instanceof DatabaseError && UNKNOWN_NAME.test(copy.error.code ?? '');
+      if (copy.error !== undefined)
+        throw isAltered && this.#overrideOf(table) === undefined ? altered(table) : copy.error;
       const rows = copy.take();
       for (let at = 0; at < rows.length; at += this.#parts.batchLength)
         yield rows.slice(at, at + this.#parts.batchLength);
@@ -181,12 +190,14 @@ export class Snapshot {
       if (copy.hasEnded) break;
       await connection.within(wakeup.wait());
     }
-    if ((await connection.query(REWRITTEN, [table.info.id])).length > 0)
-      throw new RetriableError(
-        `The table ${table.id} was rewritten during the snapshot, which therefore starts again. snapshot.locking.mode=shared prevents that.`,
-      );
+    if ((await connection.query(REWRITTEN, [table.info.id])).length > 0) throw altered(table);
   }
 }
+
+const altered = (table: Table): RetriableError =>
+  new RetriableError(
+    `The table ${table.id} was altered during the snapshot, which therefore starts again. snapshot.locking.mode=shared prevents that.`,
+  );
 
 function mark(record: Draft | undefined, snapshot: 'last' | 'last_in_data_collection'): void {
   if (record !== undefined) (record.value!['source'] as Row)['snapshot'] = snapshot;

@@ -127,6 +127,10 @@ async function prepareTables({ context, catalog }: TaskParts, session: Connectio
     if (settings['guardrail.collections.limit.action'] === 'fail') throw new PermanentError(message);
     logger.warn({}, message);
   }
+  for (const name of Object.keys(context.properties).filter((each) =>
+    /^(schema|table|column)\.(white|black)list$/.test(each),
+  ))
+    logger.warn({ setting: name }, 'as in Debezium 3, this setting has no effect; use include.list or exclude.list');
   if (tables.length === 0) logger.warn({}, 'no table matches the filters yet; check table.include.list');
   await preparePublication(session, settings, tables);
   await setReplicaIdentities(session, settings, tables);

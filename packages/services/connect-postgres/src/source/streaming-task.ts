@@ -108,7 +108,7 @@ export class StreamingTask implements SourceTask {
     );
   }
 
-  /** Passes a batch of messages to the core. It stops before a snapshot's position. */
+  /** Passes a batch of messages to the core. It stops at a snapshot's position, and between two transactions if there are chores. */
   async #read(): Promise<SourceItem[]> {
     const batch: SourceItem[] = [];
     const end = Math.min(this.#messages.length, this.#next + this.#parts.batchLength);
@@ -123,7 +123,7 @@ export class StreamingTask implements SourceTask {
       }
       this.#incremental.observe(message);
       this.#stream.accept(message, batch);
-    } while (this.#next < end && !this.#hasReachedSnapshot(this.#messages[this.#next]));
+    } while (this.#next < end && !this.#hasReachedSnapshot(this.#messages[this.#next]) && !this.#hasChores());
     return batch;
   }
 
@@ -170,14 +170,20 @@ export class StreamingTask implements SourceTask {
       if (isInitial) await sleep(context.clock, context.settings['snapshot.delay.ms'], signal);
       yield* snapshot.batches(this.#stream);
     } catch (error) {
-      // A bad query in a signal would otherwise fail each start of the task.
-      if (isInitial || !(error instanceof DatabaseError)) throw error;
-      context.logger.error({}, `the blocking snapshot is given up: ${error.message}`);
-      queue.blocking = [];
-      await Promise.all([snapshot.close(), this.#incremental.onQueueChanged()]);
+      if (isInitial) throw error;
+      await this.#giveUpBlocking(error);
+      await snapshot.close();
     }
     context.requestCommit();
     if (isInitial) await sleep(context.clock, context.settings['streaming.delay.ms'], signal);
+  }
+
+  /** A bad query in a signal, or a lack of slots, would otherwise fail each start of the task. */
+  async #giveUpBlocking(error: unknown): Promise<undefined> {
+    if (!(error instanceof DatabaseError)) throw error;
+    this.#parts.context.logger.error({}, `the blocking snapshot is given up: ${error.message}`);
+    this.#parts.queue.blocking = [];
+    await this.#incremental.onQueueChanged();
   }
 
   #hasChores(): boolean {
@@ -196,7 +202,8 @@ export class StreamingTask implements SourceTask {
     const { context, records, queue } = this.#parts;
     const batch: SourceItem[] = [];
     if (this.#snapshot === undefined && (queue.blocking.length > 0 || this.#incremental.wantsChunk)) {
-      if (queue.blocking.length > 0) this.#snapshot = await Snapshot.besideSlot(this.#parts);
+      if (queue.blocking.length > 0)
+        this.#snapshot = await Snapshot.besideSlot(this.#parts).catch((error) => this.#giveUpBlocking(error));
       else await this.#incremental.openWindow();
       this.#replication.requestKeepalive();
     }

@@ -136,7 +136,12 @@ const withHeaders = (record: Pick<ConnectRecord, 'headers'>, added: readonly Hea
 export const extractNewRecordState = defineTransform({
   className: 'io.debezium.transforms.ExtractNewRecordState',
   settings,
-  create({ settings: given }) {
+  create({ settings: given, properties, logger }) {
+    for (const name of ['drop.tombstones', 'delete.handling.mode'].filter((each) => each in properties))
+      logger.warn(
+        { setting: name },
+        'as in Debezium 3.7, this setting has no effect; use delete.tombstone.handling.mode',
+      );
     const mode = given['delete.tombstone.handling.mode'];
     const planOf = perSchema((envelope: StructSchema) => planFor(envelope, given));
     const dropFields = given['drop.fields.header.name'] ? fieldDropper(given) : (record: ConnectRecord) => record;

@@ -6,6 +6,7 @@ import {
   defineTransform,
   javaReplacement,
   perSchema,
+  type SettingsOf,
   type StructSchema,
   schemaOf,
   setting,
@@ -39,51 +40,55 @@ const settingsWith = (keyField: string) => ({
   ),
 });
 
+/** Prepares the records of one topic. The new topic is empty if they stay where they are. */
+function routeOf(old: string, settings: SettingsOf<ReturnType<typeof settingsWith>>) {
+  const [keyRegex, keyReplacement] = [settings['key.field.regex'], settings['key.field.replacement']];
+  const added = settings['key.enforce.uniqueness']
+    ? [{ name: settings['key.field.name'], schema: schemaOf.string() }]
+    : [];
+
+  const topic = settings['topic.regex'].test(old)
+    ? old.replace(settings['topic.regex'], javaReplacement(settings['topic.replacement']))
+    : '';
+  const nameOf = (part: string): string =>
+    adjustSchemaName(`${topic}.${part}`, settings['schema.name.adjustment.mode']);
+  const table = keyRegex && keyReplacement ? old.replace(keyRegex, javaReplacement(keyReplacement)) : old;
+  return {
+    topic,
+    keyPart: Object.fromEntries(added.map(({ name }) => [name, table])),
+    keySchemaOf: perSchema((key: StructSchema) => ({
+      ...key,
+      name: nameOf('Key'),
+      fields: [...key.fields, ...added],
+    })),
+    envelopeOf: perSchema((envelope: StructSchema) => ({
+      ...envelope,
+      name: nameOf('Envelope'),
+      fields: envelope.fields.map(({ name, schema }) => ({
+        name,
+        schema: name === 'before' || name === 'after' ? { ...schema, name: nameOf('Value') } : schema,
+      })),
+    })),
+  };
+}
+
 function router(className: string, keyField: string) {
   return defineTransform({
     className,
     settings: settingsWith(keyField),
     create({ settings, properties }) {
-      const [keyRegex, keyReplacement] = [settings['key.field.regex'], settings['key.field.replacement']];
+      const keyReplacement = settings['key.field.replacement'];
       if (properties['key.field.regex']?.trim() && !keyReplacement)
         throw new ConfigError(
           'key.field.replacement',
           keyReplacement,
           'key.field.replacement must be non-empty if key.field.regex is set.',
         );
-      const added = settings['key.enforce.uniqueness']
-        ? [{ name: settings['key.field.name'], schema: schemaOf.string() }]
-        : [];
-      const routeOf = (old: string) => {
-        const topic = settings['topic.regex'].test(old)
-          ? old.replace(settings['topic.regex'], javaReplacement(settings['topic.replacement']))
-          : '';
-        const nameOf = (part: string): string =>
-          adjustSchemaName(`${topic}.${part}`, settings['schema.name.adjustment.mode']);
-        const table = keyRegex && keyReplacement ? old.replace(keyRegex, javaReplacement(keyReplacement)) : old;
-        return {
-          topic,
-          keyPart: Object.fromEntries(added.map(({ name }) => [name, table])),
-          keySchemaOf: perSchema((key: StructSchema) => ({
-            ...key,
-            name: nameOf('Key'),
-            fields: [...key.fields, ...added],
-          })),
-          envelopeOf: perSchema((envelope: StructSchema) => ({
-            ...envelope,
-            name: nameOf('Envelope'),
-            fields: envelope.fields.map(({ name, schema }) => ({
-              name,
-              schema: name === 'before' || name === 'after' ? { ...schema, name: nameOf('Value') } : schema,
-            })),
-          })),
-        };
-      };
       const routes = new Map<string, ReturnType<typeof routeOf>>();
       return (record) => {
         if (routes.size >= MAX_ROUTES) routes.clear();
         const { topic, keyPart, keySchemaOf, envelopeOf } = getOrInsert(routes, record.topic, () =>
-          routeOf(record.topic),
+          routeOf(record.topic, settings),
         );
         if (topic === '') return record;
         const valueSchema = isChangeEvent(record) ? envelopeOf(record.valueSchema) : record.valueSchema;

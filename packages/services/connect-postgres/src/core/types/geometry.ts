@@ -41,13 +41,21 @@ const geometrySchema = schemaOf.struct(
   debezium('data.geometry.Geometry', { version: 2, doc: 'Geometry', optional: true }),
 );
 
+const placeholder = (wkb: Buffer) => ({ wkb, srid: null, extensions: null });
+
 function shape(type: string, zero: string, encode: (coordinates: number[]) => Buffer): ColumnType {
   const parse = (text: string) => {
     const extensions = new Map([['type', type]]);
     if (type === 'path') extensions.set('closed', String(text.startsWith('(')));
     return { wkb: encode(numbersOf(text)), srid: null, extensions };
   };
-  return { schema: geometrySchema, parse, zero, absent: { ...parse(zero), extensions: new Map([['type', type]]) } };
+  return {
+    schema: geometrySchema,
+    parse,
+    zero,
+    placeholder,
+    absent: { ...parse(zero), extensions: new Map([['type', type]]) },
+  };
 }
 
 /** PostGIS prints extended WKB in hexadecimal. */
@@ -59,7 +67,7 @@ const geometry: ColumnType = {
     return { wkb, srid: (word(1) & HAS_SRID) === 0 ? null : word(5), extensions: null };
   },
   zero: '010700000000000000',
-  placeholder: (wkb) => ({ wkb, srid: null, extensions: null }),
+  placeholder,
 };
 
 export const GEOMETRIC_TYPES: Readonly<Record<string, ColumnType>> = {

@@ -1,4 +1,5 @@
 /** Decimals, money, and the vectors of pgvector. */
+import { Buffer } from 'node:buffer';
 import { DataError, Decimal, schemaOf } from '@skarab/connector';
 import { type ColumnType, debezium, type TypeMapper } from './column-type.ts';
 
@@ -41,6 +42,7 @@ const variableScale: ColumnType = {
     return { scale: decimal.scale, value: decimal.toBytes() };
   },
   zero: '0',
+  placeholder: (value) => ({ scale: 0, value }),
 };
 
 export const numeric: TypeMapper = (modifier, settings) => {
@@ -52,7 +54,12 @@ export const numeric: TypeMapper = (modifier, settings) => {
     return { schema: schemaOf.string(), parse: (text) => SPECIAL.get(text) ?? text, zero, placeholder: String };
   if (modifier === -1) return variableScale;
   const schema = schemaOf.decimal(scale, { parameters: { 'connect.decimal.precision': String(precision) } });
-  return { schema, parse: (text) => parseDecimal(text).withScale(scale), zero };
+  return {
+    schema,
+    parse: (text) => parseDecimal(text).withScale(scale),
+    zero,
+    placeholder: (bytes) => Decimal.fromBytes(Buffer.from(bytes.length === 0 ? [0] : bytes), scale),
+  };
 };
 
 function roundedHalfUp({ unscaled, scale }: Decimal, wanted: number): Decimal {
