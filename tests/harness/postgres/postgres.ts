@@ -86,9 +86,9 @@ export class Postgres implements AsyncDisposable {
     return server;
   }
 
-  /** Starts the server again, on the same port, and resolves once it accepts connections. Errors: rejects with its log if it exits. */
-  async start(): Promise<void> {
-    const parameters = Object.entries({ ...DEFAULTS, ...this.#options.parameters, port: this.port });
+  /** Starts the server again, on the same port and with any `changed` parameters, and resolves once it accepts connections. Errors: rejects with its log if it exits. */
+  async start(changed: Readonly<Record<string, string>> = {}): Promise<void> {
+    const parameters = Object.entries({ ...DEFAULTS, ...this.#options.parameters, ...changed, port: this.port });
     const [program, ...args] = this.#command('postgres', [
       ...['-D', this.#data],
       ...parameters.flatMap(([name, value]) => ['-c', `${name}=${value}`]),

@@ -1,0 +1,99 @@
+/** Random statements while the worker, the database and the broker fail. Afterwards the replayed topic must equal the table. */
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { type Random, seededRandom } from '@skarab/base';
+import { startBroker, type TestBroker } from '@skarab/testing';
+import {
+  POSTGRES_VERSIONS,
+  type Postgres,
+  type PostgresOptions,
+  startPostgres,
+} from '../../../harness/postgres/postgres.ts';
+import { isLongRun } from '../../../harness/time-limits.ts';
+import { eventsOf, sourceConfig, startWorker, until } from './pipeline.ts';
+import { replay, sorted } from './source-runs.ts';
+
+const STATEMENTS = 2000;
+const CRASH_EVERY = 250;
+const TOPIC = 'crash.public.t';
+const CREATE = `create sequence stamps; create table t (id int primary key, stamp int default nextval('stamps'), note text, large text);
+  alter table t alter large set storage external; insert into t (id) select generate_series(1, 300)`;
+
+/** Each statement gives the rows that it writes new stamps, so that no two changes are equal. */
+function statementOf(random: Random): string {
+  const id = random.int(500) + 1;
+  const choices = [
+    `insert into t (id, note) values (${id}, E'tab\\t${id}\\\\') on conflict (id) do update set stamp = default`,
+    `insert into t (id) select generate_series(${id}, ${id + 10}) on conflict do nothing`,
+    `update t set stamp = default, note = md5(stamp::text) where id between ${id} and ${id + 5}`,
+    `update t set stamp = default, large = repeat('${id}', 2500) where id = ${id}`,
+    `update t set stamp = default, large = null, id = ${id + 500} where id = ${id} and not exists (select from t where id = ${id + 500})`,
+    `delete from t where id between ${id} and ${id + 3} or id = ${id + 500}`,
+    `begin; delete from t where id = ${id}; savepoint s; delete from t; rollback to s; insert into t (id) values (${id}); commit`,
+    'begin; update t set stamp = default; rollback',
+  ];
+  return choices[random.int(choices.length)]!;
+}
+
+async function write(postgres: Postgres, random: Random, count: number): Promise<void> {
+  await postgres.query(Array.from({ length: count }, () => statementOf(random)));
+}
+
+const hasRecords = async (broker: TestBroker, count: number): Promise<boolean> =>
+  (await eventsOf(broker, TOPIC)).length > count;
+
+async function survives(
+  t: TestContext,
+  implementation: 'debezium' | 'skarab',
+  options: PostgresOptions,
+  isExactlyOnce: boolean,
+): Promise<void> {
+  const postgres = await startPostgres(t, options);
+  await using broker = await startBroker({ topics: [TOPIC], config: { 'group.min.session.timeout.ms': 1000 } });
+  const properties = {
+    'session.timeout.ms': '1000',
+    'heartbeat.interval.ms': '200',
+    'scheduled.rebalance.max.delay.ms': '0',
+    ...(isExactlyOnce && { 'exactly.once.source.support': 'enabled' }),
+  };
+  let worker = postgres && (await startWorker(t, implementation, broker, properties));
+  if (postgres === undefined || worker === undefined) return;
+  await postgres.query(CREATE);
+  await worker.rest.run('crash', sourceConfig(postgres, 'crash', { 'retriable.restart.connector.wait.ms': '200' }));
+  await until('the snapshot has been written', () => hasRecords(broker, 299));
+  const random = seededRandom(Number(process.env['SKARAB_SEED'] ?? options.version!.length));
+  for (let done = 0; done < STATEMENTS; done += CRASH_EVERY) {
+    // Each failure hits a task that is at work.
+    const seen = (await eventsOf(broker, TOPIC)).length;
+    await write(postgres, random, CRASH_EVERY / 2);
+    await until('the task delivers changes', () => hasRecords(broker, seen));
+    const writing = write(postgres, random, CRASH_EVERY / 2);
+    const victim = ['worker', 'database', 'worker', 'database', 'broker'][(done / CRASH_EVERY) % 5];
+    if (victim === 'database') await writing;
+    else await sleep(random.int(100));
+    if (victim === 'worker') {
+      await worker.stop('SIGKILL');
+      worker = (await startWorker(t, implementation, broker, properties))!;
+    } else if (victim === 'database') await postgres.kill().then(() => postgres.start());
+    else await broker.restart();
+    await writing;
+  }
+  await postgres.query('insert into t (id) values (0)');
+  await until('the last row has arrived', async () => (await eventsOf(broker, TOPIC)).at(-1)?.key.id === 0);
+  const events = await eventsOf(broker, TOPIC);
+  await worker.stop('SIGKILL');
+  assert.deepEqual(replay(events), sorted(await postgres.query('select * from t')));
+  const stamps = new Set(events.flatMap(({ value }) => value?.after?.stamp ?? []));
+  t.diagnostic(`${events.length} records with ${stamps.size} different rows`);
+  if (isExactlyOnce) assert.equal(events.filter(({ value }) => value?.after).length, stamps.size);
+}
+
+for (const version of POSTGRES_VERSIONS) {
+  const isExactlyOnce = version === 'newest';
+  test(`after 2,000 statements with crashes in PostgreSQL ${version}, the topic replays to the table${isExactlyOnce ? ' and has no change twice' : ''}`, (t) =>
+    survives(t, 'skarab', { version }, isExactlyOnce));
+  test(`the same holds for Debezium in PostgreSQL ${version}`, { skip: !isLongRun && 'only in a long run' }, (t) =>
+    survives(t, 'debezium', { version }, false),
+  );
+}
