@@ -15,23 +15,25 @@ export interface DevService {
   readonly service: Service;
 }
 
-/** Starts the services in order, and tells each the URLs of the earlier ones. If one fails, the others are closed. */
+/** Starts the services in order, and passes each those URLs of the earlier ones that it uses. If one fails, the others are closed. */
 export async function startDevServices(
   wanted: readonly WantedService[],
   bootstrapServers: string,
   logger: Logger,
 ): Promise<readonly DevService[]> {
   const running: DevService[] = [];
-  const overrides = new Map<string, string>();
+  const urls = new Map<string, string>();
   try {
     for (const { definition, port } of wanted) {
+      const { catalogue } = (await definition.load()).serviceCode;
+      const overrides = new Map([...urls].filter(([name]) => !catalogue.ignoredIn(urls).includes(name)));
       const launch = { bootstrapServers, overrides, clock: systemClock, logger };
       const service = await startService(definition, { ...launch, port }).catch((error: unknown) => {
         if (!(error instanceof TransportError) || error.code !== 'LISTEN') throw error;
         return startService(definition, { ...launch, port: 0 });
       });
       running.push({ definition, service });
-      if (definition.urlProperty !== undefined) overrides.set(definition.urlProperty, service.url);
+      if (definition.urlProperty !== undefined) urls.set(definition.urlProperty, service.url);
     }
     return running;
   } catch (error) {
