@@ -9,7 +9,7 @@ import { ConnectError } from './core/connect-error.ts';
 import { connectService } from './definition.ts';
 import type { Herder } from './herder/herder.ts';
 import { ERROR } from './rest/api-schemas.ts';
-import { configRoutes, stateRoutes } from './rest/connector-routes.ts';
+import { configRoutes, offsetRoutes, stateRoutes } from './rest/connector-routes.ts';
 import { loggerRoutes, pluginRoutes } from './rest/worker-info-routes.ts';
 import { errorResponse, httpLeaderPort, workerRoutes } from './rest/worker-routes.ts';
 import { clusterSettings, taskSettings } from './worker-settings.ts';
@@ -107,6 +107,7 @@ class ConnectLogic implements ServiceLogic {
       health,
       ...configRoutes(parts),
       ...stateRoutes(parts),
+      ...offsetRoutes(parts),
       ...(servesLoggers ? loggerRoutes(parts) : []),
     ];
     const about = { title: 'Skarab Connect', description: 'The REST API of Kafka Connect.', error: ERROR };

@@ -16,7 +16,7 @@ import type { Plugin, Properties } from '@skarab/connector';
 import type { ServiceEnvironment } from '@skarab/service';
 import type { Labels, MetricsRegistry } from '@skarab/telemetry';
 import { CONVERTER_ROLES, converterUse, type WorkerProfile } from './core/connector-config.ts';
-import { PluginCatalogue } from './core/plugin-catalogue.ts';
+import { hasVersion, PluginCatalogue } from './core/plugin-catalogue.ts';
 import { Herder } from './herder/herder.ts';
 import { Leader } from './herder/leader.ts';
 import { LeaderRequests } from './herder/leader-requests.ts';
@@ -220,7 +220,10 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
   ]);
   for (const role of CONVERTER_ROLES) {
     const { setting, className, type } = converterUse(role, {}, profile);
-    plugins.require(setting, className, [type]);
+    const { version } = plugins.require(setting, className, [type]);
+    const required = properties[`${setting}.plugin.version`]?.trim() || version;
+    if (!hasVersion(version, required))
+      throw new ConfigError(`${setting}.plugin.version`, required, `the plugin has the version ${version}`);
   }
   const surroundings = { plugins, clock, random, logger, kafka, clients } satisfies Surroundings;
   const hosts = new PluginHosts(

@@ -1,7 +1,8 @@
 /** The result of validating a configuration, in the form of the REST API. Source: ConfigInfos, ConfigKeyInfo. */
 import type { PluginSetting, PluginSettings, Properties } from '@skarab/connector';
 import { messageOf } from './connect-error.ts';
-import type { SettingDescription } from './plugin-catalogue.ts';
+import { sinkConfig, sourceConfig } from './connector-config.ts';
+import type { PluginDescription, SettingDescription } from './plugin-catalogue.ts';
 import { HIDDEN } from './secrets.ts';
 
 /** Describes a setting to a form. */
@@ -71,7 +72,22 @@ const FORM: Readonly<Record<string, readonly [order: number, width: string, titl
   'errors.deadletterqueue.context.headers.enable': [8, 'MEDIUM', 'Enable Error Context Headers'],
 };
 
-export function definitionOf(name: string, described: SettingDescription): Definition {
+/** Describes the settings of a plugin. A connector also has those that the worker reads. */
+export function definitionsOf({ types, settings, version }: PluginDescription): Definition[] {
+  const ofWorker = types.includes('source') ? sourceConfig : types.includes('sink') ? sinkConfig : {};
+  const common = Object.entries<SettingDescription>(ofWorker).filter(([name]) => !Object.hasOwn(settings, name));
+  return [
+    ...Object.entries(settings).map(([name, described]) => definitionOf(name, described)),
+    ...common.map(([name, described]) => ({
+      ...definitionOf(name, described),
+      ...formOf(name),
+      ...(name.endsWith('.converter') && { type: 'CLASS' }),
+      ...(name === 'connector.plugin.version' && { default_value: version }),
+    })),
+  ];
+}
+
+function definitionOf(name: string, described: SettingDescription): Definition {
   const { type, defaultText, importance, documentation, group = null } = described;
   return {
     name,

@@ -3,6 +3,8 @@ import { ConfigError } from '@skarab/base';
 import {
   javaPattern,
   type Plugin,
+  type PluginSetting,
+  type PluginSettings,
   type Properties,
   readSettings,
   type SinkConnector,
@@ -104,7 +106,7 @@ function checkStage(subject: Subject, list: StageList, alias: string): void {
   const entry = checkClass(subject, use, setting.string(`The class of ${alias}.`), form(0, 'type'));
   if (entry === undefined) return;
   checkVersion(subject, `${prefix}plugin.version`, entry, OPTIONAL_TEXT, () => form(1, 'version'));
-  const table = { ...(list === 'transforms' && conditionConfig), ...entry.plugin!.settings };
+  const table = inFormOrder({ ...(list === 'transforms' && conditionConfig), ...entry.plugin!.settings });
   const isValid = report.addAll(prefix, table, (name, i) => ({ group, order_in_group: i + 2, display_name: name }));
   if (list === 'transforms') {
     report.check(`${prefix}predicate`, () => predicateOf(alias, config));
@@ -114,6 +116,13 @@ function checkStage(subject: Subject, list: StageList, alias: string): void {
     }
   }
   if (isValid) tryOut(subject, entry.plugin!, use, prefix);
+}
+
+/** The JVM puts required settings first, and then sorts by importance and name. */
+function inFormOrder(table: PluginSettings): PluginSettings {
+  const rankOf = ([name, { defaultText, importance }]: [string, PluginSetting]): string =>
+    `${Number(defaultText !== undefined)}${['HIGH', 'MEDIUM', 'LOW'].indexOf(importance)}${name}`;
+  return Object.fromEntries(Object.entries(table).sort((a, b) => (rankOf(a) < rankOf(b) ? -1 : 1)));
 }
 
 function checkConverter(subject: Subject, role: ConverterRole): void {

@@ -1,5 +1,5 @@
 /** Serves what one run of a job asks of its worker. */
-import { backoffMs, StateError, sleep } from '@skarab/base';
+import { backoffMs, StateError, sleep, withDeadline } from '@skarab/base';
 import { type ConnectorState, needsTasks } from '../core/config-state.ts';
 import { ConnectError, isRetriable, messageOf } from '../core/connect-error.ts';
 import { keyOf } from '../core/job.ts';
@@ -37,7 +37,7 @@ export function linkOf(parts: LinkParts, run: LinkedRun): { link: WorkerLink; cl
     return opened;
   };
   const latest = async (): Promise<ConnectorState | undefined> => {
-    await stores.configLog.readToEnd();
+    await unlessAborted(stores.configLog.readToEnd(), run.signal);
     return stores.config.get(name);
   };
   const persist = <Result>(what: string, work: () => Promise<Result>) => persistently(parts, run, what, work);
@@ -60,12 +60,12 @@ export function linkOf(parts: LinkParts, run: LinkedRun): { link: WorkerLink; cl
           await requests.send('tasks', name, tasks);
       });
     },
-    readOffsets: () => persist('read the offsets', () => offsets().read()),
+    readOffsets: () => persist('read the offsets', () => unlessAborted(offsets().read(), run.signal)),
     writeOffsets: async (records) => offsets().write(records),
     copyOffsets: (records) => void (isClosed || offsets().copy(records)),
     fenceFormerTasks: async () => {
       await persist('fence the former tasks', async () => {
-        await offsets().open();
+        await unlessAborted(offsets().open(), run.signal);
         if ((await latest())?.needsFencing === true) await requests.send('fence', name);
       });
       await confirmOwnership();
@@ -74,9 +74,18 @@ export function linkOf(parts: LinkParts, run: LinkedRun): { link: WorkerLink; cl
   };
   const close = async (): Promise<void> => {
     isClosed = true;
-    await opened?.close();
+    if (opened !== undefined) await withDeadline(parts.clock, settings.stopTimeoutMs, opened.close(), () => {});
   };
   return { link, close };
+}
+
+/** Ends the wait for a read at once when the job must stop. The read itself goes on. */
+function unlessAborted<Result>(read: Promise<Result>, signal: AbortSignal): Promise<Result> {
+  const { promise, resolve, reject } = Promise.withResolvers<Result>();
+  const onAbort = (): void => reject(signal.reason);
+  signal.addEventListener('abort', onAbort);
+  void read.then(resolve, reject).finally(() => signal.removeEventListener('abort', onAbort));
+  return promise;
 }
 
 /** Repeats `work` while its errors are retriable. Errors: any other one; AbortError once the job must stop. */

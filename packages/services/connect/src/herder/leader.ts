@@ -6,8 +6,9 @@ import type { Properties } from '@skarab/connector';
 import { clientProperties } from '../core/client-properties.ts';
 import { configRecords, type TextRecord } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
-import { ConnectError, messageOf, WrongWorkerError } from '../core/connect-error.ts';
+import { ConnectError, isRetriable, messageOf, WrongWorkerError } from '../core/connect-error.ts';
 import { connectorJob, transactionalIdOf } from '../core/job.ts';
+import { hiding } from '../core/secrets.ts';
 import { kafkaOf } from '../job/surroundings.ts';
 import type { WorkerParts } from './worker-parts.ts';
 
@@ -65,19 +66,12 @@ export class Leader {
 
   /** Fences the producers of all tasks of the former generation, and records that the new ones may start. Call it within `change`. */
   async fence(name: string, append: Append): Promise<void> {
-    const { stores, hosts, settings } = this.#parts;
+    const { stores } = this.#parts;
     const { needsFencing, tasks, config } = this.existing(name);
     if (!needsFencing) return;
     const former = stores.config.transactionalTasksOf(name);
     // A single task fences its single predecessor by itself.
-    if (former > 0 && (former > 1 || tasks.length !== 1)) {
-      const spec = hosts.specOf(connectorJob(name), config);
-      await using admin = kafkaOf(hosts.surroundings, clientProperties('admin', spec.config, spec.worker)).admin();
-      const ids = Array.from({ length: former }, (_, task) =>
-        transactionalIdOf(settings.groupId, { connector: name, task }),
-      );
-      await admin.fenceProducers(ids, { timeoutMs: WRITE_TIMEOUT_MS });
-    }
+    if (former > 0 && (former > 1 || tasks.length !== 1)) await this.#fenceProducers(name, config, former);
     await append(configRecords.fencing(name, tasks.length));
   }
 
@@ -97,6 +91,21 @@ export class Leader {
     this.#isClosed = true;
     this.#timer?.cancel();
     await this.#resign();
+  }
+
+  /** Errors: ConnectError, with the status 400 if a retry would not help, such as without the rights. */
+  async #fenceProducers(connector: string, config: Properties, count: number): Promise<void> {
+    const { hosts, settings } = this.#parts;
+    const spec = hosts.specOf(connectorJob(connector), config);
+    const ids = Array.from({ length: count }, (_, task) => transactionalIdOf(settings.groupId, { connector, task }));
+    try {
+      await using admin = kafkaOf(hosts.surroundings, clientProperties('admin', spec.config, spec.worker)).admin();
+      await admin.fenceProducers(ids, { timeoutMs: WRITE_TIMEOUT_MS });
+    } catch (error) {
+      const retriable = isRetriable(error);
+      const message = `Failed to fence the former tasks of ${connector}: ${hiding(spec.secrets)(messageOf(error))}`;
+      throw new ConnectError(retriable ? 500 : 400, message, { retriable });
+    }
   }
 
   async #keepSessionKey(): Promise<void> {

@@ -29,7 +29,7 @@ export class Supervisor {
     for (const [key, running] of this.#running) {
       const connector = wanted.get(key)?.connector;
       if (connector !== undefined && revisionOf(running.job, connector) === running.revision) running.update(connector);
-      else this.#retire(running);
+      else void this.#retire(running);
     }
     for (const [key, { job, connector }] of wanted) {
       if (this.#running.has(key)) continue;

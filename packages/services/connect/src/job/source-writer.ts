@@ -74,6 +74,7 @@ const OF_RECORD =
 export class AtLeastOnceWriter implements SourceWriter {
   readonly #parts: WriterParts;
   readonly #progress = new SourceProgress();
+  readonly #onOutcome: OnOutcome = (delivery, place, error) => this.#settle(delivery, place, error);
   #inFlight = 0;
   #onRoom: (() => void) | undefined;
   #flushing: Promise<boolean> | undefined;
@@ -100,7 +101,7 @@ export class AtLeastOnceWriter implements SourceWriter {
     try {
       return this.#parts.producer.writeTracked(encoded, delivery) && this.#inFlight < MAX_IN_FLIGHT;
     } catch (error) {
-      this.#onOutcome(delivery, undefined, error);
+      this.#settle(delivery, undefined, error);
       return false;
     }
   }
@@ -141,7 +142,7 @@ export class AtLeastOnceWriter implements SourceWriter {
   }
 
   /** Walk: connect-source 4 — when Kafka has acknowledged the record, moves the offset of its source partition up to the first record still in flight. */
-  readonly #onOutcome: OnOutcome = ({ record, ticket }, place, error) => {
+  #settle({ record, ticket }: Delivery, place: PartitionOffset | undefined, error: unknown): void {
     const { scope, task, errors } = this.#parts;
     if (this.#isFinished) return;
     if (--this.#inFlight === MAX_IN_FLIGHT / 2) this.#onRoom?.();
@@ -155,7 +156,7 @@ export class AtLeastOnceWriter implements SourceWriter {
     } catch (failure) {
       scope.fail(failure);
     }
-  };
+  }
 
   /** Walk: connect-source 5 — stores the offsets that have moved, and only then notifies the task, which may confirm them to its source. */
   async #commit(timeoutMs: number): Promise<void> {

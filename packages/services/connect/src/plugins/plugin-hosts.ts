@@ -60,7 +60,7 @@ export class PluginHosts {
 
   /** A job runs in a thread of its own if one of its plugins comes from `plugin.path`. The caller must dispose of the host. */
   open(spec: JobSpec, link: WorkerLink, usesStages: boolean): PluginHost {
-    const { plugins, logger } = this.surroundings;
+    const { plugins } = this.surroundings;
     const stages = usesStages ? pluginUses(spec.config, spec.worker) : [];
     const entries = [
       this.connectorOf(spec.config),
@@ -69,7 +69,7 @@ export class PluginHosts {
     const modules = [...new Set(entries.flatMap((entry) => entry?.module ?? []))];
     return modules.length === 0
       ? new LocalHost(spec, this.surroundings, link)
-      : new ThreadHost(spec, plugins, modules, link, logger);
+      : new ThreadHost(spec, this.surroundings, modules, link);
   }
 
   /** Has the plugins of a configuration do something outside a job. Errors: those of `ask`; ConnectError if it takes too long. */

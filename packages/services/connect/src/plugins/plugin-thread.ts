@@ -6,6 +6,7 @@ import * as contract from '@skarab/connector';
 import { describePlugin, PluginCatalogue } from '../core/plugin-catalogue.ts';
 import type { WorkerLink } from '../job/job-contract.ts';
 import { LocalHost } from '../job/local-host.ts';
+import type { Surroundings } from '../job/surroundings.ts';
 import { builtInPlugins } from './built-in-plugins.ts';
 import { ThreadCalls } from './thread-calls.ts';
 import type { ThreadSide, WorkerSide } from './thread-contract.ts';
@@ -37,6 +38,11 @@ function loggerWith(context: LogFields): Logger {
   return { debug: at('debug'), info: at('info'), warn: at('warn'), error: at('error'), child };
 }
 
+/** A thread cannot share the clock or the randomness that a program has given its worker. */
+function surroundingsOf(plugins: PluginCatalogue, clock = systemClock, random = systemRandom): Surroundings {
+  return { plugins, clock, random, logger: loggerWith({}), kafka: undefined, clients: {} };
+}
+
 const link: WorkerLink = {
   onStarted: () => worker.send('onStarted'),
   onTopic: (topic) => worker.send('onTopic', topic),
@@ -54,8 +60,6 @@ const served: ThreadSide = {
   describe: async (module, version) =>
     (await pluginsOf(module)).map((plugin) => describePlugin(plugin, version, module)),
   async load(spec, descriptions, modules) {
-    const clock = systemClock;
-    const random = systemRandom;
     const code = new Map<string | undefined, readonly (contract.Plugin | undefined)[]>();
     code.set(
       undefined,
@@ -68,15 +72,7 @@ const served: ThreadSide = {
         plugin: code.get(described.module)?.find((one) => one?.className === described.className),
       };
     });
-    const surroundings = {
-      plugins: new PluginCatalogue(entries),
-      clock,
-      random,
-      logger: loggerWith({}),
-      kafka: undefined,
-      clients: {},
-    };
-    host = new LocalHost(spec, surroundings, link);
+    host = new LocalHost(spec, surroundingsOf(new PluginCatalogue(entries)), link);
   },
   run: () => host.run(),
   setPaused: (isPaused) => host.setPaused(isPaused),

@@ -1,13 +1,13 @@
 /** Runs plugins in a thread of their own, with their converters, transforms and Kafka clients. No record passes between the threads. */
 import { Worker } from 'node:worker_threads';
-import type { Logger } from '@skarab/base';
+import type { Timer } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { ConnectError, messageOf } from '../core/connect-error.ts';
-import type { PluginCatalogue } from '../core/plugin-catalogue.ts';
 import { type Failure, failureOf } from '../core/restart-policy.ts';
 import { hiding } from '../core/secrets.ts';
 import type { Validation } from '../core/validation-report.ts';
 import type { JobSpec, MetricSample, OffsetChanges, PluginHost, WorkerLink } from '../job/job-contract.ts';
+import type { Surroundings } from '../job/surroundings.ts';
 import { ThreadCalls } from './thread-calls.ts';
 import type { ThreadSide, WorkerSide } from './thread-contract.ts';
 
@@ -29,19 +29,30 @@ export function startThread(served: Partial<WorkerSide>): { calls: ThreadCalls<T
   return { calls, end };
 }
 
+const WATCH_INTERVAL_MS = 30_000;
+
 export class ThreadHost implements PluginHost {
   readonly #thread: ReturnType<typeof startThread>;
   readonly #loaded: Promise<void>;
   readonly #hide: (text: string) => string;
   #sampling: Promise<readonly MetricSample[]> | undefined;
 
-  constructor(spec: JobSpec, plugins: PluginCatalogue, modules: readonly string[], link: WorkerLink, logger: Logger) {
+  #watch: Timer | undefined;
+
+  constructor(spec: JobSpec, { plugins, clock, logger }: Surroundings, modules: readonly string[], link: WorkerLink) {
     const log: WorkerSide['log'] = (level, context, fields, message) => logger.child(context)[level](fields, message);
     const descriptions = plugins.entries.map(({ plugin: _, ...described }) => described);
     this.#hide = hiding(spec.secrets);
     this.#thread = startThread({ ...link, log });
     this.#loaded = this.#thread.calls.call('load', spec, descriptions, modules);
     this.#loaded.catch(() => {});
+    // A blocked thread cannot report that itself.
+    const watch = (): void => {
+      if (this.#sampling === undefined) this.metrics().catch(() => {});
+      else logger.warn({ ...spec.job }, 'the thread of a plugin does not respond; a restart of the task ends it');
+      this.#watch = clock.after(WATCH_INTERVAL_MS, watch);
+    };
+    this.#watch = clock.after(WATCH_INTERVAL_MS, watch);
   }
 
   async run(): Promise<Failure | undefined> {
@@ -75,6 +86,7 @@ export class ThreadHost implements PluginHost {
   }
 
   async dispose(): Promise<void> {
+    this.#watch?.cancel();
     this.#thread.end();
   }
 

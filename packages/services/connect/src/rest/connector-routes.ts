@@ -102,7 +102,7 @@ export function stateRoutes(parts: ApiParts): DeclaredRoute[] {
     returns: schemas.STATUS,
     statuses: [202],
   };
-  const message = { returns: schemas.MESSAGE };
+
   return [
     route(
       `GET ${ONE}/status`,
@@ -145,6 +145,13 @@ export function stateRoutes(parts: ApiParts): DeclaredRoute[] {
       },
     ),
     route(`PUT ${ONE}/topics/reset`, 'Forgets these topics', ACCEPTED, ({ herder, name }) => herder.resetTopics(name)),
+  ];
+}
+
+export function offsetRoutes(parts: ApiParts): DeclaredRoute[] {
+  const route = connectRoutes(parts);
+  const message = { returns: schemas.MESSAGE };
+  return [
     route(`GET ${ONE}/offsets`, 'Returns the offsets', { returns: schemas.OFFSETS }, async ({ herder, name }) =>
       asIs(text(200, stringifyJson({ offsets: await herder.offsets(name) }), 'application/json')),
     ),

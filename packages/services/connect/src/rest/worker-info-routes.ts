@@ -3,7 +3,7 @@ import { asIs, type DeclaredRoute, maybe, tolerantObject } from '@skarab/http/ap
 import * as v from 'valibot';
 import { ConnectError } from '../core/connect-error.ts';
 import { CONNECTOR_TYPES, hasVersion, PLUGIN_TYPES } from '../core/plugin-catalogue.ts';
-import { definitionOf } from '../core/validation-report.ts';
+import { definitionsOf } from '../core/validation-report.ts';
 import { levelNamed } from '../herder/loggers.ts';
 import { VERSION } from '../plugins/built-in-plugins.ts';
 import * as schemas from './api-schemas.ts';
@@ -41,7 +41,7 @@ export function pluginRoutes(parts: ApiParts): DeclaredRoute[] {
         const entry = herder.plugins.find(name, PLUGIN_TYPES);
         if (entry === undefined || !hasVersion(entry.version, query.version))
           throw new ConnectError(404, `Unknown plugin ${name}.`);
-        return Object.entries(entry.settings).map(([setting, described]) => definitionOf(setting, described));
+        return definitionsOf(entry);
       },
     ),
     route(

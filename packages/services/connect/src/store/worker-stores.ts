@@ -43,6 +43,7 @@ export class WorkerStores {
   readonly #options: StoreOptions;
   readonly #closers: (() => Promise<void>)[] = [];
   #offsets!: OffsetStore;
+  #isClosed = false;
 
   constructor(options: StoreOptions) {
     this.#options = options;
@@ -67,7 +68,7 @@ export class WorkerStores {
       if (offsetFile !== undefined) return kind === 'offset' ? FileLog.open(offsetFile, table) : new MemoryLog(apply);
       const opened = await KafkaLog.open(this.#topic(kind), { kafka, admin, clock, logger }, apply);
       this.#closers.unshift(() => opened.close());
-      opened.log.failed.catch(this.#options.fail);
+      opened.log.failed.catch((error: Error) => this.#isClosed || this.#options.fail(error));
       // A transaction that a dead leader has left open ends only when the next leader fences it.
       if (kind !== 'offset') await opened.readToEnd('read_committed');
       return opened;
@@ -105,6 +106,7 @@ export class WorkerStores {
   }
 
   async close(): Promise<void> {
+    this.#isClosed = true;
     await this.statuses?.close();
     await Promise.all(this.#closers.map((close) => close()));
   }
