@@ -6,7 +6,7 @@ export interface Job {
 }
 
 /** The task number that stands for the connector itself, as in the group's protocol. */
-export const CONNECTOR = -1;
+const CONNECTOR = -1;
 
 export const connectorJob = (connector: string): Job => ({ connector, task: CONNECTOR });
 
