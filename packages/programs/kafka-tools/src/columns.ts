@@ -9,3 +9,26 @@ export function widthOf(values: Iterable<string>, minimum: number): number {
   for (const { length } of values) width = Math.max(width, length);
   return width;
 }
+
+const MISSING = '-';
+
+export interface Column<Row> {
+  readonly title: string;
+  /** Null and undefined are printed as `-`. */
+  readonly cell: (row: Row) => string | number | boolean | null | undefined;
+  /** A longer value shifts the rest of its line. */
+  readonly width?: number;
+  /** Instead of `width`: the column is as wide as its longest value, but at least this wide. */
+  readonly minWidth?: number;
+  /** Default: true. */
+  readonly isShown?: boolean;
+}
+
+/** Formats a line with the titles and a line for each row. Each line ends with `end`. */
+export function tableText<Row>(rows: readonly Row[], all: readonly Column<Row>[], end = '\n'): string {
+  const shown = all.filter(({ isShown = true }) => isShown);
+  const lines = rows.map((row) => shown.map(({ cell }) => String(cell(row) ?? MISSING)));
+  const textsAt = (at: number): string[] => lines.map((line) => line[at]!);
+  const widths = shown.map(({ width = 0, minWidth }, at) => (minWidth ? widthOf(textsAt(at), minWidth) : width));
+  return [shown.map(({ title }) => title), ...lines].map((line) => columns(line, widths) + end).join('');
+}

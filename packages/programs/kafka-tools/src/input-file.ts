@@ -31,3 +31,7 @@ export function parseObject(text: string, message: string): Record<string, unkno
   }
   throw new StateError(message);
 }
+
+export function duplicatesIn<T>(values: readonly T[]): T[] {
+  return [...new Set(values.filter((value, at) => values.indexOf(value) !== at))];
+}

@@ -68,8 +68,8 @@ export interface KafkaTool<Name extends string = string> {
   modernize?(words: readonly string[], stdout: Output): readonly string[];
   /** Errors: `UsageError` if the options don't fit together. */
   check?(args: ToolArguments<Name>, output: { readonly stdout: Output; readonly stderr: Output }): void;
-  /** Resolves with the exit code. */
-  run(context: ToolContext<Name>): Promise<number>;
+  /** Resolves with the exit code, or with nothing for 0. */
+  run(context: ToolContext<Name>): Promise<number> | Promise<void>;
   /** Describes a failure of `run` as Kafka's script does, given its arguments; undefined to print the message and, after a `UsageError`, the options. */
   failure?(error: unknown, words: readonly string[]): ToolFailure | undefined;
   /** Describes an invalid command line, if Kafka's script does not print the options. */
@@ -90,6 +90,12 @@ export const CONNECTION_OPTIONS = {
 /** For tools that can also connect to controllers. */
 export const CONTROLLER_OPTION = {
   'bootstrap-controller': { value: 'HOST:PORT', help: 'Controllers to connect to instead of brokers.' },
+} as const;
+
+/** For tools with subcommands that connect either to brokers or to controllers. */
+export const NODE_OPTIONS = {
+  'bootstrap-server': { ...CONNECTION_OPTIONS['bootstrap-server'], group: 'connection', required: true },
+  'bootstrap-controller': { ...CONTROLLER_OPTION['bootstrap-controller'], group: 'connection', required: true },
 } as const;
 
 export function toolCommand(tool: KafkaTool): Command {
@@ -209,7 +215,7 @@ async function runTool(tool: KafkaTool, args: ToolArguments, context: ProgramCon
     return client;
   };
   try {
-    return await tool.run({ args, env, stdout, stderr, readLines, endRequested, connect });
+    return (await tool.run({ args, env, stdout, stderr, readLines, endRequested, connect })) ?? 0;
   } finally {
     client?.close();
   }

@@ -135,3 +135,7 @@ export function parseToolArguments<Name extends string>(
     throw new UsageError(`Missing required option(s) ${missing.map(shown).join(', ')}`);
   return new ToolArguments(values, { sequence });
 }
+
+/** Returns Kafka's line about an option that `current` replaces. */
+export const deprecationText = (old: string, current = 'command-config'): string =>
+  `Option --${old} has been deprecated and will be removed in a future version. Use --${current} instead.\n`;

@@ -38,7 +38,6 @@ export const aclsTool: KafkaTool<OptionName> = {
   async run(context) {
     const { addAcls, listAcls, removeAcls } = await import('./manage-acls.ts');
     await (context.args.has('add') ? addAcls : context.args.has('remove') ? removeAcls : listAcls)(context);
-    return 0;
   },
   failure: (error) =>
     error instanceof UsageError

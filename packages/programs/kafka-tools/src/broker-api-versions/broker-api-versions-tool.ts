@@ -11,9 +11,5 @@ export const brokerApiVersionsTool: KafkaTool<keyof typeof options> = {
   intro: 'This tool helps to retrieve broker version information.',
   options,
   check: (args) => args.require('bootstrap-server'),
-  async run(context) {
-    const { showApiVersions } = await import('./show-api-versions.ts');
-    await showApiVersions(context);
-    return 0;
-  },
+  run: async (context) => (await import('./show-api-versions.ts')).showApiVersions(context),
 };

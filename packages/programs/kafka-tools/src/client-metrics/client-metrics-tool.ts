@@ -30,10 +30,6 @@ export const clientMetricsTool: KafkaTool<keyof typeof options> = {
     if (args.has('delete') && !args.has('name'))
       throw new UsageError('A client metrics resource name must be specified with --delete.');
   },
-  async run(context) {
-    const { manageSubscriptions } = await import('./manage-subscriptions.ts');
-    await manageSubscriptions(context);
-    return 0;
-  },
+  run: async (context) => (await import('./manage-subscriptions.ts')).manageSubscriptions(context),
   failure: (error) => ({ stdout: `Error while executing client metrics command : ${errorText(error)}\n`, code: 1 }),
 };

@@ -1,6 +1,7 @@
 /** The groups of consumers, and their offsets by partition. */
 import type { CommittedOffset, GroupListing, GroupType } from '@skarab/client';
-import { listGroupOffsets, listGroups, onlyResult } from '@skarab/client/admin';
+import { listGroupOffsets, listGroups, type Outcomes, onlyResult } from '@skarab/client/admin';
+import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from './admin-client.ts';
 import { partitionName } from './leader-requests.ts';
 
@@ -20,4 +21,14 @@ export function listConsumerGroups(
 export async function committedOffsets(client: AdminClient, groupId: string): Promise<Map<string, CommittedOffset>> {
   const { offsets } = onlyResult(await listGroupOffsets(client, [{ groupId }]));
   return new Map(offsets.map((offset) => [partitionName(offset), offset]));
+}
+
+/** Returns the only group of a description; undefined if the group does not exist. */
+export async function foundGroup<Group>(described: Promise<Outcomes<Group>>): Promise<Group | undefined> {
+  try {
+    return onlyResult(await described);
+  } catch (error) {
+    if (error instanceof ApiError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return undefined;
+    throw error;
+  }
 }

@@ -22,3 +22,8 @@ export async function leadersOf(
     ),
   );
 }
+
+export const byPartition = (a: TopicPartition, b: TopicPartition): number =>
+  a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
+
+export const topicsOf = (partitions: readonly TopicPartition[]): string[] => partitions.map(({ topic }) => topic);

@@ -1,23 +1,11 @@
 /** `skarab cluster` and `kafka-cluster.sh`. Source: org.apache.kafka.tools.ClusterTool. */
 import { StateError } from '@skarab/base';
 import { apiException } from '../client/api-exception.ts';
-import type { KafkaTool } from '../kafka-tool.ts';
+import { type KafkaTool, NODE_OPTIONS } from '../kafka-tool.ts';
 
 const connection = {
-  'bootstrap-server': {
-    short: 'b',
-    value: 'HOST:PORT',
-    group: 'connection',
-    required: true,
-    help: 'Brokers to connect to, separated by commas.',
-  },
-  'bootstrap-controller': {
-    short: 'C',
-    value: 'HOST:PORT',
-    group: 'connection',
-    required: true,
-    help: 'Controllers to connect to instead of brokers.',
-  },
+  'bootstrap-server': { ...NODE_OPTIONS['bootstrap-server'], short: 'b' },
+  'bootstrap-controller': { ...NODE_OPTIONS['bootstrap-controller'], short: 'C' },
   config: { value: 'FILE', help: 'The former name of --command-config.' },
   'command-config': { short: 'c', value: 'FILE', help: "Properties of Kafka's clients, such as security.protocol." },
 } as const;
@@ -53,7 +41,6 @@ export const clusterTool: KafkaTool = {
     if (context.args.has('config') && context.args.has('command-config'))
       throw new StateError('--config and --command-config cannot be specified together.');
     await (await import('./manage-cluster.ts')).manageCluster(context);
-    return 0;
   },
   failure: (error) => ({ stderr: `${apiException(error)}\n`, code: 1 }),
 };

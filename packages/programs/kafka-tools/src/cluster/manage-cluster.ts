@@ -3,14 +3,12 @@ import { StateError } from '@skarab/base';
 import { unregisterBroker } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
 import { columns } from '../columns.ts';
-import type { ClusterContext } from './cluster-options.ts';
+import { type ToolContext } from '../kafka-tool.ts';
+import { deprecationText } from '../tool-arguments.ts';
 
-export async function manageCluster(context: ClusterContext): Promise<void> {
+export async function manageCluster(context: ToolContext): Promise<void> {
   const { args, stdout, connect } = context;
-  if (args.has('config'))
-    stdout.write(
-      'Option --config has been deprecated and will be removed in a future version. Use --command-config instead.\n',
-    );
+  if (args.has('config')) stdout.write(deprecationText('config'));
   const client = await connect({ configFile: args.value('config') });
   if (args.command === 'cluster-id') stdout.write(`Cluster ID: ${(await client.describeCluster()).clusterId}\n`);
   else if (args.command === 'list-endpoints') await listEndpoints(client, context);
@@ -21,7 +19,7 @@ export async function manageCluster(context: ClusterContext): Promise<void> {
   }
 }
 
-async function listEndpoints(client: AdminClient, { args, stdout }: ClusterContext): Promise<void> {
+async function listEndpoints(client: AdminClient, { args, stdout }: ToolContext): Promise<void> {
   const isIncludingFenced = args.has('include-fenced-brokers');
   if (isIncludingFenced && client.usesControllers)
     throw new StateError('The option --include-fenced-brokers is only supported with --bootstrap-server option');

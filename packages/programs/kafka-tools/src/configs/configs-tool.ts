@@ -35,7 +35,6 @@ export const configsTool: KafkaTool<ConfigsOption> = {
   async run(context) {
     if (context.args.has('alter')) await (await import('./alter-configs.ts')).alterEntityConfigs(context);
     else await (await import('./describe-configs.ts')).describeEntityConfigs(context);
-    return 0;
   },
   failure(error, words) {
     const isRefused = error instanceof ApiError || error instanceof TransportError;

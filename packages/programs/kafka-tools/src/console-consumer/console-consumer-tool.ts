@@ -35,10 +35,7 @@ export const consoleConsumerTool: KafkaTool<Name> = {
     args.integer('max-messages');
     args.long('timeout-ms');
   },
-  async run(context) {
-    const { consume } = await import('./consume.ts');
-    return consume(context);
-  },
+  run: async (context) => (await import('./consume.ts')).consume(context),
   // Kafka's script logs errors of brokers, and exits with 0.
   failure: (error) =>
     error instanceof KafkaError && error.name === 'ClientError'

@@ -35,10 +35,7 @@ export const consoleProducerTool: KafkaTool<Name> = {
     if (!addresses.split(',').every((address) => /^[^,]+:\d+$/.test(address)))
       throw new UsageError('Please provide valid host:port like host1:9091,host2:9092\n');
   },
-  async run(context) {
-    const { produce } = await import('./produce.ts');
-    return produce(context);
-  },
+  run: async (context) => (await import('./produce.ts')).produce(context),
   // Kafka's script logs lost records, and exits with 0 unless --sync is set.
   failure: (error) =>
     error instanceof KafkaError && error.code === RECORDS_LOST

@@ -24,8 +24,5 @@ export const consoleShareConsumerTool: KafkaTool<Name> = {
     args.integer('max-messages');
     args.integer('timeout-ms');
   },
-  async run(context) {
-    const { consumeShared } = await import('./consume-shared.ts');
-    return consumeShared(context);
-  },
+  run: async (context) => (await import('./consume-shared.ts')).consumeShared(context),
 };

@@ -59,7 +59,6 @@ export const consumerGroupsTool: KafkaTool<OptionName> = {
       const { deleteGroups, deleteOffsets } = await import('./delete-groups.ts');
       await (args.has('delete') ? deleteGroups : deleteOffsets)(context);
     }
-    return 0;
   },
   // Kafka's script exits with 0 after failed requests.
   failure: (error) =>

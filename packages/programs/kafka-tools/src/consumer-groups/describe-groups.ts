@@ -4,13 +4,13 @@ import type { ConsumerGroupDescription, ConsumerGroupMember, TopicPartition } fr
 import { allResults, describeConsumerGroups } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
 import { committedOffsets, listConsumerGroups } from '../client/group-requests.ts';
-import { leadersOf, partitionName } from '../client/leader-requests.ts';
-import { columns, widthOf } from '../columns.ts';
+import { byPartition, leadersOf, partitionName, topicsOf } from '../client/leader-requests.ts';
+import { type Column, tableText } from '../columns.ts';
 import { offsetsAt } from '../group-tools/new-offsets.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
+import { assignmentText } from '../group-tools/topic-partitions.ts';
 import type { ConsumerGroupsContext } from './consumer-groups-options.ts';
 
-const MISSING = '-';
 const MIN_WIDTH = 15;
 
 export async function describeGroups(context: ConsumerGroupsContext): Promise<void> {
@@ -59,33 +59,28 @@ async function partitionRows(
   const owned = new Set(members.flatMap(({ assignment }) => assignment.map(partitionName)));
   const unowned = [...committed.values()].filter((partition) => !owned.has(partitionName(partition)));
   const all = [...members.flatMap(({ assignment }) => assignment), ...unowned];
-  const leaders = await leadersOf(
-    client,
-    all.map(({ topic }) => topic),
-  );
+  const leaders = await leadersOf(client, topicsOf(all));
   const led = all.filter((partition) => (leaders.get(partitionName(partition))?.leader ?? null) !== null);
   const endOf = await offsetsAt(client, led, 'latest');
   const rowsOf = (partitions: readonly TopicPartition[], member: ConsumerGroupMember | undefined): PartitionRow[] =>
-    partitions
-      .toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1))
-      .map(({ topic, partition }) => {
-        const name = partitionName({ topic, partition });
-        const end = endOf({ topic, partition });
-        const { offset: currentOffset = null, leaderEpoch = -1 } = committed.get(name) ?? {};
-        const logEndOffset = end < 0 ? null : end;
-        return {
-          group: groupId,
-          topic,
-          partition,
-          leaderEpoch: leaderEpoch < 0 ? null : leaderEpoch,
-          currentOffset,
-          logEndOffset,
-          lag: currentOffset === null || logEndOffset === null ? null : logEndOffset - currentOffset,
-          consumerId: member?.memberId ?? null,
-          host: member?.host ?? null,
-          clientId: member?.clientId ?? null,
-        };
-      });
+    partitions.toSorted(byPartition).map(({ topic, partition }) => {
+      const name = partitionName({ topic, partition });
+      const end = endOf({ topic, partition });
+      const { offset: currentOffset = null, leaderEpoch = -1 } = committed.get(name) ?? {};
+      const logEndOffset = end < 0 ? null : end;
+      return {
+        group: groupId,
+        topic,
+        partition,
+        leaderEpoch: leaderEpoch < 0 ? null : leaderEpoch,
+        currentOffset,
+        logEndOffset,
+        lag: currentOffset === null || logEndOffset === null ? null : logEndOffset - currentOffset,
+        consumerId: member?.memberId ?? null,
+        host: member?.host ?? null,
+        clientId: member?.clientId ?? null,
+      };
+    });
   return [
     ...members
       .toSorted((a, b) => b.assignment.length - a.assignment.length)
@@ -127,129 +122,66 @@ function printOffsets(
   context: ConsumerGroupsContext,
 ): void {
   if (!printUnusualState(group, rows.length, context)) return;
-  const { args, stdout } = context;
-  const epoch = <T>(value: T): T[] => (args.has('verbose') ? [value] : []);
-  const widths = [
-    widthOf([group.groupId], MIN_WIDTH),
-    widthOf(
-      rows.map(({ topic }) => topic),
-      MIN_WIDTH,
-    ),
-    10,
-    ...epoch(15),
-    15,
-    15,
-    15,
-    widthOf(
-      rows.map(({ consumerId }) => consumerId ?? MISSING),
-      MIN_WIDTH,
-    ),
-    widthOf(
-      rows.map(({ host }) => host ?? MISSING),
-      MIN_WIDTH,
-    ),
-  ];
-  const header = [
-    'GROUP',
-    'TOPIC',
-    'PARTITION',
-    ...epoch('LEADER-EPOCH'),
-    'CURRENT-OFFSET',
-    'LOG-END-OFFSET',
-    'LAG',
-    'CONSUMER-ID',
-    'HOST',
-    'CLIENT-ID',
-  ];
-  stdout.write(`\n${columns(header, widths)}`);
-  for (const row of rows) {
-    const values = [
-      row.group,
-      row.topic,
-      row.partition,
-      ...epoch(row.leaderEpoch ?? MISSING),
-      row.currentOffset ?? MISSING,
-      row.logEndOffset ?? MISSING,
-      row.lag ?? MISSING,
-      row.consumerId ?? MISSING,
-      row.host ?? MISSING,
-      row.clientId ?? MISSING,
-    ];
-    stdout.write(`\n${columns(values, widths)}`);
-  }
-  stdout.write('\n');
+  const table = tableText(rows, [
+    { title: 'GROUP', cell: (row) => row.group, minWidth: MIN_WIDTH },
+    { title: 'TOPIC', cell: (row) => row.topic, minWidth: MIN_WIDTH },
+    { title: 'PARTITION', cell: (row) => row.partition, width: 10 },
+    { title: 'LEADER-EPOCH', cell: (row) => row.leaderEpoch, width: 15, isShown: context.args.has('verbose') },
+    { title: 'CURRENT-OFFSET', cell: (row) => row.currentOffset, width: 15 },
+    { title: 'LOG-END-OFFSET', cell: (row) => row.logEndOffset, width: 15 },
+    { title: 'LAG', cell: (row) => row.lag, width: 15 },
+    { title: 'CONSUMER-ID', cell: (row) => row.consumerId, minWidth: MIN_WIDTH },
+    { title: 'HOST', cell: (row) => row.host, minWidth: MIN_WIDTH },
+    { title: 'CLIENT-ID', cell: (row) => row.clientId },
+  ]);
+  context.stdout.write(`\n${table}`);
 }
 
 function printMembers(group: ConsumerGroupDescription, context: ConsumerGroupsContext): void {
   const { groupId, members } = group;
-  const { args, stdout } = context;
-  const isShown = printUnusualState(group, members.length, context);
-  const shown = isShown ? members : [];
-  const hasInstances = shown.some(({ instanceId }) => instanceId);
-  const isMigrating = shown.some((member) => member.isUpgraded) && shown.some((member) => member.isUpgraded === false);
-  const current = members.map(({ assignment }) => assignmentText(assignment));
-  const target = members.map(({ targetAssignment }) => assignmentText(targetAssignment));
-  const ifInstances = <T>(value: T): T[] => (hasInstances ? [value] : []);
-  const ifVerbose = <T>(...values: T[]): T[] => (args.has('verbose') ? values : []);
-  const widths = [
-    widthOf(isShown ? [groupId] : [], MIN_WIDTH),
-    widthOf(
-      shown.map(({ memberId }) => memberId),
-      MIN_WIDTH,
-    ),
-    ...ifInstances(
-      widthOf(
-        shown.map(({ instanceId }) => instanceId ?? ''),
-        17,
-      ),
-    ),
-    widthOf(
-      shown.map(({ host }) => host),
-      MIN_WIDTH,
-    ),
-    widthOf(
-      shown.map(({ clientId }) => clientId),
-      MIN_WIDTH,
-    ),
-    15,
-    ...ifVerbose(15, widthOf(current, 20), 15, widthOf(target, 20)),
+  const isVerbose = context.args.has('verbose');
+  printUnusualState(group, members.length, context);
+  const hasInstances = members.some(({ instanceId }) => instanceId);
+  const isMigrating =
+    members.some((member) => member.isUpgraded) && members.some((member) => member.isUpgraded === false);
+  const layout: Column<ConsumerGroupMember>[] = [
+    { title: 'GROUP', cell: () => groupId, minWidth: MIN_WIDTH },
+    { title: 'CONSUMER-ID', cell: (member) => member.memberId, minWidth: MIN_WIDTH },
+    { title: 'GROUP-INSTANCE-ID', cell: (member) => member.instanceId ?? '', minWidth: 17, isShown: hasInstances },
+    { title: 'HOST', cell: (member) => member.host, minWidth: MIN_WIDTH },
+    { title: 'CLIENT-ID', cell: (member) => member.clientId, minWidth: MIN_WIDTH },
+    { title: '#PARTITIONS', cell: (member) => member.assignment.length, width: 15 },
+    { title: 'CURRENT-EPOCH', cell: (member) => member.epoch, width: 15, isShown: isVerbose },
+    {
+      title: 'CURRENT-ASSIGNMENT',
+      cell: (member) => assignmentText(member.assignment) || null,
+      minWidth: 20,
+      isShown: isVerbose,
+    },
+    { title: 'TARGET-EPOCH', cell: () => group.assignmentEpoch, width: 15, isShown: isVerbose },
+    {
+      title: 'TARGET-ASSIGNMENT',
+      cell: (member) => assignmentText(member.targetAssignment) || null,
+      minWidth: 20,
+      isShown: isVerbose,
+    },
+    { title: 'UPGRADED', cell: (member) => member.isUpgraded, isShown: isVerbose && isMigrating },
   ];
-  const line = (values: readonly (string | number)[]): string =>
-    `${columns(values, widths)}${args.has('verbose') ? '' : ' '}\n`;
-  const header = ['GROUP', 'CONSUMER-ID', ...ifInstances('GROUP-INSTANCE-ID'), 'HOST', 'CLIENT-ID', '#PARTITIONS'];
-  const details = ifVerbose('CURRENT-EPOCH', 'CURRENT-ASSIGNMENT', 'TARGET-EPOCH', 'TARGET-ASSIGNMENT');
-  stdout.write(`\n${line([...header, ...details, ...(isMigrating ? ifVerbose('UPGRADED') : [])])}`);
-  for (const [at, member] of members.entries()) {
-    const { memberId, instanceId, host, clientId, assignment, epoch, isUpgraded } = member;
-    const values = [groupId, memberId, ...ifInstances(instanceId ?? ''), host, clientId, assignment.length];
-    const details = ifVerbose(epoch ?? MISSING, current[at]!, group.assignmentEpoch ?? MISSING, target[at]!);
-    stdout.write(line([...values, ...details, ...(isMigrating ? ifVerbose(String(isUpgraded ?? MISSING)) : [])]));
-  }
-}
-
-/** Returns `logs:0,1;orders:2`. */
-function assignmentText(partitions: readonly TopicPartition[]): string {
-  if (partitions.length === 0) return MISSING;
-  const topics = Map.groupBy(partitions, ({ topic }) => topic);
-  const texts = [...topics].map(([topic, own]) => {
-    const ids = own.map(({ partition }) => partition).sort((a, b) => a - b);
-    return `${topic}:${ids.join(',')}`;
-  });
-  return texts.sort().join(';');
+  context.stdout.write(`\n${tableText(members, layout, isVerbose ? '\n' : ' \n')}`);
 }
 
 function printState(group: ConsumerGroupDescription, context: ConsumerGroupsContext): void {
   if (!printUnusualState(group, 1, context)) return;
-  const { groupId, coordinator, assignor, state, members, epoch, assignmentEpoch } = group;
-  const address = `${coordinator.host}:${coordinator.port}  (${coordinator.nodeId})`;
-  const ifVerbose = <T>(...values: T[]): T[] => (context.args.has('verbose') ? values : []);
-  const widths = [widthOf([groupId], MIN_WIDTH), widthOf([address], 25), 20, 20, ...ifVerbose(15, 25)];
-  const header = ['GROUP', 'COORDINATOR (ID)', 'ASSIGNMENT-STRATEGY', 'STATE'];
-  const epochs = ifVerbose<string | number>(epoch ?? MISSING, assignmentEpoch ?? MISSING);
-  context.stdout.write(
-    `\n${columns([...header, ...ifVerbose('GROUP-EPOCH', 'TARGET-ASSIGNMENT-EPOCH'), '#MEMBERS'], widths)}`,
-  );
-  context.stdout.write(
-    `\n${columns([groupId, address, assignor || MISSING, state, ...epochs, members.length], widths)}\n`,
-  );
+  const { host, port, nodeId } = group.coordinator;
+  const isVerbose = context.args.has('verbose');
+  const layout: Column<ConsumerGroupDescription>[] = [
+    { title: 'GROUP', cell: (row) => row.groupId, minWidth: MIN_WIDTH },
+    { title: 'COORDINATOR (ID)', cell: () => `${host}:${port}  (${nodeId})`, minWidth: 25 },
+    { title: 'ASSIGNMENT-STRATEGY', cell: (row) => row.assignor || null, width: 20 },
+    { title: 'STATE', cell: (row) => row.state, width: 20 },
+    { title: 'GROUP-EPOCH', cell: (row) => row.epoch, width: 15, isShown: isVerbose },
+    { title: 'TARGET-ASSIGNMENT-EPOCH', cell: (row) => row.assignmentEpoch, width: 25, isShown: isVerbose },
+    { title: '#MEMBERS', cell: (row) => row.members.length },
+  ];
+  context.stdout.write(`\n${tableText([group], layout)}`);
 }

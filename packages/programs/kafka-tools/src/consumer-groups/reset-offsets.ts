@@ -1,11 +1,10 @@
 /** `--reset-offsets` of `skarab consumer-groups`. */
 
 import type { CommittedOffset, TopicPartition } from '@skarab/client';
-import { allResults, alterGroupOffsets, describeConsumerGroups, onlyResult } from '@skarab/client/admin';
+import { allResults, alterGroupOffsets, describeConsumerGroups } from '@skarab/client/admin';
 import { UsageError } from '@skarab/command-line';
-import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
-import { committedOffsets, listConsumerGroups } from '../client/group-requests.ts';
+import { committedOffsets, foundGroup, listConsumerGroups } from '../client/group-requests.ts';
 import {
   checkPartitions,
   namedPartitions,
@@ -23,7 +22,7 @@ export async function resetOffsets(context: ConsumerGroupsContext): Promise<void
   const plan: (NewOffset & { group: string })[] = [];
   const groupIds = await selectGroups(context, () => listConsumerGroups(client));
   for (const group of groupIds) {
-    const state = await stateOf(client, group);
+    const state = (await foundGroup(describeConsumerGroups(client, [group])))?.state ?? 'Dead';
     if (state !== 'Empty' && state !== 'Dead') {
       stdout.write(
         `\nError: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.\n`,
@@ -36,16 +35,6 @@ export async function resetOffsets(context: ConsumerGroupsContext): Promise<void
   }
   if (args.has('export')) stdout.write(`${formatOffsets(plan, args.values('group').length !== 1)}\n`);
   else printNewOffsets(groupIds, plan, stdout);
-}
-
-/** Offsets can also be set for a group that does not exist yet. */
-async function stateOf(client: AdminClient, groupId: string): Promise<string> {
-  try {
-    return onlyResult(await describeConsumerGroups(client, [groupId])).state;
-  } catch (error) {
-    if (error instanceof ApiError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return 'Dead';
-    throw error;
-  }
 }
 
 async function plannedOffsets(

@@ -16,8 +16,5 @@ export const consumerPerfTestTool: KafkaTool<keyof typeof options> = {
     requireOne(args, 'topic', 'include');
     checkPerfOptions(args, stdout);
   },
-  async run(context) {
-    const { measureConsumer } = await import('./measure-consumer.ts');
-    return measureConsumer(context);
-  },
+  run: async (context) => (await import('./measure-consumer.ts')).measureConsumer(context),
 };

@@ -33,7 +33,6 @@ export const delegationTokensTool: KafkaTool<keyof typeof options> = {
     const { createToken, describeTokens, expireToken, renewToken } = await import('./manage-tokens.ts');
     const action = ACTIONS.find((name) => context.args.has(name))!;
     await { create: createToken, renew: renewToken, expire: expireToken, describe: describeTokens }[action](context);
-    return 0;
   },
   failure: (error) => (error instanceof UsageError ? undefined : { stderr: `${apiException(error)}\n`, code: 1 }),
 };

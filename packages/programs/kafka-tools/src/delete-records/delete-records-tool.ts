@@ -11,10 +11,5 @@ export const deleteRecordsTool: KafkaTool<keyof typeof options> = {
   intro: 'This tool helps to delete records of the given partitions down to the specified offset.',
   options,
   check: (args) => args.require('bootstrap-server', 'offset-json-file'),
-  async run(context) {
-    const { deleteRecords } = await import('./delete-records.ts');
-    await deleteRecords(context);
-    return 0;
-  },
-  failure: () => undefined,
+  run: async (context) => (await import('./delete-records.ts')).deleteRecords(context),
 };

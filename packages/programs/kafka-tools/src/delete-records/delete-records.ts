@@ -4,7 +4,7 @@ import type { DeletionPoint } from '@skarab/client';
 import { deleteRecords as deleteThem } from '@skarab/client/admin';
 import { apiException } from '../client/api-exception.ts';
 import { partitionName } from '../client/leader-requests.ts';
-import { parseObject, readTextFile } from '../input-file.ts';
+import { duplicatesIn, parseObject, readTextFile } from '../input-file.ts';
 import type { DeleteRecordsContext } from './delete-records-options.ts';
 
 export async function deleteRecords({ args, stdout, connect }: DeleteRecordsContext): Promise<void> {
@@ -43,9 +43,8 @@ function parseOffsets(text: string): DeletionPoint[] {
       throw new StateError(`expected a topic, a partition and an offset, got ${JSON.stringify(entry)}`);
     return { topic, partition: partition as number, before: offset as number };
   });
-  const names = offsets.map(partitionName);
-  const duplicates = new Set(names.filter((name, at) => names.indexOf(name) !== at));
-  if (duplicates.size > 0)
-    throw new StateError(`Offset json file contains duplicate topic partitions: ${[...duplicates].join(',')}`);
+  const duplicates = duplicatesIn(offsets.map(partitionName));
+  if (duplicates.length > 0)
+    throw new StateError(`Offset json file contains duplicate topic partitions: ${duplicates.join(',')}`);
   return offsets;
 }

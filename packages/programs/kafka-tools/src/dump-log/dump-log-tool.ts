@@ -15,10 +15,6 @@ export const dumpLogTool: KafkaTool<keyof typeof options> = {
     'This tool helps to parse a log file and dump its contents to the console, useful for debugging a seemingly corrupt log segment.',
   options,
   check: (args) => args.require('files'),
-  async run(context) {
-    const { dumpFiles } = await import('./dump-files.ts');
-    dumpFiles(context);
-    return 0;
-  },
+  run: async (context) => (await import('./dump-files.ts')).dumpFiles(context),
   failure: (error) => ({ stderr: `${errorText(error)}\n`, code: 1 }),
 };

@@ -46,8 +46,5 @@ export const e2eLatencyTool: KafkaTool<Name> = {
         'Value for --record-header-size must be a non-negative integer or -1 for null header value.',
       );
   },
-  async run(context) {
-    const { measureLatency } = await import('./measure-latency.ts');
-    return measureLatency(context);
-  },
+  run: async (context) => (await import('./measure-latency.ts')).measureLatency(context),
 };

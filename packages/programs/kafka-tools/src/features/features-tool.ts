@@ -3,7 +3,7 @@
 import { UsageError } from '@skarab/command-line';
 import { apiException } from '../client/api-exception.ts';
 import { JSON_RESULT_OPTION } from '../json-output.ts';
-import type { KafkaTool } from '../kafka-tool.ts';
+import { CONNECTION_OPTIONS, CONTROLLER_OPTION, type KafkaTool } from '../kafka-tool.ts';
 
 const feature = {
   value: 'FEATURE=LEVEL',
@@ -29,16 +29,8 @@ export const featuresTool: KafkaTool = {
   ],
   intro: 'This tool manages feature flags in Kafka.',
   options: {
-    'bootstrap-server': {
-      value: 'HOST:PORT',
-      group: 'connection',
-      help: 'Brokers to connect to, separated by commas.',
-    },
-    'bootstrap-controller': {
-      value: 'HOST:PORT',
-      group: 'connection',
-      help: 'Controllers to connect to instead of brokers.',
-    },
+    'bootstrap-server': { ...CONNECTION_OPTIONS['bootstrap-server'], group: 'connection' },
+    'bootstrap-controller': { ...CONTROLLER_OPTION['bootstrap-controller'], group: 'connection' },
     'command-config': { value: 'FILE', help: "Properties of Kafka's clients, such as security.protocol." },
   },
   commands: {
@@ -91,11 +83,7 @@ export const featuresTool: KafkaTool = {
     if (!isLocal && !args.has('bootstrap-server') && !args.has('bootstrap-controller'))
       throw new UsageError('You must specify either --bootstrap-controller or --bootstrap-server.');
   },
-  async run(context) {
-    const { manageFeatures } = await import('./manage-features.ts');
-    await manageFeatures(context);
-    return 0;
-  },
+  run: async (context) => (await import('./manage-features.ts')).manageFeatures(context),
   failure: (error) => ({ stderr: `${apiException(error)}\n`, code: 1 }),
   usageFailure: (message) => ({ stderr: `Command line error: ${message}. Type --help for help.`, code: 1 }),
 };

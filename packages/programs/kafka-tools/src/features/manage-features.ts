@@ -9,10 +9,10 @@ import {
   parseMetadataVersion,
 } from '@skarab/metadata';
 import { outputsOf } from '../json-output.ts';
-import { parseLevel, printFeatureDependencies, printVersionMapping } from '../storage/feature-tables.ts';
-import type { FeaturesContext } from './features-options.ts';
+import { type ToolContext } from '../kafka-tool.ts';
+import { parseFeatureLevel, printFeatureDependencies, printVersionMapping } from '../storage/feature-tables.ts';
 
-export async function manageFeatures(context: FeaturesContext): Promise<void> {
+export async function manageFeatures(context: ToolContext): Promise<void> {
   const { args } = context;
   switch (args.command) {
     case 'describe':
@@ -22,7 +22,7 @@ export async function manageFeatures(context: FeaturesContext): Promise<void> {
       return;
     case 'feature-dependencies':
       for (const text of args.values('feature')) {
-        parseFeatureLevel(text);
+        parseFeatureLevel(text, StateError);
         printFeatureDependencies([text], outputsOf(context));
       }
       return;
@@ -33,7 +33,7 @@ export async function manageFeatures(context: FeaturesContext): Promise<void> {
   }
 }
 
-async function describeFeatures({ args, stdout, connect }: FeaturesContext): Promise<void> {
+async function describeFeatures({ args, stdout, connect }: ToolContext): Promise<void> {
   const nodeId = args.integer('node-id');
   if (nodeId !== undefined && nodeId < 0) throw new StateError(`Invalid node id ${nodeId}: must be non-negative.`);
   const { epoch = null, features } = await describeThem(await connect(), { nodeId });
@@ -58,16 +58,6 @@ function levelText(feature: string, level: number): string {
   }
 }
 
-/** Errors: `StateError`. */
-function parseFeatureLevel(text: string): [string, number] {
-  const equals = text.indexOf('=');
-  if (equals < 0) throw new StateError(`Can't parse feature=level string ${text}: equals sign not found.`);
-  const level = parseLevel(text.slice(equals + 1).trim());
-  if (level !== undefined) return [text.slice(0, equals).trim(), level];
-  const wrong = text.slice(equals + 1).trim();
-  throw new StateError(`Can't parse feature=level string ${text}: unable to parse ${wrong} as a short.`);
-}
-
 /** Errors: `StateError` for a feature that is given twice. */
 function collect(levels: readonly (readonly [string, number])[]): Map<string, number> {
   const collected = new Map<string, number>();
@@ -78,7 +68,7 @@ function collect(levels: readonly (readonly [string, number])[]): Map<string, nu
   return collected;
 }
 
-function requestedLevels({ args, stdout }: FeaturesContext): Map<string, number> {
+function requestedLevels({ args, stdout }: ToolContext): Map<string, number> {
   const release = args.value('release-version');
   const metadata = args.value('metadata');
   if (release !== undefined) {
@@ -95,10 +85,10 @@ function requestedLevels({ args, stdout }: FeaturesContext): Map<string, number>
     stdout.write(' `metadata` flag is deprecated and may be removed in a future release.\n');
     levels.push([METADATA_VERSION_FEATURE, parseMetadataVersion(metadata, true)]);
   }
-  return collect([...levels, ...args.values('feature').map(parseFeatureLevel)]);
+  return collect([...levels, ...args.values('feature').map((text) => parseFeatureLevel(text, StateError))]);
 }
 
-async function updateFeatures(context: FeaturesContext, levels: ReadonlyMap<string, number>): Promise<void> {
+async function updateFeatures(context: ToolContext, levels: ReadonlyMap<string, number>): Promise<void> {
   const { args, stdout, connect } = context;
   const action = args.command!;
   const client = await connect();

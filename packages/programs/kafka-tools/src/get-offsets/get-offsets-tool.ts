@@ -16,10 +16,6 @@ export const getOffsetsTool: KafkaTool<keyof typeof options> = {
     if (!addresses.every((address) => /^[^,]+:\d+$/.test(address)))
       throw new UsageError('Please provide valid host:port like host1:9091,host2:9092\n');
   },
-  async run(context) {
-    const { getOffsets } = await import('./get-offsets.ts');
-    await getOffsets(context);
-    return 0;
-  },
+  run: async (context) => (await import('./get-offsets.ts')).getOffsets(context),
   failure: (error) => ({ stderr: `Error occurred: ${errorText(error)}\n`, code: 1 }),
 };

@@ -7,11 +7,11 @@ import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { apiException } from '../client/api-exception.ts';
 import { leadersOf, partitionName } from '../client/leader-requests.ts';
-import { columns, widthOf } from '../columns.ts';
+import { tableText } from '../columns.ts';
 import { parseTopicPartitions } from './topic-partitions.ts';
 
 /** Errors that concern the whole group; their texts are Kafka's default ones. */
-const GROUP_ERRORS: readonly ErrorCode[] = [
+export const GROUP_ERRORS: readonly ErrorCode[] = [
   ErrorCode.INVALID_GROUP_ID,
   ErrorCode.GROUP_ID_NOT_FOUND,
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
@@ -52,21 +52,12 @@ export async function deleteGroupOffsets(
     stdout.write('\nError: Encountered some partition-level error, see the follow-up details.\n');
   else stdout.write(`\nError: Encountered some unknown error: ${first.code}\n`);
   const rows = [...results.values()].sort((a, b) => (sortKey(a.partition) < sortKey(b.partition) ? -1 : 1));
-  const widths = [
-    widthOf(
-      rows.map(({ partition }) => partition.topic),
-      15,
-    ),
-    10,
-    15,
-  ];
-  stdout.write(`\n${columns(['TOPIC', 'PARTITION', 'STATUS'], widths)}`);
-  for (const { partition, error } of rows) {
-    const id = partition.partition < 0 ? '-' : partition.partition;
-    const status = error === undefined ? 'Successful' : `Error: ${apiException(error)}`;
-    stdout.write(`\n${columns([partition.topic, id, status], widths)}`);
-  }
-  stdout.write('\n');
+  const table = tableText(rows, [
+    { title: 'TOPIC', cell: (row) => row.partition.topic, minWidth: 15 },
+    { title: 'PARTITION', cell: (row) => (row.partition.partition < 0 ? null : row.partition.partition), width: 10 },
+    { title: 'STATUS', cell: (row) => (row.error ? `Error: ${apiException(row.error)}` : 'Successful'), width: 15 },
+  ]);
+  stdout.write(`\n${table}`);
 }
 
 const sortKey = ({ topic, partition }: TopicPartition): string => `${topic}${partition}`;

@@ -5,7 +5,7 @@ import type { CommittedOffset, OffsetSpec, TopicPartition } from '@skarab/client
 import { allResults, listOffsets } from '@skarab/client/admin';
 import { type Output, UsageError } from '@skarab/command-line';
 import type { AdminClient } from '../client/admin-client.ts';
-import { leadersOf, partitionName } from '../client/leader-requests.ts';
+import { byPartition, leadersOf, partitionName, topicsOf } from '../client/leader-requests.ts';
 import { columns, widthOf } from '../columns.ts';
 import { readTextFile } from '../input-file.ts';
 import type { ToolContext } from '../kafka-tool.ts';
@@ -89,14 +89,11 @@ export async function namedPartitions(client: AdminClient, texts: readonly strin
 }
 
 export const sortPartitions = <Partition extends TopicPartition>(partitions: readonly Partition[]): Partition[] =>
-  partitions.toSorted((a, b) => (a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1));
+  partitions.toSorted(byPartition);
 
 /** Errors: `StateError` if a partition does not exist or has no leader. */
 export async function checkPartitions(client: AdminClient, partitions: readonly TopicPartition[]): Promise<void> {
-  const leaders = await leadersOf(
-    client,
-    partitions.map(({ topic }) => topic),
-  );
+  const leaders = await leadersOf(client, topicsOf(partitions));
   const names = partitions.map(partitionName);
   const unknown = names.filter((name) => !leaders.has(name));
   if (unknown.length > 0) throw new StateError(`The partitions "${unknown.join(',')}" do not exist`);

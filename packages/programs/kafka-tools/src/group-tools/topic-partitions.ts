@@ -13,3 +13,14 @@ export function parseTopicPartitions(text: string): TopicPartition[] {
     return { topic: topic!, partition: Number(id) };
   });
 }
+
+export function idsByTopic(partitions: readonly TopicPartition[]): Map<string, number[]> {
+  const topics = Map.groupBy(partitions, ({ topic }) => topic);
+  return new Map([...topics].map(([topic, own]) => [topic, own.map(({ partition }) => partition)]));
+}
+
+/** Formats partitions as `logs:0;orders:0,1`. */
+export function assignmentText(partitions: readonly TopicPartition[]): string {
+  const texts = [...idsByTopic(partitions)].map(([topic, ids]) => `${topic}:${ids.sort((a, b) => a - b).join(',')}`);
+  return texts.sort().join(';');
+}

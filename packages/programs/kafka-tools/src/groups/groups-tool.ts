@@ -21,10 +21,6 @@ export const groupsTool: KafkaTool<keyof typeof options> = {
     args.exclude('share', 'consumer', 'group-type', 'protocol', 'streams');
     args.exclude('streams', 'consumer', 'group-type', 'protocol', 'share');
   },
-  async run(context) {
-    const { listAllGroups } = await import('./list-all-groups.ts');
-    await listAllGroups(context);
-    return 0;
-  },
+  run: async (context) => (await import('./list-all-groups.ts')).listAllGroups(context),
   failure: (error) => ({ stdout: `Error while executing groups command : ${errorText(error)}\n`, code: 1 }),
 };

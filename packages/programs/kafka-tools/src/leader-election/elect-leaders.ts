@@ -5,7 +5,8 @@ import { electLeaders as electThem, type Outcomes } from '@skarab/client/admin';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import { apiException } from '../client/api-exception.ts';
 import { partitionName } from '../client/leader-requests.ts';
-import { readJsonFile } from '../input-file.ts';
+import { duplicatesIn, readJsonFile } from '../input-file.ts';
+import { deprecationText } from '../tool-arguments.ts';
 import type { LeaderElectionContext } from './leader-election-options.ts';
 
 const DEFAULT_TIMEOUT_MS = 30_000;
@@ -14,10 +15,7 @@ export async function electLeaders({ args, stdout, connect }: LeaderElectionCont
   const type = args.value('election-type')!.toUpperCase();
   const file = args.value('path-to-json-file');
   const partitions = file === undefined ? selectedPartition(args) : readPartitions(file);
-  if (args.has('admin.config'))
-    stdout.write(
-      'Option --admin.config has been deprecated and will be removed in a future version. Use --command-config instead.\n',
-    );
+  if (args.has('admin.config')) stdout.write(deprecationText('admin.config'));
   const client = await connect({ timeoutMs: DEFAULT_TIMEOUT_MS, configFile: args.value('admin.config') });
   const outcomes = await electThem(client, type as ElectionType, partitions).catch((error: unknown) => {
     if (!(error instanceof ApiError)) throw error;
@@ -73,9 +71,8 @@ function readPartitions(file: string): TopicPartition[] {
       throw new StateError(`expected a topic and a partition, got ${JSON.stringify(entry)}`);
     return { topic, partition: partition as number };
   });
-  const names = found.map(partitionName);
-  const duplicates = new Set(names.filter((name, at) => names.indexOf(name) !== at));
-  if (duplicates.size > 0)
-    throw new StateError(`Replica election data contains duplicate partitions: [${[...duplicates].join(', ')}]`);
+  const duplicates = duplicatesIn(found.map(partitionName));
+  if (duplicates.length > 0)
+    throw new StateError(`Replica election data contains duplicate partitions: [${duplicates.join(', ')}]`);
   return found;
 }

@@ -29,9 +29,5 @@ export const leaderElectionTool: KafkaTool<keyof typeof options> = {
       throw new UsageError(`Cannot parse argument '${type}' of option election-type`);
     args.integer('partition');
   },
-  async run(context) {
-    const { electLeaders } = await import('./elect-leaders.ts');
-    await electLeaders(context);
-    return 0;
-  },
+  run: async (context) => (await import('./elect-leaders.ts')).electLeaders(context),
 };

@@ -11,9 +11,5 @@ export const logDirsTool: KafkaTool<keyof typeof options> = {
   intro: 'This tool helps to query log directory usage on the specified brokers.',
   options,
   check: (args) => args.require('bootstrap-server', 'describe'),
-  async run(context) {
-    const { describeLogDirs } = await import('./describe-log-dirs.ts');
-    await describeLogDirs(context);
-    return 0;
-  },
+  run: async (context) => (await import('./describe-log-dirs.ts')).describeLogDirs(context),
 };

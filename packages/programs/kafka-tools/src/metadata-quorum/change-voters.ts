@@ -7,8 +7,8 @@ import { addVoter, removeVoter } from '@skarab/client/admin';
 import { parseProperties } from '@skarab/config';
 import { decodeMetaProperties, META_PROPERTIES } from '@skarab/log';
 import { readTextFile } from '../input-file.ts';
+import { type ToolContext } from '../kafka-tool.ts';
 import { checkUuidText } from '../uuid-text.ts';
-import type { MetadataQuorumContext } from './metadata-quorum-options.ts';
 
 const HINT = 'Is this a valid controller configuration file?';
 
@@ -16,7 +16,7 @@ export function endpointText({ name, host, port }: VoterEndpoint): string {
   return `${name}://${host.includes(':') ? `[${host}]` : host}:${port}`;
 }
 
-export async function addController({ args, stdout, connect }: MetadataQuorumContext): Promise<void> {
+export async function addController({ args, stdout, connect }: ToolContext): Promise<void> {
   const file = args.value('command-config');
   if (file === undefined)
     throw new StateError(
@@ -33,7 +33,7 @@ export async function addController({ args, stdout, connect }: MetadataQuorumCon
   stdout.write(`${action} controller ${voterId} with directory id ${voterDirectoryId} and endpoints: ${endpoints}\n`);
 }
 
-export async function removeController({ args, stdout, connect }: MetadataQuorumContext): Promise<void> {
+export async function removeController({ args, stdout, connect }: ToolContext): Promise<void> {
   const voterId = args.integer('controller-id')!;
   if (voterId < 0) throw new StateError(`Invalid negative --controller-id: ${voterId}`);
   const voterDirectoryId = args.value('controller-directory-id')!;

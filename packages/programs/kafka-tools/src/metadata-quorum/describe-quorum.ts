@@ -2,11 +2,11 @@
 import { StateError, ZERO_UUID } from '@skarab/base';
 import type { QuorumDescription, QuorumReplica } from '@skarab/client';
 import { describeQuorum } from '@skarab/client/admin';
+import { type ToolContext } from '../kafka-tool.ts';
 import { printTable } from '../table.ts';
 import { endpointText } from './change-voters.ts';
-import type { MetadataQuorumContext } from './metadata-quorum-options.ts';
 
-export async function describeQuorumState(context: MetadataQuorumContext): Promise<void> {
+export async function describeQuorumState(context: ToolContext): Promise<void> {
   const { args, stdout, connect } = context;
   if (args.has('status') && args.has('replication'))
     throw new StateError('Only one of --status or --replication should be specified with describe sub-command');
@@ -25,11 +25,7 @@ export async function describeQuorumState(context: MetadataQuorumContext): Promi
   }
 }
 
-function printReplicas(
-  { voters, observers }: QuorumDescription,
-  leader: QuorumReplica,
-  context: MetadataQuorumContext,
-): void {
+function printReplicas({ voters, observers }: QuorumDescription, leader: QuorumReplica, context: ToolContext): void {
   const followers = voters.filter((voter) => voter !== leader);
   const time = (timestampMs: number | undefined, event: string): string | number =>
     timestampMs !== undefined && context.args.has('human-readable')

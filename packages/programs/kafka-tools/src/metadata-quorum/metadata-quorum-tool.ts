@@ -1,6 +1,6 @@
 /** `skarab metadata-quorum` and `kafka-metadata-quorum.sh`. Source: org.apache.kafka.tools.MetadataQuorumCommand. */
 import { apiException } from '../client/api-exception.ts';
-import type { KafkaTool } from '../kafka-tool.ts';
+import { type KafkaTool, NODE_OPTIONS } from '../kafka-tool.ts';
 
 const dryRun = { help: 'Only show what would be done.' } as const;
 
@@ -14,18 +14,7 @@ export const metadataQuorumTool: KafkaTool = {
   ],
   intro: 'This tool describes kraft metadata quorum status.',
   options: {
-    'bootstrap-server': {
-      value: 'HOST:PORT',
-      group: 'connection',
-      required: true,
-      help: 'Brokers to connect to, separated by commas.',
-    },
-    'bootstrap-controller': {
-      value: 'HOST:PORT',
-      group: 'connection',
-      required: true,
-      help: 'Controllers to connect to instead of brokers.',
-    },
+    ...NODE_OPTIONS,
     'command-config': {
       value: 'FILE',
       help: "Properties of Kafka's clients; with add-controller also the server.properties of the new controller.",
@@ -65,7 +54,6 @@ export const metadataQuorumTool: KafkaTool = {
       const { addController, removeController } = await import('./change-voters.ts');
       await (context.args.command === 'add-controller' ? addController : removeController)(context);
     }
-    return 0;
   },
   failure: (error) => ({ stderr: `${apiException(error)}\n`, code: 1 }),
 };

@@ -1,6 +1,7 @@
 /** `skarab producer-perf-test` and `kafka-producer-perf-test.sh`. Source: org.apache.kafka.tools.ProducerPerformance. */
 import { UsageError } from '@skarab/command-line';
 import type { KafkaTool } from '../kafka-tool.ts';
+import { deprecationText } from '../tool-arguments.ts';
 import { options } from './producer-perf-test-options.ts';
 
 export const producerPerfTestTool: KafkaTool<keyof typeof options> = {
@@ -45,18 +46,11 @@ export const producerPerfTestTool: KafkaTool<keyof typeof options> = {
         throw new UsageError(`--${current} and --${old} cannot be specified together.`);
     requirePositive('transaction-duration-ms');
     requirePositive('reporting-interval');
-    for (const [current, old] of renamed)
-      if (args.has(old))
-        stdout.write(
-          `Option --${old} has been deprecated and will be removed in a future version. Use --${current} instead.\n`,
-        );
+    for (const [current, old] of renamed) if (args.has(old)) stdout.write(deprecationText(old, current));
 
     function requirePositive(name: keyof typeof options): void {
       if (Number(args.value(name) ?? 1) <= 0) throw new UsageError(`--${name} should be greater than zero.`);
     }
   },
-  async run(context) {
-    const { measureProducer } = await import('./measure-producer.ts');
-    return measureProducer(context);
-  },
+  run: async (context) => (await import('./measure-producer.ts')).measureProducer(context),
 };

@@ -1,12 +1,12 @@
 /** `--cancel` of `skarab reassign-partitions`. */
 import { alterReassignments, listReassignments } from '@skarab/client/admin';
-import { partitionName } from '../client/leader-requests.ts';
+import { byPartition, partitionName } from '../client/leader-requests.ts';
 import { TerseFailure } from '../terse-failure.ts';
 import { placesOf } from './current-assignment.ts';
 import { DEFAULT_MOVE_TIMEOUT_MS, refusalsIn } from './execute-assignment.ts';
 import { isMoving, startMoves } from './log-dir-moves.ts';
 import type { ReassignContext } from './reassign-partitions-options.ts';
-import { byPartition, readReassignment, replicaName } from './reassignment-file.ts';
+import { readReassignment, replicaName } from './reassignment-file.ts';
 import { clearThrottles } from './throttles.ts';
 
 export async function cancelAssignment({ args, stdout, connect }: ReassignContext): Promise<void> {

@@ -3,18 +3,13 @@ import { KafkaError, StateError } from '@skarab/base';
 import { alterReassignments, listReassignments, type Outcomes } from '@skarab/client/admin';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
-import { partitionName } from '../client/leader-requests.ts';
+import { byPartition, partitionName } from '../client/leader-requests.ts';
+import { duplicatesIn } from '../input-file.ts';
 import { TerseFailure } from '../terse-failure.ts';
 import { directoriesOf, partitionsOfExisting } from './current-assignment.ts';
 import { startMoves } from './log-dir-moves.ts';
 import type { ReassignContext } from './reassign-partitions-options.ts';
-import {
-  byPartition,
-  duplicatesIn,
-  formatReassignment,
-  type PartitionReplicas,
-  readReassignment,
-} from './reassignment-file.ts';
+import { formatReassignment, type PartitionReplicas, readReassignment } from './reassignment-file.ts';
 import { movesOf, throttleLogDirs, throttleReplication } from './throttles.ts';
 
 export const DEFAULT_MOVE_TIMEOUT_MS = 10_000n;

@@ -4,10 +4,10 @@ import { StateError, systemRandom } from '@skarab/base';
 import { placeReplicas } from '@skarab/metadata';
 import type { AdminClient } from '../client/admin-client.ts';
 import { parseBrokerId } from '../command-line.ts';
-import { readJsonFile } from '../input-file.ts';
+import { duplicatesIn, readJsonFile } from '../input-file.ts';
 import { directoriesOf, partitionsOfExisting } from './current-assignment.ts';
 import type { ReassignContext } from './reassign-partitions-options.ts';
-import { duplicatesIn, formatReassignment, type PartitionReplicas } from './reassignment-file.ts';
+import { formatReassignment, type PartitionReplicas } from './reassignment-file.ts';
 
 type Broker = Parameters<typeof placeReplicas>[2] extends Iterable<infer T> ? T : never;
 

@@ -1,8 +1,7 @@
 /** `--list` of `skarab reassign-partitions`. */
 import { listReassignments } from '@skarab/client/admin';
-import { partitionName } from '../client/leader-requests.ts';
+import { byPartition, partitionName } from '../client/leader-requests.ts';
 import type { ReassignContext } from './reassign-partitions-options.ts';
-import { byPartition } from './reassignment-file.ts';
 
 export async function printReassignments({ args, stdout, connect }: ReassignContext): Promise<void> {
   const reassignments = (await listReassignments(await connect())).sort(byPartition);

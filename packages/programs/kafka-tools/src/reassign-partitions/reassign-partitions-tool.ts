@@ -68,7 +68,6 @@ export const reassignPartitionsTool: KafkaTool<OptionName> = {
     else if (args.has('verify')) await (await import('./verify-assignment.ts')).verifyAssignment(context);
     else if (args.has('cancel')) await (await import('./cancel-assignment.ts')).cancelAssignment(context);
     else await (await import('./list-reassignments.ts')).printReassignments(context);
-    return 0;
   },
   failure: (error) => (error instanceof UsageError ? undefined : { stdout: `${failureText(error)}\n`, code: 1 }),
 };

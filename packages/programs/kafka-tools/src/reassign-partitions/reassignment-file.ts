@@ -1,7 +1,7 @@
 /** The JSON of reassignments, as --execute reads it and --generate prints it. */
 import { StateError } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
-import { partitionName } from '../client/leader-requests.ts';
+import { byPartition, partitionName } from '../client/leader-requests.ts';
 import { readJsonFile } from '../input-file.ts';
 
 export interface PartitionReplicas extends TopicPartition {
@@ -24,15 +24,8 @@ const ANY_DIRECTORY = 'any';
 export const replicaName = (replica: Omit<ReplicaDirectory, 'logDir'>): string =>
   `${partitionName(replica)}-${replica.brokerId}`;
 
-export const byPartition = (a: TopicPartition, b: TopicPartition): number =>
-  a.topic === b.topic ? a.partition - b.partition : a.topic < b.topic ? -1 : 1;
-
 export const byReplica = (a: ReplicaDirectory, b: ReplicaDirectory): number =>
   a.brokerId - b.brokerId || byPartition(a, b);
-
-export function duplicatesIn<T>(values: readonly T[]): T[] {
-  return [...new Set(values.filter((value, at) => values.indexOf(value) !== at))];
-}
 
 /** Errors: `StateError`. */
 export function readReassignment(file: string): Reassignment {

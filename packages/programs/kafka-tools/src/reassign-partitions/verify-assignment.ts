@@ -3,11 +3,11 @@
 import type { TopicPartition } from '@skarab/client';
 import { listReassignments } from '@skarab/client/admin';
 import type { Output } from '@skarab/command-line';
-import { partitionName } from '../client/leader-requests.ts';
+import { byPartition, partitionName, topicsOf } from '../client/leader-requests.ts';
 import { partitionsOf, placesOf } from './current-assignment.ts';
 import { isMoving, moveState } from './log-dir-moves.ts';
 import type { ReassignContext } from './reassign-partitions-options.ts';
-import { byPartition, byReplica, readReassignment, replicaName } from './reassignment-file.ts';
+import { byReplica, readReassignment, replicaName } from './reassignment-file.ts';
 import { clearThrottles } from './throttles.ts';
 
 const NOWHERE: Output = { write: () => true };
@@ -24,10 +24,7 @@ export async function verifyAssignment({ args, stdout, connect }: ReassignContex
   const ongoing = await listReassignments(client);
   const ongoingNames = new Set(ongoing.map(partitionName));
   const others = partitions.filter((partition) => !ongoingNames.has(partitionName(partition)));
-  const present = await partitionsOf(
-    client,
-    others.map(({ topic }) => topic),
-  );
+  const present = await partitionsOf(client, topicsOf(others));
   const replicasOf = new Map(present.map((partition) => [partitionName(partition), partition.replicas]));
   const progress = partitions.toSorted(byPartition).map(({ topic, partition, replicas: target }): Progress => {
     const name = partitionName({ topic, partition });

@@ -15,8 +15,5 @@ export const replicaVerificationTool: KafkaTool<keyof typeof options> = {
     for (const name of ['fetch-size', 'max-wait-ms'] as const) args.integer(name);
     for (const name of ['time', 'report-interval-ms'] as const) args.long(name);
   },
-  async run(context) {
-    const { verifyReplicas } = await import('./verify-replicas.ts');
-    return verifyReplicas(context);
-  },
+  run: async (context) => (await import('./verify-replicas.ts')).verifyReplicas(context),
 };

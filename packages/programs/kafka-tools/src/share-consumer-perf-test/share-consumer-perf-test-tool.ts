@@ -17,8 +17,5 @@ export const shareConsumerPerfTestTool: KafkaTool<keyof typeof options> = {
     args.require('topic', 'bootstrap-server');
     checkPerfOptions(args, stdout);
   },
-  async run(context) {
-    const { measureShareConsumers } = await import('./measure-share-consumers.ts');
-    return measureShareConsumers(context);
-  },
+  run: async (context) => (await import('./measure-share-consumers.ts')).measureShareConsumers(context),
 };

@@ -15,6 +15,7 @@ import { apiException } from '../client/api-exception.ts';
 import { partitionName } from '../client/leader-requests.ts';
 import { columns, widthOf } from '../columns.ts';
 import { deletePresentGroups, type GroupKind } from '../group-tools/delete-groups.ts';
+import { GROUP_ERRORS } from '../group-tools/delete-offsets.ts';
 import { checkPartitions, namedPartitions, newOffsets, printNewOffsets } from '../group-tools/new-offsets.ts';
 import type { NewOffset } from '../group-tools/offsets-csv.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
@@ -34,13 +35,6 @@ export async function deleteShareGroups(context: ShareGroupsContext): Promise<vo
   await deletePresentGroups(client, groupIds, present, KIND, context.stdout);
 }
 
-/** Errors that concern the whole group. */
-const GROUP_ERRORS: readonly ErrorCode[] = [
-  ErrorCode.INVALID_GROUP_ID,
-  ErrorCode.GROUP_ID_NOT_FOUND,
-  ErrorCode.GROUP_AUTHORIZATION_FAILED,
-  ErrorCode.NON_EMPTY_GROUP,
-];
 const TOPIC_ERRORS: readonly ErrorCode[] = [ErrorCode.TOPIC_AUTHORIZATION_FAILED, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION];
 
 export async function deleteTopicOffsets(context: ShareGroupsContext): Promise<void> {

@@ -1,6 +1,6 @@
 /** `--list` and `--describe` of `skarab share-groups`. */
 
-import type { ListedShareGroupOffsets, ShareGroupDescription, TopicPartition } from '@skarab/client';
+import type { ListedShareGroupOffsets, ShareGroupDescription } from '@skarab/client';
 import {
   allResults,
   describeShareGroups as describeThem,
@@ -8,14 +8,14 @@ import {
   listShareGroupOffsets,
   onlyResult,
 } from '@skarab/client/admin';
-import { columns, widthOf } from '../columns.ts';
+import { columns, tableText, widthOf } from '../columns.ts';
 import { printGroupList } from '../group-tools/print-group-list.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
+import { assignmentText, idsByTopic } from '../group-tools/topic-partitions.ts';
 import type { ShareGroupsContext } from './share-groups-options.ts';
 
 const STATES = ['Stable', 'Dead', 'Empty'] as const;
 const MIN_WIDTH = 15;
-const MISSING = '-';
 
 export const listShareGroups = (context: ShareGroupsContext): Promise<void> => printGroupList(context, 'Share', STATES);
 
@@ -42,17 +42,15 @@ function printOffsets({ groupId, offsets: rows }: ListedShareGroupOffsets, { arg
     stdout.write(`\nShare group '${groupId}' has no offset information.\n`);
     return;
   }
-  const ifVerbose = <T>(value: T): T[] => (args.has('verbose') ? [value] : []);
-  const topics = rows.map(({ topic }) => topic);
-  const widths = [widthOf([groupId], MIN_WIDTH), widthOf(topics, MIN_WIDTH), 10, ...ifVerbose(13), 13];
-  const header = ['GROUP', 'TOPIC', 'PARTITION', ...ifVerbose('LEADER-EPOCH'), 'START-OFFSET', 'LAG'];
-  stdout.write(`\n${columns(header, widths)}`);
-  for (const { topic, partition, leaderEpoch, startOffset, lag } of rows) {
-    const epoch = ifVerbose(leaderEpoch ?? MISSING);
-    const values = [groupId, topic, partition, ...epoch, startOffset ?? MISSING, lag ?? MISSING];
-    stdout.write(`\n${columns(values, widths)}`);
-  }
-  stdout.write('\n');
+  const table = tableText(rows, [
+    { title: 'GROUP', cell: () => groupId, minWidth: MIN_WIDTH },
+    { title: 'TOPIC', cell: (row) => row.topic, minWidth: MIN_WIDTH },
+    { title: 'PARTITION', cell: (row) => row.partition, width: 10 },
+    { title: 'LEADER-EPOCH', cell: (row) => row.leaderEpoch, width: 13, isShown: args.has('verbose') },
+    { title: 'START-OFFSET', cell: (row) => row.startOffset, width: 13 },
+    { title: 'LAG', cell: (row) => row.lag },
+  ]);
+  stdout.write(`\n${table}`);
 }
 
 /** Prints what is unusual about the state of a group. */
@@ -91,38 +89,14 @@ function printMembers(group: ShareGroupDescription, context: ShareGroupsContext)
   }
   printUnusualState(group, context);
   if (group.state === 'Dead' || members.length === 0) return;
-  const ifVerbose = <T>(value: T): T[] => (args.has('verbose') ? [value] : []);
-  const widthOfEach = (texts: readonly string[]): number => widthOf(texts, MIN_WIDTH);
-  const widths = [
-    widthOfEach([group.groupId]),
-    widthOfEach(members.map(({ memberId }) => memberId)),
-    widthOfEach(members.map(({ host }) => host)),
-    widthOfEach(members.map(({ clientId }) => clientId)),
-    12,
-    ...ifVerbose(13),
-  ];
-  const header = [
-    'GROUP',
-    'CONSUMER-ID',
-    'HOST',
-    'CLIENT-ID',
-    '#PARTITIONS',
-    ...ifVerbose('MEMBER-EPOCH'),
-    'ASSIGNMENT',
-  ];
-  stdout.write(`\n${columns(header, widths)}`);
-  for (const { memberId, host, clientId, epoch, assignment } of members) {
-    const text = [...idsByTopic(assignment)]
-      .map(([topic, ids]) => `${topic}:${ids.sort((a, b) => a - b).join(',')}`)
-      .sort()
-      .join(';');
-    const values = [group.groupId, memberId, host, clientId, assignment.length, ...ifVerbose(epoch), text];
-    stdout.write(`\n${columns(values, widths)}`);
-  }
-  stdout.write('\n');
-}
-
-function idsByTopic(partitions: readonly TopicPartition[]): Map<string, number[]> {
-  const topics = Map.groupBy(partitions, ({ topic }) => topic);
-  return new Map([...topics].map(([topic, own]) => [topic, own.map(({ partition }) => partition)]));
+  const table = tableText(members, [
+    { title: 'GROUP', cell: () => group.groupId, minWidth: MIN_WIDTH },
+    { title: 'CONSUMER-ID', cell: (member) => member.memberId, minWidth: MIN_WIDTH },
+    { title: 'HOST', cell: (member) => member.host, minWidth: MIN_WIDTH },
+    { title: 'CLIENT-ID', cell: (member) => member.clientId, minWidth: MIN_WIDTH },
+    { title: '#PARTITIONS', cell: (member) => member.assignment.length, width: 12 },
+    { title: 'MEMBER-EPOCH', cell: (member) => member.epoch, width: 13, isShown: args.has('verbose') },
+    { title: 'ASSIGNMENT', cell: (member) => assignmentText(member.assignment) },
+  ]);
+  stdout.write(`\n${table}`);
 }

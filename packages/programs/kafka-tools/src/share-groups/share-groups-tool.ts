@@ -61,7 +61,6 @@ export const shareGroupsTool: KafkaTool<OptionName> = {
           : resetShareOffsets;
       await change(context);
     }
-    return 0;
   },
   failure(error) {
     if (error instanceof UsageError) return undefined;

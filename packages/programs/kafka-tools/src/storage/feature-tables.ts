@@ -68,7 +68,7 @@ function dependenciesOf(text: string): FeatureDependencies {
 }
 
 /** Parses a 16-bit signed integer as Java's `Short.parseShort` does; undefined if it is invalid. */
-export function parseLevel(text: string): number | undefined {
+function parseLevel(text: string): number | undefined {
   if (!/^[+-]?\d+$/.test(text)) return undefined;
   const level = Number(text);
   return level >= -32768 && level <= 32767 ? level : undefined;
@@ -88,4 +88,14 @@ function terse<T>(action: () => T): T {
   } catch (error) {
     throw new TerseFailure((error as Error).message);
   }
+}
+
+/** Errors: `Failure`, which differs between the tools. */
+export function parseFeatureLevel(text: string, Failure: new (message: string) => Error): [string, number] {
+  const equals = text.indexOf('=');
+  if (equals < 0) throw new Failure(`Can't parse feature=level string ${text}: equals sign not found.`);
+  const level = parseLevel(text.slice(equals + 1).trim());
+  if (level !== undefined) return [text.slice(0, equals).trim(), level];
+  const wrong = text.slice(equals + 1).trim();
+  throw new Failure(`Can't parse feature=level string ${text}: unable to parse ${wrong} as a short.`);
 }

@@ -5,7 +5,7 @@ import { isUuid, type Uuid } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
 import { type FormatRequest, type InitialController, parseMetadataVersion } from '@skarab/metadata';
 import { TerseFailure } from '../terse-failure.ts';
-import { parseLevel } from './feature-tables.ts';
+import { parseFeatureLevel } from './feature-tables.ts';
 
 export interface FormatArguments {
   readonly clusterId: string;
@@ -58,7 +58,7 @@ export function formatRequest(config: BrokerConfig, args: FormatArguments, newDi
     hasDynamicQuorum,
     ignoreFormatted: args.ignoreFormatted,
     ...(args.releaseVersion !== undefined && { releaseVersion: args.releaseVersion }),
-    featureLevels: new Map(args.features.map(parseFeature)),
+    featureLevels: new Map(args.features.map((text) => parseFeatureLevel(text, TerseFailure))),
     ...(args.scramCredentials && { scramArguments: args.scramCredentials }),
     unstableFeatureVersionsEnabled,
   };
@@ -92,16 +92,4 @@ function parseInitialController(text: string): InitialController {
   }
   if (!isUuid(directoryId)) throw new TerseFailure(`invalid directory ID '${directoryId}' in '${text}'`);
   return { id: Number(id), host: host.replace(/^\[|\]$/g, ''), port: Number(port), directoryId };
-}
-
-function parseFeature(text: string): [string, number] {
-  const equals = text.indexOf('=');
-  if (equals < 0) throw new TerseFailure(`Can't parse feature=level string ${text}: equals sign not found.`);
-  const level = parseLevel(text.slice(equals + 1).trim());
-  if (level === undefined) {
-    throw new TerseFailure(
-      `Can't parse feature=level string ${text}: unable to parse ${text.slice(equals + 1).trim()} as a short.`,
-    );
-  }
-  return [text.slice(0, equals).trim(), level];
 }

@@ -2,11 +2,10 @@
 
 import { KafkaError, StateError } from '@skarab/base';
 import type { TopicPartition } from '@skarab/client';
-import { allResults, alterGroupOffsets, describeConsumerGroups, onlyResult, removeMembers } from '@skarab/client/admin';
+import { allResults, alterGroupOffsets, describeConsumerGroups, removeMembers } from '@skarab/client/admin';
 import type { Output } from '@skarab/command-line';
-import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
-import { committedOffsets } from '../client/group-requests.ts';
+import { committedOffsets, foundGroup } from '../client/group-requests.ts';
 import { leadersOf } from '../client/leader-requests.ts';
 import { deleteTopics, isInternalTopic } from '../group-tools/internal-topics.ts';
 import { offsetsAt, sortPartitions } from '../group-tools/new-offsets.ts';
@@ -57,12 +56,7 @@ async function checkInactive(
   groupId: string,
   { args, stdout }: StreamsApplicationResetContext,
 ): Promise<void> {
-  const members = await describeConsumerGroups(client, [groupId])
-    .then((groups) => onlyResult(groups).members)
-    .catch((error: unknown) => {
-      if (error instanceof ApiError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return [];
-      throw error;
-    });
+  const members = (await foundGroup(describeConsumerGroups(client, [groupId])))?.members ?? [];
   if (members.length === 0) return;
   const names = members.map(({ memberId, clientId, host }) => `${memberId} (${clientId} at ${host})`);
   if (!args.has('force'))

@@ -4,6 +4,7 @@ import { checkScenarios } from '../group-tools/group-options.ts';
 import { RESET_SCENARIOS } from '../group-tools/reset-scenarios.ts';
 import { outputsOf } from '../json-output.ts';
 import type { KafkaTool } from '../kafka-tool.ts';
+import { deprecationText } from '../tool-arguments.ts';
 import { options } from './streams-application-reset-options.ts';
 
 const SCENARIOS = RESET_SCENARIOS.filter((name) => name !== 'to-current');
@@ -22,14 +23,8 @@ export const streamsApplicationResetTool: KafkaTool<keyof typeof options> = {
     args.exclude('config-file', 'command-config');
     args.long('to-offset');
     args.long('shift-by');
-    if (args.has('config-file'))
-      outputsOf({ ...output, args }).text.write(
-        'Option --config-file has been deprecated and will be removed in a future version. Use --command-config instead.\n',
-      );
+    if (args.has('config-file')) outputsOf({ ...output, args }).text.write(deprecationText('config-file'));
   },
-  async run(context) {
-    const { resetApplication } = await import('./reset-application.ts');
-    return resetApplication(context);
-  },
+  run: async (context) => (await import('./reset-application.ts')).resetApplication(context),
   failure: (error) => ({ stderr: `ERROR: ${errorText(error)}\n`, code: 1 }),
 };

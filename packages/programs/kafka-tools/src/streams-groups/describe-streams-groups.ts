@@ -5,7 +5,7 @@ import { describeStreamsGroups as describeThem, listGroups, onlyResult } from '@
 import type { AdminClient } from '../client/admin-client.ts';
 import { committedOffsets } from '../client/group-requests.ts';
 import { partitionName } from '../client/leader-requests.ts';
-import { columns, widthOf } from '../columns.ts';
+import { columns, tableText, widthOf } from '../columns.ts';
 import { offsetsAt, sortPartitions } from '../group-tools/new-offsets.ts';
 import { printGroupList } from '../group-tools/print-group-list.ts';
 import { connectWithTimeout, selectGroups } from '../group-tools/select-groups.ts';
@@ -139,37 +139,34 @@ function printMembers(
   { groupId, members, assignmentEpoch, topologyEpoch }: StreamsGroupDescription,
   { args, stdout }: StreamsGroupsContext,
 ): void {
-  const group = widthOf([groupId], MIN_WIDTH);
-  const id = widthOf(
-    members.map(({ memberId }) => memberId),
-    MIN_WIDTH,
-  );
-  const process = widthOf(
-    members.map(({ processId }) => processId),
-    MIN_WIDTH,
-  );
-  const client = widthOf(
-    members.map(({ clientId }) => clientId),
-    MIN_WIDTH,
-  );
-  if (!args.has('verbose')) {
-    const widths = [group, id, process, client];
-    stdout.write(`${columns(['GROUP', 'MEMBER', 'PROCESS', 'CLIENT-ID', 'ASSIGNMENTS'], widths)}\n`);
-    for (const { memberId, processId, clientId, assignment } of members)
-      stdout.write(`${columns([groupId, memberId, processId, clientId, tasksText(assignment, '')], widths)}\n`);
-    return;
-  }
+  const isVerbose = args.has('verbose');
   // Kafka's tool prints no space between the epoch of the topology and the member.
-  const epochAndMember = (epoch: string | number, member: string): string => `${String(epoch).padEnd(15)}${member}`;
-  const widths = [group, 25, 15 + id, 15, 15, process, client];
-  const header = ['GROUP', 'TARGET-ASSIGNMENT-EPOCH', epochAndMember('TOPOLOGY-EPOCH', 'MEMBER'), 'MEMBER-PROTOCOL'];
-  stdout.write(`${columns([...header, 'MEMBER-EPOCH', 'PROCESS', 'CLIENT-ID', 'ASSIGNMENTS'], widths)}\n`);
-  for (const { memberId, epoch, processId, clientId, isClassic, assignment, targetAssignment } of members) {
-    const tasks = `${tasksText(assignment, '')}${tasksText(targetAssignment, 'TARGET-')}`;
-    const protocol = isClassic ? 'classic' : 'streams';
-    const epochs = [assignmentEpoch, epochAndMember(topologyEpoch, memberId), protocol, epoch];
-    stdout.write(`${columns([groupId, ...epochs, processId, clientId, tasks], widths)}\n`);
-  }
+  const afterEpoch = (epoch: string | number, member: string): string =>
+    isVerbose ? `${String(epoch).padEnd(15)}${member}` : member;
+  const table = tableText(members, [
+    { title: 'GROUP', cell: () => groupId, minWidth: MIN_WIDTH },
+    { title: 'TARGET-ASSIGNMENT-EPOCH', cell: () => assignmentEpoch, width: 25, isShown: isVerbose },
+    {
+      title: afterEpoch('TOPOLOGY-EPOCH', 'MEMBER'),
+      cell: (member) => afterEpoch(topologyEpoch, member.memberId),
+      minWidth: MIN_WIDTH + (isVerbose ? 15 : 0),
+    },
+    {
+      title: 'MEMBER-PROTOCOL',
+      cell: (member) => (member.isClassic ? 'classic' : 'streams'),
+      width: 15,
+      isShown: isVerbose,
+    },
+    { title: 'MEMBER-EPOCH', cell: (member) => member.epoch, width: 15, isShown: isVerbose },
+    { title: 'PROCESS', cell: (member) => member.processId, minWidth: MIN_WIDTH },
+    { title: 'CLIENT-ID', cell: (member) => member.clientId, minWidth: MIN_WIDTH },
+    {
+      title: 'ASSIGNMENTS',
+      cell: (member) =>
+        tasksText(member.assignment, '') + (isVerbose ? tasksText(member.targetAssignment, 'TARGET-') : ''),
+    },
+  ]);
+  stdout.write(table);
 }
 
 function tasksText(assignment: StreamsAssignment, prefix: string): string {

@@ -1,12 +1,12 @@
 /** `--reset-offsets` of `skarab streams-groups`. */
 
 import type { TopicPartition } from '@skarab/client';
-import { allResults, alterGroupOffsets, describeStreamsGroups, listGroups, onlyResult } from '@skarab/client/admin';
+import { allResults, alterGroupOffsets, describeStreamsGroups, listGroups } from '@skarab/client/admin';
 import { UsageError } from '@skarab/command-line';
 import { ApiError, ErrorCode } from '@skarab/protocol';
 import type { AdminClient } from '../client/admin-client.ts';
 import { apiException } from '../client/api-exception.ts';
-import { committedOffsets } from '../client/group-requests.ts';
+import { committedOffsets, foundGroup } from '../client/group-requests.ts';
 import { partitionName } from '../client/leader-requests.ts';
 import { columns } from '../columns.ts';
 import { deleteTopics, internalTopicsOf } from '../group-tools/internal-topics.ts';
@@ -24,7 +24,7 @@ export async function resetStreamsOffsets(context: StreamsGroupsContext): Promis
   const groupIds = await selectGroups(context, () => listGroups(client, { types: ['Streams'] }));
   const plan: (NewOffset & { group: string })[] = [];
   for (const group of groupIds) {
-    const state = await stateOf(client, group);
+    const state = (await foundGroup(describeStreamsGroups(client, [group])))?.state;
     if (state !== undefined && state !== 'Empty' && state !== 'Dead') {
       stdout.write(
         `\nError: Assignments can only be reset if the group '${group}' is inactive, but the current state is ${state}.\n`,
@@ -47,16 +47,6 @@ export async function resetStreamsOffsets(context: StreamsGroupsContext): Promis
   for (const { group, topic, partition, offset } of plan)
     stdout.write(`\n${columns([group, topic, partition, offset], WIDTHS)}`);
   stdout.write('\n');
-}
-
-/** Returns undefined for a group that does not exist. */
-async function stateOf(client: AdminClient, groupId: string): Promise<string | undefined> {
-  try {
-    return onlyResult(await describeStreamsGroups(client, [groupId])).state;
-  } catch (error) {
-    if (error instanceof ApiError && error.errorCode === ErrorCode.GROUP_ID_NOT_FOUND) return undefined;
-    throw error;
-  }
 }
 
 async function selectedPartitions(

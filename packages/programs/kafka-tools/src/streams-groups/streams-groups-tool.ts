@@ -57,7 +57,6 @@ export const streamsGroupsTool: KafkaTool<OptionName> = {
       else if (args.has('delete-offsets')) await deleteStreamsOffsets(context);
       else await (await import('./reset-streams-offsets.ts')).resetStreamsOffsets(context);
     }
-    return 0;
   },
   failure: (error) =>
     error instanceof UsageError

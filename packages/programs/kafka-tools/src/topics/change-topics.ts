@@ -9,6 +9,7 @@ import {
   describeTopics,
 } from '@skarab/client/admin';
 import { parseBrokerId } from '../command-line.ts';
+import { duplicatesIn } from '../input-file.ts';
 import { findTopics } from './find-topics.ts';
 import type { TopicsContext } from './topics-options.ts';
 
@@ -77,9 +78,9 @@ function parseAssignment(text: string | undefined): number[][] {
   if (!text) return [];
   const partitions = text.split(',').map((partition) => partition.split(':').map((id) => parseBrokerId(id.trim())));
   for (const [index, brokers] of partitions.entries()) {
-    const duplicates = new Set(brokers.filter((id, at) => brokers.indexOf(id) !== at));
-    if (duplicates.size > 0)
-      throw new StateError(`Partition replica lists may not contain duplicate entries: ${[...duplicates].join(',')}`);
+    const duplicates = duplicatesIn(brokers);
+    if (duplicates.length > 0)
+      throw new StateError(`Partition replica lists may not contain duplicate entries: ${duplicates.join(',')}`);
     if (brokers.length !== partitions[0]!.length)
       throw new StateError(`Partition ${index} has different replication factor: [${brokers.join(', ')}]`);
   }

@@ -70,7 +70,6 @@ export const topicsTool: KafkaTool<keyof typeof options> = {
       const { alterTopics, createTopic, deleteTopics } = await import('./change-topics.ts');
       await (args.has('create') ? createTopic : args.has('alter') ? alterTopics : deleteTopics)(context);
     }
-    return 0;
   },
   failure: (error) => ({ stdout: `Error while executing topic command : ${errorText(error)}\n`, code: 1 }),
 };

@@ -11,9 +11,9 @@ import {
 } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
 import { partitionName } from '../client/leader-requests.ts';
+import { type ToolContext } from '../kafka-tool.ts';
 import { printTable } from '../table.ts';
 import { explained } from './explained.ts';
-import type { TransactionsContext } from './transactions-options.ts';
 
 const PARTITIONS_PER_REQUEST = 500;
 const DEFAULT_TIMEOUT_MINUTES = 15;
@@ -21,7 +21,7 @@ const MS_PER_MINUTE = 60_000;
 
 type Candidate = TopicPartition & { readonly producer: ActiveProducer };
 
-export async function findHanging(context: TransactionsContext): Promise<void> {
+export async function findHanging(context: ToolContext): Promise<void> {
   const { args, connect } = context;
   const topic = args.value('topic');
   const brokerId = args.integer('broker-id');

@@ -1,11 +1,11 @@
 /** Subcommands of `skarab transactions` about transactional IDs. */
 import { describeTransactions, fenceProducers, listTransactions, onlyResult } from '@skarab/client/admin';
 import { partitionName } from '../client/leader-requests.ts';
+import { type ToolContext } from '../kafka-tool.ts';
 import { printTable } from '../table.ts';
 import { explained } from './explained.ts';
-import type { TransactionsContext } from './transactions-options.ts';
 
-export async function manageTransactions(context: TransactionsContext): Promise<void> {
+export async function manageTransactions(context: ToolContext): Promise<void> {
   const { args, connect } = context;
   const client = await connect();
   if (args.command === 'list') {

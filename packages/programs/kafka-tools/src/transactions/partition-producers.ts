@@ -4,11 +4,11 @@ import type { HangingTransaction, TopicPartition } from '@skarab/client';
 import { abortTransaction, describeProducers, onlyResult, transactionText } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
 import { partitionName } from '../client/leader-requests.ts';
+import { type ToolContext } from '../kafka-tool.ts';
 import { printTable } from '../table.ts';
 import { explained } from './explained.ts';
-import type { TransactionsContext } from './transactions-options.ts';
 
-export async function managePartitionProducers(context: TransactionsContext): Promise<void> {
+export async function managePartitionProducers(context: ToolContext): Promise<void> {
   const { args, connect } = context;
   const partition = { topic: args.value('topic')!, partition: args.integer('partition')! };
   if (args.command === 'abort') {
@@ -40,7 +40,7 @@ export async function managePartitionProducers(context: TransactionsContext): Pr
 
 /** Returns how to find the transaction that the options name. Errors: `StateError`. */
 function openTransaction(
-  { args }: TransactionsContext,
+  { args }: ToolContext,
   partition: TopicPartition,
 ): (client: AdminClient) => Promise<HangingTransaction> {
   const startOffset = args.long('start-offset');

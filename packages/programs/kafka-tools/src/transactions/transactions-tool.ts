@@ -1,6 +1,6 @@
 /** `skarab transactions` and `kafka-transactions.sh`. Source: org.apache.kafka.tools.TransactionsCommand. */
 import { errorText } from '@skarab/command-line';
-import type { KafkaTool } from '../kafka-tool.ts';
+import { CONNECTION_OPTIONS, type KafkaTool } from '../kafka-tool.ts';
 
 const topic = { value: 'TOPIC', required: true, help: 'The topic.' } as const;
 const partition = { value: 'ID', required: true, bits: 32, help: 'The partition.' } as const;
@@ -20,11 +20,7 @@ export const transactionsTool: KafkaTool = {
   options: {
     version: { short: 'v', help: 'Show the version of Kafka.' },
     'command-config': { value: 'FILE', help: "Properties of Kafka's clients, such as security.protocol." },
-    'bootstrap-server': {
-      value: 'HOST:PORT',
-      required: true,
-      help: 'Brokers to connect to, separated by commas.',
-    },
+    'bootstrap-server': { ...CONNECTION_OPTIONS['bootstrap-server'], required: true },
   },
   commands: {
     list: {
@@ -79,19 +75,11 @@ export const transactionsTool: KafkaTool = {
     },
   },
   async run(context) {
-    const { args } = context;
-    switch (args.command) {
-      case 'describe-producers':
-      case 'abort':
-        await (await import('./partition-producers.ts')).managePartitionProducers(context);
-        return 0;
-      case 'find-hanging':
-        await (await import('./find-hanging.ts')).findHanging(context);
-        return 0;
-      default:
-        await (await import('./manage-transactions.ts')).manageTransactions(context);
-        return 0;
-    }
+    const { command } = context.args;
+    if (command === 'describe-producers' || command === 'abort')
+      await (await import('./partition-producers.ts')).managePartitionProducers(context);
+    else if (command === 'find-hanging') await (await import('./find-hanging.ts')).findHanging(context);
+    else await (await import('./manage-transactions.ts')).manageTransactions(context);
   },
   failure: (error) => ({ stderr: `${errorText(error)}\n`, code: 1 }),
 };

@@ -1,6 +1,7 @@
 /** `skarab verifiable-consumer` and `kafka-verifiable-consumer.sh`. Source: org.apache.kafka.tools.VerifiableConsumer. */
 import { UsageError } from '@skarab/command-line';
 import type { KafkaTool } from '../kafka-tool.ts';
+import { deprecationText } from '../tool-arguments.ts';
 import { options } from './verifiable-consumer-options.ts';
 
 export const verifiableConsumerTool: KafkaTool<keyof typeof options> = {
@@ -16,12 +17,7 @@ export const verifiableConsumerTool: KafkaTool<keyof typeof options> = {
     if (!args.has('consumer.config')) return;
     if (args.has('command-config'))
       throw new UsageError('Options --consumer.config and --command-config are mutually exclusive.');
-    stdout.write(
-      'Option --consumer.config has been deprecated and will be removed in a future version. Use --command-config instead.\n',
-    );
+    stdout.write(deprecationText('consumer.config'));
   },
-  async run(context) {
-    const { consumeVerifiably } = await import('./consume-verifiably.ts');
-    return consumeVerifiably(context);
-  },
+  run: async (context) => (await import('./consume-verifiably.ts')).consumeVerifiably(context),
 };

@@ -1,6 +1,7 @@
 /** `skarab verifiable-producer` and `kafka-verifiable-producer.sh`. Source: org.apache.kafka.tools.VerifiableProducer. */
 import { UsageError } from '@skarab/command-line';
 import type { KafkaTool } from '../kafka-tool.ts';
+import { deprecationText } from '../tool-arguments.ts';
 import { options } from './verifiable-producer-options.ts';
 
 export const verifiableProducerTool: KafkaTool<keyof typeof options> = {
@@ -19,12 +20,7 @@ export const verifiableProducerTool: KafkaTool<keyof typeof options> = {
     if (!args.has('producer.config')) return;
     if (args.has('command-config'))
       throw new UsageError('Options --producer.config and --command-config are mutually exclusive.');
-    stdout.write(
-      'Option --producer.config has been deprecated and will be removed in a future version. Use --command-config instead.\n',
-    );
+    stdout.write(deprecationText('producer.config'));
   },
-  async run(context) {
-    const { produceNumbers } = await import('./produce-numbers.ts');
-    return produceNumbers(context);
-  },
+  run: async (context) => (await import('./produce-numbers.ts')).produceNumbers(context),
 };

@@ -19,8 +19,5 @@ export const verifiableShareConsumerTool: KafkaTool<keyof typeof options> = {
         `argument --acknowledgement-mode: invalid choice: '${mode}' (choose from {auto,sync,async})`,
       );
   },
-  async run(context) {
-    const { shareVerifiably } = await import('./share-verifiably.ts');
-    return shareVerifiably(context);
-  },
+  run: async (context) => (await import('./share-verifiably.ts')).shareVerifiably(context),
 };
