@@ -52,15 +52,11 @@ export class ClientBench {
     });
     const [name] = options.systems;
     const system = name === 'skarab' ? skarabSystem : systemOf(name!, await JvmInstallation.open());
-    const server = await Server.create(system, workDirectory, 1, { 'group.initial.rebalance.delay.ms': '0' });
-    try {
-      await server.start();
-      const bench = new ClientBench(options, progress, server);
-      for (const one of cases) await bench.#runCase(one, clients);
-      return renderClients(cases, clients, bench.#runs);
-    } finally {
-      await server.discard();
-    }
+    await using server = await Server.create(system, workDirectory, 1, { 'group.initial.rebalance.delay.ms': '0' });
+    await server.start();
+    const bench = new ClientBench(options, progress, server);
+    for (const one of cases) await bench.#runCase(one, clients);
+    return renderClients(cases, clients, bench.#runs);
   }
 
   async #runCase(one: ClientCase, clients: readonly ClientName[]): Promise<void> {

@@ -30,46 +30,42 @@ export async function measureGateway(
   progress: Progress,
   workDirectory: string,
 ): Promise<string[]> {
-  const server = await Server.create(skarabSystem, workDirectory);
+  await using server = await Server.create(skarabSystem, workDirectory);
   const { bootstrap } = server;
   const args = ['gateway', '--bootstrap-server', bootstrap, '--listen-addr', ADDRESS];
   const url = new URL(`http://${ADDRESS}`);
-  try {
-    await server.start();
-    await using admin = new Kafka({ bootstrapServers: bootstrap }).admin();
-    const { clusterId } = await admin.describeCluster();
-    const report = [''];
-    for (const { name, about, run } of cases) {
-      progress.print(`${name}: ${about}`);
-      await admin.createTopics({ name, partitions: 1 });
-      const gateway = new ServerProcess({ program: skarabProgram, args }, join(workDirectory, 'gateway.log'));
-      try {
-        await retry('the gateway', START_TIMEOUT_MS, 100, async () =>
-          (await fetch(new URL('/readyz', url))).ok ? true : undefined,
-        );
-        const rows = await run({ bootstrap, url, clusterId, topic: name }, gateway.pid, effort, progress);
-        report.push(...renderGrid(rows), '');
-      } finally {
-        await gateway.kill();
-      }
-    }
-    if (proxyCommand === undefined) return report;
-    progress.print(proxyCommand);
-    const script = `export KAFKA_BOOTSTRAP_SERVERS=${bootstrap}; exec ${proxyCommand}`;
-    const proxy = new ServerProcess({ program: 'bash', args: ['-c', script] }, join(workDirectory, 'proxy.log'));
+  await server.start();
+  await using admin = new Kafka({ bootstrapServers: bootstrap }).admin();
+  const { clusterId } = await admin.describeCluster();
+  const report = [''];
+  for (const { name, about, run } of cases) {
+    progress.print(`${name}: ${about}`);
+    await admin.createTopics({ name, partitions: 1 });
+    const gateway = new ServerProcess({ program: skarabProgram, args }, join(workDirectory, 'gateway.log'));
     try {
-      const topic = 'proxy';
-      await admin.createTopics({ name: topic, partitions: 1 });
-      await retry('the proxy', START_TIMEOUT_MS, 100, async () =>
-        (await fetch(new URL('/topics', PROXY_URL))).ok ? true : undefined,
+      await retry('the gateway', START_TIMEOUT_MS, 100, async () =>
+        (await fetch(new URL('/readyz', url))).ok ? true : undefined,
       );
-      const target = { bootstrap, url: PROXY_URL, clusterId, topic };
-      const rows = await measureLoads(version2Loads, target, proxy.pid, effort, progress);
-      return [...report, proxyCommand, '', ...renderGrid(rows), ''];
+      const rows = await run({ bootstrap, url, clusterId, topic: name }, gateway.pid, effort, progress);
+      report.push(...renderGrid(rows), '');
     } finally {
-      await proxy.kill();
+      await gateway.kill();
     }
+  }
+  if (proxyCommand === undefined) return report;
+  progress.print(proxyCommand);
+  const script = `export KAFKA_BOOTSTRAP_SERVERS=${bootstrap}; exec ${proxyCommand}`;
+  const proxy = new ServerProcess({ program: 'bash', args: ['-c', script] }, join(workDirectory, 'proxy.log'));
+  try {
+    const topic = 'proxy';
+    await admin.createTopics({ name: topic, partitions: 1 });
+    await retry('the proxy', START_TIMEOUT_MS, 100, async () =>
+      (await fetch(new URL('/topics', PROXY_URL))).ok ? true : undefined,
+    );
+    const target = { bootstrap, url: PROXY_URL, clusterId, topic };
+    const rows = await measureLoads(version2Loads, target, proxy.pid, effort, progress);
+    return [...report, proxyCommand, '', ...renderGrid(rows), ''];
   } finally {
-    await server.discard();
+    await proxy.kill();
   }
 }

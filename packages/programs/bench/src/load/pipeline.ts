@@ -6,6 +6,7 @@
  * Independent of `@skarab/connections` on purpose: a load generator must cost less than the broker that it measures.
  */
 import { Buffer } from 'node:buffer';
+import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import type { Address } from '@skarab/connections';
 import { errorName } from '@skarab/protocol';
@@ -70,10 +71,7 @@ export class Pipeline {
   static async connect(address: Address, slots: readonly Slot[], control: LoadControl): Promise<Pipeline> {
     const pipeline = new Pipeline(address, slots, control);
     pipeline.#done.promise.catch(() => {});
-    await new Promise<void>((resolve, reject) => {
-      pipeline.#socket.once('connect', resolve);
-      pipeline.#socket.once('error', reject);
-    });
+    await once(pipeline.#socket, 'connect');
     return pipeline;
   }
 

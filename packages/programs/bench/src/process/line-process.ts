@@ -6,6 +6,7 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
+import { foregroundClock, withDeadline } from '@skarab/base';
 import type { Command } from './server-process.ts';
 
 /** Options of a load, written as `key=value`. Values must not contain white space. */
@@ -17,9 +18,7 @@ export interface Marks {
   onEnd(): void;
 }
 
-interface Pending {
-  readonly resolve: (result: Record<string, number>) => void;
-  readonly reject: (error: Error) => void;
+interface Pending extends PromiseWithResolvers<Record<string, number>> {
   readonly marks: Marks | undefined;
 }
 
@@ -32,7 +31,7 @@ export class LineProcess {
   #pending: Pending | undefined;
   /** Set once the process has exited. */
   #ended: Error | undefined;
-  #onReady: () => void = () => {};
+  readonly #ready = Promise.withResolvers<void>();
   readonly #killWithParent = (): void => {
     this.#child.kill('SIGKILL');
   };
@@ -49,30 +48,13 @@ export class LineProcess {
   }
 
   /** Starts the process and resolves when it has written READY. */
-  static start(name: string, command: Command): Promise<LineProcess> {
+  static async start(name: string, command: Command): Promise<LineProcess> {
     const started = new LineProcess(name, command);
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => {
-        started.#child.kill('SIGKILL');
-        reject(new Error(`${name} was not ready within ${START_TIMEOUT_MS} ms`));
-      }, START_TIMEOUT_MS);
-      const settle = (): void => {
-        clearTimeout(timer);
-        started.#pending = undefined;
-      };
-      started.#pending = {
-        resolve: () => {},
-        marks: undefined,
-        reject: (error) => {
-          settle();
-          reject(error);
-        },
-      };
-      started.#onReady = () => {
-        settle();
-        resolve(started);
-      };
+    await withDeadline(foregroundClock, START_TIMEOUT_MS, started.#ready.promise, () => {
+      started.#child.kill('SIGKILL');
+      throw new Error(`${name} was not ready within ${START_TIMEOUT_MS} ms`);
     });
+    return started;
   }
 
   /** Runs a load and resolves with its result. Errors: rejects with the process's error text, or if it exits. It is killed after `timeoutMs`. */
@@ -80,21 +62,10 @@ export class LineProcess {
     if (this.#ended !== undefined) return Promise.reject(this.#ended);
     if (this.#pending !== undefined) return Promise.reject(new Error(`${this.#name} is busy`));
     const words = Object.entries(options).map(([key, value]) => `${key}=${value}`);
-    return new Promise((resolve, reject) => {
-      const timer = setTimeout(() => this.#child.kill('SIGKILL'), timeoutMs);
-      this.#pending = {
-        marks,
-        resolve: (result) => {
-          clearTimeout(timer);
-          resolve(result);
-        },
-        reject: (error) => {
-          clearTimeout(timer);
-          reject(error);
-        },
-      };
-      this.#child.stdin?.write(`${[load, ...words].join(' ')}\n`);
-    });
+    const timer = setTimeout(() => this.#child.kill('SIGKILL'), timeoutMs);
+    this.#pending = { ...Promise.withResolvers(), marks };
+    this.#child.stdin?.write(`${[load, ...words].join(' ')}\n`);
+    return this.#pending.promise.finally(() => clearTimeout(timer));
   }
 
   /** Closes the process's input, and kills it if it does not exit within 5 seconds. */
@@ -110,7 +81,7 @@ export class LineProcess {
   #onLine(line: string): void {
     const [, word = '', rest = ''] = /^(\S+) ?(.*)$/.exec(line) ?? [];
     const pending = this.#pending;
-    if (word === 'READY') this.#onReady();
+    if (word === 'READY') this.#ready.resolve();
     else if (word === 'BEGIN') pending?.marks?.onBegin();
     else if (word === 'END') pending?.marks?.onEnd();
     else if (word === 'RESULT' || word === 'ERROR') {
@@ -123,8 +94,8 @@ export class LineProcess {
   #onEnd(error: Error): void {
     this.#ended ??= error;
     process.off('exit', this.#killWithParent);
-    const pending = this.#pending;
+    this.#ready.reject(this.#ended);
+    this.#pending?.reject(this.#ended);
     this.#pending = undefined;
-    pending?.reject(this.#ended);
   }
 }

@@ -75,7 +75,7 @@ export function resetPeak(pid: number): boolean {
   }
 }
 
-function readProc(path: string): string | undefined {
+export function readProc(path: string): string | undefined {
   try {
     return readFileSync(path, 'utf8');
   } catch {

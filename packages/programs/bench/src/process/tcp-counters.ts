@@ -1,15 +1,8 @@
-/**
- * Reads the machine's TCP counters. They explain unexpected latencies: a round trip of 40 ms over loopback is a delayed ACK.
- */
-import { readFileSync } from 'node:fs';
+import { readProc } from './proc-stat.ts';
 
 /** Returns the number of ACKs that the delayed-ACK timer has sent since the machine started; undefined on other systems than Linux. */
 export function delayedAcks(): number | undefined {
-  try {
-    return counterIn(readFileSync('/proc/net/netstat', 'utf8'), 'TcpExt', 'DelayedACKs');
-  } catch {
-    return undefined;
-  }
+  return counterIn(readProc('/proc/net/netstat') ?? '', 'TcpExt', 'DelayedACKs');
 }
 
 /** Finds a counter in /proc/net/netstat, which has a line of names and a line of values for each group. */

@@ -30,21 +30,17 @@ export async function startLoads(installation: JvmInstallation): Promise<Running
 
 /** Runs each kind of load for `seconds` against a new null broker. */
 export async function warmUp({ driver, raw }: LoadProcesses, workDirectory: string, seconds: number): Promise<void> {
-  const server = await Server.create(nullSystem, workDirectory);
-  try {
-    await server.start();
-    const topic = 'warm-up';
-    await server.createTopic(topic, PARTITIONS);
-    const options: Options = { bootstrap: server.bootstrap, topic, partitions: PARTITIONS, seconds };
-    await driver.run('produce', { ...options, size: 100 }, TIMEOUT_MS);
-    await driver.run('produce', { ...options, size: 1024, compression: 'lz4' }, TIMEOUT_MS);
-    await driver.run('produce', { ...options, size: 1024, clients: 4 }, TIMEOUT_MS);
-    await driver.run('consume', { ...options, records: Math.ceil(seconds * 300_000) }, TIMEOUT_MS);
-    await driver.run('closed-loop', { ...options, linger: 0 }, TIMEOUT_MS);
-    await driver.run('open-loop', { ...options, rate: 10_000, linger: 0, follow: false }, TIMEOUT_MS);
-    await raw.run('raw-produce', { ...options, size: 1024, connections: 4 }, TIMEOUT_MS);
-    await raw.run('raw-fetch', { ...options, size: 1024, connections: 4 }, TIMEOUT_MS);
-  } finally {
-    await server.discard();
-  }
+  await using server = await Server.create(nullSystem, workDirectory);
+  await server.start();
+  const topic = 'warm-up';
+  await server.createTopic(topic, PARTITIONS);
+  const options: Options = { bootstrap: server.bootstrap, topic, partitions: PARTITIONS, seconds };
+  await driver.run('produce', { ...options, size: 100 }, TIMEOUT_MS);
+  await driver.run('produce', { ...options, size: 1024, compression: 'lz4' }, TIMEOUT_MS);
+  await driver.run('produce', { ...options, size: 1024, clients: 4 }, TIMEOUT_MS);
+  await driver.run('consume', { ...options, records: Math.ceil(seconds * 300_000) }, TIMEOUT_MS);
+  await driver.run('closed-loop', { ...options, linger: 0 }, TIMEOUT_MS);
+  await driver.run('open-loop', { ...options, rate: 10_000, linger: 0, follow: false }, TIMEOUT_MS);
+  await raw.run('raw-produce', { ...options, size: 1024, connections: 4 }, TIMEOUT_MS);
+  await raw.run('raw-fetch', { ...options, size: 1024, connections: 4 }, TIMEOUT_MS);
 }

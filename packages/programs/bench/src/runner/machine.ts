@@ -1,8 +1,9 @@
 /**
  * Describes the machine in the report.
  */
-import { readFileSync, statfsSync } from 'node:fs';
+import { statfsSync } from 'node:fs';
 import { cpus, release, totalmem, type } from 'node:os';
+import { readProc } from '../process/proc-stat.ts';
 
 /** `workDirectory` is the parent of the servers' data directories. */
 export function describeMachine(workDirectory: string): Record<string, string | number> {
@@ -13,16 +14,8 @@ export function describeMachine(workDirectory: string): Record<string, string | 
     memoryGiB: Math.round(totalmem() / 2 ** 30),
     system: `${type()} ${release()}`,
     node: process.version,
-    loopbackMtu: readNumber('/sys/class/net/lo/mtu'),
+    loopbackMtu: Number(readProc('/sys/class/net/lo/mtu')),
     dataDiskGiB: Math.round((blocks * bsize) / 2 ** 30),
     dataDiskFreeGiB: Math.round((bavail * bsize) / 2 ** 30),
   };
-}
-
-function readNumber(path: string): number {
-  try {
-    return Number(readFileSync(path, 'utf8'));
-  } catch {
-    return Number.NaN;
-  }
 }

@@ -7,8 +7,7 @@
  */
 import type { Measurement } from '../report/metrics.ts';
 import type { Run, Warmth } from '../report/report.ts';
-import type { Effort, LoadProcesses, LoadScenario, Target } from '../scenarios/scenario.ts';
-import type { Server } from '../systems/server.ts';
+import type { Effort, LoadProcesses, LoadScenario } from '../scenarios/scenario.ts';
 import type { SystemUnderTest } from '../systems/system.ts';
 import type { Fleet } from './fleet.ts';
 import { settle } from './settle.ts';
@@ -87,7 +86,10 @@ async function runStep(
     const server = await context.fleet.get(system, scenario.server);
     const topic = filled.get(system) ?? `${scenario.name}-${step.warmth}-${step.round}`;
     const target = { server, topic, loads: context.loads, seconds: step.seconds, fillBytes: context.effort.fillBytes };
-    if (!filled.has(system)) await prepareTopic(server, topic, scenario, target);
+    if (!filled.has(system)) {
+      await server.createTopic(topic, scenario.partitions, server.nodes.length);
+      await scenario.fill?.(target);
+    }
     if (scenario.fill !== undefined) filled.set(system, topic);
     const measurement = await scenario.run(target);
     if (scenario.fill === undefined) await server.deleteTopic(topic);
@@ -98,9 +100,4 @@ async function runStep(
   } catch (error) {
     return { ...identity, measurement: {}, error: error instanceof Error ? error.message : String(error) };
   }
-}
-
-async function prepareTopic(server: Server, topic: string, scenario: LoadScenario, target: Target): Promise<void> {
-  await server.createTopic(topic, scenario.partitions, server.nodes.length);
-  await scenario.fill?.(target);
 }

@@ -27,14 +27,10 @@ async function withTopic(
   partitions: number,
   body: (server: Server) => Promise<Measurement>,
 ): Promise<Measurement> {
-  const server = await Server.create(system, workDirectory);
-  try {
-    await server.start();
-    await server.createTopic(TOPIC, partitions);
-    return await body(server);
-  } finally {
-    await server.discard();
-  }
+  await using server = await Server.create(system, workDirectory);
+  await server.start();
+  await server.createTopic(TOPIC, partitions);
+  return await body(server);
 }
 
 /** Calls `act` for all items, at most `WINDOW` at a time. */

@@ -92,6 +92,10 @@ export class Server {
     await Promise.all(this.nodes.map((node) => node.discard()));
   }
 
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.discard();
+  }
+
   #admin(): Admin {
     const kafka = new Kafka({ bootstrapServers: this.bootstrap, requestTimeoutMs: ADMIN_TIMEOUT_MS });
     return kafka.admin({ metricsPush: false });

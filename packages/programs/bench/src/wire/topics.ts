@@ -10,7 +10,6 @@ import {
   fetchApi,
   metadataApi,
   newCreatableTopic,
-  newCreatableTopicConfig,
   newCreateTopicsRequest,
   newFetchRequest,
   newFetchRequestFetchPartition,
@@ -43,14 +42,8 @@ export async function createTopic(
   name: string,
   numPartitions: number,
   replicationFactor = 1,
-  configs: Readonly<Record<string, string>> = {},
 ): Promise<void> {
-  const topic = newCreatableTopic({
-    name,
-    numPartitions,
-    replicationFactor,
-    configs: Object.entries(configs).map(([key, value]) => newCreatableTopicConfig({ name: key, value })),
-  });
+  const topic = newCreatableTopic({ name, numPartitions, replicationFactor });
   const { topics } = await client.send(
     createTopicsApi,
     newCreateTopicsRequest({ topics: [topic], timeoutMs: SERVER_TIMEOUT_MS }),

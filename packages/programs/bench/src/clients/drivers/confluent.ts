@@ -4,6 +4,7 @@ import { createRequire } from 'node:module';
 import type { Consumer, Kafka, Producer } from 'kafkajs';
 import type { OpenDriver } from '../client-driver.ts';
 import { confluentDirectory } from '../confluent-installation.ts';
+import { kafkajsDriver } from './kafkajs-driver.ts';
 
 interface ConfluentKafka extends Omit<Kafka, 'producer' | 'consumer'> {
   producer(config: object): Producer;
@@ -18,36 +19,5 @@ export const open: OpenDriver = ({ address, topic, compression }) => {
   const kafka = new KafkaJS.Kafka({ kafkaJS: { brokers: [address], logLevel: 0 } });
   const producer = kafka.producer({ 'compression.type': compression });
   const consumer = kafka.consumer({ kafkaJS: { groupId: randomUUID(), fromBeginning: true } });
-  let connection: Promise<void> | undefined;
-  const connected = (): Promise<void> => {
-    connection ??= producer.connect();
-    return connection;
-  };
-  const subscribed = async (): Promise<void> => {
-    await consumer.connect();
-    await consumer.subscribe({ topic });
-  };
-  return {
-    async send(value) {
-      await connected();
-      await producer.send({ topic, messages: [{ value }] });
-    },
-    async sendAll(values) {
-      await connected();
-      await producer.send({ topic, messages: values.map((value) => ({ value })) });
-    },
-    async readRecords(onValue) {
-      await subscribed();
-      await consumer.run({ eachMessage: async ({ message }) => onValue(message.value!) });
-    },
-    async readBatches(onValue) {
-      await subscribed();
-      await consumer.run({
-        eachBatch: async ({ batch }) => {
-          for (const { value } of batch.messages) onValue(value!);
-        },
-      });
-    },
-    close: () => Promise.all([producer.disconnect(), consumer.disconnect()]),
-  };
+  return kafkajsDriver(producer, consumer, { topic }, { topic });
 };
