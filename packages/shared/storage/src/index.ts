@@ -1,5 +1,6 @@
 export { DiskStorage } from './disk/disk-storage.ts';
 export { FileSlice } from './file-slice.ts';
+export { ForwardingStorage } from './forwarding-storage.ts';
 export { MemoryStorage } from './memory/memory-storage.ts';
 export { baseName, parentOf } from './paths.ts';
 export type { DirectoryEntry, FileStatus, Storage, StorageFile } from './ports.ts';

@@ -13,11 +13,9 @@ import {
   leaveGroupApi,
   newHeartbeatRequest,
   newJoinGroupRequest,
-  newJoinGroupRequestProtocol,
   newLeaveGroupRequest,
   newMemberIdentity,
   newSyncGroupRequest,
-  newSyncGroupRequestAssignment,
   syncGroupApi,
 } from '@skarab/protocol';
 import type { Simulation } from '../cluster/simulation.ts';
@@ -117,7 +115,7 @@ export class ClassicMember extends Member {
       memberId,
       groupInstanceId,
       protocolType: PROTOCOL_TYPE,
-      protocols: [newJoinGroupRequestProtocol({ name: this.#assignor, metadata })],
+      protocols: [{ name: this.#assignor, metadata }],
     });
     const response = await this.coordinator.send(joinGroupApi, request, JOIN_TIMEOUT_MS);
     if (response?.errorCode === ErrorCode.MEMBER_ID_REQUIRED) this.memberId = response.memberId;
@@ -145,9 +143,10 @@ export class ClassicMember extends Member {
     const sentMs = this.nowMs;
     const isAssigning = leader === this.memberId && !skipAssignment;
     const assigned = isAssigning ? assign(members, partitions) : [];
-    const assignments = assigned.map((owned, i) =>
-      newSyncGroupRequestAssignment({ memberId: members[i]!.memberId, assignment: assignmentOf(topic, owned) }),
-    );
+    const assignments = assigned.map((owned, i) => ({
+      memberId: members[i]!.memberId,
+      assignment: assignmentOf(topic, owned),
+    }));
     const request = newSyncGroupRequest({
       groupId,
       generationId,

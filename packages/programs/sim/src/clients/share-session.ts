@@ -6,14 +6,11 @@
 import type { ClusterClient, PartitionLeader } from '@skarab/connections';
 import {
   ErrorCode,
-  newAcknowledgePartition,
-  newAcknowledgeTopic,
   newShareAcknowledgeRequest,
   newShareAcknowledgeRequestAcknowledgementBatch,
   newShareFetchRequest,
   newShareFetchRequestAcknowledgementBatch,
   newShareFetchRequestFetchPartition,
-  newShareFetchRequestFetchTopic,
   type ShareFetchResponsePartitionData,
   shareAcknowledgeApi,
   shareFetchApi,
@@ -85,7 +82,7 @@ export class ShareSession {
       maxBytes: MAX_BYTES,
       maxRecords: MAX_RECORDS,
       batchSize: MAX_RECORDS,
-      topics: [newShareFetchRequestFetchTopic({ topicId: this.#topicId, partitions })],
+      topics: [{ topicId: this.#topicId, partitions }],
     });
     const response = await this.#cluster.send(this.#nodeId, shareFetchApi, request).catch(() => undefined);
     if (!this.#accept('ShareFetch', response?.errorCode)) return response && 'refused';
@@ -102,16 +99,14 @@ export class ShareSession {
     acknowledgements: ReadonlyMap<number, Acknowledgements>,
     isLast = false,
   ): Promise<SessionResult | 'refused' | undefined> {
-    const partitions = [...acknowledgements].map(([partitionIndex, types]) =>
-      newAcknowledgePartition({
-        partitionIndex,
-        acknowledgementBatches: batchesOf(types).map(newShareAcknowledgeRequestAcknowledgementBatch),
-      }),
-    );
+    const partitions = [...acknowledgements].map(([partitionIndex, types]) => ({
+      partitionIndex,
+      acknowledgementBatches: batchesOf(types).map(newShareAcknowledgeRequestAcknowledgementBatch),
+    }));
     const request = newShareAcknowledgeRequest({
       ...this.#identity,
       shareSessionEpoch: isLast ? FINAL_EPOCH : this.#epoch,
-      topics: partitions.length === 0 ? [] : [newAcknowledgeTopic({ topicId: this.#topicId, partitions })],
+      topics: partitions.length === 0 ? [] : [{ topicId: this.#topicId, partitions }],
     });
     const response = await this.#cluster.send(this.#nodeId, shareAcknowledgeApi, request).catch(() => undefined);
     if (!this.#accept('ShareAcknowledge', response?.errorCode)) return response && 'refused';

@@ -18,15 +18,11 @@ import {
   initProducerIdApi,
   newAddOffsetsToTxnRequest,
   newAddPartitionsToTxnRequest,
-  newAddPartitionsToTxnTopic,
   newEndTxnRequest,
   newInitProducerIdRequest,
-  newPartitionProduceData,
   newProduceRequest,
-  newTopicProduceData,
   newTxnOffsetCommitRequest,
   newTxnOffsetCommitRequestPartition,
-  newTxnOffsetCommitRequestTopic,
   produceApi,
   txnOffsetCommitApi,
   withVersions,
@@ -171,7 +167,7 @@ export class TransactionalProducer implements Transactor {
     const request = newTxnOffsetCommitRequest({
       ...this.#identity,
       groupId,
-      topics: [newTxnOffsetCommitRequestTopic({ name, partitions: [partition] })],
+      topics: [{ name, partitions: [partition] }],
     });
     const response = await this.#send(this.#groupOf(groupId), this.#apis.commit, request, ({ topics }) => {
       return topics[0]?.partitions[0];
@@ -196,7 +192,7 @@ export class TransactionalProducer implements Transactor {
       v3AndBelowTransactionalId: transactionalId,
       v3AndBelowProducerId: producerId,
       v3AndBelowProducerEpoch: producerEpoch,
-      v3AndBelowTopics: [newAddPartitionsToTxnTopic({ name, partitions: [index] })],
+      v3AndBelowTopics: [{ name, partitions: [index] }],
     });
     const { errorCode } = await this.#send(this.#coordinator, addPartitionsApi, request, (response) => {
       const result = response.resultsByTopicV3AndBelow[0]?.resultsByPartition[0];
@@ -243,7 +239,7 @@ export class TransactionalProducer implements Transactor {
       transactionalId: this.transactionalId,
       acks: -1,
       timeoutMs: ACKS_TIMEOUT_MS,
-      topicData: [newTopicProduceData({ name, topicId, partitionData: [newPartitionProduceData({ index, records })] })],
+      topicData: [{ name, topicId, partitionData: [{ index, records }] }],
     });
   }
 

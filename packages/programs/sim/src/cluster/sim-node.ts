@@ -5,12 +5,12 @@
  */
 import { type Logger, type Random, seededRandom } from '@skarab/base';
 import { KafkaNode } from '@skarab/broker';
+import { ProcessClock } from '@skarab/broker/testing';
 import { BrokerConfig } from '@skarab/config';
 import { formatDirectories, type InitialController } from '@skarab/metadata';
 import { type Storage, WriteBehindStorage } from '@skarab/storage';
 import { FaultyStorage } from '@skarab/storage/testing';
 import { portOf, type SimNetwork } from '../world/network.ts';
-import { NodeClock } from '../world/node-clock.ts';
 import { SlowStorage } from '../world/slow-storage.ts';
 import { SlowWriter } from '../world/slow-writer.ts';
 
@@ -48,7 +48,7 @@ export class SimNode {
   wallOffsetMs = 0;
   readonly #options: SimNodeOptions;
   readonly #diskRandom: Random;
-  #process: { readonly clock: NodeClock; kafka?: KafkaNode } | undefined;
+  #process: { readonly clock: ProcessClock; kafka?: KafkaNode } | undefined;
   #lives = 0;
   #isPaused = false;
 
@@ -100,8 +100,8 @@ export class SimNode {
   start(): void {
     if (this.#process !== undefined) return;
     const { id, network, seed, logger, onFailure } = this.#options;
-    const clock = new NodeClock(network.clock, () => this.wallOffsetMs);
-    const process: { readonly clock: NodeClock; kafka?: KafkaNode } = { clock };
+    const clock = new ProcessClock(network.clock, () => this.wallOffsetMs);
+    const process: { readonly clock: ProcessClock; kafka?: KafkaNode } = { clock };
     this.#process = process;
     this.#lives++;
     this.#trace('start');
@@ -129,7 +129,7 @@ export class SimNode {
   }
 
   /** As in a real node, each of several directories has its own writer. */
-  #openStorage(clock: NodeClock): Storage {
+  #openStorage(clock: ProcessClock): Storage {
     const latencyMs = (): number => this.#diskRandom.next() * this.disk.maxLatencyMs;
     const isThrottling = (): boolean => this.disk.maxLatencyMs > MAX_NORMAL_LATENCY_MS;
     const disk = new SlowStorage(this.storage.openForProcess(), clock, latencyMs, isThrottling);

@@ -1,34 +1,14 @@
 /**
  * Processes are killed, paused or restarted, and machines lose power.
  */
+
+import { type Victim } from './faults.ts';
 import type { Scenario } from './scenario.ts';
 import { between, mayLosePower, someLeader, someNode } from './victims.ts';
 
-export const leaderKilled: Scenario = {
-  name: 'leader-killed',
-  async disrupt({ simulation }) {
-    for (let round = 0; round < 2; round++) {
-      const leader = someLeader(simulation);
-      leader?.kill();
-      await simulation.pass(between(simulation, 50, 6000));
-      leader?.start();
-      await simulation.pass(between(simulation, 50, 3000));
-    }
-  },
-};
+export const leaderKilled = killedTwice('leader-killed', someLeader);
 
-export const controllerKilled: Scenario = {
-  name: 'controller-killed',
-  async disrupt({ simulation }) {
-    for (let round = 0; round < 2; round++) {
-      const active = simulation.activeController;
-      active?.kill();
-      await simulation.pass(between(simulation, 50, 6000));
-      active?.start();
-      await simulation.pass(between(simulation, 50, 3000));
-    }
-  },
-};
+export const controllerKilled = killedTwice('controller-killed', ({ activeController }) => activeController);
 
 export const allKilled: Scenario = {
   name: 'all-killed',
@@ -98,3 +78,18 @@ export const powerLossOfAll: Scenario = {
     }
   },
 };
+
+function killedTwice(name: string, victim: Victim): Scenario {
+  return {
+    name,
+    async disrupt({ simulation }) {
+      for (let round = 0; round < 2; round++) {
+        const node = victim(simulation);
+        node?.kill();
+        await simulation.pass(between(simulation, 50, 6000));
+        node?.start();
+        await simulation.pass(between(simulation, 50, 3000));
+      }
+    },
+  };
+}

@@ -14,6 +14,7 @@ import type { Simulation } from '../cluster/simulation.ts';
 import { allEqual, areAllDecided, endOf } from '../cluster/validation.ts';
 import { PARTITIONS, REPLICATION_FACTOR, TOPIC } from '../scenarios/scenario.ts';
 import { FIRST_CLIENT, RECOVERY_MS, type TopicConfigs, type Workload } from './workload.ts';
+import { WritingWorkload } from './writing-workload.ts';
 
 export const ACCOUNTS_TOPIC = 'accounts';
 const STATEMENTS_TOPIC = 'statements';
@@ -32,14 +33,10 @@ export interface BankOptions {
   readonly hasSteadyClocks: boolean;
 }
 
-export class Bank implements Workload {
-  readonly #simulation: Simulation;
-  readonly #admin: Admin;
-  readonly #configs: TopicConfigs;
+export class Bank extends WritingWorkload implements Workload {
   readonly #options: BankOptions;
   readonly #book = new TransferBook();
   readonly #tasks: readonly Task[];
-  readonly #clerks: Producer[] = [];
   readonly #readers: CommittedReader[] = [];
   /** The current processor of each task, and previous ones that may still be running. */
   readonly #processors: Processor[][];
@@ -50,9 +47,7 @@ export class Bank implements Workload {
   #isClosing = false;
 
   constructor(simulation: Simulation, admin: Admin, configs: TopicConfigs, options: BankOptions) {
-    this.#simulation = simulation;
-    this.#admin = admin;
-    this.#configs = configs;
+    super(simulation, admin, configs);
     this.#options = options;
     const transfer: Task['process'] = (order) => this.#transfer(order);
     this.#tasks = [
@@ -71,7 +66,7 @@ export class Bank implements Workload {
     ];
     this.#processors = this.#tasks.map(() => []);
     for (const i of indexes(PARTITIONS))
-      this.#clerks.push(new Producer(simulation, FIRST_CLIENT + 1 + i, TOPIC, i, { maxPauseMs: MAX_ORDER_PAUSE_MS }));
+      this.producers.push(new Producer(simulation, FIRST_CLIENT + 1 + i, TOPIC, i, { maxPauseMs: MAX_ORDER_PAUSE_MS }));
     for (const i of indexes(ACCOUNTS)) {
       const account = this.#accounts[i]!;
       this.#readers.push(
@@ -88,38 +83,31 @@ export class Bank implements Workload {
     }
   }
 
-  get acknowledged(): number {
+  override get acknowledged(): number {
     return this.#book.committed;
   }
 
   async open(): Promise<void> {
-    const simulation = this.#simulation;
-    for (const [name, partitions] of this.#topics) {
-      const shape = { partitions, replicationFactor: REPLICATION_FACTOR };
-      const made = this.#admin.createTopic(name, shape, { 'min.insync.replicas': '2', ...this.#configs });
-      await simulation.run(`${name} is created`, made, RECOVERY_MS);
-    }
-    for (const client of [...this.#clerks, ...this.#readers]) client.start();
+    for (const [name, partitions] of this.#topics) await this.createTopic(name, partitions);
+    for (const client of [...this.producers, ...this.#readers]) client.start();
     for (const task of this.#tasks.keys()) this.#employ(task);
   }
 
   async close(): Promise<void> {
-    const simulation = this.#simulation;
+    const { simulation } = this;
     this.#isClosing = true;
     for (const processor of this.#processors.flat()) processor.kill();
-    const counts = this.#clerks.map(({ acknowledged }) => acknowledged.length);
-    const accepts = (): boolean => this.#clerks.every(({ acknowledged }, i) => acknowledged.length > counts[i]!);
-    await simulation.until('all partitions accept orders', accepts, RECOVERY_MS);
+    await this.untilWritesAreAccepted();
     if (this.#options.hasSteadyClocks)
       await simulation.until('no transaction is open', () => areAllDecided(simulation), RECOVERY_MS);
-    await simulation.run('clerks end', Promise.all(this.#clerks.map((clerk) => clerk.stop())), RECOVERY_MS);
+    await this.stopAll('clerks', this.producers);
     const last = this.#tasks.map((_, task) => this.#start(task));
     await simulation.until('all orders are processed', () => this.#isDone(last), RECOVERY_MS);
-    await simulation.run('processors end', Promise.all(last.map((processor) => processor.stop())), RECOVERY_MS);
+    await this.stopAll('processors', last);
     await simulation.until('all transactions have ended', () => areAllDecided(simulation), RECOVERY_MS);
     for (const [name, partitions] of this.#topics) await allEqual(simulation, name, partitions, REPLICATION_FACTOR);
     await simulation.until('consumers have read everything', () => this.#isShown(), RECOVERY_MS);
-    await simulation.run('readers end', Promise.all(this.#readers.map((reader) => reader.stop())), RECOVERY_MS);
+    await this.stopAll('readers', this.#readers);
     this.#check();
   }
 
@@ -132,7 +120,7 @@ export class Bank implements Workload {
   }
 
   #transfer(order: string): { partition: number; value: string }[] {
-    const { random } = this.#simulation;
+    const { random } = this.simulation;
     const from = random.int(ACCOUNTS);
     const to = (from + 1 + random.int(ACCOUNTS - 1)) % ACCOUNTS;
     const amount = 1 + random.int(100);
@@ -145,7 +133,7 @@ export class Bank implements Workload {
   /** Runs successive processors for a task. Each is killed, or replaced without its knowledge. */
   #employ(task: number): void {
     if (this.#isClosing) return;
-    const { clock, random } = this.#simulation;
+    const { clock, random } = this.simulation;
     const processor = this.#start(task);
     clock.after(random.int(MAX_LIFE_MS), () => {
       if (this.#isClosing) return;
@@ -157,7 +145,7 @@ export class Bank implements Workload {
   #start(task: number): Processor {
     const processors = this.#processors[task]!;
     for (const before of processors) before.isSuperseded = true;
-    const processor = new Processor(this.#simulation, this.#nextProcess++, this.#tasks[task]!, {
+    const processor = new Processor(this.simulation, this.#nextProcess++, this.#tasks[task]!, {
       book: this.#book,
       transactionVersion: this.#options.transactionVersion,
       usesClient: this.#options.usesClient === true,
@@ -171,7 +159,7 @@ export class Bank implements Workload {
   #isDone(processors: readonly Processor[]): boolean {
     const hasReached = (task: number, offset: number): boolean => (processors[task]!.position ?? 0) > offset;
     return (
-      this.#clerks.every(({ acknowledged }, i) => hasReached(i, acknowledged.at(-1)!.offset)) &&
+      this.producers.every(({ acknowledged }, i) => hasReached(i, acknowledged.at(-1)!.offset)) &&
       this.#accounts.every(({ lastOffset }, i) => hasReached(PARTITIONS + i, lastOffset)) &&
       this.#isShown()
     );
@@ -179,12 +167,12 @@ export class Bank implements Workload {
 
   #isShown(): boolean {
     return this.#readers.every(
-      ({ topic, partition, position }) => position >= endOf(this.#simulation, topic, partition),
+      ({ topic, partition, position }) => position >= endOf(this.simulation, topic, partition),
     );
   }
 
   #check(): void {
-    const orders = this.#clerks.map(
+    const orders = this.producers.map(
       ({ partition, acknowledged }) => [`${TOPIC}-${partition}`, acknowledged.at(-1)!.offset] as const,
     );
     const accounts = this.#accounts.map(({ lastOffset }, i) => [`${ACCOUNTS_TOPIC}-${i}`, lastOffset] as const);

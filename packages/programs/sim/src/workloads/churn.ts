@@ -14,6 +14,7 @@ import { allEqual } from '../cluster/validation.ts';
 import { REPLICATION_FACTOR, TOPIC } from '../scenarios/scenario.ts';
 import { Turnover } from './turnover.ts';
 import { FIRST_CLIENT, RECOVERY_MS, type TopicConfigs, type Workload } from './workload.ts';
+import { WritingWorkload } from './writing-workload.ts';
 
 /** `group.consumer.session.timeout.ms` of the brokers. */
 export const SESSION_TIMEOUT_MS = 6000;
@@ -37,11 +38,7 @@ type ChurnMember = Pick<Member, 'start' | 'kill' | 'leave' | 'owned' | 'memberEp
 
 const ASSIGNORS: readonly (string | null)[] = ['uniform', 'range', null];
 
-export class Churn implements Workload {
-  readonly #simulation: Simulation;
-  readonly #admin: Admin;
-  readonly #configs: TopicConfigs;
-  readonly #producers: Producer[] = [];
+export class Churn extends WritingWorkload implements Workload {
   readonly #owners: Owners;
   readonly #turnover: Turnover<ChurnMember>;
   readonly #leaving = new Set<Promise<void>>();
@@ -51,14 +48,12 @@ export class Churn implements Workload {
 
   /** With `hasApplications`, the members are consumers of @skarab/client. */
   constructor(simulation: Simulation, admin: Admin, configs: TopicConfigs, hasApplications = false) {
+    super(simulation, admin, configs);
     this.#hasApplications = hasApplications;
-    this.#simulation = simulation;
-    this.#admin = admin;
-    this.#configs = configs;
     this.#isCooperative = simulation.random.int(2) === 0;
     this.#owners = new Owners(TOPIC, PARTITIONS, () => simulation.clock.monotonicMs());
     for (let i = 0; i < PARTITIONS; i++)
-      this.#producers.push(new Producer(simulation, FIRST_CLIENT + 1 + i, TOPIC, i, { maxPauseMs: MAX_PAUSE_MS }));
+      this.producers.push(new Producer(simulation, FIRST_CLIENT + 1 + i, TOPIC, i, { maxPauseMs: MAX_PAUSE_MS }));
     this.#turnover = new Turnover(simulation, {
       maxMembers: MAX_MEMBERS,
       maxPauseMs: MAX_CHANGE_MS,
@@ -67,24 +62,17 @@ export class Churn implements Workload {
     });
   }
 
-  get acknowledged(): number {
-    return this.#producers.reduce((sum, producer) => sum + producer.acknowledged.length, 0);
-  }
-
   async open(): Promise<void> {
-    const shape = { partitions: PARTITIONS, replicationFactor: REPLICATION_FACTOR };
-    const made = this.#admin.createTopic(TOPIC, shape, { 'min.insync.replicas': '2', ...this.#configs });
-    await this.#simulation.run('the topic is created', made, RECOVERY_MS);
-    for (const producer of this.#producers) producer.start();
+    await this.createTopic(TOPIC, PARTITIONS);
+    for (const producer of this.producers) producer.start();
     this.#turnover.start();
   }
 
   async close(): Promise<void> {
-    const simulation = this.#simulation;
+    const { simulation } = this;
     this.#turnover.settle(2);
     await simulation.run('some leave', Promise.all(this.#leaving), RECOVERY_MS);
-    const writing = this.#producers.map((producer) => producer.stop());
-    await simulation.run('producers end', Promise.all(writing), RECOVERY_MS);
+    await this.stopAll('producers', this.producers);
     // Waits until the sessions of dead members have expired.
     await simulation.pass(3 * SESSION_TIMEOUT_MS);
     await simulation.until('the group is stable', () => this.#isStable, STABLE_MS);
@@ -108,15 +96,15 @@ export class Churn implements Workload {
   }
 
   #application(): ApplicationMember {
-    return new ApplicationMember(this.#simulation, this.#nextProcess++, { ...this.#group, instanceId: null });
+    return new ApplicationMember(this.simulation, this.#nextProcess++, { ...this.#group, instanceId: null });
   }
 
   #handWritten(): Member {
-    return this.#simulation.random.next() < CLASSIC_SHARE ? this.#classicMember() : this.#consumerMember();
+    return this.simulation.random.next() < CLASSIC_SHARE ? this.#classicMember() : this.#consumerMember();
   }
 
   #classicMember(): ClassicMember {
-    return new ClassicMember(this.#simulation, this.#nextProcess++, {
+    return new ClassicMember(this.simulation, this.#nextProcess++, {
       ...this.#group,
       instanceId: this.#someInstanceId(CLASSIC_INSTANCE_IDS),
       partitions: PARTITIONS,
@@ -125,8 +113,8 @@ export class Churn implements Workload {
   }
 
   #consumerMember(): GroupMember {
-    const { random } = this.#simulation;
-    return new GroupMember(this.#simulation, this.#nextProcess++, {
+    const { random } = this.simulation;
+    return new GroupMember(this.simulation, this.#nextProcess++, {
       ...this.#group,
       instanceId: this.#someInstanceId(INSTANCE_IDS),
       assignor: ASSIGNORS[random.int(ASSIGNORS.length)]!,
@@ -135,7 +123,7 @@ export class Churn implements Workload {
 
   /** Returns an unused instance ID, or null in half of the cases. */
   #someInstanceId(ids: readonly string[]): string | null {
-    const instanceId = ids[this.#simulation.random.int(2 * ids.length)] ?? null;
+    const instanceId = ids[this.simulation.random.int(2 * ids.length)] ?? null;
     return [...this.#turnover.members].some((member) => member.instanceId === instanceId) ? null : instanceId;
   }
 
@@ -144,11 +132,11 @@ export class Churn implements Workload {
   }
 
   #leave(member: ChurnMember): void {
-    const left = member.leave(this.#simulation.random.int(2) === 0);
+    const left = member.leave(this.simulation.random.int(2) === 0);
     this.#leaving.add(left);
     left.then(
       () => this.#leaving.delete(left),
-      (error: unknown) => this.#simulation.violation(error),
+      (error: unknown) => this.simulation.violation(error),
     );
   }
 
@@ -166,7 +154,7 @@ export class Churn implements Workload {
   }
 
   get #isDone(): boolean {
-    return this.#producers.every(({ acknowledged }, i) => {
+    return this.producers.every(({ acknowledged }, i) => {
       const last = acknowledged.at(-1)?.offset ?? -1;
       return this.#owners.deliveredEndOf(i) > last && this.#owners.committedOf(i) > last;
     });

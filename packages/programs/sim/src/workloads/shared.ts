@@ -11,6 +11,7 @@ import { allEqual } from '../cluster/validation.ts';
 import { PARTITIONS, REPLICATION_FACTOR, TOPIC } from '../scenarios/scenario.ts';
 import { Turnover } from './turnover.ts';
 import { FIRST_CLIENT, RECOVERY_MS, type TopicConfigs, type Workload } from './workload.ts';
+import { WritingWorkload } from './writing-workload.ts';
 
 /** `group.share.record.lock.duration.ms` of the brokers. */
 export const LOCK_DURATION_MS = 3000;
@@ -26,12 +27,8 @@ const ACCEPTED_MS = 3 * RECOVERY_MS;
 /** Time until all brokers have applied a configuration. */
 const CONFIG_MS = 2000;
 
-export class Shared implements Workload {
-  readonly #simulation: Simulation;
-  readonly #admin: Admin;
-  readonly #configs: TopicConfigs;
+export class Shared extends WritingWorkload implements Workload {
   readonly #book = new ShareBook(TOPIC, PARTITIONS);
-  readonly #producers: Producer[] = [];
   readonly #turnover: Turnover<ShareMember | ApplicationShareMember>;
   readonly #Members: typeof ShareMember | typeof ApplicationShareMember;
   #nextProcess = FIRST_CLIENT + 11;
@@ -43,12 +40,10 @@ export class Shared implements Workload {
     configs: TopicConfigs,
     Members: typeof ShareMember | typeof ApplicationShareMember = ShareMember,
   ) {
+    super(simulation, admin, configs);
     this.#Members = Members;
-    this.#simulation = simulation;
-    this.#admin = admin;
-    this.#configs = configs;
     for (let i = 0; i < PARTITIONS; i++)
-      this.#producers.push(new Producer(simulation, FIRST_CLIENT + 1 + i, TOPIC, i, { maxPauseMs: MAX_PAUSE_MS }));
+      this.producers.push(new Producer(simulation, FIRST_CLIENT + 1 + i, TOPIC, i, { maxPauseMs: MAX_PAUSE_MS }));
     this.#turnover = new Turnover(simulation, {
       maxMembers: MAX_MEMBERS,
       maxPauseMs: MAX_CHANGE_MS,
@@ -57,27 +52,20 @@ export class Shared implements Workload {
     });
   }
 
-  get acknowledged(): number {
-    return this.#producers.reduce((sum, producer) => sum + producer.acknowledged.length, 0);
-  }
-
   async open(): Promise<void> {
-    const simulation = this.#simulation;
-    const shape = { partitions: PARTITIONS, replicationFactor: REPLICATION_FACTOR };
-    const configs = { 'min.insync.replicas': '2', ...this.#configs };
-    await simulation.run('the topic is created', this.#admin.createTopic(TOPIC, shape, configs), RECOVERY_MS);
-    const configured = this.#admin.configureGroup(GROUP, { 'share.auto.offset.reset': 'earliest' });
+    const { simulation } = this;
+    await this.createTopic(TOPIC, PARTITIONS);
+    const configured = this.admin.configureGroup(GROUP, { 'share.auto.offset.reset': 'earliest' });
     await simulation.run('the group is configured', configured, RECOVERY_MS);
     await simulation.pass(CONFIG_MS);
-    for (const producer of this.#producers) producer.start();
+    for (const producer of this.producers) producer.start();
     this.#turnover.start();
   }
 
   async close(): Promise<void> {
-    const simulation = this.#simulation;
+    const { simulation } = this;
     this.#turnover.settle(2);
-    const writing = this.#producers.map((producer) => producer.stop());
-    await simulation.run('producers end', Promise.all(writing), RECOVERY_MS);
+    await this.stopAll('producers', this.producers);
     await simulation
       .until('all records are accepted', () => this.#isDone, ACCEPTED_MS)
       .catch((error: unknown) => {
@@ -93,7 +81,7 @@ export class Shared implements Workload {
 
   #join(): ShareMember | ApplicationShareMember {
     const options = { groupId: GROUP, topic: TOPIC, book: this.#book };
-    const member = new this.#Members(this.#simulation, this.#nextProcess++, options);
+    const member = new this.#Members(this.simulation, this.#nextProcess++, options);
     member.start();
     return member;
   }
@@ -104,7 +92,7 @@ export class Shared implements Workload {
 
   /** The first offset of each partition that is neither accepted nor open. */
   get #left(): (number | undefined)[] {
-    return this.#producers.map(({ acknowledged }, i) =>
+    return this.producers.map(({ acknowledged }, i) =>
       this.#book.firstLeft(i, (acknowledged.at(-1)?.offset ?? -1) + 1),
     );
   }

@@ -12,6 +12,7 @@ import type { Simulation } from '../cluster/simulation.ts';
 import { allEqual, epochsAreRight, logsOf, recordsOf, validate } from '../cluster/validation.ts';
 import { REPLICATION_FACTOR } from '../scenarios/scenario.ts';
 import { FIRST_CLIENT, RECOVERY_MS, type TopicConfigs, type Workload } from './workload.ts';
+import { WritingWorkload } from './writing-workload.ts';
 
 export const BRIEF_RETENTION_MS = 600;
 const KEYS = 40;
@@ -48,19 +49,14 @@ export const UPKEEP_PROPERTIES: Readonly<Record<string, string>> = {
   'log.cleaner.dedupe.buffer.size': '2097152',
 };
 
-export class Upkeep implements Workload {
-  readonly #simulation: Simulation;
-  readonly #admin: Admin;
-  readonly #configs: TopicConfigs;
+export class Upkeep extends WritingWorkload implements Workload {
   readonly #forever: Producer;
   readonly #brief: Producer;
   readonly #latest: Producer;
   readonly #reader: Reader;
 
   constructor(simulation: Simulation, admin: Admin, configs: TopicConfigs) {
-    this.#simulation = simulation;
-    this.#admin = admin;
-    this.#configs = configs;
+    super(simulation, admin, configs);
     this.#forever = new Producer(simulation, FIRST_CLIENT + 1, 'forever', 0, {
       maxPauseMs: 100,
       maxPadding: 6000,
@@ -69,31 +65,23 @@ export class Upkeep implements Workload {
     this.#brief = new Producer(simulation, FIRST_CLIENT + 2, 'brief', 0, { maxPauseMs: 2 * BRIEF_RETENTION_MS });
     const recordOf = (sequence: number): SentRecord => this.#keyedRecord(sequence);
     this.#latest = new Producer(simulation, FIRST_CLIENT + 3, 'latest', 0, { maxPauseMs: 60, recordOf });
+    this.producers.push(this.#forever, this.#brief, this.#latest);
     this.#reader = new Reader(simulation, FIRST_CLIENT + 4, 'forever', 0);
   }
 
-  get acknowledged(): number {
-    return this.#producers.reduce((sum, producer) => sum + producer.acknowledged.length, 0);
-  }
-
   async open(): Promise<void> {
-    const simulation = this.#simulation;
-    const shape = { partitions: 1, replicationFactor: REPLICATION_FACTOR };
+    const { simulation } = this;
     for (const [name, own] of Object.entries(UPKEEP_TOPICS)) {
-      const configs = { 'min.insync.replicas': '2', ...own, ...this.#configs };
-      await simulation.run('a topic is created', this.#admin.createTopic(name, shape, configs), RECOVERY_MS);
+      await this.createTopic(name, 1, own);
       simulation.deletions.watch(name);
     }
-    for (const client of [...this.#producers, this.#reader]) client.start();
+    for (const client of [...this.producers, this.#reader]) client.start();
   }
 
   async close(): Promise<void> {
-    const simulation = this.#simulation;
-    const producers = this.#producers;
-    const counts = producers.map((producer) => producer.acknowledged.length);
-    const accepts = (): boolean => producers.every((producer, i) => producer.acknowledged.length > counts[i]!);
-    await simulation.until('all partitions accept writes', accepts, RECOVERY_MS);
-    await simulation.run('writers end', Promise.all(producers.map((producer) => producer.stop())), RECOVERY_MS);
+    const { simulation, producers } = this;
+    await this.untilWritesAreAccepted();
+    await this.stopAll('writers', producers);
     await simulation.until('all replicas are in their target directories', () => !isMoving(simulation), RECOVERY_MS);
     for (const { topic } of producers) await allEqual(simulation, topic, 1, REPLICATION_FACTOR);
     const end = this.#forever.acknowledged.at(-1)!.offset;
@@ -105,13 +93,9 @@ export class Upkeep implements Workload {
     for (const { topic } of producers) epochsAreRight(simulation, topic, 0);
   }
 
-  get #producers(): readonly Producer[] {
-    return [this.#forever, this.#brief, this.#latest];
-  }
-
   /** Some keys are written often, others rarely. Every third record deletes its key. */
   #keyedRecord(sequence: number): SentRecord {
-    const { random } = this.#simulation;
+    const { random } = this.simulation;
     const key = `key-${random.int(1 + random.int(KEYS))}`;
     return { key, value: random.int(3) === 0 ? null : String(sequence) };
   }
@@ -127,7 +111,7 @@ export class Upkeep implements Workload {
 
   #checkBrief(node: number, startOffset: number, records: ReadonlyMap<number, SentRecord>): void {
     for (const record of this.#brief.acknowledged) {
-      if (record.offset < startOffset) this.#simulation.deletions.explain('brief', record);
+      if (record.offset < startOffset) this.simulation.deletions.explain('brief', record);
       else
         assert.equal(
           records.get(record.offset)?.value,

@@ -12,8 +12,6 @@ export interface NetworkConditions {
 }
 
 export interface Link {
-  readonly from: number;
-  readonly to: number;
   readonly isBlocked: () => boolean;
   readonly isPaused: () => boolean;
 }

@@ -4,15 +4,16 @@
  * A sync covers only the writes before the middle of its duration. While the latency is high, writes are throttled too.
  */
 import { type Clock, sleep } from '@skarab/base';
-import type { DirectoryEntry, FileStatus, Storage, StorageFile } from '@skarab/storage';
+import { ForwardingStorage, type Storage, type StorageFile } from '@skarab/storage';
 
-export class SlowStorage implements Storage {
+export class SlowStorage extends ForwardingStorage implements Storage {
   readonly #storage: Storage;
   readonly #clock: Clock;
   readonly #latencyMs: () => number;
   readonly #isThrottling: () => boolean;
 
   constructor(storage: Storage, clock: Clock, latencyMs: () => number, isThrottling: () => boolean) {
+    super();
     this.#storage = storage;
     this.#clock = clock;
     this.#latencyMs = latencyMs;
@@ -39,36 +40,8 @@ export class SlowStorage implements Storage {
     });
   }
 
-  status(path: string): FileStatus | null {
-    return this.#storage.status(path);
-  }
-
-  list(directory: string): DirectoryEntry[] {
-    return this.#storage.list(directory);
-  }
-
-  makeDirectory(directory: string): boolean {
-    return this.#storage.makeDirectory(directory);
-  }
-
-  rename(from: string, to: string): void {
-    this.#storage.rename(from, to);
-  }
-
-  delete(path: string): boolean {
-    return this.#storage.delete(path);
-  }
-
   remove(path: string): Promise<void> {
     return this.#slowly(() => this.#storage.remove(path));
-  }
-
-  readFile(path: string): Uint8Array | null {
-    return this.#storage.readFile(path);
-  }
-
-  replaceFile(path: string, bytes: Uint8Array): void {
-    this.#storage.replaceFile(path, bytes);
   }
 
   replaceFileDurably(path: string, bytes: Uint8Array): Promise<void> {
@@ -79,24 +52,16 @@ export class SlowStorage implements Storage {
     return this.#slowly(() => this.#storage.syncDirectory(directory));
   }
 
-  setModifiedMs(path: string, modifiedMs: number): void {
-    this.#storage.setModifiedMs(path, modifiedMs);
-  }
-
-  space(path: string): { readonly totalBytes: number; readonly usableBytes: number } {
-    return this.#storage.space(path);
-  }
-
   upSinceMs(): number {
     return this.#storage.upSinceMs();
   }
 
-  lock(directory: string, name: string): (() => void) | null {
-    return this.#storage.lock(directory, name);
-  }
-
   close(): void {
     this.#storage.close();
+  }
+
+  protected storageFor(): Storage {
+    return this.#storage;
   }
 
   async #slowly<T>(work: () => Promise<T>): Promise<T> {

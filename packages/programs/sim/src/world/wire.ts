@@ -151,8 +151,6 @@ export class Wire implements Conversation {
   #lane(from: number, to: number): Lane {
     const { clock, random } = this.#network;
     const link: Link = {
-      from,
-      to,
       isBlocked: () => this.#network.isBlocked(from, to),
       isPaused: () => this.#network.isPaused(to),
     };

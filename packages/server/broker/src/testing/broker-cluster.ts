@@ -18,14 +18,7 @@ import {
 import { type Dialer, tcpDialer } from '@skarab/connections';
 import type { MetadataNode, PartitionRegistration } from '@skarab/metadata';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
-import {
-  ApiError,
-  ErrorCode,
-  newCreatableReplicaAssignment,
-  newCreatableTopic,
-  newCreatableTopicConfig,
-  newCreateTopicsRequest,
-} from '@skarab/protocol';
+import { ApiError, ErrorCode, newCreateTopicsRequest } from '@skarab/protocol';
 import { MemoryStorage } from '@skarab/storage';
 import type { RequestInterceptor } from '../dispatch/dispatcher.ts';
 import { BreakableNetwork } from './breakable-network.ts';
@@ -170,15 +163,13 @@ export class BrokerCluster {
     const request = newCreateTopicsRequest({
       timeoutMs: CREATE_TIMEOUT_MS,
       topics: [
-        newCreatableTopic({
+        {
           name: topic,
           numPartitions: replicas.length > 0 ? -1 : partitions,
           replicationFactor: replicationFactor ?? -1,
-          assignments: replicas.map((brokerIds, partitionIndex) =>
-            newCreatableReplicaAssignment({ partitionIndex, brokerIds: [...brokerIds] }),
-          ),
-          configs: Object.entries(configs).map(([name, value]) => newCreatableTopicConfig({ name, value })),
-        }),
+          assignments: replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds: [...brokerIds] })),
+          configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
+        },
       ],
     });
     const access = { mayCreate: () => true, mayDescribeConfigs: () => true };

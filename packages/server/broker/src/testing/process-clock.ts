@@ -7,16 +7,19 @@ import type { Clock, Timer } from '@skarab/base';
 
 export class ProcessClock implements Clock {
   readonly #clock: Clock;
+  readonly #wallOffsetMs: () => number;
   /** Callbacks that are due while the process is paused; undefined while it runs. */
   #held: (() => void)[] | undefined;
   #isDead = false;
 
-  constructor(clock: Clock) {
+  /** `wallOffsetMs` returns the error of the machine's wall clock. */
+  constructor(clock: Clock, wallOffsetMs: () => number = () => 0) {
     this.#clock = clock;
+    this.#wallOffsetMs = wallOffsetMs;
   }
 
   nowMs(): number {
-    return this.#clock.nowMs();
+    return this.#clock.nowMs() + this.#wallOffsetMs();
   }
 
   monotonicMs(): number {

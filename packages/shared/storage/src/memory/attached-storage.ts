@@ -1,19 +1,22 @@
 /**
  * One simulated process's view of a storage in memory. Its calls fail once the process is dead, while the storage keeps its content.
  */
+
+import { ForwardingStorage } from '../forwarding-storage.ts';
 import { parentOf } from '../paths.ts';
-import type { DirectoryEntry, FileStatus, Storage, StorageFile } from '../ports.ts';
+import type { Storage, StorageFile } from '../ports.ts';
 import { MemoryFile, type MemoryFileSystem } from './memory-file.ts';
 
 type SharedStorage = Storage & MemoryFileSystem;
 
-export class AttachedStorage implements Storage {
+export class AttachedStorage extends ForwardingStorage implements Storage {
   readonly blockingWriteBytes = Number.POSITIVE_INFINITY;
   readonly #storage: SharedStorage;
   readonly #check: (path: string) => void;
 
   /** `check` throws if the process is dead. */
   constructor(storage: SharedStorage, check: (path: string) => void) {
+    super();
     this.#storage = storage;
     this.#check = check;
   }
@@ -32,36 +35,8 @@ export class AttachedStorage implements Storage {
     });
   }
 
-  status(path: string): FileStatus | null {
-    return this.#alive(path).status(path);
-  }
-
-  list(directory: string): DirectoryEntry[] {
-    return this.#alive(directory).list(directory);
-  }
-
-  makeDirectory(directory: string): boolean {
-    return this.#alive(directory).makeDirectory(directory);
-  }
-
-  rename(from: string, to: string): void {
-    this.#alive(from).rename(from, to);
-  }
-
-  delete(path: string): boolean {
-    return this.#alive(path).delete(path);
-  }
-
   async remove(path: string): Promise<void> {
     await this.#alive(path).remove(path);
-  }
-
-  readFile(path: string): Uint8Array | null {
-    return this.#alive(path).readFile(path);
-  }
-
-  replaceFile(path: string, bytes: Uint8Array): void {
-    this.#alive(path).replaceFile(path, bytes);
   }
 
   async replaceFileDurably(path: string, bytes: Uint8Array): Promise<void> {
@@ -77,23 +52,15 @@ export class AttachedStorage implements Storage {
     await this.#alive(directory).syncDirectory(directory);
   }
 
-  setModifiedMs(path: string, modifiedMs: number): void {
-    this.#alive(path).setModifiedMs(path, modifiedMs);
-  }
-
-  space(path: string): { readonly totalBytes: number; readonly usableBytes: number } {
-    return this.#alive(path).space(path);
-  }
-
   upSinceMs(): number {
     return this.#storage.upSinceMs();
   }
 
-  lock(directory: string, name: string): (() => void) | null {
-    return this.#alive(directory).lock(directory, name);
-  }
-
   close(): void {}
+
+  protected storageFor(path: string): Storage {
+    return this.#alive(path);
+  }
 
   readonly #alive = (path: string): SharedStorage => {
     this.#check(path);
