@@ -56,6 +56,19 @@ type Requests = typeof import('./index.ts');
 /** Loads the request functions on the first call, because applications that only produce and consume never need them. */
 const loadRequests = (): Promise<Requests> => import('./index.ts');
 
+/** The functions of `Requests` that make a call, with the arguments after the cluster and the result of each. */
+type CallName = { [Name in keyof Requests]: Requests[Name] extends AnyCall ? Name : never }[keyof Requests];
+type AnyCall = (cluster: AdminCluster, ...args: never[]) => Promise<unknown>;
+type ArgumentsOf<Name extends CallName> = Requests[Name] extends (cluster: AdminCluster, ...args: infer Rest) => unknown
+  ? Rest
+  : never;
+type ResultOf<Name extends CallName> = Awaited<ReturnType<Requests[Name]>>;
+
+/** For the calls that take a list of items and options, and have an outcome for each item. */
+type ItemOf<Name extends CallName> = ArgumentsOf<Name>[0] extends readonly (infer Item)[] ? Item : never;
+type OptionsOf<Name extends CallName> = ArgumentsOf<Name> extends [unknown] ? unknown : ArgumentsOf<Name>[1];
+type OutcomeOf<Name extends CallName> = ResultOf<Name> extends Outcomes<infer Result> ? Result : never;
+
 /** A single item or a list of items. Most calls of `Admin` accept both. */
 export type OneOrMany<Item> = Item | readonly Item[];
 /** The result type of a call: one result if the caller passed one item, and a list if the caller passed a list. */
@@ -103,7 +116,7 @@ export class Admin implements AsyncDisposable {
     options: ChangeOptions & CallLimits = {},
   ): Promise<ResultFor<Topics, CreatedTopic>> {
     checkFields('createTopics', options, topics);
-    return await this.#each('cannot create topic', topics, options, ({ createTopics }) => createTopics);
+    return await this.#each('cannot create topic', topics, options, 'createTopics');
   }
 
   /**
@@ -112,20 +125,18 @@ export class Admin implements AsyncDisposable {
    */
   async ensureTopic(topic: NewTopic, options: CallLimits = {}): Promise<TopicDescription> {
     checkFields('ensureTopic', options, topic);
-    return await this.#one(`cannot open topic ${topic.name}`, options, ({ ensureTopic }, cluster) =>
-      ensureTopic(cluster, topic),
-    );
+    return await this.#one(`cannot open topic ${topic.name}`, options, 'ensureTopic', topic);
   }
 
   /** Deletes topics, given by name or ID, with all their records. */
   async deleteTopics(topics: OneOrMany<TopicReference>, options: QuotaOptions & CallLimits = {}): Promise<void> {
     checkFields('deleteTopics', options);
-    await this.#each('cannot delete topic', topics, options, ({ deleteTopics }) => deleteTopics);
+    await this.#each('cannot delete topic', topics, options, 'deleteTopics');
   }
 
   /** Returns the topics that the principal may describe. Internal topics such as `__consumer_offsets` are listed only with `includeInternal`. */
   listTopics(options: { readonly includeInternal?: boolean | undefined } & CallLimits = {}): Promise<TopicListing[]> {
-    return this.#one('cannot list topics', options, ({ listTopics }, cluster) => listTopics(cluster, options));
+    return this.#one('cannot list topics', options, 'listTopics', options);
   }
 
   /** Returns the partitions, leaders and replicas of topics that are given by name or ID. */
@@ -133,13 +144,13 @@ export class Admin implements AsyncDisposable {
     topics: Topics,
     options: DescribeOptions & CallLimits = {},
   ): Promise<ResultFor<Topics, TopicDescription>> {
-    return this.#each('cannot describe topic', topics, options, ({ describeTopics }) => describeTopics);
+    return this.#each('cannot describe topic', topics, options, 'describeTopics');
   }
 
   /** Adds partitions to topics. Records with keys may go to other partitions than before. */
   async createPartitions(topics: OneOrMany<NewPartitions>, options: ChangeOptions & CallLimits = {}): Promise<void> {
     checkFields('createPartitions', options, topics);
-    await this.#each('cannot add partitions to', topics, options, ({ createPartitions }) => createPartitions);
+    await this.#each('cannot add partitions to', topics, options, 'createPartitions');
   }
 
   /** Looks up an offset in each partition: the earliest, the latest, or the first at or after a time. See `OffsetSpec`. */
@@ -147,7 +158,7 @@ export class Admin implements AsyncDisposable {
     partitions: Partitions,
     options: IsolationOptions & CallLimits = {},
   ): Promise<ResultFor<Partitions, ListedOffset>> {
-    return this.#each('cannot look up an offset of', partitions, options, ({ listOffsets }) => listOffsets);
+    return this.#each('cannot look up an offset of', partitions, options, 'listOffsets');
   }
 
   /** Deletes the records before an offset. */
@@ -155,7 +166,7 @@ export class Admin implements AsyncDisposable {
     partitions: Partitions,
     options: CallLimits = {},
   ): Promise<ResultFor<Partitions, DeletedRecords>> {
-    return this.#each('cannot delete records of', partitions, options, ({ deleteRecords }) => deleteRecords);
+    return this.#each('cannot delete records of', partitions, options, 'deleteRecords');
   }
 
   // Configurations
@@ -165,12 +176,7 @@ export class Admin implements AsyncDisposable {
     resources: Resources,
     options: DescribeConfigsOptions & CallLimits = {},
   ): Promise<ResultFor<Resources, DescribedResource>> {
-    return this.#each(
-      'cannot describe the configurations of',
-      resources,
-      options,
-      ({ describeConfigs }) => describeConfigs,
-    );
+    return this.#each('cannot describe the configurations of', resources, options, 'describeConfigs');
   }
 
   /** Changes the given configurations of each resource, and leaves its other configurations as they are. */
@@ -179,21 +185,19 @@ export class Admin implements AsyncDisposable {
     options: { readonly validateOnly?: boolean | undefined } & CallLimits = {},
   ): Promise<void> {
     checkFields('alterConfigs', options, changes);
-    await this.#each('cannot change the configurations of', changes, options, ({ alterConfigs }) => alterConfigs);
+    await this.#each('cannot change the configurations of', changes, options, 'alterConfigs');
   }
 
   /** Returns the groups, subscriptions to client metrics and other resources that have configurations. */
   listConfigResources(types: OneOrMany<ConfigType> = [], options: CallLimits = {}): Promise<ConfigResource[]> {
-    return this.#one('cannot list resources', options, ({ listConfigResources }, cluster) =>
-      listConfigResources(cluster, listOf(types)),
-    );
+    return this.#one('cannot list resources', options, 'listConfigResources', listOf(types));
   }
 
   // Groups
 
   /** Returns the groups of all types that match the filter, sorted by ID. */
   listGroups(filter: GroupFilter & CallLimits = {}): Promise<GroupListing[]> {
-    return this.#one('cannot list groups', filter, ({ listGroups }, cluster) => listGroups(cluster, filter));
+    return this.#one('cannot list groups', filter, 'listGroups', filter);
   }
 
   /** Describes consumer groups, whether they use the classic protocol or the consumer protocol. */
@@ -201,12 +205,7 @@ export class Admin implements AsyncDisposable {
     groupIds: Groups,
     options: DescribeOptions & CallLimits = {},
   ): Promise<ResultFor<Groups, ConsumerGroupDescription>> {
-    return this.#each(
-      'cannot describe group',
-      groupIds,
-      options,
-      ({ describeConsumerGroups }) => describeConsumerGroups,
-    );
+    return this.#each('cannot describe group', groupIds, options, 'describeConsumerGroups');
   }
 
   /** Describes groups of the classic protocol, whose members may be consumers, workers of Kafka Connect or others. */
@@ -214,7 +213,7 @@ export class Admin implements AsyncDisposable {
     groupIds: Groups,
     options: DescribeOptions & CallLimits = {},
   ): Promise<ResultFor<Groups, ClassicGroupDescription>> {
-    return this.#each('cannot describe group', groupIds, options, ({ describeClassicGroups }) => describeClassicGroups);
+    return this.#each('cannot describe group', groupIds, options, 'describeClassicGroups');
   }
 
   /** Returns the state, members and assignments of share groups. */
@@ -222,7 +221,7 @@ export class Admin implements AsyncDisposable {
     groupIds: Groups,
     options: DescribeOptions & CallLimits = {},
   ): Promise<ResultFor<Groups, ShareGroupDescription>> {
-    return this.#each('cannot describe group', groupIds, options, ({ describeShareGroups }) => describeShareGroups);
+    return this.#each('cannot describe group', groupIds, options, 'describeShareGroups');
   }
 
   /** Returns the state, topology and members of Kafka Streams groups. */
@@ -230,37 +229,29 @@ export class Admin implements AsyncDisposable {
     groupIds: Groups,
     options: DescribeOptions & CallLimits = {},
   ): Promise<ResultFor<Groups, StreamsGroupDescription>> {
-    return this.#each('cannot describe group', groupIds, options, ({ describeStreamsGroups }) => describeStreamsGroups);
+    return this.#each('cannot describe group', groupIds, options, 'describeStreamsGroups');
   }
 
   /** Deletes groups of any type, with their offsets. They must not have members. */
   async deleteGroups(groupIds: OneOrMany<string>, options: CallLimits = {}): Promise<void> {
-    await this.#each('cannot delete group', groupIds, options, ({ deleteGroups }) => deleteGroups);
+    await this.#each('cannot delete group', groupIds, options, 'deleteGroups');
   }
 
   /** Removes members of a consumer group. Dynamic members join again. */
   async removeGroupMembers(groupId: string, options: MemberRemoval & CallLimits = {}): Promise<void> {
     checkFields('removeGroupMembers', options);
     const what = `cannot remove a member of group ${groupId}`;
-    resultsOf(
-      what,
-      await this.#one(what, options, ({ removeMembers }, cluster) => removeMembers(cluster, groupId, options)),
-    );
+    resultsOf(what, await this.#one(what, options, 'removeMembers', groupId, options));
   }
 
   /** Returns the committed offsets of consumer groups and streams groups. */
-  listGroupOffsets<Groups extends OneOrMany<string | GroupOffsetsQuery>>(
+  async listGroupOffsets<Groups extends OneOrMany<string | GroupOffsetsQuery>>(
     groups: Groups,
     options: { readonly requireStable?: boolean | undefined } & CallLimits = {},
   ): Promise<ResultFor<Groups, ListedGroupOffsets>> {
-    return this.#each(
-      'cannot list the offsets of group',
-      groups,
-      options,
-      ({ listGroupOffsets }) =>
-        (cluster, those) =>
-          listGroupOffsets(cluster, those.map(queryOf), options),
-    );
+    const what = 'cannot list the offsets of group';
+    const outcomes = await this.#one(what, options, 'listGroupOffsets', listOf(groups).map(queryOf), options);
+    return resultFor(groups, resultsOf(what, outcomes));
   }
 
   /** Commits offsets for a consumer group or streams group. The group must have no members. */
@@ -269,14 +260,8 @@ export class Admin implements AsyncDisposable {
     offsets: OneOrMany<OffsetToCommit>,
     options: CallLimits = {},
   ): Promise<void> {
-    await this.#each(
-      `cannot change the offset of group ${groupId} in`,
-      offsets,
-      options,
-      ({ alterGroupOffsets }) =>
-        (cluster, those) =>
-          alterGroupOffsets(cluster, groupId, those),
-    );
+    const what = `cannot change the offset of group ${groupId} in`;
+    resultsOf(what, await this.#one(what, options, 'alterGroupOffsets', groupId, listOf(offsets)));
   }
 
   /** Deletes offsets of a consumer group or streams group that is not subscribed to the topics. */
@@ -285,29 +270,18 @@ export class Admin implements AsyncDisposable {
     partitions: OneOrMany<TopicPartition>,
     options: CallLimits = {},
   ): Promise<void> {
-    await this.#each(
-      `cannot delete the offset of group ${groupId} in`,
-      partitions,
-      options,
-      ({ deleteGroupOffsets }) =>
-        (cluster, those) =>
-          deleteGroupOffsets(cluster, groupId, those),
-    );
+    const what = `cannot delete the offset of group ${groupId} in`;
+    resultsOf(what, await this.#one(what, options, 'deleteGroupOffsets', groupId, listOf(partitions)));
   }
 
   /** Returns the start offset and the lag of share groups in each partition. */
-  listShareGroupOffsets<Groups extends OneOrMany<string | GroupOffsetsQuery>>(
+  async listShareGroupOffsets<Groups extends OneOrMany<string | GroupOffsetsQuery>>(
     groups: Groups,
     options: CallLimits = {},
   ): Promise<ResultFor<Groups, ListedShareGroupOffsets>> {
-    return this.#each(
-      'cannot list the offsets of group',
-      groups,
-      options,
-      ({ listShareGroupOffsets }) =>
-        (cluster, those) =>
-          listShareGroupOffsets(cluster, those.map(queryOf)),
-    );
+    const what = 'cannot list the offsets of group';
+    const outcomes = await this.#one(what, options, 'listShareGroupOffsets', listOf(groups).map(queryOf));
+    return resultFor(groups, resultsOf(what, outcomes));
   }
 
   /** Sets the start offsets of a share group. The group must have no members. */
@@ -316,35 +290,21 @@ export class Admin implements AsyncDisposable {
     offsets: OneOrMany<TopicPartition & { readonly offset: number }>,
     options: CallLimits = {},
   ): Promise<void> {
-    await this.#each(
-      `cannot change the offset of group ${groupId} in`,
-      offsets,
-      options,
-      ({ alterShareGroupOffsets }) =>
-        (cluster, those) =>
-          alterShareGroupOffsets(cluster, groupId, those),
-    );
+    const what = `cannot change the offset of group ${groupId} in`;
+    resultsOf(what, await this.#one(what, options, 'alterShareGroupOffsets', groupId, listOf(offsets)));
   }
 
   /** Deletes the offsets of a share group in all partitions of the given topics. The group must have no members. */
   async deleteShareGroupOffsets(groupId: string, topics: OneOrMany<string>, options: CallLimits = {}): Promise<void> {
-    await this.#each(
-      `cannot delete the offsets of group ${groupId} in`,
-      topics,
-      options,
-      ({ deleteShareGroupOffsets }) =>
-        (cluster, those) =>
-          deleteShareGroupOffsets(cluster, groupId, those),
-    );
+    const what = `cannot delete the offsets of group ${groupId} in`;
+    resultsOf(what, await this.#one(what, options, 'deleteShareGroupOffsets', groupId, listOf(topics)));
   }
 
   // Transactions
 
   /** Returns the matching transactions of all coordinators, sorted by transactional ID. */
   listTransactions(filter: TransactionFilter & CallLimits = {}): Promise<TransactionListing[]> {
-    return this.#one('cannot list transactions', filter, ({ listTransactions }, cluster) =>
-      listTransactions(cluster, filter),
-    );
+    return this.#one('cannot list transactions', filter, 'listTransactions', filter);
   }
 
   /** Returns the state, producer and partitions of the transaction of each transactional ID. */
@@ -352,12 +312,7 @@ export class Admin implements AsyncDisposable {
     transactionalIds: Ids,
     options: CallLimits = {},
   ): Promise<ResultFor<Ids, TransactionDescription>> {
-    return this.#each(
-      'cannot describe transaction',
-      transactionalIds,
-      options,
-      ({ describeTransactions }) => describeTransactions,
-    );
+    return this.#each('cannot describe transaction', transactionalIds, options, 'describeTransactions');
   }
 
   /** Returns the producers that have written to partitions recently, and where their open transactions start. */
@@ -365,12 +320,7 @@ export class Admin implements AsyncDisposable {
     partitions: Partitions,
     options: { readonly brokerId?: number | undefined } & CallLimits = {},
   ): Promise<ResultFor<Partitions, PartitionProducers>> {
-    return this.#each(
-      'cannot describe the producers of',
-      partitions,
-      options,
-      ({ describeProducers }) => describeProducers,
-    );
+    return this.#each('cannot describe the producers of', partitions, options, 'describeProducers');
   }
 
   /** Aborts the open transactions of transactional IDs. Their producers can't write any more. */
@@ -378,63 +328,49 @@ export class Admin implements AsyncDisposable {
     transactionalIds: Ids,
     options: CallLimits = {},
   ): Promise<ResultFor<Ids, FencedProducer>> {
-    return this.#each('cannot fence producer', transactionalIds, options, ({ fenceProducers }) => fenceProducers);
+    return this.#each('cannot fence producer', transactionalIds, options, 'fenceProducers');
   }
 
   /** Aborts a hanging transaction: a transaction that is still open in one partition although its coordinator no longer knows it. */
   abortTransaction(transaction: HangingTransaction, options: CallLimits = {}): Promise<void> {
-    return this.#one('cannot abort the transaction', options, ({ abortTransaction }, cluster) =>
-      abortTransaction(cluster, transaction),
-    );
+    return this.#one('cannot abort the transaction', options, 'abortTransaction', transaction);
   }
 
   // Security
 
   /** Returns the ACLs that match the filter, or all ACLs without one. */
   describeAcls(filter: AclFilter & CallLimits = {}): Promise<AclBinding[]> {
-    return this.#one('cannot describe ACLs', filter, ({ describeAcls }, cluster) => describeAcls(cluster, filter));
+    return this.#one('cannot describe ACLs', filter, 'describeAcls', filter);
   }
 
   /** Creates ACLs. They take effect only in clusters that have an authorizer. */
   async createAcls(acls: OneOrMany<Acl>, options: CallLimits = {}): Promise<void> {
     checkFields('createAcls', options, acls);
-    await this.#each('cannot create the ACL', acls, options, ({ createAcls }) => createAcls);
+    await this.#each('cannot create the ACL', acls, options, 'createAcls');
   }
 
   /** Deletes all ACLs that match one of the filters, and returns them. */
   async deleteAcls(filters: OneOrMany<AclFilter>, options: CallLimits = {}): Promise<AclBinding[]> {
     checkFields('deleteAcls', options, filters);
-    return (await this.#each('cannot delete ACLs', listOf(filters), options, ({ deleteAcls }) => deleteAcls)).flat();
+    return (await this.#each('cannot delete ACLs', listOf(filters), options, 'deleteAcls')).flat();
   }
 
   /** Returns the SCRAM mechanisms and iteration counts of the given users. Without `users`, describes every user who has credentials. */
   async describeScramCredentials(users?: OneOrMany<string>, options: CallLimits = {}): Promise<ScramUser[]> {
     const what = 'cannot describe the credentials of';
     const wanted = users === undefined ? undefined : listOf(users);
-    return resultsOf(
-      what,
-      await this.#one(what, options, ({ describeScramCredentials }, cluster) =>
-        describeScramCredentials(cluster, wanted),
-      ),
-    );
+    return resultsOf(what, await this.#one(what, options, 'describeScramCredentials', wanted));
   }
 
   /** Sets or deletes the SCRAM passwords of users. */
   async alterScramCredentials(changes: OneOrMany<ScramChange>, options: CallLimits = {}): Promise<void> {
-    await this.#each(
-      'cannot change the credentials of',
-      changes,
-      options,
-      ({ alterScramCredentials }) => alterScramCredentials,
-    );
+    await this.#each('cannot change the credentials of', changes, options, 'alterScramCredentials');
   }
 
   /** Creates a token with which other clients can log in as its owner; see `DelegationTokenLogin`. */
   async createDelegationToken(options: NewDelegationToken & CallLimits = {}): Promise<DelegationToken> {
     checkFields('createDelegationToken', options);
-    return await this.#one('cannot create a delegation token', options, ({ createDelegationToken }, cluster) =>
-      createDelegationToken(cluster, options),
-    );
+    return await this.#one('cannot create a delegation token', options, 'createDelegationToken', options);
   }
 
   /** Renews a token for `periodMs` (default: the broker's setting). Returns the new expiry time, in milliseconds since the epoch. */
@@ -443,8 +379,12 @@ export class Admin implements AsyncDisposable {
     options: { readonly periodMs?: number | undefined } & CallLimits = {},
   ): Promise<number> {
     checkFields('changeDelegationToken', options);
-    return await this.#one('cannot renew the delegation token', options, ({ renewDelegationToken }, cluster) =>
-      renewDelegationToken(cluster, hmac, options.periodMs),
+    return await this.#one(
+      'cannot renew the delegation token',
+      options,
+      'renewDelegationToken',
+      hmac,
+      options.periodMs,
     );
   }
 
@@ -454,23 +394,28 @@ export class Admin implements AsyncDisposable {
     options: { readonly periodMs?: number | undefined } & CallLimits = {},
   ): Promise<number> {
     checkFields('changeDelegationToken', options);
-    return await this.#one('cannot expire the delegation token', options, ({ expireDelegationToken }, cluster) =>
-      expireDelegationToken(cluster, hmac, options.periodMs),
+    return await this.#one(
+      'cannot expire the delegation token',
+      options,
+      'expireDelegationToken',
+      hmac,
+      options.periodMs,
     );
   }
 
   /** Returns the tokens that this client may describe. `owners`, such as `User:alice`, limits the result to their tokens. */
   describeDelegationTokens(owners?: OneOrMany<string>, options: CallLimits = {}): Promise<DelegationToken[]> {
-    return this.#one('cannot describe delegation tokens', options, ({ describeDelegationTokens }, cluster) =>
-      describeDelegationTokens(cluster, owners === undefined ? undefined : listOf(owners)),
+    return this.#one(
+      'cannot describe delegation tokens',
+      options,
+      'describeDelegationTokens',
+      owners === undefined ? undefined : listOf(owners),
     );
   }
 
   /** Returns the quotas of the users, client IDs and IP addresses that match the filter. */
   describeQuotas(filter: QuotaFilter & CallLimits = {}): Promise<DescribedQuota[]> {
-    return this.#one('cannot describe quotas', filter, ({ describeQuotas }, cluster) =>
-      describeQuotas(cluster, filter),
-    );
+    return this.#one('cannot describe quotas', filter, 'describeQuotas', filter);
   }
 
   /** Sets or deletes quotas. With `validateOnly`, the cluster only checks the changes. */
@@ -479,7 +424,7 @@ export class Admin implements AsyncDisposable {
     options: { readonly validateOnly?: boolean | undefined } & CallLimits = {},
   ): Promise<void> {
     checkFields('alterQuotas', options, changes);
-    await this.#each('cannot change the quotas of', changes, options, ({ alterQuotas }) => alterQuotas);
+    await this.#each('cannot change the quotas of', changes, options, 'alterQuotas');
   }
 
   // Cluster
@@ -488,31 +433,21 @@ export class Admin implements AsyncDisposable {
   describeCluster(
     options: DescribeOptions & { readonly includeFencedBrokers?: boolean | undefined } & CallLimits = {},
   ): Promise<ClusterDescription> {
-    return this.#one('cannot describe the cluster', options, ({ describeCluster }, cluster) =>
-      describeCluster(cluster, options),
-    );
+    return this.#one('cannot describe the cluster', options, 'describeCluster', options);
   }
 
   /** Removes a broker that has been shut down for good. */
   unregisterBroker(brokerId: number, options: CallLimits = {}): Promise<void> {
-    return this.#one(`cannot unregister broker ${brokerId}`, options, ({ unregisterBroker }, cluster) =>
-      unregisterBroker(cluster, brokerId),
-    );
+    return this.#one(`cannot unregister broker ${brokerId}`, options, 'unregisterBroker', brokerId);
   }
 
   /** Returns the log directories of brokers, with their free space and the size of each replica. */
-  describeLogDirs<Brokers extends OneOrMany<number>>(
+  async describeLogDirs<Brokers extends OneOrMany<number>>(
     brokerIds: Brokers,
     options: CallLimits = {},
   ): Promise<ResultFor<Brokers, BrokerLogDirs>> {
-    return this.#each(
-      'cannot describe the log directories of broker',
-      brokerIds,
-      options,
-      ({ describeLogDirs }) =>
-        (cluster, those) =>
-          describeLogDirs(cluster, those),
-    );
+    const what = 'cannot describe the log directories of broker';
+    return resultFor(brokerIds, resultsOf(what, await this.#one(what, options, 'describeLogDirs', listOf(brokerIds))));
   }
 
   /** Finds the log directory of each replica, and the directory to which it is being moved. */
@@ -520,12 +455,12 @@ export class Admin implements AsyncDisposable {
     replicas: Replicas,
     options: CallLimits = {},
   ): Promise<ResultFor<Replicas, ReplicaLocation>> {
-    return this.#each('cannot find replica', replicas, options, ({ describeReplicaLogDirs }) => describeReplicaLogDirs);
+    return this.#each('cannot find replica', replicas, options, 'describeReplicaLogDirs');
   }
 
   /** Starts to move replicas to other log directories of their brokers. */
   async alterReplicaLogDirs(moves: OneOrMany<ReplicaMove>, options: CallLimits = {}): Promise<void> {
-    await this.#each('cannot move replica', moves, options, ({ alterReplicaLogDirs }) => alterReplicaLogDirs);
+    await this.#each('cannot move replica', moves, options, 'alterReplicaLogDirs');
   }
 
   /** Starts to move partitions to other brokers, or cancels such moves. */
@@ -534,7 +469,7 @@ export class Admin implements AsyncDisposable {
     options: ReassignmentOptions & CallLimits = {},
   ): Promise<void> {
     checkFields('alterPartitionReassignments', options);
-    await this.#each('cannot reassign', reassignments, options, ({ alterReassignments }) => alterReassignments);
+    await this.#each('cannot reassign', reassignments, options, 'alterReassignments');
   }
 
   /** Returns the reassignments in progress. `partitions` limits the result to these partitions. */
@@ -542,8 +477,11 @@ export class Admin implements AsyncDisposable {
     partitions?: OneOrMany<TopicPartition>,
     options: CallLimits = {},
   ): Promise<OngoingReassignment[]> {
-    return this.#one('cannot list reassignments', options, ({ listReassignments }, cluster) =>
-      listReassignments(cluster, partitions === undefined ? undefined : listOf(partitions)),
+    return this.#one(
+      'cannot list reassignments',
+      options,
+      'listReassignments',
+      partitions === undefined ? undefined : listOf(partitions),
     );
   }
 
@@ -555,14 +493,12 @@ export class Admin implements AsyncDisposable {
   ): Promise<void> {
     const what = 'cannot elect a leader of';
     const wanted = partitions === undefined ? undefined : listOf(partitions);
-    resultsOf(what, await this.#one(what, options, ({ electLeaders }, cluster) => electLeaders(cluster, type, wanted)));
+    resultsOf(what, await this.#one(what, options, 'electLeaders', type, wanted));
   }
 
   /** Returns the supported and finalized feature levels, as the node `nodeId` knows them. Without `nodeId`, any node responds. */
   describeFeatures(options: { readonly nodeId?: number | undefined } & CallLimits = {}): Promise<FeatureSet> {
-    return this.#one('cannot describe features', options, ({ describeFeatures }, cluster) =>
-      describeFeatures(cluster, options),
-    );
+    return this.#one('cannot describe features', options, 'describeFeatures', options);
   }
 
   /** Changes the levels of features, such as `metadata.version` after an upgrade. */
@@ -571,24 +507,22 @@ export class Admin implements AsyncDisposable {
     options: { readonly validateOnly?: boolean | undefined } & CallLimits = {},
   ): Promise<void> {
     checkFields('updateFeatures', options, updates);
-    await this.#each('cannot update feature', updates, options, ({ updateFeatures }) => updateFeatures);
+    await this.#each('cannot update feature', updates, options, 'updateFeatures');
   }
 
   /** Returns the leader, voters and observers of the metadata quorum, and how far each has replicated. */
   describeMetadataQuorum(options: CallLimits = {}): Promise<QuorumDescription> {
-    return this.#one('cannot describe the quorum', options, ({ describeQuorum }, cluster) => describeQuorum(cluster));
+    return this.#one('cannot describe the quorum', options, 'describeQuorum');
   }
 
   /** Adds a controller to the voters of the quorum. */
   addRaftVoter(voter: NewVoter, options: CallLimits = {}): Promise<void> {
-    return this.#one(`cannot add voter ${voter.nodeId}`, options, ({ addVoter }, cluster) => addVoter(cluster, voter));
+    return this.#one(`cannot add voter ${voter.nodeId}`, options, 'addVoter', voter);
   }
 
   /** Removes a controller from the voters of the quorum. */
   removeRaftVoter(voter: Voter, options: CallLimits = {}): Promise<void> {
-    return this.#one(`cannot remove voter ${voter.nodeId}`, options, ({ removeVoter }, cluster) =>
-      removeVoter(cluster, voter),
-    );
+    return this.#one(`cannot remove voter ${voter.nodeId}`, options, 'removeVoter', voter);
   }
 
   /**
@@ -625,32 +559,32 @@ export class Admin implements AsyncDisposable {
     return this.close();
   }
 
-  async #each<Item, Asked extends OneOrMany<Item>, Options extends CallLimits, Result>(
+  /** Runs a call that has an outcome for each item. Errors: also `AdminError` if some have failed. */
+  async #each<Name extends CallName, Asked extends OneOrMany<ItemOf<Name>>>(
     what: string,
-    asked: Asked & OneOrMany<Item>,
-    options: Options,
-    choose: (
-      requests: Requests,
-    ) => (cluster: AdminCluster, items: readonly Item[], options: Options) => Promise<Outcomes<Result>>,
-  ): Promise<ResultFor<Asked, Result>> {
-    const outcomes = await this.#one(what, options, (requests, cluster) =>
-      choose(requests)(cluster, listOf<Item>(asked), options),
-    );
-    const results = resultsOf(what, outcomes);
-    return (Array.isArray(asked) ? results : results[0]) as ResultFor<Asked, Result>;
+    asked: Asked,
+    options: CallLimits & OptionsOf<Name>,
+    name: Name,
+  ): Promise<ResultFor<Asked, OutcomeOf<Name>>> {
+    const args = [listOf(asked), options] as unknown as ArgumentsOf<Name>;
+    const outcomes = (await this.#one(what, options, name, ...args)) as Outcomes<OutcomeOf<Name>>;
+    return resultFor(asked, resultsOf(what, outcomes));
   }
 
   /** Runs one call within its time limit. Errors: `ClientError`; the reason of the signal if it aborts. */
-  async #one<Result>(
+  async #one<Name extends CallName>(
     what: string,
     limits: CallLimits,
-    request: (requests: Requests, cluster: AdminCluster) => Promise<Result>,
-  ): Promise<Result> {
+    name: Name,
+    ...args: ArgumentsOf<Name>
+  ): Promise<ResultOf<Name>> {
     this.#life.checkOpen();
     const cluster = this.#cluster.limited(limits);
     const timeoutMs = Math.ceil(cluster.remainingMs);
     const call = { what, timeoutMs, signal: limits.signal, clock: this.#context.clock };
-    return limited({ ...call, lastError: () => cluster.lastError }, async () => request(await loadRequests(), cluster));
+    return limited({ ...call, lastError: () => cluster.lastError }, async () =>
+      Reflect.apply((await loadRequests())[name], undefined, [cluster, ...args]),
+    );
   }
 }
 
@@ -660,3 +594,7 @@ function listOf<Item>(items: OneOrMany<Item>): readonly Item[] {
 
 const queryOf = (group: string | GroupOffsetsQuery): GroupOffsetsQuery =>
   typeof group === 'string' ? { groupId: group } : group;
+
+function resultFor<Asked, Result>(asked: Asked, results: Result[]): ResultFor<Asked, Result> {
+  return (Array.isArray(asked) ? results : results[0]) as ResultFor<Asked, Result>;
+}
