@@ -22,5 +22,9 @@ export interface ApiHandler<Request extends object, Response extends object> {
   failure?(request: Request, errorCode: ErrorCode, context: RequestContext, message: string | null): Response | null;
 }
 
+/** The handler of an API, with the types of its messages: `HandlerOf<typeof fetchApi>`. */
+export type HandlerOf<A> =
+  A extends Api<infer Request extends object, infer Response extends object> ? ApiHandler<Request, Response> : never;
+
 /** A handler without the static types of its messages. */
 export type AnyApiHandler = ApiHandler<object, object>;

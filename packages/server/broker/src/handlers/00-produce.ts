@@ -28,7 +28,7 @@ import {
   verifyProduce,
 } from '../coordinator/produce-verification.ts';
 import type { TransactionVerification } from '../coordinator/transaction-verification.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { leaderHint } from '../metadata/leader-hints.ts';
 import { ConnectionLocks } from '../produce/connection-locks.ts';
@@ -46,7 +46,7 @@ export interface ProduceParts extends AppendParts {
 const LEADER_HINT_VERSION = 10;
 
 /** Walk: produce 4 — checks acks, topics and authorization; appends to each partition and waits for all of them. */
-export function produceHandler(parts: ProduceParts): ApiHandler<ProduceRequest, ProduceResponse> {
+export function produceHandler(parts: ProduceParts): HandlerOf<typeof produceApi> {
   const locks = new ConnectionLocks();
   return {
     api: produceApi,

@@ -19,7 +19,7 @@ import {
   newFetchResponsePartitionData,
 } from '@skarab/protocol';
 import { CLUSTER_NAME } from '@skarab/security';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { FETCH_TOPIC_IDS_VERSION, type FetchContext, resolveFetchContext } from '../fetch/fetch-context.ts';
 import { FetchResponseBuilder, isRejected, outcomeOf } from '../fetch/fetch-response-builder.ts';
@@ -73,7 +73,7 @@ const MAX_PARTITIONS_WITH_RECORDS = 500;
 const MAX_COPIED_BYTES = 128 * 1024;
 
 /** Walk: fetch 4 — resolves the session and reads each partition under a shared byte budget; responds or parks the request. */
-export function fetchHandler(parts: FetchParts): ApiHandler<FetchRequest, FetchResponse> {
+export function fetchHandler(parts: FetchParts): HandlerOf<typeof fetchApi> {
   return {
     api: fetchApi,
     isFromBroker: (request) => replicaIdOf(request) >= 0,

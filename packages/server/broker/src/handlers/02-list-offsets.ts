@@ -12,13 +12,12 @@ import {
   type ListOffsetsPartition,
   type ListOffsetsPartitionResponse,
   type ListOffsetsRequest,
-  type ListOffsetsResponse,
   type ListOffsetsTopicResponse,
   listOffsetsApi,
   newListOffsetsPartitionResponse,
   newListOffsetsResponse,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { Partition } from '../replica/partition.ts';
@@ -55,7 +54,7 @@ export function listOffsetsHandler(
   metadata: MetadataCache,
   replicas: ReplicaSet,
   inspector: BatchInspector,
-): ApiHandler<ListOffsetsRequest, ListOffsetsResponse> {
+): HandlerOf<typeof listOffsetsApi> {
   return {
     api: listOffsetsApi,
     handle: async (context, request) => {

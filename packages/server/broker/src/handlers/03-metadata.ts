@@ -11,14 +11,13 @@ import {
   ApiError,
   ErrorCode,
   type MetadataRequest,
-  type MetadataResponse,
   type MetadataResponseTopic,
   metadataApi,
   newMetadataResponse,
   newMetadataResponseTopic,
 } from '@skarab/protocol';
 import { originOf } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { authorizedOperations, OPERATIONS_NOT_REQUESTED } from '../metadata/authorized-operations.ts';
 import type { AutoTopicCreation } from '../metadata/auto-topic-creation.ts';
@@ -35,7 +34,7 @@ interface MetadataHandlerParts {
 const TOPIC_IDS_VERSION = 12;
 const LISTENER_NOT_FOUND_VERSION = 6;
 
-export function metadataHandler(parts: MetadataHandlerParts): ApiHandler<MetadataRequest, MetadataResponse> {
+export function metadataHandler(parts: MetadataHandlerParts): HandlerOf<typeof metadataApi> {
   const { metadata } = parts;
   return {
     api: metadataApi,

@@ -7,21 +7,16 @@
 import { offsetFetchGroups, offsetFetchResponse, planOffsetFetch, type TopicsView } from '@skarab/coordinator';
 import {
   ErrorCode,
-  type OffsetFetchRequest,
   type OffsetFetchRequestGroup,
-  type OffsetFetchResponse,
   type OffsetFetchResponseGroup,
   offsetFetchApi,
 } from '@skarab/protocol';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { handleEach } from '../dispatch/handle-each.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 
-export function offsetFetchHandler(
-  groups: GroupRequestsPort,
-  topics: TopicsView,
-): ApiHandler<OffsetFetchRequest, OffsetFetchResponse> {
+export function offsetFetchHandler(groups: GroupRequestsPort, topics: TopicsView): HandlerOf<typeof offsetFetchApi> {
   const refuse = (
     context: RequestContext,
     group: OffsetFetchRequestGroup,

@@ -9,14 +9,12 @@ import {
   ApiError,
   defaultErrorMessage,
   ErrorCode,
-  type FindCoordinatorRequest,
-  type FindCoordinatorResponse,
   type FindCoordinatorResponseCoordinator,
   findCoordinatorApi,
   newFindCoordinatorResponse,
   newFindCoordinatorResponseCoordinator,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { handleEach } from '../dispatch/handle-each.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import type { AutoTopicCreation } from '../metadata/auto-topic-creation.ts';
@@ -47,9 +45,7 @@ interface Found {
   readonly node: { readonly nodeId: number; readonly host: string; readonly port: number };
 }
 
-export function findCoordinatorHandler(
-  parts: FindCoordinatorParts,
-): ApiHandler<FindCoordinatorRequest, FindCoordinatorResponse> {
+export function findCoordinatorHandler(parts: FindCoordinatorParts): HandlerOf<typeof findCoordinatorApi> {
   return {
     api: findCoordinatorApi,
     handle: async (context, request) => {

@@ -3,25 +3,18 @@
  *
  * v3 flexible; v4 KIP-518 states and a state filter; v5 KIP-848 types and a type filter.
  */
-import { type ListGroupsRequest, type ListGroupsResponse, listGroupsApi } from '@skarab/protocol';
+import { listGroupsApi } from '@skarab/protocol';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import { groupHandler } from './group-handler.ts';
 
-export function listGroupsHandler(groups: GroupRequestsPort): ApiHandler<ListGroupsRequest, ListGroupsResponse> {
-  return {
-    api: listGroupsApi,
-    handle: async (context, request) => {
-      const response = await groups.send('listGroups', context, request);
-      if (context.isAuthorizedForCluster('DESCRIBE', 'if allowed')) return response;
-      const groupIds = (): string[] => response.groups.map(({ groupId }) => groupId);
-      context.needDecisions('DESCRIBE', 'GROUP', groupIds, 'if allowed');
-      return {
-        ...response,
-        groups: response.groups.filter((group) =>
-          context.isAuthorized('DESCRIBE', 'GROUP', group.groupId, 'if allowed'),
-        ),
-      };
-    },
-    failure: (request, errorCode, context) => groups.refuse('listGroups', request, errorCode, context.apiVersion),
-  };
-}
+export const listGroupsHandler = (groups: GroupRequestsPort) =>
+  groupHandler(listGroupsApi, 'listGroups', groups, async (context, request) => {
+    const response = await groups.send('listGroups', context, request);
+    if (context.isAuthorizedForCluster('DESCRIBE', 'if allowed')) return response;
+    const groupIds = (): string[] => response.groups.map(({ groupId }) => groupId);
+    context.needDecisions('DESCRIBE', 'GROUP', groupIds, 'if allowed');
+    return {
+      ...response,
+      groups: response.groups.filter((group) => context.isAuthorized('DESCRIBE', 'GROUP', group.groupId, 'if allowed')),
+    };
+  });

@@ -4,16 +4,10 @@
  * v0 tokens follow without request headers; v1 in SaslAuthenticate requests. `SaslAuthenticator` handles the request on listeners with SASL. It
  * reaches this handler on other listeners, and from authenticated clients whose session does not expire.
  */
-import {
-  ErrorCode,
-  newSaslHandshakeResponse,
-  type SaslHandshakeRequest,
-  type SaslHandshakeResponse,
-  saslHandshakeApi,
-} from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import { ErrorCode, newSaslHandshakeResponse, saslHandshakeApi } from '@skarab/protocol';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
-export const saslHandshakeHandler: ApiHandler<SaslHandshakeRequest, SaslHandshakeResponse> = {
+export const saslHandshakeHandler: HandlerOf<typeof saslHandshakeApi> = {
   api: saslHandshakeApi,
   handle: () => newSaslHandshakeResponse({ errorCode: ErrorCode.ILLEGAL_SASL_STATE }),
   failure: (_request, errorCode) => newSaslHandshakeResponse({ errorCode }),

@@ -6,14 +6,8 @@
  *
  * Clients need not be authenticated.
  */
-import {
-  type ApiVersionsRequest,
-  type ApiVersionsResponse,
-  apiVersionsApi,
-  ErrorCode,
-  newApiVersionsResponse,
-} from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import { apiVersionsApi, ErrorCode, newApiVersionsResponse } from '@skarab/protocol';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 interface SupportedFeature {
   readonly name: string;
@@ -32,7 +26,7 @@ interface ApiVersionsSource {
 const ZERO_RANGES_VERSION = 4;
 const CLIENT_SOFTWARE = /^[a-zA-Z0-9](?:[a-zA-Z0-9\-.]*[a-zA-Z0-9])?$/;
 
-export function apiVersionsHandler(source: ApiVersionsSource): ApiHandler<ApiVersionsRequest, ApiVersionsResponse> {
+export function apiVersionsHandler(source: ApiVersionsSource): HandlerOf<typeof apiVersionsApi> {
   return {
     api: apiVersionsApi,
     handle: (context, request) => {

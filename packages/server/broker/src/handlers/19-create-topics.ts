@@ -7,18 +7,12 @@
  * The response contains the configurations of topics for which the client has DESCRIBE_CONFIGS.
  */
 import type { ControllerApi } from '@skarab/metadata';
-import {
-  type CreateTopicsRequest,
-  type CreateTopicsResponse,
-  createTopicsApi,
-  newCreatableTopicResult,
-  newCreateTopicsResponse,
-} from '@skarab/protocol';
+import { createTopicsApi, newCreatableTopicResult, newCreateTopicsResponse } from '@skarab/protocol';
 import { controllerContext, createTopicsAccess } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 /** Walk: create-topics 1 — authorizes and forwards to the controller. */
-export function createTopicsHandler(controller: ControllerApi): ApiHandler<CreateTopicsRequest, CreateTopicsResponse> {
+export function createTopicsHandler(controller: ControllerApi): HandlerOf<typeof createTopicsApi> {
   return {
     api: createTopicsApi,
     handle: (context, request) =>

@@ -4,17 +4,11 @@
  * v4 flexible; v5 error messages, KIP-599 THROTTLING_QUOTA_EXCEEDED; v6 KIP-516 topic IDs.
  */
 import type { ControllerApi } from '@skarab/metadata';
-import {
-  type DeleteTopicsRequest,
-  type DeleteTopicsResponse,
-  deleteTopicsApi,
-  newDeletableTopicResult,
-  newDeleteTopicsResponse,
-} from '@skarab/protocol';
+import { deleteTopicsApi, newDeletableTopicResult, newDeleteTopicsResponse } from '@skarab/protocol';
 import { controllerContext, deleteTopicsAccess } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
-export function deleteTopicsHandler(controller: ControllerApi): ApiHandler<DeleteTopicsRequest, DeleteTopicsResponse> {
+export function deleteTopicsHandler(controller: ControllerApi): HandlerOf<typeof deleteTopicsApi> {
   return {
     api: deleteTopicsApi,
     handle: (context, request) =>

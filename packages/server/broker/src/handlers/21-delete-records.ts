@@ -8,14 +8,12 @@ import type { LogManager } from '@skarab/log';
 import {
   type DeleteRecordsPartition,
   type DeleteRecordsPartitionResult,
-  type DeleteRecordsRequest,
-  type DeleteRecordsResponse,
   type DeleteRecordsTopic,
   deleteRecordsApi,
   ErrorCode,
   newDeleteRecordsResponse,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { isInternalTopic } from '../metadata/internal-topics.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { Partition } from '../replica/partition.ts';
@@ -36,7 +34,7 @@ export function deleteRecordsHandler({
   metadata,
   replicas,
   purgatory,
-}: DeleteRecordsParts): ApiHandler<DeleteRecordsRequest, DeleteRecordsResponse> {
+}: DeleteRecordsParts): HandlerOf<typeof deleteRecordsApi> {
   return {
     api: deleteRecordsApi,
     handle: (context, request) => {

@@ -15,7 +15,7 @@ import {
 } from '@skarab/protocol';
 import type { ProducerIds } from '../controller/producer-ids.ts';
 import type { TransactionCoordinatorHost } from '../coordinator/transaction-coordinator-host.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 
 const NO_ID = -1n;
@@ -25,7 +25,7 @@ const PRODUCER_FENCED_VERSION = 4;
 export function initProducerIdHandler(
   producerIds: ProducerIds,
   transactions: TransactionCoordinatorHost,
-): ApiHandler<InitProducerIdRequest, InitProducerIdResponse> {
+): HandlerOf<typeof initProducerIdApi> {
   return {
     api: initProducerIdApi,
     handle: async (context, request) => {

@@ -7,13 +7,11 @@ import {
   ErrorCode,
   newOffsetForLeaderEpochResponse,
   newOffsetForLeaderEpochResponseEpochEndOffset,
-  type OffsetForLeaderEpochRequest,
-  type OffsetForLeaderEpochResponse,
   type OffsetForLeaderEpochResponseEpochEndOffset,
   type OffsetForLeaderPartition,
   offsetForLeaderEpochApi,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { Partition } from '../replica/partition.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
@@ -21,7 +19,7 @@ import type { ReplicaSet } from '../replica/replica-set.ts';
 export function offsetForLeaderEpochHandler(
   metadata: MetadataCache,
   replicas: ReplicaSet,
-): ApiHandler<OffsetForLeaderEpochRequest, OffsetForLeaderEpochResponse> {
+): HandlerOf<typeof offsetForLeaderEpochApi> {
   return {
     api: offsetForLeaderEpochApi,
     handle: (context, request) => {

@@ -6,7 +6,6 @@
  */
 import {
   type AddPartitionsToTxnRequest,
-  type AddPartitionsToTxnResponse,
   type AddPartitionsToTxnResult,
   type AddPartitionsToTxnTransaction,
   addPartitionsToTxnApi,
@@ -14,7 +13,7 @@ import {
   newAddPartitionsToTxnResponse,
 } from '@skarab/protocol';
 import type { TransactionCoordinatorHost } from '../coordinator/transaction-coordinator-host.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { handleEach } from '../dispatch/handle-each.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { isInternalTopic } from '../metadata/internal-topics.ts';
@@ -28,9 +27,7 @@ interface AddPartitionsParts {
   readonly metadata: MetadataCache;
 }
 
-export function addPartitionsToTxnHandler(
-  parts: AddPartitionsParts,
-): ApiHandler<AddPartitionsToTxnRequest, AddPartitionsToTxnResponse> {
+export function addPartitionsToTxnHandler(parts: AddPartitionsParts): HandlerOf<typeof addPartitionsToTxnApi> {
   return {
     api: addPartitionsToTxnApi,
     handle: async (context, request) => {

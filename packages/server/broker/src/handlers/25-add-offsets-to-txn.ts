@@ -4,14 +4,13 @@
  * v2 PRODUCER_FENCED; v3 flexible; v4 TRANSACTION_ABORTABLE. Producers of transaction version 2 leave that to TxnOffsetCommit.
  */
 import {
-  type AddOffsetsToTxnRequest,
   type AddOffsetsToTxnResponse,
   addOffsetsToTxnApi,
   ErrorCode,
   newAddOffsetsToTxnResponse,
 } from '@skarab/protocol';
 import type { TransactionCoordinatorHost } from '../coordinator/transaction-coordinator-host.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { CONSUMER_OFFSETS_TOPIC } from '../metadata/internal-topics.ts';
 
 const PRODUCER_FENCED_VERSION = 2;
@@ -19,7 +18,7 @@ const PRODUCER_FENCED_VERSION = 2;
 export function addOffsetsToTxnHandler(
   transactions: TransactionCoordinatorHost,
   partitionForGroup: (groupId: string) => number,
-): ApiHandler<AddOffsetsToTxnRequest, AddOffsetsToTxnResponse> {
+): HandlerOf<typeof addOffsetsToTxnApi> {
   return {
     api: addOffsetsToTxnApi,
     handle: async (context, request) => {

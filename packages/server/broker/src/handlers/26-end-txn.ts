@@ -3,14 +3,14 @@
  *
  * v2 PRODUCER_FENCED; v3 flexible; v4 TRANSACTION_ABORTABLE; v5 KIP-890 returns the producer ID and epoch of the next transaction.
  */
-import { type EndTxnRequest, type EndTxnResponse, ErrorCode, endTxnApi, newEndTxnResponse } from '@skarab/protocol';
+import { ErrorCode, endTxnApi, newEndTxnResponse } from '@skarab/protocol';
 import type { TransactionCoordinatorHost } from '../coordinator/transaction-coordinator-host.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 const PRODUCER_FENCED_VERSION = 2;
 const EPOCH_BUMP_VERSION = 5;
 
-export function endTxnHandler(transactions: TransactionCoordinatorHost): ApiHandler<EndTxnRequest, EndTxnResponse> {
+export function endTxnHandler(transactions: TransactionCoordinatorHost): HandlerOf<typeof endTxnApi> {
   return {
     api: endTxnApi,
     handle: async (context, request) => {

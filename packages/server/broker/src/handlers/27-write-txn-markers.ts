@@ -14,14 +14,12 @@ import {
   writeTxnMarkersApi,
 } from '@skarab/protocol';
 import type { TransactionMarkers } from '../coordinator/transaction-markers.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { handleEach } from '../dispatch/handle-each.ts';
 
 const MAX_PRODUCER_ID = BigInt(Number.MAX_SAFE_INTEGER);
 
-export function writeTxnMarkersHandler(
-  markers: TransactionMarkers,
-): ApiHandler<WriteTxnMarkersRequest, WriteTxnMarkersResponse> {
+export function writeTxnMarkersHandler(markers: TransactionMarkers): HandlerOf<typeof writeTxnMarkersApi> {
   return {
     api: writeTxnMarkersApi,
     handle: async (context, request) => {

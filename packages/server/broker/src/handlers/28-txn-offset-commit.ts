@@ -13,7 +13,7 @@ import {
 } from '@skarab/protocol';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
 import { supportOfOffsetCommit, type TransactionVerification } from '../coordinator/transaction-verification.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { CONSUMER_OFFSETS_TOPIC } from '../metadata/internal-topics.ts';
 
@@ -26,9 +26,7 @@ interface TxnOffsetCommitParts {
 
 const NO_SEQUENCE = -1;
 
-export function txnOffsetCommitHandler(
-  parts: TxnOffsetCommitParts,
-): ApiHandler<TxnOffsetCommitRequest, TxnOffsetCommitResponse> {
+export function txnOffsetCommitHandler(parts: TxnOffsetCommitParts): HandlerOf<typeof txnOffsetCommitApi> {
   const { groups, topics } = parts;
   const refuse = (
     context: RequestContext,

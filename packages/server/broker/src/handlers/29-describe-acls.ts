@@ -7,8 +7,6 @@
 import { describeAcls, type MetadataImage } from '@skarab/metadata';
 import {
   ApiError,
-  type DescribeAclsRequest,
-  type DescribeAclsResponse,
   decodeDescribeAclsRequest,
   defaultErrorMessage,
   describeAclsApi,
@@ -16,13 +14,13 @@ import {
   newDescribeAclsResponse,
 } from '@skarab/protocol';
 import type { Authorizer } from '@skarab/security';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { rejectUnknownElements } from './acl-elements.ts';
 
 export function describeAclsHandler(
   metadata: { readonly image: Pick<MetadataImage, 'acls'> },
   authorizer: Authorizer,
-): ApiHandler<DescribeAclsRequest, DescribeAclsResponse> {
+): HandlerOf<typeof describeAclsApi> {
   return {
     api: {
       ...describeAclsApi,

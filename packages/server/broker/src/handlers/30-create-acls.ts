@@ -7,8 +7,6 @@
 import type { ControllerApi } from '@skarab/metadata';
 import {
   ApiError,
-  type CreateAclsRequest,
-  type CreateAclsResponse,
   createAclsApi,
   decodeCreateAclsRequest,
   defaultErrorMessage,
@@ -17,13 +15,13 @@ import {
 } from '@skarab/protocol';
 import type { Authorizer } from '@skarab/security';
 import { controllerContext } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { rejectUnknownElements } from './acl-elements.ts';
 
 export function createAclsHandler(
   controller: Pick<ControllerApi, 'createAcls'>,
   authorizer: Authorizer,
-): ApiHandler<CreateAclsRequest, CreateAclsResponse> {
+): HandlerOf<typeof createAclsApi> {
   return {
     api: {
       ...createAclsApi,

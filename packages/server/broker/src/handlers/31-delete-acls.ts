@@ -7,8 +7,6 @@
 import type { ControllerApi } from '@skarab/metadata';
 import {
   ApiError,
-  type DeleteAclsRequest,
-  type DeleteAclsResponse,
   decodeDeleteAclsRequest,
   defaultErrorMessage,
   deleteAclsApi,
@@ -18,13 +16,13 @@ import {
 } from '@skarab/protocol';
 import type { Authorizer } from '@skarab/security';
 import { controllerContext } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { rejectUnknownElements } from './acl-elements.ts';
 
 export function deleteAclsHandler(
   controller: Pick<ControllerApi, 'deleteAcls'>,
   authorizer: Authorizer,
-): ApiHandler<DeleteAclsRequest, DeleteAclsResponse> {
+): HandlerOf<typeof deleteAclsApi> {
   return {
     api: {
       ...deleteAclsApi,

@@ -19,9 +19,7 @@ import {
 import { reasonInvalidTopicName } from '@skarab/metadata';
 import {
   ApiError,
-  type DescribeConfigsRequest,
   type DescribeConfigsResource,
-  type DescribeConfigsResponse,
   type DescribeConfigsResult,
   defaultErrorMessage,
   describeConfigsApi,
@@ -30,7 +28,7 @@ import {
   newDescribeConfigsResult,
 } from '@skarab/protocol';
 import { describeLoggers } from '../config/logger-levels.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 
@@ -57,9 +55,7 @@ const DESCRIBED: ReadonlySet<number> = new Set(
   Object.values(ConfigResourceType).filter((type) => type !== ConfigResourceType.UNKNOWN),
 );
 
-export function describeConfigsHandler(
-  parts: DescribeConfigsParts,
-): ApiHandler<DescribeConfigsRequest, DescribeConfigsResponse> {
+export function describeConfigsHandler(parts: DescribeConfigsParts): HandlerOf<typeof describeConfigsApi> {
   return {
     api: describeConfigsApi,
     handle: async (context, request) => {

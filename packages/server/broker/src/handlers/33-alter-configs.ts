@@ -6,7 +6,6 @@
 import type { ControllerApi } from '@skarab/metadata';
 import {
   type AlterConfigsRequest,
-  type AlterConfigsResponse,
   alterConfigsApi,
   newAlterConfigsResponse,
   newAlterConfigsResponseAlterConfigsResourceResponse,
@@ -14,12 +13,12 @@ import {
 import { alterResources } from '../config/alter-resources.ts';
 import { type AlterationCheckParts, checkAlterations, setAlterations } from '../config/alteration-check.ts';
 import { alterConfigsAccess, controllerContext } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 export function alterConfigsHandler(
   parts: AlterationCheckParts,
   controller: ControllerApi,
-): ApiHandler<AlterConfigsRequest, AlterConfigsResponse> {
+): HandlerOf<typeof alterConfigsApi> {
   return {
     api: alterConfigsApi,
     handle: async (context, request) => {

@@ -13,7 +13,7 @@ import {
   ErrorCode,
   newAlterReplicaLogDirsResponse,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { DirectoryMover } from '../replica/directory-mover.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
@@ -26,9 +26,7 @@ interface AlterReplicaLogDirsParts {
   readonly isCordoned: (directory: string) => boolean;
 }
 
-export function alterReplicaLogDirsHandler(
-  parts: AlterReplicaLogDirsParts,
-): ApiHandler<AlterReplicaLogDirsRequest, AlterReplicaLogDirsResponse> {
+export function alterReplicaLogDirsHandler(parts: AlterReplicaLogDirsParts): HandlerOf<typeof alterReplicaLogDirsApi> {
   return {
     api: alterReplicaLogDirsApi,
     handle: (context, request) => {

@@ -7,14 +7,13 @@ import { getOrInsert } from '@skarab/base';
 import type { LogManager, PartitionLog } from '@skarab/log';
 import {
   type DescribeLogDirsRequest,
-  type DescribeLogDirsResponse,
   type DescribeLogDirsResult,
   describeLogDirsApi,
   ErrorCode,
   newDescribeLogDirsResponse,
   newDescribeLogDirsResult,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
 import { PartitionNames } from './partition-names.ts';
 
@@ -27,9 +26,7 @@ interface DescribeLogDirsParts {
 
 type PartitionFilter = (topic: string, partition: number) => boolean;
 
-export function describeLogDirsHandler(
-  parts: DescribeLogDirsParts,
-): ApiHandler<DescribeLogDirsRequest, DescribeLogDirsResponse> {
+export function describeLogDirsHandler(parts: DescribeLogDirsParts): HandlerOf<typeof describeLogDirsApi> {
   return {
     api: describeLogDirsApi,
     handle: (context, request) => {

@@ -4,16 +4,10 @@
  * v1 the session's lifetime, for KIP-368; v2 flexible. `SaslAuthenticator` handles the request. It reaches this handler only outside of an
  * authentication.
  */
-import {
-  ErrorCode,
-  newSaslAuthenticateResponse,
-  type SaslAuthenticateRequest,
-  type SaslAuthenticateResponse,
-  saslAuthenticateApi,
-} from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import { ErrorCode, newSaslAuthenticateResponse, saslAuthenticateApi } from '@skarab/protocol';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
-export const saslAuthenticateHandler: ApiHandler<SaslAuthenticateRequest, SaslAuthenticateResponse> = {
+export const saslAuthenticateHandler: HandlerOf<typeof saslAuthenticateApi> = {
   api: saslAuthenticateApi,
   handle: () =>
     newSaslAuthenticateResponse({

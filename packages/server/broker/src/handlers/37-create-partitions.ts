@@ -4,19 +4,11 @@
  * v2 flexible; v3 KIP-599 THROTTLING_QUOTA_EXCEEDED.
  */
 import type { ControllerApi } from '@skarab/metadata';
-import {
-  type CreatePartitionsRequest,
-  type CreatePartitionsResponse,
-  createPartitionsApi,
-  newCreatePartitionsResponse,
-  newCreatePartitionsTopicResult,
-} from '@skarab/protocol';
+import { createPartitionsApi, newCreatePartitionsResponse } from '@skarab/protocol';
 import { controllerContext } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
-export function createPartitionsHandler(
-  controller: ControllerApi,
-): ApiHandler<CreatePartitionsRequest, CreatePartitionsResponse> {
+export function createPartitionsHandler(controller: ControllerApi): HandlerOf<typeof createPartitionsApi> {
   return {
     api: createPartitionsApi,
     handle: (context, request) => {
@@ -27,7 +19,7 @@ export function createPartitionsHandler(
     },
     failure: (request, errorCode, _context, errorMessage) =>
       newCreatePartitionsResponse({
-        results: request.topics.map(({ name }) => newCreatePartitionsTopicResult({ name, errorCode, errorMessage })),
+        results: request.topics.map(({ name }) => ({ name, errorCode, errorMessage })),
       }),
   };
 }

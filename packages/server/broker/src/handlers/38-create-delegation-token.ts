@@ -5,7 +5,6 @@
  */
 import { type ControllerApi, tokenOwner, tokenParties } from '@skarab/metadata';
 import {
-  type CreateDelegationTokenRequest,
   type CreateDelegationTokenResponse,
   createDelegationTokenApi,
   ErrorCode,
@@ -13,12 +12,12 @@ import {
 } from '@skarab/protocol';
 import { ANONYMOUS, formatPrincipal, type Principal } from '@skarab/security';
 import { controllerContext, mayRequestTokens } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 
 export function createDelegationTokenHandler(
   controller: Pick<ControllerApi, 'createDelegationToken'>,
-): ApiHandler<CreateDelegationTokenRequest, CreateDelegationTokenResponse> {
+): HandlerOf<typeof createDelegationTokenApi> {
   return {
     api: createDelegationTokenApi,
     handle: (context, request) => {

@@ -6,19 +6,13 @@
  * The client must be the owner or a renewer of the token.
  */
 import type { ControllerApi } from '@skarab/metadata';
-import {
-  ErrorCode,
-  newRenewDelegationTokenResponse,
-  type RenewDelegationTokenRequest,
-  type RenewDelegationTokenResponse,
-  renewDelegationTokenApi,
-} from '@skarab/protocol';
+import { ErrorCode, newRenewDelegationTokenResponse, renewDelegationTokenApi } from '@skarab/protocol';
 import { controllerContext, mayRequestTokens } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 export function renewDelegationTokenHandler(
   controller: Pick<ControllerApi, 'renewDelegationToken'>,
-): ApiHandler<RenewDelegationTokenRequest, RenewDelegationTokenResponse> {
+): HandlerOf<typeof renewDelegationTokenApi> {
   return {
     api: renewDelegationTokenApi,
     handle: (context, request) => {

@@ -7,19 +7,13 @@
  * The client must be the owner or a renewer of the token.
  */
 import type { ControllerApi } from '@skarab/metadata';
-import {
-  ErrorCode,
-  type ExpireDelegationTokenRequest,
-  type ExpireDelegationTokenResponse,
-  expireDelegationTokenApi,
-  newExpireDelegationTokenResponse,
-} from '@skarab/protocol';
+import { ErrorCode, expireDelegationTokenApi, newExpireDelegationTokenResponse } from '@skarab/protocol';
 import { controllerContext, mayRequestTokens } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 export function expireDelegationTokenHandler(
   controller: Pick<ControllerApi, 'expireDelegationToken'>,
-): ApiHandler<ExpireDelegationTokenRequest, ExpireDelegationTokenResponse> {
+): HandlerOf<typeof expireDelegationTokenApi> {
   return {
     api: expireDelegationTokenApi,
     handle: (context, request) => {

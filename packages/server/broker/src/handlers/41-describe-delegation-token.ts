@@ -8,20 +8,19 @@
  */
 import { describeDelegationTokens, type TokenHmac } from '@skarab/metadata';
 import {
-  type DescribeDelegationTokenRequest,
   type DescribeDelegationTokenResponse,
   describeDelegationTokenApi,
   ErrorCode,
   newDescribeDelegationTokenResponse,
 } from '@skarab/protocol';
 import { mayRequestTokens } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 
 export function describeDelegationTokenHandler(
   metadata: Pick<MetadataCache, 'image'>,
   hmac: TokenHmac | null,
-): ApiHandler<DescribeDelegationTokenRequest, DescribeDelegationTokenResponse> {
+): HandlerOf<typeof describeDelegationTokenApi> {
   const refuse = (errorCode: ErrorCode): DescribeDelegationTokenResponse =>
     newDescribeDelegationTokenResponse({ errorCode });
   return {

@@ -3,49 +3,34 @@
  *
  * v2 flexible.
  */
-import {
-  type DeleteGroupsRequest,
-  type DeleteGroupsResponse,
-  deleteGroupsApi,
-  ErrorCode,
-  newDeletableGroupResult,
-  newDeleteGroupsResponse,
-} from '@skarab/protocol';
+import { deleteGroupsApi, ErrorCode, newDeletableGroupResult, newDeleteGroupsResponse } from '@skarab/protocol';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
 import { handleEach } from '../dispatch/handle-each.ts';
 import type { SharePersister } from '../share/share-persister.ts';
+import { groupHandler } from './group-handler.ts';
 
-export function deleteGroupsHandler(
-  groups: GroupRequestsPort,
-  persister: SharePersister,
-): ApiHandler<DeleteGroupsRequest, DeleteGroupsResponse> {
-  return {
-    api: deleteGroupsApi,
-    handle: async (context, request) => {
-      const names = [...new Set(request.groupsNames)];
-      const authorized = context.authorizedAmong('DELETE', 'GROUP', names);
-      const unauthorized = names
-        .filter((groupId) => !authorized.has(groupId))
-        .map((groupId) => newDeletableGroupResult({ groupId, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }));
-      const allowed = names.filter((groupId) => authorized.has(groupId));
-      const states = await handleEach(
-        context,
-        allowed,
-        (groupId) => deleteStates(groups, persister, groupId),
-        (_groupId, errorCode) => errorCode,
-      );
-      const kept = allowed.flatMap((groupId, index) => {
-        const errorCode = states[index]!;
-        return errorCode === ErrorCode.NONE ? [] : [newDeletableGroupResult({ groupId, errorCode })];
-      });
-      const groupsNames = allowed.filter((_, index) => states[index] === ErrorCode.NONE);
-      const response = await groups.send('deleteGroups', context, { ...request, groupsNames });
-      return newDeleteGroupsResponse({ results: [...unauthorized, ...kept, ...response.results] });
-    },
-    failure: (request, errorCode, context) => groups.refuse('deleteGroups', request, errorCode, context.apiVersion),
-  };
-}
+export const deleteGroupsHandler = (groups: GroupRequestsPort, persister: SharePersister) =>
+  groupHandler(deleteGroupsApi, 'deleteGroups', groups, async (context, request) => {
+    const names = [...new Set(request.groupsNames)];
+    const authorized = context.authorizedAmong('DELETE', 'GROUP', names);
+    const unauthorized = names
+      .filter((groupId) => !authorized.has(groupId))
+      .map((groupId) => ({ groupId, errorCode: ErrorCode.GROUP_AUTHORIZATION_FAILED }));
+    const allowed = names.filter((groupId) => authorized.has(groupId));
+    const states = await handleEach(
+      context,
+      allowed,
+      (groupId) => deleteStates(groups, persister, groupId),
+      (_groupId, errorCode) => errorCode,
+    );
+    const kept = allowed.flatMap((groupId, index) => {
+      const errorCode = states[index]!;
+      return errorCode === ErrorCode.NONE ? [] : [newDeletableGroupResult({ groupId, errorCode })];
+    });
+    const groupsNames = allowed.filter((_, index) => states[index] === ErrorCode.NONE);
+    const response = await groups.send('deleteGroups', context, { ...request, groupsNames });
+    return newDeleteGroupsResponse({ results: [...unauthorized, ...kept, ...response.results] });
+  });
 
 /** Deletes the persisted state of a share group. Groups of other types have none. */
 async function deleteStates(groups: GroupRequestsPort, persister: SharePersister, groupId: string): Promise<ErrorCode> {

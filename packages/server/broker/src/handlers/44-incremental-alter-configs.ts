@@ -8,7 +8,6 @@ import type { LogLevels } from '@skarab/base';
 import type { ControllerApi } from '@skarab/metadata';
 import {
   type IncrementalAlterConfigsRequest,
-  type IncrementalAlterConfigsResponse,
   incrementalAlterConfigsApi,
   newIncrementalAlterConfigsResponse,
   newIncrementalAlterConfigsResponseAlterConfigsResourceResponse,
@@ -17,12 +16,12 @@ import { alterResources } from '../config/alter-resources.ts';
 import { type AlterationCheckParts, checkAlterations } from '../config/alteration-check.ts';
 import { alterLoggerLevels } from '../config/logger-levels.ts';
 import { alterConfigsAccess, controllerContext } from '../controller/access.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 export function incrementalAlterConfigsHandler(
   parts: AlterationCheckParts & { readonly logLevels: LogLevels },
   controller: ControllerApi,
-): ApiHandler<IncrementalAlterConfigsRequest, IncrementalAlterConfigsResponse> {
+): HandlerOf<typeof incrementalAlterConfigsApi> {
   return {
     api: incrementalAlterConfigsApi,
     handle: async (context, request) => {

@@ -6,19 +6,17 @@
 import { describeClientQuotas } from '@skarab/metadata';
 import {
   ApiError,
-  type DescribeClientQuotasRequest,
-  type DescribeClientQuotasResponse,
   defaultErrorMessage,
   describeClientQuotasApi,
   ErrorCode,
   newDescribeClientQuotasResponse,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 
 export function describeClientQuotasHandler(
   metadata: Pick<MetadataCache, 'image'>,
-): ApiHandler<DescribeClientQuotasRequest, DescribeClientQuotasResponse> {
+): HandlerOf<typeof describeClientQuotasApi> {
   return {
     api: describeClientQuotasApi,
     handle: (context, request) => {

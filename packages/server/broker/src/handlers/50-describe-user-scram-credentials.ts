@@ -4,20 +4,18 @@
 import { describeScramCredentials } from '@skarab/metadata';
 import {
   ApiError,
-  type DescribeUserScramCredentialsRequest,
-  type DescribeUserScramCredentialsResponse,
   defaultErrorMessage,
   describeUserScramCredentialsApi,
   ErrorCode,
   newDescribeUserScramCredentialsResponse,
   newDescribeUserScramCredentialsResult,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 
 export function describeUserScramCredentialsHandler(
   metadata: Pick<MetadataCache, 'image'>,
-): ApiHandler<DescribeUserScramCredentialsRequest, DescribeUserScramCredentialsResponse> {
+): HandlerOf<typeof describeUserScramCredentialsApi> {
   return {
     api: describeUserScramCredentialsApi,
     handle: (context, request) => {

@@ -6,20 +6,17 @@
 import { ZERO_UUID } from '@skarab/base';
 import type { ControllerApi } from '@skarab/metadata';
 import {
-  type DescribeQuorumRequest,
   type DescribeQuorumResponse,
   type DescribeQuorumResponseReplicaState,
   describeQuorumApi,
   newDescribeQuorumResponse,
 } from '@skarab/protocol';
 import { authorizedCall } from '../controller/controller-handler.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 const DIRECTORIES_VERSION = 2;
 
-export function describeQuorumHandler(
-  controller: ControllerApi,
-): ApiHandler<DescribeQuorumRequest, DescribeQuorumResponse> {
+export function describeQuorumHandler(controller: ControllerApi): HandlerOf<typeof describeQuorumApi> {
   const call = authorizedCall(controller, 'describeQuorum', 'DESCRIBE');
   return {
     api: describeQuorumApi,

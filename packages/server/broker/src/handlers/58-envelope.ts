@@ -20,7 +20,7 @@ import {
   type RequestFrame,
 } from '@skarab/protocol';
 import { type Authorizer, canonicalAddress, decodePrincipal, type Principal } from '@skarab/security';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { RequestContext } from '../dispatch/request-context.ts';
 import { runHandler } from '../dispatch/run-handler.ts';
 import type { ServedApi, ServedApis } from '../dispatch/served-apis.ts';
@@ -35,7 +35,7 @@ interface EnvelopeParts {
 const LENGTH_BYTES = 4;
 
 /** Walk: create-topics 5 — unwraps the request on the active controller and calls its handler. */
-export function envelopeHandler(parts: EnvelopeParts): ApiHandler<EnvelopeRequest, EnvelopeResponse> {
+export function envelopeHandler(parts: EnvelopeParts): HandlerOf<typeof envelopeApi> {
   return {
     api: envelopeApi,
     handle: (context, envelope) => {

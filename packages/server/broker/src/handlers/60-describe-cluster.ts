@@ -5,13 +5,12 @@
  */
 import {
   ApiError,
-  type DescribeClusterRequest,
   type DescribeClusterResponse,
   describeClusterApi,
   ErrorCode,
   newDescribeClusterResponse,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { authorizedOperations, OPERATIONS_NOT_REQUESTED } from '../metadata/authorized-operations.ts';
 import type { NodeEndpoint } from '../metadata/metadata-cache.ts';
 
@@ -25,9 +24,7 @@ interface DescribeClusterParts {
   readonly controllerId: () => number;
 }
 
-export function describeClusterHandler(
-  parts: DescribeClusterParts,
-): ApiHandler<DescribeClusterRequest, DescribeClusterResponse> {
+export function describeClusterHandler(parts: DescribeClusterParts): HandlerOf<typeof describeClusterApi> {
   const endpointType = parts.describes === 'brokers' ? ENDPOINT_BROKERS : ENDPOINT_CONTROLLERS;
   return {
     api: describeClusterApi,

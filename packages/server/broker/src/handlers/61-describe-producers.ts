@@ -3,8 +3,6 @@
  */
 import { reasonInvalidTopicName } from '@skarab/metadata';
 import {
-  type DescribeProducersRequest,
-  type DescribeProducersResponse,
   defaultErrorMessage,
   describeProducersApi,
   ErrorCode,
@@ -12,14 +10,14 @@ import {
   newPartitionResponse,
   type PartitionResponse,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { ReplicaSet } from '../replica/replica-set.ts';
 
 export function describeProducersHandler(
   metadata: MetadataCache,
   replicas: ReplicaSet,
-): ApiHandler<DescribeProducersRequest, DescribeProducersResponse> {
+): HandlerOf<typeof describeProducersApi> {
   return {
     api: describeProducersApi,
     handle: (context, request) =>

@@ -4,21 +4,15 @@
  * v1 KIP-858 failed log directories; v2 KIP-1066 cordoned log directories.
  */
 import type { ControllerApi } from '@skarab/metadata';
-import {
-  type BrokerHeartbeatRequest,
-  type BrokerHeartbeatResponse,
-  brokerHeartbeatApi,
-  ErrorCode,
-  newBrokerHeartbeatResponse,
-} from '@skarab/protocol';
+import { brokerHeartbeatApi, ErrorCode, newBrokerHeartbeatResponse } from '@skarab/protocol';
 import type { BrokerConnections } from '../controller/broker-connections.ts';
 import { authorizedCall } from '../controller/controller-handler.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 export function brokerHeartbeatHandler(
   controller: ControllerApi,
   connections: BrokerConnections,
-): ApiHandler<BrokerHeartbeatRequest, BrokerHeartbeatResponse> {
+): HandlerOf<typeof brokerHeartbeatApi> {
   const call = authorizedCall(controller, 'processBrokerHeartbeat', 'CLUSTER_ACTION');
   return {
     api: brokerHeartbeatApi,

@@ -4,20 +4,18 @@
  * Topics without DESCRIBE are left out.
  */
 import {
-  type DescribeTransactionsRequest,
-  type DescribeTransactionsResponse,
   describeTransactionsApi,
   ErrorCode,
   newDescribeTransactionsResponse,
   newDescribeTransactionsResponseTransactionState,
 } from '@skarab/protocol';
 import type { TransactionCoordinatorHost } from '../coordinator/transaction-coordinator-host.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { handleEach } from '../dispatch/handle-each.ts';
 
 export function describeTransactionsHandler(
   transactions: TransactionCoordinatorHost,
-): ApiHandler<DescribeTransactionsRequest, DescribeTransactionsResponse> {
+): HandlerOf<typeof describeTransactionsApi> {
   const failed = (transactionalId: string, errorCode: ErrorCode) =>
     newDescribeTransactionsResponseTransactionState({ transactionalId, errorCode });
   return {

@@ -3,18 +3,13 @@
  *
  * v1 KIP-994 filter by duration; v2 KIP-1152 filter by a regular expression, in JavaScript's syntax instead of RE2's.
  */
-import {
-  type ListTransactionsRequest,
-  type ListTransactionsResponse,
-  listTransactionsApi,
-  newListTransactionsResponse,
-} from '@skarab/protocol';
+import { listTransactionsApi, newListTransactionsResponse } from '@skarab/protocol';
 import type { TransactionCoordinatorHost } from '../coordinator/transaction-coordinator-host.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 export function listTransactionsHandler(
   transactions: TransactionCoordinatorHost,
-): ApiHandler<ListTransactionsRequest, ListTransactionsResponse> {
+): HandlerOf<typeof listTransactionsApi> {
   return {
     api: listTransactionsApi,
     handle: async (context, request) => {

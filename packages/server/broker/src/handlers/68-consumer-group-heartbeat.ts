@@ -4,33 +4,17 @@
  * v1 subscription by regular expression, KIP-1082 member IDs from clients. Fails with UNSUPPORTED_VERSION if group.version is 0, or if
  * group.coordinator.rebalance.protocols excludes the protocol.
  */
-import {
-  type ConsumerGroupHeartbeatRequest,
-  type ConsumerGroupHeartbeatResponse,
-  consumerGroupHeartbeatApi,
-  ErrorCode,
-} from '@skarab/protocol';
+import { consumerGroupHeartbeatApi, ErrorCode } from '@skarab/protocol';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import { groupHandler } from './group-handler.ts';
 
 /** Walk: group-heartbeat 1 — authorizes and passes the request to the group coordinator. */
-export function consumerGroupHeartbeatHandler(
-  groups: GroupRequestsPort,
-  isEnabled: () => boolean,
-): ApiHandler<ConsumerGroupHeartbeatRequest, ConsumerGroupHeartbeatResponse> {
-  return {
-    api: consumerGroupHeartbeatApi,
-    handle: (context, request) => {
-      const refuse = (errorCode: ErrorCode): ConsumerGroupHeartbeatResponse =>
-        groups.refuse('consumerGroupHeartbeat', request, errorCode, context.apiVersion);
-      if (!isEnabled()) return refuse(ErrorCode.UNSUPPORTED_VERSION);
-      if (!context.isAuthorized('READ', 'GROUP', request.groupId)) return refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED);
-      const topics = request.subscribedTopicNames ?? [];
-      if (!topics.every((topic) => context.isAuthorized('DESCRIBE', 'TOPIC', topic)))
-        return refuse(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
-      return groups.send('consumerGroupHeartbeat', context, request);
-    },
-    failure: (request, errorCode, context) =>
-      groups.refuse('consumerGroupHeartbeat', request, errorCode, context.apiVersion),
-  };
-}
+export const consumerGroupHeartbeatHandler = (groups: GroupRequestsPort, isEnabled: () => boolean) =>
+  groupHandler(consumerGroupHeartbeatApi, 'consumerGroupHeartbeat', groups, (context, request, refuse) => {
+    if (!isEnabled()) return refuse(ErrorCode.UNSUPPORTED_VERSION);
+    if (!context.isAuthorized('READ', 'GROUP', request.groupId)) return refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED);
+    const topics = request.subscribedTopicNames ?? [];
+    if (!topics.every((topic) => context.isAuthorized('DESCRIBE', 'TOPIC', topic)))
+      return refuse(ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+    return groups.send('consumerGroupHeartbeat', context, request);
+  });

@@ -6,8 +6,6 @@
  * The client must also be allowed to DESCRIBE each topic that is assigned to members.
  */
 import {
-  type ConsumerGroupDescribeRequest,
-  type ConsumerGroupDescribeResponse,
   consumerGroupDescribeApi,
   type ConsumerGroupDescribeResponseDescribedGroup as DescribedGroup,
   ErrorCode,
@@ -15,31 +13,21 @@ import {
   newConsumerGroupDescribeResponseDescribedGroup as newDescribedGroup,
 } from '@skarab/protocol';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
 import { describeAuthorizedGroups } from './authorized-groups.ts';
+import { groupHandler } from './group-handler.ts';
 
-export function consumerGroupDescribeHandler(
-  coordinator: GroupRequestsPort,
-  isEnabled: () => boolean,
-): ApiHandler<ConsumerGroupDescribeRequest, ConsumerGroupDescribeResponse> {
-  return {
-    api: consumerGroupDescribeApi,
-    handle: async (context, request) => {
-      if (!isEnabled())
-        return coordinator.refuse('consumerGroupDescribe', request, ErrorCode.UNSUPPORTED_VERSION, context.apiVersion);
-      const groups = await describeAuthorizedGroups(context, request, {
-        describe: async (groupIds) =>
-          (await coordinator.send('consumerGroupDescribe', context, { ...request, groupIds })).groups,
-        newGroup: newDescribedGroup,
-        topicsOf,
-        topicsMessage: 'The group has described topic(s) that the client is not authorized to describe.',
-      });
-      return newConsumerGroupDescribeResponse({ groups });
-    },
-    failure: (request, errorCode, context) =>
-      coordinator.refuse('consumerGroupDescribe', request, errorCode, context.apiVersion),
-  };
-}
+export const consumerGroupDescribeHandler = (coordinator: GroupRequestsPort, isEnabled: () => boolean) =>
+  groupHandler(consumerGroupDescribeApi, 'consumerGroupDescribe', coordinator, async (context, request, refuse) => {
+    if (!isEnabled()) return refuse(ErrorCode.UNSUPPORTED_VERSION);
+    const groups = await describeAuthorizedGroups(context, request, {
+      describe: async (groupIds) =>
+        (await coordinator.send('consumerGroupDescribe', context, { ...request, groupIds })).groups,
+      newGroup: newDescribedGroup,
+      topicsOf,
+      topicsMessage: 'The group has described topic(s) that the client is not authorized to describe.',
+    });
+    return newConsumerGroupDescribeResponse({ groups });
+  });
 
 function topicsOf({ members }: DescribedGroup): string[] {
   return members

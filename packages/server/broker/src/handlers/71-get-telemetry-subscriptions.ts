@@ -4,15 +4,10 @@
  * Served only by brokers that export the metrics of clients (`--client-metrics-url`).
  */
 import { type Random, randomUuid, ZERO_UUID } from '@skarab/base';
-import {
-  type GetTelemetrySubscriptionsRequest,
-  type GetTelemetrySubscriptionsResponse,
-  getTelemetrySubscriptionsApi,
-  newGetTelemetrySubscriptionsResponse,
-} from '@skarab/protocol';
+import { getTelemetrySubscriptionsApi, newGetTelemetrySubscriptionsResponse } from '@skarab/protocol';
 import { compressionTypes } from '@skarab/records';
 import type { ClientMetrics } from '../client-metrics/client-metrics.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
 /** Clients use the first one that they support. */
 const ACCEPTED_COMPRESSION_TYPES = (['zstd', 'lz4', 'gzip', 'snappy'] as const).map((type) =>
@@ -22,7 +17,7 @@ const ACCEPTED_COMPRESSION_TYPES = (['zstd', 'lz4', 'gzip', 'snappy'] as const).
 export function getTelemetrySubscriptionsHandler(
   clientMetrics: ClientMetrics,
   random: Random,
-): ApiHandler<GetTelemetrySubscriptionsRequest, GetTelemetrySubscriptionsResponse> {
+): HandlerOf<typeof getTelemetrySubscriptionsApi> {
   return {
     api: getTelemetrySubscriptionsApi,
     handle: (context, request) => {

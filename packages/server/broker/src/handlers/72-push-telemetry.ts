@@ -3,18 +3,11 @@
  *
  * Served only by brokers that export the metrics of clients (`--client-metrics-url`).
  */
-import {
-  newPushTelemetryResponse,
-  type PushTelemetryRequest,
-  type PushTelemetryResponse,
-  pushTelemetryApi,
-} from '@skarab/protocol';
+import { newPushTelemetryResponse, pushTelemetryApi } from '@skarab/protocol';
 import type { ClientMetrics } from '../client-metrics/client-metrics.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 
-export function pushTelemetryHandler(
-  clientMetrics: ClientMetrics,
-): ApiHandler<PushTelemetryRequest, PushTelemetryResponse> {
+export function pushTelemetryHandler(clientMetrics: ClientMetrics): HandlerOf<typeof pushTelemetryApi> {
   return {
     api: pushTelemetryApi,
     handle: (context, request) => newPushTelemetryResponse({ errorCode: clientMetrics.push(request, context) }),

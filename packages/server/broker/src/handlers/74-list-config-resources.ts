@@ -4,14 +4,8 @@
  * v0 client metrics subscriptions only; v1 also topics, brokers, broker loggers and groups, and all of them if no type is requested.
  */
 import { ConfigResourceType } from '@skarab/config';
-import {
-  ErrorCode,
-  type ListConfigResourcesRequest,
-  type ListConfigResourcesResponse,
-  listConfigResourcesApi,
-  newListConfigResourcesResponse,
-} from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import { ErrorCode, listConfigResourcesApi, newListConfigResourcesResponse } from '@skarab/protocol';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { MetadataCache } from '../metadata/metadata-cache.ts';
 
 const { TOPIC, BROKER, BROKER_LOGGER, CLIENT_METRICS, GROUP } = ConfigResourceType;
@@ -22,9 +16,7 @@ const LISTED: readonly (readonly number[])[] = [
   [GROUP, CLIENT_METRICS, BROKER_LOGGER, BROKER, TOPIC],
 ];
 
-export function listConfigResourcesHandler(
-  metadata: MetadataCache,
-): ApiHandler<ListConfigResourcesRequest, ListConfigResourcesResponse> {
+export function listConfigResourcesHandler(metadata: MetadataCache): HandlerOf<typeof listConfigResourcesApi> {
   return {
     api: listConfigResourcesApi,
     handle: (context, { resourceTypes }) => {

@@ -7,14 +7,13 @@ import { reasonInvalidTopicName, type TopicImage } from '@skarab/metadata';
 import {
   ApiError,
   type DescribeTopicPartitionsRequest,
-  type DescribeTopicPartitionsResponse,
   type DescribeTopicPartitionsResponseTopic,
   describeTopicPartitionsApi,
   ErrorCode,
   newDescribeTopicPartitionsResponse,
   newDescribeTopicPartitionsResponseTopic,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { authorizedOperations, needAuthorizedOperations } from '../metadata/authorized-operations.ts';
 import { isInternalTopic } from '../metadata/internal-topics.ts';
@@ -27,7 +26,7 @@ const RULES = { filterUnavailableEndpoints: false, errorUnavailableListeners: tr
 export function describeTopicPartitionsHandler(
   metadata: MetadataCache,
   maxPartitions: () => number,
-): ApiHandler<DescribeTopicPartitionsRequest, DescribeTopicPartitionsResponse> {
+): HandlerOf<typeof describeTopicPartitionsApi> {
   return {
     api: describeTopicPartitionsApi,
     handle: (context, request) => {
@@ -84,7 +83,7 @@ function requestedNames(metadata: MetadataCache, request: DescribeTopicPartition
   const { cursor } = request;
   const all = request.topics.length === 0;
   const requested = all ? metadata.image.topics.byName.keys() : request.topics.map((topic) => topic.name);
-  const names = [...new Set(requested)].filter((name) => cursor === null || name >= cursor.topicName).sort(compareText);
+  const names = [...new Set(requested)].filter((name) => cursor === null || name >= cursor.topicName).sort();
   if (cursor !== null && !all && !names.includes(cursor.topicName)) {
     throw new ApiError(
       ErrorCode.INVALID_REQUEST,
@@ -98,11 +97,6 @@ function requestedNames(metadata: MetadataCache, request: DescribeTopicPartition
     );
   }
   return names;
-}
-
-function compareText(a: string, b: string): number {
-  if (a === b) return 0;
-  return a < b ? -1 : 1;
 }
 
 function describeTopic(

@@ -10,37 +10,25 @@ import {
   ErrorCode,
   newShareGroupDescribeResponseDescribedGroup as newDescribedGroup,
   newShareGroupDescribeResponse,
-  type ShareGroupDescribeRequest,
-  type ShareGroupDescribeResponse,
   shareGroupDescribeApi,
 } from '@skarab/protocol';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import { describeAuthorizedGroups } from './authorized-groups.ts';
+import { groupHandler } from './group-handler.ts';
 
-export function shareGroupDescribeHandler(
-  coordinator: GroupRequestsPort,
-  consumers: ShareConsumers,
-): ApiHandler<ShareGroupDescribeRequest, ShareGroupDescribeResponse> {
-  return {
-    api: shareGroupDescribeApi,
-    handle: async (context, request) => {
-      if (!consumers.isEnabled)
-        return coordinator.refuse('shareGroupDescribe', request, ErrorCode.UNSUPPORTED_VERSION, context.apiVersion);
-      const groups = await describeAuthorizedGroups(context, request, {
-        describe: async (groupIds) =>
-          (await coordinator.send('shareGroupDescribe', context, { ...request, groupIds })).groups,
-        newGroup: newDescribedGroup,
-        topicsOf,
-        topicsMessage: 'The group has described topic(s) that the client is not authorized to describe.',
-      });
-      return newShareGroupDescribeResponse({ groups });
-    },
-    failure: (request, errorCode, context) =>
-      coordinator.refuse('shareGroupDescribe', request, errorCode, context.apiVersion),
-  };
-}
+export const shareGroupDescribeHandler = (coordinator: GroupRequestsPort, consumers: ShareConsumers) =>
+  groupHandler(shareGroupDescribeApi, 'shareGroupDescribe', coordinator, async (context, request, refuse) => {
+    if (!consumers.isEnabled) return refuse(ErrorCode.UNSUPPORTED_VERSION);
+    const groups = await describeAuthorizedGroups(context, request, {
+      describe: async (groupIds) =>
+        (await coordinator.send('shareGroupDescribe', context, { ...request, groupIds })).groups,
+      newGroup: newDescribedGroup,
+      topicsOf,
+      topicsMessage: 'The group has described topic(s) that the client is not authorized to describe.',
+    });
+    return newShareGroupDescribeResponse({ groups });
+  });
 
 function topicsOf({ members }: DescribedGroup): string[] {
   return members.flatMap(({ assignment }) => assignment.topicPartitions).map(({ topicName }) => topicName);

@@ -18,7 +18,7 @@ import {
   shareFetchApi,
   Writer,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { hintLeaders } from '../metadata/leader-hints.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
@@ -27,14 +27,12 @@ import type { ShareConsumers } from '../share/share-consumers.ts';
 import { ShareFetch, type ShareFetchResult } from '../share/share-fetch.ts';
 import type { SessionFetch } from '../share/share-session-cache.ts';
 import { partitionKeyOf, type TopicIdPartition } from '../share/topic-id-partition.ts';
+import { acknowledgementsOf } from './requested-acknowledgements.ts';
 
 const RENEW_VERSION = 2;
 const RECORD_LIMIT_MODE = 1;
 
-export function shareFetchHandler(
-  consumers: ShareConsumers,
-  quotas: ClientQuotas,
-): ApiHandler<ShareFetchRequest, ShareFetchResponse> {
+export function shareFetchHandler(consumers: ShareConsumers, quotas: ClientQuotas): HandlerOf<typeof shareFetchApi> {
   return {
     api: shareFetchApi,
     handle: async (context, request) => {
@@ -110,15 +108,6 @@ function refuseSession(
 function partitionsOf(consumers: ShareConsumers, { topics }: ShareFetchRequest): TopicIdPartition[] {
   return topics.flatMap(({ topicId, partitions }) =>
     partitions.map(({ partitionIndex }) => consumers.topicIdPartition(topicId, partitionIndex)),
-  );
-}
-
-function acknowledgementsOf(consumers: ShareConsumers, { topics }: ShareFetchRequest) {
-  return topics.flatMap(({ topicId, partitions }) =>
-    partitions.map(({ partitionIndex, acknowledgementBatches }) => ({
-      at: consumers.topicIdPartition(topicId, partitionIndex),
-      batches: acknowledgementBatches,
-    })),
   );
 }
 

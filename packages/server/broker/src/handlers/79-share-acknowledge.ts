@@ -8,21 +8,19 @@ import {
   newShareAcknowledgeResponse,
   newShareAcknowledgeResponsePartitionData,
   newShareAcknowledgeTopicResponse,
-  type ShareAcknowledgeRequest,
   type ShareAcknowledgeResponse,
   shareAcknowledgeApi,
 } from '@skarab/protocol';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { hintLeaders } from '../metadata/leader-hints.ts';
 import { acknowledgeAll } from '../share/acknowledgements.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import { FINAL_EPOCH } from '../share/share-session.ts';
+import { acknowledgementsOf } from './requested-acknowledgements.ts';
 
 const RENEW_VERSION = 2;
 
-export function shareAcknowledgeHandler(
-  consumers: ShareConsumers,
-): ApiHandler<ShareAcknowledgeRequest, ShareAcknowledgeResponse> {
+export function shareAcknowledgeHandler(consumers: ShareConsumers): HandlerOf<typeof shareAcknowledgeApi> {
   return {
     api: shareAcknowledgeApi,
     handle: async (context, request) => {
@@ -47,12 +45,7 @@ export function shareAcknowledgeHandler(
           mayRead: (topic) => context.isAuthorized('READ', 'TOPIC', topic),
           exists: (at) => consumers.exists(at),
         },
-        request.topics.flatMap(({ topicId, partitions }) =>
-          partitions.map(({ partitionIndex, acknowledgementBatches }) => ({
-            at: consumers.topicIdPartition(topicId, partitionIndex),
-            batches: acknowledgementBatches,
-          })),
-        ),
+        acknowledgementsOf(consumers, request),
       );
       if (shareSessionEpoch === FINAL_EPOCH) consumers.endSession(session);
       const response = newShareAcknowledgeResponse({

@@ -12,14 +12,13 @@ import {
   ErrorCode,
   newStreamsGroupHeartbeatResponse,
   newStreamsGroupHeartbeatResponseStatus,
-  type StreamsGroupHeartbeatRequest,
   type StreamsGroupHeartbeatResponse,
   streamsGroupHeartbeatApi,
 } from '@skarab/protocol';
 import { CLUSTER_NAME } from '@skarab/security';
 import { originOf } from '../controller/access.ts';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { isInternalTopic } from '../metadata/internal-topics.ts';
 import type { StreamsTopicCreation } from '../metadata/streams-topic-creation.ts';
@@ -38,7 +37,7 @@ interface StreamsGroupHeartbeatParts {
 
 export function streamsGroupHeartbeatHandler(
   parts: StreamsGroupHeartbeatParts,
-): ApiHandler<StreamsGroupHeartbeatRequest, StreamsGroupHeartbeatResponse> {
+): HandlerOf<typeof streamsGroupHeartbeatApi> {
   const failed = (errorCode: ErrorCode, errorMessage: string | null = null): StreamsGroupHeartbeatResponse =>
     newStreamsGroupHeartbeatResponse({ errorCode, errorMessage });
   return {

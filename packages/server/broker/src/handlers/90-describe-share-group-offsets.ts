@@ -9,8 +9,6 @@ import {
   type DescribeShareGroupOffsetsResponseGroup as DescribedGroup,
   type DescribeShareGroupOffsetsResponsePartition as DescribedPartition,
   type DescribeShareGroupOffsetsResponseTopic as DescribedTopic,
-  type DescribeShareGroupOffsetsRequest,
-  type DescribeShareGroupOffsetsResponse,
   defaultErrorMessage,
   describeShareGroupOffsetsApi,
   ErrorCode,
@@ -21,7 +19,7 @@ import {
   type DescribeShareGroupOffsetsRequestGroup as RequestedGroup,
 } from '@skarab/protocol';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { handleEach } from '../dispatch/handle-each.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import type { EndOffsets } from '../share/end-offsets.ts';
@@ -45,7 +43,7 @@ const UNKNOWN = { startOffset: -1n, lag: -1n };
 
 export function describeShareGroupOffsetsHandler(
   parts: ShareOffsetsParts,
-): ApiHandler<DescribeShareGroupOffsetsRequest, DescribeShareGroupOffsetsResponse> {
+): HandlerOf<typeof describeShareGroupOffsetsApi> {
   const failed = (groupId: string, errorCode: ErrorCode): DescribedGroup => newDescribedGroup({ groupId, errorCode });
   return {
     api: describeShareGroupOffsetsApi,

@@ -7,7 +7,6 @@ import { ZERO_UUID } from '@skarab/base';
 import type { AlteredOffsets } from '@skarab/coordinator';
 import {
   type AlterShareGroupOffsetsRequestTopic as AlteredTopic,
-  type AlterShareGroupOffsetsRequest,
   type AlterShareGroupOffsetsResponse,
   alterShareGroupOffsetsApi,
   defaultErrorMessage,
@@ -17,7 +16,7 @@ import {
   newAlterShareGroupOffsetsResponse,
 } from '@skarab/protocol';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import type { SharePersister } from '../share/share-persister.ts';
@@ -32,7 +31,7 @@ type TopicResponse = AlteredOffsets['topics'][number];
 
 export function alterShareGroupOffsetsHandler(
   parts: AlterShareOffsetsParts,
-): ApiHandler<AlterShareGroupOffsetsRequest, AlterShareGroupOffsetsResponse> {
+): HandlerOf<typeof alterShareGroupOffsetsApi> {
   const { groups, consumers } = parts;
   const errorResponse = (
     errorCode: ErrorCode,

@@ -4,7 +4,6 @@
  * Fails with UNSUPPORTED_VERSION if share.version is 0.
  */
 import {
-  type DeleteShareGroupOffsetsRequest,
   type DeleteShareGroupOffsetsResponse,
   defaultErrorMessage,
   deleteShareGroupOffsetsApi,
@@ -13,7 +12,7 @@ import {
   newDeleteShareGroupOffsetsResponse,
 } from '@skarab/protocol';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
-import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import type { SharePersister } from '../share/share-persister.ts';
 
@@ -27,7 +26,7 @@ export function deleteShareGroupOffsetsHandler({
   groups,
   consumers,
   persister,
-}: DeleteShareOffsetsParts): ApiHandler<DeleteShareGroupOffsetsRequest, DeleteShareGroupOffsetsResponse> {
+}: DeleteShareOffsetsParts): HandlerOf<typeof deleteShareGroupOffsetsApi> {
   const errorResponse = (
     errorCode: ErrorCode,
     errorMessage = defaultErrorMessage(errorCode),

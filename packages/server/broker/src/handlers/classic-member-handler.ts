@@ -2,6 +2,7 @@ import type { GroupRequest, GroupResponse } from '@skarab/coordinator';
 import { type Api, ErrorCode } from '@skarab/protocol';
 import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
 import type { ApiHandler } from '../dispatch/api-handler.ts';
+import { groupHandler } from './group-handler.ts';
 
 type MemberRequestKind = 'joinGroup' | 'heartbeat' | 'leaveGroup' | 'syncGroup';
 
@@ -11,12 +12,9 @@ export function classicMemberHandler<K extends MemberRequestKind>(
   kind: K,
   groups: GroupRequestsPort,
 ): ApiHandler<GroupRequest<K>, GroupResponse<K>> {
-  return {
-    api,
-    handle: (context, request) =>
-      context.isAuthorized('READ', 'GROUP', request.groupId)
-        ? groups.send(kind, context, request)
-        : groups.refuse(kind, request, ErrorCode.GROUP_AUTHORIZATION_FAILED, context.apiVersion),
-    failure: (request, errorCode, context) => groups.refuse(kind, request, errorCode, context.apiVersion),
-  };
+  return groupHandler(api, kind, groups, (context, request, refuse) =>
+    context.isAuthorized('READ', 'GROUP', request.groupId)
+      ? groups.send(kind, context, request)
+      : refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED),
+  );
 }

@@ -10,7 +10,6 @@ import { type RegisteredEndpoint, supportedFeatureRanges } from '@skarab/metadat
 import {
   type BrokerRegistrationRequest,
   newBrokerRegistrationRequest,
-  newBrokerRegistrationRequestFeature,
   newBrokerRegistrationRequestListener,
 } from '@skarab/protocol';
 
@@ -31,8 +30,8 @@ export function brokerRegistration(identity: BrokerIdentity): BrokerRegistration
     clusterId,
     incarnationId,
     listeners: listeners.map((listener) => newBrokerRegistrationRequestListener({ ...listener })),
-    features: [...supportedFeatureRanges(config.get('unstable.feature.versions.enable'))].map(([name, { min, max }]) =>
-      newBrokerRegistrationRequestFeature({ name, minSupportedVersion: min, maxSupportedVersion: max }),
+    features: [...supportedFeatureRanges(config.get('unstable.feature.versions.enable'))].map(
+      ([name, { min, max }]) => ({ name, minSupportedVersion: min, maxSupportedVersion: max }),
     ),
     rack: config.get('broker.rack'),
     logDirs: logs.directoryIds(),

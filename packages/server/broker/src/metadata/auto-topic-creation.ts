@@ -13,7 +13,6 @@ import {
   ErrorCode,
   errorName,
   newCreatableTopic,
-  newCreatableTopicConfig,
   newCreateTopicsRequest,
 } from '@skarab/protocol';
 
@@ -103,7 +102,7 @@ export class AutoTopicCreation {
       name,
       numPartitions,
       replicationFactor,
-      configs: Object.entries(configs).map(([key, value]) => newCreatableTopicConfig({ name: key, value })),
+      configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
     });
   }
 }

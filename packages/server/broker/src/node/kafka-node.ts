@@ -19,13 +19,7 @@ import { type BrokerConfig, type ConfigProviderFactory, checkRestrictions, Dynam
 import { type Dialer, tcpDialer } from '@skarab/connections';
 import type { MetadataNode } from '@skarab/metadata';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
-import {
-  ApiError,
-  ErrorCode,
-  newCreatableTopic,
-  newCreatableTopicConfig,
-  newCreateTopicsRequest,
-} from '@skarab/protocol';
+import { ApiError, ErrorCode, newCreatableTopic, newCreateTopicsRequest } from '@skarab/protocol';
 import { DiskStorage, type Storage, separateDisks } from '@skarab/storage';
 import { MetricsRegistry } from '@skarab/telemetry';
 import type { TraceSettings } from '@skarab/telemetry/export';
@@ -173,7 +167,7 @@ export class KafkaNode {
           name,
           numPartitions,
           replicationFactor: -1,
-          configs: Object.entries(configs).map(([key, value]) => newCreatableTopicConfig({ name: key, value })),
+          configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
         }),
       ],
     });

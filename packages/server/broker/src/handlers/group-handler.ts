@@ -1,0 +1,25 @@
+import type { GroupRequest, GroupRequestKind, GroupResponse } from '@skarab/coordinator';
+import type { Api, ErrorCode } from '@skarab/protocol';
+import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { ApiHandler } from '../dispatch/api-handler.ts';
+import type { RequestContext } from '../dispatch/request-context.ts';
+
+/** Returns the handler of a request whose error responses the group coordinator shapes. `refuse` returns such a response. */
+export function groupHandler<K extends GroupRequestKind>(
+  api: Api<GroupRequest<K>, GroupResponse<K>>,
+  kind: K,
+  groups: GroupRequestsPort,
+  handle: (
+    context: RequestContext,
+    request: GroupRequest<K>,
+    refuse: (errorCode: ErrorCode) => GroupResponse<K>,
+  ) => GroupResponse<K> | Promise<GroupResponse<K>>,
+): ApiHandler<GroupRequest<K>, GroupResponse<K>> {
+  const failure = (request: GroupRequest<K>, errorCode: ErrorCode, context: RequestContext): GroupResponse<K> =>
+    groups.refuse(kind, request, errorCode, context.apiVersion);
+  return {
+    api,
+    failure,
+    handle: (context, request) => handle(context, request, (errorCode) => failure(request, errorCode, context)),
+  };
+}
