@@ -10,9 +10,16 @@ export interface TargetMetadata {
 }
 
 /** The target metadata of a group that is being deleted. */
-export const NO_TARGET: TargetMetadata = { epoch: -1, timestampMs: 0 };
+const NO_TARGET: TargetMetadata = { epoch: -1, timestampMs: 0 };
 
 /** Whether the next target assignment may be computed. An interval of 0 always allows it, even after the clock was set back. */
 export function isNextTargetDue({ timestampMs }: TargetMetadata, intervalMs: number, nowMs: number): boolean {
   return timestampMs === 0 || intervalMs === 0 || nowMs >= timestampMs + intervalMs;
+}
+
+/** Returns the metadata that a record stores. `value` is null for a tombstone. */
+export function targetMetadataOf(
+  value: { assignmentEpoch: number; assignmentTimestamp: bigint } | null,
+): TargetMetadata {
+  return value === null ? NO_TARGET : { epoch: value.assignmentEpoch, timestampMs: Number(value.assignmentTimestamp) };
 }

@@ -2,6 +2,7 @@
  * Counts how many members of a group support each protocol, and holds the vote for the one they use.
  */
 import { assert } from '@skarab/base';
+import { decrement, increment } from '../consumer/subscription-counts.ts';
 import { inHashOrder } from '../java-hash-order.ts';
 import type { ClassicMember } from './classic-member.ts';
 import type { MemberProtocol } from './member-protocol.ts';
@@ -11,15 +12,11 @@ export class ProtocolSupport {
   readonly #counts = new Map<string, number>();
 
   add(protocols: readonly MemberProtocol[]): void {
-    for (const name of namesOf(protocols)) this.#counts.set(name, this.count(name) + 1);
+    for (const name of namesOf(protocols)) increment(this.#counts, name);
   }
 
   remove(protocols: readonly MemberProtocol[]): void {
-    for (const name of namesOf(protocols)) {
-      const count = this.count(name) - 1;
-      if (count === 0) this.#counts.delete(name);
-      else this.#counts.set(name, count);
-    }
+    for (const name of namesOf(protocols)) decrement(this.#counts, name);
   }
 
   count(name: string): number {
@@ -40,10 +37,7 @@ function namesOf(protocols: readonly MemberProtocol[]): Set<string> {
 /** Returns the candidate with the most votes. A tie goes to the first one in a Java hash map, as on the JVM. */
 export function selectProtocol(members: Iterable<ClassicMember>, candidates: ReadonlySet<string>): string {
   const votes = new Map<string, number>();
-  for (const member of members) {
-    const choice = member.vote(candidates);
-    votes.set(choice, (votes.get(choice) ?? 0) + 1);
-  }
+  for (const member of members) increment(votes, member.vote(candidates));
   const names = inHashOrder([...votes.keys()]);
   const most = Math.max(...votes.values());
   const winner = names.find((name) => votes.get(name) === most);

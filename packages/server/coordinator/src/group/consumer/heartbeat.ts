@@ -9,7 +9,6 @@ import {
   type ConsumerGroupHeartbeatRequest,
   type ConsumerGroupHeartbeatResponse,
   newConsumerGroupHeartbeatResponse,
-  newConsumerGroupHeartbeatResponseAssignment,
   newConsumerGroupHeartbeatResponseTopicPartitions,
 } from '@skarab/protocol';
 import { decided, type Verdict } from '../../runtime/decision.ts';
@@ -123,11 +122,11 @@ function responseOf(
     memberEpoch: after.memberEpoch,
     heartbeatIntervalMs,
     assignment: hasNews
-      ? newConsumerGroupHeartbeatResponseAssignment({
+      ? {
           topicPartitions: topicPartitionsOf(after.assignedPartitions).map((topic) =>
             newConsumerGroupHeartbeatResponseTopicPartitions(topic),
           ),
-        })
+        }
       : null,
   });
 }

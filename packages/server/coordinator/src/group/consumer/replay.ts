@@ -6,17 +6,10 @@
  */
 import { stringSetOrder } from '../java-hash-order.ts';
 import { LEAVE_EPOCH } from '../member-epoch.ts';
-import type {
-  ConsumerGroupCurrentMemberAssignmentRecord,
-  ConsumerGroupMemberMetadataRecord,
-  ConsumerGroupMetadataRecord,
-  ConsumerGroupRecord,
-  ConsumerGroupRegularExpressionRecord,
-  ConsumerGroupTargetAssignmentMemberRecord,
-  ConsumerGroupTargetAssignmentMetadataRecord,
-} from '../records/consumer-group-records.ts';
+import type { ConsumerGroupRecord } from '../records/consumer-group-records.ts';
+import { type RecordOf } from '../records/group-record.ts';
 import { type ReplayParts, removeGroup, replayedGroup } from '../replayed-group.ts';
-import { NO_TARGET } from '../target-metadata.ts';
+import { targetMetadataOf } from '../target-metadata.ts';
 import { assignmentOf, NO_PARTITIONS } from './assignment.ts';
 import { ConsumerGroup } from './consumer-group.ts';
 import { newConsumerMember, withCurrentAssignment, withMetadata } from './consumer-member.ts';
@@ -39,7 +32,7 @@ export function replayConsumerGroupRecord(parts: ReplayParts, record: ConsumerGr
       parts.topics.trackChange(group, () => replayMember(group, record));
       break;
     case 'consumerGroupTargetAssignmentMetadata':
-      replayTargetEpoch(group, record);
+      group.setTarget(targetMetadataOf(record.value));
       break;
     case 'consumerGroupTargetAssignmentMember':
       replayTarget(group, record);
@@ -53,7 +46,7 @@ export function replayConsumerGroupRecord(parts: ReplayParts, record: ConsumerGr
   }
 }
 
-function replayEpoch(parts: ReplayParts, group: ConsumerGroup, { value }: ConsumerGroupMetadataRecord): void {
+function replayEpoch(parts: ReplayParts, group: ConsumerGroup, { value }: RecordOf<'consumerGroupMetadata'>): void {
   if (value !== null) {
     group.setEpoch(value.epoch, value.metadataHash);
     return;
@@ -61,7 +54,7 @@ function replayEpoch(parts: ReplayParts, group: ConsumerGroup, { value }: Consum
   removeGroup(parts, group.groupId);
 }
 
-function replayMember(group: ConsumerGroup, { key, value }: ConsumerGroupMemberMetadataRecord): void {
+function replayMember(group: ConsumerGroup, { key, value }: RecordOf<'consumerGroupMemberMetadata'>): void {
   const { memberId } = key;
   const member = group.members.get(memberId);
   if (value !== null) {
@@ -71,19 +64,14 @@ function replayMember(group: ConsumerGroup, { key, value }: ConsumerGroupMemberM
   if (member !== undefined) group.removeMember(memberId);
 }
 
-function replayTargetEpoch(group: ConsumerGroup, { value }: ConsumerGroupTargetAssignmentMetadataRecord): void {
-  if (value !== null) group.setTarget({ epoch: value.assignmentEpoch, timestampMs: Number(value.assignmentTimestamp) });
-  else group.setTarget(NO_TARGET);
-}
-
-function replayTarget(group: ConsumerGroup, { key, value }: ConsumerGroupTargetAssignmentMemberRecord): void {
+function replayTarget(group: ConsumerGroup, { key, value }: RecordOf<'consumerGroupTargetAssignmentMember'>): void {
   if (value === null) group.targets.delete(key.memberId);
   else group.targets.set(key.memberId, assignmentOf(value.topicPartitions));
 }
 
 function replayCurrentAssignment(
   group: ConsumerGroup,
-  { key, value }: ConsumerGroupCurrentMemberAssignmentRecord,
+  { key, value }: RecordOf<'consumerGroupCurrentMemberAssignment'>,
 ): void {
   const { memberId } = key;
   const member = group.members.get(memberId);
@@ -98,7 +86,7 @@ function replayCurrentAssignment(
     });
 }
 
-function replayRegex(group: ConsumerGroup, { key, value }: ConsumerGroupRegularExpressionRecord): void {
+function replayRegex(group: ConsumerGroup, { key, value }: RecordOf<'consumerGroupRegularExpression'>): void {
   if (value === null) group.setResolvedRegex(key.regularExpression, null);
   else
     group.setResolvedRegex(key.regularExpression, {

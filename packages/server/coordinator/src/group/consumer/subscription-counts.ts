@@ -51,10 +51,6 @@ export class TopicSubscriptions {
     return this.#counts.has(topic);
   }
 
-  get isEmpty(): boolean {
-    return this.#counts.size === 0;
-  }
-
   topics(): MapIterator<string> {
     return this.#counts.keys();
   }

@@ -11,6 +11,7 @@ import type { GroupShard } from '../group-shard.ts';
 import type { GroupRecord } from '../records/group-record.ts';
 import type { Reply } from '../reply.ts';
 import type { StatesToInitialize } from '../share/heartbeat.ts';
+import { writeErrorToResponse } from '../write-error.ts';
 
 /** The services with which handlers forward requests. */
 export interface Front {
@@ -40,4 +41,15 @@ export function either<R>(
 ): Completion<R> {
   return (error, response, _nowMs, message) =>
     response === null ? onError(error, message ?? null) : onResponse(response);
+}
+
+/** Like `either`, for a write: `refuse` receives the error that the client must see. */
+export function whenWritten<R>(
+  reply: Pick<Reply<R>, 'send'>,
+  refuse: (error: ErrorCode, message: string | null) => void,
+): Completion<R> {
+  return either(
+    (response) => reply.send(response),
+    (error, message) => refuse(writeErrorToResponse(error), message),
+  );
 }

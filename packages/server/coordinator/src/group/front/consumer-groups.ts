@@ -16,8 +16,7 @@ import { describeConsumerGroup } from '../consumer/describe.ts';
 import { consumerGroupHeartbeat as decideHeartbeat } from '../consumer/heartbeat.ts';
 import { inHashOrder } from '../java-hash-order.ts';
 import { LEAVE_EPOCH, STATIC_LEAVE_EPOCH } from '../member-epoch.ts';
-import { writeErrorToResponse } from '../write-error.ts';
-import { type Call, either, type Front } from './call.ts';
+import { type Call, type Front, whenWritten } from './call.ts';
 import { describeEach } from './describe.ts';
 import { invalidRequest, refuseBlank } from './invalid-request.ts';
 
@@ -37,10 +36,7 @@ export function consumerGroupHeartbeat(front: Front, call: Call<'consumerGroupHe
   front.runtime.write(
     front.partitionFor(request.groupId),
     ({ parts }) => decideHeartbeat(parts, context, request, nowMs),
-    either(
-      (response) => reply.send(response),
-      (error, message) => refuse(writeErrorToResponse(error), message),
-    ),
+    whenWritten(reply, refuse),
     nowMs,
   );
 }

@@ -9,7 +9,6 @@ import {
   newConsumerGroupDescribeResponse,
   newConsumerGroupDescribeResponseDescribedGroup,
   newConsumerGroupHeartbeatResponse,
-  newDeletableGroupResult,
   newDeleteGroupsResponse,
   newDescribeGroupsResponse,
   newDescribeGroupsResponseDescribedGroup,
@@ -18,8 +17,6 @@ import {
   newLeaveGroupResponse,
   newListGroupsResponse,
   newOffsetCommitResponse,
-  newOffsetCommitResponsePartition,
-  newOffsetCommitResponseTopic,
   newOffsetDeleteResponse,
   newOffsetFetchResponseGroup,
   newOffsetFetchResponsePartitions,
@@ -32,8 +29,6 @@ import {
   newStreamsGroupHeartbeatResponse,
   newSyncGroupResponse,
   newTxnOffsetCommitResponse,
-  newTxnOffsetCommitResponsePartition,
-  newTxnOffsetCommitResponseTopic,
   type OffsetCommitRequest,
   type OffsetCommitResponse,
   type OffsetFetchRequestGroup,
@@ -85,7 +80,7 @@ const errorResponses: ErrorResponses = {
     }),
   listGroups: (_request, errorCode) => newListGroupsResponse({ errorCode }),
   deleteGroups: ({ groupsNames }, errorCode) =>
-    newDeleteGroupsResponse({ results: groupsNames.map((groupId) => newDeletableGroupResult({ groupId, errorCode })) }),
+    newDeleteGroupsResponse({ results: groupsNames.map((groupId) => ({ groupId, errorCode })) }),
 };
 
 export function errorResponse<K extends GroupRequestKind>(
@@ -106,28 +101,20 @@ export function forJoinVersion(response: JoinGroupResponse, apiVersion: number):
 
 function offsetCommitError({ topics }: OffsetCommitRequest, errorCode: ErrorCode): OffsetCommitResponse {
   return newOffsetCommitResponse({
-    topics: topics.map(({ topicId, name, partitions }) =>
-      newOffsetCommitResponseTopic({
-        topicId,
-        name,
-        partitions: partitions.map(({ partitionIndex }) =>
-          newOffsetCommitResponsePartition({ partitionIndex, errorCode }),
-        ),
-      }),
-    ),
+    topics: topics.map(({ topicId, name, partitions }) => ({
+      topicId,
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+    })),
   });
 }
 
 function txnOffsetCommitError({ topics }: TxnOffsetCommitRequest, errorCode: ErrorCode): TxnOffsetCommitResponse {
   return newTxnOffsetCommitResponse({
-    topics: topics.map(({ name, partitions }) =>
-      newTxnOffsetCommitResponseTopic({
-        name,
-        partitions: partitions.map(({ partitionIndex }) =>
-          newTxnOffsetCommitResponsePartition({ partitionIndex, errorCode }),
-        ),
-      }),
-    ),
+    topics: topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+    })),
   });
 }
 

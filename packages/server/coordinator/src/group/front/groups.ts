@@ -7,7 +7,6 @@ import {
   type DeletableGroupResult,
   ErrorCode,
   type ListedGroup,
-  newDeletableGroupResult,
   newDeleteGroupsResponse,
   newDescribeGroupsResponse,
   newDescribeGroupsResponseDescribedGroup,
@@ -63,7 +62,7 @@ export function deleteGroups(front: Front, { request, reply, nowMs }: Call<'dele
       (error, deleted) => {
         waiting--;
         const errorCode = writeErrorToResponse(error);
-        for (const result of deleted ?? ids.map((groupId) => newDeletableGroupResult({ groupId, errorCode })))
+        for (const result of deleted ?? ids.map((groupId) => ({ groupId, errorCode })))
           results.set(result.groupId, result);
         respondWhenComplete();
       },

@@ -11,7 +11,6 @@ import {
   newJoinGroupResponse,
   newLeaveGroupResponse,
   newMemberIdentity,
-  newMemberResponse,
   newSyncGroupResponse,
 } from '@skarab/protocol';
 import {
@@ -125,9 +124,7 @@ export function leaveGroup(front: Front, { context, request, reply, nowMs }: Cal
 function leaveError({ members }: LeaveGroupRequest, errorCode: ErrorCode): LeaveGroupResponse {
   if (errorCode !== ErrorCode.UNKNOWN_MEMBER_ID) return newLeaveGroupResponse({ errorCode });
   return newLeaveGroupResponse({
-    members: members.map(({ memberId, groupInstanceId }) =>
-      newMemberResponse({ memberId, groupInstanceId, errorCode }),
-    ),
+    members: members.map(({ memberId, groupInstanceId }) => ({ memberId, groupInstanceId, errorCode })),
   });
 }
 

@@ -8,7 +8,7 @@ import { commitOffsets } from '../offsets/commit-offsets.ts';
 import { deleteOffsets } from '../offsets/delete-offsets.ts';
 import { fetchOffsets } from '../offsets/fetch-offsets.ts';
 import { writeErrorToResponse } from '../write-error.ts';
-import { type Call, either, type Front } from './call.ts';
+import { type Call, either, type Front, whenWritten } from './call.ts';
 import { errorResponse } from './error-response.ts';
 
 /** Unlike in other requests, the empty group ID is valid. */
@@ -67,10 +67,7 @@ export function offsetDelete(front: Front, { request, reply, nowMs }: Call<'offs
   front.runtime.write(
     front.partitionFor(groupId),
     ({ parts }) => deleteOffsets(parts, request),
-    either(
-      (response) => reply.send(response),
-      (error) => refuse(writeErrorToResponse(error)),
-    ),
+    whenWritten(reply, refuse),
     nowMs,
   );
 }

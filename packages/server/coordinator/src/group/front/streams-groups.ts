@@ -14,8 +14,7 @@ import {
 import { type Refusal, refused } from '../../runtime/decision.ts';
 import { describeStreamsGroup } from '../streams/describe.ts';
 import { streamsGroupHeartbeat as decideHeartbeat } from '../streams/heartbeat.ts';
-import { writeErrorToResponse } from '../write-error.ts';
-import { type Call, either, type Front } from './call.ts';
+import { type Call, type Front, whenWritten } from './call.ts';
 import { describeEach } from './describe.ts';
 import { invalidRequest, refuseBlank } from './invalid-request.ts';
 
@@ -31,10 +30,7 @@ export function streamsGroupHeartbeat(front: Front, call: Call<'streamsGroupHear
   front.runtime.write(
     front.partitionFor(request.groupId),
     ({ parts }) => decideHeartbeat(parts, context, request, nowMs),
-    either(
-      (result) => reply.send(result),
-      (error, message) => refuse(writeErrorToResponse(error), message),
-    ),
+    whenWritten(reply, refuse),
     nowMs,
   );
 }

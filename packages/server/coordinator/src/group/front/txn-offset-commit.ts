@@ -5,8 +5,7 @@
  */
 import { ErrorCode } from '@skarab/protocol';
 import { commitTransactionalOffsets } from '../offsets/commit-transactional-offsets.ts';
-import { writeErrorToResponse } from '../write-error.ts';
-import { type Call, either, type Front } from './call.ts';
+import { type Call, type Front, whenWritten } from './call.ts';
 import { errorResponse } from './error-response.ts';
 
 /** The records become part of the producer's transaction. */
@@ -21,10 +20,7 @@ export function txnOffsetCommit(front: Front, { context, request, reply, nowMs }
   front.runtime.write(
     front.partitionFor(commit.groupId),
     ({ parts }) => commitTransactionalOffsets(parts, commit, context.apiVersion, nowMs),
-    either(
-      (response) => reply.send(response),
-      (error) => refuse(writeErrorToResponse(error)),
-    ),
+    whenWritten(reply, refuse),
     nowMs,
     { producerId: Number(commit.producerId), producerEpoch: commit.producerEpoch, verificationGuard },
   );

@@ -7,7 +7,6 @@ import {
   ErrorCode,
   newOffsetCommitResponse,
   newOffsetCommitResponsePartition,
-  newOffsetCommitResponseTopic,
   type OffsetCommitRequest,
   type OffsetCommitResponse,
 } from '@skarab/protocol';
@@ -44,18 +43,16 @@ export function commitOffsets(
 
   const expireTimestampMs = retentionTimeMs === -1n ? null : BigInt.asIntN(64, BigInt(nowMs) + retentionTimeMs);
   const commit = new CommitRecords(group, origin, config.offsetMetadataMaxBytes);
-  const topics = request.topics.map(({ topicId, name, partitions }) =>
-    newOffsetCommitResponseTopic({
-      topicId,
-      name,
-      partitions: partitions.map((partition) => {
-        const { partitionIndex } = partition;
-        const offset = offsetFromRequest(partition, topicId, nowMs, expireTimestampMs);
-        const errorCode = commit.add(name, topicId, partitionIndex, offset);
-        return newOffsetCommitResponsePartition({ partitionIndex, errorCode });
-      }),
+  const topics = request.topics.map(({ topicId, name, partitions }) => ({
+    topicId,
+    name,
+    partitions: partitions.map((partition) => {
+      const { partitionIndex } = partition;
+      const offset = offsetFromRequest(partition, topicId, nowMs, expireTimestampMs);
+      const errorCode = commit.add(name, topicId, partitionIndex, offset);
+      return newOffsetCommitResponsePartition({ partitionIndex, errorCode });
     }),
-  );
+  }));
   if (commit.refusal !== ErrorCode.NONE) return refused(commit.refusal);
   return decided(commit.records, newOffsetCommitResponse({ topics }));
 }

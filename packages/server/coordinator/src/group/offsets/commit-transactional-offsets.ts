@@ -9,7 +9,6 @@ import {
   ErrorCode,
   newTxnOffsetCommitResponse,
   newTxnOffsetCommitResponsePartition,
-  newTxnOffsetCommitResponseTopic,
   type TxnOffsetCommitRequest,
   type TxnOffsetCommitResponse,
 } from '@skarab/protocol';
@@ -36,18 +35,16 @@ export function commitTransactionalOffsets(
   if (error !== ErrorCode.NONE) return refused(forProducer(error));
 
   const commit = new CommitRecords(group, origin, config.offsetMetadataMaxBytes);
-  const topics = request.topics.map(({ name, partitions }) =>
-    newTxnOffsetCommitResponseTopic({
-      name,
-      partitions: partitions.map((partition) => {
-        const { partitionIndex } = partition;
-        const topicId = image.topicByName(name)?.id ?? ZERO_UUID;
-        const offset = offsetFromRequest(partition, ZERO_UUID, nowMs, null);
-        const errorCode = commit.add(name, topicId, partitionIndex, offset);
-        return newTxnOffsetCommitResponsePartition({ partitionIndex, errorCode });
-      }),
+  const topics = request.topics.map(({ name, partitions }) => ({
+    name,
+    partitions: partitions.map((partition) => {
+      const { partitionIndex } = partition;
+      const topicId = image.topicByName(name)?.id ?? ZERO_UUID;
+      const offset = offsetFromRequest(partition, ZERO_UUID, nowMs, null);
+      const errorCode = commit.add(name, topicId, partitionIndex, offset);
+      return newTxnOffsetCommitResponsePartition({ partitionIndex, errorCode });
     }),
-  );
+  }));
   if (commit.refusal !== ErrorCode.NONE) return refused(forProducer(commit.refusal));
   return decided(commit.records, newTxnOffsetCommitResponse({ topics }));
 }

@@ -7,7 +7,6 @@ import { type Uuid, ZERO_UUID } from '@skarab/base';
 import {
   ErrorCode,
   newOffsetDeleteResponse,
-  newOffsetDeleteResponsePartition,
   newOffsetDeleteResponseTopic,
   type OffsetDeleteRequest,
   type OffsetDeleteResponse,
@@ -41,9 +40,7 @@ export function deleteOffsets(
         records.push(offsetCommitTombstone(groupId, name, partitionIndex));
     return newOffsetDeleteResponseTopic({
       name,
-      partitions: partitions.map(({ partitionIndex }) =>
-        newOffsetDeleteResponsePartition({ partitionIndex, errorCode }),
-      ),
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
     });
   });
   return decided(records, newOffsetDeleteResponse({ topics }));

@@ -4,6 +4,8 @@
  * Hard state: only replay changes it. Offsets of a transaction are kept by producer until the marker of the transaction is replayed; a count per
  * partition shows whether there are any. Source: org.apache.kafka.coordinator.group.OffsetMetadataManager (the part that stores offsets).
  */
+
+import { getOrInsert } from '@skarab/base';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { TimelineMap } from '../../runtime/timeline-map.ts';
 import type { OffsetAndMetadata } from './offset-and-metadata.ts';
@@ -48,11 +50,7 @@ export class OffsetStore {
   }
 
   putPending(groupId: string, topic: string, partition: number, offset: OffsetAndMetadata, producerId: number): void {
-    let table = this.#pending.get(producerId);
-    if (table === undefined) {
-      table = new PartitionTable(this.#timeline);
-      this.#pending.set(producerId, table);
-    }
+    const table = getOrInsert(this.#pending, producerId, () => new PartitionTable(this.#timeline));
     if (table.get(groupId, topic, partition) === undefined) this.#addOpen(groupId, topic, partition, 1);
     table.set(groupId, topic, partition, offset);
   }

@@ -1,6 +1,8 @@
 /**
  * Values by group, topic and partition on a timeline. Empty levels are removed.
  */
+
+import { getOrInsert } from '@skarab/base';
 import type { Timeline } from '../../runtime/timeline.ts';
 import { TimelineMap } from '../../runtime/timeline-map.ts';
 
@@ -22,17 +24,8 @@ export class PartitionTable<V> {
   }
 
   set(groupId: string, topic: string, partition: number, value: V): void {
-    let topics = this.#groups.get(groupId);
-    if (topics === undefined) {
-      topics = new TimelineMap(this.#timeline);
-      this.#groups.set(groupId, topics);
-    }
-    let partitions = topics.get(topic);
-    if (partitions === undefined) {
-      partitions = new TimelineMap(this.#timeline);
-      topics.set(topic, partitions);
-    }
-    partitions.set(partition, value);
+    const topics = getOrInsert(this.#groups, groupId, () => new TimelineMap(this.#timeline));
+    getOrInsert(topics, topic, () => new TimelineMap(this.#timeline)).set(partition, value);
   }
 
   /** Returns false if there was no value. */

@@ -19,66 +19,36 @@ import {
   type ConsumerGroupTargetAssignmentMemberValue,
   type ConsumerGroupTargetAssignmentMetadataKey,
   type ConsumerGroupTargetAssignmentMetadataValue,
-  newClassicMemberMetadata,
-  newClassicProtocol,
   newConsumerGroupCurrentMemberAssignmentValue,
-  newConsumerGroupCurrentMemberAssignmentValueTopicPartitions,
   newConsumerGroupMemberMetadataValue,
   newConsumerGroupMetadataValue,
   newConsumerGroupRegularExpressionValue,
   newConsumerGroupTargetAssignmentMemberValue,
-  newConsumerGroupTargetAssignmentMemberValueTopicPartition,
   newConsumerGroupTargetAssignmentMetadataValue,
 } from '@skarab/protocol';
 import type { Assignment, EpochAssignment } from '../consumer/assignment.ts';
 import type { ConsumerMember } from '../consumer/consumer-member.ts';
-import type { KeyedRecord } from './keyed-record.ts';
-
-export type ConsumerGroupMetadataRecord = KeyedRecord<
-  'consumerGroupMetadata',
-  ConsumerGroupMetadataKey,
-  ConsumerGroupMetadataValue
->;
-type ConsumerGroupPartitionMetadataRecord = KeyedRecord<
-  'consumerGroupPartitionMetadata',
-  ConsumerGroupPartitionMetadataKey,
-  ConsumerGroupPartitionMetadataValue
->;
-export type ConsumerGroupMemberMetadataRecord = KeyedRecord<
-  'consumerGroupMemberMetadata',
-  ConsumerGroupMemberMetadataKey,
-  ConsumerGroupMemberMetadataValue
->;
-export type ConsumerGroupTargetAssignmentMetadataRecord = KeyedRecord<
-  'consumerGroupTargetAssignmentMetadata',
-  ConsumerGroupTargetAssignmentMetadataKey,
-  ConsumerGroupTargetAssignmentMetadataValue
->;
-export type ConsumerGroupTargetAssignmentMemberRecord = KeyedRecord<
-  'consumerGroupTargetAssignmentMember',
-  ConsumerGroupTargetAssignmentMemberKey,
-  ConsumerGroupTargetAssignmentMemberValue
->;
-export type ConsumerGroupCurrentMemberAssignmentRecord = KeyedRecord<
-  'consumerGroupCurrentMemberAssignment',
-  ConsumerGroupCurrentMemberAssignmentKey,
-  ConsumerGroupCurrentMemberAssignmentValue
->;
-export type ConsumerGroupRegularExpressionRecord = KeyedRecord<
-  'consumerGroupRegularExpression',
-  ConsumerGroupRegularExpressionKey,
-  ConsumerGroupRegularExpressionValue
->;
+import type { KeyedRecords } from './keyed-record.ts';
 
 /** Every record of a consumer group. */
-export type ConsumerGroupRecord =
-  | ConsumerGroupMetadataRecord
-  | ConsumerGroupPartitionMetadataRecord
-  | ConsumerGroupMemberMetadataRecord
-  | ConsumerGroupTargetAssignmentMetadataRecord
-  | ConsumerGroupTargetAssignmentMemberRecord
-  | ConsumerGroupCurrentMemberAssignmentRecord
-  | ConsumerGroupRegularExpressionRecord;
+export type ConsumerGroupRecord = KeyedRecords<{
+  consumerGroupMetadata: [ConsumerGroupMetadataKey, ConsumerGroupMetadataValue];
+  consumerGroupPartitionMetadata: [ConsumerGroupPartitionMetadataKey, ConsumerGroupPartitionMetadataValue];
+  consumerGroupMemberMetadata: [ConsumerGroupMemberMetadataKey, ConsumerGroupMemberMetadataValue];
+  consumerGroupTargetAssignmentMetadata: [
+    ConsumerGroupTargetAssignmentMetadataKey,
+    ConsumerGroupTargetAssignmentMetadataValue,
+  ];
+  consumerGroupTargetAssignmentMember: [
+    ConsumerGroupTargetAssignmentMemberKey,
+    ConsumerGroupTargetAssignmentMemberValue,
+  ];
+  consumerGroupCurrentMemberAssignment: [
+    ConsumerGroupCurrentMemberAssignmentKey,
+    ConsumerGroupCurrentMemberAssignmentValue,
+  ];
+  consumerGroupRegularExpression: [ConsumerGroupRegularExpressionKey, ConsumerGroupRegularExpressionValue];
+}>;
 
 /** The group epoch, and the hash of the group's topics. */
 export function groupEpochRecord(groupId: string, epoch: number, metadataHash: bigint): ConsumerGroupRecord {
@@ -104,23 +74,17 @@ export function memberRecord(groupId: string, member: ConsumerMember): ConsumerG
       subscribedTopicRegex: member.subscribedTopicRegex,
       rebalanceTimeoutMs: member.rebalanceTimeoutMs,
       serverAssignor: member.serverAssignorName,
-      classicMemberMetadata:
-        classic &&
-        newClassicMemberMetadata({
-          sessionTimeoutMs: classic.sessionTimeoutMs,
-          supportedProtocols: classic.supportedProtocols.map(({ name, metadata }) =>
-            newClassicProtocol({ name, metadata }),
-          ),
-        }),
+      classicMemberMetadata: classic && {
+        sessionTimeoutMs: classic.sessionTimeoutMs,
+        supportedProtocols: classic.supportedProtocols.map(({ name, metadata }) => ({ name, metadata })),
+      },
     }),
   };
 }
 
 /** The target assignment of a member. */
 export function targetRecord(groupId: string, memberId: string, target: Assignment): ConsumerGroupRecord {
-  const topicPartitions = [...target].map(([topicId, partitions]) =>
-    newConsumerGroupTargetAssignmentMemberValueTopicPartition({ topicId, partitions: [...partitions] }),
-  );
+  const topicPartitions = [...target].map(([topicId, partitions]) => ({ topicId, partitions: [...partitions] }));
   return {
     type: 'consumerGroupTargetAssignmentMember',
     key: { groupId, memberId },
@@ -156,13 +120,11 @@ export function currentAssignmentRecord(groupId: string, member: ConsumerMember)
 }
 
 function storedPartitions(assignment: EpochAssignment) {
-  return [...assignment].map(([topicId, epochs]: [Uuid, ReadonlyMap<number, number>]) =>
-    newConsumerGroupCurrentMemberAssignmentValueTopicPartitions({
-      topicId,
-      partitions: [...epochs.keys()],
-      assignmentEpochs: [...epochs.values()],
-    }),
-  );
+  return [...assignment].map(([topicId, epochs]: [Uuid, ReadonlyMap<number, number>]) => ({
+    topicId,
+    partitions: [...epochs.keys()],
+    assignmentEpochs: [...epochs.values()],
+  }));
 }
 
 /** The topics that a regular expression matches in a version of the metadata. */

@@ -43,6 +43,8 @@ export type GroupRecord =
   | ShareGroupRecord
   | StreamsGroupRecord;
 
+export type RecordOf<T extends GroupRecord['type']> = Extract<GroupRecord, { readonly type: T }>;
+
 /** The version of GroupMetadataValue at metadata.version 4.3. */
 const GROUP_METADATA_VALUE_VERSION = 3;
 /** The version of OffsetCommitValue with a topic ID. */

@@ -28,32 +28,17 @@ import { intSetOrder } from '../java-hash-order.ts';
 import type { ClusterImage } from '../metadata/cluster-image.ts';
 import type { ShareMember } from '../share/share-member.ts';
 import type { ShareStatePartitions, StatePartitions } from '../share/state-partitions.ts';
-import type { KeyedRecord } from './keyed-record.ts';
+import type { KeyedRecords } from './keyed-record.ts';
 
 /** Every record of a share group. */
-export type ShareGroupRecord =
-  | KeyedRecord<'shareGroupMetadata', ShareGroupMetadataKey, ShareGroupMetadataValue>
-  | KeyedRecord<'shareGroupMemberMetadata', ShareGroupMemberMetadataKey, ShareGroupMemberMetadataValue>
-  | KeyedRecord<
-      'shareGroupTargetAssignmentMetadata',
-      ShareGroupTargetAssignmentMetadataKey,
-      ShareGroupTargetAssignmentMetadataValue
-    >
-  | KeyedRecord<
-      'shareGroupTargetAssignmentMember',
-      ShareGroupTargetAssignmentMemberKey,
-      ShareGroupTargetAssignmentMemberValue
-    >
-  | KeyedRecord<
-      'shareGroupCurrentMemberAssignment',
-      ShareGroupCurrentMemberAssignmentKey,
-      ShareGroupCurrentMemberAssignmentValue
-    >
-  | KeyedRecord<
-      'shareGroupStatePartitionMetadata',
-      ShareGroupStatePartitionMetadataKey,
-      ShareGroupStatePartitionMetadataValue
-    >;
+export type ShareGroupRecord = KeyedRecords<{
+  shareGroupMetadata: [ShareGroupMetadataKey, ShareGroupMetadataValue];
+  shareGroupMemberMetadata: [ShareGroupMemberMetadataKey, ShareGroupMemberMetadataValue];
+  shareGroupTargetAssignmentMetadata: [ShareGroupTargetAssignmentMetadataKey, ShareGroupTargetAssignmentMetadataValue];
+  shareGroupTargetAssignmentMember: [ShareGroupTargetAssignmentMemberKey, ShareGroupTargetAssignmentMemberValue];
+  shareGroupCurrentMemberAssignment: [ShareGroupCurrentMemberAssignmentKey, ShareGroupCurrentMemberAssignmentValue];
+  shareGroupStatePartitionMetadata: [ShareGroupStatePartitionMetadataKey, ShareGroupStatePartitionMetadataValue];
+}>;
 
 /** The only state of members of share groups. */
 const STABLE = 0;

@@ -5,12 +5,10 @@
  */
 import {
   GroupRecordType,
-  newLastAssignmentConfig,
   newStreamsGroupCurrentMemberAssignmentValue,
   newStreamsGroupCurrentMemberAssignmentValueTaskIds,
   newStreamsGroupMemberMetadataValue,
   newStreamsGroupMemberMetadataValueEndpoint,
-  newStreamsGroupMemberMetadataValueKeyValue,
   newStreamsGroupMetadataValue,
   newStreamsGroupTargetAssignmentMemberValue,
   newStreamsGroupTargetAssignmentMemberValueTaskIds,
@@ -30,47 +28,23 @@ import {
 } from '@skarab/protocol';
 import type { StreamsMember } from '../streams/streams-member.ts';
 import { type EpochTaskSet, sortedTaskIds, type TaskSet, type Tasks } from '../streams/tasks.ts';
-import type { KeyedRecord } from './keyed-record.ts';
-
-export type StreamsGroupMetadataRecord = KeyedRecord<
-  'streamsGroupMetadata',
-  StreamsGroupMetadataKey,
-  StreamsGroupMetadataValue
->;
-type StreamsGroupTopologyRecord = KeyedRecord<
-  'streamsGroupTopology',
-  StreamsGroupTopologyKey,
-  StreamsGroupTopologyValue
->;
-export type StreamsGroupMemberMetadataRecord = KeyedRecord<
-  'streamsGroupMemberMetadata',
-  StreamsGroupMemberMetadataKey,
-  StreamsGroupMemberMetadataValue
->;
-export type StreamsGroupTargetAssignmentMetadataRecord = KeyedRecord<
-  'streamsGroupTargetAssignmentMetadata',
-  StreamsGroupTargetAssignmentMetadataKey,
-  StreamsGroupTargetAssignmentMetadataValue
->;
-type StreamsGroupTargetAssignmentMemberRecord = KeyedRecord<
-  'streamsGroupTargetAssignmentMember',
-  StreamsGroupTargetAssignmentMemberKey,
-  StreamsGroupTargetAssignmentMemberValue
->;
-export type StreamsGroupCurrentMemberAssignmentRecord = KeyedRecord<
-  'streamsGroupCurrentMemberAssignment',
-  StreamsGroupCurrentMemberAssignmentKey,
-  StreamsGroupCurrentMemberAssignmentValue
->;
+import type { KeyedRecords } from './keyed-record.ts';
 
 /** Every record of a streams group. */
-export type StreamsGroupRecord =
-  | StreamsGroupMetadataRecord
-  | StreamsGroupTopologyRecord
-  | StreamsGroupMemberMetadataRecord
-  | StreamsGroupTargetAssignmentMetadataRecord
-  | StreamsGroupTargetAssignmentMemberRecord
-  | StreamsGroupCurrentMemberAssignmentRecord;
+export type StreamsGroupRecord = KeyedRecords<{
+  streamsGroupMetadata: [StreamsGroupMetadataKey, StreamsGroupMetadataValue];
+  streamsGroupTopology: [StreamsGroupTopologyKey, StreamsGroupTopologyValue];
+  streamsGroupMemberMetadata: [StreamsGroupMemberMetadataKey, StreamsGroupMemberMetadataValue];
+  streamsGroupTargetAssignmentMetadata: [
+    StreamsGroupTargetAssignmentMetadataKey,
+    StreamsGroupTargetAssignmentMetadataValue,
+  ];
+  streamsGroupTargetAssignmentMember: [StreamsGroupTargetAssignmentMemberKey, StreamsGroupTargetAssignmentMemberValue];
+  streamsGroupCurrentMemberAssignment: [
+    StreamsGroupCurrentMemberAssignmentKey,
+    StreamsGroupCurrentMemberAssignmentValue,
+  ];
+}>;
 
 /** The types of streams group records, by number. */
 export const streamsRecordTypes: ReadonlyMap<number, StreamsGroupRecord['type']> = new Map([
@@ -106,7 +80,7 @@ export function streamsEpochRecord(groupId: string, epoch: StreamsEpoch): Stream
     key: { groupId },
     value: newStreamsGroupMetadataValue({
       ...rest,
-      lastAssignmentConfigs: [...assignmentConfigs].map(([key, value]) => newLastAssignmentConfig({ key, value })),
+      lastAssignmentConfigs: [...assignmentConfigs].map(([key, value]) => ({ key, value })),
     }),
   };
 }
@@ -130,9 +104,7 @@ export function streamsMemberRecord(groupId: string, member: StreamsMember): Str
       topologyEpoch: member.topologyEpoch,
       processId: member.processId,
       userEndpoint: userEndpoint && newStreamsGroupMemberMetadataValueEndpoint({ ...userEndpoint }),
-      clientTags: [...clientTags.keys()]
-        .sort()
-        .map((key) => newStreamsGroupMemberMetadataValueKeyValue({ key, value: clientTags.get(key)! })),
+      clientTags: [...clientTags.keys()].sort().map((key) => ({ key, value: clientTags.get(key)! })),
     }),
   };
 }

@@ -8,7 +8,6 @@ import { ZERO_UUID } from '@skarab/base';
 import {
   ErrorCode,
   newOffsetCommitResponse,
-  newOffsetCommitResponsePartition,
   newOffsetCommitResponseTopic,
   type OffsetCommitRequest,
   type OffsetCommitRequestPartition,
@@ -47,9 +46,7 @@ export function planOffsetCommit(
     refused: readonly OffsetCommitRequestPartition[],
     errorCode: ErrorCode,
   ): void => {
-    const partitions = refused.map(({ partitionIndex }) =>
-      newOffsetCommitResponsePartition({ partitionIndex, errorCode }),
-    );
+    const partitions = refused.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
     add(newOffsetCommitResponseTopic({ topicId, name, partitions }));
   };
   for (const requested of request.topics) {

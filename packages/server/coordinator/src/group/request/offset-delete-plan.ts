@@ -6,7 +6,6 @@
 import {
   ErrorCode,
   newOffsetDeleteResponse,
-  newOffsetDeleteResponsePartition,
   newOffsetDeleteResponseTopic,
   type OffsetDeleteRequest,
   type OffsetDeleteRequestPartition,
@@ -35,9 +34,7 @@ export function planOffsetDelete(
   const responseTopics = new Map<string, OffsetDeleteResponseTopic>();
   const refuse = (name: string, refused: readonly OffsetDeleteRequestPartition[], errorCode: ErrorCode): void => {
     if (refused.length === 0) return;
-    const partitions = refused.map(({ partitionIndex }) =>
-      newOffsetDeleteResponsePartition({ partitionIndex, errorCode }),
-    );
+    const partitions = refused.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
     mergeTopic(responseTopics, name, newOffsetDeleteResponseTopic({ name, partitions }));
   };
   for (const { name, partitions } of request.topics) {

@@ -12,7 +12,6 @@ import {
   newOffsetFetchResponse,
   newOffsetFetchResponsePartition,
   newOffsetFetchResponsePartitions,
-  newOffsetFetchResponseTopic,
   newOffsetFetchResponseTopics,
   type OffsetFetchRequest,
   type OffsetFetchRequestGroup,
@@ -46,9 +45,10 @@ export function offsetFetchResponse(
   const { errorCode, topics } = groups[0]!;
   return newOffsetFetchResponse({
     errorCode,
-    topics: topics.map(({ name, partitions }) =>
-      newOffsetFetchResponseTopic({ name, partitions: partitions.map((it) => newOffsetFetchResponsePartition(it)) }),
-    ),
+    topics: topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map((it) => newOffsetFetchResponsePartition(it)),
+    })),
   });
 }
 

@@ -6,7 +6,6 @@
 import {
   ErrorCode,
   newTxnOffsetCommitResponse,
-  newTxnOffsetCommitResponsePartition,
   type TxnOffsetCommitRequest,
   type TxnOffsetCommitRequestPartition,
   type TxnOffsetCommitRequestTopic,
@@ -37,9 +36,7 @@ export function planTxnOffsetCommit(
   const forwarded: TxnOffsetCommitRequestTopic[] = [];
   const responseTopics = new Map<string, TxnOffsetCommitResponseTopic>();
   const refuse = (name: string, refused: readonly TxnOffsetCommitRequestPartition[], errorCode: ErrorCode): void => {
-    const partitions = refused.map(({ partitionIndex }) =>
-      newTxnOffsetCommitResponsePartition({ partitionIndex, errorCode }),
-    );
+    const partitions = refused.map(({ partitionIndex }) => ({ partitionIndex, errorCode }));
     mergeTopic(responseTopics, name, { name, partitions });
   };
   for (const { name, partitions } of request.topics) {

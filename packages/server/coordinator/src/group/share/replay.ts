@@ -8,7 +8,7 @@ import { assignmentOf, NO_PARTITIONS } from '../consumer/assignment.ts';
 import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type { ShareGroupRecord } from '../records/share-group-records.ts';
 import { type ReplayParts, removeGroup, replayedGroup } from '../replayed-group.ts';
-import { NO_TARGET } from '../target-metadata.ts';
+import { targetMetadataOf } from '../target-metadata.ts';
 import { ShareGroup } from './share-group.ts';
 import { newShareMember } from './share-member.ts';
 import type { ShareStatePartitions, StatePartitions } from './state-partitions.ts';
@@ -36,11 +36,7 @@ export function replayShareGroupRecord(parts: ReplayParts, record: ShareGroupRec
       });
       break;
     case 'shareGroupTargetAssignmentMetadata':
-      group.target.set(
-        record.value === null
-          ? NO_TARGET
-          : { epoch: record.value.assignmentEpoch, timestampMs: Number(record.value.assignmentTimestamp) },
-      );
+      group.target.set(targetMetadataOf(record.value));
       break;
     case 'shareGroupTargetAssignmentMember':
       if (record.value === null) group.targets.delete(record.key.memberId);

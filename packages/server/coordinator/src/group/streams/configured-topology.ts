@@ -3,7 +3,7 @@
  *
  * Source: org.apache.kafka.coordinator.group.streams.topics.InternalTopicManager, ConfiguredTopology.
  */
-import { type CreatableTopic, ErrorCode, newCreatableTopic, newCreatableTopicConfig } from '@skarab/protocol';
+import { type CreatableTopic, ErrorCode, newCreatableTopic } from '@skarab/protocol';
 import { type Refusal, refused } from '../../runtime/decision.ts';
 import { inHashOrder, JavaHashMap } from '../java-hash-order.ts';
 import { javaHashCode } from '../java-string.ts';
@@ -123,6 +123,6 @@ function creatableTopicOf({ name, partitions, replicationFactor, topicConfigs }:
     name,
     numPartitions: partitions,
     replicationFactor: replicationFactor === 0 ? -1 : replicationFactor,
-    configs: topicConfigs.map(({ key, value }) => newCreatableTopicConfig({ name: key, value })),
+    configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
   });
 }

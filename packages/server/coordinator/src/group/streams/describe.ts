@@ -15,7 +15,6 @@ import {
   newStreamsGroupDescribeResponseKeyValue as newKeyValue,
   newStreamsGroupDescribeResponseSubtopology as newSubtopology,
   newStreamsGroupDescribeResponseTaskIds as newTaskIds,
-  newStreamsGroupDescribeResponseTopicInfo as newTopicInfo,
   newStreamsGroupDescribeResponseTopology as newTopology,
 } from '@skarab/protocol';
 import { inHashOrder } from '../java-hash-order.ts';
@@ -73,14 +72,12 @@ function describeSubtopology(
 
 function describeTopics(topics: readonly TopicInfo[]) {
   const byName = (a: TopicInfo, b: TopicInfo): number => (a.name < b.name ? -1 : Number(a.name > b.name));
-  return [...topics].sort(byName).map(({ name, partitions, replicationFactor, topicConfigs }) =>
-    newTopicInfo({
-      name,
-      partitions,
-      replicationFactor,
-      topicConfigs: topicConfigs.map((config) => newKeyValue(config)),
-    }),
-  );
+  return [...topics].sort(byName).map(({ name, partitions, replicationFactor, topicConfigs }) => ({
+    name,
+    partitions,
+    replicationFactor,
+    topicConfigs: topicConfigs.map((config) => newKeyValue(config)),
+  }));
 }
 
 function describeMember(member: StreamsMember, target: Tasks | undefined): DescribedMember {
@@ -96,7 +93,7 @@ function describeMember(member: StreamsMember, target: Tasks | undefined): Descr
     processId,
     topologyEpoch,
     userEndpoint: userEndpoint && newEndpoint({ ...userEndpoint }),
-    clientTags: inHashOrder([...clientTags.keys()]).map((key) => newKeyValue({ key, value: clientTags.get(key)! })),
+    clientTags: inHashOrder([...clientTags.keys()]).map((key) => ({ key, value: clientTags.get(key)! })),
     assignment: describeTasks({ ...assigned, active: withoutEpochs(assigned.active) }),
     targetAssignment: target === undefined ? newAssignment() : describeTasks(target),
   });

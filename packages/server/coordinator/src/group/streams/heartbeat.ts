@@ -7,7 +7,6 @@
 import {
   ErrorCode,
   newStreamsGroupHeartbeatResponse,
-  newStreamsGroupHeartbeatResponseStatus,
   newStreamsGroupHeartbeatResponseTaskIds,
   type StreamsGroupHeartbeatRequest,
 } from '@skarab/protocol';
@@ -103,9 +102,7 @@ function stayInGroup(
     memberId,
     memberEpoch: next.memberEpoch,
     heartbeatIntervalMs: parts.groupConfigs.streams(groupId).heartbeatIntervalMs,
-    status: status.map(({ code, detail }) =>
-      newStreamsGroupHeartbeatResponseStatus({ statusCode: code, statusDetail: detail }),
-    ),
+    status: status.map(({ code, detail }) => ({ statusCode: code, statusDetail: detail })),
     ...(hasNewTasks ? taskFieldsOf(next) : {}),
     partitionsByUserEndpoint: needsEndpoints ? endpoints : null,
     // Replay will replace a new group by one with endpoint epoch 0.

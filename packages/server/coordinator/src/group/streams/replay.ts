@@ -5,15 +5,10 @@
  * Source: GroupMetadataManager.replay.
  */
 import { LEAVE_EPOCH } from '../member-epoch.ts';
-import type {
-  StreamsGroupCurrentMemberAssignmentRecord,
-  StreamsGroupMemberMetadataRecord,
-  StreamsGroupMetadataRecord,
-  StreamsGroupRecord,
-  StreamsGroupTargetAssignmentMetadataRecord,
-} from '../records/streams-group-records.ts';
+import { type RecordOf } from '../records/group-record.ts';
+import type { StreamsGroupRecord } from '../records/streams-group-records.ts';
 import { type ReplayParts, removeGroup, replayedGroup } from '../replayed-group.ts';
-import { NO_TARGET } from '../target-metadata.ts';
+import { targetMetadataOf } from '../target-metadata.ts';
 import { StreamsGroup } from './streams-group.ts';
 import { newStreamsMember, withCurrentTasks, withStreamsMetadata } from './streams-member.ts';
 import { NO_EPOCH_TASKS, taskSetOf } from './tasks.ts';
@@ -34,7 +29,7 @@ export function replayStreamsGroupRecord(parts: ReplayParts, record: StreamsGrou
       replayMember(group, record);
       break;
     case 'streamsGroupTargetAssignmentMetadata':
-      replayTargetEpoch(group, record);
+      group.target.set(targetMetadataOf(record.value));
       break;
     case 'streamsGroupTargetAssignmentMember': {
       const { key, value } = record;
@@ -53,7 +48,7 @@ export function replayStreamsGroupRecord(parts: ReplayParts, record: StreamsGrou
   }
 }
 
-function replayEpoch(parts: ReplayParts, group: StreamsGroup, { value }: StreamsGroupMetadataRecord): void {
+function replayEpoch(parts: ReplayParts, group: StreamsGroup, { value }: RecordOf<'streamsGroupMetadata'>): void {
   if (value !== null) {
     const { epoch, metadataHash, validatedTopologyEpoch, lastAssignmentConfigs } = value;
     const assignmentConfigs = new Map((lastAssignmentConfigs ?? []).map((config) => [config.key, config.value]));
@@ -69,7 +64,7 @@ function replayTopology({ topics }: ReplayParts, group: StreamsGroup, topology: 
   topics.onSubscriptionChanged(group.groupId, before, new Set(group.watchedTopics()));
 }
 
-function replayMember(group: StreamsGroup, { key, value }: StreamsGroupMemberMetadataRecord): void {
+function replayMember(group: StreamsGroup, { key, value }: RecordOf<'streamsGroupMemberMetadata'>): void {
   const { memberId } = key;
   const member = group.members.get(memberId);
   if (value !== null) {
@@ -79,13 +74,10 @@ function replayMember(group: StreamsGroup, { key, value }: StreamsGroupMemberMet
   if (member !== undefined) group.removeMember(memberId);
 }
 
-function replayTargetEpoch(group: StreamsGroup, { value }: StreamsGroupTargetAssignmentMetadataRecord): void {
-  if (value !== null)
-    group.target.set({ epoch: value.assignmentEpoch, timestampMs: Number(value.assignmentTimestamp) });
-  else group.target.set(NO_TARGET);
-}
-
-function replayCurrentTasks(group: StreamsGroup, { key, value }: StreamsGroupCurrentMemberAssignmentRecord): void {
+function replayCurrentTasks(
+  group: StreamsGroup,
+  { key, value }: RecordOf<'streamsGroupCurrentMemberAssignment'>,
+): void {
   const { memberId } = key;
   const member = group.members.get(memberId);
   if (value !== null) group.putMember(withCurrentTasks(member ?? newStreamsMember(memberId), value));

@@ -5,10 +5,7 @@
  */
 import {
   newStreamsGroupTopologyValue,
-  newStreamsGroupTopologyValueCopartitionGroup,
-  newStreamsGroupTopologyValueSubtopology,
   newStreamsGroupTopologyValueTopicInfo,
-  newTopicConfig,
   type StreamsGroupHeartbeatRequestTopicInfo,
   type StreamsGroupHeartbeatRequestTopology,
   type StreamsGroupTopologyValue,
@@ -61,25 +58,26 @@ export function topologyValueOf({
 }: StreamsGroupHeartbeatRequestTopology): StreamsGroupTopologyValue {
   return newStreamsGroupTopologyValue({
     epoch,
-    subtopologies: subtopologies.map((subtopology) =>
-      newStreamsGroupTopologyValueSubtopology({
-        subtopologyId: subtopology.subtopologyId,
-        sourceTopics: subtopology.sourceTopics,
-        sourceTopicRegex: subtopology.sourceTopicRegex,
-        repartitionSinkTopics: subtopology.repartitionSinkTopics,
-        repartitionSourceTopics: subtopology.repartitionSourceTopics.map(topicInfoOf),
-        stateChangelogTopics: subtopology.stateChangelogTopics.map(topicInfoOf),
-        copartitionGroups: subtopology.copartitionGroups.map(
-          ({ sourceTopics, sourceTopicRegex, repartitionSourceTopics }) =>
-            newStreamsGroupTopologyValueCopartitionGroup({ sourceTopics, sourceTopicRegex, repartitionSourceTopics }),
-        ),
-      }),
-    ),
+    subtopologies: subtopologies.map((subtopology) => ({
+      subtopologyId: subtopology.subtopologyId,
+      sourceTopics: subtopology.sourceTopics,
+      sourceTopicRegex: subtopology.sourceTopicRegex,
+      repartitionSinkTopics: subtopology.repartitionSinkTopics,
+      repartitionSourceTopics: subtopology.repartitionSourceTopics.map(topicInfoOf),
+      stateChangelogTopics: subtopology.stateChangelogTopics.map(topicInfoOf),
+      copartitionGroups: subtopology.copartitionGroups.map(
+        ({ sourceTopics, sourceTopicRegex, repartitionSourceTopics }) => ({
+          sourceTopics,
+          sourceTopicRegex,
+          repartitionSourceTopics,
+        }),
+      ),
+    })),
   });
 }
 
 function topicInfoOf({ name, partitions, replicationFactor, topicConfigs }: StreamsGroupHeartbeatRequestTopicInfo) {
-  const configs = topicConfigs.map(({ key, value }) => newTopicConfig({ key, value }));
+  const configs = topicConfigs.map(({ key, value }) => ({ key, value }));
   return newStreamsGroupTopologyValueTopicInfo({ name, partitions, replicationFactor, topicConfigs: configs });
 }
 
