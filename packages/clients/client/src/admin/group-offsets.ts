@@ -6,7 +6,6 @@ import { CoordinatorType } from '@skarab/connections';
 import {
   ErrorCode,
   newOffsetCommitRequest,
-  newOffsetCommitRequestPartition,
   newOffsetDeleteRequest,
   newOffsetFetchRequest,
   newOffsetFetchRequestGroup,
@@ -99,14 +98,12 @@ export async function alterGroupOffsets(
   offsets: readonly OffsetToCommit[],
 ): Promise<Outcomes<true>> {
   if (offsets.length === 0) return new Map();
-  const topics = topicsOf(offsets, ({ partition, offset, leaderEpoch = -1, metadata = '' }) =>
-    newOffsetCommitRequestPartition({
-      partitionIndex: partition,
-      committedOffset: BigInt(offset),
-      committedLeaderEpoch: leaderEpoch,
-      committedMetadata: metadata,
-    }),
-  );
+  const topics = topicsOf(offsets, ({ partition, offset, leaderEpoch = -1, metadata = '' }) => ({
+    partitionIndex: partition,
+    committedOffset: BigInt(offset),
+    committedLeaderEpoch: leaderEpoch,
+    committedMetadata: metadata,
+  }));
   const request = newOffsetCommitRequest({
     groupId,
     topics: topics.map((topic) => ({ ...topic, topicId: ZERO_UUID })),

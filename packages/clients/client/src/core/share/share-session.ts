@@ -6,12 +6,11 @@
  * acquired. Shape: pure state, with the time as an argument.
  * Source: KIP-932, org.apache.kafka.clients.consumer.internals.ShareSessionHandler, ShareConsumeRequestManager.
  */
-import type { ExponentialBackoff, KafkaError, Uuid } from '@skarab/base';
+import { type ExponentialBackoff, getOrInsert, type KafkaError, type Uuid } from '@skarab/base';
 import type { BrokerCall, ClusterMetadata, PartitionLeader } from '@skarab/connections';
 import {
   ApiError,
   ErrorCode,
-  newAcknowledgePartition,
   newShareAcknowledgeRequest,
   newShareFetchRequest,
   newShareFetchRequestFetchPartition,
@@ -194,12 +193,10 @@ export class ShareSession {
       memberId,
       shareSessionEpoch: isLast ? FINAL_EPOCH : this.#epoch,
       isRenewAck: isRenewal,
-      topics: byTopic(partitions, (partition) =>
-        newAcknowledgePartition({
-          partitionIndex: partition.source.partition,
-          acknowledgementBatches: acknowledgementBatches(sent.get(nameOf(partition.source))!),
-        }),
-      ),
+      topics: byTopic(partitions, (partition) => ({
+        partitionIndex: partition.source.partition,
+        acknowledgementBatches: acknowledgementBatches(sent.get(nameOf(partition.source))!),
+      })),
     });
     this.#isBusy = true;
     return {
@@ -305,12 +302,7 @@ export class ShareSession {
   }
 
   #typesOf(name: string): Types {
-    let types = this.#pending.get(name);
-    if (types === undefined) {
-      types = new Map();
-      this.#pending.set(name, types);
-    }
-    return types;
+    return getOrInsert(this.#pending, name, () => new Map());
   }
 
   #takePending(): Map<string, Types> {

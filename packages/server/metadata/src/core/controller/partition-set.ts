@@ -1,7 +1,7 @@
 /**
  * A compact set of partitions: one bit per partition, grouped by topic. There can be many sets with tens of thousands of partitions.
  */
-import type { Uuid } from '@skarab/base';
+import { getOrInsert, type Uuid } from '@skarab/base';
 import type { TopicIdPartition } from '../image/topics-image.ts';
 
 /** A mutable set of partitions; those of a topic are iterated in ascending order. */
@@ -13,12 +13,7 @@ export class PartitionSet implements Iterable<TopicIdPartition> {
   }
 
   add(topicId: Uuid, partition: number): void {
-    let partitions = this.#byTopic.get(topicId);
-    if (partitions === undefined) {
-      partitions = new Bits();
-      this.#byTopic.set(topicId, partitions);
-    }
-    partitions.add(partition);
+    getOrInsert(this.#byTopic, topicId, () => new Bits()).add(partition);
   }
 
   delete(topicId: Uuid, partition: number): void {
@@ -50,12 +45,7 @@ export class PartitionSets<K> {
   }
 
   add(key: K, topicId: Uuid, partition: number): void {
-    let set = this.#sets.get(key);
-    if (set === undefined) {
-      set = new PartitionSet();
-      this.#sets.set(key, set);
-    }
-    set.add(topicId, partition);
+    getOrInsert(this.#sets, key, () => new PartitionSet()).add(topicId, partition);
   }
 
   delete(key: K, topicId: Uuid, partition: number): void {
