@@ -15,7 +15,7 @@ import type { BrokerIdAndEpoch } from '../core/controller/broker-heartbeats.ts';
 import { alterClientQuotas } from '../core/controller/client-quota-control.ts';
 import type { ControllerState } from '../core/controller/controller-state.ts';
 import type { Deciders } from '../core/controller/deciders.ts';
-import { type Decision, decide, refuse, withoutRecords } from '../core/controller/decision.ts';
+import { type Decision, decide, refuse } from '../core/controller/decision.ts';
 import type { DelegationTokenControl } from '../core/controller/delegation-token-control.ts';
 import { allocateProducerIds } from '../core/controller/producer-id-control.ts';
 import { listReassignments } from '../core/controller/reassignments.ts';
@@ -240,10 +240,7 @@ export class Controller implements ControllerApi {
     this.#write(() => this.#deciders.features.updateFeatures(request, requestVersion));
 
   alterClientQuotas: ControllerApi['alterClientQuotas'] = (_context, request) =>
-    this.#write(() => {
-      const decision = alterClientQuotas(this.#state, request);
-      return request.validateOnly ? withoutRecords(decision) : decision;
-    });
+    this.#write(() => alterClientQuotas(this.#state, request));
 
   createAcls: ControllerApi['createAcls'] = (_context, request) =>
     this.#write(() => createAcls(this.#state, this.#options.random, request));

@@ -6,7 +6,6 @@
  */
 import { type Clock, crypto, type Random, randomUuid, StateError, type Uuid } from '@skarab/base';
 import { decodeMetaProperties, encodeMetaProperties, META_PROPERTIES, type MetaProperties } from '@skarab/log';
-import { newUserScramCredentialRecord } from '@skarab/protocol';
 import {
   BOOTSTRAP_SNAPSHOT_ID,
   raftLogDirectory,
@@ -28,7 +27,7 @@ import { isScramSupported, METADATA_VERSION_FEATURE, metadataVersionName } from 
 import { checkFormatRequest, directoryKind, type FormatRequest } from '../core/format/format-request.ts';
 import { initialLevels } from '../core/format/initial-levels.ts';
 import { parseScramArgument } from '../core/format/scram-argument.ts';
-import { ScramMechanismId } from '../core/image/scram-image.ts';
+import { ScramMechanismId, scramRecord } from '../core/image/scram-image.ts';
 import type { MetadataRecord } from '../core/record/metadata-record.ts';
 import { writeBootstrap } from './bootstrap-file.ts';
 import { scramKeys } from './scram-keys.ts';
@@ -204,9 +203,7 @@ function scramRecordOf(random: Random, argument: string): MetadataRecord {
     'saltedPassword' in secret
       ? secret.saltedPassword
       : crypto().pbkdf2Sync(secret.password, salt, iterations, length as number, digest as string);
-  const keys = scramKeys(mechanism, saltedPassword);
-  const data = newUserScramCredentialRecord({ name, mechanism, salt, iterations, ...keys });
-  return { type: 'UserScramCredentialRecord', version: 0, data };
+  return scramRecord({ user: name, mechanism, salt, iterations, ...scramKeys(mechanism, saltedPassword) });
 }
 
 function newId(random: Random, taken: ReadonlySet<Uuid | null>): Uuid {

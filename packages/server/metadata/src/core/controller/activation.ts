@@ -5,15 +5,11 @@
  */
 import { StateError } from '@skarab/base';
 import { ConfigResourceType } from '@skarab/config';
-import {
-  newAbortTransactionRecord,
-  newBeginTransactionRecord,
-  newConfigRecord,
-  newEndTransactionRecord,
-} from '@skarab/protocol';
+import { newAbortTransactionRecord, newBeginTransactionRecord, newEndTransactionRecord } from '@skarab/protocol';
 import { type BootstrapMetadata, bootstrapLevel } from '../bootstrap/bootstrap-metadata.ts';
 import { ELR_VERSION_FEATURE } from '../feature/feature.ts';
 import { isMetadataTransactionSupported, metadataVersionName } from '../feature/metadata-version.ts';
+import { configRecord } from '../image/configurations-image.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 import type { ControllerState } from './controller-state.ts';
 import { type Decision, decide, decideAtomically } from './decision.ts';
@@ -48,7 +44,8 @@ function bootstrapRecords(bootstrap: BootstrapMetadata, isOpen: boolean, default
     `at metadata.version ${metadataVersionName(metadataVersion)} from bootstrap source '${source}'.`;
   // Eligible leader replicas require a cluster-wide min.insync.replicas instead of one per properties file.
   const isElr = bootstrapLevel(records, ELR_VERSION_FEATURE) > 0;
-  const all = isElr ? [...records, minIsrRecord(defaultMinIsr)] : records;
+  const cluster = { type: ConfigResourceType.BROKER, name: '' } as const;
+  const all = isElr ? [...records, configRecord(cluster, MIN_IN_SYNC_REPLICAS, defaultMinIsr)] : records;
   if (!isMetadataTransactionSupported(metadataVersion)) return decideAtomically(all, message);
   const begin = newBeginTransactionRecord({ name: 'Bootstrap records' });
   return decide(
@@ -65,14 +62,4 @@ function bootstrapRecords(bootstrap: BootstrapMetadata, isOpen: boolean, default
 function abortRecord(): MetadataRecord {
   const data = newAbortTransactionRecord({ reason: 'Controller failover' });
   return { type: 'AbortTransactionRecord', version: 0, data };
-}
-
-function minIsrRecord(value: string): MetadataRecord {
-  const data = newConfigRecord({
-    resourceType: ConfigResourceType.BROKER,
-    resourceName: '',
-    name: MIN_IN_SYNC_REPLICAS,
-    value,
-  });
-  return { type: 'ConfigRecord', version: 0, data };
 }

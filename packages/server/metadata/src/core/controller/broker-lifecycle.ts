@@ -154,7 +154,8 @@ export class BrokerLifecycle {
     }
     const { cordonedLogDirs } = request;
     if (isCordonedLogDirsSupported(metadataVersion) && cordonedLogDirs !== null) {
-      if (!isSameSet(broker.cordonedDirectories, cordonedLogDirs)) {
+      const known = broker.cordonedDirectories;
+      if (known === null || new Set(known).symmetricDifference(new Set(cordonedLogDirs)).size > 0) {
         records.push(brokerChange(broker, 3, { cordonedLogDirs: [...cordonedLogDirs] }));
       }
     }
@@ -182,8 +183,4 @@ function brokerChange(
   const epoch = { brokerId: broker.id, brokerEpoch: BigInt(broker.epoch) };
   const data = newBrokerRegistrationChangeRecord({ ...epoch, ...fields });
   return { type: 'BrokerRegistrationChangeRecord', version, data };
-}
-
-function isSameSet(a: readonly Uuid[] | null, b: readonly Uuid[]): boolean {
-  return a !== null && new Set([...a, ...b]).size === new Set(a).size && new Set(b).size === new Set(a).size;
 }

@@ -81,7 +81,7 @@ export class ConfigurationControl {
       const before = current.get(change.name) ?? null;
       const value = this.#valueAfter(resource, change, before);
       if (typeof value === 'object' && value !== null) return { error: value };
-      if (needsRecord(resource, before, value)) records.push(record(resource, change.name, value));
+      if (needsRecord(resource, before, value)) records.push(configRecord(resource, change.name, value));
     }
     return this.#validated(resource, records, [], options);
   }
@@ -95,11 +95,11 @@ export class ConfigurationControl {
     const current = this.#current(resource);
     const altered: ConfigRecordValue[] = [];
     for (const [name, value] of configs) {
-      if (needsRecord(resource, current.get(name) ?? null, value)) altered.push(record(resource, name, value));
+      if (needsRecord(resource, current.get(name) ?? null, value)) altered.push(configRecord(resource, name, value));
     }
     const dropped = [...current.keys()]
       .filter((name) => !configs.has(name))
-      .map((name) => record(resource, name, null));
+      .map((name) => configRecord(resource, name, null));
     return this.#validated(resource, altered, dropped, options);
   }
 
@@ -261,10 +261,6 @@ export class ConfigurationControl {
 /** Configurations of brokers are written even if unchanged, because they make the broker reload the files that they refer to. */
 function needsRecord(resource: ConfigResource, before: string | null, value: string | null): boolean {
   return before !== value || resource.type === ConfigResourceType.BROKER;
-}
-
-function record(resource: ConfigResource, name: string, value: string | null): ConfigRecordValue {
-  return configRecord(resource, name, value) as ConfigRecordValue;
 }
 
 function splitList(value: string | null): string[] {

@@ -37,11 +37,6 @@ export function decideAtomically<T>(records: readonly MetadataRecord[], response
   return { ok: true, records: isDryRun ? [] : records, atomic: true, response };
 }
 
-/** Returns the decision without its records, for a dry run. */
-export function withoutRecords<T>(decision: Decision<T>): Decision<T> {
-  return decision.ok ? { ...decision, records: [] } : decision;
-}
-
 /** Returns the rejection of a whole request. */
 export function refuse(
   code: ErrorCode,

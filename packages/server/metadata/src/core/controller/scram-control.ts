@@ -113,9 +113,7 @@ export function describeScramCredentials(
   }
   const requested = request.users?.map(({ name }) => name) ?? [];
   const users = requested.length === 0 ? [...byUser.keys()] : requested;
-  const mentions = new Map<string, number>();
-  for (const user of users) mentions.set(user, (mentions.get(user) ?? 0) + 1);
-  const results = [...mentions].map(([user, count]) => {
+  const results = [...Map.groupBy(users, (user) => user)].map(([user, { length: count }]) => {
     const credentialInfos = byUser.get(user) ?? [];
     const error = reasonNotDescribable(user, credentialInfos.length, count);
     if (error === null) return newDescribeUserScramCredentialsResult({ user, credentialInfos });

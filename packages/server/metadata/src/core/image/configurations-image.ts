@@ -6,7 +6,7 @@
 import { ConfigResourceType } from '@skarab/config';
 import { newConfigRecord } from '@skarab/protocol';
 import { PersistentMap } from '../persistent-map.ts';
-import type { MetadataRecord } from '../record/metadata-record.ts';
+import type { MetadataRecord, MetadataRecordOf } from '../record/metadata-record.ts';
 
 export interface ConfigResource {
   readonly type: ConfigResourceType;
@@ -62,7 +62,11 @@ export function configResourceTypeOf(id: number): ConfigResourceType {
 }
 
 /** Returns the record that sets one configuration, or deletes it for a null value. */
-export function configRecord(resource: ConfigResource, name: string, value: string | null): MetadataRecord {
+export function configRecord(
+  resource: ConfigResource,
+  name: string,
+  value: string | null,
+): MetadataRecordOf<'ConfigRecord'> {
   const data = newConfigRecord({ resourceType: resource.type, resourceName: resource.name, name, value });
   return { type: 'ConfigRecord', version: 0, data };
 }
