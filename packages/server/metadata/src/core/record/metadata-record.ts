@@ -4,63 +4,36 @@
  * `MetadataRecord` is a union discriminated by `type`, so a `switch` over it is checked for completeness.
  * Source: org.apache.kafka.common.metadata.MetadataRecordType, org.apache.kafka.server.common.ApiMessageAndVersion.
  */
-import type {
-  AbortTransactionRecord,
-  AccessControlEntryRecord,
-  BeginTransactionRecord,
-  BrokerRegistrationChangeRecord,
-  ClearElrRecord,
-  ClientQuotaRecord,
-  ConfigRecord,
-  DelegationTokenRecord,
-  EndTransactionRecord,
-  FeatureLevelRecord,
-  FenceBrokerRecord,
-  NoOpRecord,
-  PartitionChangeRecord,
-  PartitionRecord,
-  ProducerIdsRecord,
-  RegisterBrokerRecord,
-  RegisterControllerRecord,
-  RemoveAccessControlEntryRecord,
-  RemoveDelegationTokenRecord,
-  RemoveTopicRecord,
-  RemoveUserScramCredentialRecord,
-  TopicRecord,
-  UnfenceBrokerRecord,
-  UnregisterBrokerRecord,
-  UserScramCredentialRecord,
-  ZkMigrationStateRecord,
-} from '@skarab/protocol';
+import type * as protocol from '@skarab/protocol';
 
 /** Record fields by type. */
 export interface MetadataRecordFields {
-  RegisterBrokerRecord: RegisterBrokerRecord;
-  UnregisterBrokerRecord: UnregisterBrokerRecord;
-  TopicRecord: TopicRecord;
-  PartitionRecord: PartitionRecord;
-  ConfigRecord: ConfigRecord;
-  PartitionChangeRecord: PartitionChangeRecord;
-  FenceBrokerRecord: FenceBrokerRecord;
-  UnfenceBrokerRecord: UnfenceBrokerRecord;
-  RemoveTopicRecord: RemoveTopicRecord;
-  DelegationTokenRecord: DelegationTokenRecord;
-  UserScramCredentialRecord: UserScramCredentialRecord;
-  FeatureLevelRecord: FeatureLevelRecord;
-  ClientQuotaRecord: ClientQuotaRecord;
-  ProducerIdsRecord: ProducerIdsRecord;
-  BrokerRegistrationChangeRecord: BrokerRegistrationChangeRecord;
-  AccessControlEntryRecord: AccessControlEntryRecord;
-  RemoveAccessControlEntryRecord: RemoveAccessControlEntryRecord;
-  RemoveUserScramCredentialRecord: RemoveUserScramCredentialRecord;
-  NoOpRecord: NoOpRecord;
-  ZkMigrationStateRecord: ZkMigrationStateRecord;
-  BeginTransactionRecord: BeginTransactionRecord;
-  EndTransactionRecord: EndTransactionRecord;
-  AbortTransactionRecord: AbortTransactionRecord;
-  RemoveDelegationTokenRecord: RemoveDelegationTokenRecord;
-  RegisterControllerRecord: RegisterControllerRecord;
-  ClearElrRecord: ClearElrRecord;
+  RegisterBrokerRecord: protocol.RegisterBrokerRecord;
+  UnregisterBrokerRecord: protocol.UnregisterBrokerRecord;
+  TopicRecord: protocol.TopicRecord;
+  PartitionRecord: protocol.PartitionRecord;
+  ConfigRecord: protocol.ConfigRecord;
+  PartitionChangeRecord: protocol.PartitionChangeRecord;
+  FenceBrokerRecord: protocol.FenceBrokerRecord;
+  UnfenceBrokerRecord: protocol.UnfenceBrokerRecord;
+  RemoveTopicRecord: protocol.RemoveTopicRecord;
+  DelegationTokenRecord: protocol.DelegationTokenRecord;
+  UserScramCredentialRecord: protocol.UserScramCredentialRecord;
+  FeatureLevelRecord: protocol.FeatureLevelRecord;
+  ClientQuotaRecord: protocol.ClientQuotaRecord;
+  ProducerIdsRecord: protocol.ProducerIdsRecord;
+  BrokerRegistrationChangeRecord: protocol.BrokerRegistrationChangeRecord;
+  AccessControlEntryRecord: protocol.AccessControlEntryRecord;
+  RemoveAccessControlEntryRecord: protocol.RemoveAccessControlEntryRecord;
+  RemoveUserScramCredentialRecord: protocol.RemoveUserScramCredentialRecord;
+  NoOpRecord: protocol.NoOpRecord;
+  ZkMigrationStateRecord: protocol.ZkMigrationStateRecord;
+  BeginTransactionRecord: protocol.BeginTransactionRecord;
+  EndTransactionRecord: protocol.EndTransactionRecord;
+  AbortTransactionRecord: protocol.AbortTransactionRecord;
+  RemoveDelegationTokenRecord: protocol.RemoveDelegationTokenRecord;
+  RegisterControllerRecord: protocol.RegisterControllerRecord;
+  ClearElrRecord: protocol.ClearElrRecord;
 }
 
 export type MetadataRecordType = keyof MetadataRecordFields;
