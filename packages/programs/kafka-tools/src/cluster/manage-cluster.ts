@@ -3,7 +3,7 @@ import { StateError } from '@skarab/base';
 import { unregisterBroker } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
 import { columns } from '../columns.ts';
-import { type ToolContext } from '../kafka-tool.ts';
+import type { ToolContext } from '../kafka-tool.ts';
 import { deprecationText } from '../tool-arguments.ts';
 
 export async function manageCluster(context: ToolContext): Promise<void> {

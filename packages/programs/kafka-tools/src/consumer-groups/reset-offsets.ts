@@ -22,6 +22,7 @@ export async function resetOffsets(context: ConsumerGroupsContext): Promise<void
   const plan: (NewOffset & { group: string })[] = [];
   const groupIds = await selectGroups(context, () => listConsumerGroups(client));
   for (const group of groupIds) {
+    // Offsets can also be set for a group that does not exist yet.
     const state = (await foundGroup(describeConsumerGroups(client, [group])))?.state ?? 'Dead';
     if (state !== 'Empty' && state !== 'Dead') {
       stdout.write(

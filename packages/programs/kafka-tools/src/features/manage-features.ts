@@ -9,7 +9,7 @@ import {
   parseMetadataVersion,
 } from '@skarab/metadata';
 import { outputsOf } from '../json-output.ts';
-import { type ToolContext } from '../kafka-tool.ts';
+import type { ToolContext } from '../kafka-tool.ts';
 import { parseFeatureLevel, printFeatureDependencies, printVersionMapping } from '../storage/feature-tables.ts';
 
 export async function manageFeatures(context: ToolContext): Promise<void> {

@@ -7,7 +7,7 @@ import { addVoter, removeVoter } from '@skarab/client/admin';
 import { parseProperties } from '@skarab/config';
 import { decodeMetaProperties, META_PROPERTIES } from '@skarab/log';
 import { readTextFile } from '../input-file.ts';
-import { type ToolContext } from '../kafka-tool.ts';
+import type { ToolContext } from '../kafka-tool.ts';
 import { checkUuidText } from '../uuid-text.ts';
 
 const HINT = 'Is this a valid controller configuration file?';

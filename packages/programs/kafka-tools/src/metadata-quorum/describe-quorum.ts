@@ -2,7 +2,7 @@
 import { StateError, ZERO_UUID } from '@skarab/base';
 import type { QuorumDescription, QuorumReplica } from '@skarab/client';
 import { describeQuorum } from '@skarab/client/admin';
-import { type ToolContext } from '../kafka-tool.ts';
+import type { ToolContext } from '../kafka-tool.ts';
 import { printTable } from '../table.ts';
 import { endpointText } from './change-voters.ts';
 

@@ -1,7 +1,7 @@
 /** Subcommands of `skarab transactions` about transactional IDs. */
 import { describeTransactions, fenceProducers, listTransactions, onlyResult } from '@skarab/client/admin';
 import { partitionName } from '../client/leader-requests.ts';
-import { type ToolContext } from '../kafka-tool.ts';
+import type { ToolContext } from '../kafka-tool.ts';
 import { printTable } from '../table.ts';
 import { explained } from './explained.ts';
 

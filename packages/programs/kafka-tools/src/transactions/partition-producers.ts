@@ -4,7 +4,7 @@ import type { HangingTransaction, TopicPartition } from '@skarab/client';
 import { abortTransaction, describeProducers, onlyResult, transactionText } from '@skarab/client/admin';
 import type { AdminClient } from '../client/admin-client.ts';
 import { partitionName } from '../client/leader-requests.ts';
-import { type ToolContext } from '../kafka-tool.ts';
+import type { ToolContext } from '../kafka-tool.ts';
 import { printTable } from '../table.ts';
 import { explained } from './explained.ts';
 

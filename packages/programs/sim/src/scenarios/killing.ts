@@ -2,7 +2,7 @@
  * Processes are killed, paused or restarted, and machines lose power.
  */
 
-import { type Victim } from './faults.ts';
+import type { Victim } from './faults.ts';
 import type { Scenario } from './scenario.ts';
 import { between, mayLosePower, someLeader, someNode } from './victims.ts';
 

@@ -1,5 +1,5 @@
 import type { ShareAcknowledgeRequest } from '@skarab/protocol';
-import { type ShareConsumers } from '../share/share-consumers.ts';
+import type { ShareConsumers } from '../share/share-consumers.ts';
 
 export function acknowledgementsOf(consumers: ShareConsumers, { topics }: Pick<ShareAcknowledgeRequest, 'topics'>) {
   return topics.flatMap(({ topicId, partitions }) =>

@@ -7,7 +7,7 @@
 import { stringSetOrder } from '../java-hash-order.ts';
 import { LEAVE_EPOCH } from '../member-epoch.ts';
 import type { ConsumerGroupRecord } from '../records/consumer-group-records.ts';
-import { type RecordOf } from '../records/group-record.ts';
+import type { RecordOf } from '../records/group-record.ts';
 import { type ReplayParts, removeGroup, replayedGroup } from '../replayed-group.ts';
 import { targetMetadataOf } from '../target-metadata.ts';
 import { assignmentOf, NO_PARTITIONS } from './assignment.ts';

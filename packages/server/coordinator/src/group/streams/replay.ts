@@ -5,7 +5,7 @@
  * Source: GroupMetadataManager.replay.
  */
 import { LEAVE_EPOCH } from '../member-epoch.ts';
-import { type RecordOf } from '../records/group-record.ts';
+import type { RecordOf } from '../records/group-record.ts';
 import type { StreamsGroupRecord } from '../records/streams-group-records.ts';
 import { type ReplayParts, removeGroup, replayedGroup } from '../replayed-group.ts';
 import { targetMetadataOf } from '../target-metadata.ts';
