@@ -125,12 +125,26 @@ async function followsThePublication(postgres: Postgres): Promise<void> {
   );
 }
 
+async function followsPartitions(postgres: Postgres): Promise<void> {
+  const sql = `create table t (id int primary key, a text, b text) partition by hash (id); create table part partition of t for values with (modulus 1, remainder 0);
+    insert into t values (1); ${SIGNALS}`;
+  const settings = { ...WITH_SIGNALS, 'table.include.list': 'public.t', 'column.exclude.list': 'public.t.[ab]' };
+  await using source = await (await TestSource.create(postgres, 'parts', sql, settings)).start();
+  assert.match(source.warnings.join(), /publication lacks captured tables/);
+  await source.stop();
+  await source.query(`select pg_drop_replication_slot('parts')`);
+  await source.start({ 'publication.name': 'root', 'publish.via.partition.root': 'true' });
+  await source.query(`insert into t values (2); ${signal('execute-snapshot', { 'data-collections': ['public.t'] })}`);
+  assert.deepEqual(ofTable(await source.take(4)).map(brief), ['c 2', 'r 1', 'r 2']);
+  assert.equal(source.warnings.length, 1);
+}
+
 async function noticesRewrites(postgres: Postgres): Promise<void> {
   await using source = await (await TestSource.create(postgres, 'rewrite', rowsOf(2))).start();
   await source.query('alter table t alter n type bigint');
   await assert.rejects(source.take(1), { name: 'RetriableError', message: /altered during the snapshot/ });
   await source.start();
-  await source.query('alter table t drop n');
+  await source.query('alter table t rename n to m');
   await assert.rejects(source.take(1), { name: 'RetriableError', message: /altered during the snapshot/ });
   assert.deepEqual((await (await source.start({ 'snapshot.locking.mode': 'shared' })).take(2)).map(brief), [
     'r 1',
@@ -172,7 +186,10 @@ for (const version of POSTGRES_VERSIONS)
     );
     await t.test('bad signals are reported, and good ones pause, stop and block', () => survivesBadSignals(postgres));
     await t.test('have the rows and columns that the publication streams', () => followsThePublication(postgres));
-    await t.test('start again if a table was rewritten, and so looks empty, or has lost a column', () =>
+    await t.test('a partitioned table has one topic if the publication says so, and otherwise a warning', () =>
+      followsPartitions(postgres),
+    );
+    await t.test('start again if a table was rewritten, and so looks empty, or has a renamed column', () =>
       noticesRewrites(postgres),
     );
     await t.test('initial_only needs no slot, and always first streams what the slot has', () =>

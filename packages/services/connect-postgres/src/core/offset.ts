@@ -66,7 +66,7 @@ function resumePointOf(offset: SourceKey): ResumePoint | undefined {
   const fixedCount = { BEGIN: -1, MESSAGE: 0, TRUNCATE: 1 }[type];
   return {
     xid: Number(xid),
-    lsn,
+    lsn: type === 'BEGIN' ? 0n : lsn,
     count: fixedCount ?? Number(integerOf(offset, 'lsn_events_processed') ?? 1),
     isComplete: offset['change_complete'] === true,
     partialLsn: integerOf(offset, 'partial_lsn'),

@@ -4,12 +4,13 @@ import { Connection, type ConnectionOptions } from '../connection/connection.ts'
 import type { SourceSettings, sourceSettings } from '../core/settings.ts';
 
 export type SourceContext = ConnectorContext<typeof sourceSettings>;
+type Purpose = 'replication' | 'catalog' | 'snapshot' | 'guard';
 
 /** A slot's session waits for other transactions and for changes, and a snapshot's for Kafka. The limits of the server must not end them. */
 const NO_LIMITS = `select set_config(name, '0', false) from pg_catalog.pg_settings
   where name in ('statement_timeout', 'idle_in_transaction_session_timeout', 'idle_session_timeout', 'transaction_timeout')`;
 
-function optionsOf(settings: SourceSettings, purpose: string): ConnectionOptions {
+function optionsOf(settings: SourceSettings, purpose: Purpose): ConnectionOptions {
   return {
     host: settings['database.hostname'],
     port: settings['database.port'],
@@ -33,7 +34,7 @@ function optionsOf(settings: SourceSettings, purpose: string): ConnectionOptions
 /** Opens a session, which ends when `signal` is aborted. Errors: those of `Connection`. */
 export async function openSession(
   { settings, clock }: SourceContext,
-  purpose: 'replication' | 'catalog' | 'snapshot' | 'guard',
+  purpose: Purpose,
   signal: AbortSignal,
 ): Promise<Connection> {
   const connection = await Connection.open(optionsOf(settings, purpose), clock, signal);
@@ -47,4 +48,15 @@ export async function openSession(
     connection.destroy();
     throw error;
   }
+}
+
+/** Runs `work` in a session of its own. */
+export async function inSession<Result>(
+  context: SourceContext,
+  purpose: Purpose,
+  signal: AbortSignal,
+  work: (connection: Connection) => Promise<Result>,
+): Promise<Result> {
+  const connection = await openSession(context, purpose, signal);
+  return work(connection).finally(() => connection.close());
 }

@@ -1,6 +1,6 @@
 /** Warns before the WAL that a slot retains fills the disk. It belongs to the connector, because the danger is greatest while the task has failed. */
 import { sleep } from '@skarab/connector';
-import { openSession, type SourceContext } from './sessions.ts';
+import { inSession, type SourceContext } from './sessions.ts';
 import { readSlot, type Slot } from './slot.ts';
 
 const REPEAT_WARNING_MS = 300_000;
@@ -40,8 +40,7 @@ export async function guardSlot(context: SourceContext): Promise<void> {
   while (intervalMs > 0 && !signal.aborted) {
     let danger: string | undefined;
     try {
-      await using connection = await openSession(context, 'guard', signal);
-      slot = await readSlot(connection, name);
+      slot = await inSession(context, 'guard', signal, (connection) => readSlot(connection, name));
       danger = slot && dangerOf(slot, settings['slot.guard.warn.bytes']);
     } catch (error) {
       slot = undefined;

@@ -14,7 +14,7 @@ import type { Row } from '../core/row-decoder.ts';
 import { idOf } from '../core/selection.ts';
 import type { Table } from '../core/table.ts';
 import type { ListedTable, Published } from './catalog.ts';
-import { openSession } from './sessions.ts';
+import { inSession, openSession } from './sessions.ts';
 import { createSlot, type ExportedSnapshot, WAL_END } from './slot.ts';
 import type { TaskParts } from './task-parts.ts';
 import { Wakeup } from './wakeup.ts';
@@ -56,10 +56,11 @@ export class Snapshot {
   }
 
   /** Takes a snapshot beside a slot that exists already. Only a new slot ties a snapshot to a position, so it creates a temporary one. */
-  static async besideSlot(parts: TaskParts): Promise<Snapshot> {
-    await using replication = await openSession(parts.context, 'replication', parts.signal);
+  static besideSlot(parts: TaskParts): Promise<Snapshot> {
     const name = `skarab_snapshot_${Buffer.from(parts.context.random.bytes(8)).toString('hex')}`;
-    return await Snapshot.import(parts, await createSlot(replication, name, 'temporary'));
+    return inSession(parts.context, 'replication', parts.signal, async (replication) =>
+      Snapshot.import(parts, await createSlot(replication, name, 'temporary')),
+    );
   }
 
   /** Takes a snapshot that no stream will follow. Its position is only approximate. */

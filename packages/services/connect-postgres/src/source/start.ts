@@ -13,7 +13,7 @@ import { planStart, type StartPlan, snapshotPolicy } from '../core/start-plan.ts
 import { Catalog } from './catalog.ts';
 import { preparePublication, setReplicaIdentities } from './publication.ts';
 import { ReplicationStream } from './replication-stream.ts';
-import { openSession } from './sessions.ts';
+import { inSession, openSession } from './sessions.ts';
 import { createSlot, dropSlot, readIdleSlot, type Slot, WAL_END } from './slot.ts';
 import { Snapshot } from './snapshot.ts';
 import { StreamingTask } from './streaming-task.ts';
@@ -46,6 +46,16 @@ export async function startTask(context: TaskParts['context']): Promise<SourceTa
     batchLength: Math.min(settings['max.batch.size'], MAX_BATCH_LENGTH),
     signal: AbortSignal.any([context.signal, closing.signal]),
   };
+  const { queue } = parts;
+  context.metrics.gauge(
+    'postgres_snapshots_pending',
+    'Whether the first snapshot has not ended, and the tables that signals have requested.',
+    () => [
+      [{ type: 'initial' }, Number(queue.isInitialPending)],
+      [{ type: 'blocking' }, queue.blocking.length],
+      [{ type: 'incremental' }, queue.length],
+    ],
+  );
   const { streams, takesSnapshot } = snapshotPolicy(settings, offset);
   if (!streams) return { batches: () => snapshotOnly(parts, takesSnapshot), close: () => closing.abort() };
   // The stream outlives the context's signal, so that it can confirm the last offsets.
@@ -135,7 +145,10 @@ async function prepareTables({ context, catalog }: TaskParts, session: Connectio
   await preparePublication(session, settings, tables);
   await setReplicaIdentities(session, settings, tables);
   const published = await catalog.published(session);
-  const missing = tables.filter((table) => !table.isPartitioned && !published.has(idOf(table))).map(idOf);
+  const hasPartitions = tables.some((table) => table.isPartitioned && published.has(idOf(table)));
+  const missing = tables
+    .filter((table) => !published.has(idOf(table)) && !(table.isPartitioned && hasPartitions))
+    .map(idOf);
   if (missing.length > 0)
     logger.warn(
       { tables: missing.slice(0, 20).join(), count: missing.length },
@@ -184,8 +197,9 @@ async function dropOnStop({ context }: TaskParts): Promise<void> {
   const deadline = new AbortController();
   const timer = context.clock.after(DROP_TIMEOUT_MS, () => deadline.abort());
   try {
-    await using connection = await openSession(context, 'replication', deadline.signal);
-    await dropSlot(connection, context.settings['slot.name']);
+    await inSession(context, 'replication', deadline.signal, (connection) =>
+      dropSlot(connection, context.settings['slot.name']),
+    );
   } catch (error) {
     context.logger.warn(
       { slot: context.settings['slot.name'] },

@@ -2,7 +2,7 @@
 import { ConfigError, type Problem } from '@skarab/connector';
 import { columnRules } from '../core/column-rules.ts';
 import { snapshotPolicy } from '../core/start-plan.ts';
-import { openSession, type SourceContext } from './sessions.ts';
+import { inSession, type SourceContext } from './sessions.ts';
 
 /** The attribute is not inherited, but the services of Amazon grant the right through a role. */
 const CHECKS = `select current_setting('wal_level'), current_setting('server_version_num'), rolsuper or rolreplication or exists(
@@ -26,8 +26,8 @@ function conflictsOf({ settings, properties }: SourceContext): Problem[] {
 }
 
 async function problemsOfDatabase(context: SourceContext): Promise<Problem[]> {
-  await using connection = await openSession(context, 'catalog', context.signal);
-  const [walLevel, version, mayReplicate] = (await connection.query(CHECKS))[0]!;
+  const [row] = await inSession(context, 'catalog', context.signal, (connection) => connection.query(CHECKS));
+  const [walLevel, version, mayReplicate] = row!;
   const { streams } = snapshotPolicy(context.settings, undefined);
   const checks: [isMet: boolean, setting: string, message: string][] = [
     [Number(version) >= 120_000, 'database.hostname', 'The source needs PostgreSQL 12 or later.'],
