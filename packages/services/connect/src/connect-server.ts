@@ -48,6 +48,8 @@ const OWN_OPTIONS: readonly (keyof ConnectServerOptions)[] = [
   'servesLoggers',
   'connectors',
 ];
+/** One request of a worker has the configurations of all tasks of a connector. */
+const MAX_BODY_BYTES = 16 << 20;
 const STARTING = 'Worker is still starting up.';
 /** The JVM's messages for errors that occur before a handler runs, by status. */
 const TEXTS: Readonly<Record<number, string>> = {
@@ -117,6 +119,7 @@ class ConnectLogic implements ServiceLogic {
         ...workerRoutes(() => this.worker().herder, security),
         openApiRoute(about, [...described, ...context.healthRoutes]),
       ],
+      limits: { maxBodyBytes: MAX_BODY_BYTES },
       renderError: ({ status, message }: HttpError) => errorResponse(status, TEXTS[status] ?? message),
     };
   }

@@ -9,7 +9,7 @@ import { CertificateAuthority } from '@skarab/network/testing';
 import { startBroker } from '@skarab/testing';
 import { ConnectClient } from '../../../../tests/harness/connect/connect-client.ts';
 import { workerProperties } from '../../../../tests/harness/connect/worker-process.ts';
-import { counted, countingSource, statesOf, until, Workers } from './workers.ts';
+import { counted, countingSource, sinkOf, statesOf, until, Workers } from './workers.ts';
 
 const broker = await startBroker({ config: { 'group.min.session.timeout.ms': 100 } });
 const directory = await mkdtemp(join(tmpdir(), 'connect-'));
@@ -54,6 +54,36 @@ for (const protocol of ['sessioned', 'eager'] as const)
     await until(t, async () => ownersOf(b.herder, 's') === 'bbbb' && (await workers.values(topic)).length >= 36);
     assert.deepEqual((await workers.values(topic)).sort(), counted(6));
   });
+
+test('a sink that buffers gets every record, through a rebalance and a restart of the broker', async (t) => {
+  const limit = { n: 2 };
+  const durable = new Set<unknown>();
+  const buffering = sinkOf(() => {
+    const buffer: unknown[] = [];
+    return {
+      put: (records) => void buffer.push(...records.map(({ value }) => value)),
+      flush() {
+        for (const value of buffer.splice(0)) durable.add(value);
+      },
+      onRevoked: () => void buffer.splice(0),
+    };
+  });
+  const workers = new Workers(t, broker, { plugins: [countingSource(limit), buffering] });
+  const topic = `${workers.id}-out`;
+  await broker.createTopic({ topic, partitions: 2 });
+  const { herder } = await workers.start('a');
+  await herder.put('s', { 'connector.class': 'Counter', topic });
+  const heartbeats = { 'consumer.override.heartbeat.interval.ms': '50' };
+  await herder.put(workers.id, { 'connector.class': 'test.Sink', topics: topic, 'tasks.max': '2', ...heartbeats });
+  await until(t, () => durable.size === 12);
+  limit.n = 4;
+  await workers.start('b');
+  await until(t, () => durable.size === 24);
+  limit.n = 6;
+  await broker.restart();
+  await until(t, () => durable.size === 36);
+  assert.deepEqual([...durable].sort(), counted(6));
+});
 
 test('the tasks of a worker that has left wait for it, and it gets them back at once', async (t) => {
   const workers = new Workers(t, broker, { plugins: [countingSource({ n: 0 })], rebalanceDelayMs: 600_000 });

@@ -1,5 +1,5 @@
 /** One revision of a connector or task on this worker: starts it, reports its state, restarts it after failures, and stops it in time. */
-import { sleep, type Timer } from '@skarab/base';
+import { type Timer, withDeadline } from '@skarab/base';
 import type { TargetState } from '../core/config-records.ts';
 import type { ConnectorState } from '../core/config-state.ts';
 import { isTask, type Job } from '../core/job.ts';
@@ -85,9 +85,7 @@ export class SupervisedJob {
     while (!signal.aborted) {
       if (this.#target !== 'STARTED') {
         this.#showTarget();
-        await new Promise<void>((resolve) => {
-          this.#onTargetChanged = resolve;
-        });
+        await this.#nextTarget();
         continue;
       }
       const startMs = clock.monotonicMs();
@@ -102,8 +100,15 @@ export class SupervisedJob {
       this.failures++;
       this.report(state, failure.trace);
       if (delayMs === undefined) return;
-      await sleep(clock, delayMs, signal);
+      await withDeadline(clock, delayMs, this.#nextTarget(), () => {});
     }
+  }
+
+  /** Resolves when the target changes, or the job must stop. */
+  #nextTarget(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onTargetChanged = resolve;
+    });
   }
 
   async #runOnce(): Promise<Failure | undefined> {
