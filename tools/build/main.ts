@@ -32,7 +32,8 @@ async function build(name: string, entry: string): Promise<void> {
     // Hundreds of small chunks would take time to find, and make V8 optimize that search, which costs 5 MiB.
     codeSplitting: {
       groups: [
-        { name: 'base', test: /packages[\\/]shared[\\/]base[\\/]/ },
+        // Every command loads this chunk, and few need dates.
+        { name: 'base', test: /packages[\\/]shared[\\/]base[\\/](?!src[\\/]dates)/ },
         {
           name: 'shared',
           test: /packages[\\/]shared[\\/]protocol[\\/]/,
