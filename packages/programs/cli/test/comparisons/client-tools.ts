@@ -69,7 +69,9 @@ function summary(text: string): string {
   const counts = new Map<string, number>();
   const lines = text.split('\n').filter((line) => {
     if (!line.startsWith('{"timestamp"')) return true;
-    const { name, count = 1 } = JSON.parse(line);
+    const { name, count = 1, partitions } = JSON.parse(line);
+    // A slow coordinator first gives a new member an empty assignment.
+    if (name === 'partitions_assigned' && partitions.length === 0) return false;
     counts.set(name, (counts.get(name) ?? 0) + count);
     return false;
   });
