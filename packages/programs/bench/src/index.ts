@@ -1,3 +1,10 @@
+export { parseOptions } from './options.ts';
+export { cpuSecondsOf, resetPeak, residentOf } from './process/proc-stat.ts';
+export { renderGrid } from './report/grid.ts';
+export { formatValue } from './report/metrics.ts';
+export { selectByName } from './scenarios/catalogue.ts';
+export { Samples } from './stats/samples.ts';
+export { summarize } from './stats/summary.ts';
 export { ClassicMember } from './wire/classic-member.ts';
 export { connect } from './wire/connect.ts';
 export { ConsumerMember } from './wire/consumer-member.ts';

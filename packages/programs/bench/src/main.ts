@@ -4,6 +4,7 @@
  * The file is written after every scenario, so an interrupted benchmark keeps its results. Exit code 1 if a run failed.
  */
 
+import { spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { Progress } from '@skarab/command-line';
@@ -24,7 +25,7 @@ import { scenarios, selectByName, selectScenarios } from './scenarios/catalogue.
 import type { Scenario } from './scenarios/scenario.ts';
 import { systemOf } from './systems/catalogue.ts';
 import { JvmInstallation } from './systems/jvm-installation.ts';
-import { describeSkarab } from './systems/repository.ts';
+import { connectProgram, describeSkarab } from './systems/repository.ts';
 import type { SystemUnderTest } from './systems/system.ts';
 
 const QUICK_NOTE =
@@ -129,6 +130,12 @@ async function main(): Promise<void> {
     print(scenarios.map(({ name, set, about }) => `${name.padEnd(26)} ${set.padEnd(6)} ${about}`));
     print(clientCases.map(({ name, about }) => `${name.padEnd(26)} client ${about}`));
     print(gatewayCases.map(({ name, about }) => `${name.padEnd(26)} gateway ${about}`));
+    return;
+  }
+  if (options.measuresConnect) {
+    // It uses the harnesses of the tests, which a package cannot import.
+    process.exitCode =
+      spawnSync(process.execPath, [connectProgram, ...process.argv.slice(2)], { stdio: 'inherit' }).status ?? 1;
     return;
   }
   for (const signal of ['SIGINT', 'SIGTERM'] as const) process.once(signal, () => process.exit(130));

@@ -17,6 +17,8 @@ export interface BenchOptions {
   readonly comparesClients: boolean;
   /** Measures `skarab gateway`. */
   readonly measuresGateway: boolean;
+  /** Measures Connect and its connectors. */
+  readonly measuresConnect: boolean;
   /** Starts another REST proxy to compare with. */
   readonly proxyCommand: string | undefined;
   readonly effort: Effort;
@@ -31,6 +33,7 @@ export const usage = `Usage: npm run bench -- [options]
 
   --clients          compare client libraries for Node.js, on the first of the systems; about half an hour
   --gateway          measure skarab gateway: writing records, and open event streams; about six minutes
+  --connect          measure Connect beside the JVM's worker: PostgreSQL, mirroring and sinks; about twelve minutes
   --proxy COMMAND    with --gateway: also measure another REST proxy, which this shell command starts at 127.0.0.1:18083 for the brokers in
                      KAFKA_BOOTSTRAP_SERVERS
   --quick            run some of the scenarios, without cold runs; takes at most three minutes
@@ -73,6 +76,7 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
     options: {
       clients: { type: 'boolean', default: false },
       gateway: { type: 'boolean', default: false },
+      connect: { type: 'boolean', default: false },
       proxy: { type: 'string' },
       quick: { type: 'boolean', default: false },
       'keep-servers': { type: 'boolean', default: false },
@@ -97,6 +101,7 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
     isQuick: values.quick,
     comparesClients: values.clients,
     measuresGateway: values.gateway,
+    measuresConnect: values.connect,
     proxyCommand: values.proxy,
     effort: {
       ...base,

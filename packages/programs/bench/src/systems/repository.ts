@@ -33,4 +33,5 @@ export const clientLoader = join(root, 'tools/pack/load-bundle.cjs');
 export const clientBundleDirectory = join(root, 'dist/bench-client');
 export const bundler = join(root, 'node_modules/.bin/rolldown');
 export const failoverProgram = join(root, 'tests/system/durability/failover/main.ts');
+export const connectProgram = join(root, 'tests/interop/connect/speed/main.ts');
 export const resultsDirectory = join(root, 'bench-results');

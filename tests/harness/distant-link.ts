@@ -1,0 +1,35 @@
+/** A link with a delay, in front of a listener that is bound to 127.0.0.1 and advertises 127.0.0.2 with the same port. */
+import { once } from 'node:events';
+import { connect, createServer, type Socket } from 'node:net';
+
+export interface DistantLink extends Disposable {
+  /** HOST:PORT for clients. */
+  readonly address: string;
+}
+
+/** The link limits no bandwidth, and the size of a socket's buffer makes no difference on it. */
+export async function startDistantLink(port: number, roundTripMs: number): Promise<DistantLink> {
+  const sockets = new Set<Socket>();
+  const forward = (from: Socket, to: Socket): void => {
+    sockets.add(from);
+    from.on('data', (chunk) => setTimeout(() => to.write(chunk), roundTripMs / 2));
+    from.on('error', () => {});
+    from.on('close', () => {
+      sockets.delete(from);
+      setTimeout(() => to.end(), roundTripMs / 2);
+    });
+  };
+  const server = createServer({ noDelay: true }, (client) => {
+    const broker = connect({ host: '127.0.0.1', port, noDelay: true });
+    forward(client, broker);
+    forward(broker, client);
+  });
+  await once(server.listen(port, '127.0.0.2'), 'listening');
+  return {
+    address: `127.0.0.2:${port}`,
+    [Symbol.dispose]() {
+      server.close();
+      for (const socket of sockets) socket.destroy();
+    },
+  };
+}

@@ -1,0 +1,144 @@
+/**
+ * `npm run bench -- --connect`: runs each case in our worker and in the JVM's in turns, on one Skarab broker, and prints a table for each.
+ *
+ * It takes the options `--scenario`, `--systems`, `--rounds` and `--quick` of the benchmark, and needs `npm run test:install`.
+ */
+import assert from 'node:assert/strict';
+import { join } from 'node:path';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { formatValue, parseOptions, renderGrid, residentOf, selectByName, summarize } from '@skarab/bench';
+import { Kafka } from '@skarab/client';
+import { Progress } from '@skarab/command-line';
+import { startWorkerProcess, type WorkerProcess, workerProperties } from '../../../harness/connect/worker-process.ts';
+import { startDistantLink } from '../../../harness/distant-link.ts';
+import { requireKafkaJvm, startBrokerProcess } from '../../../harness/kafka-jvm/jvm.ts';
+import { Postgres } from '../../../harness/postgres/postgres.ts';
+import { type S3Server, startS3Server } from '../../../harness/s3/s3-server.ts';
+import { requireForeign, runProgram, skarab } from '../../harness.ts';
+import type { ConnectCase, Figures, Stage } from './measure.ts';
+import { mirrorCases } from './mirror-cases.ts';
+import { sinkCases } from './sink-cases.ts';
+import { sourceCases } from './source-cases.ts';
+
+/** A JVM's processor time for a record falls for about a minute. The cases share most of its code, so the later ones need less. */
+const [FIRST_WARM_UP_MS, WARM_UP_MS] = [60_000, 20_000];
+/** The flags of Kafka's own script. */
+const JVM_FLAGS = { KAFKA_HEAP_OPTS: '-Xms256M -Xmx2G', KAFKA_JVM_PERFORMANCE_OPTS: '' };
+
+const options = parseOptions(process.argv.slice(2), new Date());
+const systems = options.systems.filter((name) => name === 'skarab' || name === 'jvm');
+const progress = new Progress(process.stderr);
+const demand = { skip: (reason?: string) => assert.fail(reason) };
+const [jvm, software] = [(await requireKafkaJvm(demand))!, (await requireForeign(demand, 'debezium'))!];
+const jdbcSink = await runProgram(join(import.meta.dirname, 'install-jdbc-sink'), [], { timeoutMs: 600_000 });
+assert.equal(jdbcSink.code, 0, jdbcSink.stderr);
+
+await using cleanUp = new AsyncDisposableStack();
+const broker = await startBrokerProcess(skarab, {
+  listeners: { DISTANT: { advertisedHost: '127.0.0.2' } },
+  properties: { 'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,DISTANT:PLAINTEXT' },
+});
+cleanUp.defer(() => broker.kill());
+const { bootstrapServers } = broker;
+const kafka = new Kafka({ bootstrapServers });
+let s3: Promise<S3Server> | undefined;
+cleanUp.defer(async () => (await s3)?.stop());
+const stage: Stage = {
+  kafka,
+  admin: cleanUp.use(kafka.admin()),
+  bootstrapServers,
+  distantServers: cleanUp.use(await startDistantLink(broker.listenerPorts['DISTANT']!, 100)).address,
+  postgres: cleanUp.use(await Postgres.create(software.postgres15)),
+  s3: () => (s3 ??= startS3Server(software.weed)),
+  count: options.isQuick ? 30_000 : 300_000,
+};
+await stage.postgres.query('create publication everything for all tables');
+
+function startWorker(system: string): Promise<WorkerProcess> {
+  const { 'offset.flush.interval.ms': _, ...properties } = workerProperties(bootstrapServers, system);
+  if (system === 'skarab') return startWorkerProcess(skarab, properties);
+  return startWorkerProcess(
+    jvm,
+    { ...properties, 'plugin.path': `${software.debezium},${jdbcSink.stdout.trim()}` },
+    JVM_FLAGS,
+  );
+}
+
+/** Prints the median of each figure with its range, and the ratio of the medians. */
+function print(title: string, runs: ReadonlyMap<string, readonly Figures[]>): void {
+  const rows = Object.keys([...runs.values()][0]![0]!).map((label) => {
+    const summaries = [...runs.values()].map((figures) => summarize(figures.map((one) => one[label]!))!);
+    const cells = summaries.map(
+      ({ median, min, max }) => `${formatValue(median)} (${formatValue(min)}…${formatValue(max)})`,
+    );
+    return [
+      label,
+      ...cells,
+      ...(summaries.length === 2 ? [`${(summaries[0]!.median / summaries[1]!.median).toFixed(2)}x`] : []),
+    ];
+  });
+  const header = ['', ...runs.keys(), ...(runs.size === 2 ? [[...runs.keys()].join('/')] : [])];
+  console.log([`### ${title}`, '', ...renderGrid([header, ...rows]), ''].join('\n'));
+}
+
+/** Runs the rounds of the systems in turns. */
+async function compare(
+  title: string,
+  names: readonly string[],
+  run: (system: string) => Promise<Figures>,
+): Promise<void> {
+  const runs = new Map(names.map((system) => [system, [] as Figures[]]));
+  for (let round = 0; round < options.effort.rounds; round++)
+    for (const system of names) runs.get(system)!.push(await run(system));
+  if (runs.size > 0) print(title, runs);
+}
+
+const workers = new Map<string, WorkerProcess>();
+for (const system of systems) workers.set(system, await startWorker(system));
+cleanUp.defer(async () => void (await Promise.all(workers.values().map((worker) => worker.stop('SIGKILL')))));
+
+const startCase = {
+  name: 'start',
+  about: 'from the start of the process until /health responds with 200; the topics exist',
+};
+let [runCount, warmUpMs] = [0, FIRST_WARM_UP_MS];
+for (const selected of selectByName(
+  [startCase, ...sourceCases, ...mirrorCases, ...sinkCases],
+  options.scenarios ?? ['*'],
+)) {
+  const title = `${selected.name}: ${selected.about}`;
+  progress.print(title);
+  if (selected === startCase) await compare(title, systems, restart);
+  else await measure(title, selected as ConnectCase);
+}
+
+async function restart(system: string): Promise<Figures> {
+  await workers.get(system)!.stop();
+  const startMs = performance.now();
+  workers.set(system, await startWorker(system));
+  const readyMs = performance.now() - startMs;
+  await sleep(1000);
+  return { 'ms until ready': readyMs, 'MiB at rest': residentOf(workers.get(system)!.pid)!.nowMiB };
+}
+
+async function measure(title: string, one: ConnectCase): Promise<void> {
+  const names = systems.filter((system) => system === 'skarab' || !one.isOursOnly);
+  const run = async (system: string): Promise<Figures> => {
+    const figures = await one.run(stage, workers.get(system)!, `run${++runCount}`);
+    progress.print(
+      `${one.name} ${system}: ${Object.entries(figures)
+        .map(([label, value]) => `${formatValue(value)} ${label}`)
+        .join(', ')}`,
+    );
+    return figures;
+  };
+  await one.prepare?.(stage);
+  for (const system of one.isWarm || options.isQuick ? [] : names) {
+    progress.print(`warming up ${system}`);
+    const endMs = performance.now() + (system === 'jvm' ? warmUpMs : 0);
+    do await run(system);
+    while (performance.now() < endMs);
+    if (system === 'jvm') warmUpMs = WARM_UP_MS;
+  }
+  await compare(title, names, run);
+}

@@ -1,0 +1,80 @@
+/** What the cases of Connect's benchmark share: their surroundings, and the measurement of one run. */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { cpuSecondsOf, resetPeak, residentOf } from '@skarab/bench';
+import type { Admin, Kafka } from '@skarab/client';
+import type { WorkerProcess } from '../../../harness/connect/worker-process.ts';
+import type { Postgres } from '../../../harness/postgres/postgres.ts';
+import type { S3Server } from '../../../harness/s3/s3-server.ts';
+
+export interface Stage {
+  readonly kafka: Kafka;
+  readonly admin: Admin;
+  readonly bootstrapServers: string;
+  /** The same broker, with a round trip of 100 ms. */
+  readonly distantServers: string;
+  readonly postgres: Postgres;
+  readonly s3: () => Promise<S3Server>;
+  /** How many rows or records a run moves. */
+  readonly count: number;
+}
+
+/** The results of a run by their labels. */
+export type Figures = Readonly<Record<string, number>>;
+
+export interface ConnectCase {
+  readonly name: string;
+  readonly about: string;
+  /** Whether the JVM has no connector to compare with. */
+  readonly isOursOnly?: true;
+  /** Whether the case before it has warmed up the same code. */
+  readonly isWarm?: true;
+  prepare?(stage: Stage): Promise<void>;
+  /** `name` is new for each run, and serves for its connector, slot and topics. */
+  run(stage: Stage, worker: WorkerProcess, name: string): Promise<Figures>;
+}
+
+const MAX_RUN_MS = 8000;
+
+/** Measures from the first progress until `total` is reached, or for 8 s. That leaves out the start of the connector. */
+export async function throughput(
+  worker: WorkerProcess,
+  name: string,
+  total: number,
+  progress: () => Promise<number>,
+): Promise<Figures> {
+  resetPeak(worker.pid);
+  let first = 0;
+  for (let polls = 1; first === 0; polls++) {
+    await sleep(5);
+    first = await progress();
+    if (polls % 400 === 0) await worker.rest.reaches(name, 'RUNNING');
+  }
+  const [startMs, startCpu] = [performance.now(), cpuSecondsOf(worker.pid)!];
+  let last = first;
+  while (last < total && performance.now() - startMs < MAX_RUN_MS) {
+    await sleep(20);
+    last = await progress();
+  }
+  const count = last - first;
+  return {
+    'records/s': (1000 * count) / (performance.now() - startMs),
+    'records for each processor second': count / (cpuSecondsOf(worker.pid)! - startCpu),
+    'peak MiB': residentOf(worker.pid)!.peakMiB,
+  };
+}
+
+/** Returns the number of records in a topic, or 0 while it does not exist. */
+export async function recordsIn({ admin }: Stage, topic: string, partitions = 1): Promise<number> {
+  if (!(await admin.listTopics()).some(({ name }) => name === topic)) return 0;
+  const queries = Array.from({ length: partitions }, (_, partition) => ({ topic, partition, at: 'latest' as const }));
+  const ends = await admin.listOffsets(queries).catch(() => []);
+  return ends.reduce((sum, { offset }) => sum + offset, 0);
+}
+
+/** Deletes a connector, and the topic that it has filled. */
+export async function remove({ admin }: Stage, worker: WorkerProcess, name: string, topic?: string): Promise<void> {
+  await worker.rest.call('PUT', `/connectors/${name}/stop`);
+  await worker.rest.reaches(name, 'STOPPED', 0);
+  await worker.rest.call('DELETE', `/connectors/${name}`);
+  if (topic !== undefined) await admin.deleteTopics(topic);
+}
