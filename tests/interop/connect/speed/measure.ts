@@ -35,7 +35,10 @@ export interface ConnectCase {
 
 const MAX_RUN_MS = 8000;
 
-/** Measures from the first progress until `total` is reached, or for 8 s. That leaves out the start of the connector. */
+/**
+ * Measures until `total` is reached, or for 8 s. The rate counts from the first progress. Processor time counts from the moment at which the task runs,
+ * because a worker does much of its work before anything arrives.
+ */
 export async function throughput(
   worker: WorkerProcess,
   name: string,
@@ -43,22 +46,23 @@ export async function throughput(
   progress: () => Promise<number>,
 ): Promise<Figures> {
   resetPeak(worker.pid);
-  let first = 0;
+  await worker.rest.reaches(name, 'RUNNING');
+  const [before, startCpu] = [await progress(), cpuSecondsOf(worker.pid)!];
+  let first = before;
   for (let polls = 1; first === 0; polls++) {
     await sleep(5);
     first = await progress();
     if (polls % 400 === 0) await worker.rest.reaches(name, 'RUNNING');
   }
-  const [startMs, startCpu] = [performance.now(), cpuSecondsOf(worker.pid)!];
+  const startMs = performance.now();
   let last = first;
   while (last < total && performance.now() - startMs < MAX_RUN_MS) {
     await sleep(20);
     last = await progress();
   }
-  const count = last - first;
   return {
-    'records/s': (1000 * count) / (performance.now() - startMs),
-    'records for each processor second': count / (cpuSecondsOf(worker.pid)! - startCpu),
+    'records/s': (1000 * (last - first)) / (performance.now() - startMs),
+    'records for each processor second': (last - before) / (cpuSecondsOf(worker.pid)! - startCpu),
     'peak MiB': residentOf(worker.pid)!.peakMiB,
   };
 }
