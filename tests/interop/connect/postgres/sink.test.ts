@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import { plugins } from '@skarab/connect-postgres';
 import { type Properties, RetriableError, type Schema, type SinkConnector, schemaOf } from '@skarab/connector';
 import { SinkRun, type TestRecord, validateConnector } from '@skarab/connector/testing';
-import { type Postgres, startPostgres } from '../../harness/postgres/postgres.ts';
+import { type Postgres, startPostgres } from '../../../harness/postgres/postgres.ts';
 
 const pluginOf = (className: string) => plugins.find((plugin) => plugin.className === className) as SinkConnector;
 const sink = pluginOf('io.debezium.connector.jdbc.JdbcSinkConnector');

@@ -1,11 +1,11 @@
 /** Debezium's mapping of every type that it knows. */
-import { crypto } from '@skarab/base';
 import { schemaOf } from '@skarab/connector';
 import type { SourceSettings } from '../settings.ts';
 import { arrayOf } from './array.ts';
 import { type CatalogType, type ColumnType, debezium, rootOf, type TypeMapper } from './column-type.ts';
 import { GEOMETRIC_TYPES } from './geometry.ts';
 import { interval } from './interval.ts';
+import { nameUuid } from './name-uuid.ts';
 import { float32, float64, money, numeric, sparseVector, vector } from './numbers.ts';
 import { bits, bytea, hstore, textType, unknownType } from './texts.ts';
 import { date, time, timestamp, timestamptz, timetz } from './times.ts';
@@ -16,14 +16,6 @@ const PLAIN_TEXTS =
   );
 /** Debezium leaves out arrays of these types, even with `include.unknown.datatypes`. */
 const WITHOUT_ARRAYS = new Set(['money', 'name', 'interval', 'varbit', 'xml', 'point', 'refcursor']);
-
-/** Java's `UUID.nameUUIDFromBytes`. */
-function nameUuid(bytes: Buffer): string {
-  const hash = crypto().createHash('md5').update(bytes).digest();
-  hash[6] = (hash[6]! & 0x0f) | 0x30;
-  hash[8] = (hash[8]! & 0x3f) | 0x80;
-  return hash.toString('hex').replace(/(.{8})(.{4})(.{4})(.{4})/, '$1-$2-$3-$4-');
-}
 
 const int64: ColumnType = { schema: schemaOf.int64(), parse: BigInt, zero: '0' };
 

@@ -1,7 +1,7 @@
 /** The type of the column that the sink creates for a schema, and the text that PostgreSQL reads for a value. */
 import { Buffer } from 'node:buffer';
 import { jsonText, scaleOf } from '@skarab/connect-plugins/data';
-import { Decimal, LogicalType, type Schema } from '@skarab/connector';
+import { DataError, Decimal, LogicalType, type Schema } from '@skarab/connector';
 import { dateText, isoText, timestampText, timeText } from './time-texts.ts';
 
 /** Returns the text of a value that is not null. */
@@ -18,6 +18,25 @@ const geometry = ({ wkb, srid }: Geometry): string => `${srid == null ? '' : `SR
 const vector = (numbers: number[]): string => `[${numbers.join(',')}]`;
 /** Quotes an element of an array or of hstore. */
 const element = (text: string): string => `"${text.replace(/["\\]/g, '\\$&')}"`;
+
+function hstore(pairs: Iterable<[unknown, unknown]>): string {
+  const pair = ([key, value]: [unknown, unknown]): string =>
+    `${element(String(key))}=>${value === null ? 'NULL' : element(String(value))}`;
+  return Array.from(pairs, pair).join(',');
+}
+
+/** Errors: `DataError`. */
+function hstoreOfJson(json: string): string {
+  try {
+    return hstore(Object.entries(JSON.parse(json)));
+  } catch (cause) {
+    throw new DataError('A column of the type hstore needs a JSON object', { cause });
+  }
+}
+
+/** With `decimal.handling.mode=string`, Debezium has its own words for the infinities. */
+const numericOfText = (text: string): string =>
+  text.replace(/^POSITIVE_(?=INFINITY$)/, '').replace(/^NEGATIVE_(?=INFINITY$)/, '-');
 
 const PRIMITIVES: Readonly<Record<string, Mapping>> = {
   int8: ['smallint', String],
@@ -82,7 +101,7 @@ const NAMED: Readonly<Record<string, Mapping>> = {
 
 /** The types of PostgreSQL that a source may have named with `column.propagate.source.type`, and whose values Debezium passes on as they are. */
 const SOURCE_TYPES =
-  /^(jsonb|citext|inet|cidr|macaddr8?|(int4|int8|num|date|ts|tstz)range|money|oid|point|lseg|path|polygon|box)$/;
+  /^(jsonb|hstore|varbit|citext|inet|cidr|macaddr8?|(int4|int8|num|date|ts|tstz)range|money|oid|point|lseg|path|polygon|box)$/;
 /** Debezium has these as WKB: little-endian, with the coordinates after the type and the counts. */
 const SHAPE_HEADER_SIZES: Readonly<Record<string, number>> = { lseg: 9, path: 9, polygon: 13, box: 13 };
 
@@ -107,18 +126,17 @@ function mappingOf(schema: Schema, target: string | undefined): Mapping {
     return [target, (shape: Geometry) => shapeText(shape, target)];
   if (schema.type === 'boolean' && (target === 'bit' || target === 'varbit'))
     return [target, (bit: boolean) => (bit ? '1' : '0')];
-  if (schema.type === 'bytes' && name === 'data.Bits') return bitsMapping(Number(schema.parameters?.['length']));
+  if (name === 'data.Json' && target === 'hstore') return [target, hstoreOfJson];
+  if (schema.type === 'string' && target === 'numeric') return [target, numericOfText];
+  if (schema.type === 'bytes' && name === 'data.Bits')
+    return bitsMapping(Number(schema.parameters?.['length']), target);
   if (name === LogicalType.decimal) return [numericOf(schema), (decimal: Decimal) => decimal.toPlainString()];
   return NAMED[`${schema.type} ${name}`] ?? PRIMITIVES[schema.type] ?? compositeMapping(schema, target);
 }
 
 /** What is not an array of simple values becomes JSON, unless the column has the type hstore. */
 function compositeMapping(schema: Schema, target: string | undefined): Mapping {
-  if (schema.type === 'map' && target === 'hstore') {
-    const pair = ([key, value]: [unknown, unknown]): string =>
-      `${element(String(key))}=>${value === null ? 'NULL' : element(String(value))}`;
-    return [target, (map: Map<unknown, unknown>) => Array.from(map, pair).join(',')];
-  }
+  if (schema.type === 'map' && target === 'hstore') return [target, hstore];
   const json: Mapping = [
     'jsonb',
     (value) => jsonText({ schema, value }, { decimalFormat: 'numeric', replacesNullWithDefault: false }),
@@ -138,8 +156,8 @@ function numericOf(schema: Schema): string {
 }
 
 /** Debezium's bytes are little-endian. It does not say how many leading zeros a value of `varbit` had. */
-function bitsMapping(length: number): Mapping {
-  const isFixed = length < 2 ** 20;
+function bitsMapping(length: number, target: string | undefined): Mapping {
+  const isFixed = length < 2 ** 20 && target !== 'varbit';
   const print = (bytes: Uint8Array): string =>
     BigInt(`0x0${hex(Uint8Array.from(bytes).reverse())}`)
       .toString(2)
