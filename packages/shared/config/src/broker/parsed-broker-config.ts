@@ -12,6 +12,7 @@ import type { HostPort } from '../host-port.ts';
 import { parseInteger } from '../java-text.ts';
 import { parseQuorumBootstrapServers, parseQuorumVoters, type QuorumVoter } from '../quorum-endpoints.ts';
 import { brokerConfigDef, brokerQuotaConfigDef } from '../resource-defs.ts';
+import { nameWithoutListener } from './broker-synonyms.ts';
 import { parseCsvMap } from './csv-map.ts';
 import { ListenerConfig } from './listener-config.ts';
 import { Listeners } from './listeners.ts';
@@ -167,6 +168,6 @@ export function isBrokerConfig(name: string): boolean {
   if (brokerConfigDef.has(name) || brokerQuotaConfigDef.has(name)) return true;
   if (STANDARD_AUTHORIZER_CONFIGS.has(name) || OPA_AUTHORIZER_CONFIGS.has(name)) return true;
   if (name === 'config.providers' || name.startsWith('config.providers.')) return true;
-  const [, ofListener = ''] = /^listener\.name\.[^.]*\.(.*)$/.exec(name) ?? [];
+  const ofListener = nameWithoutListener(name) ?? '';
   return brokerConfigDef.has(ofListener) || brokerConfigDef.has(ofListener.replace(/^[^.]*\./, ''));
 }

@@ -12,3 +12,8 @@ export function ruleError(option: string, text: string): ConfigError {
 export function require(condition: boolean, option: string, text: string): void {
   if (!condition) throw ruleError(option, `requirement failed: ${text}`);
 }
+
+/** Throws for the first of `names` that `def` does not define. */
+export function requireKnown(def: { has(name: string): boolean }, kind: string, names: Iterable<string>): void {
+  for (const name of names) if (!def.has(name)) throw ruleError(name, `Unknown ${kind} config name: ${name}`);
+}

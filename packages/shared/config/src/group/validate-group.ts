@@ -4,7 +4,7 @@
  * Source: GroupConfig.validate, ControllerConfigurationValidator.
  */
 import type { BrokerConfig } from '../broker/broker-config.ts';
-import { ruleError } from '../broker/requirement.ts';
+import { requireKnown, ruleError } from '../broker/requirement.ts';
 import {
   type ConfigProblem,
   configProblemOf,
@@ -28,19 +28,13 @@ export function validateGroupConfigs(
   const configs = withoutNulls(overrides, 'group');
   if (isConfigProblem(configs)) return configs;
   return configProblemOf(() => {
-    checkNames(configs);
+    requireKnown(groupConfigDef, 'group', configs.keys());
     const values = groupValues(configs, broker);
     for (const bounds of groupBounds) {
       if (bounds.onlyIfSet !== true || configs.has(bounds.name)) checkBounds(bounds, values, broker);
     }
     checkSessions(values);
   });
-}
-
-function checkNames(configs: ReadonlyMap<string, string>): void {
-  for (const name of configs.keys()) {
-    if (!groupConfigDef.has(name)) throw ruleError(name, `Unknown group config name: ${name}`);
-  }
 }
 
 function checkBounds(

@@ -5,7 +5,7 @@
  */
 import { ConfigError } from '@skarab/base';
 import type { BrokerConfig } from '../broker/broker-config.ts';
-import { ruleError } from '../broker/requirement.ts';
+import { requireKnown, ruleError } from '../broker/requirement.ts';
 import { type ConfigProblem, configProblemOf, isConfigProblem, withoutNulls } from '../config-problem.ts';
 import { formatValue } from '../config-value.ts';
 import type { ConfigValues } from '../config-values.ts';
@@ -27,18 +27,12 @@ export function validateTopicConfigs(
   const configs = withoutNulls(overrides, 'topic');
   if (isConfigProblem(configs)) return configs;
   return configProblemOf(() => {
-    checkNames(configs);
+    requireKnown(topicConfigDef, 'topic', configs.keys());
     const values = topicValues(configs, broker);
     checkCompactionLags(values);
     checkTieredStorage(values);
     checkServed(configs, values, existing);
   });
-}
-
-function checkNames(configs: ReadonlyMap<string, string>): void {
-  for (const name of configs.keys()) {
-    if (!topicConfigDef.has(name)) throw ruleError(name, `Unknown topic config name: ${name}`);
-  }
 }
 
 function checkCompactionLags(values: ConfigValues<TopicConfigValues>): void {
