@@ -5,83 +5,26 @@
  * Source: org.apache.kafka.coordinator.group.GroupCoordinatorConfig.
  */
 
-/** Fixed while the coordinator runs. */
-export interface GroupCoordinatorConfig {
-  /** `group.min.session.timeout.ms` */
-  readonly minSessionTimeoutMs: number;
-  /** `group.max.session.timeout.ms` */
-  readonly maxSessionTimeoutMs: number;
-  /** `group.initial.rebalance.delay.ms` */
-  readonly initialRebalanceDelayMs: number;
-  /** `group.max.size` */
-  readonly maxSize: number;
-  /** `offset.metadata.max.bytes`; Kafka compares it with the number of UTF-16 code units. */
-  readonly offsetMetadataMaxBytes: number;
-  /** `offsets.retention.minutes` */
-  readonly offsetsRetentionMinutes: number;
-  /** `offsets.retention.check.interval.ms` */
-  readonly offsetsRetentionCheckIntervalMs: number;
-  /** `offsets.commit.timeout.ms`; limits how long any write of the coordinator waits for its commit. */
-  readonly offsetsCommitTimeoutMs: number;
-  /** `group.coordinator.append.linger.ms`; -1 ends a batch when the host takes the effects. */
-  readonly appendLingerMs: number;
-  /** `group.consumer.session.timeout.ms` */
-  readonly consumerSessionTimeoutMs: number;
-  /** `group.consumer.heartbeat.interval.ms` */
-  readonly consumerHeartbeatIntervalMs: number;
-  /** `group.consumer.max.size` */
-  readonly consumerMaxSize: number;
-  /** `group.consumer.assignors` */
-  readonly consumerAssignors: readonly string[];
-  /** `group.consumer.migration.policy` */
-  readonly consumerMigrationPolicy: string;
-  /** `group.consumer.assignment.interval.ms` */
-  readonly consumerAssignmentIntervalMs: number;
-  /** `group.consumer.regex.refresh.interval.ms` */
-  readonly consumerRegexRefreshIntervalMs: number;
-  /** `group.share.session.timeout.ms` */
-  readonly shareSessionTimeoutMs: number;
-  /** `group.share.heartbeat.interval.ms` */
-  readonly shareHeartbeatIntervalMs: number;
-  /** `group.share.max.size` */
-  readonly shareMaxSize: number;
-  /** `group.share.assignment.interval.ms` */
-  readonly shareAssignmentIntervalMs: number;
-  /** `group.share.initialize.retry.interval.ms` */
-  readonly shareInitializeRetryIntervalMs: number;
-  /** `group.streams.session.timeout.ms` */
-  readonly streamsSessionTimeoutMs: number;
-  /** `group.streams.heartbeat.interval.ms` */
-  readonly streamsHeartbeatIntervalMs: number;
-  /** `group.streams.max.size` */
-  readonly streamsMaxSize: number;
-  /** `group.streams.num.standby.replicas` */
-  readonly streamsNumStandbyReplicas: number;
-  /** `group.streams.initial.rebalance.delay.ms` */
-  readonly streamsInitialRebalanceDelayMs: number;
-  /** `group.streams.assignment.interval.ms` */
-  readonly streamsAssignmentIntervalMs: number;
-}
-
 export type OptionValue = number | string | readonly string[];
 
 /** Kafka's name and default of each option. */
-export const groupCoordinatorOptions: Readonly<
-  Record<keyof GroupCoordinatorConfig, { readonly name: string; readonly default: OptionValue }>
-> = {
+export const groupCoordinatorOptions = {
   minSessionTimeoutMs: { name: 'group.min.session.timeout.ms', default: 6000 },
   maxSessionTimeoutMs: { name: 'group.max.session.timeout.ms', default: 1_800_000 },
   initialRebalanceDelayMs: { name: 'group.initial.rebalance.delay.ms', default: 3000 },
   maxSize: { name: 'group.max.size', default: 0x7fffffff },
+  /** Kafka compares it with the number of UTF-16 code units. */
   offsetMetadataMaxBytes: { name: 'offset.metadata.max.bytes', default: 4096 },
   offsetsRetentionMinutes: { name: 'offsets.retention.minutes', default: 7 * 24 * 60 },
   offsetsRetentionCheckIntervalMs: { name: 'offsets.retention.check.interval.ms', default: 600_000 },
+  /** Limits how long any write of the coordinator waits for its commit. */
   offsetsCommitTimeoutMs: { name: 'offsets.commit.timeout.ms', default: 5000 },
+  /** -1 ends a batch when the host takes the effects. */
   appendLingerMs: { name: 'group.coordinator.append.linger.ms', default: -1 },
   consumerSessionTimeoutMs: { name: 'group.consumer.session.timeout.ms', default: 45_000 },
   consumerHeartbeatIntervalMs: { name: 'group.consumer.heartbeat.interval.ms', default: 5000 },
   consumerMaxSize: { name: 'group.consumer.max.size', default: 0x7fffffff },
-  consumerAssignors: { name: 'group.consumer.assignors', default: ['uniform', 'range'] },
+  consumerAssignors: { name: 'group.consumer.assignors', default: ['uniform', 'range'] as readonly string[] },
   consumerMigrationPolicy: { name: 'group.consumer.migration.policy', default: 'bidirectional' },
   consumerAssignmentIntervalMs: { name: 'group.consumer.assignment.interval.ms', default: 1000 },
   consumerRegexRefreshIntervalMs: { name: 'group.consumer.regex.refresh.interval.ms', default: 600_000 },
@@ -96,6 +39,11 @@ export const groupCoordinatorOptions: Readonly<
   streamsNumStandbyReplicas: { name: 'group.streams.num.standby.replicas', default: 0 },
   streamsInitialRebalanceDelayMs: { name: 'group.streams.initial.rebalance.delay.ms', default: 3000 },
   streamsAssignmentIntervalMs: { name: 'group.streams.assignment.interval.ms', default: 1000 },
+};
+
+/** Fixed while the coordinator runs. */
+export type GroupCoordinatorConfig = {
+  readonly [Field in keyof typeof groupCoordinatorOptions]: (typeof groupCoordinatorOptions)[Field]['default'];
 };
 
 /** Builds the configuration from `lookUp`, which returns undefined for an option that is not set. */

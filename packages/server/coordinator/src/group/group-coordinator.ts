@@ -245,11 +245,6 @@ export class GroupCoordinator extends Coordinator<GroupShard, GroupRecord, Group
   /** Deletes the offsets of deleted topics in every shard. */
   onTopicsDeleted(topics: readonly DeletedTopic[], nowMs: number): void {
     for (const partition of this.runtime.partitions())
-      this.runtime.write(
-        partition,
-        (shard) => shard.onTopicsDeleted(topics),
-        () => {},
-        nowMs,
-      );
+      this.runtime.submit(partition, (shard) => shard.onTopicsDeleted(topics), nowMs);
   }
 }

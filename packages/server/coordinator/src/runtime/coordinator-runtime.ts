@@ -68,6 +68,11 @@ export class CoordinatorRuntime<S extends CoordinatorShard<U>, U> {
     this.#activeContext(partition, complete, nowMs)?.write(decide, complete, nowMs, producer);
   }
 
+  /** Like `write`, for a change whose outcome nobody waits for. */
+  submit(partition: number, decide: (shard: S) => Verdict<unknown, U>, nowMs: number): void {
+    this.write(partition, decide, () => {}, nowMs);
+  }
+
   /** Appends the end of a transaction and completes when it is committed. Completes immediately if the partition is not served. */
   endTransaction(partition: number, end: TransactionEnd, complete: Completion<null>, nowMs: number): void {
     this.#activeContext(partition, complete, nowMs)?.endTransaction(end, complete, nowMs);

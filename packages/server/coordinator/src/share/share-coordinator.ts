@@ -169,12 +169,7 @@ export class ShareCoordinator extends Coordinator<ShareStateShard, ShareRecord, 
   /** Deletes the states of the topics in all shards. */
   onTopicsDeleted(topicIds: ReadonlySet<Uuid>, nowMs: number): void {
     for (const partition of this.runtime.partitions())
-      this.runtime.write(
-        partition,
-        (shard) => deleteStatesOf(shard, topicIds),
-        () => {},
-        nowMs,
-      );
+      this.runtime.submit(partition, (shard) => deleteStatesOf(shard, topicIds), nowMs);
   }
 
   /** Must be called when the deadline returned by `nextDeadlineMs` is reached. */
@@ -188,12 +183,7 @@ export class ShareCoordinator extends Coordinator<ShareStateShard, ShareRecord, 
     if (this.#nextSnapshotMs !== null && this.#nextSnapshotMs <= nowMs) {
       this.#nextSnapshotMs = nowMs + coldPartitionSnapshotIntervalMs;
       for (const partition of this.runtime.partitions())
-        this.runtime.write(
-          partition,
-          (shard) => snapshotColdPartitions(shard, nowMs),
-          () => {},
-          nowMs,
-        );
+        this.runtime.submit(partition, (shard) => snapshotColdPartitions(shard, nowMs), nowMs);
     }
   }
 

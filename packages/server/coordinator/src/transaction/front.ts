@@ -26,7 +26,7 @@ import type {
   TransactionResponse,
 } from './transaction-requests.ts';
 import type { TransactionShard } from './transaction-shard.ts';
-import { type TransactionState, transactionStateNamed } from './transaction-state.ts';
+import { transactionStateNamed } from './transaction-state.ts';
 
 /** Dependencies of the request handlers. */
 export interface TransactionFront {
@@ -41,69 +41,47 @@ export type CompilePattern = (text: string) => RegExp | undefined;
 
 /** Serves one kind of request. `failure` returns the response for a request that cannot be handled. */
 export interface TransactionHandler<K extends TransactionRequestKind> {
-  handle(
-    front: TransactionFront,
-    request: TransactionRequest<K>,
-    respond: (response: TransactionResponse<K>) => void,
-    nowMs: number,
-  ): void;
+  handle(exchange: Exchange<TransactionResponse<K>>, request: TransactionRequest<K>): void;
   failure(request: TransactionRequest<K>, errorCode: ErrorCode): TransactionResponse<K>;
+}
+
+/** One request while it is served. It ends with one call of `respond` or `fail`. */
+interface Exchange<Response> {
+  readonly front: TransactionFront;
+  readonly nowMs: number;
+  readonly respond: (response: Response) => void;
+  /** Responds with the handler's `failure`. */
+  readonly fail: (error: ErrorCode) => void;
 }
 
 export const transactionHandlers: { readonly [K in TransactionRequestKind]: TransactionHandler<K> } = {
   initProducerId: {
-    handle: (front, call, respond, nowMs) => {
-      const error = validateInit(front.config, call);
-      if (error !== ErrorCode.NONE) respond(noProducer(error));
-      else
-        write(front, call.transactionalId, (parts) => initProducerId(parts, call, nowMs), noProducer, respond, nowMs);
+    handle: (exchange, call) => {
+      const error = validateInit(exchange.front.config, call);
+      if (error !== ErrorCode.NONE) exchange.fail(error);
+      else write(exchange, call, initProducerId);
     },
     failure: (_call, errorCode) => noProducer(errorCode),
   },
   addPartitions: {
-    handle: (front, call, respond, nowMs) => {
-      const { transactionalId } = call;
-      if (transactionalId === '') respond(ErrorCode.INVALID_REQUEST);
-      else
-        write(
-          front,
-          transactionalId,
-          (parts) => addPartitions(parts, call, nowMs),
-          (error) => error,
-          respond,
-          nowMs,
-        );
-    },
+    handle: (exchange, call) => write(exchange, call, addPartitions),
     failure: (_call, errorCode) => errorCode,
   },
   verifyPartitions: {
-    handle: (front, call, respond, nowMs) => {
-      const fail = (error: ErrorCode): void => respond(call.partitions.map(() => error));
-      if (call.transactionalId === '') fail(ErrorCode.INVALID_REQUEST);
-      else read(front, call.transactionalId, (parts) => verifyPartitions(parts, call), respond, fail, nowMs);
-    },
+    handle: (exchange, call) => read(exchange, call.transactionalId, (parts) => verifyPartitions(parts, call)),
     failure: ({ partitions }, errorCode) => partitions.map(() => errorCode),
   },
   endTransaction: {
-    handle: (front, call, respond, nowMs) => {
-      const { transactionalId } = call;
-      if (transactionalId === '') respond(noProducer(ErrorCode.INVALID_REQUEST));
-      else write(front, transactionalId, (parts) => endTransaction(parts, call, nowMs), noProducer, respond, nowMs);
-    },
+    handle: (exchange, call) => write(exchange, call, endTransaction),
     failure: (_call, errorCode) => noProducer(errorCode),
   },
   describeTransaction: {
-    handle: (front, transactionalId, respond, nowMs) => {
-      const fail = (errorCode: ErrorCode): void =>
-        respond(newDescribeTransactionsResponseTransactionState({ transactionalId, errorCode }));
-      if (transactionalId === '') fail(ErrorCode.INVALID_REQUEST);
-      else read(front, transactionalId, (parts) => describeTransaction(parts, transactionalId), respond, fail, nowMs);
-    },
+    handle: (exchange, id) => read(exchange, id, (parts) => describeTransaction(parts, id)),
     failure: (transactionalId, errorCode) =>
       newDescribeTransactionsResponseTransactionState({ transactionalId, errorCode }),
   },
   listTransactions: {
-    handle: (front, request, respond, nowMs) => respond(list(front, request, nowMs)),
+    handle: ({ front, respond, nowMs }, request) => respond(list(front, request, nowMs)),
     failure: (_request, errorCode) => newListTransactionsResponse({ errorCode }),
   },
 };
@@ -118,36 +96,34 @@ function validateInit(config: TransactionCoordinatorConfig, call: InitProducerId
   return isTimeoutValid ? ErrorCode.NONE : ErrorCode.INVALID_TRANSACTION_TIMEOUT;
 }
 
-function write<R>(
-  { runtime, partitionFor }: TransactionFront,
-  transactionalId: string,
-  decide: (parts: TransactionParts) => Verdict<R, TransactionRecord>,
-  failure: (error: ErrorCode) => R,
-  respond: (response: R) => void,
-  nowMs: number,
+function write<Call extends { readonly transactionalId: string }, R>(
+  { front, respond, fail, nowMs }: Exchange<R>,
+  call: Call,
+  decide: (parts: TransactionParts, call: Call, nowMs: number) => Verdict<R, TransactionRecord>,
 ): void {
-  runtime.write(
-    partitionFor(transactionalId),
-    ({ parts }) => decide(parts),
-    (error, response) => respond(response ?? failure(toClient(error))),
-    nowMs,
-  );
+  if (call.transactionalId === '') fail(ErrorCode.INVALID_REQUEST);
+  else
+    front.runtime.write(
+      front.partitionFor(call.transactionalId),
+      ({ parts }) => decide(parts, call, nowMs),
+      (error, response) => (response === null ? fail(toClient(error)) : respond(response)),
+      nowMs,
+    );
 }
 
 function read<R>(
-  { runtime, partitionFor }: TransactionFront,
+  { front, respond, fail, nowMs }: Exchange<R>,
   transactionalId: string,
   decide: (parts: TransactionParts) => R,
-  respond: (response: R) => void,
-  fail: (error: ErrorCode) => void,
-  nowMs: number,
 ): void {
-  runtime.read(
-    partitionFor(transactionalId),
-    ({ parts }) => decide(parts),
-    (error, response) => (response === null ? fail(error) : respond(response)),
-    nowMs,
-  );
+  if (transactionalId === '') fail(ErrorCode.INVALID_REQUEST);
+  else
+    front.runtime.read(
+      front.partitionFor(transactionalId),
+      ({ parts }) => decide(parts),
+      (error, response) => (response === null ? fail(error) : respond(response)),
+      nowMs,
+    );
 }
 
 function list(
@@ -158,9 +134,7 @@ function list(
   if (runtime.isLoading) return newListTransactionsResponse({ errorCode: ErrorCode.COORDINATOR_LOAD_IN_PROGRESS });
   const { stateFilters, producerIdFilters, durationFilter, transactionalIdPattern } = request;
   const unknownStateFilters = [...new Set(stateFilters)].filter((name) => transactionStateNamed(name) === undefined);
-  const states = stateFilters
-    .map(transactionStateNamed)
-    .filter((state): state is TransactionState => state !== undefined);
+  const states = stateFilters.flatMap((name) => transactionStateNamed(name) ?? []);
   const pattern =
     transactionalIdPattern === null || transactionalIdPattern === '' ? null : compilePattern(transactionalIdPattern);
   if (pattern === undefined)

@@ -81,8 +81,9 @@ export class TransactionCoordinator extends Coordinator<
       // The parameter types tie the response to its kind; the union type cannot express that.
       this.emit({ type: 'respond', kind, token, response } as TransactionRespondEffect);
     };
-    if (this.isShutDown) respond(failure(request, ErrorCode.COORDINATOR_NOT_AVAILABLE));
-    else handle(this.#front, request, respond, nowMs);
+    const fail = (error: ErrorCode): void => respond(failure(request, error));
+    if (this.isShutDown) fail(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    else handle({ front: this.#front, nowMs, respond, fail }, request);
   }
 
   /** Reports the results of a 'writeMarkers' effect, one per partition. */
@@ -92,10 +93,9 @@ export class TransactionCoordinator extends Coordinator<
     nowMs: number,
   ): void {
     const { partition, transactionalId, attempt } = effect;
-    this.runtime.write(
+    this.runtime.submit(
       partition,
       ({ parts }) => onMarkersWritten(parts, transactionalId, attempt, results, nowMs),
-      () => {},
       nowMs,
     );
   }

@@ -90,10 +90,9 @@ export function statesInitialized(
   isDone: boolean,
   nowMs: number,
 ): void {
-  front.runtime.write(
+  front.runtime.submit(
     front.partitionFor(groupId),
     ({ parts }) => onStatesInitialized(parts, groupId, topics, isDone),
-    () => {},
     nowMs,
   );
 }
