@@ -72,20 +72,13 @@ export function alterConfigsAccess(
   const isForCluster = resources.some(({ resourceType }) => !NAMED_RESOURCES.has(resourceType));
   context.needDecisions('ALTER_CONFIGS', 'CLUSTER', () => (isForCluster ? [CLUSTER_NAME] : []));
   return {
-    reasonForbidden: (resource) => {
-      if (resource.type === ConfigResourceType.TOPIC) {
-        return context.isAuthorized('ALTER_CONFIGS', 'TOPIC', resource.name)
-          ? null
-          : { code: ErrorCode.TOPIC_AUTHORIZATION_FAILED, message: null };
-      }
-      if (resource.type === ConfigResourceType.GROUP) {
-        return context.isAuthorized('ALTER_CONFIGS', 'GROUP', resource.name)
-          ? null
-          : { code: ErrorCode.GROUP_AUTHORIZATION_FAILED, message: null };
-      }
-      return context.isAuthorizedForCluster('ALTER_CONFIGS')
-        ? null
-        : { code: ErrorCode.CLUSTER_AUTHORIZATION_FAILED, message: null };
+    reasonForbidden: ({ type, name }) => {
+      const unless = (isAllowed: boolean, code: ErrorCode) => (isAllowed ? null : { code, message: null });
+      if (type === ConfigResourceType.TOPIC)
+        return unless(context.isAuthorized('ALTER_CONFIGS', 'TOPIC', name), ErrorCode.TOPIC_AUTHORIZATION_FAILED);
+      if (type === ConfigResourceType.GROUP)
+        return unless(context.isAuthorized('ALTER_CONFIGS', 'GROUP', name), ErrorCode.GROUP_AUTHORIZATION_FAILED);
+      return unless(context.isAuthorizedForCluster('ALTER_CONFIGS'), ErrorCode.CLUSTER_AUTHORIZATION_FAILED);
     },
     forwarded: true,
   };

@@ -5,7 +5,7 @@
  * whose response was lost may therefore be processed twice, as with any request between nodes.
  * Source: kafka.server.NodeToControllerChannelManagerImpl, NodeToControllerRequestThread.
  */
-import { type Clock, KafkaError, type Logger, sleep } from '@skarab/base';
+import { type Clock, getOrInsert, KafkaError, type Logger, sleep } from '@skarab/base';
 import type { Address, NodeChannel } from '@skarab/connections';
 import { type Api, ApiError, ErrorCode } from '@skarab/protocol';
 import type { ControllerChannel } from './controller-channel.ts';
@@ -109,15 +109,10 @@ export class ActiveControllerChannel implements ControllerChannel {
   }
 
   #channelTo({ nodeId }: ActiveController): Channel {
-    let channel = this.#channels.get(nodeId);
-    if (channel === undefined) {
-      const address = (): Address | undefined => {
-        const active = this.#options.active();
-        return active === undefined || active === 'self' || active.nodeId !== nodeId ? undefined : active.address;
-      };
-      channel = this.#options.channelTo(nodeId, address);
-      this.#channels.set(nodeId, channel);
-    }
-    return channel;
+    const address = (): Address | undefined => {
+      const active = this.#options.active();
+      return active === undefined || active === 'self' || active.nodeId !== nodeId ? undefined : active.address;
+    };
+    return getOrInsert(this.#channels, nodeId, () => this.#options.channelTo(nodeId, address));
   }
 }

@@ -61,27 +61,27 @@ class PartitionChanges {
   }
 
   log(logger: Logger): void {
-    const { lost, unclean, resumed, moved, shrunk, expanded } = this;
-    if (lost.size > 0)
-      logger.warn(
-        { count: lost.size, partitions: listed([...lost]) },
-        'partitions have no leader: clients can neither read nor write them until one of their replicas returns',
-      );
-    if (unclean.length > 0)
-      logger.warn(
-        { count: unclean.length, partitions: listed(unclean) },
-        'unclean leader elections: the new leaders were not in sync, so acknowledged records may be lost',
-      );
-    if (resumed.length > 0)
-      logger.warn(
-        { count: resumed.length, partitions: listed(resumed) },
-        'the last leaders are back after an unclean stop: if their machine failed too, the latest records may be lost',
-      );
-    if (moved.length > 0) logger.info({ count: moved.length, partitions: listed(moved) }, 'leaders changed');
-    if (shrunk.length > 0)
-      logger.info({ count: shrunk.length, partitions: listed(shrunk) }, 'replicas fell out of sync');
-    if (expanded.length > 0)
-      logger.info({ count: expanded.length, partitions: listed(expanded) }, 'replicas are in sync again');
+    const report = (level: 'warn' | 'info', partitions: readonly string[], text: string): void => {
+      if (partitions.length > 0) logger[level]({ count: partitions.length, partitions: listed(partitions) }, text);
+    };
+    report(
+      'warn',
+      [...this.lost],
+      'partitions have no leader: clients can neither read nor write them until one of their replicas returns',
+    );
+    report(
+      'warn',
+      this.unclean,
+      'unclean leader elections: the new leaders were not in sync, so acknowledged records may be lost',
+    );
+    report(
+      'warn',
+      this.resumed,
+      'the last leaders are back after an unclean stop: if their machine failed too, the latest records may be lost',
+    );
+    report('info', this.moved, 'leaders changed');
+    report('info', this.shrunk, 'replicas fell out of sync');
+    report('info', this.expanded, 'replicas are in sync again');
   }
 }
 

@@ -8,7 +8,7 @@
  * JVM Kafka responds immediately, so a busy broker may not know a topic that was just created. The wait is bounded: a broker that lags far behind
  * responds anyway.
  */
-import type { Clock, Logger } from '@skarab/base';
+import { type Clock, type Logger, withDeadline } from '@skarab/base';
 import {
   type AnyControllerCall,
   type ControllerApi,
@@ -47,21 +47,12 @@ export function withVisibleChanges(controller: ControllerApi, parts: VisibleChan
 }
 
 /** Resolves once this broker has published everything that is committed now, or has lagged behind for too long. */
-export async function whenVisible({
-  committedOffset,
-  whenPublished,
-  clock,
-  logger,
-}: VisibleChangesParts): Promise<void> {
-  const { promise: isLate, resolve } = Promise.withResolvers<void>();
-  const deadline = clock.after(MAX_WAIT_MS, resolve);
-  const reached = committedOffset().then((offset) => whenPublished(offset - 1));
+export async function whenVisible(parts: VisibleChangesParts): Promise<void> {
+  const reached = parts.committedOffset().then((offset) => parts.whenPublished(offset - 1));
   try {
-    await Promise.race([reached, isLate]);
+    await withDeadline(parts.clock, MAX_WAIT_MS, reached, () => {});
   } catch (error) {
     // The change is committed, so its response must not be lost.
-    logger.debug({ error: String(error) }, 'cannot determine the committed metadata offset');
-  } finally {
-    deadline.cancel();
+    parts.logger.debug({ error: String(error) }, 'cannot determine the committed metadata offset');
   }
 }

@@ -27,7 +27,6 @@ import { clientHostOf } from '@skarab/security';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { CoordinatorDriver } from './coordinator-driver.ts';
 import type { CoordinatorLog } from './coordinator-log.ts';
-import type { GroupRequestsPort } from './group-requests-port.ts';
 
 interface GroupCoordinatorHostOptions {
   readonly groups: GroupCoordinator;
@@ -40,7 +39,7 @@ interface GroupCoordinatorHostOptions {
   readonly logger: Logger;
 }
 
-export class GroupCoordinatorHost implements GroupRequestsPort {
+export class GroupCoordinatorHost {
   readonly #groups: GroupCoordinator;
   readonly #initializeShareStates: (states: StatesToInitialize) => Promise<boolean>;
   /** For elections, commits and the shutdown. */
@@ -72,26 +71,32 @@ export class GroupCoordinatorHost implements GroupRequestsPort {
     this.driver.apply((nowMs) => this.#groups.onShareStatesInitialized(states, isDone, nowMs));
   }
 
+  /** Sets the start offsets of a share group. The caller must then initialize the returned states at the share coordinator. */
   alterShareOffsets(request: AlterShareGroupOffsetsRequest): Promise<AlteredOffsets> {
     return this.driver.request((token, nowMs) => this.#groups.alterShareOffsets(request, token, nowMs));
   }
 
+  /** Starts deleting offsets of a share group. The caller must then delete the returned states and call `endShareOffsetsDeletion`. */
   beginShareOffsetsDeletion(request: DeleteShareGroupOffsetsRequest): Promise<OffsetsToDelete> {
     return this.driver.request((token, nowMs) => this.#groups.beginShareOffsetsDeletion(request, token, nowMs));
   }
 
+  /** Completes the deletion of offsets once the share coordinator has deleted the states. */
   endShareOffsetsDeletion(forgotten: ForgottenTopics): Promise<ErrorCode> {
     return this.driver.request((token, nowMs) => this.#groups.endShareOffsetsDeletion(forgotten, token, nowMs));
   }
 
+  /** Must be called when the share coordinator has initialized states. */
   onShareStatesInitialized(states: ShareStates): void {
     this.driver.apply((nowMs) => this.#groups.onShareStatesInitialized(states, true, nowMs));
   }
 
+  /** Returns the partitions for which the share coordinator has a state of this group. */
   shareGroupStates(groupId: string): Promise<StatesToDelete> {
     return this.driver.request((token, nowMs) => this.#groups.shareGroupStates(groupId, token, nowMs));
   }
 
+  /** Starts deleting a share group. The caller must delete the returned states before the group. */
   beginShareGroupDeletion(groupId: string): Promise<StatesToDelete> {
     return this.driver.request((token, nowMs) => this.#groups.beginShareGroupDeletion(groupId, token, nowMs));
   }
@@ -106,7 +111,11 @@ export class GroupCoordinatorHost implements GroupRequestsPort {
     return this.#groups.partitionFor(groupId);
   }
 
-  /** Walk: group-heartbeat 2 — submits the request to the coordinator core and awaits its response. */
+  /**
+   * Never rejects. The response has the error NOT_COORDINATOR if this broker is not the group's coordinator.
+   *
+   * Walk: group-heartbeat 2 — submits the request to the coordinator core and awaits its response.
+   */
   send<K extends GroupRequestKind>(
     kind: K,
     context: RequestContext,
@@ -126,6 +135,7 @@ export class GroupCoordinatorHost implements GroupRequestsPort {
     });
   }
 
+  /** Returns the error response for a request that the handler rejects itself. */
   refuse<K extends GroupRequestKind>(
     kind: K,
     request: GroupRequest<K>,

@@ -5,10 +5,10 @@
  */
 import { planOffsetCommit, type TopicsView } from '@skarab/coordinator';
 import { ErrorCode, offsetCommitApi } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { groupHandler } from './group-handler.ts';
 
-export const offsetCommitHandler = (groups: GroupRequestsPort, topics: TopicsView) =>
+export const offsetCommitHandler = (groups: GroupCoordinatorHost, topics: TopicsView) =>
   groupHandler(offsetCommitApi, 'offsetCommit', groups, async (context, request, refuse) => {
     if (!context.isAuthorized('READ', 'GROUP', request.groupId)) {
       return refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED);

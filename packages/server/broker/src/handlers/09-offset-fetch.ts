@@ -11,12 +11,12 @@ import {
   type OffsetFetchResponseGroup,
   offsetFetchApi,
 } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { handleEach } from '../dispatch/handle-each.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 
-export function offsetFetchHandler(groups: GroupRequestsPort, topics: TopicsView): HandlerOf<typeof offsetFetchApi> {
+export function offsetFetchHandler(groups: GroupCoordinatorHost, topics: TopicsView): HandlerOf<typeof offsetFetchApi> {
   const refuse = (
     context: RequestContext,
     group: OffsetFetchRequestGroup,

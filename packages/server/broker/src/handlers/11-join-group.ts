@@ -5,7 +5,8 @@
  * skipAssignment.
  */
 import { joinGroupApi } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { classicMemberHandler } from './classic-member-handler.ts';
 
-export const joinGroupHandler = (groups: GroupRequestsPort) => classicMemberHandler(joinGroupApi, 'joinGroup', groups);
+export const joinGroupHandler = (groups: GroupCoordinatorHost) =>
+  classicMemberHandler(joinGroupApi, 'joinGroup', groups);

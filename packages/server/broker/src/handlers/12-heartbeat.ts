@@ -4,7 +4,8 @@
  * v3 KIP-345 static members; v4 flexible.
  */
 import { heartbeatApi } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { classicMemberHandler } from './classic-member-handler.ts';
 
-export const heartbeatHandler = (groups: GroupRequestsPort) => classicMemberHandler(heartbeatApi, 'heartbeat', groups);
+export const heartbeatHandler = (groups: GroupCoordinatorHost) =>
+  classicMemberHandler(heartbeatApi, 'heartbeat', groups);

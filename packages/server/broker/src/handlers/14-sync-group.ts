@@ -4,7 +4,8 @@
  * v3 KIP-345 static members; v4 flexible; v5 KIP-559 requires protocol type and name.
  */
 import { syncGroupApi } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { classicMemberHandler } from './classic-member-handler.ts';
 
-export const syncGroupHandler = (groups: GroupRequestsPort) => classicMemberHandler(syncGroupApi, 'syncGroup', groups);
+export const syncGroupHandler = (groups: GroupCoordinatorHost) =>
+  classicMemberHandler(syncGroupApi, 'syncGroup', groups);

@@ -9,12 +9,12 @@ import {
   newDescribeGroupsResponse,
   newDescribeGroupsResponseDescribedGroup,
 } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { handleSlices } from '../dispatch/handle-slices.ts';
 import { authorizedOperations } from '../metadata/authorized-operations.ts';
 import { groupHandler } from './group-handler.ts';
 
-export const describeGroupsHandler = (groups: GroupRequestsPort) =>
+export const describeGroupsHandler = (groups: GroupCoordinatorHost) =>
   groupHandler(describeGroupsApi, 'describeGroups', groups, async (context, request) => {
     const authorized = context.authorizedAmong('DESCRIBE', 'GROUP', request.groups);
     const unauthorized = request.groups

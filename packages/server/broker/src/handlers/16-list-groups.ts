@@ -4,10 +4,10 @@
  * v3 flexible; v4 KIP-518 states and a state filter; v5 KIP-848 types and a type filter.
  */
 import { listGroupsApi } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { groupHandler } from './group-handler.ts';
 
-export const listGroupsHandler = (groups: GroupRequestsPort) =>
+export const listGroupsHandler = (groups: GroupCoordinatorHost) =>
   groupHandler(listGroupsApi, 'listGroups', groups, async (context, request) => {
     const response = await groups.send('listGroups', context, request);
     if (context.isAuthorizedForCluster('DESCRIBE', 'if allowed')) return response;

@@ -11,14 +11,14 @@ import {
   type TxnOffsetCommitResponse,
   txnOffsetCommitApi,
 } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { supportOfOffsetCommit, type TransactionVerification } from '../coordinator/transaction-verification.ts';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { CONSUMER_OFFSETS_TOPIC } from '../metadata/internal-topics.ts';
 
 interface TxnOffsetCommitParts {
-  readonly groups: GroupRequestsPort;
+  readonly groups: GroupCoordinatorHost;
   readonly partitionFor: (groupId: string) => number;
   readonly topics: TopicsView;
   readonly verification: TransactionVerification;

@@ -4,12 +4,12 @@
  * v2 flexible.
  */
 import { deleteGroupsApi, ErrorCode, newDeletableGroupResult, newDeleteGroupsResponse } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { handleEach } from '../dispatch/handle-each.ts';
 import type { SharePersister } from '../share/share-persister.ts';
 import { groupHandler } from './group-handler.ts';
 
-export const deleteGroupsHandler = (groups: GroupRequestsPort, persister: SharePersister) =>
+export const deleteGroupsHandler = (groups: GroupCoordinatorHost, persister: SharePersister) =>
   groupHandler(deleteGroupsApi, 'deleteGroups', groups, async (context, request) => {
     const names = [...new Set(request.groupsNames)];
     const authorized = context.authorizedAmong('DELETE', 'GROUP', names);
@@ -33,7 +33,11 @@ export const deleteGroupsHandler = (groups: GroupRequestsPort, persister: ShareP
   });
 
 /** Deletes the persisted state of a share group. Groups of other types have none. */
-async function deleteStates(groups: GroupRequestsPort, persister: SharePersister, groupId: string): Promise<ErrorCode> {
+async function deleteStates(
+  groups: GroupCoordinatorHost,
+  persister: SharePersister,
+  groupId: string,
+): Promise<ErrorCode> {
   const { errorCode, states } = await groups.beginShareGroupDeletion(groupId);
   return errorCode === ErrorCode.NONE ? persister.deleteAll(groupId, states) : errorCode;
 }

@@ -3,10 +3,10 @@
  */
 import { planOffsetDelete, type TopicsView } from '@skarab/coordinator';
 import { ErrorCode, offsetDeleteApi } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { groupHandler } from './group-handler.ts';
 
-export const offsetDeleteHandler = (groups: GroupRequestsPort, topics: TopicsView) =>
+export const offsetDeleteHandler = (groups: GroupCoordinatorHost, topics: TopicsView) =>
   groupHandler(offsetDeleteApi, 'offsetDelete', groups, async (context, request, refuse) => {
     if (!context.isAuthorized('DELETE', 'GROUP', request.groupId)) {
       return refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED);

@@ -5,11 +5,11 @@
  * group.coordinator.rebalance.protocols excludes the protocol.
  */
 import { consumerGroupHeartbeatApi, ErrorCode } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { groupHandler } from './group-handler.ts';
 
 /** Walk: group-heartbeat 1 — authorizes and passes the request to the group coordinator. */
-export const consumerGroupHeartbeatHandler = (groups: GroupRequestsPort, isEnabled: () => boolean) =>
+export const consumerGroupHeartbeatHandler = (groups: GroupCoordinatorHost, isEnabled: () => boolean) =>
   groupHandler(consumerGroupHeartbeatApi, 'consumerGroupHeartbeat', groups, (context, request, refuse) => {
     if (!isEnabled()) return refuse(ErrorCode.UNSUPPORTED_VERSION);
     if (!context.isAuthorized('READ', 'GROUP', request.groupId)) return refuse(ErrorCode.GROUP_AUTHORIZATION_FAILED);

@@ -12,11 +12,11 @@ import {
   newConsumerGroupDescribeResponse,
   newConsumerGroupDescribeResponseDescribedGroup as newDescribedGroup,
 } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { describeAuthorizedGroups } from './authorized-groups.ts';
 import { groupHandler } from './group-handler.ts';
 
-export const consumerGroupDescribeHandler = (coordinator: GroupRequestsPort, isEnabled: () => boolean) =>
+export const consumerGroupDescribeHandler = (coordinator: GroupCoordinatorHost, isEnabled: () => boolean) =>
   groupHandler(consumerGroupDescribeApi, 'consumerGroupDescribe', coordinator, async (context, request, refuse) => {
     if (!isEnabled()) return refuse(ErrorCode.UNSUPPORTED_VERSION);
     const groups = await describeAuthorizedGroups(context, request, {

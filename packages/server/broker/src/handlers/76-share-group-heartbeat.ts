@@ -4,11 +4,11 @@
  * Fails with UNSUPPORTED_VERSION if share.version is 0.
  */
 import { ErrorCode, shareGroupHeartbeatApi } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import { groupHandler } from './group-handler.ts';
 
-export const shareGroupHeartbeatHandler = (groups: GroupRequestsPort, consumers: ShareConsumers) =>
+export const shareGroupHeartbeatHandler = (groups: GroupCoordinatorHost, consumers: ShareConsumers) =>
   groupHandler(shareGroupHeartbeatApi, 'shareGroupHeartbeat', groups, (context, request, refuse) => {
     const { groupId, memberId } = request;
     const errorCode = consumers.checkMember(groupId, memberId, (group) => context.isAuthorized('READ', 'GROUP', group));

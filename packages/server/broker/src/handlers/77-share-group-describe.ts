@@ -12,12 +12,12 @@ import {
   newShareGroupDescribeResponse,
   shareGroupDescribeApi,
 } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import { describeAuthorizedGroups } from './authorized-groups.ts';
 import { groupHandler } from './group-handler.ts';
 
-export const shareGroupDescribeHandler = (coordinator: GroupRequestsPort, consumers: ShareConsumers) =>
+export const shareGroupDescribeHandler = (coordinator: GroupCoordinatorHost, consumers: ShareConsumers) =>
   groupHandler(shareGroupDescribeApi, 'shareGroupDescribe', coordinator, async (context, request, refuse) => {
     if (!consumers.isEnabled) return refuse(ErrorCode.UNSUPPORTED_VERSION);
     const groups = await describeAuthorizedGroups(context, request, {

@@ -17,7 +17,7 @@ import {
 } from '@skarab/protocol';
 import { CLUSTER_NAME } from '@skarab/security';
 import { originOf } from '../controller/access.ts';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { isInternalTopic } from '../metadata/internal-topics.ts';
@@ -29,7 +29,7 @@ const MISSING_INTERNAL_TOPICS = 3;
 const MAX_SHOWN_ERRORS = 3;
 
 interface StreamsGroupHeartbeatParts {
-  readonly groups: GroupRequestsPort;
+  readonly groups: GroupCoordinatorHost;
   readonly isEnabled: () => boolean;
   readonly topicCreation: StreamsTopicCreation;
   readonly heartbeatIntervalMs: (groupId: string) => number;

@@ -11,12 +11,12 @@ import {
   newStreamsGroupDescribeResponse,
   streamsGroupDescribeApi,
 } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import { describeAuthorizedGroups } from './authorized-groups.ts';
 import { groupHandler } from './group-handler.ts';
 import { topologyTopics } from './topology-topics.ts';
 
-export const streamsGroupDescribeHandler = (coordinator: GroupRequestsPort, isEnabled: () => boolean) =>
+export const streamsGroupDescribeHandler = (coordinator: GroupCoordinatorHost, isEnabled: () => boolean) =>
   groupHandler(streamsGroupDescribeApi, 'streamsGroupDescribe', coordinator, async (context, request, refuse) => {
     if (!isEnabled()) return refuse(ErrorCode.UNSUPPORTED_VERSION);
     const groups = await describeAuthorizedGroups(context, request, {

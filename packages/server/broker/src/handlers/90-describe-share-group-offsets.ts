@@ -18,7 +18,7 @@ import {
   newDescribeShareGroupOffsetsResponse,
   type DescribeShareGroupOffsetsRequestGroup as RequestedGroup,
 } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 import { handleEach } from '../dispatch/handle-each.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
@@ -27,7 +27,7 @@ import type { ShareConsumers } from '../share/share-consumers.ts';
 import type { SharePersister } from '../share/share-persister.ts';
 
 interface ShareOffsetsParts {
-  readonly groups: GroupRequestsPort;
+  readonly groups: GroupCoordinatorHost;
   readonly consumers: ShareConsumers;
   readonly persister: SharePersister;
   readonly endOffsets: EndOffsets;

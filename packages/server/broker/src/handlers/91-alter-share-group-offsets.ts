@@ -15,14 +15,14 @@ import {
   newAlterShareGroupOffsetsResponseTopic as newAlteredTopic,
   newAlterShareGroupOffsetsResponse,
 } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import type { SharePersister } from '../share/share-persister.ts';
 
 interface AlterShareOffsetsParts {
-  readonly groups: GroupRequestsPort;
+  readonly groups: GroupCoordinatorHost;
   readonly consumers: ShareConsumers;
   readonly persister: SharePersister;
 }

@@ -11,13 +11,13 @@ import {
   newDeleteShareGroupOffsetsResponseTopic as newDeletedTopic,
   newDeleteShareGroupOffsetsResponse,
 } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import type { HandlerOf } from '../dispatch/api-handler.ts';
 import type { ShareConsumers } from '../share/share-consumers.ts';
 import type { SharePersister } from '../share/share-persister.ts';
 
 interface DeleteShareOffsetsParts {
-  readonly groups: GroupRequestsPort;
+  readonly groups: GroupCoordinatorHost;
   readonly consumers: ShareConsumers;
   readonly persister: SharePersister;
 }

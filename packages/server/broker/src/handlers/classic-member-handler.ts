@@ -1,6 +1,6 @@
 import type { GroupRequest, GroupResponse } from '@skarab/coordinator';
 import { type Api, ErrorCode } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import type { ApiHandler } from '../dispatch/api-handler.ts';
 import { groupHandler } from './group-handler.ts';
 
@@ -10,7 +10,7 @@ type MemberRequestKind = 'joinGroup' | 'heartbeat' | 'leaveGroup' | 'syncGroup';
 export function classicMemberHandler<K extends MemberRequestKind>(
   api: Api<GroupRequest<K>, GroupResponse<K>>,
   kind: K,
-  groups: GroupRequestsPort,
+  groups: GroupCoordinatorHost,
 ): ApiHandler<GroupRequest<K>, GroupResponse<K>> {
   return groupHandler(api, kind, groups, (context, request, refuse) =>
     context.isAuthorized('READ', 'GROUP', request.groupId)

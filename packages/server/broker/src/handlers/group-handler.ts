@@ -1,6 +1,6 @@
 import type { GroupRequest, GroupRequestKind, GroupResponse } from '@skarab/coordinator';
 import type { Api, ErrorCode } from '@skarab/protocol';
-import type { GroupRequestsPort } from '../coordinator/group-requests-port.ts';
+import type { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
 import type { ApiHandler } from '../dispatch/api-handler.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 
@@ -8,7 +8,7 @@ import type { RequestContext } from '../dispatch/request-context.ts';
 export function groupHandler<K extends GroupRequestKind>(
   api: Api<GroupRequest<K>, GroupResponse<K>>,
   kind: K,
-  groups: GroupRequestsPort,
+  groups: GroupCoordinatorHost,
   handle: (
     context: RequestContext,
     request: GroupRequest<K>,

@@ -3,27 +3,11 @@
  *
  * Source: org.apache.kafka.common.acl.AclOperation, org.apache.kafka.security.authorizer.AclEntry.supportedOperations.
  */
-import type { AclOperation, ResourceType } from '@skarab/security';
+import { type AclOperation, aclNames, type ResourceType } from '@skarab/security';
 import type { RequestContext } from '../dispatch/request-context.ts';
 
 /** Value of the field if the client did not request it. */
 export const OPERATIONS_NOT_REQUESTED = -0x80000000;
-
-const CODES: Readonly<Record<AclOperation, number>> = {
-  READ: 3,
-  WRITE: 4,
-  CREATE: 5,
-  DELETE: 6,
-  ALTER: 7,
-  DESCRIBE: 8,
-  CLUSTER_ACTION: 9,
-  DESCRIBE_CONFIGS: 10,
-  ALTER_CONFIGS: 11,
-  IDEMPOTENT_WRITE: 12,
-  CREATE_TOKENS: 13,
-  DESCRIBE_TOKENS: 14,
-  TWO_PHASE_COMMIT: 15,
-};
 
 const SUPPORTED: Partial<Record<ResourceType, readonly AclOperation[]>> = {
   TOPIC: ['READ', 'WRITE', 'CREATE', 'DESCRIBE', 'DELETE', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS'],
@@ -40,6 +24,6 @@ export function needAuthorizedOperations(context: RequestContext, type: Resource
 export function authorizedOperations(context: RequestContext, type: ResourceType, name: string): number {
   let bits = 0;
   for (const operation of SUPPORTED[type] ?? [])
-    if (context.isAuthorized(operation, type, name, 'never')) bits |= 1 << CODES[operation];
+    if (context.isAuthorized(operation, type, name, 'never')) bits |= 1 << aclNames.OPERATIONS.indexOf(operation);
   return bits;
 }

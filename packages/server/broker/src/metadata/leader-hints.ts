@@ -1,14 +1,9 @@
 /** KIP-951: responses report the current leaders of partitions that this broker does not lead. */
 import type { PartitionRegistration } from '@skarab/metadata';
 import { ErrorCode } from '@skarab/protocol';
-import type { MetadataCache } from './metadata-cache.ts';
+import type { MetadataCache, NodeEndpoint } from './metadata-cache.ts';
 
-interface HintedNode {
-  readonly nodeId: number;
-  readonly host: string;
-  readonly port: number;
-  readonly rack: string | null;
-}
+type HintedNode = Omit<NodeEndpoint, 'isFenced'>;
 
 /** Returns the leader of a partition, and adds its address on the listener to `nodeEndpoints`. */
 export function leaderHint(

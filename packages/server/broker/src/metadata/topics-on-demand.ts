@@ -4,7 +4,7 @@
  * Requests that create topics: Metadata, unless the client forbids it with `allowAutoTopicCreation`, heartbeats of consumers and share consumers that
  * subscribe to topics by name, and FindCoordinator for internal topics. If the creation fails or takes too long, the handler responds as usual.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, withDeadline } from '@skarab/base';
 import { type RequestOrigin, reasonInvalidTopicName } from '@skarab/metadata';
 import {
   ApiKey,
@@ -84,9 +84,6 @@ async function create(
   names: readonly string[],
   client: RequestOrigin,
 ): Promise<void> {
-  const { promise: isLate, resolve } = Promise.withResolvers<void>();
-  const deadline = clock.after(MAX_WAIT_MS, resolve);
   creation.request(names, client);
-  await Promise.race([creation.whenSettled(names).then(whenVisible), isLate]);
-  deadline.cancel();
+  await withDeadline(clock, MAX_WAIT_MS, creation.whenSettled(names).then(whenVisible), () => {});
 }

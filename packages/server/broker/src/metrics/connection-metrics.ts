@@ -4,7 +4,8 @@
  * Kafka's names: kafka.network:type=RequestChannel, kafka.server:type=socket-server-metrics.
  */
 import type { PeerConnection } from '@skarab/network';
-import type { CollectedSeries, Labels, MetricsRegistry } from '@skarab/telemetry';
+import type { MetricsRegistry } from '@skarab/telemetry';
+import { counted } from './counted-series.ts';
 
 export function addConnectionMetrics(
   metrics: MetricsRegistry,
@@ -38,21 +39,4 @@ export function addConnectionMetrics(
         tls === undefined ? undefined : { protocol: tls.protocol, cipher: tls.cipher, listener: listenerName },
       ),
   );
-}
-
-/** Counts connections by their labels; those without labels don't count. */
-function counted(
-  connections: Iterable<PeerConnection>,
-  labelsOf: (connection: PeerConnection) => Labels | undefined,
-): Iterable<CollectedSeries> {
-  const series = new Map<string, [Labels, number]>();
-  for (const connection of connections) {
-    const labels = labelsOf(connection);
-    if (labels === undefined) continue;
-    const key = JSON.stringify(labels);
-    const found = series.get(key);
-    if (found === undefined) series.set(key, [labels, 1]);
-    else found[1]++;
-  }
-  return series.values();
 }

@@ -9,6 +9,7 @@ import type { GroupCoordinator } from '@skarab/coordinator';
 import type { CollectedSeries, MetricName, MetricsRegistry } from '@skarab/telemetry';
 import type { EndOffsets } from '../share/end-offsets.ts';
 import { ConsumerLag, type GroupPosition } from './consumer-lag.ts';
+import { counted } from './counted-series.ts';
 
 interface GroupMetricsParts {
   readonly groups: Pick<GroupCoordinator, 'groups' | 'committedOffsets'>;
@@ -91,16 +92,7 @@ function addStates(metrics: MetricsRegistry, coordinator: GroupMetricsParts['gro
     'Groups of every type that this broker coordinates, by state.',
     'gauge',
     ['type', 'state'],
-    () => {
-      const series = new Map<string, [{ readonly type: string; readonly state: string }, number]>();
-      for (const { type, stateName: state } of coordinator.groups()) {
-        const key = `${type} ${state}`;
-        const found = series.get(key);
-        if (found === undefined) series.set(key, [{ type, state }, 1]);
-        else found[1]++;
-      }
-      return series.values();
-    },
+    () => counted(coordinator.groups(), ({ type, stateName }) => ({ type, state: stateName })),
   );
 }
 

@@ -54,10 +54,6 @@ export function createBrokerApis(options: BrokerOptions, parts: CoordinatorParts
     apis,
     authorizer,
     quotas,
-    nodeId: current.nodeId,
-    replicas: replication.replicas,
-    mover: replication.mover,
-    leaderQuota: replication.quotas.leader,
     controller: withVisibleChanges(controller, visibility),
     sessions,
     streamsTopicCreation: new StreamsTopicCreation(
@@ -65,7 +61,6 @@ export function createBrokerApis(options: BrokerOptions, parts: CoordinatorParts
       clock,
       logger,
     ),
-    logLevels: logger.levels,
   });
   const onDemand = { metadata, creation: autoTopicCreation, whenVisible: () => whenVisible(visibility), clock };
   const served = topicsOnDemand ? withTopicsOnDemand(handlers, onDemand) : handlers;

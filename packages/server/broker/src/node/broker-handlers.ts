@@ -1,13 +1,10 @@
 /**
  * The APIs of a broker listener: one line per handler file.
  */
-import type { Clock, LogLevels, Random } from '@skarab/base';
 import type { DynamicBrokerConfig } from '@skarab/config';
-import { BatchInspector, type LogManager } from '@skarab/log';
-import { type ControllerApi, tokenHmac } from '@skarab/metadata';
+import { BatchInspector } from '@skarab/log';
+import { tokenHmac } from '@skarab/metadata';
 import type { Authorizer } from '@skarab/security';
-import type { ClientMetrics } from '../client-metrics/client-metrics.ts';
-import type { ProducerIds } from '../controller/producer-ids.ts';
 import { groupConfigsOf } from '../coordinator/group-configs.ts';
 import type { AnyApiHandler } from '../dispatch/api-handler.ts';
 import type { ServedApis } from '../dispatch/served-apis.ts';
@@ -89,65 +86,28 @@ import { streamsGroupDescribeHandler } from '../handlers/89-streams-group-descri
 import { describeShareGroupOffsetsHandler } from '../handlers/90-describe-share-group-offsets.ts';
 import { alterShareGroupOffsetsHandler } from '../handlers/91-alter-share-group-offsets.ts';
 import { deleteShareGroupOffsetsHandler } from '../handlers/92-delete-share-group-offsets.ts';
-import type { AutoTopicCreation } from '../metadata/auto-topic-creation.ts';
 import { cacheTopicsView } from '../metadata/cache-topics-view.ts';
 import { featureVersions } from '../metadata/feature-versions.ts';
-import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import type { StreamsTopicCreation } from '../metadata/streams-topic-creation.ts';
 import type { ClientQuotas } from '../quota/client-quotas.ts';
-import type { DirectoryMover } from '../replica/directory-mover.ts';
-import type { Purgatory } from '../replica/purgatory.ts';
 import { replicaSelectorOf } from '../replica/replica-selector.ts';
-import type { ReplicaSet } from '../replica/replica-set.ts';
-import type { ReplicationQuota } from '../replica/replication-quota.ts';
-import type { BrokerCoordinators } from './broker-coordinators.ts';
+import type { BrokerOptions, CoordinatorParts } from './broker-stages.ts';
 
-interface BrokerHandlerParts {
-  readonly nodeId: number;
-  readonly clusterId: string;
-  readonly config: DynamicBrokerConfig;
-  readonly metadata: MetadataCache;
-  readonly replicas: ReplicaSet;
-  readonly purgatory: Purgatory;
+interface BrokerHandlerParts extends BrokerOptions, CoordinatorParts {
   readonly sessions: FetchSessionCache;
-  readonly logs: LogManager;
-  readonly mover: DirectoryMover;
-  readonly leaderQuota: ReplicationQuota;
   readonly quotas: ClientQuotas;
-  readonly controller: ControllerApi;
-  readonly coordinators: BrokerCoordinators;
-  readonly producerIds: ProducerIds;
   readonly authorizer: Authorizer;
-  readonly autoTopicCreation: AutoTopicCreation;
   readonly streamsTopicCreation: StreamsTopicCreation;
-  /** Returns the level of kraft.version, which is stored in the raft log instead of the metadata image. */
-  readonly kraftVersion: () => number;
   /** The table in which the caller registers the handlers. */
   readonly apis: ServedApis;
-  readonly logLevels: LogLevels;
-  /** undefined if the metrics of clients are not exported. */
-  readonly clientMetrics: ClientMetrics | undefined;
-  readonly clock: Clock;
-  readonly random: Random;
 }
 
 export function brokerHandlers(parts: BrokerHandlerParts): AnyApiHandler[] {
-  const {
-    clusterId,
-    config,
-    metadata,
-    replicas,
-    purgatory,
-    sessions,
-    logs,
-    controller,
-    autoTopicCreation,
-    clock,
-    nodeId,
-    logLevels,
-    quotas,
-    clientMetrics,
-  } = parts;
+  const { clusterId, config, metadata, purgatory, sessions, logs, controller, autoTopicCreation, clock } = parts;
+  const { quotas, clientMetrics, replication } = parts;
+  const { replicas, mover } = replication;
+  const { nodeId } = config.current;
+  const logLevels = parts.logger.levels;
   const { groups, transactions, markers, verification } = parts.coordinators;
   const { shares, shareConsumers, sharePersister, endOffsets } = parts.coordinators;
   const partitionForGroup = (group: string): number => groups.partitionFor(group);
@@ -172,7 +132,7 @@ export function brokerHandlers(parts: BrokerHandlerParts): AnyApiHandler[] {
       sessions,
       clock,
       nodeId,
-      quota: parts.leaderQuota,
+      quota: replication.quotas.leader,
       quotas,
       selectReplica: replicaSelectorOf(config.current.get('replica.selector.class')),
       maxBytes: () => config.current.get('fetch.max.bytes'),
@@ -215,7 +175,7 @@ export function brokerHandlers(parts: BrokerHandlerParts): AnyApiHandler[] {
     deleteAclsHandler(controller, parts.authorizer),
     describeConfigsHandler({ nodeId, metadata, broker: config, logLevels, clock }),
     alterConfigsHandler(alterations, controller),
-    alterReplicaLogDirsHandler({ logs, metadata, replicas, mover: parts.mover, isCordoned: isCordonedDirectory }),
+    alterReplicaLogDirsHandler({ logs, metadata, replicas, mover, isCordoned: isCordonedDirectory }),
     describeLogDirsHandler({ logs, replicas, isCordoned: isCordonedDirectory }),
     createPartitionsHandler(controller),
     createDelegationTokenHandler(controller),

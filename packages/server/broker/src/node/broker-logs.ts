@@ -1,8 +1,8 @@
 /**
  * The first stage of a broker's start: loads its logs according to the metadata committed at that time.
  */
-import type { Clock, Logger, Random } from '@skarab/base';
-import { ConfigResourceType, type DynamicBrokerConfig, resolveTopicConfig, type TopicConfig } from '@skarab/config';
+import type { Clock, Random } from '@skarab/base';
+import { ConfigResourceType, resolveTopicConfig, type TopicConfig } from '@skarab/config';
 import { cleanerSettingsOf, LogManager, type PartitionLog } from '@skarab/log';
 import type { TopicsImage } from '@skarab/metadata';
 import type { Storage } from '@skarab/storage';
@@ -12,12 +12,9 @@ import { MetadataCache } from '../metadata/metadata-cache.ts';
 import { type CurrentMetadataOptions, currentMetadata } from './current-metadata.ts';
 
 interface BrokerLogsOptions extends CurrentMetadataOptions {
-  readonly config: DynamicBrokerConfig;
   readonly storage: Storage;
-  readonly clock: Clock;
   readonly dataClock?: Clock;
   readonly random: Random;
-  readonly logger: Logger;
   /** Called when the metadata log directory has failed. */
   readonly onFatal: (error: unknown) => void;
 }

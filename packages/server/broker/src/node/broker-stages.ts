@@ -1,11 +1,8 @@
 /** The options of a broker, and the parts that exist after each stage of its start. */
 
-import type { Clock, LevelledLogger, Random } from '@skarab/base';
-import type { DynamicBrokerConfig } from '@skarab/config';
+import type { Clock } from '@skarab/base';
 import type { ControllerApi, MetadataImage, MetadataPublisher } from '@skarab/metadata';
-import type { FramePool, ListenerOptions, ServerListener } from '@skarab/network';
-import type { Storage } from '@skarab/storage';
-import type { MetricsRegistry } from '@skarab/telemetry';
+import type { FramePool } from '@skarab/network';
 import type { SpanQueue, TraceSettings } from '@skarab/telemetry/export';
 import type { ClientMetrics } from '../client-metrics/client-metrics.ts';
 import type { BrokerRequests } from '../controller/broker-requests.ts';
@@ -16,16 +13,13 @@ import type { AutoTopicCreation } from '../metadata/auto-topic-creation.ts';
 import type { BrokerMetadataPublisher } from '../metadata/broker-metadata-publisher.ts';
 import type { Purgatory } from '../replica/purgatory.ts';
 import type { LoginContexts } from '../security/login-contexts.ts';
-import type { NodeTls } from '../security/node-tls.ts';
 import type { BrokerCoordinators } from './broker-coordinators.ts';
 import type { BrokerLogs } from './broker-logs.ts';
 import type { BrokerReplication } from './broker-replication.ts';
+import type { NodeEnvironment } from './node-environment.ts';
 import type { NodeLinks } from './node-links.ts';
 
-export interface BrokerOptions {
-  readonly clusterId: string;
-  readonly config: DynamicBrokerConfig;
-  readonly storage: Storage;
+export interface BrokerOptions extends Omit<NodeEnvironment, 'directoryIds' | 'dialer' | 'logins'> {
   readonly controller: ControllerApi;
   /** Resolves with the high watermark of the metadata log, according to the active controller. */
   readonly committedOffset: () => Promise<number>;
@@ -36,23 +30,16 @@ export interface BrokerOptions {
   readonly unsubscribe: (publisher: MetadataPublisher) => void;
   /** Default: only those in `config`. */
   readonly logins?: LoginContexts;
-  /** Secures the listeners, and the connections to other brokers. */
-  readonly tls: NodeTls;
-  /** Creates the listeners. Default: TCP. */
-  readonly listen?: (options: ListenerOptions) => ServerListener;
+  /** Returns the level of kraft.version, which is stored in the raft log instead of the metadata image. */
   readonly kraftVersion: () => number;
   /** Resolves with false if too few voters are running for a controller to be active. */
   readonly isQuorumPossible: () => Promise<boolean>;
-  readonly metrics: MetricsRegistry;
   /** See `KafkaNodeOptions`. */
   readonly clientMetricsUrl?: URL;
   /** See `KafkaNodeOptions`. */
   readonly traces?: TraceSettings | undefined;
-  readonly clock: Clock;
   /** The time of records, groups, transactions and delayed requests, which tests can advance. Default: `clock`. */
   readonly dataClock?: Clock;
-  readonly random: Random;
-  readonly logger: LevelledLogger;
   /** Called when all log directories or the metadata log directory have failed. */
   readonly onFatal: (error: unknown) => void;
   readonly intercept?: RequestInterceptor;

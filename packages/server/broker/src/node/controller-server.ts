@@ -3,8 +3,6 @@
  *
  * Source: kafka.server.ControllerApis.
  */
-import type { Clock, LevelledLogger, Random } from '@skarab/base';
-import type { DynamicBrokerConfig } from '@skarab/config';
 import {
   type AclsImage,
   type BrokerIdAndEpoch,
@@ -14,37 +12,22 @@ import {
   type MetadataNode,
   type RegisteredEndpoint,
 } from '@skarab/metadata';
-import { type ListenerOptions, openFramePool, type ServerListener } from '@skarab/network';
-import type { MetricsRegistry } from '@skarab/telemetry';
+import { openFramePool } from '@skarab/network';
 import { nodeAuthorizer } from '../config/node-authorizer.ts';
 import { BrokerConnections } from '../controller/broker-connections.ts';
 import { Dispatcher } from '../dispatch/dispatcher.ts';
 import { ServedApis } from '../dispatch/served-apis.ts';
 import { ClientQuotas } from '../quota/client-quotas.ts';
 import { quotaWindowsOf } from '../quota/quota-windows.ts';
-import type { LoginContexts } from '../security/login-contexts.ts';
-import type { NodeTls } from '../security/node-tls.ts';
 import { controllerHandlers } from './controller-handlers.ts';
+import type { NodeEnvironment } from './node-environment.ts';
 import { NodeListeners } from './node-listeners.ts';
-
-interface ControllerServerOptions {
-  readonly clusterId: string;
-  readonly config: DynamicBrokerConfig;
-  readonly logins: LoginContexts;
-  readonly tls: NodeTls;
-  /** Creates the listeners; those of TCP unless given. */
-  readonly listen?: (options: ListenerOptions) => ServerListener;
-  readonly metrics: MetricsRegistry;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: LevelledLogger;
-}
 
 const FRAME_POOL_BYTES = 1 << 20;
 const DRAIN_MS = 200;
 
 export class ControllerServer {
-  readonly #options: ControllerServerOptions;
+  readonly #options: NodeEnvironment;
   readonly #framePool = openFramePool(FRAME_POOL_BYTES);
   readonly #listeners: NodeListeners;
   /** Both are set by `open`; no connection is served before. */
@@ -52,7 +35,7 @@ export class ControllerServer {
   #dispatcher: Dispatcher | undefined;
 
   /** Errors: `ConfigError` for listeners that are not supported. */
-  constructor(options: ControllerServerOptions) {
+  constructor(options: NodeEnvironment) {
     const { config, logins, tls, metrics, clock, random, logger } = options;
     this.#options = options;
     this.#listeners = new NodeListeners({

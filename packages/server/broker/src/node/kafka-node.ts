@@ -19,7 +19,6 @@ import { type BrokerConfig, type ConfigProviderFactory, checkRestrictions, Dynam
 import { type Dialer, tcpDialer } from '@skarab/connections';
 import type { MetadataNode } from '@skarab/metadata';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
-import { ApiError, ErrorCode, newCreatableTopic, newCreateTopicsRequest } from '@skarab/protocol';
 import { DiskStorage, type Storage, separateDisks } from '@skarab/storage';
 import { MetricsRegistry } from '@skarab/telemetry';
 import type { TraceSettings } from '@skarab/telemetry/export';
@@ -28,6 +27,7 @@ import type { NameService } from '../readiness/own-names.ts';
 import { LoginContexts } from '../security/login-contexts.ts';
 import { NodeTls } from '../security/node-tls.ts';
 import { BrokerServer } from './broker-server.ts';
+import { createOwnTopic } from './create-own-topic.ts';
 import type { NodeEnvironment } from './node-environment.ts';
 import { identifyDirectories } from './node-identity.ts';
 import { NodeLifetime } from './node-lifetime.ts';
@@ -73,7 +73,6 @@ export interface KafkaNodeOptions {
   readonly topicsOnDemand?: boolean;
 }
 
-const CREATE_TIMEOUT_MS = 30_000;
 /** Time for a scrape in flight when the node stops. */
 const OBSERVABILITY_GRACE_MS = 500;
 const LOCK_FILE = '.lock';
@@ -160,23 +159,8 @@ export class KafkaNode {
 
   /** Creates a topic unless it exists. Resolves once clients can use it. Errors: `ApiError`. */
   async createTopic(name: string, numPartitions: number, configs: Readonly<Record<string, string>>): Promise<void> {
-    const request = newCreateTopicsRequest({
-      timeoutMs: CREATE_TIMEOUT_MS,
-      topics: [
-        newCreatableTopic({
-          name,
-          numPartitions,
-          replicationFactor: -1,
-          configs: Object.entries(configs).map(([key, value]) => ({ name: key, value })),
-        }),
-      ],
-    });
     const { metadata } = this;
-    const access = { mayCreate: () => true, mayDescribeConfigs: () => true };
-    const response = await metadata.controller.createTopics({ requestVersion: 7 }, request, access);
-    const { errorCode, errorMessage } = response.topics[0]!;
-    if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
-      throw new ApiError(errorCode, errorMessage);
+    await createOwnTopic(metadata.controller, { name, numPartitions, replicationFactor: -1 }, configs);
     await this.broker?.whenPublished(metadata.highWatermark - 1);
   }
 

@@ -1,7 +1,6 @@
 /**
  * Creates the node's replica of the metadata log, as a voter or an observer, from the node's configuration.
  */
-import type { Clock, Logger, Random } from '@skarab/base';
 import type { BrokerConfig, DynamicBrokerConfig } from '@skarab/config';
 import { LogHost } from '@skarab/log';
 import {
@@ -12,21 +11,13 @@ import {
   tokenHmac,
 } from '@skarab/metadata';
 import { openRaftLog, type RaftTransport, raftLogDirectory } from '@skarab/raft';
-import type { Storage } from '@skarab/storage';
 import { configSchemaOf } from '../config/config-schema.ts';
+import type { NodeEnvironment } from './node-environment.ts';
 
-interface NodeMetadataOptions {
-  readonly clusterId: string;
-  readonly config: DynamicBrokerConfig;
-  readonly storage: Storage;
-  /** Directory IDs by path. */
-  readonly directoryIds: ReadonlyMap<string, string>;
+interface NodeMetadataOptions extends NodeEnvironment {
   /** The advertised controller listeners; none without the controller role. */
   readonly endpoints: readonly RegisteredEndpoint[];
   readonly transport: RaftTransport;
-  readonly clock: Clock;
-  readonly random: Random;
-  readonly logger: Logger;
   readonly onFault: (error: unknown) => void;
 }
 

@@ -63,7 +63,7 @@ export class ShareSessionCache {
     if (known !== undefined) this.remove(known);
     if (this.#sessions.size >= this.#maxSessions) return ErrorCode.SHARE_SESSION_LIMIT_REACHED;
     const { groupId, memberId, connectionId, partitions } = request;
-    const session = new ShareSession(groupId, memberId, connectionId, partitions);
+    const session = new ShareSession(groupId, memberId, partitions);
     this.#sessions.set(keyOf(groupId, memberId), session);
     this.#byConnection.set(connectionId, session);
     this.#memberCounts.set(groupId, (this.#memberCounts.get(groupId) ?? 0) + 1);

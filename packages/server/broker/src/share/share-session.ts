@@ -24,14 +24,12 @@ interface SessionPartition {
 export class ShareSession {
   readonly groupId: string;
   readonly memberId: string;
-  readonly connectionId: string;
   readonly #partitions = new Map<string, SessionPartition>();
   epoch = nextEpoch(INITIAL_EPOCH);
 
-  constructor(groupId: string, memberId: string, connectionId: string, partitions: readonly TopicIdPartition[]) {
+  constructor(groupId: string, memberId: string, partitions: readonly TopicIdPartition[]) {
     this.groupId = groupId;
     this.memberId = memberId;
-    this.connectionId = connectionId;
     for (const at of partitions) this.#partitions.set(partitionKeyOf(at), { at, mustInclude: false });
   }
 

@@ -18,9 +18,9 @@ import {
 import { type Dialer, tcpDialer } from '@skarab/connections';
 import type { MetadataNode, PartitionRegistration } from '@skarab/metadata';
 import type { ListenerOptions, ServerListener } from '@skarab/network';
-import { ApiError, ErrorCode, newCreateTopicsRequest } from '@skarab/protocol';
 import { MemoryStorage } from '@skarab/storage';
 import type { RequestInterceptor } from '../dispatch/dispatcher.ts';
+import { createOwnTopic } from '../node/create-own-topic.ts';
 import { BreakableNetwork } from './breakable-network.ts';
 import { ClusterBroker } from './cluster-broker.ts';
 import { startClusterController } from './cluster-controller.ts';
@@ -70,7 +70,6 @@ const TEST_DEFAULTS: Readonly<Record<string, string>> = {
   'transaction.state.log.num.partitions': '3',
   'log.retention.check.interval.ms': '1000',
 };
-const CREATE_TIMEOUT_MS = 30_000;
 
 export class BrokerCluster {
   readonly network: BreakableNetwork;
@@ -160,23 +159,13 @@ export class BrokerCluster {
     replicas = [],
     configs = {},
   }: ClusterTopic): Promise<void> {
-    const request = newCreateTopicsRequest({
-      timeoutMs: CREATE_TIMEOUT_MS,
-      topics: [
-        {
-          name: topic,
-          numPartitions: replicas.length > 0 ? -1 : partitions,
-          replicationFactor: replicationFactor ?? -1,
-          assignments: replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds: [...brokerIds] })),
-          configs: Object.entries(configs).map(([name, value]) => ({ name, value })),
-        },
-      ],
-    });
-    const access = { mayCreate: () => true, mayDescribeConfigs: () => true };
-    const response = await this.#controller.controller.createTopics({ requestVersion: 7 }, request, access);
-    const { errorCode, errorMessage } = response.topics[0]!;
-    if (errorCode !== ErrorCode.NONE && errorCode !== ErrorCode.TOPIC_ALREADY_EXISTS)
-      throw new ApiError(errorCode, errorMessage);
+    const fields = {
+      name: topic,
+      numPartitions: replicas.length > 0 ? -1 : partitions,
+      replicationFactor: replicationFactor ?? -1,
+      assignments: replicas.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds: [...brokerIds] })),
+    };
+    await createOwnTopic(this.#controller.controller, fields, configs);
     const offset = this.#controller.highWatermark - 1;
     const running = this.brokers.filter(({ isRunning }) => isRunning);
     await Promise.all(running.map(({ server }) => server.whenPublished(offset)));
