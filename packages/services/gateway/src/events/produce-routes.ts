@@ -19,7 +19,7 @@ import { cloudEventsIn } from '../records/cloud-event.ts';
 import { NEW_RECORD } from '../records/record-schemas.ts';
 import { type RecordToWrite, WRITTEN_RECORD, type WrittenRecord } from '../records/record-to-write.ts';
 import { recordJsonIn } from '../requests/json-body.ts';
-import { restErrorOf } from '../requests/kafka-failure.ts';
+import { failureOf } from '../requests/kafka-failure.ts';
 import { kafkaRoutes } from '../requests/kafka-route.ts';
 import { PartitionCheck } from '../requests/partition-check.ts';
 import { ERROR } from '../requests/rest-error.ts';
@@ -119,7 +119,9 @@ async function writeEach(
   const failed = results.find((result) => result.status === 'rejected');
   if (failed !== undefined && results.every(({ status }) => status === 'rejected'))
     throw signal.reason instanceof AdminError ? signal.reason : failed.reason;
-  const written = results.map((result) => (result.status === 'fulfilled' ? placeOf(result.value) : failureOf(result)));
+  const written = results.map((result) =>
+    result.status === 'fulfilled' ? placeOf(result.value) : failureOf(result.reason),
+  );
   return json(failed === undefined ? 200 : 207, isList ? { records: written } : written[0]);
 }
 
@@ -133,11 +135,6 @@ function settled<Value>(promise: Promise<Value>): Promise<PromiseSettledResult<V
 
 function placeOf({ partition, offset, timestamp }: WrittenRecord): WrittenRecord {
   return { partition, offset, timestamp };
-}
-
-function failureOf({ reason }: PromiseRejectedResult): object {
-  const { status, message } = restErrorOf(reason) ?? new HttpError(500, 'internal error');
-  return { error_code: status, message };
 }
 
 /** Errors: HttpError 400. */

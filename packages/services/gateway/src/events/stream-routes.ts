@@ -7,13 +7,13 @@
  * Each event has an ID with which another request continues exactly there.
  */
 
-import { HttpError, type HttpRequest, type SocketRoute, type WebSocketChannel } from '@skarab/http';
+import type { HttpRequest, SocketRoute, WebSocketChannel } from '@skarab/http';
 import { asIs, checkQuery, integer, noted, orDigits, type QueryOf } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Feature, GatewayContext } from '../context/gateway-context.ts';
 import { recordToEvent } from '../records/cloud-event.ts';
 import type { StreamRecord } from '../records/stream-record.ts';
-import { restErrorOf } from '../requests/kafka-failure.ts';
+import { failureOf, restErrorOf } from '../requests/kafka-failure.ts';
 import { checkParameters, kafkaRoutes, v1ErrorOf } from '../requests/kafka-route.ts';
 import { untilExpired } from '../requests/stream-ends.ts';
 import type { OpenStream, TopicStreams } from '../streams/topic-streams.ts';
@@ -139,9 +139,4 @@ async function sendAll(
 /** Discards the client's messages. If they were not read, the server would not notice that the client has gone. */
 async function ignoreMessages(channel: WebSocketChannel): Promise<void> {
   for await (const _ of channel.messages());
-}
-
-function failureOf(error: unknown): object {
-  const { status, message } = restErrorOf(error) ?? new HttpError(500, 'internal error');
-  return { error_code: status, message };
 }

@@ -37,3 +37,9 @@ export function reasonOf(error: KafkaError): string {
     reason = reason.cause;
   return reason.message.replace(/: $/, `: ${reason.code}`);
 }
+
+/** Returns the body that reports an error where no status can, such as in a stream or for one record of a list. */
+export function failureOf(error: unknown): object {
+  const { status, message } = restErrorOf(error) ?? new HttpError(500, 'internal error');
+  return { error_code: status, message };
+}

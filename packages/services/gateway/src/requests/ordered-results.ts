@@ -30,8 +30,7 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
   #isEnded = false;
   #failure: { readonly error: unknown } | undefined;
   /** Called when there is a new result, or room for one. */
-  #onChange: () => void = () => {};
-  #changed: Promise<void> = Promise.resolve();
+  #change = Promise.withResolvers<void>();
 
   constructor(items: AsyncIterable<Item>, start: StartWork<Item, Result>, clock: Clock) {
     this.#clock = clock;
@@ -41,14 +40,13 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
 
   /** Errors: any error of `items` or `start`, which is thrown after the results of all earlier items. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Result> {
-    this.#renew();
     void this.#read();
     try {
       for (;;) {
         const next = this.#pending[0];
         if (next === undefined) {
           if (this.#isEnded) break;
-          await this.#changed;
+          await this.#change.promise;
           continue;
         }
         const result = await next.result;
@@ -80,7 +78,7 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
           await nextTurn(this.#clock);
         }
         while (!this.#isEnded && (this.#pendingBytes > MAX_PENDING_BYTES || this.#pending.length > MAX_PENDING))
-          await this.#changed;
+          await this.#change.promise;
       }
     } catch (error) {
       this.#failure = { error };
@@ -90,13 +88,7 @@ export class OrderedResults<Item, Result> implements AsyncIterable<Result> {
   }
 
   #notify(): void {
-    this.#onChange();
-    this.#renew();
-  }
-
-  #renew(): void {
-    this.#changed = new Promise((resolve) => {
-      this.#onChange = resolve;
-    });
+    this.#change.resolve();
+    this.#change = Promise.withResolvers();
   }
 }
