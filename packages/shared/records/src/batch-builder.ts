@@ -48,6 +48,14 @@ export function setProducerState(batch: Uint8Array, producer: Required<Omit<Prod
   writeInt32(batch, layout.CRC, crc32c(batch, layout.ATTRIBUTES));
 }
 
+/** Rewrites the header of a stored batch as a producer sends it. The checksum is wrong until `setProducerState` is called. */
+export function resetHeader(batch: Uint8Array, compression: CompressionType, isTransactional: boolean): void {
+  writeInt64(batch, layout.BASE_OFFSET, 0);
+  writeInt32(batch, layout.PARTITION_LEADER_EPOCH, layout.NO_PARTITION_LEADER_EPOCH);
+  const flags = isTransactional ? layout.TRANSACTIONAL_FLAG : 0;
+  writeInt16(batch, layout.ATTRIBUTES, compressionTypeId(compression) | flags);
+}
+
 /** Builds one batch from records. */
 export class BatchBuilder {
   options: BatchOptions;

@@ -6,7 +6,14 @@ export {
   validateAndAssignOffsets,
   validateAtOnce,
 } from './append-validation.ts';
-export { BatchBuilder, type BatchOptions, buildBatch, type ProducerState, setProducerState } from './batch-builder.ts';
+export {
+  BatchBuilder,
+  type BatchOptions,
+  buildBatch,
+  type ProducerState,
+  resetHeader,
+  setProducerState,
+} from './batch-builder.ts';
 export { iterateBatches } from './batch-iterator.ts';
 export {
   HEADER_SIZE_UP_TO_MAGIC,

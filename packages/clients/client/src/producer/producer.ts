@@ -20,7 +20,7 @@ import {
   type TopicRecord,
   type WrittenRecords,
 } from './producer-record.ts';
-import type { RecordDelivery } from './record-entry.ts';
+import type { Entry, RecordDelivery } from './record-entry.ts';
 import { RecordIntake, type Serializers, type Turn } from './record-intake.ts';
 import { SendDelivery } from './send-delivery.ts';
 import { tiedDeliveries } from './tied-deliveries.ts';
@@ -163,6 +163,12 @@ export class Producer<Key = string | Uint8Array, Value = string | Uint8Array> im
     } catch (error) {
       throw this.#refused(error);
     }
+    return this.#buffered() < this.#fullAtBytes;
+  }
+
+  /** @internal Use `writeBatch` of `@skarab/client/batches` instead. */
+  writeEntry(topic: string, entry: Entry): boolean {
+    this.#intake.addEntry(topic, entry, this.#beginRecord());
     return this.#buffered() < this.#fullAtBytes;
   }
 

@@ -1,8 +1,9 @@
 /**
  * Records between their serializers and their batch: their fields, sizes and copies.
  */
+import type { BatchOptions } from '@skarab/records';
 import { ClientError } from '../client-error.ts';
-import type { Delivery } from '../core/producer/producer-batch.ts';
+import type { Delivery, ProducerBatch } from '../core/producer/producer-batch.ts';
 import type { Serialized, SerializedWithHeaders } from '../serde/serde.ts';
 import type { HeaderList, ProducerRecord } from './producer-record.ts';
 
@@ -35,6 +36,8 @@ export interface Entry {
   readonly timestamp: number;
   /** Undefined if no caller waits for the outcome. */
   readonly delivery: RecordDelivery | undefined;
+  /** Set if the entry stands for a whole batch, which this function creates. Its key and value are then null. */
+  readonly toBatch?: (options: BatchOptions, nowMs: number, order: number) => ProducerBatch;
 }
 
 /** Checks that the partition and the timestamp are non-negative integers. Errors: ClientError INVALID_RECORD. */

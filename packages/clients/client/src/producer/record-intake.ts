@@ -154,6 +154,11 @@ export class RecordIntake {
     for (const { topic, entry } of entries) this.#place(topic, entry, turn.nowMs);
   }
 
+  /** Like `add` for an entry that needs no serializers. */
+  addEntry(name: string, entry: Entry, turn: Turn): void {
+    this.#place(this.#topics.get(name) ?? this.#open(name), entry, turn.nowMs);
+  }
+
   /**
    * Serializes and checks a record. Returns undefined if the record was queued to wait for an asynchronous serializer.
    *
@@ -292,18 +297,27 @@ export class RecordIntake {
     const partition = entry.partition ?? queues.select(key, size, isAvailable);
     const queue = queues.partitions[partition]!;
     let batch = queue.last;
-    if (batch === undefined || !(delivery?.isTied === true || batch.hasRoomFor(size))) {
-      const memory = this.#memory.acquire(batch?.sizeInBytes ?? queue.usualBytes);
-      const limits = queue.hasSplit ? this.#smallLimits : this.#limits;
-      batch = new ProducerBatch(this.#settings.batchOptions, limits, memory, nowMs, ++this.lastOrder);
-      queue.add(batch);
-      this.#sender.activate(queue);
-      this.#cluster.useTopic(queues.name);
+    if (entry.toBatch !== undefined) {
+      batch = this.#enqueue(queue, entry.toBatch(this.#settings.batchOptions, nowMs, ++this.lastOrder));
+    } else {
+      if (batch === undefined || !(delivery?.isTied === true || batch.hasRoomFor(size))) {
+        const memory = this.#memory.acquire(batch?.sizeInBytes ?? queue.usualBytes);
+        const limits = queue.hasSplit ? this.#smallLimits : this.#limits;
+        batch = new ProducerBatch(this.#settings.batchOptions, limits, memory, nowMs, ++this.lastOrder);
+        this.#enqueue(queue, batch);
+      }
+      this.bufferedBytes -= batch.countedBytes;
+      batch.append(entry, delivery);
     }
-    this.bufferedBytes -= batch.countedBytes;
-    batch.append(entry, delivery);
     this.bufferedBytes += batch.countedBytes;
     delivery?.assign?.(queues.name, partition, timestamp);
+  }
+
+  #enqueue(queue: PartitionQueue, batch: ProducerBatch): ProducerBatch {
+    queue.add(batch);
+    this.#sender.activate(queue);
+    this.#cluster.useTopic(queue.topic);
+    return batch;
   }
 
   /** Returns `size`. Errors: ClientError if it is NaN because a field has the wrong type, or if the record is too large. */

@@ -190,6 +190,13 @@ export class AssignedPartition {
     return undefined;
   }
 
+  /** Removes the oldest response undecoded, and moves the position past it. Use it instead of `take`. */
+  takeResponse(): FetchedRecords | undefined {
+    const fetched = this.#fetched.shift();
+    if (fetched !== undefined) this.#position = fetched.end;
+    return fetched;
+  }
+
   /** Ends a delivery. Its unfinished records will be decoded and handed out again, without any changes that the application made to them. */
   finish(delivery: Delivery): void {
     if (this.delivery !== delivery) return;

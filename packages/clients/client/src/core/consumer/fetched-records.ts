@@ -117,6 +117,16 @@ export class FetchedRecords {
     this.#next = position;
   }
 
+  /** Yields the batches with visible records, without decoding them. Use it instead of `take`. Errors: CorruptDataError. */
+  *batches(): Generator<RecordBatch, void, undefined> {
+    while (this.#at < this.#endAt) {
+      const batch = batchAt(this.#bytes, this.#at);
+      if (this.#checksCrcs) batch.ensureValid();
+      this.#at += batch.sizeInBytes;
+      if (!this.#isSkipped(batch) && batch.nextOffset > this.#next.offset && batch.recordCount > 0) yield batch;
+    }
+  }
+
   #read(max: number, target: ConsumerRecord<unknown, unknown>[]): void {
     while (target.length < max) {
       const reader = this.#reader ?? this.#open();

@@ -108,6 +108,15 @@ export class ProducerBatch {
     this.#recordCount++;
   }
 
+  /** Takes records that are already encoded, instead of `append`. Only the producer state in their header changes afterwards. */
+  protected adopt(bytes: Uint8Array, recordCount: number): void {
+    this.#builder = undefined;
+    this.#bytes = bytes;
+    this.#recordCount = recordCount;
+    this.sizeInBytes = bytes.length;
+    this.countedBytes = bytes.length;
+  }
+
   /** Assigns sequence numbers. No record may be appended afterwards. */
   number({ producerId, producerEpoch }: ProducerIdentity, baseSequence: number): void {
     this.#state = { producerId, producerEpoch, baseSequence };

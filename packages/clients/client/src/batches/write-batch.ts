@@ -1,0 +1,101 @@
+/** Sends a batch that was fetched from another partition: a new header around the same compressed bytes. */
+import { Buffer } from 'node:buffer';
+import { type BatchOptions, type DecodedRecord, MAGIC_V2, RecordBatch, resetHeader } from '@skarab/records';
+import { ClientError } from '../client-error.ts';
+import { type BatchParts, type Delivery, ProducerBatch, SINGLE } from '../core/producer/producer-batch.ts';
+import type { Producer } from '../producer/producer.ts';
+import type { RecordDelivery } from '../producer/record-entry.ts';
+
+/**
+ * Receives the outcome of a batch, once. `onWritten` gets the offset of the first record. The others follow without holes, unless the batch had to be split
+ * and another producer has written between its parts.
+ */
+export type BatchDelivery = RecordDelivery;
+
+const NO_MEMORY = Buffer.alloc(0);
+/** Keeps the builder from growing for the last record. */
+const MARGIN_BYTES = 64;
+
+/** Returns whether a broker would take the records of a stored batch as they are, and give them the same timestamps and consecutive offsets. */
+export function isCopyable(batch: RecordBatch): boolean {
+  if (batch.magic !== MAGIC_V2 || batch.isControlBatch || batch.timestampType !== 'CreateTime') return false;
+  return batch.deleteHorizonMs === null && batch.recordCount === batch.lastOffsetDelta + 1;
+}
+
+/**
+ * Writes one encoded batch, in order with the producer's other records and as part of its open transaction. The producer owns the bytes from now on, and
+ * changes their header. A batch keeps its codec; only an uncompressed one gets the producer's. If the broker refuses its size, it is split.
+ *
+ * Returns false if the caller should await `producer.drained()`. Errors: ClientError INVALID_RECORD unless the batch `isCopyable`; those of `Producer.write`.
+ *
+ * @example
+ * for (const batch of fetched.batches) writeBatch(producer, { topic: 'copy', partition: 0, bytes: batch.view }, delivery);
+ */
+export function writeBatch(
+  producer: Producer,
+  { topic, partition, bytes }: { readonly topic: string; readonly partition: number; readonly bytes: Uint8Array },
+  delivery: BatchDelivery,
+): boolean {
+  const batch = new RecordBatch(bytes);
+  if (batch.sizeInBytes !== bytes.length || !isCopyable(batch))
+    throw new ClientError('INVALID_RECORD', `cannot write to ${topic}: the bytes are not one batch that can be copied`);
+  return producer.writeEntry(topic, {
+    partition,
+    key: null,
+    value: null,
+    headers: [],
+    size: bytes.length,
+    timestamp: batch.maxTimestamp,
+    delivery,
+    toBatch: (options, nowMs, order) => new CopiedBatch(batch, delivery, options, nowMs, order),
+  });
+}
+
+/** Returns undefined for damaged records. The batch is then sent as it is, and the broker reports the damage. */
+function recordsOf(batch: RecordBatch): DecodedRecord[] | undefined {
+  try {
+    return [...batch.records()];
+  } catch {
+    return undefined;
+  }
+}
+
+class CopiedBatch extends ProducerBatch {
+  constructor(source: RecordBatch, delivery: Delivery, options: BatchOptions, nowMs: number, order: number) {
+    const { compressionType: compression, isCompressed } = source;
+    const { isTransactional = false } = options;
+    const records = isCompressed || (options.compression ?? 'none') === 'none' ? undefined : recordsOf(source);
+    const memory = records === undefined ? NO_MEMORY : Buffer.allocUnsafe(source.sizeInBytes + MARGIN_BYTES);
+    super(records === undefined ? { compression, isTransactional } : options, SINGLE, memory, nowMs, order);
+    if (records === undefined) {
+      resetHeader(source.bytes, compression, isTransactional);
+      this.adopt(source.bytes, source.recordCount);
+    }
+    for (const { timestamp, key, value, headers } of records ?? [])
+      this.append({ timestamp, key, value, headers }, undefined);
+    delivery.index = 0;
+    this.deliveries.push(delivery);
+  }
+
+  /** Each record gets a delivery of its own first, so that the caller is notified only when all parts have been written. */
+  override split(): BatchParts | undefined {
+    const whole = this.deliveries.pop()!;
+    let missing = this.recordCount;
+    let firstOffset = -1;
+    const onFailed: Delivery['onFailed'] = (error) => {
+      if (missing > 0) whole.onFailed(error);
+      missing = 0;
+    };
+    for (let index = 0; index < this.recordCount; index++) {
+      const onWritten: Delivery['onWritten'] = (offset, logAppendTimeMs, logStartOffset) => {
+        if (index === 0) firstOffset = offset;
+        if (--missing === 0) whole.onWritten(firstOffset, logAppendTimeMs, logStartOffset);
+      };
+      this.deliveries.push({ index, onWritten, onFailed });
+    }
+    return super.split();
+  }
+
+  /** The batch has one outcome, so it fails as a whole if the broker refuses one of its records. */
+  override without(): undefined {}
+}
