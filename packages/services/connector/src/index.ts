@@ -18,6 +18,7 @@ export {
 } from './contract/sink.ts';
 export {
   defineSource,
+  type SourceBatch,
   type SourceConnector,
   type SourceItem,
   type SourceOffsetChange,

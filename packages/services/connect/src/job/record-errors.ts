@@ -75,6 +75,11 @@ export class RecordErrors<Item> {
     };
   }
 
+  /** Whether records that fail are skipped. */
+  get isTolerant(): boolean {
+    return this.#settings['errors.tolerance'] === 'all';
+  }
+
   /** Reports a record, and returns if it may be skipped. Errors: KafkaError TOLERANCE, with `error` as its cause. */
   giveUp(item: Item, stage: Stage, error: unknown): void {
     const { logger, clock } = this.#scope;
@@ -86,7 +91,7 @@ export class RecordErrors<Item> {
       logger.error({ ...where, ...details, error }, 'a record has failed');
     }
     this.#route.report?.(item, stage, error);
-    if (this.#settings['errors.tolerance'] !== 'all') {
+    if (!this.isTolerant) {
       const message = `Tolerance exceeded in error handler, at the stage ${stage.name} of ${stage.className}`;
       throw new KafkaError('TOLERANCE', message, { cause: error });
     }

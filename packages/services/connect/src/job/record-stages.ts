@@ -42,6 +42,8 @@ export interface Stage {
 export type EncodedRecord = ProducerRecord<string | Uint8Array, string | Uint8Array>;
 export type Eventually<Value> = Value | Promise<Value>;
 
+const BYTE_ARRAY_CONVERTER = 'org.apache.kafka.connect.converters.ByteArrayConverter';
+
 export class RecordStages {
   /** The stage that has run last, and so the one that has thrown. */
   current: Stage;
@@ -67,6 +69,12 @@ export class RecordStages {
     this.#header = { name: 'HEADER_CONVERTER', className, converter: plugin.createForHeaders!(context) };
     this.#transforms = aliasesIn('transforms', config).map((alias) => transformOf(scope, alias));
     this.current = this.#key;
+  }
+
+  /** Whether keys, values and headers of bytes pass unchanged. */
+  get keepsBytes(): boolean {
+    const converters = [this.#key, this.#value, this.#header];
+    return this.#transforms.length === 0 && converters.every(({ className }) => className === BYTE_ARRAY_CONVERTER);
   }
 
   /**

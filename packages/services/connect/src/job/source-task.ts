@@ -17,7 +17,7 @@ import { CommitTimer } from './commit-timer.ts';
 import type { JobScope } from './job-scope.ts';
 import { RecordErrors } from './record-errors.ts';
 import { type EncodedRecord, type Eventually, RecordStages } from './record-stages.ts';
-import { AtLeastOnceWriter, type SourceWriter } from './source-writer.ts';
+import { AtLeastOnceWriter, isBatch, type SourceWriter } from './source-writer.ts';
 import { TransactionalWriter } from './transactional-writer.ts';
 import { UsedTopics } from './used-topics.ts';
 
@@ -46,6 +46,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
     ...context,
     taskId: job.task,
     isExactlyOnce: transactions !== undefined,
+    acceptsBatches: stages.keepsBytes && !errors.isTolerant,
     storedOffsets: async (partitions) => lookUp(job.connector, await scope.link.readOffsets(), partitions),
     requestCommit: timer.request,
   });
@@ -145,14 +146,15 @@ class SourcePump {
     for (let i = 0; i < batch.length; i++) {
       const item = batch[i]!;
       if ('topic' in item) {
-        this.#polled++;
+        const count = isBatch(item) ? item.recordCount : 1;
+        this.#polled += count;
         let encoded = this.#encode(item);
         if (encoded instanceof Promise) encoded = await this.#unlessStopped(encoded);
         if (encoded === null) writer.pass(item, item);
         else {
           if (encoded.topic !== this.#topics.last && !this.#use(encoded.topic))
             await this.#unlessStopped(this.#create(encoded.topic));
-          this.#written++;
+          this.#written += count;
           if (!writer.write(item, encoded)) await this.#unlessStopped(writer.drained());
         }
       } else if ('transaction' in item) await writer.endTransaction(item.transaction === 'commit');

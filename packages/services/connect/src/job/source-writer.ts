@@ -1,7 +1,8 @@
 /** Writes the records of a source task to Kafka, and stores its offsets afterwards, so that each record arrives at least once. */
 import { type KafkaError, withDeadline } from '@skarab/base';
 import type { Producer } from '@skarab/client';
-import type { PartitionOffset, SourcePosition, SourceRecord, SourceTask } from '@skarab/connector';
+import { writeBatch } from '@skarab/client/batches';
+import type { PartitionOffset, SourceBatch, SourcePosition, SourceRecord, SourceTask } from '@skarab/connector';
 import { codeOf, isRetriable } from '../core/connect-error.ts';
 import { SourceProgress, type Ticket } from '../core/source-progress.ts';
 import { offsetRecord } from '../core/stored-offsets.ts';
@@ -62,6 +63,15 @@ export class Delivery {
   }
 }
 
+export const isBatch = (record: SourceRecord): record is SourceBatch => 'recordCount' in record;
+
+/** Passes a record or a whole batch to the producer. Returns false if the caller must await `drained`. */
+export function produce(producer: Producer, encoded: EncodedRecord, delivery: Delivery): boolean {
+  const { record } = delivery;
+  if (!isBatch(record)) return producer.writeTracked(encoded, delivery);
+  return writeBatch(producer, { topic: record.topic, partition: record.partition, bytes: record.value }, delivery);
+}
+
 type OnOutcome = (delivery: Delivery, place: PartitionOffset | undefined, error: unknown) => void;
 
 /** The producer limits the bytes in flight. This limits the objects that small records keep alive. */
@@ -99,7 +109,7 @@ export class AtLeastOnceWriter implements SourceWriter {
     const delivery = new Delivery(record, this.#ticketOf(record), this.#onOutcome);
     this.#inFlight++;
     try {
-      return this.#parts.producer.writeTracked(encoded, delivery) && this.#inFlight < MAX_IN_FLIGHT;
+      return produce(this.#parts.producer, encoded, delivery) && this.#inFlight < MAX_IN_FLIGHT;
     } catch (error) {
       this.#settle(delivery, undefined, error);
       return false;

@@ -5,7 +5,7 @@ import type { PartitionOffset, SourcePosition, SourceRecord } from '@skarab/conn
 import { SourceProgress } from '../core/source-progress.ts';
 import { offsetRecord } from '../core/stored-offsets.ts';
 import type { EncodedRecord } from './record-stages.ts';
-import { Delivery, type SourceWriter, type WriterParts } from './source-writer.ts';
+import { Delivery, isBatch, produce, type SourceWriter, type WriterParts } from './source-writer.ts';
 
 export interface TransactionParts extends WriterParts {
   /** `poll`, `interval` or `connector`. */
@@ -42,8 +42,8 @@ export class TransactionalWriter implements SourceWriter {
   write(record: SourceRecord, encoded: EncodedRecord): boolean {
     const { producer, task } = this.#parts;
     this.pass(record);
-    if (task.onWritten === undefined) return producer.write(encoded);
-    return producer.writeTracked(encoded, new Delivery(record, undefined, this.#onOutcome));
+    if (task.onWritten === undefined && !isBatch(record)) return producer.write(encoded);
+    return produce(producer, encoded, new Delivery(record, undefined, this.#onOutcome));
   }
 
   pass({ sourcePartition, sourceOffset }: Partial<SourcePosition>, dropped?: SourceRecord): void {

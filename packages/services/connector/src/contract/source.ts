@@ -9,8 +9,21 @@ export interface TransactionEnd {
   readonly transaction: 'commit' | 'abort';
 }
 
+/**
+ * A whole record batch in Kafka's format v2, which the worker writes without decoding it. A task may yield one only if its context `acceptsBatches`. The worker
+ * treats it as one record: `onWritten` is called once, with the place of its first record.
+ */
+export interface SourceBatch extends SourceRecord {
+  /** The partition that the batch goes to. */
+  readonly partition: number;
+  /** The batch, with consecutive offsets and the producer's timestamps. The worker changes its header. */
+  readonly value: Uint8Array;
+  /** The number of its records. It tells a batch from a record. */
+  readonly recordCount: number;
+}
+
 /** What a source task yields. A position without a record moves the stored offset on, once all earlier records are in Kafka. */
-export type SourceItem = SourceRecord | SourcePosition | TransactionEnd;
+export type SourceItem = SourceRecord | SourceBatch | SourcePosition | TransactionEnd;
 
 /** What a source task receives. */
 export interface SourceTaskContext<Table extends PluginSettings> extends ConnectorContext<Table> {
@@ -18,6 +31,8 @@ export interface SourceTaskContext<Table extends PluginSettings> extends Connect
   readonly taskId: number;
   /** Whether the worker writes records and offsets in transactions (KIP-618). */
   readonly isExactlyOnce: boolean;
+  /** Whether the task may yield a `SourceBatch`. That requires ByteArrayConverter for keys, values and headers, no transforms, and `errors.tolerance=none`. */
+  readonly acceptsBatches: boolean;
   /** Returns the stored offset of each source partition, or undefined for one that has none. */
   storedOffsets(partitions: readonly SourceKey[]): Promise<(SourceKey | undefined)[]>;
   /** Has the worker store the offsets soon, instead of after `offset.flush.interval.ms`. */

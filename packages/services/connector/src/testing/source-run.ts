@@ -12,6 +12,8 @@ export interface SourceRunOptions extends KitOptions {
   readonly offsets?: readonly SourcePosition[];
   /** Whether the task is told that the worker uses transactions. Default: false. */
   readonly isExactlyOnce?: boolean;
+  /** Whether the task is told that it may yield whole batches. Default: false. */
+  readonly acceptsBatches?: boolean;
 }
 
 const byPartition = (positions: readonly SourcePosition[]): Map<string, SourcePosition> =>
@@ -54,6 +56,7 @@ export class SourceRun implements AsyncDisposable {
       ...connectorContext(connector, properties, options, run.#stop.signal, run.metrics),
       taskId: 0,
       isExactlyOnce: options.isExactlyOnce ?? false,
+      acceptsBatches: options.acceptsBatches ?? false,
       storedOffsets: async (partitions) => partitions.map((key) => run.#stored.get(stringifyJson(key))?.sourceOffset),
       requestCommit: () => {},
     });
