@@ -1,0 +1,181 @@
+/** Translates the offsets of consumer groups, writes them as checkpoints, and commits them in the target. */
+import { getOrInsert, sleep, TimeSlice } from '@skarab/base';
+import type { Admin } from '@skarab/client';
+import {
+  type SourceRecord,
+  type SourceTask,
+  type SourceTaskContext,
+  schemaOf,
+  type TopicPartition,
+} from '@skarab/connector';
+import { adminOf, hasCode, internalTopic, partly, RETRY_MS, repeat, warn } from '../clients.ts';
+import { Checkpoints, type EndOffsets, nameOf } from '../core/checkpoint-plan.ts';
+import type { Side } from '../core/client-properties.ts';
+import { type Checkpoint, decodeCheckpoint, decodeRuns, decodeSync, encodeCheckpoint } from '../core/formats.ts';
+import type { Naming } from '../core/naming.ts';
+import { OffsetTranslator } from '../core/offset-runs.ts';
+import { confinementOf, type Filter, filterOf, namingOf, offsetTopicsOf } from '../core/selection.ts';
+import { type checkpointSettings, intervalMsOf } from '../core/settings.ts';
+import { namesIn } from '../task-lists.ts';
+import { GROUPS_PROPERTY } from './group-search.ts';
+import { TopicTail } from './topic-tail.ts';
+
+type Context = SourceTaskContext<typeof checkpointSettings>;
+
+const BYTES = schemaOf.bytes();
+
+export class CheckpointTask implements SourceTask {
+  readonly #context: Context;
+  readonly #groups: readonly string[];
+  readonly #naming: Naming;
+  readonly #isTopic: Filter;
+  readonly #topic: string;
+  readonly #admins: Readonly<Record<Side, Admin>>;
+  readonly #tails: readonly TopicTail[];
+  readonly #translators = new Map<string, OffsetTranslator>();
+  readonly #checkpoints = new Checkpoints();
+  #isRestored = false;
+  #roundMs: number;
+
+  constructor(context: Context) {
+    const { settings, properties, metrics, clock } = context;
+    const { side, runs, syncs } = offsetTopicsOf(settings);
+    const [isListed, isConfined] = [filterOf(settings.topics, settings['topics.exclude']), confinementOf(settings)];
+    this.#context = context;
+    this.#groups = namesIn(properties, GROUPS_PROPERTY);
+    this.#naming = namingOf(settings);
+    this.#isTopic = (topic) => isListed(topic) && !isConfined(topic);
+    this.#topic = this.#naming.checkpointsTopic(settings['source.cluster.alias']);
+    this.#admins = {
+      source: adminOf(context, 'source', 'checkpoint'),
+      target: adminOf(context, 'target', 'checkpoint'),
+    };
+    this.#tails = [
+      new TopicTail(context, side, syncs, (record) => {
+        const sync = decodeSync(record);
+        this.#translatorOf(sync).syncs.addSync(sync.there, sync.here);
+      }),
+      new TopicTail(context, side, runs, (record) => {
+        const found = decodeRuns(record);
+        for (const run of found.runs) this.#translatorOf(found).runs.add(run);
+      }),
+    ];
+    this.#roundMs = clock.monotonicMs();
+    const help = 'The time since the offsets of the groups were last translated';
+    metrics.gauge('kafka_connect_mirror_checkpoint_connector_age_ms', help, () => clock.monotonicMs() - this.#roundMs);
+  }
+
+  async *batches(): AsyncGenerator<SourceRecord[]> {
+    const context = this.#context;
+    const { settings, clock, signal } = context;
+    const intervalMs = intervalMsOf(settings, 'emit.checkpoints');
+    const commitIntervalMs = intervalMsOf(settings, 'sync.group.offsets');
+    let isCommitting = false;
+    while (!signal.aborted) {
+      const news = await this.#translate().catch((error: unknown) => warn(context, 'cannot translate offsets', error));
+      // The restored checkpoints are committed even while the source is away.
+      if (this.#isRestored && !isCommitting)
+        void repeat(context, commitIntervalMs, 'cannot commit translated offsets', () => this.#commit());
+      isCommitting = this.#isRestored;
+      if (news !== undefined && news.length > 0) yield news.map((checkpoint) => this.#recordOf(checkpoint));
+      await sleep(clock, news === undefined ? Math.min(intervalMs, RETRY_MS) : intervalMs, signal);
+    }
+  }
+
+  async close(): Promise<void> {
+    const { source, target } = this.#admins;
+    await Promise.all([source, target, ...this.#tails].map((client) => client[Symbol.asyncDispose]()));
+  }
+
+  #translatorOf(partition: TopicPartition): OffsetTranslator {
+    const create = (): OffsetTranslator => new OffsetTranslator(this.#context.settings['offset.runs.max']);
+    return getOrInsert(this.#translators, nameOf(partition), create);
+  }
+
+  /** Reads the checkpoints of earlier tasks, so that none goes back after a restart. */
+  async #restore(): Promise<void> {
+    const { settings, signal } = this.#context;
+    const topic = internalTopic(this.#topic, settings['checkpoints.topic.replication.factor']);
+    await this.#admins.target.ensureTopic(topic, { signal });
+    const groups = new Set(this.#groups);
+    await using tail = new TopicTail(this.#context, 'target', this.#topic, (record) => {
+      const checkpoint = decodeCheckpoint(record);
+      if (groups.has(checkpoint.group)) this.#checkpoints.restore(checkpoint);
+    });
+    await tail.catchUp(this.#admins.target);
+    this.#isRestored = true;
+  }
+
+  /** Returns the checkpoints that are new. */
+  async #translate(): Promise<Checkpoint[]> {
+    const { settings, clock } = this.#context;
+    if (!this.#isRestored) await this.#restore();
+    const groups = await this.#offsetsIn('source');
+    for (const tail of this.#tails) await tail.catchUp(this.#admins[settings['offset-syncs.topic.location']]);
+    const slice = new TimeSlice(clock);
+    const translated: Checkpoint[] = [];
+    for (const { groupId: group, offsets } of groups) {
+      for (const { topic, partition, offset: there, metadata } of offsets) {
+        const here = this.#translators.get(nameOf({ topic, partition }))?.translate(there);
+        if (here === undefined || there < 0 || !this.#isTopic(topic)) continue;
+        translated.push({ group, topic: this.#naming.remote(topic), partition, there, here, metadata });
+      }
+      if (slice.isOver) await slice.renew();
+    }
+    const ends = await this.#endsOf(translated);
+    this.#roundMs = clock.monotonicMs();
+    return translated.filter((checkpoint) => this.#checkpoints.advance(checkpoint, ends));
+  }
+
+  async #commit(): Promise<void> {
+    const { signal } = this.#context;
+    const ends = await this.#endsOf(this.#groups.flatMap((group) => this.#checkpoints.of(group)));
+    for (const { groupId, offsets } of await this.#offsetsIn('target')) {
+      const ahead = this.#checkpoints.ahead(groupId, offsets, ends);
+      if (ahead.length === 0) continue;
+      const commits = ahead.map(({ topic, partition, here, metadata }) => ({
+        topic,
+        partition,
+        offset: here,
+        metadata,
+      }));
+      await this.#admins.target.alterGroupOffsets(groupId, commits, { signal }).catch((error: unknown) => {
+        // The coordinator refuses the commit if the group has members. Asking first would leave a moment in which one could join.
+        if (!hasCode(error, 'UNKNOWN_MEMBER_ID')) warn(this.#context, `cannot commit the offsets of ${groupId}`, error);
+      });
+    }
+  }
+
+  #offsetsIn(side: Side) {
+    const call = this.#admins[side].listGroupOffsets(this.#groups, { signal: this.#context.signal });
+    return partly(call, (error) => warn(this.#context, `cannot read the offsets of a group in the ${side}`, error));
+  }
+
+  /** Leaves out copies that do not exist. */
+  async #endsOf(checkpoints: readonly Checkpoint[]): Promise<EndOffsets> {
+    const { signal } = this.#context;
+    const { target } = this.#admins;
+    const topics = new Set((await target.listTopics({ signal })).map(({ name }) => name));
+    const wanted = checkpoints.filter(({ topic }) => topics.has(topic));
+    const partitions = new Map(
+      wanted.map(({ topic, partition }) => [nameOf({ topic, partition }), { topic, partition }]),
+    );
+    const call = target.listOffsets([...partitions.values()], { signal });
+    const ends = await partly(call, (error) => warn(this.#context, 'cannot look up the end of a copy', error));
+    return new Map(ends.map((end) => [nameOf(end), end.offset]));
+  }
+
+  #recordOf(checkpoint: Checkpoint): SourceRecord {
+    const { group, topic, partition } = checkpoint;
+    return {
+      topic: this.#topic,
+      partition: 0,
+      keySchema: BYTES,
+      valueSchema: BYTES,
+      ...encodeCheckpoint(checkpoint),
+      // The fields have the JVM's order.
+      sourcePartition: { partition, topic, group },
+      sourceOffset: { offset: 0 },
+    };
+  }
+}

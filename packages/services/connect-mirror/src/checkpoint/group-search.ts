@@ -1,0 +1,37 @@
+/** The work of the checkpoint connector itself: it finds the consumer groups that read copied topics. */
+import type { ConnectorContext, Properties } from '@skarab/connector';
+import { adminOf, partly, warn } from '../clients.ts';
+import { filterOf } from '../core/selection.ts';
+import { type checkpointSettings, intervalMsOf } from '../core/settings.ts';
+import { taskLists } from '../task-lists.ts';
+
+export const GROUPS_PROPERTY = 'task.assigned.groups';
+
+export async function* checkpointTasks(
+  context: ConnectorContext<typeof checkpointSettings>,
+  maxTasks: number,
+): AsyncGenerator<Properties[]> {
+  const { settings, signal, logger } = context;
+  await using source = adminOf(context, 'source', 'checkpoint');
+  const isGroup = filterOf(settings.groups, settings['groups.exclude']);
+  const isTopic = filterOf(settings.topics, settings['topics.exclude']);
+  const find = async () => {
+    const listed = (await source.listGroups({ signal }))
+      .filter(({ groupId, protocolType }) => isGroup(groupId) && (protocolType === 'consumer' || protocolType === ''))
+      .map(({ groupId }) => groupId);
+    for (const group of listed.filter((name) => name.includes(',')))
+      logger.warn({ group }, 'the group gets no checkpoints, because its name has a comma');
+    const call = source.listGroupOffsets(
+      listed.filter((name) => !name.includes(',')),
+      { signal },
+    );
+    const groups = await partly(call, (error) => {
+      if (error.retriable) throw error;
+      warn(context, 'cannot read the offsets of a group', error);
+    });
+    const reading = groups.filter(({ offsets }) => offsets.some(({ topic }) => isTopic(topic)));
+    return { names: reading.map(({ groupId }) => groupId), isComplete: true };
+  };
+  const intervalMs = intervalMsOf(settings, 'refresh.groups');
+  yield* taskLists(context, { property: GROUPS_PROPERTY, maxTasks, intervalMs, find });
+}

@@ -1,0 +1,64 @@
+/** Follows one of the replicator's own topics, whose records have a key and a value. */
+import type { Admin } from '@skarab/client';
+import { clusterOf, hasCode, type MirrorContext, warn } from '../clients.ts';
+import type { Side } from '../core/client-properties.ts';
+import type { KeyAndValue } from '../core/formats.ts';
+import { PartitionCursor } from '../partition-cursor.ts';
+
+export class TopicTail implements AsyncDisposable {
+  readonly #context: MirrorContext;
+  readonly #side: Side;
+  readonly #topic: string;
+  readonly #apply: (record: KeyAndValue) => void;
+  #cursor: PartitionCursor | undefined;
+  #hasWarned = false;
+
+  /** If `apply` throws, the record is logged and skipped. */
+  constructor(context: MirrorContext, side: Side, topic: string, apply: (record: KeyAndValue) => void) {
+    this.#context = context;
+    this.#side = side;
+    this.#topic = topic;
+    this.#apply = apply;
+  }
+
+  /** Applies all records that the topic has now. A topic that is missing, or may not be read, counts as empty. Errors: those of Kafka. */
+  async catchUp(admin: Admin): Promise<void> {
+    try {
+      this.#cursor ??= await this.#open(admin);
+      for await (const { records } of this.#cursor.readTo(await this.#cursor.offsetAt('latest')))
+        for (const { key, value, offset } of records)
+          if (key !== null && value !== null) this.#take({ key, value }, offset);
+    } catch (error) {
+      await this[Symbol.asyncDispose]();
+      if (hasCode(error, 'UNKNOWN_TOPIC_OR_PARTITION')) return;
+      if (!hasCode(error, 'TOPIC_AUTHORIZATION_FAILED')) throw error;
+      if (!this.#hasWarned) warn(this.#context, `translating without ${this.#topic}, which may be less exact`, error);
+      this.#hasWarned = true;
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    const cursor = this.#cursor;
+    this.#cursor = undefined;
+    await cursor?.[Symbol.asyncDispose]();
+  }
+
+  async #open(admin: Admin): Promise<PartitionCursor> {
+    const { clock, signal } = this.#context;
+    await admin.describeTopics(this.#topic, { signal });
+    const kafka = clusterOf(this.#context, this.#side, 'consumer', `offset-syncs-${this.#side}-consumer`);
+    return new PartitionCursor(
+      kafka,
+      { topic: this.#topic, partition: 0 },
+      { clock, signal, isolationLevel: 'read_committed' },
+    );
+  }
+
+  #take(record: KeyAndValue, offset: number): void {
+    try {
+      this.#apply(record);
+    } catch (error) {
+      warn(this.#context, `skipping the malformed record ${offset} of ${this.#topic}`, error);
+    }
+  }
+}

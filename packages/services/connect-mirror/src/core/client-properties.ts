@@ -1,0 +1,44 @@
+/** The properties of a connector's own Kafka clients. Source: MirrorConnectorConfig. */
+import { type Properties, withoutPrefix } from '@skarab/connector';
+
+export type Side = 'source' | 'target';
+export type ClientKind = 'consumer' | 'producer' | 'admin';
+
+/** Returns whether a property of a cluster applies to all its clients. */
+export const isConnectionProperty = (name: string): boolean =>
+  /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/.test(name);
+
+/**
+ * A partition has only one fetch in flight, because the next offset is not known before the response. With 16 MiB, it reaches 50 MB/s over a link of 1 Gbit/s
+ * with a round trip of 100 ms.
+ */
+const FETCH_BYTES = String(16 * 1024 * 1024);
+const DEFAULTS: Readonly<Record<ClientKind, Properties>> = {
+  consumer: { 'max.partition.fetch.bytes': FETCH_BYTES, 'fetch.max.bytes': FETCH_BYTES },
+  producer: {},
+  admin: {},
+};
+
+/** Returns the properties of one client. `role` ends its client ID. */
+export function clientProperties(properties: Properties, side: Side, kind: ClientKind, role: string): Properties {
+  const ofCluster = Object.entries(withoutPrefix(properties, `${side}.cluster.`));
+  const given: Properties = {
+    ...DEFAULTS[kind],
+    ...Object.fromEntries(ofCluster.filter(([name]) => isConnectionProperty(name))),
+    ...withoutPrefix(properties, `${kind}.`),
+    ...withoutPrefix(properties, `${side}.${kind}.`),
+  };
+  const flow = `${properties['source.cluster.alias']}->${properties['target.cluster.alias'] ?? 'target'}`;
+  const id = [given['client.id'], flow, properties['name'], role].filter((part) => part !== undefined).join('|');
+  // Overrides are meant for the worker's clients.
+  const own = Object.entries(given).filter(
+    ([name]) => !/^(override\.|transactional\.id$|poll\.timeout\.ms$)/.test(name),
+  );
+  return { ...Object.fromEntries(own), 'client.id': id };
+}
+
+/** Returns whether the source's records of open and aborted transactions are skipped. As on the JVM, they are not by default. */
+export function readsCommitted(properties: Properties): boolean {
+  const level = clientProperties(properties, 'source', 'consumer', '')['isolation.level'];
+  return level?.trim().toLowerCase() === 'read_committed';
+}

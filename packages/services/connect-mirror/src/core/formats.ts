@@ -1,0 +1,112 @@
+/** The records of the replicator's topics. Heartbeats, checkpoints and offset syncs are the JVM's; runs are JSON. */
+import { Buffer } from 'node:buffer';
+import { CorruptDataError } from '@skarab/base';
+import type { TopicPartition } from '@skarab/connector';
+import { FROM_START, type Run } from './offset-runs.ts';
+
+export interface KeyAndValue {
+  readonly key: Uint8Array;
+  readonly value: Uint8Array;
+}
+
+/** The record at the offset `there` of a source partition has the offset `here` in its copy. */
+export interface OffsetSync extends TopicPartition {
+  readonly there: number;
+  readonly here: number;
+}
+
+/** The committed offset of a group in the source, and its translation. The topic is the copy. */
+export interface Checkpoint extends OffsetSync {
+  readonly group: string;
+  readonly metadata: string;
+}
+
+export interface PartitionRuns extends TopicPartition {
+  readonly runs: readonly Run[];
+}
+
+function integer(size: 2 | 4 | 8, value: number): Buffer {
+  const bytes = Buffer.alloc(8);
+  bytes.writeBigInt64BE(BigInt(value));
+  return bytes.subarray(8 - size);
+}
+
+const string = (text: string): Buffer => Buffer.concat([integer(2, Buffer.byteLength(text)), Buffer.from(text)]);
+const VERSION = 0;
+
+/** Reads fields in order. Errors: RangeError at the end of the bytes. */
+class Fields {
+  readonly #bytes: Buffer;
+  #position = 0;
+
+  constructor(bytes: Uint8Array) {
+    this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
+  }
+
+  integer(size: 2 | 4 | 8): number {
+    const start = this.#position;
+    this.#position += size;
+    return size === 8 ? Number(this.#bytes.readBigInt64BE(start)) : this.#bytes.readIntBE(start, size);
+  }
+
+  string(): string {
+    const size = this.integer(2);
+    this.#position += size;
+    if (size < 0 || this.#position > this.#bytes.length) throw new RangeError('a string exceeds the record');
+    return this.#bytes.toString('utf8', this.#position - size, this.#position);
+  }
+}
+
+export function encodeHeartbeat(source: string, target: string, timestamp: number): KeyAndValue {
+  return {
+    key: Buffer.concat([string(source), string(target)]),
+    value: Buffer.concat([integer(2, VERSION), integer(8, timestamp)]),
+  };
+}
+
+export function encodeSync({ topic, partition, there, here }: OffsetSync): KeyAndValue {
+  return {
+    key: Buffer.concat([string(topic), integer(4, partition)]),
+    value: Buffer.concat([integer(8, there), integer(8, here)]),
+  };
+}
+
+export function decodeSync(record: KeyAndValue): OffsetSync {
+  const [key, value] = [new Fields(record.key), new Fields(record.value)];
+  return { topic: key.string(), partition: key.integer(4), there: value.integer(8), here: value.integer(8) };
+}
+
+export function encodeCheckpoint({ group, topic, partition, there, here, metadata }: Checkpoint): KeyAndValue {
+  return {
+    key: Buffer.concat([string(group), string(topic), integer(4, partition)]),
+    value: Buffer.concat([integer(2, VERSION), integer(8, there), integer(8, here), string(metadata)]),
+  };
+}
+
+export function decodeCheckpoint(record: KeyAndValue): Checkpoint {
+  const [key, value] = [new Fields(record.key), new Fields(record.value)];
+  if (value.integer(2) !== VERSION) throw new CorruptDataError('the checkpoint has an unknown version');
+  const names = { group: key.string(), topic: key.string(), partition: key.integer(4) };
+  return { ...names, there: value.integer(8), here: value.integer(8), metadata: value.string() };
+}
+
+/** The key has the offset of the first run, so that compaction keeps one record of a run that grows. */
+export function encodeRuns({ topic, partition, runs }: PartitionRuns): KeyAndValue {
+  return {
+    key: Buffer.from(JSON.stringify({ topic, partition, offset: runs[0]![0] })),
+    value: Buffer.from(JSON.stringify(runs)),
+  };
+}
+
+const isRun = (run: unknown): run is Run =>
+  Array.isArray(run) &&
+  run.length === 3 &&
+  run.every((field, i) => Number.isSafeInteger(field) && field >= (i === 0 ? FROM_START : 0));
+
+export function decodeRuns({ key, value }: KeyAndValue): PartitionRuns {
+  const { topic, partition } = JSON.parse(Buffer.from(key).toString());
+  const runs: unknown = JSON.parse(Buffer.from(value).toString());
+  if (typeof topic !== 'string' || !Number.isInteger(partition) || !Array.isArray(runs) || !runs.every(isRun))
+    throw new CorruptDataError('the record has no offset runs');
+  return { topic, partition, runs };
+}

@@ -1,0 +1,56 @@
+/** Decides which topics a flow copies. */
+import { javaPattern, type SettingsOf } from '@skarab/connector';
+import { Naming } from './naming.ts';
+import { CONFINEMENT, type CommonTable, type SelectingSettings, type SourceSettings } from './settings.ts';
+
+export type Filter = (name: string) => boolean;
+
+/** Returns whether a name matches a pattern of `included` and none of `excluded`. */
+export function filterOf(included: readonly string[], excluded: readonly string[] = []): Filter {
+  const [yes, no] = [included, excluded].map((list) => (list.length === 0 ? undefined : javaPattern(list.join('|'))));
+  return (name) => yes?.test(name) === true && no?.test(name) !== true;
+}
+
+export function namingOf(settings: SettingsOf<CommonTable>): Naming {
+  const separator = settings['replication.policy.separator'];
+  return new Naming({
+    source: settings['source.cluster.alias'],
+    isIdentity: settings['replication.policy.class'].endsWith('.IdentityReplicationPolicy'),
+    separator,
+    internalSeparator: settings['replication.policy.internal.topic.separator.enabled'] ? separator : '.',
+  });
+}
+
+/** Returns whether a topic, or the topic that it is a copy of, is confined to other regions than that of the target. */
+export function confinementOf(settings: SelectingSettings): Filter {
+  const naming = namingOf(settings);
+  const entries = settings['topics.confined'].map((entry) => CONFINEMENT.exec(entry)!);
+  const foreign = entries.filter(([, region]) => region !== settings['target.cluster.region']);
+  const matches = filterOf(foreign.map((entry) => entry[2]!));
+  return (topic) => matches(topic) || naming.prefixes(topic).some((origin) => matches(origin.topic));
+}
+
+/** `ignored` topics are not selected, are internal, or have come from the target. The other two kinds are selected, but held back. */
+export type Verdict = 'copied' | 'ignored' | 'confined' | 'returning';
+
+export function selectionOf(settings: SourceSettings): (topic: string) => Verdict {
+  const naming = namingOf(settings);
+  const isListed = filterOf(settings.topics, settings['topics.exclude']);
+  const isConfined = confinementOf(settings);
+  const returns = filterOf(settings['returning.topics'], settings['returning.topics.exclude']);
+  return (topic) => {
+    const isWanted = isListed(topic) || (settings['heartbeats.replication.enabled'] && naming.isHeartbeats(topic));
+    const isFromTarget = naming.origins(topic).some(({ cluster }) => cluster === settings['target.cluster.alias']);
+    if (!isWanted || isFromTarget || naming.isInternal(topic)) return 'ignored';
+    if (isConfined(topic)) return 'confined';
+    return naming.remote(topic) === topic && returns(topic) ? 'returning' : 'copied';
+  };
+}
+
+/** Returns the cluster with the topics of offset syncs and runs, and their names. */
+export function offsetTopicsOf(settings: SelectingSettings) {
+  const side = settings['offset-syncs.topic.location'];
+  const other = settings[side === 'source' ? 'target.cluster.alias' : 'source.cluster.alias'];
+  const naming = namingOf(settings);
+  return { side, syncs: naming.syncsTopic(other), runs: naming.runsTopic(other) };
+}

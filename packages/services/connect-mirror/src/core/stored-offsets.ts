@@ -1,0 +1,24 @@
+/** Checks the offsets that a user gives a connector. Source: MirrorUtils. */
+import { DataError, type SourceOffsetChange, stringifyJson } from '@skarab/connector';
+
+const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
+
+/** `fields` are those of a source partition. Only the offsets of copied partitions can be other than 0. Errors: DataError. */
+export function checkOffsets(changes: readonly SourceOffsetChange[], fields: readonly string[], isZero: boolean): true {
+  for (const { sourcePartition, sourceOffset } of changes) {
+    // Any offset may be deleted, so that one with a wrong key can be removed.
+    if (sourceOffset === null) continue;
+    for (const field of fields) {
+      const value = sourcePartition?.[field];
+      if (field === 'partition' ? isCount(value) : typeof value === 'string') continue;
+      const type = field === 'partition' ? 'a non-negative integer' : 'a string';
+      throw new DataError(`Source partition ${stringifyJson(sourcePartition)} needs ${type} for the '${field}' key`);
+    }
+    const { offset } = sourceOffset;
+    if (isZero ? offset !== 0 : !isCount(offset) && offset !== -1) {
+      const allowed = isZero ? '0' : 'the offset of the last record that counts as copied';
+      throw new DataError(`Source offset ${stringifyJson(sourceOffset)} needs ${allowed} for the 'offset' key`);
+    }
+  }
+  return true;
+}

@@ -1,0 +1,66 @@
+/** Reports records that the source has lost: in the log, as metrics, and as a record in the target. */
+import { Buffer } from 'node:buffer';
+import { getOrInsert } from '@skarab/base';
+import { type ConnectorContext, PermanentError } from '@skarab/connector';
+import { internalTopic } from '../clients.ts';
+import { type Gap, gapText } from '../core/gap.ts';
+import { namingOf } from '../core/selection.ts';
+import type { sourceSettings } from '../core/settings.ts';
+import { SideTopic } from './side-topic.ts';
+
+type Context = ConnectorContext<typeof sourceSettings>;
+
+const CONFIGS = {
+  'cleanup.policy': 'delete',
+  'retention.ms': -1,
+  'retention.bytes': 2 ** 26,
+  'segment.bytes': 2 ** 24,
+};
+
+export class GapReporter {
+  readonly #context: Context;
+  readonly #topic: SideTopic;
+  readonly #counts = new Map<string, { readonly labels: Record<string, string>; gaps: number; offsets: number }>();
+
+  constructor(context: Context) {
+    const { settings, metrics } = context;
+    const name = namingOf(settings).gapsTopic(settings['source.cluster.alias']);
+    const topic = internalTopic(name, settings['offset-syncs.topic.replication.factor'], CONFIGS);
+    this.#context = context;
+    this.#topic = new SideTopic(context, 'target', topic);
+    const read = (field: 'gaps' | 'offsets') => () =>
+      [...this.#counts.values()].map((count) => [count.labels, count[field]] as const);
+    metrics.counter(
+      'kafka_connect_mirror_source_connector_gaps_total',
+      'Ranges that the source has lost',
+      read('gaps'),
+    );
+    metrics.counter(
+      'kafka_connect_mirror_source_connector_gap_offsets_total',
+      'Offsets in these ranges',
+      read('offsets'),
+    );
+  }
+
+  /** Errors: PermanentError with `gap.policy=fail`. */
+  async report(gap: Gap): Promise<void> {
+    const { settings, logger, clock } = this.#context;
+    const { topic, partition, reason, firstOffset, lastOffset } = gap;
+    const labels = { topic, partition: String(partition), reason };
+    const count = getOrInsert(this.#counts, JSON.stringify(labels), () => ({ labels, gaps: 0, offsets: 0 }));
+    count.gaps++;
+    if (lastOffset !== null) count.offsets += lastOffset - firstOffset + 1;
+    logger.error({ ...gap }, gapText(gap));
+    const cluster = settings['source.cluster.alias'];
+    const key = Buffer.from(JSON.stringify({ cluster, topic, partition }));
+    await this.#topic.write([
+      { key, value: Buffer.from(JSON.stringify({ cluster, ...gap, timestamp: clock.nowMs() })) },
+    ]);
+    if (settings['gap.policy'] === 'fail')
+      throw new PermanentError(`${gapText(gap)}. To go on without them, set gap.policy=continue.`);
+  }
+
+  close(): Promise<void> {
+    return this.#topic.close();
+  }
+}

@@ -1,0 +1,87 @@
+/** Converts fetched batches into the items of a source task: into batches if the worker takes them, and otherwise into records. */
+import { type Clock, nextTurn, type TimeSlice } from '@skarab/base';
+import type { FetchedBatches } from '@skarab/client/batches';
+import { type SourceBatch, schemaOf } from '@skarab/connector';
+import { BatchBuilder, compressInBackground, RECORD_BATCH_OVERHEAD, type RecordBatch } from '@skarab/records';
+import { type MergeSizes, planCopies } from '../core/copy-plan.ts';
+import type { MirroredItem, MirroredPartition, Ranges } from './mirrored-partition.ts';
+
+const BYTES = schemaOf.bytes({ optional: true });
+/** Limits the memory of a merged batch whose records compress very well. */
+const MAX_UNCOMPRESSED_BYTES = 8 * 1024 * 1024;
+/** The most by which a record grows in another batch, where its offset and timestamp have other deltas. */
+const DELTA_BYTES = 16;
+
+export interface Pace {
+  readonly clock: Clock;
+  readonly slice: TimeSlice;
+}
+
+/** Yields the records of a response. Errors: CorruptDataError. */
+export function* recordsOf(fetched: FetchedBatches, partition: MirroredPartition): Generator<MirroredItem> {
+  for (const batch of fetched.batches)
+    for (const { offset, timestamp, key, value, headers, sizeInBytes } of batch.records()) {
+      if (offset < fetched.offset) continue;
+      yield Object.assign(partition.itemOf([[offset, 1]], sizeInBytes, timestamp), {
+        keySchema: BYTES,
+        key,
+        valueSchema: BYTES,
+        value,
+        timestamp: timestamp < 0 ? undefined : timestamp,
+        headers: headers.map((header) => ({ name: header.key, schema: BYTES, value: header.value })),
+      });
+    }
+}
+
+/** Returns the batches of a response, as they are or merged. Errors: CorruptDataError. */
+export async function batchesOf(
+  fetched: FetchedBatches,
+  partition: MirroredPartition,
+  sizes: MergeSizes,
+  pace: Pace,
+): Promise<(MirroredItem & SourceBatch)[]> {
+  const items: (MirroredItem & SourceBatch)[] = [];
+  const add = (value: Uint8Array, ranges: Ranges, recordCount: number, timestamp: number): void =>
+    void items.push(Object.assign(partition.itemOf(ranges, value.length, timestamp), { value, recordCount }));
+  for (const { batches, isWhole } of planCopies(fetched.batches, fetched.offset, sizes)) {
+    const { view, baseOffset, recordCount, maxTimestamp } = batches[0]!;
+    if (isWhole) add(view, [[baseOffset, recordCount]], recordCount, maxTimestamp);
+    else
+      for await (const { builder, ranges } of merged(batches, fetched.offset, sizes.maxBytes, pace)) {
+        if (builder.options.compression !== 'none') await compressInBackground(builder, () => nextTurn(pace.clock));
+        add(builder.build(), ranges, builder.recordCount, batches.at(-1)!.maxTimestamp);
+      }
+    if (pace.slice.isOver) await pace.slice.renew();
+  }
+  return items;
+}
+
+/** Encodes the records from `offset` on again, with their codec and their timestamps. Mostly they fit into one batch. */
+async function* merged(batches: readonly RecordBatch[], offset: number, maxBytes: number, { slice }: Pace) {
+  const compression = batches[0]!.compressionType;
+  const limit = compression === 'none' ? maxBytes : MAX_UNCOMPRESSED_BYTES;
+  let unread = batches.reduce((sum, batch) => sum + batch.sizeInBytes + batch.recordCount * DELTA_BYTES, 0);
+  const begin = () => ({
+    builder: new BatchBuilder({ compression }, Math.min(RECORD_BATCH_OVERHEAD + unread, limit)),
+    ranges: [] as Ranges,
+  });
+  let part = begin();
+  for (const batch of batches) {
+    for (const record of batch.records()) {
+      if (record.offset < offset) continue;
+      const size = part.builder.uncompressedSizeInBytes + record.sizeInBytes + DELTA_BYTES;
+      if (size > limit && part.ranges.length > 0) {
+        yield part;
+        part = begin();
+      }
+      const { timestamp, key, value, headers } = record;
+      part.builder.append({ timestamp, key, value, headers });
+      const last = part.ranges.at(-1);
+      if (last !== undefined && last[0] + last[1] === record.offset) last[1]++;
+      else part.ranges.push([record.offset, 1]);
+    }
+    unread -= batch.sizeInBytes;
+    if (slice.isOver) await slice.renew();
+  }
+  if (part.ranges.length > 0) yield part;
+}

@@ -1,0 +1,236 @@
+/** Copies partitions of the source. It reads ahead by one response, so that its memory is flat however slow the target is. */
+import { isUuid, KafkaError, TimeSlice } from '@skarab/base';
+import { BatchReader, type Discontinuity, type FetchedBatches } from '@skarab/client/batches';
+import {
+  type PartitionOffset,
+  RetriableError,
+  type SourceItem,
+  type SourceRecord,
+  type SourceTask,
+  type SourceTaskContext,
+} from '@skarab/connector';
+import { adminOf, clusterOf, repeat } from '../clients.ts';
+import { nameOf } from '../core/checkpoint-plan.ts';
+import { clientProperties } from '../core/client-properties.ts';
+import { mergeSizes } from '../core/copy-plan.ts';
+import type { Gap } from '../core/gap.ts';
+import { FROM_START } from '../core/offset-runs.ts';
+import { namingOf, selectionOf } from '../core/selection.ts';
+import type { sourceSettings } from '../core/settings.ts';
+import { namesIn } from '../task-lists.ts';
+import { GapReporter } from './gap-reporter.ts';
+import { batchesOf, recordsOf } from './items.ts';
+import { type MirroredItem, MirroredPartition } from './mirrored-partition.ts';
+import { RunWriter } from './run-writer.ts';
+import { TargetProbe } from './target-probe.ts';
+import { PARTITIONS_PROPERTY } from './topic-sync.ts';
+
+type Context = SourceTaskContext<typeof sourceSettings>;
+
+/** How many decoded records are passed to the worker at a time. */
+const MAX_RECORDS = 1000;
+/** While the target takes nothing, there are no fetches that would show the end of the source. */
+const END_INTERVAL_MS = 3000;
+
+export class MirrorTask implements SourceTask {
+  readonly #context: Context;
+  readonly #partitions = new Map<string, MirroredPartition>();
+  readonly #reader: BatchReader;
+  readonly #target: TargetProbe;
+  readonly #gaps: GapReporter;
+  readonly #runs: RunWriter | undefined;
+  readonly #slice: TimeSlice;
+
+  /** Errors: ConfigError. */
+  constructor(context: Context) {
+    const { settings, properties, signal, clock } = context;
+    const [naming, verdictOf] = [namingOf(settings), selectionOf(settings)];
+    for (const name of namesIn(properties, PARTITIONS_PROPERTY)) {
+      const dash = name.lastIndexOf('-');
+      const [topic, partition] = [name.slice(0, dash), Number(name.slice(dash + 1))];
+      // A JVM worker may have assigned the partition, and it knows no regions.
+      if (verdictOf(topic) === 'confined') continue;
+      const cluster = settings['source.cluster.alias'];
+      this.#partitions.set(name, new MirroredPartition(cluster, { topic, partition }, naming.remote(topic)));
+    }
+    this.#context = context;
+    this.#slice = new TimeSlice(clock);
+    this.#reader = new BatchReader(clusterOf(context, 'source', 'consumer', 'replication-consumer'));
+    this.#target = new TargetProbe(context);
+    this.#gaps = new GapReporter(context);
+    this.#runs = settings['emit.offset-syncs.enabled'] ? new RunWriter(context) : undefined;
+    signal.addEventListener('abort', () => void this.#reader.close());
+    this.#addMetrics();
+  }
+
+  async *batches(): AsyncGenerator<readonly SourceItem[]> {
+    const context = this.#context;
+    try {
+      const topics = new Set([...this.#partitions.values()].map(({ remoteTopic }) => remoteTopic));
+      if (context.acceptsBatches) await this.#target.start(topics);
+      const positions = await this.#findPositions();
+      if (positions.length > 0) yield positions;
+      void repeat(context, END_INTERVAL_MS, 'cannot look up the end of the source', () => this.#findEnds());
+      while (await this.#reader.ready()) yield* this.#copy(this.#reader.take());
+    } catch (error) {
+      if (context.signal.aborted) return;
+      throw error instanceof KafkaError && error.retriable
+        ? new RetriableError(error.message, { cause: error })
+        : error;
+    }
+  }
+
+  onWritten(record: SourceRecord, place: PartitionOffset | undefined): void {
+    const { receipt } = record as MirroredItem;
+    const { partition, ranges, isFirst } = receipt;
+    partition.onDone(receipt, place !== undefined, this.#context.clock.nowMs());
+    // The broker does not return the offset of a batch that it has received twice long ago, nor any with acks=0.
+    if (place === undefined || place.offset < 0 || this.#runs === undefined) return;
+    let here = place.offset;
+    if (isFirst) this.#runs.add(partition, [FROM_START, here, 0]);
+    for (const [there, length] of ranges) {
+      this.#runs.add(partition, [there, here, length]);
+      here += length;
+    }
+  }
+
+  onCommitted(): void {
+    this.#runs?.syncAll();
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.#reader.close(), this.#target.close(), this.#gaps.close(), this.#runs?.close()]);
+  }
+
+  /** Seeks in all partitions. Returns the positions that must be stored at once, because a restart would choose later ones. */
+  async #findPositions(): Promise<SourceItem[]> {
+    const all = [...this.#partitions.values()];
+    const stored = await this.#context.storedOffsets(all.map(({ key }) => key));
+    const fresh = all.filter((partition, index) => {
+      const { offset, topicId } = stored[index] ?? {};
+      if (typeof offset !== 'number') return true;
+      partition.topicId = typeof topicId === 'string' && isUuid(topicId) ? topicId : undefined;
+      this.#seek(partition, Math.max(0, offset + 1));
+      return false;
+    });
+    return fresh.length === 0 ? [] : this.#begin(fresh);
+  }
+
+  /** As on the JVM, a partition without a stored offset begins at that of the consumer's `group.id`, or as `auto.offset.reset` says. */
+  async #begin(fresh: readonly MirroredPartition[]): Promise<SourceItem[]> {
+    const { properties, signal } = this.#context;
+    const { 'auto.offset.reset': reset = '', 'group.id': group } = clientProperties(
+      properties,
+      'source',
+      'consumer',
+      '',
+    );
+    const end = /latest/i.test(reset) ? 'latest' : 'earliest';
+    const starts = await this.#reader.offsetsAt(end, fresh, { signal });
+    await using admin = adminOf(this.#context, 'source', 'replication-task');
+    const committed = group === undefined ? [] : (await admin.listGroupOffsets(group, { signal })).offsets;
+    const ofGroup = new Map(committed.map((one) => [nameOf(one), one.offset]));
+    const ends = await this.#target.endsOf(fresh);
+    return fresh.flatMap((partition, index) => {
+      const offset = ofGroup.get(nameOf(partition)) ?? starts[index]!;
+      const isAtStart = end === 'earliest' && offset === starts[index];
+      const here = ends.get(nameOf({ topic: partition.remoteTopic, partition: partition.partition }));
+      // This translates the offsets of a partition that stays empty.
+      if (here !== undefined) this.#runs?.add(partition, [isAtStart ? FROM_START : offset, here, 0]);
+      partition.isAtStart = isAtStart;
+      this.#seek(partition, offset);
+      if (isAtStart) return [];
+      this.#context.requestCommit();
+      return [partition.moveTo(offset)];
+    });
+  }
+
+  #seek(partition: MirroredPartition, offset: number): void {
+    partition.moveTo(offset);
+    this.#reader.seek(partition, offset, partition.topicId);
+  }
+
+  /** All batches that have arrived are yielded together, because with exactly-once each list costs a transaction. */
+  async *#copy(results: readonly (FetchedBatches | Discontinuity)[]): AsyncGenerator<SourceItem[]> {
+    const { acceptsBatches, settings, clock } = this.#context;
+    const busyPartitions = [...this.#partitions.values()].filter(({ lag }) => lag > 0).length;
+    let items: SourceItem[] = [];
+    for (const fetched of results) {
+      const partition = this.#partitions.get(nameOf(fetched))!;
+      if (fetched.kind !== 'batches') {
+        items.push(await this.#recover(partition, fetched));
+        continue;
+      }
+      partition.topicId = fetched.topicId;
+      partition.endOffset = fetched.endOffset;
+      if (acceptsBatches) {
+        const maxBytes = this.#target.maxBytesOf(partition.remoteTopic);
+        const sizes = mergeSizes(
+          { roundTripMs: this.#target.roundTripMs, busyPartitions, maxBytes },
+          settings['batch.merge.bytes'],
+        );
+        for (const item of await batchesOf(fetched, partition, sizes, { clock, slice: this.#slice })) items.push(item);
+      } else {
+        for (const item of recordsOf(fetched, partition))
+          if (items.push(item) >= MAX_RECORDS) {
+            yield items;
+            items = [];
+          }
+      }
+      // Otherwise markers that retention deletes later would count as a gap.
+      if (partition.passedOffset < fetched.nextOffset) items.push(partition.moveTo(fetched.nextOffset));
+    }
+    if (items.length > 0) yield items;
+  }
+
+  /** Reports what is missing, and continues where no record of the source is skipped. Returns the new position. */
+  async #recover(partition: MirroredPartition, { kind, offset, truncatedTo }: Discontinuity): Promise<SourceItem> {
+    const { topic, partition: index, topicId = null } = partition;
+    const report = (reason: Gap['reason'], firstOffset: number, lastOffset: number | null): Promise<void> =>
+      this.#gaps.report({ topic, partition: index, reason, firstOffset, lastOffset, topicId });
+    const offsetAt = async (end: 'earliest' | 'latest'): Promise<number> =>
+      (await this.#reader.offsetsAt(end, [partition], { signal: this.#context.signal }))[0]!;
+    let next = 0;
+    if (kind === 'recreated') {
+      await report('recreated', offset, null);
+      partition.topicId = undefined;
+      partition.isAtStart = true;
+    } else if (truncatedTo !== undefined) {
+      await report('truncated', truncatedTo, offset - 1);
+      next = truncatedTo;
+    } else {
+      const [start, end] = [await offsetAt('earliest'), await offsetAt('latest')];
+      next = offset >= start && offset <= end ? offset : start;
+      if (offset < start) await report('retention', offset, start - 1);
+      // It is unknown which of the records before the end are new, so all are copied again.
+      if (offset > end) await report('truncated', end, offset - 1);
+      partition.isAtStart ||= offset > end;
+    }
+    this.#seek(partition, next);
+    this.#context.requestCommit();
+    return partition.moveTo(next);
+  }
+
+  async #findEnds(): Promise<void> {
+    const all = [...this.#partitions.values()];
+    const ends = await this.#reader.offsetsAt('latest', all, { signal: this.#context.signal });
+    for (const [index, partition] of all.entries()) partition.endOffset = ends[index]!;
+  }
+
+  #addMetrics(): void {
+    const { metrics } = this.#context;
+    const read = (field: 'lag' | 'records' | 'bytes' | 'latencyMs') => () =>
+      [...this.#partitions.values()].map(
+        (one) => [{ topic: one.topic, partition: String(one.partition) }, one[field]] as const,
+      );
+    const prefix = 'kafka_connect_mirror_source_connector';
+    metrics.gauge(`${prefix}_lag`, 'Offsets of the source that are not in the target yet', read('lag'));
+    metrics.gauge(
+      `${prefix}_replication_latency_ms`,
+      'The age of the latest record when it was stored',
+      read('latencyMs'),
+    );
+    metrics.counter(`${prefix}_records_total`, 'Records that the target has stored', read('records'));
+    metrics.counter(`${prefix}_bytes_total`, 'Bytes that the target has stored', read('bytes'));
+  }
+}

@@ -1,0 +1,127 @@
+/** Writes where records were copied to: as offset runs, and as the JVM's offset syncs. A loss of either only makes a translation less exact. */
+import { getOrInsert, sleep, withDeadline } from '@skarab/base';
+import type { ConnectorContext, TopicPartition } from '@skarab/connector';
+import { internalTopic } from '../clients.ts';
+import { encodeRuns, encodeSync, type OffsetSync } from '../core/formats.ts';
+import { OffsetRuns, type Run } from '../core/offset-runs.ts';
+import { offsetTopicsOf } from '../core/selection.ts';
+import type { sourceSettings } from '../core/settings.ts';
+import { SideTopic } from './side-topic.ts';
+
+type Context = ConnectorContext<typeof sourceSettings>;
+
+const INTERVAL_MS = 500;
+const CLOSE_TIMEOUT_MS = 1000;
+const MIB = 1024 * 1024;
+/** Compaction keeps one record of a run that grows, and the size bounds the others. */
+const RUNS_CONFIGS = {
+  'cleanup.policy': 'compact,delete',
+  'retention.ms': -1,
+  'retention.bytes': 128 * MIB,
+  'segment.bytes': 16 * MIB,
+};
+
+interface Progress {
+  readonly partition: TopicPartition;
+  /** The last run that was written, and those after it. */
+  runs: OffsetRuns;
+  hasNewRuns: boolean;
+  /** The syncs of the first record that this task has copied, and of the latest one, until they are written. */
+  first: OffsetSync | undefined;
+  latest: OffsetSync | undefined;
+  /** The offset in the copy of the last sync that was written. */
+  syncedOffset: number | undefined;
+}
+
+export class RunWriter {
+  readonly #context: Context;
+  readonly #runsTopic: SideTopic;
+  readonly #syncsTopic: SideTopic;
+  readonly #partitions = new Map<TopicPartition, Progress>();
+  readonly #loops: Promise<unknown>;
+  readonly #closing = new AbortController();
+  #syncsAll = false;
+
+  constructor(context: Context) {
+    const { side, runs, syncs } = offsetTopicsOf(context.settings);
+    const replicas = context.settings['offset-syncs.topic.replication.factor'];
+    this.#context = context;
+    this.#runsTopic = new SideTopic(context, side, internalTopic(runs, replicas, RUNS_CONFIGS));
+    this.#syncsTopic = new SideTopic(context, side, internalTopic(syncs, replicas));
+    this.#loops = Promise.all([this.#loop(() => this.#writeRuns()), this.#loop(() => this.#writeSyncs())]);
+  }
+
+  /** Call this with the same object for a partition each time. */
+  add(partition: TopicPartition, run: Run): void {
+    const progress = getOrInsert(this.#partitions, partition, () => this.#newProgress(partition));
+    progress.runs.add(run);
+    progress.hasNewRuns = true;
+    const [there, here, length] = run;
+    if (length === 0) return;
+    const { topic, partition: index } = partition;
+    if (progress.syncedOffset === undefined) progress.first ??= { topic, partition: index, there, here };
+    progress.latest = { topic, partition: index, there: there + length - 1, here: here + length - 1 };
+  }
+
+  /** Has the next round write a sync for every partition that has moved, however little. */
+  syncAll(): void {
+    this.#syncsAll = true;
+  }
+
+  /** Writes what is left, if that takes only a moment. */
+  async close(): Promise<void> {
+    this.syncAll();
+    this.#closing.abort();
+    await withDeadline(this.#context.clock, CLOSE_TIMEOUT_MS, this.#loops, () => {});
+    await Promise.all([this.#runsTopic.close(), this.#syncsTopic.close()]);
+  }
+
+  #newProgress(partition: TopicPartition): Progress {
+    const runs = new OffsetRuns(this.#context.settings['offset.runs.max']);
+    return { partition, runs, hasNewRuns: false, first: undefined, latest: undefined, syncedOffset: undefined };
+  }
+
+  async #loop(write: () => Promise<void>): Promise<void> {
+    const { signal } = this.#closing;
+    for (let isLast = false; !isLast; await write()) {
+      await sleep(this.#context.clock, INTERVAL_MS, signal);
+      isLast = signal.aborted;
+    }
+  }
+
+  async #writeRuns(): Promise<void> {
+    const changed = [...this.#partitions.values()].filter(({ hasNewRuns }) => hasNewRuns);
+    const taken = changed.map(({ runs }) => runs);
+    const records = changed.map((progress) => {
+      const { partition, runs } = progress;
+      progress.runs = this.#newProgress(partition).runs;
+      progress.hasNewRuns = false;
+      // The last run may still grow.
+      if (runs.last![2] > 0) progress.runs.add(runs.last!);
+      return encodeRuns({ topic: partition.topic, partition: partition.partition, runs: runs.toArray() });
+    });
+    if (await this.#runsTopic.write(records)) return;
+    for (const [index, progress] of changed.entries()) {
+      for (const run of progress.runs.toArray()) taken[index]!.add(run);
+      progress.runs = taken[index]!;
+      progress.hasNewRuns = true;
+    }
+  }
+
+  async #writeSyncs(): Promise<void> {
+    const minLag = this.#syncsAll ? 0 : this.#context.settings['offset.lag.max'];
+    this.#syncsAll = false;
+    const due = [...this.#partitions.values()].flatMap((progress) => {
+      const { first, latest, syncedOffset } = progress;
+      const isDue =
+        latest !== undefined && (syncedOffset === undefined || Math.abs(latest.here - syncedOffset) >= minLag);
+      return isDue ? [{ progress, latest, syncs: first === undefined ? [latest] : [first, latest] }] : [];
+    });
+    if (!(await this.#syncsTopic.write(due.flatMap(({ syncs }) => syncs.map(encodeSync))))) return this.syncAll();
+    for (const { progress, latest } of due) {
+      progress.first = undefined;
+      progress.syncedOffset = latest.here;
+      if (progress.latest === latest) progress.latest = undefined;
+    }
+  }
+}

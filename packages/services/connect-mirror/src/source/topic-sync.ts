@@ -1,0 +1,214 @@
+/** The work of the source connector itself: it finds topics, creates their copies, and keeps their configurations and ACLs in step. */
+import type { Admin, ConfigEntry, TopicDescription } from '@skarab/client';
+import type { ConnectorContext, Properties } from '@skarab/connector';
+import { adminOf, hasCode, partly, repeat, warn } from '../clients.ts';
+import type { Naming } from '../core/naming.ts';
+import { filterOf, namingOf, selectionOf, type Verdict } from '../core/selection.ts';
+import { intervalMsOf, type sourceSettings } from '../core/settings.ts';
+import { type ConfigRules, configChange, initialConfigs, missingAcls } from '../core/topic-plan.ts';
+import { taskLists } from '../task-lists.ts';
+
+type Context = ConnectorContext<typeof sourceSettings>;
+
+export const PARTITIONS_PROPERTY = 'task.assigned.partitions';
+const DEFAULT_REPLICAS = 2;
+const HELD_BACK: Partial<Record<Verdict, string>> = {
+  confined: 'the topic is not copied, because topics.confined keeps it in another region',
+  returning: 'the topic is not copied, because another flow would copy it back for ever: exclude it from one of them',
+};
+
+export async function* sourceTasks(context: Context, maxTasks: number): AsyncGenerator<Properties[]> {
+  const { settings } = context;
+  await using source = adminOf(context, 'source', 'replication');
+  await using target = adminOf(context, 'target', 'replication');
+  const ended = new AbortController();
+  const own = { ...context, signal: AbortSignal.any([context.signal, ended.signal]) };
+  const sync = new TopicSync(own, source, target);
+  const intervalMs = intervalMsOf(settings, 'refresh.topics');
+  let rounds: Promise<unknown> | undefined;
+  try {
+    for await (const tasks of taskLists(own, {
+      property: PARTITIONS_PROPERTY,
+      maxTasks,
+      intervalMs,
+      find: () => sync.refresh(),
+    })) {
+      rounds ??= Promise.all([
+        repeat(own, intervalMsOf(settings, 'sync.topic.configs'), 'cannot sync configurations', () =>
+          sync.syncConfigs(),
+        ),
+        repeat(own, intervalMsOf(settings, 'sync.topic.acls'), 'cannot sync ACLs', () => sync.syncAcls()),
+      ]);
+      yield tasks;
+    }
+    await rounds;
+  } finally {
+    ended.abort();
+  }
+}
+
+class TopicSync {
+  readonly #context: Context;
+  readonly #source: Admin;
+  readonly #target: Admin;
+  readonly #naming: Naming;
+  readonly #verdictOf: (topic: string) => Verdict;
+  readonly #rules: ConfigRules;
+  readonly #limits: { readonly signal: AbortSignal };
+  /** The topics of the source that have a copy. */
+  #copied: readonly string[] = [];
+  #heldBack = new Map<string, Verdict>();
+  #uncopiedCount = 0;
+
+  constructor(context: Context, source: Admin, target: Admin) {
+    const { settings, signal, metrics } = context;
+    this.#context = context;
+    this.#source = source;
+    this.#target = target;
+    this.#naming = namingOf(settings);
+    this.#verdictOf = selectionOf(settings);
+    const isExcluded = filterOf(settings['config.properties.exclude']);
+    this.#rules = { isExcluded, usesSourceDefaults: settings['use.defaults.from'] === 'source' };
+    this.#limits = { signal };
+    const prefix = 'kafka_connect_mirror_source_connector';
+    metrics.gauge(`${prefix}_held_back`, '1 for a topic that is confined to a region or would circle', () =>
+      [...this.#heldBack].map(([topic, reason]) => [{ topic, reason }, 1]),
+    );
+    metrics.gauge(
+      `${prefix}_partitions_without_copy`,
+      'Partitions that cannot be created in the target',
+      () => this.#uncopiedCount,
+    );
+  }
+
+  /** Creates the missing topics and partitions, and returns the partitions that have a copy. */
+  async refresh(): Promise<{ names: string[]; isComplete: boolean }> {
+    const listed = await this.#source.listTopics(this.#limits);
+    const topics = await this.#describe(this.#source, this.#select(listed.map(({ name }) => name)));
+    const existing = new Set((await this.#target.listTopics(this.#limits)).map(({ name }) => name));
+    const remotes = topics.map(({ name }) => this.#naming.remote(name)).filter((name) => existing.has(name));
+    const copies = await this.#describe(this.#target, remotes);
+    const counts = new Map(copies.map(({ name, partitions }) => [name, partitions.length]));
+    const countOf = ({ name }: TopicDescription): number => counts.get(this.#naming.remote(name)) ?? 0;
+    await this.#create(
+      topics.filter((topic) => countOf(topic) === 0),
+      counts,
+    );
+    await this.#widen(
+      topics.filter((topic) => countOf(topic) > 0 && countOf(topic) < topic.partitions.length),
+      counts,
+    );
+    this.#copied = topics.filter((topic) => countOf(topic) > 0).map(({ name }) => name);
+    // A transform may send the records to a topic of another name.
+    const needsCopy = (this.#context.properties['transforms'] ?? '').trim() === '';
+    const names = topics.flatMap((topic) =>
+      topic.partitions
+        .filter(({ partition }) => !needsCopy || partition < countOf(topic))
+        .map(({ partition }) => `${topic.name}-${partition}`),
+    );
+    this.#uncopiedCount = topics.reduce((sum, { partitions }) => sum + partitions.length, 0) - names.length;
+    return { names, isComplete: this.#uncopiedCount === 0 };
+  }
+
+  async syncConfigs(): Promise<void> {
+    const topics = this.#copied;
+    const originals = await this.#configsOf(this.#source, topics);
+    const copies = await this.#configsOf(
+      this.#target,
+      topics.map((topic) => this.#naming.remote(topic)),
+    );
+    const changes = [...originals].flatMap(([topic, configs]) => {
+      const name = this.#naming.remote(topic);
+      const change = configChange(configs, copies.get(name) ?? [], this.#rules);
+      return change === undefined ? [] : [{ type: 'TOPIC' as const, name, ...change }];
+    });
+    if (changes.length === 0) return;
+    await this.#target.alterConfigs(changes, this.#limits);
+    this.#context.logger.info({ topics: changes.map(({ name }) => name) }, 'changed the configurations of copies');
+  }
+
+  /** A source without an authorizer has no ACLs. */
+  async syncAcls(): Promise<void> {
+    const filter = { resourceType: 'TOPIC', patternType: 'LITERAL', ...this.#limits } as const;
+    const originals = await this.#source.describeAcls(filter).catch((error: unknown) => {
+      if (hasCode(error, 'SECURITY_DISABLED')) return [];
+      throw error;
+    });
+    const remoteOf = (topic: string) => (this.#verdictOf(topic) === 'copied' ? this.#naming.remote(topic) : undefined);
+    if (missingAcls(originals, [], remoteOf).length === 0) return;
+    const missing = missingAcls(originals, await this.#target.describeAcls(filter), remoteOf);
+    if (missing.length === 0) return;
+    await this.#target.createAcls(missing, this.#limits);
+    this.#context.logger.info({ count: missing.length }, 'copied ACLs');
+  }
+
+  /** Returns the topics to copy, and logs those that are held back for the first time. */
+  #select(topics: readonly string[]): string[] {
+    const known = this.#heldBack;
+    this.#heldBack = new Map();
+    return topics.filter((topic) => {
+      const verdict = this.#verdictOf(topic);
+      const reason = HELD_BACK[verdict];
+      if (reason !== undefined) this.#heldBack.set(topic, verdict);
+      if (reason !== undefined && !known.has(topic)) this.#context.logger.warn({ topic }, reason);
+      return verdict === 'copied';
+    });
+  }
+
+  /** Leaves out topics that were deleted meanwhile. Any other failure ends the round, so that no task loses a partition because of it. */
+  #describe(admin: Admin, topics: readonly string[]): Promise<TopicDescription[]> {
+    return partly(admin.describeTopics(topics, this.#limits), (error) => {
+      if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
+    });
+  }
+
+  async #configsOf(admin: Admin, topics: readonly string[]): Promise<Map<string, readonly ConfigEntry[]>> {
+    const call = admin.describeConfigs(
+      topics.map((name) => ({ type: 'TOPIC' as const, name })),
+      this.#limits,
+    );
+    const found = await partly(call, (error) => warn(this.#context, 'cannot read the configuration of a topic', error));
+    return new Map(found.map(({ name, configs }) => [name, configs]));
+  }
+
+  /** Adds the copies that it has created to `counts`. */
+  async #create(topics: readonly TopicDescription[], counts: Map<string, number>): Promise<void> {
+    if (topics.length === 0) return;
+    const { settings, logger } = this.#context;
+    const originals = await this.#configsOf(
+      this.#source,
+      topics.map(({ name }) => name),
+    );
+    const replicas =
+      settings['replication.factor'] ??
+      Math.min(DEFAULT_REPLICAS, (await this.#target.describeCluster(this.#limits)).nodes.length);
+    // Without its configuration, the copy of a compacted topic would lose records to retention.
+    const wanted = topics
+      .filter(({ name }) => originals.has(name))
+      .map(({ name, partitions }) => ({
+        name: this.#naming.remote(name),
+        partitions: partitions.length,
+        replicationFactor: replicas > 0 ? replicas : undefined,
+        configs: initialConfigs(originals.get(name)!, this.#rules),
+      }));
+    const what = 'cannot create a copy: check replication.factor, config.properties.exclude and the ACLs of the target';
+    const created = await partly(this.#target.createTopics(wanted, this.#limits), (error) =>
+      warn(this.#context, what, error),
+    );
+    const names = new Set(created.map(({ name }) => name));
+    for (const { name, partitions } of wanted.filter((topic) => names.has(topic.name))) {
+      counts.set(name, partitions);
+      logger.info({ topic: name, partitions }, 'created a copy');
+    }
+  }
+
+  async #widen(topics: readonly TopicDescription[], counts: Map<string, number>): Promise<void> {
+    for (const { name, partitions } of topics) {
+      const [topic, total] = [this.#naming.remote(name), partitions.length];
+      await this.#target.createPartitions({ topic, total }, this.#limits).then(
+        () => counts.set(topic, total),
+        (error: unknown) => warn(this.#context, 'cannot add partitions to a copy', error),
+      );
+    }
+  }
+}
