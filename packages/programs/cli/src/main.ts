@@ -24,12 +24,13 @@ process.on('uncaughtException', (error) => {
 });
 
 const isConnectScript = (name: string | undefined): boolean =>
-  name === 'connect-distributed' || name === 'connect-standalone';
+  name === 'connect-distributed' || name === 'connect-standalone' || name === 'connect-mirror-maker';
 
 async function chooseProgram(name: string | undefined): Promise<Program> {
   if (name === 'kafka-server-start') {
     return (await import('./kafka-server-start/kafka-server-start.ts')).kafkaServerStart(loadStartNode);
   }
+  if (name === 'connect-mirror-maker') return (await import('./replicate/mirror-maker-script.ts')).mirrorMakerScript;
   if (isConnectScript(name)) return (await import('./service/connect-scripts.ts')).connectScript(name!);
   const loadTool = name?.startsWith('kafka-') ? KAFKA_TOOLS[name] : undefined;
   if (loadTool !== undefined) {
@@ -41,7 +42,7 @@ async function chooseProgram(name: string | undefined): Promise<Program> {
 }
 
 /** The commands that run as services. */
-const SERVICES = ['kafka-server-start', 'broker', 'container', 'schema-registry', 'gateway', 'connect'];
+const SERVICES = ['kafka-server-start', 'broker', 'container', 'schema-registry', 'gateway', 'connect', 'replicate'];
 
 /** Resolves with the first SIGINT or SIGTERM. A second one exits at once. */
 function endRequested(): Promise<string> {

@@ -8,7 +8,11 @@ export type { LeaderPort, WorkerRequest } from './herder/worker-request.ts';
 export { httpLeaderPort, workerRoutes } from './rest/worker-routes.ts';
 export { httpPropertiesOf, workerOptionsOf } from './worker-properties.ts';
 
-// Only the command line uses the following exports.
+// Only the command line and the replicator use the following exports.
 
+/** @internal */
+export { knownToClients } from './core/client-properties.ts';
+/** @internal */
+export { isSecretName } from './core/secrets.ts';
 /** @internal */
 export { scriptCode, serviceCode } from './worker-properties.ts';

@@ -27,6 +27,7 @@ export {
   type ConfigProvider,
   type ConfigProviderFactory,
   configuredProviders,
+  providerDefinitions,
   replaceVariables,
   resolveConfigVariables,
   withResolvedVariables,

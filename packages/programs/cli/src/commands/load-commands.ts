@@ -9,6 +9,7 @@ const OWN_COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   broker: async () => (await import('./broker-command.ts')).brokerCommand(loadFormatter, loadStartNode),
   container: async () => (await import('./container-command.ts')).containerCommand(loadFormatter, loadStartNode),
   format: async () => (await import('./format-command.ts')).formatCommand(loadFormatter),
+  replicate: async () => (await import('../replicate/replicate-command.ts')).replicateCommand,
   doctor: async () => (await import('./doctor-command.ts')).doctorCommand,
   completion: async () => (await import('./completion-command.ts')).completionCommand(loadAllCommands),
 };

@@ -12,8 +12,7 @@ import type { Service } from '@skarab/service';
 import { type LoadableService, startService } from '@skarab/service/start';
 import { parseAddress } from '../commands/node-options.ts';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
-import { watchStrayFaults } from '../node/stray-faults.ts';
-import { ServiceManager } from '../systemd/service-manager.ts';
+import { serve } from './serve.ts';
 
 function optionsOf({ options, defaultPort }: LoadableService) {
   return {
@@ -44,38 +43,10 @@ export function serviceCommand(definition: LoadableService): Command {
     options,
     run: async (context) => {
       const values = parseOptions(options, context.args, context.env);
-      return serve(definition, values, context, await openLogger(values, logOutput(values, context)));
+      const logger = await openLogger(values, logOutput(values, context));
+      return serve(definition.title, () => start(definition, values, context.env, logger), context, logger);
     },
   };
-}
-
-/** Resolves with the exit code. Errors: those of the service's start and of its failure. */
-async function serve(
-  definition: LoadableService,
-  values: Values,
-  context: ProgramContext,
-  logger: Logger,
-): Promise<number> {
-  const { env, endRequested, onHangup } = context;
-  const manager = ServiceManager.of(env);
-  using faults = watchStrayFaults(logger);
-  const fatal = faults.fatal.then((fault) => Promise.reject(fault));
-  fatal.catch(() => {});
-  let service: Service | undefined;
-  onHangup(() => service?.reloadCertificates());
-  service = await Promise.race([start(definition, values, env, logger), endRequested.then(() => undefined)]);
-  // The process ends, and with it the start.
-  if (service === undefined) return 0;
-  const { title } = definition;
-  logger.info({ url: service.url }, `${title[0]!.toUpperCase()}${title.slice(1)} started`);
-  manager?.ready(`Serving clients at ${service.url}`);
-  try {
-    await Promise.race([endRequested, fatal, service.failed]);
-    manager?.stopping();
-    return 0;
-  } finally {
-    await service.close();
-  }
 }
 
 async function start(

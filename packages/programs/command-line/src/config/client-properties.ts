@@ -8,16 +8,21 @@ import { allowedProviders, parseProperties, resolveConfigVariables } from '@skar
 import { systemProperties } from '@skarab/security';
 import { configProviders } from '../config/config-providers.ts';
 
-/** Returns no properties without a file. Errors: `StateError` if it cannot be read, `ConfigError` of its configuration providers. */
-export function readClientProperties(file: string | undefined, keepsProviders = false): Map<string, string> {
-  if (file === undefined) return new Map();
+/** Returns the properties of a file with their placeholders. Errors: `StateError` if it cannot be read. */
+export function readUnresolvedProperties(file: string): ReadonlyMap<string, string> {
   let text: string;
   try {
     text = readFileSync(file, 'utf8');
   } catch (error) {
     throw new StateError(`cannot read ${file}: ${(error as NodeJS.ErrnoException).code}`);
   }
+  return parseProperties(text);
+}
+
+/** Returns no properties without a file. Errors: `StateError` if it cannot be read, `ConfigError` of its configuration providers. */
+export function readClientProperties(file: string | undefined, keepsProviders = false): Map<string, string> {
+  if (file === undefined) return new Map();
   const providers = allowedProviders(configProviders(process.env), systemProperties(process.env));
-  const properties = resolveConfigVariables(parseProperties(text), providers);
+  const properties = resolveConfigVariables(readUnresolvedProperties(file), providers);
   return new Map([...properties].filter(([name]) => keepsProviders || !name.startsWith('config.providers')));
 }

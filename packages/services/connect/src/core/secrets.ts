@@ -10,6 +10,9 @@ export const HIDDEN = '[hidden]';
 const MIN_LENGTH = 4;
 const SECRET_NAME = /(password|secret|token|jaas\.config|user\.info|keystore\.key|secret\.access\.key)$/i;
 
+/** Returns whether the name of a property shows that its value is a secret. */
+export const isSecretName = (name: string): boolean => SECRET_NAME.test(name);
+
 /** Replaces the placeholders, and adds their values to `secrets`. Errors: ConfigError if a provider fails. */
 export function resolvePlaceholders(
   properties: Properties,
@@ -24,7 +27,7 @@ export function resolvePlaceholders(
 /** Adds the values of properties that are passwords, by their type or by their name. */
 export function addPasswords(properties: Properties, passwords: readonly string[], secrets: Map<string, string>): void {
   for (const [name, value] of Object.entries(properties))
-    if ((passwords.includes(name) || SECRET_NAME.test(name)) && !secrets.has(value)) secrets.set(value, HIDDEN);
+    if ((passwords.includes(name) || isSecretName(name)) && !secrets.has(value)) secrets.set(value, HIDDEN);
 }
 
 /** Returns a function that replaces the secrets in a text. It also finds them trimmed, and in the quotes of JSON. */

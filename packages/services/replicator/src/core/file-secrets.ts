@@ -1,0 +1,29 @@
+/** Keeps the passwords of `mm2.properties` out of the config topic: connectors get placeholders, which each process resolves from its own file. */
+import { type ConfigProviderFactory, providerDefinitions } from '@skarab/config';
+import { isSecretName } from '@skarab/connect';
+import type { Properties } from '@skarab/connector';
+
+const NAME = 'mm2';
+const CLASS_NAME = 'skarab.ReplicatorFileProvider';
+
+/** Replaces each secret with a placeholder, unless it has one of the file's own providers. */
+export function withPlaceholders(file: Properties): Properties {
+  const own = providerDefinitions(new Map(Object.entries(file))).map(({ name }) => `\${${name}:`);
+  const isLiteral = (value: string): boolean => !own.some((start) => value.includes(start));
+  const entries = Object.entries(file).map(([name, value]) => [
+    name,
+    isSecretName(name) && isLiteral(value) ? `\${${NAME}:${name}}` : value,
+  ]);
+  return Object.fromEntries(entries);
+}
+
+/** Returns the properties that add the provider of these placeholders to a worker. */
+export function providerProperties(file: Properties): Properties {
+  const names = [file['config.providers'], NAME].filter((name) => name !== undefined);
+  return { 'config.providers': names.join(), [`config.providers.${NAME}.class`]: CLASS_NAME };
+}
+
+export function withFileProvider(file: Properties, others: ConfigProviderFactory): ConfigProviderFactory {
+  const provider = { get: (_path: string, name: string) => (Object.hasOwn(file, name) ? file[name] : undefined) };
+  return (className, parameters) => (className === CLASS_NAME ? provider : others(className, parameters));
+}

@@ -1,0 +1,83 @@
+/** The files have the habits of files in public repositories. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { parseProperties } from '@skarab/config';
+import { clientProperties, namingOf, selectionOf, sourceSettings } from '@skarab/connect-mirror/flow';
+import { readSettings } from '@skarab/connector';
+import { withPlaceholders } from './file-secrets.ts';
+import { connectorProperties, flowsOf, ignoredProperties, nameOfFlow, workerProperties } from './flows.ts';
+
+const fileOf = (text: string) =>
+  Object.fromEntries(
+    parseProperties(`clusters = A, B\nA.bootstrap.servers = a1:9092, a2:9092\nB.bootstrap.servers: b:9092\n${text}`),
+  );
+const FLOW = { source: 'A', target: 'B' };
+const settingsOf = (text: string, flow = FLOW) => readSettings(sourceSettings, connectorProperties(fileOf(text), flow));
+
+test('runs a flow that is enabled or writes heartbeats, into the chosen clusters', () => {
+  const names = (text: string, targets?: string[]) => flowsOf(fileOf(text), targets).map(nameOfFlow);
+  assert.deepEqual(names('A->B.enabled = true '), ['A->B', 'B->A']);
+  assert.deepEqual(names('A->B.enabled = true', ['B']), ['A->B']);
+  assert.deepEqual(names('A->B.enabled = true\nB->A.emit.heartbeats.enabled = false'), ['A->B']);
+  assert.throws(() => names('emit.heartbeats.enabled = false'), /No source->target replication flows/);
+  assert.throws(() => names('clusters = A, C'), /C\.bootstrap\.servers/);
+  assert.equal(settingsOf('A->B.enabled = false # passive').enabled, false);
+});
+
+test('gives each client the properties of its cluster, and lets the more specific one win', () => {
+  const file = fileOf(`
+    security.protocol = SSL
+    A.security.protocol = SASL_SSL
+    A.consumer.max.partition.fetch.bytes = 5
+    B.producer.max.request.size = 6
+    B.offset.storage.replication.factor = 2
+    offset.storage.replication.factor = 1
+    tasks.max = 2
+    A->B.tasks.max = 3`);
+  const connector = connectorProperties(file, FLOW);
+  const consumer = clientProperties(connector, 'source', 'consumer', 'role');
+  assert.deepEqual(
+    [connector['tasks.max'], consumer['security.protocol'], consumer['max.partition.fetch.bytes']],
+    ['3', 'SASL_SSL', '5'],
+  );
+  const worker = workerProperties(file, FLOW);
+  const names = [
+    'producer.security.protocol',
+    'producer.max.request.size',
+    'offset.storage.replication.factor',
+    'group.id',
+  ];
+  assert.deepEqual(
+    names.map((name) => worker[name]),
+    ['SSL', '6', '1', 'A-mm2'],
+  );
+});
+
+test('takes the patterns of older files, and their way of keeping names', () => {
+  const settings = settingsOf(String.raw`
+    topics.exclude = .*[\-\.]internal, .*\.replica, mm2.*[.]x, __consumer_offsets
+    replication.policy.separator =
+    source.cluster.alias =
+    target.cluster.alias =`);
+  assert.deepEqual(['orders', 'a-internal'].map(selectionOf(settings)), ['copied', 'ignored']);
+  assert.equal(namingOf(settings).remote('orders'), 'orders');
+});
+
+test('lists properties without an effect, and refuses a misspelled confinement', () => {
+  const text =
+    'topics.blacklist = x\nmetadata.max.age.ms = 1\ntasks.max = 1\nA->B.topics.confined = eu:x\nreplication.factor = 1';
+  assert.deepEqual(ignoredProperties(fileOf(text)), ['topics.blacklist', 'metadata.max.age.ms']);
+  for (const name of ['topics.confine', 'A.topics.confined', 'A->C.topics.confined'])
+    assert.throws(() => ignoredProperties(fileOf(`${name} = eu:x`)), /did you mean topics\.confined/);
+});
+
+test('replaces passwords with placeholders, and keeps those of the file', () => {
+  const file = fileOf(`
+    config.providers = env
+    config.providers.env.class = Env
+    A.sasl.jaas.config = Login required password="$\{env:SECRET}";
+    B.sasl.jaas.config = Login required password="$\{literal:}";`);
+  const connector = connectorProperties(withPlaceholders(file), FLOW);
+  assert.equal(connector['source.consumer.sasl.jaas.config'], file['A.sasl.jaas.config']);
+  assert.equal(connector['target.admin.sasl.jaas.config'], `$\{mm2:B.sasl.jaas.config}`);
+});

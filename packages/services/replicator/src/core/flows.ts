@@ -1,0 +1,143 @@
+/** Derives the configurations of workers and connectors from `mm2.properties`. Source: MirrorMakerConfig. */
+import { ConfigError } from '@skarab/base';
+import { plugins } from '@skarab/connect-mirror';
+import { isConnectionProperty, sourceSettings } from '@skarab/connect-mirror/flow';
+import { type Properties, withoutPrefix } from '@skarab/connector';
+
+/** The aliases of two clusters. */
+export interface Flow {
+  readonly source: string;
+  readonly target: string;
+}
+
+export const nameOfFlow = ({ source, target }: Flow): string => `${source}->${target}`;
+
+const BYTE_ARRAYS = 'org.apache.kafka.connect.converters.ByteArrayConverter';
+const OF_CLIENT = /^(producer|consumer|admin)/;
+/** The properties without a prefix that reach workers, and connectors besides their own settings. */
+const FOR_WORKERS = /^((offset|config|status)\.storage|(key|value|header)\.converter|task|worker|config\.providers)/;
+const FOR_CONNECTORS =
+  /^(tasks\.max(\.enforce)?|(key|value|header)\.converter|transforms|predicates|config\.action\.reload|errors\..+|config\.providers.*)$/;
+const FOR_PROGRAM = /^(clusters$|dedicated\.mode\.enable\.internal\.rest$|listeners|rest\.advertised\.)/;
+const SETTINGS = new Set(plugins.flatMap(({ settings }) => Object.keys(settings)));
+
+const picked = (properties: Properties, isWanted: (name: string) => boolean): Properties =>
+  Object.fromEntries(Object.entries(properties).filter(([name]) => isWanted(name)));
+
+export const isTrue = (value: string | undefined): boolean => value?.trim().toLowerCase() === 'true';
+
+/** Errors: ConfigError. */
+function aliasesIn(file: Properties): string[] {
+  const aliases = (file['clusters'] ?? '').split(',').map((alias) => alias.trim());
+  if (!aliases.includes('')) return [...new Set(aliases)];
+  throw new ConfigError(
+    'clusters',
+    null,
+    '',
+    'The property clusters must list the aliases of the clusters, such as: clusters = A, B',
+  );
+}
+
+export const isEnabled = (file: Properties, flow: Flow): boolean => isTrue(file[`${nameOfFlow(flow)}.enabled`]);
+
+/** Returns the flows into `targets`, by default into all clusters. A flow that is not enabled still writes heartbeats, unless they are off. Errors: ConfigError. */
+export function flowsOf(file: Properties, targets: readonly string[] = []): Flow[] {
+  const aliases = aliasesIn(file);
+  const unknown = targets.find((target) => !aliases.includes(target));
+  if (unknown !== undefined) throw new ConfigError('clusters', unknown, `the file has only ${aliases.join(', ')}`);
+  const beats = (flow: Flow): boolean =>
+    isTrue(file[`${nameOfFlow(flow)}.emit.heartbeats.enabled`] ?? file['emit.heartbeats.enabled'] ?? 'true');
+  const flows = aliases
+    .flatMap((source) => (targets.length > 0 ? [...new Set(targets)] : aliases).map((target) => ({ source, target })))
+    .filter((flow) => flow.source !== flow.target && (isEnabled(file, flow) || beats(flow)));
+  if (flows.length === 0)
+    throw new ConfigError(
+      'enabled',
+      null,
+      '',
+      'No source->target replication flows. Enable one, such as: A->B.enabled = true',
+    );
+  for (const alias of flows.flatMap((flow) => (isEnabled(file, flow) ? [flow.source, flow.target] : [flow.target]))) {
+    const name = `${alias}.bootstrap.servers`;
+    if ((file[name] ?? file['bootstrap.servers']) === undefined)
+      throw new ConfigError(name, null, '', `Missing required configuration "${name}"`);
+  }
+  return flows;
+}
+
+/** Returns the properties of a cluster. Each of its clients also gets those of the connection. */
+function clusterProperties(file: Properties, alias: string): Properties {
+  const own = { ...picked(file, isConnectionProperty), ...withoutPrefix(file, `${alias}.`) };
+  const shared = Object.entries(picked(own, isConnectionProperty)).flatMap(([name, value]) =>
+    ['producer', 'consumer', 'admin'].map((kind) => [`${kind}.${name}`, value]),
+  );
+  return { ...Object.fromEntries(shared), ...own };
+}
+
+/** Returns the properties of a flow's worker, which belongs to the target. */
+export function workerProperties(file: Properties, flow: Flow): Properties {
+  const { source, target } = flow;
+  return {
+    'client.id': nameOfFlow(flow),
+    'group.id': `${source}-mm2`,
+    'offset.storage.topic': `mm2-offsets.${source}.internal`,
+    'status.storage.topic': `mm2-status.${source}.internal`,
+    'config.storage.topic': `mm2-configs.${source}.internal`,
+    'key.converter': BYTE_ARRAYS,
+    'value.converter': BYTE_ARRAYS,
+    'header.converter': BYTE_ARRAYS,
+    // There is no REST API by which a person could restart a task.
+    'task.restart.enable': 'true',
+    // A request then has the batches of several partitions.
+    'producer.max.request.size': String(8 * 1024 * 1024),
+    ...clusterProperties(file, target),
+    ...picked(file, (name) => FOR_WORKERS.test(name)),
+  };
+}
+
+/** Returns what the three connectors of a flow are configured with, except for their names and classes. */
+export function connectorProperties(file: Properties, flow: Flow): Properties {
+  const ofSide = (side: keyof Flow): [string, string][] =>
+    Object.entries(clusterProperties(file, flow[side])).map(([name, value]) => [
+      OF_CLIENT.test(name) ? `${side}.${name}` : `${side}.cluster.${name}`,
+      value,
+    ]);
+  return {
+    'source.cluster.alias': flow.source,
+    'target.cluster.alias': flow.target,
+    ...sharedSettings(file),
+    ...Object.fromEntries([...ofSide('source'), ...ofSide('target')]),
+    ...returningTopics(file, flow),
+    ...withoutPrefix(file, `${nameOfFlow(flow)}.`),
+    // Any other value than true means false, such as one that a comment follows.
+    enabled: String(isEnabled(file, flow)),
+  };
+}
+
+const sharedSettings = (file: Properties): Properties =>
+  picked(file, (name) => SETTINGS.has(name) || FOR_CONNECTORS.test(name));
+
+/** Without prefixes, nothing shows that a topic has come from the target. So a flow must know what the opposite flow copies. */
+function returningTopics(file: Properties, { source, target }: Flow): Properties {
+  const back = { ...sharedSettings(file), ...withoutPrefix(file, `${target}->${source}.`) };
+  const prefix = `${back['source.cluster.alias'] ?? target}${back['replication.policy.separator'] ?? '.'}`;
+  const keepsNames = /IdentityReplicationPolicy\s*$/.test(back['replication.policy.class'] ?? '') || prefix === '';
+  if (!isEnabled(file, { source: target, target: source }) || !keepsNames) return {};
+  const listOf = (name: 'topics' | 'topics.exclude'): string => back[name] ?? sourceSettings[name].defaultText!;
+  return { 'returning.topics': listOf('topics'), 'returning.topics.exclude': listOf('topics.exclude') };
+}
+
+/** Returns the properties that reach nothing, as on the JVM. Errors: ConfigError if one is meant to confine topics. */
+export function ignoredProperties(file: Properties): string[] {
+  const aliases = aliasesIn(file);
+  const flows = aliases.flatMap((source) => aliases.map((target) => `${source}->${target}.`));
+  for (const name of Object.keys(file))
+    if (/confin/.test(name) && !['', ...flows].some((prefix) => name === `${prefix}topics.confined`))
+      throw new ConfigError(name, null, '', `${name} would have no effect; did you mean topics.confined?`);
+  const prefixes = [...flows, ...aliases.map((alias) => `${alias}.`)];
+  const isKnown = (name: string): boolean =>
+    SETTINGS.has(name) ||
+    isConnectionProperty(name) ||
+    [FOR_WORKERS, FOR_CONNECTORS, FOR_PROGRAM].some((one) => one.test(name));
+  return Object.keys(file).filter((name) => !isKnown(name) && !prefixes.some((prefix) => name.startsWith(prefix)));
+}

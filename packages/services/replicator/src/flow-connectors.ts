@@ -1,0 +1,61 @@
+/** Has the leader of a flow's workers configure its three connectors from its file. Source: MirrorHerder. */
+import { isDeepStrictEqual } from 'node:util';
+import { type Clock, type Logger, sleep } from '@skarab/base';
+import { ConnectError, type Herder } from '@skarab/connect';
+import { plugins } from '@skarab/connect-mirror';
+import type { Properties } from '@skarab/connector';
+
+const RETRY_MS = 1000;
+const INVALID = 400;
+
+export interface FlowSurroundings {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+  /** Called if the source connector's configuration is invalid. */
+  readonly fail: (error: Error) => void;
+}
+
+export class FlowConnectors {
+  readonly #properties: Properties;
+  readonly #surroundings: FlowSurroundings;
+  #wasLeader = false;
+  #configuring: Promise<void> = Promise.resolve();
+
+  constructor(properties: Properties, surroundings: FlowSurroundings) {
+    this.#properties = properties;
+    this.#surroundings = surroundings;
+  }
+
+  /** Resolves when the connectors are configured, or this worker does not lead. Never rejects. */
+  get configured(): Promise<void> {
+    return this.#configuring;
+  }
+
+  readonly onRebalanced = (herder: Herder): void => {
+    if (herder.isLeader && !this.#wasLeader) this.#configuring = this.#configuring.then(() => this.#configure(herder));
+    this.#wasLeader = herder.isLeader;
+  };
+
+  async #configure(herder: Herder): Promise<void> {
+    const { clock, logger, signal, fail } = this.#surroundings;
+    for (const { className } of plugins)
+      while (herder.isLeader && !signal.aborted) {
+        const name = className.slice(className.lastIndexOf('.') + 1);
+        const config = { ...this.#properties, name, 'connector.class': className };
+        try {
+          const stored = herder.connectors().includes(name) ? herder.info(name).config : undefined;
+          if (!isDeepStrictEqual({ ...stored }, config)) await herder.put(name, config);
+          break;
+        } catch (error) {
+          if (signal.aborted) return;
+          logger.error({ connector: name, error: (error as Error).message }, 'cannot configure the connector');
+          const isInvalid = error instanceof ConnectError && error.status === INVALID;
+          // As on the JVM, records are copied even without heartbeats or checkpoints.
+          if (isInvalid && name === 'MirrorSourceConnector') fail(error);
+          if (isInvalid) break;
+          await sleep(clock, RETRY_MS, signal);
+        }
+      }
+  }
+}

@@ -1,0 +1,149 @@
+/** Runs a worker of Kafka Connect for each flow of an `mm2.properties` file. */
+import { hostname } from 'node:os';
+import {
+  type Clock,
+  type Logger,
+  type Random,
+  randomUuid,
+  silentLogger,
+  systemClock,
+  systemRandom,
+} from '@skarab/base';
+import { ConnectError, ConnectWorker, type Herder, type LeaderPort, workerOptionsOf } from '@skarab/connect';
+import { sourceSettings } from '@skarab/connect-mirror/flow';
+import { readSettings } from '@skarab/connector';
+import type { ServiceEnvironment } from '@skarab/service';
+import type { MetricsRegistry } from '@skarab/telemetry';
+import { providerProperties, withFileProvider, withPlaceholders } from './core/file-secrets.ts';
+import {
+  connectorProperties,
+  type Flow,
+  flowsOf,
+  ignoredProperties,
+  nameOfFlow,
+  workerProperties,
+} from './core/flows.ts';
+import { FlowConnectors } from './flow-connectors.ts';
+import { type FileOptions, providersOf, withResolvedFile } from './replication-file.ts';
+
+/** The options of `Replicator.start`. */
+export interface ReplicatorOptions extends FileOptions {
+  /** The surroundings of all Kafka clients, such as a simulation's dialer. Default: the replicator's clock and randomness. */
+  readonly clients?: ServiceEnvironment['clients'] | undefined;
+  /** How several processes reach each other. Without it, a process that does not lead its group cannot start tasks. */
+  readonly peers?: {
+    /** The URL by which the others reach this process. They pass their requests to `herderOf(flow).onWorkerRequest`. */
+    readonly url: string;
+    leaderPortOf(flow: Flow): LeaderPort;
+  };
+  /** Receives the metrics of all flows, with the labels `source` and `target`. Default: there are none. */
+  readonly metrics?: MetricsRegistry | undefined;
+  /** Receives the log messages. Default: no logs. */
+  readonly logger?: Logger | undefined;
+  /** The source of time and timers. Default: the system's clock. */
+  readonly clock?: Clock | undefined;
+  /** The source of randomness. Default: the system's. */
+  readonly random?: Random | undefined;
+}
+
+const withoutPeers: LeaderPort = async () => {
+  const message =
+    'Another process leads this flow. To run several, set dedicated.mode.enable.internal.rest=true in all of them.';
+  throw new ConnectError(503, message, { retriable: true });
+};
+
+/**
+ * Copies topics and offsets between clusters, as MirrorMaker 2 does. It needs no HTTP.
+ *
+ * @example
+ * const properties = { clusters: 'A, B', 'A.bootstrap.servers': 'a:9092', 'B.bootstrap.servers': 'b:9092', 'A->B.enabled': 'true' };
+ * await using replicator = await Replicator.start({ properties });
+ * await replicator.failed;
+ */
+export class Replicator implements AsyncDisposable {
+  /** Rejects when a flow cannot continue. The replicator must then be closed. */
+  readonly failed: Promise<never>;
+  readonly #workers = new Map<string, ConnectWorker>();
+  readonly #stop = new AbortController();
+  readonly #fail: (error: unknown) => void;
+  #starts: Promise<unknown>[] = [];
+
+  private constructor() {
+    const { promise, reject } = Promise.withResolvers<never>();
+    promise.catch(() => {});
+    this.failed = promise;
+    this.#fail = reject;
+  }
+
+  /** Resolves when all workers have joined their groups, and their leaders have the connectors. Errors: ConfigError; those of `ConnectWorker.start`. */
+  static async start(options: ReplicatorOptions): Promise<Replicator> {
+    const replicator = new Replicator();
+    const flows = withResolvedFile(options, (file) => {
+      for (const name of ignoredProperties(file)) options.logger?.warn({ name }, `${name} has no effect`);
+      return flowsOf(file, options.targets).map((flow) => {
+        readSettings(sourceSettings, connectorProperties(file, flow));
+        const properties = { ...workerProperties(file, flow), ...providerProperties(file) };
+        return { flow, worker: workerOptionsOf(new Map(Object.entries(properties)), clientsOf(options)) };
+      });
+    });
+    try {
+      replicator.#starts = flows.map(({ flow, worker }) => replicator.#startFlow(flow, worker, options));
+      await Promise.race([replicator.failed, Promise.all(replicator.#starts)]);
+      return replicator;
+    } catch (error) {
+      await replicator.close();
+      throw error;
+    }
+  }
+
+  /** Returns the connectors of a flow, or undefined if this process does not run it. */
+  herderOf(flow: Flow): Herder | undefined {
+    return this.#workers.get(nameOfFlow(flow))?.herder;
+  }
+
+  /** Stops all tasks, which store their offsets, and leaves the groups. */
+  async close(): Promise<void> {
+    this.#stop.abort();
+    await Promise.allSettled(this.#starts);
+    await Promise.all([...this.#workers.values()].map((worker) => worker.close()));
+  }
+
+  /** Calls `close`, for `await using`. */
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  async #startFlow(flow: Flow, given: ReturnType<typeof workerOptionsOf>, options: ReplicatorOptions): Promise<void> {
+    const { properties: file, peers, metrics, clock = systemClock, random = systemRandom } = options;
+    const name = nameOfFlow(flow);
+    const logger = (options.logger ?? silentLogger).child({ flow: name });
+    const { signal } = this.#stop;
+    const config = connectorProperties(withPlaceholders(file), flow);
+    const connectors = new FlowConnectors(config, { clock, logger, signal, fail: this.#fail });
+    const id = randomUuid((size) => random.bytes(size));
+    const worker = await ConnectWorker.start({
+      ...given,
+      url: peers?.url ?? `NOTUSED/${id}`,
+      workerId: peers === undefined ? `${hostname()}/${name}/${id}` : `${new URL(peers.url).host}/${name}`,
+      leaderPort: peers?.leaderPortOf(flow) ?? withoutPeers,
+      providers: withFileProvider(file, providersOf(options)),
+      clients: clientsOf(options),
+      onRebalanced: connectors.onRebalanced,
+      metrics,
+      metricLabels: { ...flow },
+      signal,
+      logger,
+      clock,
+      random,
+    });
+    this.#workers.set(name, worker);
+    worker.failed.catch(this.#fail);
+    await connectors.configured;
+  }
+}
+
+const clientsOf = ({ clients, clock, random }: ReplicatorOptions): ServiceEnvironment['clients'] => ({
+  clock,
+  random,
+  ...clients,
+});

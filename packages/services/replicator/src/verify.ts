@@ -1,0 +1,205 @@
+/** Compares the topics of all enabled flows with their copies. It only reads. */
+import { type Clock, ConcurrencyLimit, ConfigError, systemClock } from '@skarab/base';
+import { Kafka, type TopicPartition } from '@skarab/client';
+import { knownToClients } from '@skarab/connect';
+import {
+  clientProperties,
+  namingOf,
+  PartitionCursor,
+  readsCommitted,
+  selectionOf,
+  sourceSettings,
+} from '@skarab/connect-mirror/flow';
+import { type Properties, readSettings } from '@skarab/connector';
+import { Comparison, type Fingerprint, fingerprintOf, type PartitionReport } from './core/comparison.ts';
+import { connectorProperties, type Flow, flowsOf, isEnabled, nameOfFlow } from './core/flows.ts';
+import { type FileOptions, withResolvedFile } from './replication-file.ts';
+
+/** The options of `verify`. */
+export interface VerifyOptions extends FileOptions {
+  /** Called often, with the offsets of both sides that were read, and their total. */
+  readonly onProgress?: ((done: number, total: number) => void) | undefined;
+  readonly clock?: Clock | undefined;
+}
+
+/** The result for a partition of the source. */
+export interface VerifiedPartition extends TopicPartition, PartitionReport {
+  /** Such as `A->B`. */
+  readonly flow: string;
+  readonly remoteTopic: string;
+}
+
+/** The offsets of a partition that are compared. */
+interface Extent extends TopicPartition {
+  readonly kafka: Kafka;
+  readonly isolationLevel: 'read_committed' | 'read_uncommitted';
+  readonly start: number;
+  readonly end: number;
+}
+
+interface Pair {
+  readonly flow: string;
+  readonly source: Extent;
+  readonly target: Extent;
+}
+
+const PARTITIONS_AT_ONCE = 4;
+
+/** Reads both sides up to their present ends. Heartbeats are left out, because they never rest. Errors: ConfigError; ClientError. */
+export async function verify(options: VerifyOptions): Promise<VerifiedPartition[]> {
+  const { onProgress, clock = systemClock } = options;
+  const flows = withResolvedFile(options, (file) =>
+    flowsOf(file, options.targets)
+      .filter((flow) => isEnabled(file, flow))
+      .map((flow) => sidesOf(flow, connectorProperties(file, flow))),
+  );
+  if (flows.length === 0)
+    throw new ConfigError('enabled', null, '', 'No flow is enabled, so there is nothing to verify');
+  const pairs = (await Promise.all(flows.map(pairsOf))).flat();
+  const total = pairs
+    .flatMap(({ source, target }) => [source, target])
+    .reduce((sum, { start, end }) => sum + end - start, 0);
+  let done = 0;
+  const onRead = (count: number): void => {
+    done += count;
+    onProgress?.(done, total);
+  };
+  const limit = new ConcurrencyLimit(PARTITIONS_AT_ONCE);
+  return Promise.all(pairs.map((pair) => limit.run(() => compare(pair, clock, onRead))));
+}
+
+function sidesOf(flow: Flow, properties: Properties) {
+  const kafkaOf = (side: keyof Flow, kind: 'admin' | 'consumer'): Kafka =>
+    Kafka.fromProperties(knownToClients(clientProperties(properties, side, kind, 'verify')));
+  const sideOf = (side: keyof Flow, isCommitted: boolean) => ({
+    admin: kafkaOf(side, 'admin'),
+    kafka: kafkaOf(side, 'consumer'),
+    isolationLevel: isCommitted ? ('read_committed' as const) : ('read_uncommitted' as const),
+  });
+  const settings = readSettings(sourceSettings, properties);
+  return {
+    name: nameOfFlow(flow),
+    settings,
+    source: sideOf('source', readsCommitted(properties)),
+    target: sideOf('target', true),
+  };
+}
+
+type Sides = ReturnType<typeof sidesOf>;
+
+async function pairsOf({ name: flow, settings, source, target }: Sides): Promise<Pair[]> {
+  const [naming, verdictOf] = [namingOf(settings), selectionOf(settings)];
+  const isCompared = (topic: string): boolean => verdictOf(topic) === 'copied' && !naming.isHeartbeats(topic);
+  await using admin = source.admin.admin();
+  const topics = (await admin.listTopics())
+    .map(({ name }) => name)
+    .filter(isCompared)
+    .sort();
+  // The copies are measured first. They then have no record that is beyond the end of the source.
+  const remotes = await extentsOf(
+    target,
+    topics.map((topic) => naming.remote(topic)),
+  );
+  const copies = new Map(remotes.map((extent) => [`${extent.topic}-${extent.partition}`, extent]));
+  return (await extentsOf(source, topics)).map((extent) => {
+    const [topic, { partition }] = [naming.remote(extent.topic), extent];
+    return {
+      flow,
+      source: extent,
+      target: copies.get(`${topic}-${partition}`) ?? { ...extent, topic, start: 0, end: 0 },
+    };
+  });
+}
+
+/** Leaves out topics that do not exist. */
+async function extentsOf(side: Sides['source'], topics: readonly string[]): Promise<Extent[]> {
+  const { kafka, isolationLevel } = side;
+  await using admin = side.admin.admin();
+  const existing = new Set((await admin.listTopics()).map(({ name }) => name));
+  const described = await admin.describeTopics(topics.filter((topic) => existing.has(topic)));
+  const partitions = described.flatMap(({ name, partitions }) =>
+    partitions.map(({ partition }) => ({ topic: name, partition })),
+  );
+  const offsetsAt = (at: 'earliest' | 'latest') =>
+    admin.listOffsets(
+      partitions.map((one) => ({ ...one, at })),
+      { isolationLevel },
+    );
+  const [starts, ends] = [await offsetsAt('earliest'), await offsetsAt('latest')];
+  return partitions.map((one, i) => ({
+    ...one,
+    kafka,
+    isolationLevel,
+    start: starts[i]!.offset,
+    end: ends[i]!.offset,
+  }));
+}
+
+async function compare(
+  { flow, source, target }: Pair,
+  clock: Clock,
+  onRead: (count: number) => void,
+): Promise<VerifiedPartition> {
+  const comparison = new Comparison(source.start > 0);
+  // A copy keeps the timestamps of its source, whoever has set those.
+  await using originals = new Fingerprints(source, clock, onRead, true);
+  await using copies = new Fingerprints(target, clock, onRead, false);
+  for (;;) {
+    const original = originals.current ?? (await originals.refill());
+    const copy = copies.current ?? (await copies.refill());
+    if (original === undefined && copy === undefined) break;
+    if (comparison.step(original, copy)) originals.advance();
+    copies.advance();
+  }
+  return { flow, topic: source.topic, partition: source.partition, remoteTopic: target.topic, ...comparison.report() };
+}
+
+/** The records of an extent, one at a time. */
+class Fingerprints implements AsyncDisposable {
+  readonly #batches: AsyncGenerator<Fingerprint[], undefined>;
+  #batch: readonly Fingerprint[] = [];
+  #index = 0;
+
+  constructor(extent: Extent, clock: Clock, onRead: (count: number) => void, isSource: boolean) {
+    this.#batches = read(extent, clock, onRead, isSource);
+  }
+
+  /** Undefined at the end of a batch. */
+  get current(): Fingerprint | undefined {
+    return this.#batch[this.#index];
+  }
+
+  advance(): void {
+    this.#index++;
+  }
+
+  /** Resolves with the first record of the next batch, or undefined at the end. */
+  async refill(): Promise<Fingerprint | undefined> {
+    [this.#batch, this.#index] = [(await this.#batches.next()).value ?? [], 0];
+    return this.current;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#batches.return(undefined);
+  }
+}
+
+async function* read(
+  extent: Extent,
+  clock: Clock,
+  onRead: (count: number) => void,
+  isSource: boolean,
+): AsyncGenerator<Fingerprint[], undefined> {
+  const { kafka, topic, partition, isolationLevel, start, end } = extent;
+  if (start >= end) return;
+  await using cursor = new PartitionCursor(kafka, { topic, partition }, { clock, isolationLevel });
+  let next = start;
+  for await (const { records, hasCreateTime } of cursor.readTo(end)) {
+    const wanted = records.filter(({ offset }) => offset >= next && offset < end);
+    if (wanted.length === 0) continue;
+    onRead(wanted.at(-1)!.offset + 1 - next);
+    next = wanted.at(-1)!.offset + 1;
+    yield wanted.map((record) => fingerprintOf(record, isSource || hasCreateTime));
+  }
+  onRead(end - next);
+}

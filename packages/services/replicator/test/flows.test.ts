@@ -1,0 +1,191 @@
+/** What a flow does besides copying records: topics, configurations, ACLs, group offsets, cycles, regions and secrets. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { silentLogger, systemClock } from '@skarab/base';
+import { Replicator, startReplication, verify } from '../src/index.ts';
+import {
+  eventually,
+  fileOf,
+  numbers,
+  produce,
+  recordingLogger,
+  recordsIn,
+  type Side,
+  startSide,
+  valuesIn,
+} from './two-clusters.ts';
+
+const topicsIn = async ({ admin }: Side): Promise<string[]> =>
+  (await admin.listTopics())
+    .map(({ name }) => name)
+    .filter((name) => !name.endsWith('.internal'))
+    .sort();
+
+const offsetsIn = async ({ admin }: Side, group: string) =>
+  Object.fromEntries(
+    (await admin.listGroupOffsets(group)).offsets.map((one) => [`${one.topic}-${one.partition}`, one.offset]),
+  );
+
+test('follows partitions, configurations and ACLs, and then requests no further change', async (t) => {
+  const config = {
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:ANONYMOUS',
+  };
+  const [a, b] = await Promise.all([startSide(t, { config }), startSide(t, { config })]);
+  await a.admin.createTopics({
+    name: 't',
+    partitions: 2,
+    configs: { 'retention.ms': 5_000_000, 'segment.ms': 7_000_000 },
+  });
+  const acl = { resourceType: 'TOPIC', resourceName: 't' } as const;
+  await a.admin.createAcls([
+    { ...acl, principal: 'User:owner', operation: 'ALL' },
+    { ...acl, principal: 'User:writer', operation: 'WRITE' },
+    { ...acl, principal: 'User:banned', operation: 'ALL', permissionType: 'DENY' },
+  ]);
+  const lines: string[] = [];
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers);
+  await using _ = await Replicator.start({ properties, logger: recordingLogger(lines) });
+  const stateOfCopy = async () => ({
+    partitions: (await b.admin.describeTopics('A.t')).partitions.length,
+    configs: (await b.admin.describeConfigs({ type: 'TOPIC', name: 'A.t' })).configs
+      .filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG')
+      .map(({ name, value }) => `${name}=${value}`)
+      .filter((text) => /^(retention|segment)\.ms|unclean/.test(text))
+      .sort(),
+    acls: (await b.admin.describeAcls())
+      .map((one) => `${one.resourceName} ${one.principal} ${one.permissionType} ${one.operation}`)
+      .sort(),
+  });
+  const acls = ['A.t User:banned DENY ALL', 'A.t User:owner ALLOW READ'];
+  const configs = ['retention.ms=5000000', 'segment.ms=7000000'];
+  await eventually(async () => assert.deepEqual(await stateOfCopy(), { partitions: 2, configs, acls }));
+  await b.admin.alterConfigs({ type: 'TOPIC', name: 'A.t', set: { 'unclean.leader.election.enable': true } });
+  await a.admin.alterConfigs({ type: 'TOPIC', name: 't', set: { 'retention.ms': 6_000_000 }, delete: ['segment.ms'] });
+  await a.admin.createPartitions({ topic: 't', total: 3 });
+  const changed = ['retention.ms=6000000', 'unclean.leader.election.enable=true'];
+  await eventually(async () => assert.deepEqual(await stateOfCopy(), { partitions: 3, configs: changed, acls }));
+  await produce(a, 't', ['new'], 2);
+  await eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t', 2), ['new']));
+  const count = (pattern: RegExp): number => lines.filter((line) => pattern.test(line)).length;
+  assert.deepEqual([count(/^changed the configurations/), count(/^copied ACLs/)], [1, 1]);
+});
+
+test('translates offsets exactly across markers, in an empty partition and after a restart, and leaves a group with members alone', async (t) => {
+  const [a, b] = await Promise.all([
+    startSide(t, { topics: [{ topic: 't', partitions: 2 }] }),
+    startSide(t, { topics: ['other'] }),
+  ]);
+  await using producer = a.kafka.producer({ transactionalId: 'p' });
+  for (let round = 0; round < 30; round++) {
+    const transaction = await producer.beginTransaction();
+    await Promise.all(
+      numbers(round * 100, round * 100 + 100).map((value) => transaction.send({ topic: 't', partition: 0, value })),
+    );
+    await (round % 4 === 1 ? transaction.abort() : transaction.commit());
+  }
+  await eventually(async () => assert.equal((await recordsIn(a, 't')).length, 2200));
+  await using member = b.kafka.consumer({ groupId: 'busy', topics: 'other' });
+  void member.forEach(() => {});
+  await b.broker.untilGroupStable('busy');
+  const commit = (group: string, offset: number) =>
+    a.admin.alterGroupOffsets(group, [
+      { topic: 't', partition: 0, offset },
+      { topic: 't', partition: 1, offset: 0 },
+    ]);
+  const more = { 'sync.group.offsets.enabled': 'true', 'A.consumer.isolation.level': 'read_committed' };
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, more);
+  const expectTranslation = async (offset: number): Promise<void> => {
+    await commit('g', offset);
+    const expected = (await recordsIn(a, 't')).filter((record) => record.offset < offset).length;
+    await eventually(async () => assert.deepEqual(await offsetsIn(b, 'g'), { 'A.t-0': expected, 'A.t-1': 0 }));
+  };
+  await commit('busy', 50);
+  {
+    await using _ = await Replicator.start({ properties });
+    // Within a run, within an aborted transaction, and at a marker.
+    for (const offset of [37, 150, 302]) await expectTranslation(offset);
+  }
+  await using _ = await Replicator.start({ properties });
+  for (const offset of [777, 3030]) await expectTranslation(offset);
+  assert.ok(!('A.t-0' in (await offsetsIn(b, 'busy'))));
+  await member.close();
+  await eventually(async () => assert.equal((await offsetsIn(b, 'busy'))['A.t-0'], 50));
+});
+
+test('copies in both directions without a cycle, keeps topics in their region, and stores no password', async (t) => {
+  const [a, b] = await Promise.all([
+    startSide(t, { topics: ['t', 'customers', 'C.customers'] }),
+    startSide(t, { topics: ['t'] }),
+  ]);
+  await Promise.all([produce(a, 't', ['a']), produce(b, 't', ['b'])]);
+  const lines: string[] = [];
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
+    'B->A.enabled': 'true',
+    'emit.heartbeats.enabled': 'true',
+    'A.region': 'eu',
+    'B.region': 'us',
+    'topics.confined': 'eu:customers',
+    'A.ssl.key.password': 'top-secret',
+  });
+  await using _ = await Replicator.start({ properties, logger: recordingLogger(lines) });
+  await eventually(async () => {
+    assert.deepEqual([await valuesIn(a, 'B.t'), await valuesIn(b, 'A.t')], [['b'], ['a']]);
+    assert.ok([await valuesIn(a, 'B.heartbeats'), await valuesIn(b, 'A.heartbeats')].every(({ length }) => length > 1));
+  });
+  assert.deepEqual(await topicsIn(a), ['B.heartbeats', 'B.t', 'C.customers', 'customers', 'heartbeats', 't']);
+  assert.deepEqual(await topicsIn(b), ['A.heartbeats', 'A.t', 'heartbeats', 't']);
+  const stored = [
+    ...(await valuesIn(b, 'mm2-configs.A.internal')),
+    ...(await valuesIn(a, 'mm2-configs.B.internal')),
+  ].join();
+  assert.match(stored, /\{mm2:A\.ssl\.key\.password}/);
+  assert.doesNotMatch(stored + lines.join(), /top-secret/);
+  assert.deepEqual(
+    (await verify({ properties })).map(({ flow, topic, verdict }) => `${flow} ${topic} ${verdict}`),
+    ['A->B t equal', 'B->A t equal'],
+  );
+});
+
+test('with the same names on both sides, holds back a topic that both flows select', async (t) => {
+  const [a, b] = await Promise.all([startSide(t, { topics: ['both', 'mine'] }), startSide(t)]);
+  await produce(a, 'mine', ['1']);
+  const lines: string[] = [];
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
+    'replication.policy.class': 'org.apache.kafka.connect.mirror.IdentityReplicationPolicy',
+    'B->A.enabled': 'true',
+    'B->A.topics': 'both',
+  });
+  await using _ = await Replicator.start({ properties, logger: recordingLogger(lines) });
+  await eventually(async () => assert.deepEqual(await valuesIn(b, 'mine'), ['1']));
+  assert.deepEqual(await topicsIn(b), ['mine']);
+  assert.match(lines.join('\n'), /would copy it back for ever.*"topic":"both"/);
+});
+
+test('several processes share the tasks, and reach their leader by HTTP', async (t) => {
+  const [a, b] = await Promise.all([startSide(t, { topics: [{ topic: 't', partitions: 4 }] }), startSide(t)]);
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
+    'dedicated.mode.enable.internal.rest': 'true',
+    listeners: 'http://127.0.0.1:0',
+    'tasks.max': '4',
+    'B.exactly.once.source.support': 'enabled',
+    'B.heartbeat.interval.ms': '100',
+  });
+  const start = () => startReplication({ properties, env: {}, clock: systemClock, logger: silentLogger });
+  await using first = await start();
+  await using second = await start();
+  // New tasks must have the leader fence their predecessors.
+  await a.admin.createPartitions({ topic: 't', total: 5 });
+  for (const partition of [0, 1, 2, 3, 4]) await produce(a, 't', numbers(0, 10), partition);
+  await eventually(async () => {
+    for (const partition of [0, 1, 2, 3, 4]) assert.deepEqual(await valuesIn(b, 'A.t', partition), numbers(0, 10));
+    let count = 0;
+    for (const server of [first, second]) {
+      const metrics = await (await fetch(`${'url' in server && server.url}/metrics`)).text();
+      const lags = metrics.match(/^kafka_connect_mirror_source_connector_lag\{.*source="A".*} 0$/gm) ?? [];
+      assert.ok(lags.length > 0);
+      count += lags.length;
+    }
+    assert.equal(count, 5);
+  });
+});
