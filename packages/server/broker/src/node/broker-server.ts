@@ -34,6 +34,7 @@ export class BrokerServer {
     this.#options = options;
     this.#parts = parts;
     parts.logs.host.onLogDirFailure((directory, error) => this.#onLogDirFailure(directory, error));
+    parts.logs.cordon(options.config.current.cordonedLogDirs);
     this.#stopWatchingConfig = options.config.onChange(({ changed }) => this.#onConfigChanged(changed));
   }
 
@@ -159,6 +160,7 @@ export class BrokerServer {
     for (const topic of this.replicas.topics()) this.#parts.replication.manager.onTopicConfigChanged(topic);
     this.#parts.replication.onConfigChanged(changed);
     this.logs.host.settings = logSettingsOf(this.#options.config.current);
+    this.logs.cordon(this.#options.config.current.cordonedLogDirs);
     if (changed.has('cordoned.log.dirs')) this.sendHeartbeat();
     if (changed.has('listeners')) void this.listeners.update();
     const concernsCleaner = [...changed].some((name) => name.startsWith('log.cleaner.'));

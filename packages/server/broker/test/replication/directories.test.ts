@@ -71,9 +71,13 @@ async function requestMove(
 }
 
 /** Limits the rate of moves, as kafka-reassign-partitions --replica-alter-log-dirs-throttle does. */
-async function throttleMoves(cluster: BrokerCluster, id: number, bytesPerSecond: number): Promise<void> {
-  const rate = { name: MOVE_RATE, value: String(bytesPerSecond), configOperation: 0 };
-  const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: String(id), configs: [rate] }];
+function throttleMoves(cluster: BrokerCluster, id: number, bytesPerSecond: number): Promise<void> {
+  return setConfig(cluster, id, MOVE_RATE, String(bytesPerSecond));
+}
+
+async function setConfig(cluster: BrokerCluster, id: number, name: string, value: string): Promise<void> {
+  const configs = [{ name, value, configOperation: 0 }];
+  const resources = [{ resourceType: ConfigResourceType.BROKER, resourceName: String(id), configs }];
   const request = newIncrementalAlterConfigsRequest({ resources });
   const { controller } = cluster.controller;
   const { responses } = await controller.incrementalAlterConfigs({ requestVersion: 1 }, request, UNRESTRICTED);
@@ -245,4 +249,19 @@ test('responds to DeleteRecords once all live replicas have deleted the records'
   const waiting = deleteBefore(5n, 15_000);
   cluster.heal();
   assert.deepEqual(await waiting, { errorCode: ErrorCode.NONE, lowWatermark: 5n });
+});
+
+test('a cordoned directory gets no new replicas, whether the file or a later change has cordoned it', async (t) => {
+  const properties = { 'log.dirs': '/a,/b', 'cordoned.log.dirs': '/a' };
+  const cluster = await BrokerCluster.start({ brokers: 1, properties });
+  t.after(() => cluster.close());
+  const directoriesOf = async (topic: string): Promise<Set<string>> => {
+    await cluster.createTopic({ topic, partitions: 12 });
+    return new Set(Array.from(cluster.broker(1).server.replicas.ofTopic(topic), ({ log }) => log.logDir));
+  };
+  assert.deepEqual(await directoriesOf('first'), new Set(['/b']));
+  await setConfig(cluster, 1, 'cordoned.log.dirs', '/b');
+  // Without the cordon, the second dozen would even the directories out, and the third would go to both.
+  await directoriesOf('second');
+  assert.deepEqual(await directoriesOf('third'), new Set(['/a']));
 });
