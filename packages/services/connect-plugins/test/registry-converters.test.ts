@@ -252,7 +252,7 @@ test('a registry that is away or denies access is no fault of the record', async
   const { encode } = registryConverter('Avro', url);
   const data = { schema: schemaOf.int8(), value: 1 };
   await assert.rejects(encode('refuse-503', data), RetriableError);
-  await assert.rejects(encode('refuse-403', data), { code: 'FORBIDDEN' });
+  await assert.rejects(encode('refuse-403', data), { code: 'PERMANENT' });
   await assert.rejects(encode('refuse-409', data), DataError);
 });
 

@@ -73,6 +73,22 @@ test('errors.tolerance does not skip the records of a topic that a source may no
   assert.equal(await storedOf(herder, 's'), '');
 });
 
+test('errors.tolerance does not skip records when a converter needs a person', async (t) => {
+  const refuse = (): never => {
+    throw new PermanentError('the registry refuses the login');
+  };
+  const refused = defineConverter({
+    className: 'test.Refused',
+    settings: {},
+    create: () => ({ encode: refuse, decode: refuse }),
+  });
+  const workers = new Workers(t, broker, { plugins: [scriptedSource([[numbered('unused', 1)]]), refused] });
+  const { herder } = await workers.start();
+  await herder.put('s', { ...SOURCE, 'value.converter': 'Refused', 'errors.tolerance': 'all' });
+  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
+  assert.equal(await storedOf(herder, 's'), '');
+});
+
 test('takes a bounded number of records from a source while Kafka takes none', async (t) => {
   let yielded = 0;
   const endless = scriptedSource([], {

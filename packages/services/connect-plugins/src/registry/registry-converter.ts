@@ -4,6 +4,7 @@ import {
   type Data,
   DataError,
   type Encoded,
+  PermanentError,
   perSchema,
   RetriableError,
   type Schema,
@@ -77,7 +78,7 @@ async function serdeOptionsOf(context: RegistryContext, isKey: boolean): Promise
 function rethrow(error: unknown): never {
   if (error instanceof DataError || error instanceof RetriableError) throw error;
   if (error instanceof RegistryError && error.retriable) throw new RetriableError(error.message, { cause: error });
-  if (error instanceof RegistryError && !error.isAboutSchema) throw error;
+  if (error instanceof RegistryError && !error.isAboutSchema) throw new PermanentError(error.message, { cause: error });
   throw new DataError((error as Error).message, { cause: error });
 }
 

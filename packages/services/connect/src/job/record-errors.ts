@@ -1,6 +1,6 @@
 /** What a task does with a record that fails: retry, report, and then skip it or fail. Source: KIP-298. */
 import { backoffMs, KafkaError, type LogFields, sleep } from '@skarab/base';
-import { readSettings, type SettingsOf } from '@skarab/connector';
+import { PermanentError, readSettings, type SettingsOf } from '@skarab/connector';
 import { isRetriable, messageOf } from '../core/connect-error.ts';
 import { commonConfig } from '../core/connector-config.ts';
 import type { JobScope } from './job-scope.ts';
@@ -82,6 +82,8 @@ export class RecordErrors<Item> {
 
   /** Reports a record, and returns if it may be skipped. Errors: KafkaError TOLERANCE, with `error` as its cause. */
   giveUp(item: Item, stage: Stage, error: unknown): void {
+    // Such an error would hit every record, as when a registry refuses the converter's login.
+    if (error instanceof PermanentError) throw error;
     const { logger, clock } = this.#scope;
     const where = { stage: stage.name, class: stage.className };
     const isLogged = this.#settings['errors.log.enable'];

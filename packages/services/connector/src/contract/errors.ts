@@ -26,7 +26,7 @@ export class RetriableError extends KafkaError {
   }
 }
 
-/** A person must act, for example because the source has lost changes. The task fails, and no restart policy restarts it. */
+/** A person must act, for example because the source has lost changes. The task fails whatever `errors.tolerance` says, and no restart policy restarts it. */
 export class PermanentError extends KafkaError {
   /** The name of the class, as traces print it. */
   override readonly name = 'PermanentError';
