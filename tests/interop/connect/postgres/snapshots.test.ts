@@ -1,6 +1,7 @@
 /** First, blocking and incremental snapshots, while the tables change. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { startBroker } from '@skarab/testing';
 import { POSTGRES_VERSIONS, type Postgres, startPostgres } from '../../../harness/postgres/postgres.ts';
 import { brief, type Event, replay, sorted, TestSource } from './source-runs.ts';
 
@@ -196,3 +197,41 @@ for (const version of POSTGRES_VERSIONS)
       followsTheMode(postgres),
     );
   });
+
+test('a signal from Kafka is read again until its effect is in a stored offset, and then never', async (t) => {
+  const postgres = await startPostgres(t);
+  if (postgres === undefined) return;
+  await using broker = await startBroker({ topics: ['told-signal'] });
+  const settings = {
+    'snapshot.mode': 'no_data',
+    'signal.enabled.channels': 'source,kafka',
+    'signal.kafka.bootstrap.servers': broker.bootstrapServers,
+  };
+  await using source = await TestSource.create(postgres, 'told', rowsOf(3), settings);
+  const request = (key: string, filter: string) => {
+    const data = {
+      'data-collections': ['public.t'],
+      'additional-conditions': [{ 'data-collection': 'public.t', filter }],
+    };
+    return { key, value: JSON.stringify({ type: 'execute-snapshot', data }) };
+  };
+  await broker.produce('told-signal', [
+    request('other', 'true'),
+    { key: 'told', value: '{' },
+    request('told', 'id < 3'),
+  ]);
+  assert.deepEqual((await (await source.start()).take(1)).map(brief), ['r 1']);
+  assert.deepEqual((await (await source.start()).take(1)).map(brief), ['r 1']);
+  await source.commit();
+  assert.deepEqual((await source.take(1)).map(brief), ['r 2']);
+  await source.run.next();
+  await source.stop();
+  // Like Debezium, the next task only has the offset of the consumer's group.
+  source.offsets = source.offsets.map((each) => ({
+    ...each,
+    sourceOffset: { ...each.sourceOffset, signal_offset: null },
+  }));
+  await broker.produce('told-signal', request('told', 'id = 3'));
+  assert.deepEqual((await (await source.start()).take(1)).map(brief), ['r 3']);
+  assert.equal(source.warnings.length, 2);
+});

@@ -1,5 +1,6 @@
 /** Runs the source without a worker, so that a test decides which records are taken and which offsets are stored. */
 import { silentLogger } from '@skarab/base';
+import { Kafka } from '@skarab/client';
 import { plugins } from '@skarab/connect-postgres';
 import type { Logger, SourceConnector, SourceRecord } from '@skarab/connector';
 import { SourceRun, type SourceRunOptions } from '@skarab/connector/testing';
@@ -61,6 +62,7 @@ export class TestSource {
     this.#run = await SourceRun.start(source, this.config(more), {
       offsets: this.offsets,
       logger: this.logger,
+      kafka: (properties) => Kafka.fromProperties(properties),
       isExactlyOnce,
     });
     return this;

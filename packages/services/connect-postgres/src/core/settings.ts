@@ -339,6 +339,25 @@ const snapshots = grouped('Snapshots', {
     'The table whose new rows are signals, as `schema.table`. Its three columns are an id, a type and JSON.',
     MISSING,
   ),
+  'signal.enabled.channels': setting.list('Where signals come from: `source`, which is that table, and `kafka`.', {
+    default: 'source',
+    check: (list) =>
+      list.every((channel) => channel === 'source' || channel === 'kafka')
+        ? undefined
+        : 'The only channels for signals are source and kafka',
+  }),
+  'signal.kafka.bootstrap.servers': setting.string(
+    'The cluster with the topic of signals. Further properties of its consumer have the prefix `signal.consumer.`.',
+    MISSING,
+  ),
+  'signal.kafka.topic': setting.string(
+    'The topic of signals, with one partition. Default: `topic.prefix` and `-signal`.',
+    MISSING,
+  ),
+  'signal.kafka.groupId': setting.string(
+    'The group that remembers which signals have been read. Connectors that share a topic need different ones.',
+    { default: 'kafka-signal' },
+  ),
   'incremental.snapshot.chunk.size': setting.int('The rows that an incremental snapshot reads with one query.', {
     default: 1024,
     min: 1,
@@ -350,10 +369,6 @@ const unsupported = grouped('Not supported', {
   'post.processors': limited(
     'Post processors are Java classes, which cannot run here. Instead of reselecting TOAST values, use REPLICA IDENTITY FULL.',
     /^$/,
-  ),
-  'signal.enabled.channels': limited(
-    'The only channel for signals is source, which is the table in signal.data.collection.',
-    /^(source)?$/,
   ),
   'notification.enabled.channels': limited(
     "The only channel for notifications is log. The worker's log always has the progress of snapshots.",

@@ -1,4 +1,4 @@
-/** The rows of the signal table. */
+/** Signals, which are rows of the signal table or records of a topic. */
 import { javaPattern } from '@skarab/connector';
 import type { Tuple } from './pgoutput.ts';
 import { idOf, type TableName } from './selection.ts';
@@ -89,5 +89,15 @@ export function parseSignal([, type, json]: Tuple, captured: readonly TableName[
     }
   } catch (error) {
     return { kind: 'invalid', reason: (error as Error).message };
+  }
+}
+
+/** Returns the row for a signal from Kafka, such as `{"type": "log", "data": {"message": "hello"}}`. For anything else, the row has no type. */
+export function signalRowOf(json: string): Tuple {
+  try {
+    const { id = null, type, data = {} } = JSON.parse(json);
+    return [id && String(id), String(type), JSON.stringify(data)];
+  } catch {
+    return [null, null, null];
   }
 }

@@ -39,6 +39,8 @@ export class SnapshotQueue {
   /** The last row of the current table that was delivered, and the last that it had at the start. */
   afterKey: PageKey | undefined;
   lastKey: PageKey | undefined;
+  /** The offset of the next signal in Kafka, until the consumer's group has it. */
+  signalOffset: number | undefined;
   #incremental: readonly SnapshotRequest[] = [];
   #incrementalText = '';
 
@@ -46,6 +48,7 @@ export class SnapshotQueue {
   constructor(offset: SourceKey = {}) {
     this.blocking = listIn<SnapshotRequest>(offset, 'blocking_snapshot_tables') ?? [];
     this.#replace((listIn<Record<string, string | null>>(offset, COLLECTIONS) ?? []).map(fromDebezium));
+    this.signalOffset = Number.isInteger(offset['signal_offset']) ? (offset['signal_offset'] as number) : undefined;
     this.isPaused = offset['incremental_snapshot_paused'] === true;
     this.afterKey = listIn(offset, 'incremental_snapshot_after_key');
     this.lastKey = listIn(offset, 'incremental_snapshot_last_key');
@@ -76,15 +79,16 @@ export class SnapshotQueue {
 
   /** Returns the fields for offsets, or undefined if nothing is pending. */
   offsetFields(): SourceKey | undefined {
-    if (!this.isInitialPending && this.blocking.length === 0 && this.current === undefined) return undefined;
-    return {
+    const fields = {
       ...(this.isInitialPending && SNAPSHOT_RUNNING),
       ...(this.blocking.length > 0 && { blocking_snapshot_tables: JSON.stringify(this.blocking) }),
       ...(this.current && { [COLLECTIONS]: this.#incrementalText }),
       ...(this.afterKey && { incremental_snapshot_after_key: JSON.stringify(this.afterKey) }),
       ...(this.lastKey && { incremental_snapshot_last_key: JSON.stringify(this.lastKey) }),
       ...(this.isPaused && { incremental_snapshot_paused: true }),
+      ...(this.signalOffset !== undefined && { signal_offset: this.signalOffset }),
     };
+    return Object.keys(fields).length === 0 ? undefined : fields;
   }
 
   #replace(requests: readonly SnapshotRequest[]): void {

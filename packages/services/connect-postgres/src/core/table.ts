@@ -31,7 +31,7 @@ export class Table {
     this.#capture = capture;
     this.id = idOf(info);
     this.topic = selection.topicOf(info);
-    this.isSignalTable = selection.isSignalTable(info);
+    this.isSignalTable = selection.isSignalTable(info) && settings['signal.enabled.channels'].includes('source');
     const names = info.columns.map(({ name }) => name);
     const chosen = selection.keyColumnsOf(info, names);
     const keyIndexes = (chosen.length > 0 ? chosen : info.key).map((name) => names.indexOf(name));

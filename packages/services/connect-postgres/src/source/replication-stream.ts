@@ -36,7 +36,13 @@ export class ReplicationStream {
     this.#context = context;
     this.#statusIntervalMs = statusIntervalMs;
     this.#onChange = onChange;
-    this.#copy = new CopyOut(connection, sql, { decode: (bytes) => this.#decode(bytes), onChange });
+    this.#copy = new CopyOut(connection, sql, {
+      decode: (bytes) => this.#decode(bytes),
+      onChange: () => {
+        if (this.#copy.hasEnded) this.#timer?.cancel();
+        onChange();
+      },
+    });
   }
 
   /** Streams the transactions that commit from `lsn` on. `onChange` is called when there are messages, and on a failure. Errors: those of `Connection`. */

@@ -6,9 +6,10 @@ import { DatabaseError } from '../connection/database-error.ts';
 import type { ChangeStream } from '../core/change-stream.ts';
 import type { Lsn } from '../core/lsn.ts';
 import { readOffset } from '../core/offset.ts';
-import type { Message, Relation, RowChange } from '../core/pgoutput.ts';
+import type { Message, Relation, Tuple } from '../core/pgoutput.ts';
 import { parseSignal } from '../core/signal.ts';
 import { IncrementalSnapshot } from './incremental-snapshot.ts';
+import { KafkaSignals } from './kafka-signals.ts';
 import type { ReplicationStream } from './replication-stream.ts';
 import { Snapshot } from './snapshot.ts';
 import type { TaskParts } from './task-parts.ts';
@@ -32,6 +33,7 @@ export class StreamingTask implements SourceTask {
   readonly #stream: ChangeStream;
   readonly #wakeup: Wakeup;
   readonly #incremental: IncrementalSnapshot;
+  readonly #kafkaSignals: KafkaSignals | undefined;
   readonly #relations = new Map<number, Relation>();
   readonly #timers = new Map<string, Timer>();
   #snapshot: Snapshot | undefined;
@@ -53,6 +55,8 @@ export class StreamingTask implements SourceTask {
     // A shutdown of the database ends this session first, and then waits until the stream has been read and confirmed. That must not depend on Kafka.
     void opened.session.lost.then((error) => this.#replication.fail(error));
     const { settings } = parts.context;
+    if (settings['signal.enabled.channels'].includes('kafka'))
+      this.#kafkaSignals = new KafkaSignals(parts, opened.wakeup.notify, (error) => this.#replication.fail(error));
     this.#every('checkpoint', settings['status.update.interval.ms']);
     this.#every('heartbeat', settings['heartbeat.interval.ms']);
     this.#every('xmin', settings['xmin.fetch.interval.ms']);
@@ -86,16 +90,25 @@ export class StreamingTask implements SourceTask {
     }
   }
 
-  onCommitted(positions: readonly SourcePosition[]): void {
-    const { settings } = this.#parts.context;
+  async onCommitted(positions: readonly SourcePosition[]): Promise<void> {
+    const { context, queue } = this.#parts;
+    const { settings } = context;
     const isManual =
       (settings['lsn.flush.mode'] ?? (settings['flush.lsn.source'] ? 'connector' : 'manual')) === 'manual';
-    if (!isManual) for (const { sourceOffset } of positions) this.#replication.confirm(readOffset(sourceOffset).lsn);
+    for (const { sourceOffset } of positions) {
+      if (!isManual) this.#replication.confirm(readOffset(sourceOffset).lsn);
+      const signalOffset = sourceOffset['signal_offset'];
+      const isCommitted =
+        typeof signalOffset === 'number' && (await this.#kafkaSignals?.commit(signalOffset)) !== false;
+      if (!isCommitted || signalOffset !== queue.signalOffset) continue;
+      queue.signalOffset = undefined;
+      this.#stream.extras = queue.offsetFields();
+    }
   }
 
   async close(): Promise<void> {
     for (const timer of this.#timers.values()) timer.cancel();
-    await Promise.all([this.#replication.close(), this.#session.close()]);
+    await Promise.all([this.#replication.close(), this.#session.close(), this.#kafkaSignals?.close()]);
   }
 
   #every(chore: 'checkpoint' | 'heartbeat' | 'xmin', intervalMs: number): void {
@@ -119,7 +132,7 @@ export class StreamingTask implements SourceTask {
         const table = this.#stream.tables.get(message.relationId);
         if (table?.noticesNewLabel(message.after)) await this.#describe(this.#relations.get(message.relationId)!);
         if (table?.isSignalTable && message.kind === 'INSERT' && this.#stream.isNew(message))
-          await this.#onSignal(message);
+          await this.#onSignal(message.after);
       }
       this.#incremental.observe(message);
       this.#stream.accept(message, batch);
@@ -135,10 +148,10 @@ export class StreamingTask implements SourceTask {
     } else this.#stream.tables.delete(relation.id);
   }
 
-  async #onSignal({ after }: RowChange): Promise<void> {
+  async #onSignal(row: Tuple): Promise<void> {
     const { context, catalog, queue } = this.#parts;
-    const signal = parseSignal(after!, await catalog.capturedTables(this.#session));
-    const fields = { signal: after![0], type: after![1] };
+    const signal = parseSignal(row, await catalog.capturedTables(this.#session));
+    const fields = { signal: row[0], type: row[1] };
     if (signal.kind === 'ignore') return;
     if (signal.kind === 'invalid') context.logger.warn(fields, `a signal is ignored: ${signal.reason}`);
     else context.logger.info(fields, signal.kind === 'log' ? signal.message : 'a signal has arrived');
@@ -189,19 +202,26 @@ export class StreamingTask implements SourceTask {
   #hasChores(): boolean {
     if (!this.#stream.isBetweenTransactions) return false;
     const { checkpoint, heartbeat, xmin } = this.#due;
-    return (
-      checkpoint ||
-      heartbeat ||
-      xmin ||
-      (this.#snapshot === undefined && (this.#parts.queue.blocking.length > 0 || this.#incremental.wantsChunk))
-    );
+    return checkpoint || heartbeat || xmin || this.#kafkaSignals?.next !== undefined || this.#wantsRows();
   }
 
-  /** Does one of the things that must happen between two transactions. */
+  #wantsRows(): boolean {
+    return this.#snapshot === undefined && (this.#parts.queue.blocking.length > 0 || this.#incremental.wantsChunk);
+  }
+
+  /** Does what must happen between two transactions. */
   async *#doChores(): AsyncGenerator<SourceItem[]> {
     const { context, records, queue } = this.#parts;
     const batch: SourceItem[] = [];
-    if (this.#snapshot === undefined && (queue.blocking.length > 0 || this.#incremental.wantsChunk)) {
+    const signal = this.#kafkaSignals?.next;
+    if (signal !== undefined) {
+      await this.#onSignal(signal.row);
+      queue.signalOffset = signal.offset;
+      this.#stream.extras = queue.offsetFields();
+      this.#stream.checkpoint(batch);
+      this.#kafkaSignals!.release();
+    }
+    if (this.#wantsRows()) {
       if (queue.blocking.length > 0)
         this.#snapshot = await Snapshot.besideSlot(this.#parts).catch((error) => this.#giveUpBlocking(error));
       else await this.#incremental.openWindow();
@@ -222,7 +242,7 @@ export class StreamingTask implements SourceTask {
     if (batch.length > 0) this.#checkpointed = this.#stream.reached;
     this.#due.checkpoint = this.#due.heartbeat = this.#due.xmin = false;
     if (batch.length > 0) yield batch;
-    if (isFirst) context.requestCommit();
+    if (isFirst || signal !== undefined) context.requestCommit();
   }
 
   #onHeartbeatError(error: Error): void {

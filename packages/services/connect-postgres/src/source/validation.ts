@@ -16,6 +16,8 @@ function conflictsOf({ settings, properties }: SourceContext): Problem[] {
       setting: `${name}.exclude.list`,
       message: `"${name}.include.list" is already specified. Use only one of the two lists.`,
     }));
+  if (settings['signal.enabled.channels'].includes('kafka') && !settings['signal.kafka.bootstrap.servers'])
+    problems.push({ setting: 'signal.kafka.bootstrap.servers', message: 'The channel kafka needs this setting.' });
   try {
     columnRules(properties);
   } catch (error) {

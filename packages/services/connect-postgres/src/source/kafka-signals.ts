@@ -1,0 +1,69 @@
+/** Reads signals from partition 0 of a topic, one at a time. Its group's offset is committed only once the signal's effect is in a stored offset. */
+import { withoutPrefix } from '@skarab/connector';
+import type { Tuple } from '../core/pgoutput.ts';
+import { signalRowOf } from '../core/signal.ts';
+import type { TaskParts } from './task-parts.ts';
+import { Wakeup } from './wakeup.ts';
+
+const COMMIT_TIMEOUT_MS = 5000;
+
+export class KafkaSignals {
+  /** The signal that waits to be taken, with the offset of the record after it. */
+  next: { readonly row: Tuple; readonly offset: number } | undefined;
+  readonly #parts: TaskParts;
+  readonly #partition: { readonly topic: string; readonly partition: number };
+  readonly #consumer;
+  readonly #taken = new Wakeup();
+
+  /** Errors: `ConfigError` for a bad property of the consumer. */
+  constructor(parts: TaskParts, onSignal: () => void, onError: (error: Error) => void) {
+    const { settings, properties, kafka } = parts.context;
+    this.#parts = parts;
+    this.#partition = { topic: settings['signal.kafka.topic'] || `${settings['topic.prefix']}-signal`, partition: 0 };
+    this.#consumer = kafka({
+      'bootstrap.servers': settings['signal.kafka.bootstrap.servers'] ?? '',
+      'group.id': settings['signal.kafka.groupId'],
+      'auto.offset.reset': 'earliest',
+      ...withoutPrefix(properties, 'signal.consumer.'),
+      'enable.auto.commit': 'false',
+    }).consumer();
+    const offset = parts.queue.signalOffset;
+    this.#consumer.assign([{ ...this.#partition, ...(offset !== undefined && { offset }) }]);
+    void this.#read(onSignal).catch(onError);
+  }
+
+  /** Lets the next signal be read. */
+  release(): void {
+    this.next = undefined;
+    this.#taken.notify();
+  }
+
+  /** Returns whether the group now has the offset. It never rejects. */
+  commit(offset: number): Promise<boolean> {
+    return this.#consumer.commit([{ ...this.#partition, offset }], { timeoutMs: COMMIT_TIMEOUT_MS }).then(
+      () => true,
+      (error: Error) => {
+        this.#parts.context.logger.warn(
+          this.#partition,
+          `the offset of the signals was not committed: ${error.message}`,
+        );
+        return false;
+      },
+    );
+  }
+
+  async close(): Promise<void> {
+    this.release();
+    await this.#consumer.close({ timeoutMs: 0 });
+  }
+
+  async #read(onSignal: () => void): Promise<void> {
+    for await (const { key, value, offset } of this.#consumer) {
+      // The topic may also have the signals of other connectors.
+      if (String(key) !== this.#parts.context.settings['topic.prefix']) continue;
+      this.next = { row: signalRowOf(String(value)), offset: offset + 1 };
+      onSignal();
+      await this.#taken.wait();
+    }
+  }
+}
