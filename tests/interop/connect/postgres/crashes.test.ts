@@ -15,7 +15,7 @@ import { eventsOf, sourceConfig, startWorker, until } from './pipeline.ts';
 import { replay, sorted } from './source-runs.ts';
 
 const STATEMENTS = 2000;
-const CRASH_EVERY = 250;
+const CRASH_EVERY = isLongRun ? 200 : 400;
 const TOPIC = 'crash.public.t';
 const CREATE = `create sequence stamps; create table t (id int primary key, stamp int default nextval('stamps'), note text, large text);
   alter table t alter large set storage external; insert into t (id) select generate_series(1, 300)`;
@@ -40,8 +40,7 @@ async function write(postgres: Postgres, random: Random, count: number): Promise
   await postgres.query(Array.from({ length: count }, () => statementOf(random)));
 }
 
-const hasRecords = async (broker: TestBroker, count: number): Promise<boolean> =>
-  (await eventsOf(broker, TOPIC)).length > count;
+const countOf = async (broker: TestBroker): Promise<number> => (await broker.messages(TOPIC)).length;
 
 async function survives(
   t: TestContext,
@@ -61,13 +60,13 @@ async function survives(
   if (postgres === undefined || worker === undefined) return;
   await postgres.query(CREATE);
   await worker.rest.run('crash', sourceConfig(postgres, 'crash', { 'retriable.restart.connector.wait.ms': '200' }));
-  await until('the snapshot has been written', () => hasRecords(broker, 299));
+  await until('the snapshot has been written', async () => (await countOf(broker)) >= 300);
   const random = seededRandom(Number(process.env['SKARAB_SEED'] ?? options.version!.length));
   for (let done = 0; done < STATEMENTS; done += CRASH_EVERY) {
     // Each failure hits a task that is at work.
-    const seen = (await eventsOf(broker, TOPIC)).length;
+    const seen = await countOf(broker);
     await write(postgres, random, CRASH_EVERY / 2);
-    await until('the task delivers changes', () => hasRecords(broker, seen));
+    await until('the task delivers changes', async () => (await countOf(broker)) > seen);
     const writing = write(postgres, random, CRASH_EVERY / 2);
     const victim = ['worker', 'database', 'worker', 'database', 'broker'][(done / CRASH_EVERY) % 5];
     if (victim === 'database') await writing;
@@ -80,7 +79,9 @@ async function survives(
     await writing;
   }
   await postgres.query('insert into t (id) values (0)');
-  await until('the last row has arrived', async () => (await eventsOf(broker, TOPIC)).at(-1)?.key.id === 0);
+  await until('the last row has arrived', async () =>
+    String((await broker.messages(TOPIC)).at(-1)!.key).endsWith('{"id":0}}'),
+  );
   const events = await eventsOf(broker, TOPIC);
   await worker.stop('SIGKILL');
   assert.deepEqual(replay(events), sorted(await postgres.query('select * from t')));

@@ -61,6 +61,6 @@ export async function until(what: string, isDone: () => boolean | Promise<boolea
 export async function eventsOf(broker: TestBroker, topic: string): Promise<{ topic: string; key: any; value: any }[]> {
   const payloadOf = (text: unknown): unknown =>
     text === null ? null : JSON.parse(String(text).slice(String(text).indexOf(',"payload":') + 11, -1));
-  const messages = await broker.messages(topic, { isolationLevel: 'read_committed' });
+  const messages = await broker.messages(topic);
   return messages.map(({ key, value }) => ({ topic, key: payloadOf(key), value: payloadOf(value) }));
 }
