@@ -3,6 +3,7 @@ import { type SettingsOf, setting } from '@skarab/connector';
 import { SSL_MODES } from '../connection/tls.ts';
 import { ADJUSTMENT_MODES } from './name-adjustment.ts';
 import { checkPatterns, entriesOf } from './patterns.ts';
+import { unsupportedSettings } from './unsupported-settings.ts';
 
 const OFF = { default: false } as const;
 const MISSING = { default: null } as const;
@@ -16,10 +17,6 @@ const patterns = (what: string) =>
 
 const matching = (pattern: RegExp, reason: string) => (text: string) => (pattern.test(text) ? undefined : reason);
 const topicPart = matching(/^[\w.-]+$/, 'Only letters, digits, hyphens, dots and underscores are allowed');
-
-/** Declares a setting of which only some values work here. */
-const limited = (reason: string, allowed: RegExp) =>
-  setting.string(reason, { default: null, importance: 'LOW', check: matching(allowed, reason) });
 
 const grouped = <Table extends Record<string, object>>(group: string, table: Table): Table =>
   Object.fromEntries(Object.entries(table).map(([name, declared]) => [name, { ...declared, group }])) as Table;
@@ -364,39 +361,6 @@ const snapshots = grouped('Snapshots', {
   }),
 });
 
-const unsupported = grouped('Not supported', {
-  converters: limited('Custom converters are Java classes, which cannot run here. Use a transform.', /^$/),
-  'post.processors': limited(
-    'Post processors are Java classes, which cannot run here. Instead of reselecting TOAST values, use REPLICA IDENTITY FULL.',
-    /^$/,
-  ),
-  'notification.enabled.channels': limited(
-    "The only channel for notifications is log. The worker's log always has the progress of snapshots.",
-    /^(log)?$/,
-  ),
-  'database.sslfactory': limited(
-    'Java classes for TLS cannot run here. Use database.sslmode and database.sslrootcert.',
-    /^(org\.postgresql\.ssl\.(jdbc4\.)?(LibPQ|DefaultJavaSSL|NonValidating)Factory)?$/,
-  ),
-  'database.connection.factory.class': limited(
-    'Java classes for logins cannot run here. Use database.password or a certificate.',
-    /^$/,
-  ),
-  'snapshot.query.mode': limited(
-    'The only mode is select_all. Use snapshot.select.statement.overrides for other queries.',
-    /^select_all$/i,
-  ),
-  'sourceinfo.struct.maker': limited(
-    "The field source always has Debezium's usual form.",
-    /\.PostgresSourceInfoStructMaker$/,
-  ),
-  'transaction.metadata.factory': limited(
-    "Transaction metadata always has Debezium's usual form.",
-    /\.DefaultTransactionMetadataFactory$/,
-  ),
-  'openlineage.integration.enabled': limited('OpenLineage is not supported.', /^false$/i),
-});
-
 export const sourceSettings = {
   ...connection,
   ...replication,
@@ -404,7 +368,7 @@ export const sourceSettings = {
   ...records,
   ...types,
   ...snapshots,
-  ...unsupported,
+  ...grouped('Not supported', unsupportedSettings),
 };
 
 export type SourceSettings = SettingsOf<typeof sourceSettings>;

@@ -1,0 +1,42 @@
+/** Debezium's settings of which only some values work here. Their documentation is also the reason for refusing the others. */
+import { setting } from '@skarab/connector';
+
+const limited = (reason: string, allowed: RegExp) =>
+  setting.string(reason, {
+    default: null,
+    importance: 'LOW',
+    check: (text) => (allowed.test(text) ? undefined : reason),
+  });
+
+export const unsupportedSettings = {
+  converters: limited('Custom converters are Java classes, which cannot run here. Use a transform.', /^$/),
+  'post.processors': limited(
+    'Post processors are Java classes, which cannot run here. Instead of reselecting TOAST values, use REPLICA IDENTITY FULL.',
+    /^$/,
+  ),
+  'notification.enabled.channels': limited(
+    "The only channel for notifications is log. The worker's log always has the progress of snapshots.",
+    /^(log)?$/,
+  ),
+  'database.sslfactory': limited(
+    'Java classes for TLS cannot run here. Use database.sslmode and database.sslrootcert.',
+    /^(org\.postgresql\.ssl\.(jdbc4\.)?(LibPQ|DefaultJavaSSL|NonValidating)Factory)?$/,
+  ),
+  'database.connection.factory.class': limited(
+    'Java classes for logins cannot run here. Use database.password or a certificate.',
+    /^$/,
+  ),
+  'snapshot.query.mode': limited(
+    'The only mode is select_all. Use snapshot.select.statement.overrides for other queries.',
+    /^select_all$/i,
+  ),
+  'sourceinfo.struct.maker': limited(
+    "The field source always has Debezium's usual form.",
+    /\.PostgresSourceInfoStructMaker$/,
+  ),
+  'transaction.metadata.factory': limited(
+    "Transaction metadata always has Debezium's usual form.",
+    /\.DefaultTransactionMetadataFactory$/,
+  ),
+  'openlineage.integration.enabled': limited('OpenLineage is not supported.', /^false$/i),
+};
