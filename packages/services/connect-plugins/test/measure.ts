@@ -1,4 +1,7 @@
-/** Prints the processor time that the converters take for Debezium's envelope: `node packages/services/connect-plugins/test/measure.ts`. */
+/**
+ * Prints the processor time that the converters take for Debezium's envelope: `node packages/services/connect-plugins/test/measure.ts`. It repeats one
+ * value, which flatters the writer of JSON; `npm run bench -- --connect` has real rows.
+ */
 import { avroEncoder } from '../src/avro.ts';
 import { converterOf } from './comparison/run-case.ts';
 import { envelope } from './envelope.ts';

@@ -46,6 +46,8 @@ export type WriterDialect = (
 
 /** Jackson escapes control characters, quotes, backslashes, and both halves of a surrogate pair. */
 const ESCAPED = /[^ !#-[\]-\ud7ff\ue000-\uffff]/;
+/** Without these, JavaScript escapes a text in the same way. */
+const UNUSUAL = /[^\t\n\r -\ud7ff\ue000-\uffff]/;
 const ALL_ESCAPED = new RegExp(ESCAPED, 'g');
 
 function escapeOf(character: string): string {
@@ -55,7 +57,8 @@ function escapeOf(character: string): string {
 
 /** Returns a string as JSON. */
 export function quoted(text: string): string {
-  return ESCAPED.test(text) ? `"${text.replace(ALL_ESCAPED, escapeOf)}"` : `"${text}"`;
+  if (!ESCAPED.test(text)) return `"${text}"`;
+  return UNUSUAL.test(text) ? `"${text.replace(ALL_ESCAPED, escapeOf)}"` : JSON.stringify(text);
 }
 
 const base64 = (bytes: Uint8Array): string => `"${asBuffer(bytes).toString('base64')}"`;
@@ -148,17 +151,28 @@ export class JsonWriter {
     const fields = schema.fields.map(({ name, schema: part }, index) => ({
       name,
       isInherited: name in Object.prototype,
-      // `join` returns a flat string, which is cheaper to copy for each record than a concatenation.
-      prefix: [index === 0 ? '' : ',', quoted(name), ':'].join(''),
-      write: this.#compile(part, name),
+      write: fieldWriter([index === 0 ? '' : ',', quoted(name), ':'].join(''), this.#compile(part, name)),
     }));
     return (struct) => {
       let text = '{';
-      for (const { name, isInherited, prefix, write } of fields)
-        text += prefix + write(isInherited ? fieldOf(struct, name) : struct[name]);
+      for (const { name, isInherited, write } of fields)
+        text += write(isInherited ? fieldOf(struct, name) : struct[name]);
       return `${text}}`;
     };
   }
+}
+
+/** Remembers the text of the last primitive value, because most fields of an envelope are the same as in the record before. */
+function fieldWriter(prefix: string, write: Write): Write {
+  let [last, text]: [unknown, string] = [{}, ''];
+  return (value) => {
+    if (typeof value === 'object' && value !== null) return prefix + write(value);
+    if (!Object.is(value, last)) {
+      text = prefix + write(value);
+      last = value;
+    }
+    return text;
+  };
 }
 
 function schemaless(value: unknown, depth: number): string {
