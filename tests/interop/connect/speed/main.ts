@@ -95,7 +95,7 @@ async function compare(
 
 const workers = new Map<string, WorkerProcess>();
 for (const system of systems) workers.set(system, await startWorker(system));
-cleanUp.defer(async () => void (await Promise.all(workers.values().map((worker) => worker.stop('SIGKILL')))));
+cleanUp.defer(async () => void (await Promise.all(workers.values().map((worker) => worker.stop()))));
 
 const startCase = {
   name: 'start',

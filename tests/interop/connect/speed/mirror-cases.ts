@@ -6,6 +6,9 @@ const BYTES = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 /** Half of each value is random, as in the other scenarios. */
 const VALUES = Array.from({ length: 256 }, () => randomBytes(384).toString('base64').padEnd(1024, 'x'));
 
+/** Mirroring is so much faster than the other cases that it needs more records. */
+const FACTOR = 3;
+
 function mirrorCase(name: string, compression: 'none' | 'lz4', partitions: number, isDistant = false): ConnectCase {
   const place = partitions === 1 ? 'one partition' : `${partitions} partitions`;
   return {
@@ -15,7 +18,7 @@ function mirrorCase(name: string, compression: 'none' | 'lz4', partitions: numbe
     async prepare({ kafka, admin, count }) {
       await admin.createTopics({ name, partitions });
       await using producer = kafka.producer({ compression, batchSize: 65_536 });
-      for (let index = 0; index < count; index++)
+      for (let index = 0; index < FACTOR * count; index++)
         if (!producer.write({ topic: name, value: VALUES[index % VALUES.length]! })) await producer.drained();
     },
     async run(stage, worker, alias) {
@@ -31,10 +34,11 @@ function mirrorCase(name: string, compression: 'none' | 'lz4', partitions: numbe
         'sync.topic.acls.enabled': 'false',
         'key.converter': BYTES,
         'value.converter': BYTES,
+        'header.converter': BYTES,
         // Otherwise the JVM would store the records without compression.
         'producer.override.compression.type': compression,
       });
-      const figures = await throughput(worker, alias, stage.count, () =>
+      const figures = await throughput(worker, alias, FACTOR * stage.count, () =>
         recordsIn(stage, `${alias}.${name}`, partitions),
       );
       await remove(stage, worker, alias, `${alias}.${name}`);
