@@ -17,14 +17,16 @@ export interface RunResult {
   readonly acknowledged: number;
   /** Epochs in which the quorum had a leader. */
   readonly quorumEpochs: number;
+  /** The steps that the processes of a service took until the faults ended. */
+  readonly steps?: number;
 }
 
 const ledger: NonNullable<Scenario['workload']> = (...world) => new Ledger(...world);
 
 /** Errors: rejects with a violation. */
 export async function run(scenario: Scenario, seed: number, isVerbose = false): Promise<RunResult> {
-  const { nodes = 3, voters = nodes, properties = {}, features = {}, hasLongTurns = false } = scenario;
-  const setting = { seed, nodes, voters, properties, features, hasLongTurns, isVerbose };
+  const { nodes = 3, voters = nodes, remoteNodes = 0, properties = {}, features = {}, hasLongTurns = false } = scenario;
+  const setting = { seed, nodes, voters, remoteNodes, properties, features, hasLongTurns, isVerbose };
   using _ = compactBeforeLoads(seededRandom(seed));
   const simulation = await Simulation.start(setting);
   const onUnhandled = (error: unknown): void => simulation.violation(error);
@@ -43,7 +45,8 @@ async function perform(simulation: Simulation, scenario: Scenario): Promise<RunR
   const workload = begin(simulation, admin, topicConfigs);
   await workload.open();
   await simulation.pass(1000);
-  await scenario.disrupt({ simulation, admin });
+  await scenario.disrupt({ simulation, admin, workload });
+  const { steps } = workload;
   await repair(simulation);
   await workload.close();
   const { trace, clock, invariants } = simulation;
@@ -53,6 +56,7 @@ async function perform(simulation: Simulation, scenario: Scenario): Promise<RunR
     virtualMs: Math.round(clock.monotonicMs()),
     acknowledged: workload.acknowledged,
     quorumEpochs: invariants.quorumEpochs,
+    ...(steps !== undefined && { steps }),
   };
 }
 
@@ -60,7 +64,7 @@ async function perform(simulation: Simulation, scenario: Scenario): Promise<RunR
 async function repair(simulation: Simulation): Promise<void> {
   simulation.mayFail = false;
   simulation.network.heal();
-  for (const node of simulation.nodes) {
+  for (const node of simulation.allNodes) {
     node.resume();
     node.storage.heal();
     node.disk = { maxLatencyMs: 1 };

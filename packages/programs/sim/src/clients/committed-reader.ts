@@ -19,8 +19,9 @@ export class CommittedReader extends RunningClient {
     process: number,
     { topic, partition }: { readonly topic: string; readonly partition: number },
     onRecord: (record: CommittedRecord) => void,
+    nodes = simulation.nodes,
   ) {
-    super(simulation, process);
+    super(simulation, process, nodes);
     this.#fetcher = new PartitionFetcher(this.client.cluster, topic, partition, READ_COMMITTED);
     this.#onRecord = onRecord;
     this.topic = topic;

@@ -10,10 +10,10 @@ export abstract class RunningClient {
   #isStopped = false;
   #running: Promise<void> | undefined;
 
-  /** `process` identifies it on the network. */
-  constructor(simulation: Simulation, process: number) {
+  /** `process` identifies it on the network, and `nodes` are its cluster. */
+  constructor(simulation: Simulation, process: number, nodes = simulation.nodes) {
     this.simulation = simulation;
-    this.client = new SimClient(simulation, process);
+    this.client = new SimClient(simulation, process, nodes);
   }
 
   /** An error of `run` is a violation, which ends the simulation. */

@@ -7,6 +7,7 @@ import { Kafka, type KafkaOptions } from '@skarab/client';
 // An admin client loads this with its first call, which would take real time in the middle of a run.
 import '@skarab/client/admin';
 import { ClusterClient } from '@skarab/connections';
+import type { SimNode } from '../cluster/sim-node.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import { portOf } from '../world/network.ts';
 
@@ -15,19 +16,34 @@ const SETUP_TIMEOUT_MS = 1000;
 /** Short, because runs are short. */
 const BACKOFF = { initialMs: 50, maxMs: 400 };
 
+/** The timeouts and back-offs of all clients for applications. */
+export const CLIENT_TIMES = {
+  requestTimeoutMs: REQUEST_TIMEOUT_MS,
+  connectionSetupTimeoutMs: SETUP_TIMEOUT_MS,
+  connectionSetupTimeoutMaxMs: SETUP_TIMEOUT_MS,
+  reconnectBackoffMs: BACKOFF.initialMs,
+  reconnectBackoffMaxMs: BACKOFF.maxMs,
+  retryBackoffMs: BACKOFF.initialMs,
+  retryBackoffMaxMs: BACKOFF.maxMs,
+};
+
+export const addressesOf = (nodes: readonly SimNode[]): string[] => nodes.map(({ id }) => `127.0.0.1:${portOf(id, 0)}`);
+
 export class SimClient {
   readonly simulation: Simulation;
   readonly cluster: ClusterClient;
+  readonly bootstrapServers: string[];
   readonly #process: number;
   readonly #clock: ProcessClock;
 
-  /** `process` identifies it on the network. */
-  constructor(simulation: Simulation, process: number) {
+  /** `process` identifies it on the network, and `nodes` are its cluster. */
+  constructor(simulation: Simulation, process: number, nodes = simulation.nodes) {
+    this.bootstrapServers = addressesOf(nodes);
     this.simulation = simulation;
     this.#process = process;
     this.#clock = new ProcessClock(simulation.clock);
     this.cluster = new ClusterClient({
-      bootstrap: simulation.nodes.map(({ id }) => ({ host: '127.0.0.1', port: portOf(id, 0) })),
+      bootstrap: nodes.map(({ id }) => ({ host: '127.0.0.1', port: portOf(id, 0) })),
       clientId: `client-${process}`,
       dialer: simulation.network.dialerOf(process),
       setupTimeout: { initialMs: SETUP_TIMEOUT_MS, maxMs: SETUP_TIMEOUT_MS },
@@ -43,10 +59,6 @@ export class SimClient {
     return sleep(this.#clock, ms);
   }
 
-  get bootstrapServers(): string[] {
-    return this.simulation.nodes.map(({ id }) => `127.0.0.1:${portOf(id, 0)}`);
-  }
-
   /** The network, time and randomness of this process. */
   get surroundings(): Pick<KafkaOptions, 'dialer' | 'clock' | 'random'> {
     const { network, random } = this.simulation;
@@ -55,19 +67,8 @@ export class SimClient {
 
   /** Returns the client for applications, in this process. */
   kafka(): Kafka {
-    const { maxMs, initialMs } = BACKOFF;
-    return new Kafka({
-      ...this.surroundings,
-      bootstrapServers: this.bootstrapServers,
-      clientId: `client-${this.#process}`,
-      requestTimeoutMs: REQUEST_TIMEOUT_MS,
-      connectionSetupTimeoutMs: SETUP_TIMEOUT_MS,
-      connectionSetupTimeoutMaxMs: SETUP_TIMEOUT_MS,
-      reconnectBackoffMs: initialMs,
-      reconnectBackoffMaxMs: maxMs,
-      retryBackoffMs: initialMs,
-      retryBackoffMaxMs: maxMs,
-    });
+    const { bootstrapServers } = this;
+    return new Kafka({ ...this.surroundings, ...CLIENT_TIMES, bootstrapServers, clientId: `client-${this.#process}` });
   }
 
   /** Kills the process: nothing that it waits for ever happens. What it has sent arrives. */

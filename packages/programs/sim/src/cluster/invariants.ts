@@ -24,6 +24,8 @@ export class Invariants {
   readonly #controllers = new Map<number, number>();
   /** Epoch of the committed metadata record at each offset. */
   readonly #committed = new Map<number, number>();
+  /** The highest high watermark that any leader of a partition has had. */
+  readonly #highWatermarks = new Map<string, number>();
 
   constructor(nodes: readonly SimNode[], network: SimNetwork) {
     this.#nodes = nodes;
@@ -33,6 +35,11 @@ export class Invariants {
   /** Number of epochs in which the quorum had a leader. */
   get quorumEpochs(): number {
     return this.#controllers.size;
+  }
+
+  /** Returns the offset before which the cluster may have acknowledged records so far, even if their leader is dead now. */
+  highWatermarkOf(topic: string, partition: number): number {
+    return this.#highWatermarks.get(`${topic}-${partition}`) ?? 0;
   }
 
   /** Errors: AssertionError. */
@@ -107,6 +114,7 @@ export class Invariants {
         );
       if (leaderEpoch !== before?.leaderEpoch) this.#addLeader(`${topic}-${index} epoch ${leaderEpoch}`, id);
       this.#leaderships.set(leadership, { highWatermark, leaderEpoch });
+      this.#highWatermarks.set(`${topic}-${index}`, Math.max(highWatermark, this.highWatermarkOf(topic, index)));
     }
   }
 

@@ -16,6 +16,8 @@ export interface SimulationOptions {
   readonly nodes: number;
   /** Number of initial voters, starting with the first node. Default: all nodes. */
   readonly voters?: number;
+  /** Number of nodes of a second cluster on the same network. Default: there is none. */
+  readonly remoteNodes?: number;
   readonly properties?: Readonly<Record<string, string>>;
   /** Feature levels; default: the latest ones. */
   readonly features?: Readonly<Record<string, number>>;
@@ -27,6 +29,7 @@ export interface SimulationOptions {
   readonly isVerbose?: boolean;
 }
 
+const FIRST_REMOTE_NODE = 11;
 const START_MS = 1_700_000_000_000;
 /** Probability that a long turn includes another event. */
 const LONG_TURN_SHARE = 0.2;
@@ -55,6 +58,10 @@ export class Simulation {
   readonly random: Random;
   readonly network: SimNetwork;
   readonly nodes: readonly SimNode[];
+  /** The nodes of the second cluster. */
+  readonly remoteNodes: readonly SimNode[];
+  readonly allNodes: readonly SimNode[];
+  readonly logger: Logger;
   readonly invariants: Invariants;
   readonly deletions: Deletions;
   /** Errors of failed nodes. They are violations unless `mayFail` is set. */
@@ -62,48 +69,35 @@ export class Simulation {
   /** Set by scenarios in which disk errors stop nodes. */
   mayFail = false;
   readonly #violations: unknown[] = [];
+  readonly #remoteInvariants: Invariants;
   readonly #turns: Random;
   readonly #longTurnShare: number;
 
   /** Formats all disks and starts all nodes. */
   static async start(options: SimulationOptions): Promise<Simulation> {
     const simulation = new Simulation(options);
-    for (const node of simulation.nodes) await node.format();
-    for (const node of simulation.nodes) node.start();
-    await simulation.until('all nodes are running', () => simulation.nodes.every(({ isServing }) => isServing), 30_000);
+    for (const node of simulation.allNodes) await node.format();
+    for (const node of simulation.allNodes) node.start();
+    await simulation.until(
+      'all nodes are running',
+      () => simulation.allNodes.every(({ isServing }) => isServing),
+      30_000,
+    );
     return simulation;
   }
 
   private constructor(options: SimulationOptions) {
-    const { seed, nodes, voters = nodes, properties = {}, features = {}, isVerbose = false } = options;
+    const { seed, nodes, voters = nodes, remoteNodes = 0, isVerbose = false } = options;
     this.seed = seed;
     this.#turns = seededRandom(seed + 3);
     this.#longTurnShare = options.hasLongTurns === true ? LONG_TURN_SHARE : 0;
     this.random = seededRandom(seed);
     this.network = new SimNetwork(this.clock, seededRandom(seed + 1), this.trace, options.dnsCacheMs);
-    const ids = seededRandom(seed + 2);
-    const clusterId = randomUuid(ids.bytes);
-    const controllers = Array.from({ length: voters }, (_, i) => ({
-      id: i + 1,
-      directoryId: randomUuid(ids.bytes),
-      host: this.network.dns.hostOf(i + 1),
-      port: portOf(i + 1, 1),
-    }));
-    this.nodes = Array.from(
-      { length: nodes },
-      (_, i) =>
-        new SimNode({
-          id: i + 1,
-          clusterId,
-          controllers,
-          properties: { ...PROPERTIES, ...properties },
-          features,
-          network: this.network,
-          seed,
-          logger: isVerbose ? consoleLogger(() => this.clock.monotonicMs()) : silentLogger,
-          onFailure: (node, error) => this.#onFailure(node.id, error),
-        }),
-    );
+    this.logger = isVerbose ? consoleLogger(() => this.clock.monotonicMs()) : silentLogger;
+    this.nodes = this.#cluster(options, 1, nodes, voters);
+    this.remoteNodes = this.#cluster(options, FIRST_REMOTE_NODE, remoteNodes, remoteNodes);
+    this.allNodes = [...this.nodes, ...this.remoteNodes];
+    this.#remoteInvariants = new Invariants(this.remoteNodes, this.network);
     this.invariants = new Invariants(this.nodes, this.network);
     this.deletions = new Deletions(this.nodes, () => this.clock.nowMs());
   }
@@ -134,6 +128,7 @@ export class Simulation {
     }
     await this.#drain();
     this.invariants.check();
+    this.#remoteInvariants.check();
     this.deletions.observe();
     if (this.#violations.length > 0) throw this.#violations[0];
   }
@@ -173,7 +168,34 @@ export class Simulation {
 
   /** Kills all processes. */
   close(): void {
-    for (const node of this.nodes) node.kill();
+    for (const node of this.allNodes) node.kill();
+  }
+
+  #cluster(options: SimulationOptions, firstId: number, size: number, voters: number): SimNode[] {
+    const { seed, properties = {}, features = {} } = options;
+    const ids = seededRandom(seed + 1 + firstId);
+    const clusterId = randomUuid(ids.bytes);
+    const controllers = Array.from({ length: voters }, (_, i) => ({
+      id: firstId + i,
+      directoryId: randomUuid(ids.bytes),
+      host: this.network.dns.hostOf(firstId + i),
+      port: portOf(firstId + i, 1),
+    }));
+    return Array.from(
+      { length: size },
+      (_, i) =>
+        new SimNode({
+          id: firstId + i,
+          clusterId,
+          controllers,
+          properties: { ...PROPERTIES, ...properties },
+          features,
+          network: this.network,
+          seed,
+          logger: this.logger,
+          onFailure: (node, error) => this.#onFailure(node.id, error),
+        }),
+    );
   }
 
   /** Waits until all promises have settled and the callbacks of `soon` have run. */
@@ -196,12 +218,14 @@ function settled(): Promise<void> {
   return new Promise((resolve) => setImmediate(resolve));
 }
 
+const withErrors = (_name: string, value: unknown): unknown => (value instanceof Error ? String(value) : value);
+
 /** Prints log lines with the time of the simulation. */
 function consoleLogger(nowMs: () => number, context: LogFields = {}): Logger {
   const say =
     (level: string) =>
     (fields: LogFields, message: string): void =>
-      console.error(nowMs().toFixed(0), level, message, JSON.stringify({ ...context, ...fields }));
+      console.error(nowMs().toFixed(0), level, message, JSON.stringify({ ...context, ...fields }, withErrors));
   return {
     debug: say('debug'),
     info: say('info'),

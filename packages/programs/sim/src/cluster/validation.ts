@@ -19,7 +19,7 @@ const CATCH_UP_MS = 60_000;
 /** Returns the logs of a partition on all running nodes that have a replica, by node ID. */
 export function logsOf(simulation: Simulation, topic: string, index: number): Map<number, PartitionLog> {
   const logs = new Map<number, PartitionLog>();
-  for (const { id, kafka } of simulation.nodes) {
+  for (const { id, kafka } of simulation.allNodes) {
     const partition = kafka?.broker?.replicas.get(topic, index);
     if (partition !== undefined && !partition.isOffline) logs.set(id, partition.log);
   }

@@ -6,6 +6,7 @@ import { chaos } from './chaos.ts';
 import { churn, clientChurn } from './churn.ts';
 import { clientProducer } from './client.ts';
 import { clockJumps } from './clocks.ts';
+import { connectScenarios, connectSweeps } from './connect.ts';
 import { fullDisk, hangingDisk, logDirFailure, slowDisk } from './disks.ts';
 import {
   allKilled,
@@ -22,6 +23,7 @@ import { connectionsReset } from './resets.ts';
 import type { Scenario } from './scenario.ts';
 import { clientShare, share } from './share.ts';
 import { steady } from './steady.ts';
+import { type Sweep, sweepNamed } from './sweep.ts';
 import { damagedFiles, directoryMoves, unsyncedDirectoryMoves, upkeep } from './upkeep.ts';
 
 export const scenarios: readonly Scenario[] = [
@@ -61,12 +63,15 @@ export const scenarios: readonly Scenario[] = [
   clientShare,
   clientBank,
   clientBankVersion1,
+  ...connectScenarios,
   chaos,
 ];
 
-/** Errors: RangeError for an unknown name. */
+export const sweeps: readonly Sweep[] = [...connectSweeps];
+
+/** Also knows the runs of sweeps, by names such as `connect-poll/kill-worker/120`. Errors: RangeError for an unknown name. */
 export function scenarioNamed(name: string): Scenario {
-  const found = scenarios.find((scenario) => scenario.name === name);
+  const found = scenarios.find((scenario) => scenario.name === name) ?? sweepNamed(sweeps, name);
   if (found === undefined)
     throw new RangeError(
       `unknown scenario ${name}; expected one of ${scenarios.map((scenario) => scenario.name).join(', ')}`,

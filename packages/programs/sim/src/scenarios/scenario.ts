@@ -10,17 +10,20 @@ export const TOPIC = 'ledger';
 export const PARTITIONS = 2;
 export const REPLICATION_FACTOR = 3;
 
-export interface ScenarioContext {
+export interface ScenarioContext<Load extends Workload = Workload> {
   readonly simulation: Simulation;
   readonly admin: Admin;
+  readonly workload: Load;
 }
 
-export interface Scenario {
+export interface Scenario<Load extends Workload = Workload> {
   readonly name: string;
   /** Default: 3. */
   readonly nodes?: number;
   /** Number of voters, starting with the first node. Default: all nodes. */
   readonly voters?: number;
+  /** Number of nodes of a second cluster. Default: there is none. */
+  readonly remoteNodes?: number;
   readonly properties?: Readonly<Record<string, string>>;
   /** Feature levels; default: the latest ones. */
   readonly features?: Readonly<Record<string, number>>;
@@ -28,7 +31,7 @@ export interface Scenario {
   readonly hasLongTurns?: boolean;
   readonly topicConfigs?: TopicConfigs;
   /** Default: `Ledger`, with one producer and one consumer per partition. */
-  readonly workload?: (simulation: Simulation, admin: Admin, topicConfigs: TopicConfigs) => Workload;
+  readonly workload?: (simulation: Simulation, admin: Admin, topicConfigs: TopicConfigs) => Load;
   /** Causes faults for a while. They are repaired after the returned promise has resolved. */
-  disrupt(stage: ScenarioContext): Promise<void>;
+  disrupt(stage: ScenarioContext<Load>): Promise<void>;
 }

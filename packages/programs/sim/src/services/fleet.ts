@@ -1,0 +1,165 @@
+/**
+ * The machines that run a service, such as the workers of Kafka Connect, and the HTTP requests to them.
+ *
+ * A process that cannot start is started again, as an init system would do. A process that fails later is a violation.
+ */
+import { type Clock, KafkaError, type Logger, withDeadline } from '@skarab/base';
+import type { Simulation } from '../cluster/simulation.ts';
+import { SimProcess } from '../world/sim-process.ts';
+
+export interface Service {
+  readonly failed: Promise<never>;
+  close(): Promise<void>;
+}
+
+export interface Life<Running> {
+  readonly process: SimProcess;
+  /** It is undefined while the process starts or shuts down. */
+  service: Running | undefined;
+  /** The requests that it has received, and not yet responded to. */
+  pending: number;
+}
+
+/** The sender of a request. */
+export interface Caller {
+  readonly id: number;
+  readonly clock: Clock;
+}
+
+const FIRST_MACHINE = 200;
+const RESTART_MS = 500;
+const REQUEST_TIMEOUT_MS = 4000;
+const MAX_LATENCY_MS = 5;
+const MAX_SHUTDOWN_MS = 60_000;
+
+export const hostOf = (machine: number): string => `machine-${machine}:8083`;
+export const urlOf = (machine: number): string => `http://${hostOf(machine)}/`;
+
+const unreachable = (): never => {
+  throw new KafkaError('UNREACHABLE', 'the machine does not respond', { retriable: true });
+};
+
+export class Fleet<Running extends Service = Service> {
+  readonly machines: readonly number[];
+  /** The steps of all processes so far. */
+  steps = 0;
+  readonly #simulation: Simulation;
+  readonly #launch: (process: SimProcess, logger: Logger) => Promise<Running>;
+  readonly #lives = new Map<number, Life<Running>>();
+  readonly #traps = new Map<number, (process: SimProcess) => void>();
+
+  constructor(simulation: Simulation, size: number, launch: (process: SimProcess, logger: Logger) => Promise<Running>) {
+    this.machines = Array.from({ length: size }, (_, i) => FIRST_MACHINE + i);
+    this.#simulation = simulation;
+    this.#launch = launch;
+  }
+
+  /** The services that have started. */
+  get services(): Running[] {
+    return [...this.#lives.values()].flatMap(({ service }) => service ?? []);
+  }
+
+  /** Whether all machines run the service, and no request is pending. */
+  get isCalm(): boolean {
+    const lives = [...this.#lives.values()];
+    return (
+      this.services.length === this.machines.length &&
+      lives.every(({ pending, process }) => pending === 0 && !process.isFrozen)
+    );
+  }
+
+  /** Calls `strike` with the process that takes this step. */
+  atStep(step: number, strike: (process: SimProcess) => void): void {
+    this.#traps.set(step, strike);
+  }
+
+  /** Ends all faults: starts the processes that are dead, and thaws the others. */
+  repair(): void {
+    this.#traps.clear();
+    for (const machine of this.machines) this.revive(machine);
+  }
+
+  revive(machine: number): void {
+    const known = this.#lives.get(machine);
+    known?.process.thaw();
+    if (known !== undefined) return;
+    const { network, logger } = this.#simulation;
+    const process = new SimProcess(network, machine, this.#onStep);
+    const life: Life<Running> = { process, service: undefined, pending: 0 };
+    this.#lives.set(machine, life);
+    this.note('start', machine);
+    this.#launch(process, logger.child({ machine })).then(
+      (service) => {
+        life.service = service;
+        service.failed.catch((error: unknown) => process.isAlive && this.#simulation.violation(error));
+      },
+      (error: unknown) => {
+        if (!(error instanceof KafkaError)) this.#simulation.violation(error);
+        this.note(`cannot start (${error})`, machine);
+        this.#restart(process);
+      },
+    );
+  }
+
+  kill(process: SimProcess): void {
+    if (!process.isAlive) return;
+    this.note('kill', process.id);
+    this.#lives.delete(process.id);
+    process.kill();
+  }
+
+  /** Shuts a process down cleanly, and starts the next one. A shutdown that hangs is a violation. */
+  shutDown(process: SimProcess): void {
+    const life = this.#lives.get(process.id);
+    const service = life?.service;
+    if (life === undefined || service === undefined) return;
+    this.note('shut down', process.id);
+    life.service = undefined;
+    const hangs = (): never => {
+      throw new Error(`the process on ${process.id} does not shut down`);
+    };
+    process.clock.soon(() => {
+      withDeadline(process.clock, MAX_SHUTDOWN_MS, service.close(), hangs).then(
+        () => this.#restart(process),
+        (error: unknown) => this.#simulation.violation(error),
+      );
+    });
+  }
+
+  /** Sends a request. A frozen process serves it when it wakes up, even if the caller has given up. Errors: those of `serve`; a retriable one. */
+  call<Result>(caller: Caller, url: string, serve: (service: Running) => Promise<Result>): Promise<Result> {
+    const { network, random } = this.#simulation;
+    const { promise, resolve } = Promise.withResolvers<Result>();
+    const life = this.#lives.get(this.machines.find((machine) => urlOf(machine) === url)!);
+    const send = (from: Caller, to: Caller, arrive: () => void): void => {
+      if (!network.isBlocked(from.id, to.id)) to.clock.after(random.next() * MAX_LATENCY_MS, arrive);
+    };
+    const receive = async (to: Life<Running>): Promise<void> => {
+      const response = (async () => serve(to.service ?? unreachable()))();
+      await response.catch(() => {});
+      to.pending--;
+      if (to.process.isAlive) send(to.process, caller, () => resolve(response));
+    };
+    caller.clock.after(0, () => {
+      if (life === undefined) return resolve((async () => unreachable())());
+      if (!network.isBlocked(caller.id, life.process.id)) life.pending++;
+      send(caller, life.process, () => void receive(life));
+    });
+    return withDeadline(caller.clock, REQUEST_TIMEOUT_MS, promise, unreachable);
+  }
+
+  /** Adds an event to the trace and the log. */
+  note(what: string, machine: number): void {
+    const { trace, clock, logger } = this.#simulation;
+    trace.add(clock.monotonicMs(), `${what} ${machine}`);
+    logger.info({ machine, step: this.steps }, `-- ${what}`);
+  }
+
+  #restart(process: SimProcess): void {
+    if (!process.isAlive) return;
+    this.kill(process);
+    this.#simulation.clock.after(RESTART_MS, () => this.revive(process.id));
+  }
+
+  readonly #onStep = (process: SimProcess): void => this.#traps.get(++this.steps)?.(process);
+}

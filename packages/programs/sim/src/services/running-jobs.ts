@@ -1,0 +1,61 @@
+/**
+ * The connectors and tasks whose plugins run, as the plugins themselves report it, and the comparison with what the workers say.
+ */
+import { ConnectError, type Herder } from '@skarab/connect';
+import type { ConnectorContext, PluginSettings, Properties } from '@skarab/connector';
+import type { SimProcess } from '../world/sim-process.ts';
+import { hostOf } from './fleet.ts';
+
+interface Run {
+  readonly process: SimProcess;
+  readonly connector: string;
+  /** It is undefined for the connector itself. */
+  readonly task: number | undefined;
+  /** Each configuration that a user sends has a label of its own. */
+  readonly label: string | undefined;
+}
+
+type Context = ConnectorContext<PluginSettings> & { readonly taskId?: number };
+
+export class RunningJobs {
+  readonly #runs = new Set<Run>();
+
+  /** Returns the function that ends the run. */
+  add(process: SimProcess, { name, taskId, properties }: Context): () => void {
+    const run = { process, connector: name, task: taskId, label: properties['label'] };
+    this.#runs.add(run);
+    return () => void this.#runs.delete(run);
+  }
+
+  /** Is the `tasks` of a plugin: all tasks get the connector's configuration. */
+  tasks(process: SimProcess, context: Context, count: number): Properties[][] {
+    if (!context.signal.aborted) context.signal.addEventListener('abort', this.add(process, context));
+    return [Array.from({ length: count }, () => context.properties)];
+  }
+
+  /** Returns what is wrong, unless each job of the connector runs on exactly one worker, or rests as a user wants it, and the herder says so. */
+  mismatch(herder: Herder, name: string): string | undefined {
+    const runs = [...this.#runs].filter(({ process, connector }) => process.isAlive && connector === name);
+    const found = runs.map(({ task = 'connector', process, label }) => `${task} on ${hostOf(process.id)} as ${label}`);
+    if (!herder.connectors().includes(name))
+      return runs.length > 0 ? `${name} is deleted, but has ${found}` : undefined;
+    try {
+      const { config, tasks: configured } = herder.info(name);
+      const { connector, tasks } = herder.status(name);
+      const { state } = connector;
+      const count = { RUNNING: Number(config['tasks.max']), PAUSED: configured.length, STOPPED: 0 }[state as string];
+      const shown = [{ id: 'connector', ...connector }, ...tasks];
+      const expected = shown.map(({ id, worker_id }) => `${id} on ${worker_id} as ${config['label']}`);
+      // A task that was running when its connector was paused keeps its plugin.
+      const isRight =
+        state === 'RUNNING'
+          ? String(found.toSorted()) === String(expected.toSorted())
+          : runs.every(({ task = -1, process }) => tasks[task]?.worker_id === hostOf(process.id));
+      if (isRight && tasks.length === count && tasks.every((task) => task.state === state)) return undefined;
+      return `${name} has [${found}] with ${config['tasks.max']} tasks as ${config['label']}, and the status ${JSON.stringify(shown)}`;
+    } catch (error) {
+      if (error instanceof ConnectError) return error.message;
+      throw error;
+    }
+  }
+}

@@ -1,0 +1,81 @@
+/**
+ * A workload whose records pass through the processes of a service, and the check of their order.
+ */
+import assert from 'node:assert/strict';
+import { CommittedReader } from '../clients/committed-reader.ts';
+import type { CommittedRecord } from '../clients/committed-records.ts';
+import type { Simulation } from '../cluster/simulation.ts';
+import { endOf } from '../cluster/validation.ts';
+import type { Fleet } from '../services/fleet.ts';
+import type { Workload } from './workload.ts';
+
+export interface ServiceWorkload extends Workload {
+  readonly fleet: Pick<Fleet, 'machines' | 'steps' | 'atStep' | 'kill' | 'shutDown' | 'revive' | 'note'>;
+  /** Starts the processes, and resolves when records flow. Faults may already happen meanwhile. */
+  begin(): Promise<void>;
+  /** Changes how the work is divided, while records flow. */
+  redivide(): Promise<void>;
+  /** Does something at random that an operator may do at any time. */
+  meddle(): void;
+  /** Waits until all faults have ended and the service has recovered by itself. Errors: rejects with what is wrong. */
+  settle(): Promise<void>;
+  /** Crashes the systems from which the service reads, and those to which it writes, unless that is the first cluster. */
+  crashOtherSystems(downMs: number): void;
+}
+
+export const HEARTBEAT_MS = 500;
+export const SESSION_MS = 2500;
+const READER = 198;
+/** The transaction of a dead task may stay open for its timeout of a minute, and other tasks wait for it. */
+export const SERVICE_RECOVERY_MS = 120_000;
+
+/** Lets time pass until `mismatch` has returned nothing for `calmMs`. Errors: rejects with its last result. */
+export async function untilRight(
+  simulation: Simulation,
+  mismatch: () => string | undefined,
+  calmMs = 0,
+): Promise<void> {
+  const { clock } = simulation;
+  const startMs = clock.monotonicMs();
+  for (let wrongMs = startMs; ; await simulation.pass(100)) {
+    const wrong = mismatch();
+    if (wrong !== undefined) wrongMs = clock.monotonicMs();
+    else if (clock.monotonicMs() - wrongMs >= calmMs) return;
+    if (wrongMs - startMs > SERVICE_RECOVERY_MS) assert.fail(wrong);
+  }
+}
+
+/** Returns the committed records of each partition, once no transaction is open. Nothing may write to the topic any more. */
+export async function readCommitted(
+  simulation: Simulation,
+  topic: string,
+  partitions: number,
+  nodes = simulation.nodes,
+): Promise<CommittedRecord[][]> {
+  const found = Array.from({ length: partitions }, (): CommittedRecord[] => []);
+  const readers = found.map(
+    (records, partition) =>
+      new CommittedReader(simulation, READER, { topic, partition }, (record) => records.push(record), nodes),
+  );
+  for (const reader of readers) reader.start();
+  const isRead = (): boolean =>
+    readers.every(({ position, partition }) => position === endOf(simulation, topic, partition));
+  await simulation.until(`all transactions in ${topic} have ended`, isRead, SERVICE_RECOVERY_MS);
+  for (const reader of readers) reader.kill();
+  return found;
+}
+
+/** Without exactly once, a value may come again, but the first copies must be complete and in order. Errors: AssertionError. */
+export function checkCopies(
+  what: string,
+  found: readonly string[],
+  expected: readonly string[],
+  isExactlyOnce: boolean,
+): void {
+  const copies = isExactlyOnce ? found : [...new Set(found)];
+  for (let i = 0; i < Math.max(copies.length, expected.length); i++)
+    if (copies[i] !== expected[i])
+      assert.fail(
+        `${what} has ${copies[i] ?? 'nothing'} after ${copies[i - 1] ?? 'its start'}, instead of ${expected[i] ?? 'nothing'}`,
+      );
+}
