@@ -132,6 +132,19 @@ test('fences every task of the former generation before a new one starts', async
   assert.deepEqual((await workers.values(topic)).sort(), counted(1));
 });
 
+test('a task that a superseded worker has fenced goes on, and writes nothing twice', async (t) => {
+  const limit = { n: 1 };
+  const workers = new Workers(t, broker, { plugins: [countingSource(limit)], exactlyOnce: 'enabled' });
+  const topic = `${workers.id}-out`;
+  await (await workers.start()).herder.put('s', { 'connector.class': 'Counter', topic });
+  await until(t, async () => (await workers.values(topic)).length === 6);
+  await using zombie = kafka.producer({ transactionalId: `${workers.id}-s-0` });
+  await (await zombie.beginTransaction()).abort();
+  limit.n = 2;
+  await until(t, async () => (await workers.values(topic)).length >= 12);
+  assert.deepEqual((await workers.values(topic)).sort(), counted(2));
+});
+
 test('a task reads its offsets behind the open transaction of another task', async (t) => {
   const workers = new Workers(t, broker, { plugins: [countingSource({ n: 0 })], exactlyOnce: 'enabled' });
   const topic = `${workers.id}-offsets`;

@@ -164,6 +164,14 @@ test('the back-off doubles, begins again after a long run, and applies to other 
   assert.deepEqual(unasked.onFailure({ kind: 'retriable', trace: '' }, 0), { state: 'RUNNING', delayMs: 10 });
 });
 
+test('a fenced task restarts by itself, but not for ever', () => {
+  const fenced = failureOf(Object.assign(new Error('x'), { code: 'PRODUCER_FENCED' }), String);
+  const policy = new RestartPolicy({ initialMs: 10, maxMs: 30 }, false);
+  const restarts = (ranMs: number): boolean => policy.onFailure(fenced, ranMs).delayMs !== undefined;
+  assert.equal(Array.from({ length: 20 }, () => restarts(60_000)).lastIndexOf(true), 9);
+  assert.ok(restarts(86_400_000));
+});
+
 test('an offset is found and changed whatever the order of its fields', () => {
   const stored = new Map([['["c",{"b":1,"a":2}]', '{"n":1}']]);
   assert.deepEqual(lookUp('c', stored, [{ a: 2, b: 1 }, { a: 3 }]), [{ n: 1 }, undefined]);
