@@ -1,6 +1,7 @@
 /**
  * The faults that strike a service at one of its steps. Each of them ends by itself.
  */
+import type { Timer } from '@skarab/base';
 import type { Simulation } from '../cluster/simulation.ts';
 import type { ServiceWorkload } from '../workloads/service-workload.ts';
 import type { SimProcess } from '../world/sim-process.ts';
@@ -33,12 +34,11 @@ export const ONE_BROKER = {
 };
 
 const ROUNDS = 3;
-const ROUND_MS = 3000;
-const MAX_FAULT_PAUSE_MS = 2500;
+const ROUND_MS = 4000;
 const MAX_FAULT_MS = 6000;
-const MAX_MEDDLING_PAUSE_MS = 1200;
-/** A fault strikes within so many steps after its time, so that it mostly finds a process at work. */
-const MAX_FAULT_STEPS = 200;
+const MAX_PAUSE_MS = 1200;
+/** A fault strikes within so many steps after an operator's request, so that it mostly finds a change half done. */
+const MAX_FAULT_STEPS = 120;
 
 export const serviceFaults = {
   'kill-worker'({ simulation, workload: { fleet } }, process, durationMs) {
@@ -47,6 +47,7 @@ export const serviceFaults = {
   },
   'freeze-worker'({ simulation, workload: { fleet } }, process, durationMs) {
     fleet.note('freeze', process.id);
+    fleet.expectLateRequests(durationMs);
     process.freeze();
     simulation.clock.after(durationMs, () => {
       fleet.note('thaw', process.id);
@@ -72,6 +73,7 @@ const cutOff: ServiceFault = ({ simulation, workload: { fleet } }, { id }, durat
   const isTotal = random.int(2) === 0;
   const peers = [...allNodes.map((node) => node.id), ...fleet.machines].filter(() => isTotal || random.int(2) === 0);
   fleet.note(`cut off from ${peers}`, id);
+  fleet.expectLateRequests(durationMs);
   network.split([id], peers);
   clock.after(durationMs, () => network.heal());
 };
@@ -97,29 +99,22 @@ export async function disturbService(
   rounds = ROUNDS,
 ): Promise<void> {
   const { simulation, workload } = stage;
-  const strike = (): void => {
-    const fault = randomFaults[simulation.random.int(randomFaults.length)]!;
-    const step = workload.fleet.steps + between(simulation, 1, MAX_FAULT_STEPS);
-    workload.fleet.atStep(step, (process) => fault(stage, process, between(simulation, 50, MAX_FAULT_MS)));
+  const { clock, random } = simulation;
+  let timer: Timer | undefined;
+  const next = (): void => {
+    workload.meddle();
+    if (random.int(2) === 0) {
+      const fault = randomFaults[random.int(randomFaults.length)]!;
+      const step = workload.fleet.steps + between(simulation, 1, MAX_FAULT_STEPS);
+      workload.fleet.atStep(step, (process) => fault(stage, process, between(simulation, 50, MAX_FAULT_MS)));
+    }
+    timer = clock.after(random.int(MAX_PAUSE_MS), next);
   };
   await workload.begin();
   for (let round = 0; round < rounds; round++) {
-    const stops = [
-      repeat(simulation, MAX_FAULT_PAUSE_MS, strike),
-      repeat(simulation, MAX_MEDDLING_PAUSE_MS, () => workload.meddle()),
-    ];
+    next();
     await meanwhile();
-    for (const stop of stops) stop();
+    timer?.cancel();
     await workload.settle();
   }
-}
-
-/** Calls `act` now and after random pauses. Returns the function that ends this. */
-function repeat({ clock, random }: Simulation, maxPauseMs: number, act: () => void): () => void {
-  const next = (): void => {
-    act();
-    timer = clock.after(random.int(maxPauseMs), next);
-  };
-  let timer = clock.after(0, next);
-  return () => timer.cancel();
 }

@@ -30,6 +30,8 @@ const FIRST_MACHINE = 200;
 const RESTART_MS = 500;
 const REQUEST_TIMEOUT_MS = 4000;
 const MAX_LATENCY_MS = 5;
+/** The time in which a process that is back notices that it has been superseded. */
+const LATE_MS = 2000;
 const MAX_SHUTDOWN_MS = 60_000;
 
 export const hostOf = (machine: number): string => `machine-${machine}:8083`;
@@ -43,6 +45,8 @@ export class Fleet<Running extends Service = Service> {
   readonly machines: readonly number[];
   /** The steps of all processes so far. */
   steps = 0;
+  /** Until this time, the requests of a process that has been superseded may still arrive. */
+  lateUntilMs = 0;
   readonly #simulation: Simulation;
   readonly #launch: (process: SimProcess, logger: Logger) => Promise<Running>;
   readonly #lives = new Map<number, Life<Running>>();
@@ -71,6 +75,11 @@ export class Fleet<Running extends Service = Service> {
   /** Calls `strike` with the process that takes this step. */
   atStep(step: number, strike: (process: SimProcess) => void): void {
     this.#traps.set(step, strike);
+  }
+
+  /** Call this when a process is frozen or cut off. */
+  expectLateRequests(durationMs: number): void {
+    this.lateUntilMs = Math.max(this.lateUntilMs, this.#simulation.clock.monotonicMs() + durationMs + LATE_MS);
   }
 
   /** Ends all faults: starts the processes that are dead, and thaws the others. */

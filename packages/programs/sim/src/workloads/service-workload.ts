@@ -10,7 +10,7 @@ import type { Fleet } from '../services/fleet.ts';
 import type { Workload } from './workload.ts';
 
 export interface ServiceWorkload extends Workload {
-  readonly fleet: Pick<Fleet, 'machines' | 'steps' | 'atStep' | 'kill' | 'shutDown' | 'revive' | 'note'>;
+  readonly fleet: Omit<Fleet, 'call'>;
   /** Starts the processes, and resolves when records flow. Faults may already happen meanwhile. */
   begin(): Promise<void>;
   /** Changes how the work is divided, while records flow. */
