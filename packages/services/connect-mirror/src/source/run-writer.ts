@@ -11,7 +11,7 @@ import { SideTopic } from './side-topic.ts';
 type Context = ConnectorContext<typeof sourceSettings>;
 
 const INTERVAL_MS = 500;
-const CLOSE_TIMEOUT_MS = 1000;
+const CLOSE_TIMEOUT_MS = 2000;
 const MIB = 1024 * 1024;
 /** Compaction keeps one record of a run that grows, and the size bounds the others. */
 const RUNS_CONFIGS = {
@@ -83,10 +83,12 @@ export class RunWriter {
 
   async #loop(write: () => Promise<void>): Promise<void> {
     const { signal } = this.#closing;
-    for (let isLast = false; !isLast; await write()) {
+    // The first round has nothing to write, but creates the topic.
+    while (!signal.aborted) {
+      await write();
       await sleep(this.#context.clock, INTERVAL_MS, signal);
-      isLast = signal.aborted;
     }
+    await write();
   }
 
   async #writeRuns(): Promise<void> {

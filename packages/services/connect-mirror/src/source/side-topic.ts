@@ -12,7 +12,8 @@ export class SideTopic {
   readonly #topic: NewTopic;
   #producer: Producer | undefined;
   #retryAtMs = 0;
-  #isClosed = false;
+  /** Not the task's signal, because a task that stops still writes what is left. */
+  readonly #closed = new AbortController();
 
   constructor(context: MirrorContext, side: Side, topic: NewTopic) {
     this.#context = context;
@@ -24,8 +25,7 @@ export class SideTopic {
   async write(records: readonly KeyAndValue[]): Promise<boolean> {
     const { clock } = this.#context;
     const { name: topic } = this.#topic;
-    if (records.length === 0) return true;
-    if (clock.monotonicMs() < this.#retryAtMs) return false;
+    if (clock.monotonicMs() < this.#retryAtMs) return records.length === 0;
     try {
       const producer = this.#producer ?? (await this.#open());
       await Promise.all(records.map((record) => producer.send({ topic, partition: 0, ...record })));
@@ -38,17 +38,17 @@ export class SideTopic {
   }
 
   async close(): Promise<void> {
-    this.#isClosed = true;
+    this.#closed.abort();
     await this.#producer?.close({ timeoutMs: 0 });
   }
 
   async #open(): Promise<Producer> {
     const context = this.#context;
     await using admin = adminOf(context, this.#side, 'offset-syncs');
-    await admin.ensureTopic(this.#topic, { signal: context.signal, timeoutMs: TIMEOUT_MS });
+    await admin.ensureTopic(this.#topic, { signal: this.#closed.signal, timeoutMs: TIMEOUT_MS });
     const kafka = clusterOf(context, this.#side, 'producer', `offset-syncs-${this.#side}-producer`);
     this.#producer = kafka.producer({ maxBlockMs: TIMEOUT_MS });
-    if (this.#isClosed) await this.close();
+    if (this.#closed.signal.aborted) await this.close();
     return this.#producer;
   }
 }
