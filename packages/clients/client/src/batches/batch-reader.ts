@@ -54,6 +54,9 @@ export class BatchReader implements AsyncDisposable {
   readonly #assignment = new Assignment();
   readonly #loop: ConsumeLoop;
   readonly #fetcher: Fetcher;
+  readonly #given: Readonly<Record<string, unknown>>;
+  /** The fetcher's own settings, which it reads for each request. */
+  readonly #sizes: { fetchMaxBytes: number; maxPartitionFetchBytes: number };
   readonly #lookup: OffsetLookup;
   readonly #keepAlive: KeepAlive;
   readonly #discontinuities: Discontinuity[] = [];
@@ -64,7 +67,9 @@ export class BatchReader implements AsyncDisposable {
   /** Of the options, those for connections and fetching apply. Errors: ConfigError. */
   constructor(cluster: Cluster, options: ConsumerOptions<never, never> = {}) {
     const context = cluster.open(options, false, 'consumer');
-    const { settings, fetcher } = consumerConfig(cluster.withDefaults(options), context.settings);
+    this.#given = cluster.withDefaults(options);
+    const { settings, fetcher } = consumerConfig(this.#given, context.settings);
+    this.#sizes = fetcher;
     const { isolationLevel, defaultApiTimeoutMs: timeoutMs } = settings;
     this.#context = context;
     this.#keepAlive = new KeepAlive(context.clock);
@@ -92,6 +97,13 @@ export class BatchReader implements AsyncDisposable {
     this.#context.cluster.useTopic(topic);
     this.#keepAlive.start();
     this.#loop.schedule();
+  }
+
+  /** Sets `fetchMaxBytes` and `maxPartitionFetchBytes` for later requests, except where the options have them. */
+  setDefaultFetchBytes(size: number): void {
+    const { fetchMaxBytes, maxPartitionFetchBytes } = this.#given as ConsumerOptions;
+    this.#sizes.maxPartitionFetchBytes = maxPartitionFetchBytes ?? size;
+    this.#sizes.fetchMaxBytes = fetchMaxBytes ?? Math.max(size, this.#sizes.maxPartitionFetchBytes);
   }
 
   /** Looks up one end of each partition, and returns the offsets in the same order. Errors: ClientError; the reason of the signal. */

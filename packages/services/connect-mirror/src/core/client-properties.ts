@@ -8,22 +8,10 @@ export type ClientKind = 'consumer' | 'producer' | 'admin';
 export const isConnectionProperty = (name: string): boolean =>
   /^(bootstrap\.servers$|security\.protocol$|ssl\.|sasl\.)/.test(name);
 
-/**
- * A partition has only one fetch in flight, because the next offset is not known before the response. With 16 MiB, it reaches 50 MB/s over a link of 1 Gbit/s
- * with a round trip of 100 ms.
- */
-const FETCH_BYTES = String(16 * 1024 * 1024);
-const DEFAULTS: Readonly<Record<ClientKind, Properties>> = {
-  consumer: { 'max.partition.fetch.bytes': FETCH_BYTES, 'fetch.max.bytes': FETCH_BYTES },
-  producer: {},
-  admin: {},
-};
-
 /** Returns the properties of one client. `role` ends its client ID. */
 export function clientProperties(properties: Properties, side: Side, kind: ClientKind, role: string): Properties {
   const ofCluster = Object.entries(withoutPrefix(properties, `${side}.cluster.`));
   const given: Properties = {
-    ...DEFAULTS[kind],
     ...Object.fromEntries(ofCluster.filter(([name]) => isConnectionProperty(name))),
     ...withoutPrefix(properties, `${kind}.`),
     ...withoutPrefix(properties, `${side}.${kind}.`),

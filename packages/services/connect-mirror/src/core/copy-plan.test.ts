@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type BatchOptions, buildBatch, RecordBatch } from '@skarab/records';
-import { mergeSizes, planCopies } from './copy-plan.ts';
+import { fetchBytes, mergeSizes, planCopies } from './copy-plan.ts';
 
 function batchOf(offsets: readonly number[], options: BatchOptions = {}): RecordBatch {
   const records = offsets.map((offset) => ({ offset, timestamp: 1, key: null, value: new Uint8Array(100) }));
@@ -37,4 +37,10 @@ test('merges compressed batches of 16 KiB only if the link is slow and few parti
   const merges = (roundTripMs: number, busyPartitions: number): boolean =>
     mergeSizes({ roundTripMs, busyPartitions, maxBytes: 1 }, null).compressedBytes > 16_384;
   assert.deepEqual([merges(1, 1), merges(100, 1), merges(100, 100)], [false, true, false]);
+});
+
+test('a fetch from a source that is 100 ms away is large enough for 50 MB/s over a link of 125 MB/s', () => {
+  const size = fetchBytes(100, false);
+  assert.ok(size / (0.1 + size / 125e6) > 50e6);
+  assert.ok(fetchBytes(1, false) < size);
 });

@@ -45,6 +45,17 @@ export function mergeSizes(
   };
 }
 
+const MIB = 1024 * 1024;
+
+/**
+ * Returns how much a fetch may return. A partition has only one fetch in flight, because its next offset is in the response. With 16 MiB, it reaches 50 MB/s
+ * over a link of 1 Gbit/s with a round trip of 100 ms. A far target needs as much, so that most merged batches are full. Between near clusters, less saves
+ * memory, unless each response costs a transaction.
+ */
+export function fetchBytes(roundTripMs: number, isExactlyOnce: boolean): number {
+  return roundTripMs < NEAR_MS && !isExactlyOnce ? 3 * MIB : 16 * MIB;
+}
+
 /** Plans the batches of one response. `offset` is the first offset to copy. */
 export function* planCopies(batches: Iterable<RecordBatch>, offset: number, sizes: MergeSizes): Generator<Copy> {
   const isIntact = (batch: RecordBatch): boolean => isCopyable(batch) && batch.baseOffset >= offset;

@@ -1,5 +1,6 @@
 /** Copies partitions of the source. It reads ahead by one response, so that its memory is flat however slow the target is. */
 import { isUuid, KafkaError, TimeSlice } from '@skarab/base';
+import type { Admin } from '@skarab/client';
 import { BatchReader, type Discontinuity, type FetchedBatches } from '@skarab/client/batches';
 import {
   type PartitionOffset,
@@ -12,7 +13,7 @@ import {
 import { adminOf, clusterOf, repeat } from '../clients.ts';
 import { nameOf } from '../core/checkpoint-plan.ts';
 import { clientProperties } from '../core/client-properties.ts';
-import { mergeSizes } from '../core/copy-plan.ts';
+import { fetchBytes, mergeSizes } from '../core/copy-plan.ts';
 import type { Gap } from '../core/gap.ts';
 import { FROM_START } from '../core/offset-runs.ts';
 import { namingOf, selectionOf } from '../core/selection.ts';
@@ -21,6 +22,7 @@ import { namesIn } from '../task-lists.ts';
 import { GapReporter } from './gap-reporter.ts';
 import { batchesOf, recordsOf } from './items.ts';
 import { type MirroredItem, MirroredPartition } from './mirrored-partition.ts';
+import { RoundTrip } from './round-trip.ts';
 import { RunWriter } from './run-writer.ts';
 import { TargetProbe } from './target-probe.ts';
 import { PARTITIONS_PROPERTY } from './topic-sync.ts';
@@ -36,6 +38,8 @@ export class MirrorTask implements SourceTask {
   readonly #context: Context;
   readonly #partitions = new Map<string, MirroredPartition>();
   readonly #reader: BatchReader;
+  readonly #admin: Admin;
+  readonly #roundTrip: RoundTrip;
   readonly #target: TargetProbe;
   readonly #gaps: GapReporter;
   readonly #runs: RunWriter | undefined;
@@ -56,6 +60,8 @@ export class MirrorTask implements SourceTask {
     this.#context = context;
     this.#slice = new TimeSlice(clock);
     this.#reader = new BatchReader(clusterOf(context, 'source', 'consumer', 'replication-consumer'));
+    this.#admin = adminOf(context, 'source', 'replication-task');
+    this.#roundTrip = new RoundTrip(context, this.#admin);
     this.#target = new TargetProbe(context);
     this.#gaps = new GapReporter(context);
     this.#runs = settings['emit.offset-syncs.enabled'] ? new RunWriter(context) : undefined;
@@ -67,9 +73,11 @@ export class MirrorTask implements SourceTask {
     const context = this.#context;
     try {
       const topics = new Set([...this.#partitions.values()].map(({ remoteTopic }) => remoteTopic));
-      if (context.acceptsBatches) await this.#target.start(topics);
+      await Promise.all([this.#roundTrip.start(), context.acceptsBatches && this.#target.start(topics)]);
+      this.#sizeFetches();
       const positions = await this.#findPositions();
       if (positions.length > 0) yield positions;
+      context.logger.info({ count: this.#partitions.size }, 'copying partitions');
       void repeat(context, END_INTERVAL_MS, 'cannot look up the end of the source', () => this.#findEnds());
       while (await this.#reader.ready()) yield* this.#copy(this.#reader.take());
     } catch (error) {
@@ -99,7 +107,13 @@ export class MirrorTask implements SourceTask {
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#reader.close(), this.#target.close(), this.#gaps.close(), this.#runs?.close()]);
+    await Promise.all([
+      this.#reader.close(),
+      this.#admin.close(),
+      this.#target.close(),
+      this.#gaps.close(),
+      this.#runs?.close(),
+    ]);
   }
 
   /** Seeks in all partitions. Returns the positions that must be stored at once, because a restart would choose later ones. */
@@ -127,8 +141,7 @@ export class MirrorTask implements SourceTask {
     );
     const end = /latest/i.test(reset) ? 'latest' : 'earliest';
     const starts = await this.#reader.offsetsAt(end, fresh, { signal });
-    await using admin = adminOf(this.#context, 'source', 'replication-task');
-    const committed = group === undefined ? [] : (await admin.listGroupOffsets(group, { signal })).offsets;
+    const committed = group === undefined ? [] : (await this.#admin.listGroupOffsets(group, { signal })).offsets;
     const ofGroup = new Map(committed.map((one) => [nameOf(one), one.offset]));
     const ends = await this.#target.endsOf(fresh);
     return fresh.flatMap((partition, index) => {
@@ -155,6 +168,7 @@ export class MirrorTask implements SourceTask {
     const { acceptsBatches, settings, clock } = this.#context;
     const busyPartitions = [...this.#partitions.values()].filter(({ lag }) => lag > 0).length;
     let items: SourceItem[] = [];
+    this.#sizeFetches();
     for (const fetched of results) {
       const partition = this.#partitions.get(nameOf(fetched))!;
       if (fetched.kind !== 'batches') {
@@ -166,7 +180,7 @@ export class MirrorTask implements SourceTask {
       if (acceptsBatches) {
         const maxBytes = this.#target.maxBytesOf(partition.remoteTopic);
         const sizes = mergeSizes(
-          { roundTripMs: this.#target.roundTripMs, busyPartitions, maxBytes },
+          { roundTripMs: this.#target.roundTrip.ms, busyPartitions, maxBytes },
           settings['batch.merge.bytes'],
         );
         for (const item of await batchesOf(fetched, partition, sizes, { clock, slice: this.#slice })) items.push(item);
@@ -209,6 +223,11 @@ export class MirrorTask implements SourceTask {
     this.#seek(partition, next);
     this.#context.requestCommit();
     return partition.moveTo(next);
+  }
+
+  #sizeFetches(): void {
+    const roundTripMs = Math.max(this.#roundTrip.ms, this.#target.roundTrip.ms);
+    this.#reader.setDefaultFetchBytes(fetchBytes(roundTripMs, this.#context.isExactlyOnce));
   }
 
   async #findEnds(): Promise<void> {

@@ -1,34 +1,28 @@
 /** Learns what the target is like: how far away it is, how large a batch may be, and where copies end. A task also works without the responses. */
-import { sleep } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import { adminOf, type MirrorContext, partly, warn } from '../clients.ts';
 import { nameOf } from '../core/checkpoint-plan.ts';
 import type { MirroredPartition } from './mirrored-partition.ts';
+import { RoundTrip } from './round-trip.ts';
 
 /** The default of `max.message.bytes`. */
 const DEFAULT_MAX_BYTES = 1_048_588;
 /** Five batches of this size are enough for any link, and fit into the producer's memory. */
 const MAX_MERGED_BYTES = 4 * 1024 * 1024;
 const TIMEOUT_MS = 10_000;
-const SAMPLES = 5;
-const SAMPLE_INTERVAL_MS = 10_000;
 
 export class TargetProbe {
+  readonly roundTrip: RoundTrip;
   readonly #context: MirrorContext;
   readonly #admin: Admin;
   readonly #limits: { readonly signal: AbortSignal; readonly timeoutMs: number };
   readonly #maxBytes = new Map<string, number>();
-  #samplesMs: number[] = [];
 
   constructor(context: MirrorContext) {
     this.#context = context;
     this.#admin = adminOf(context, 'target', 'replication-task');
+    this.roundTrip = new RoundTrip(context, this.#admin);
     this.#limits = { signal: context.signal, timeoutMs: TIMEOUT_MS };
-  }
-
-  /** The shortest of the latest round trips, because a busy process only ever adds to them. It is 0 while there is none. */
-  get roundTripMs(): number {
-    return this.#samplesMs.length === 0 ? 0 : Math.min(...this.#samplesMs);
   }
 
   maxBytesOf(topic: string): number {
@@ -41,11 +35,10 @@ export class TargetProbe {
     try {
       for (const { name, configs } of await partly(this.#admin.describeConfigs(queries, this.#limits), () => {}))
         this.#maxBytes.set(name, Number(configs[0]?.value ?? DEFAULT_MAX_BYTES));
-      for (let i = 0; i < SAMPLES - 2; i++) await this.#sample();
     } catch (error) {
       warn(this.#context, 'cannot reach the target', error);
     }
-    void this.#keepSampling();
+    await this.roundTrip.start();
   }
 
   /** Returns the end offsets of the copies that it can look up, by `nameOf`. */
@@ -57,20 +50,5 @@ export class TargetProbe {
 
   close(): Promise<void> {
     return this.#admin.close();
-  }
-
-  async #keepSampling(): Promise<void> {
-    const { clock, signal } = this.#context;
-    while (!signal.aborted) {
-      await sleep(clock, SAMPLE_INTERVAL_MS, signal);
-      await this.#sample().catch(() => {});
-    }
-  }
-
-  async #sample(): Promise<void> {
-    const { clock } = this.#context;
-    const startMs = clock.monotonicMs();
-    await this.#admin.describeCluster(this.#limits);
-    this.#samplesMs = [...this.#samplesMs, clock.monotonicMs() - startMs].slice(-SAMPLES);
   }
 }
