@@ -62,8 +62,8 @@ for (const [name, more] of Object.entries({ 'at least once': {}, 'exactly once':
     await using _ = await start({ 'batch.merge.bytes': '2048' });
     // The marker of a transaction is written after its commit.
     await eventually(async () => assert.equal((await recordsIn(a, 't')).length, 80));
-    const expected = withoutOffsets(await recordsIn(a, 't'));
-    await eventually(async () => assert.deepEqual(withoutOffsets(await recordsIn(b, 'A.t')), expected));
+    await eventually(async () => assert.equal((await recordsIn(b, 'A.t')).length, 80));
+    assert.deepEqual(withoutOffsets(await recordsIn(b, 'A.t')), withoutOffsets(await recordsIn(a, 't')));
     const [originals, copies] = [await batchesIn(a, 't'), await batchesIn(b, 'A.t')];
     assert.deepEqual(
       copies.map(({ recordBytes }) => recordBytes),
@@ -104,7 +104,7 @@ test('splits a batch that the target refuses for its size, and compresses as the
   await using producer = a.kafka.producer({ compression: 'gzip' });
   await Promise.all(values.slice(100).map((value) => producer.send({ topic: 't', value })));
   await using _ = await start();
-  await eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t'), values));
+  await eventually(async () => assert.ok((await valuesIn(b, 'A.t')).join() === values.join()));
   assert.deepEqual([...new Set((await batchesIn(b, 'A.t')).map((batch) => batch.compressionType))], ['lz4', 'gzip']);
   await eventually(async () => assert.equal(await metric('mirror_source_connector_records_total'), 200));
 });

@@ -189,3 +189,25 @@ test('several processes share the tasks, and reach their leader by HTTP', async 
     assert.equal(count, 5);
   });
 });
+
+test('on the way back, copies only new records, and translates no offset from before its start', async (t) => {
+  const [a, b] = await Promise.all([startSide(t, { topics: ['t'] }), startSide(t, { topics: ['t'] })]);
+  await Promise.all([produce(a, 't', numbers(3, 10)), produce(b, 't', numbers(0, 10))]);
+  const commit = (group: string, offset: number) =>
+    a.admin.alterGroupOffsets(group, { topic: 't', partition: 0, offset });
+  await Promise.all([commit('slow', 2), commit('fast', 7)]);
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
+    'replication.policy.class': 'org.apache.kafka.connect.mirror.IdentityReplicationPolicy',
+    'A.consumer.auto.offset.reset': 'latest',
+    'sync.group.offsets.enabled': 'true',
+  });
+  {
+    await using _ = await Replicator.start({ properties });
+    await eventually(async () => assert.deepEqual(await offsetsIn(b, 'fast'), { 't-0': 10 }));
+  }
+  await produce(a, 't', numbers(10, 15));
+  await commit('fast', 9);
+  await using _ = await Replicator.start({ properties });
+  await eventually(async () => assert.deepEqual(await offsetsIn(b, 'fast'), { 't-0': 12 }));
+  assert.deepEqual([await valuesIn(b, 't'), await offsetsIn(b, 'slow')], [numbers(0, 15), {}]);
+});
