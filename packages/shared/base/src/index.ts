@@ -26,6 +26,7 @@ export {
 export { type BackoffSettings, backoffMs, ExponentialBackoff } from './exponential-backoff.ts';
 export { getOrInsert } from './get-or-insert.ts';
 export { keepingAlive } from './keeping-alive.ts';
+export { loadLibc } from './libc.ts';
 export { listed } from './listed.ts';
 export { listenError } from './listen-error.ts';
 export { LevelledLogger, LOGGER_LEVELS, type LoggerLevel, LogLevels, ROOT_LOGGER } from './log-levels.ts';

@@ -4,6 +4,7 @@
  * Node has no datagram sockets of this kind. libc is called through `node:ffi`; where that is missing, the program systemd-notify sends the message,
  * which the service manager accepts only with `NotifyAccess=all`.
  */
+import { loadLibc } from '@skarab/base';
 
 /** Sends a message, and drops it if that fails. */
 export type SendNotification = (message: string) => void;
@@ -17,17 +18,9 @@ const MSG_NOSIGNAL = 0x4000;
 const ADDRESS_BYTES = 110;
 const MAX_MESSAGE_BYTES = 1024;
 
-interface ForeignFunctions {
-  dlopen(
-    path: string,
-    functions: Record<string, { arguments: string[]; return: string }>,
-  ): {
-    functions: {
-      socket(domain: number, type: number, protocol: number): number;
-      sendto(fd: number, data: bigint, size: bigint, flags: number, address: bigint, addressSize: number): bigint;
-    };
-  };
-  getRawPointer(memory: ArrayBuffer): bigint;
+interface SocketFunctions {
+  socket(domain: number, type: number, protocol: number): number;
+  sendto(fd: number, data: bigint, size: bigint, flags: number, address: bigint, addressSize: number): bigint;
 }
 
 /** `address` is an absolute path, or `@` and a name in Linux's abstract namespace. */
@@ -36,29 +29,23 @@ export function notificationSocket(address: string): SendNotification {
 }
 
 function direct(address: string): SendNotification | undefined {
-  if (process.platform !== 'linux') return undefined;
-  try {
-    const ffi = process.getBuiltinModule('node:ffi' as 'node:fs') as unknown as ForeignFunctions | undefined;
-    if (ffi === undefined) return undefined;
-    const { functions } = ffi.dlopen('libc.so.6', {
-      socket: { arguments: ['i32', 'i32', 'i32'], return: 'i32' },
-      sendto: { arguments: ['i32', 'pointer', 'u64', 'i32', 'pointer', 'u32'], return: 'i64' },
-    });
-    // One allocation for the address and the message, because its pointer must stay valid.
-    const memory = Buffer.from(new ArrayBuffer(ADDRESS_BYTES + MAX_MESSAGE_BYTES));
-    const pointer = ffi.getRawPointer(memory.buffer);
-    new Uint16Array(memory.buffer, 0, 1)[0] = AF_UNIX;
-    const addressSize = 2 + memory.write(address.replace(/^@/, '\0'), 2, ADDRESS_BYTES - 2);
-    const fd = functions.socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
-    if (fd < 0) return undefined;
-    return (message) => {
-      const size = BigInt(memory.write(message, ADDRESS_BYTES));
-      const data = pointer + BigInt(ADDRESS_BYTES);
-      functions.sendto(fd, data, size, MSG_DONTWAIT | MSG_NOSIGNAL, pointer, addressSize);
-    };
-  } catch {
-    return undefined;
-  }
+  const libc = loadLibc<SocketFunctions>({
+    socket: { arguments: ['i32', 'i32', 'i32'], return: 'i32' },
+    sendto: { arguments: ['i32', 'pointer', 'u64', 'i32', 'pointer', 'u32'], return: 'i64' },
+  });
+  if (libc === null) return undefined;
+  // One allocation for the address and the message, because its pointer must stay valid.
+  const memory = Buffer.from(new ArrayBuffer(ADDRESS_BYTES + MAX_MESSAGE_BYTES));
+  const pointer = libc.pointerTo(memory.buffer);
+  new Uint16Array(memory.buffer, 0, 1)[0] = AF_UNIX;
+  const addressSize = 2 + memory.write(address.replace(/^@/, '\0'), 2, ADDRESS_BYTES - 2);
+  const fd = libc.functions.socket(AF_UNIX, SOCK_DGRAM | SOCK_CLOEXEC, 0);
+  if (fd < 0) return undefined;
+  return (message) => {
+    const size = BigInt(memory.write(message, ADDRESS_BYTES));
+    const data = pointer + BigInt(ADDRESS_BYTES);
+    libc.functions.sendto(fd, data, size, MSG_DONTWAIT | MSG_NOSIGNAL, pointer, addressSize);
+  };
 }
 
 function throughProgram(address: string): SendNotification {

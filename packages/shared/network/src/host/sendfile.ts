@@ -6,7 +6,7 @@
  * event loop must not wait for a disk. The call bypasses the socket's stream, so bytes are sent only while nothing is queued there.
  */
 import type { Socket } from 'node:net';
-import type { ByteSource } from '@skarab/base';
+import { type ByteSource, loadLibc } from '@skarab/base';
 import type { SendFileResult } from '../transport.ts';
 
 /** The maximum number of bytes per call, which blocks the event loop while the kernel copies them. */
@@ -16,14 +16,6 @@ const RWF_NOWAIT = 8;
 type SendFile = (out: number, input: number, offset: bigint, count: bigint) => bigint;
 type YieldProcessor = () => number;
 type ReadVector = (fd: number, vector: bigint, count: number, offset: bigint, flags: number) => bigint;
-
-interface ForeignFunctions {
-  dlopen(
-    path: string,
-    functions: Record<string, { arguments: string[]; return: string }>,
-  ): { functions: { sendfile: SendFile; preadv2: ReadVector; sched_yield: YieldProcessor } };
-  getRawPointer(memory: ArrayBuffer): bigint;
-}
 
 interface Kernel {
   readonly sendfile: SendFile;
@@ -66,27 +58,23 @@ function isCached({ preadv2, vectorPointer }: Kernel, fd: number, position: numb
 }
 
 function loadKernel(): Kernel | null {
-  if (process.platform !== 'linux' || process.env['SKARAB_SENDFILE'] === 'off') return null;
-  try {
-    const ffi = process.getBuiltinModule('node:ffi' as 'node:fs') as unknown as ForeignFunctions | undefined;
-    if (ffi === undefined) return null;
-    const { functions } = ffi.dlopen('libc.so.6', {
-      sendfile: { arguments: ['i32', 'i32', 'pointer', 'u64'], return: 'i64' },
-      preadv2: { arguments: ['i32', 'pointer', 'i32', 'i64', 'i32'], return: 'i64' },
-      sched_yield: { arguments: [], return: 'i32' },
-    });
-    const offset = new BigInt64Array(1);
-    const byte = new Uint8Array(8);
-    const vector = new BigInt64Array([ffi.getRawPointer(byte.buffer), 1n]);
-    return {
-      ...functions,
-      offset,
-      offsetPointer: ffi.getRawPointer(offset.buffer),
-      vector,
-      vectorPointer: ffi.getRawPointer(vector.buffer),
-      byte,
-    };
-  } catch {
-    return null;
-  }
+  if (process.env['SKARAB_SENDFILE'] === 'off') return null;
+  const libc = loadLibc<Pick<Kernel, 'sendfile' | 'preadv2' | 'sched_yield'>>({
+    sendfile: { arguments: ['i32', 'i32', 'pointer', 'u64'], return: 'i64' },
+    preadv2: { arguments: ['i32', 'pointer', 'i32', 'i64', 'i32'], return: 'i64' },
+    sched_yield: { arguments: [], return: 'i32' },
+  });
+  if (libc === null) return null;
+  const { functions, pointerTo } = libc;
+  const offset = new BigInt64Array(1);
+  const byte = new Uint8Array(8);
+  const vector = new BigInt64Array([pointerTo(byte.buffer), 1n]);
+  return {
+    ...functions,
+    offset,
+    offsetPointer: pointerTo(offset.buffer),
+    vector,
+    vectorPointer: pointerTo(vector.buffer),
+    byte,
+  };
 }

@@ -1,6 +1,7 @@
 /**
  * Sets the sizes of the kernel's buffers for a socket. Node has no call for this, so libc is called through `node:ffi`, on Linux only.
  */
+import { loadLibc } from '@skarab/base';
 
 /** Without a size, the kernel adapts a buffer to the connection. It allows at most `net.core.wmem_max` and `net.core.rmem_max`. */
 export interface SocketBuffers {
@@ -10,10 +11,6 @@ export interface SocketBuffers {
 
 type SetOption = (descriptor: number, level: number, option: number, value: Int32Array, length: number) => number;
 
-interface ForeignFunctions {
-  dlopen(path: string, functions: object): { functions: { setsockopt: SetOption } };
-}
-
 const SOL_SOCKET = 1;
 const SO_SNDBUF = 7;
 const SO_RCVBUF = 8;
@@ -22,7 +19,8 @@ let setOption: SetOption | null | undefined;
 
 /** Returns false if this platform cannot set sizes. */
 export function canSetSocketBuffers(): boolean {
-  setOption ??= loadSetOption();
+  const setsockopt = { arguments: ['i32', 'i32', 'i32', 'pointer', 'u32'], return: 'i32' };
+  setOption ??= loadLibc<{ setsockopt: SetOption }>({ setsockopt })?.functions.setsockopt ?? null;
   return setOption !== null;
 }
 
@@ -34,15 +32,4 @@ export function setSocketBuffers(descriptor: number | undefined, { sendBytes, re
   };
   set(SO_SNDBUF, sendBytes);
   set(SO_RCVBUF, receiveBytes);
-}
-
-function loadSetOption(): SetOption | null {
-  if (process.platform !== 'linux') return null;
-  try {
-    const ffi = process.getBuiltinModule('node:ffi' as 'node:fs') as unknown as ForeignFunctions | undefined;
-    const setsockopt = { arguments: ['i32', 'i32', 'i32', 'pointer', 'u32'], return: 'i32' };
-    return ffi?.dlopen('libc.so.6', { setsockopt }).functions.setsockopt ?? null;
-  } catch {
-    return null;
-  }
 }

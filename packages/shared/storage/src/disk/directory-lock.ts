@@ -5,20 +5,15 @@
  * and which ends with its process. Elsewhere the file contains the owner's process ID, and the lock of a dead owner is ignored. POSIX locks do
  * not exclude within a process, so `heldHere` does. Source: org.apache.kafka.server.util.FileLock.
  */
+
 import { closeSync, openSync, readFileSync, realpathSync, unlinkSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
+import { loadLibc } from '@skarab/base';
 import { isMissing, onDisk } from './storage-errors.ts';
 
 const F_TLOCK = 2;
 
 type LockRange = (fd: number, command: number, length: bigint) => number;
-
-interface ForeignFunctions {
-  dlopen(
-    path: string,
-    functions: Record<string, { arguments: string[]; return: string }>,
-  ): { functions: { lockf: LockRange } };
-}
 
 const heldHere = new Set<string>();
 let lockRange: LockRange | null | undefined;
@@ -46,7 +41,8 @@ export function lockDirectory(directory: string, name: string): (() => void) | n
 }
 
 function takeFile(path: string): number | null {
-  lockRange ??= loadLockRange();
+  const lockf = { arguments: ['i32', 'i32', 'i64'], return: 'i32' };
+  lockRange ??= loadLibc<{ lockf: LockRange }>({ lockf })?.functions.lockf ?? null;
   const fd = openSync(path, 'a+', 0o644);
   const isTaken = lockRange === null ? ownerIsAlive(path) : lockRange(fd, F_TLOCK, 0n) !== 0;
   if (isTaken) {
@@ -66,16 +62,5 @@ function ownerIsAlive(path: string): boolean {
     return true;
   } catch (error) {
     return (error as { code?: string }).code === 'EPERM';
-  }
-}
-
-function loadLockRange(): LockRange | null {
-  if (process.platform !== 'linux') return null;
-  try {
-    const ffi = process.getBuiltinModule('node:ffi' as 'node:fs') as unknown as ForeignFunctions | undefined;
-    if (ffi === undefined) return null;
-    return ffi.dlopen('libc.so.6', { lockf: { arguments: ['i32', 'i32', 'i64'], return: 'i32' } }).functions.lockf;
-  } catch {
-    return null;
   }
 }
