@@ -1,12 +1,20 @@
 /**
  * Limits how many asynchronous operations run at a time. The others wait in order of arrival.
  */
+import { getOrInsert } from './get-or-insert.ts';
+
 export class ConcurrencyLimit {
-  #free: number;
+  readonly #limit: number;
+  #running = 0;
   readonly #waiting: (() => void)[] = [];
 
   constructor(limit: number) {
-    this.#free = limit;
+    this.#limit = limit;
+  }
+
+  /** The number of operations that have not finished. */
+  get pendingCount(): number {
+    return this.#running + this.#waiting.length;
   }
 
   get waitingCount(): number {
@@ -15,13 +23,13 @@ export class ConcurrencyLimit {
 
   /** Runs `work` once a slot is free. */
   async run<Result>(work: () => Promise<Result>): Promise<Result> {
-    if (this.#free > 0) this.#free--;
+    if (this.#running < this.#limit) this.#running++;
     else await new Promise<void>((resolve) => this.#waiting.push(resolve));
     try {
       return await work();
     } finally {
       const next = this.#waiting.shift();
-      if (next === undefined) this.#free++;
+      if (next === undefined) this.#running--;
       else next();
     }
   }
@@ -37,8 +45,6 @@ export class ConcurrencyLimits {
   }
 
   of(key: string): ConcurrencyLimit {
-    const limit = this.#byKey.get(key) ?? new ConcurrencyLimit(this.#limit);
-    this.#byKey.set(key, limit);
-    return limit;
+    return getOrInsert(this.#byKey, key, () => new ConcurrencyLimit(this.#limit));
   }
 }

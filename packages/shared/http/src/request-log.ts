@@ -2,7 +2,7 @@
  * One log line and one measurement for each request. Neither contains query parameters or headers, which can be secret.
  */
 
-import type { Logger } from '@skarab/base';
+import { getOrInsert, type Logger } from '@skarab/base';
 import { formatPrincipal } from '@skarab/security';
 import type { Histogram, MetricsRegistry } from '@skarab/telemetry';
 import type { Exchange } from './exchange.ts';
@@ -37,15 +37,14 @@ export class RequestLog {
     if (status >= 500 && !(status === 503 && route === READINESS_PATH))
       this.#logger.warn(fields, 'HTTP request served');
     else this.#logger.debug(fields, 'HTTP request served');
-    if (this.#metrics === undefined) return;
+    const metrics = this.#metrics;
+    if (metrics === undefined) return;
     // Record the method only if a route matched. Clients can invent any number of methods, and each would create a time series.
     const key = `${status} ${route === '' ? '' : method} ${route}`;
-    let durations = this.#durations.get(key);
-    if (durations === undefined) {
+    const durations = getOrInsert(this.#durations, key, () => {
       const labels = { method: route === '' ? '' : method, route, status: String(status) };
-      durations = this.#metrics.histogram(DURATION, 'Time from a request to the end of its response', labels);
-      this.#durations.set(key, durations);
-    }
+      return metrics.histogram(DURATION, 'Time from a request to the end of its response', labels);
+    });
     durations.observe(durationMs / 1000);
   }
 }

@@ -5,10 +5,9 @@
  * logged in from that network before, is exempt and has a separate count of failures. A response reveals whether a password is right only if a wrong password
  * would have been counted.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, ConcurrencyLimit } from '@skarab/base';
 import { HttpError } from '../http-error.ts';
 import { FailedAttempts } from './failed-attempts.ts';
-import { TaskQueue } from './task-queue.ts';
 import type { UserFile } from './user-file.ts';
 
 export interface PasswordLogin {
@@ -33,8 +32,8 @@ export class PasswordLogins {
   /** Pairs of a network and a user who has logged in from it. */
   readonly #familiar = new Set<string>();
   /** The queue of checks for each network. */
-  readonly #queues = new Map<string, TaskQueue>();
-  readonly #slowChecks = new TaskQueue(MAX_SLOW_CHECKS);
+  readonly #queues = new Map<string, ConcurrencyLimit>();
+  readonly #slowChecks = new ConcurrencyLimit(MAX_SLOW_CHECKS);
   /** Requests with the same network and credentials share a check. */
   readonly #pending = new Map<string, Promise<boolean>>();
 
@@ -70,8 +69,8 @@ export class PasswordLogins {
   }
 
   async #checkUnfamiliar(network: string, source: string, login: PasswordLogin): Promise<boolean> {
-    const queue = this.#queues.get(network) ?? new TaskQueue(1);
-    if (queue.length >= MAX_PENDING_OF_NETWORK || this.#pending.size >= MAX_PENDING)
+    const queue = this.#queues.get(network) ?? new ConcurrencyLimit(1);
+    if (queue.pendingCount >= MAX_PENDING_OF_NETWORK || this.#pending.size >= MAX_PENDING)
       throw new HttpError(503, 'too many logins at once', { 'retry-after': '1' });
     this.#queues.set(network, queue);
     try {
@@ -82,7 +81,7 @@ export class PasswordLogins {
         return isRight;
       });
     } finally {
-      if (queue.length === 0 && this.#queues.get(network) === queue) this.#queues.delete(network);
+      if (queue.pendingCount === 0 && this.#queues.get(network) === queue) this.#queues.delete(network);
     }
   }
 
