@@ -11,7 +11,7 @@ export class FileSlice implements ByteSource {
   readonly byteLength: number;
   readonly #file: StorageFile;
   readonly #position: number;
-  readonly #isRecent: boolean;
+  readonly isRecent: boolean;
   #isReleased = false;
 
   /** `isRecent`: the bytes are probably in the page cache, so reading them does not block. */
@@ -20,7 +20,7 @@ export class FileSlice implements ByteSource {
     this.#file = file;
     this.#position = position;
     this.byteLength = byteLength;
-    this.#isRecent = isRecent;
+    this.isRecent = isRecent;
   }
 
   /**
@@ -32,16 +32,12 @@ export class FileSlice implements ByteSource {
     const left = this.byteLength - offset;
     const wanted = left < target.length ? target.subarray(0, left) : target;
     const position = this.#position + offset;
-    if (this.#isRecent || canBlock) return this.#checked(this.#file.read(wanted, position), wanted.length);
+    if (this.isRecent || canBlock) return this.#checked(this.#file.read(wanted, position), wanted.length);
     return this.#file.readAsync(wanted, position).then((length) => this.#checked(length, wanted.length));
   }
 
   fileRegion(): FileRegion | undefined {
     return this.#file.region(this.#position, this.byteLength);
-  }
-
-  get isRecent(): boolean {
-    return this.#isRecent;
   }
 
   release(): void {

@@ -21,6 +21,7 @@ import {
   writev as writevCallback,
   writevSync,
 } from 'node:fs';
+import { promisify } from 'node:util';
 import { type FileRegion, realTimers, StorageError } from '@skarab/base';
 import type { StorageFile } from '../ports.ts';
 import type { DescriptorCache, DescriptorOwner } from './descriptor-cache.ts';
@@ -164,11 +165,7 @@ export class DiskFile implements StorageFile, DescriptorOwner {
 
   delete(): void {
     this.close();
-    try {
-      unlinkSync(this.#path);
-    } catch (cause) {
-      if (!isMissing(cause)) throw toStorageError('delete', this.#path, cause);
-    }
+    deleteFile(this.#path);
   }
 
   retain(): void {
@@ -241,15 +238,9 @@ function writeAll(fd: number, bytes: Uint8Array, position: number): void {
 function writeGathered(fd: number, chunks: readonly Uint8Array[], position: number): number {
   const total = sizeOf(chunks);
   let done = writevSync(fd, chunks, position);
-  if (done === total) return total;
-  let start = 0;
-  for (const chunk of chunks) {
-    const skip = Math.min(Math.max(done - start, 0), chunk.length);
-    if (skip < chunk.length) {
-      writeAll(fd, chunk.subarray(skip), position + start + skip);
-      done = start + chunk.length;
-    }
-    start += chunk.length;
+  for (const rest of done < total ? withoutStart(chunks, done) : []) {
+    writeAll(fd, rest, position + done);
+    done += rest.length;
   }
   return total;
 }
@@ -302,11 +293,15 @@ function readSome(fd: number, target: Uint8Array, position: number): Promise<num
 }
 
 /** Makes the data written to a descriptor durable. */
-export function syncDescriptor(fd: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    fdatasync(fd, (error) => {
-      if (error === null) resolve();
-      else reject(error);
-    });
-  });
+export const syncDescriptor: (fd: number) => Promise<void> = promisify(fdatasync);
+
+/** Returns false if the file did not exist. Errors: `StorageError`. */
+export function deleteFile(path: string): boolean {
+  try {
+    unlinkSync(path);
+    return true;
+  } catch (cause) {
+    if (isMissing(cause)) return false;
+    throw toStorageError('delete', path, cause);
+  }
 }

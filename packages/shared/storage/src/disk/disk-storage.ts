@@ -16,19 +16,19 @@ import {
   renameSync,
   statfsSync,
   statSync,
-  unlinkSync,
   utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { rm } from 'node:fs/promises';
 import { uptime } from 'node:os';
 import { dirname } from 'node:path';
+import { promisify } from 'node:util';
 import { realTimers } from '@skarab/base';
 import { parentOf } from '../paths.ts';
 import type { DirectoryEntry, FileStatus, Storage, StorageFile } from '../ports.ts';
 import { DescriptorCache } from './descriptor-cache.ts';
 import { lockDirectory } from './directory-lock.ts';
-import { DiskFile, syncDescriptor } from './disk-file.ts';
+import { DiskFile, deleteFile, syncDescriptor } from './disk-file.ts';
 import { fileModeOf, protectDirectory } from './file-modes.ts';
 import { isMissing, onDisk, toStorageError } from './storage-errors.ts';
 import { WriteStalls } from './write-stalls.ts';
@@ -88,13 +88,7 @@ export class DiskStorage implements Storage {
   }
 
   delete(path: string): boolean {
-    try {
-      unlinkSync(path);
-      return true;
-    } catch (cause) {
-      if (isMissing(cause)) return false;
-      throw toStorageError('delete', path, cause);
-    }
+    return deleteFile(path);
   }
 
   async remove(path: string): Promise<void> {
@@ -162,7 +156,7 @@ export class DiskStorage implements Storage {
       throw toStorageError('sync', directory, cause);
     }
     try {
-      await syncDirectoryDescriptor(fd);
+      await promisify(fsync)(fd);
     } catch (cause) {
       throw toStorageError('sync', directory, cause);
     } finally {
@@ -194,15 +188,6 @@ export class DiskStorage implements Storage {
   #isLinkToDirectory(directory: string, entry: { name: string; isSymbolicLink(): boolean }): boolean {
     return entry.isSymbolicLink() && this.status(`${directory}/${entry.name}`)?.isDirectory === true;
   }
-}
-
-function syncDirectoryDescriptor(fd: number): Promise<void> {
-  return new Promise((resolve, reject) => {
-    fsync(fd, (error) => {
-      if (error === null) resolve();
-      else reject(error);
-    });
-  });
 }
 
 /**

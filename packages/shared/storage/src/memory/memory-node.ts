@@ -31,10 +31,8 @@ export class MemoryNode {
 
   /** Truncates the content, or extends it with zeros. */
   truncate(size: number): void {
-    const kept = Math.min(size, this.size);
-    const buffer = new Uint8Array(size);
-    buffer.set(this.#buffer.subarray(0, kept));
-    this.#buffer = buffer;
+    this.size = Math.min(size, this.size);
+    this.#move(size);
     this.size = size;
   }
 

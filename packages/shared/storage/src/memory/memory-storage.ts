@@ -56,7 +56,7 @@ export class MemoryStorage implements Storage, MemoryFileSystem {
   /** Kills the processes that use the storage: their writes stay, their further calls fail, and their locks are released. */
   detach(): void {
     this.#generation++;
-    this.releaseLocks();
+    this.#locks.clear();
   }
 
   /** Returns a storage with the same content and without locks. Content is copied only when one of the two changes it. */
@@ -222,10 +222,6 @@ export class MemoryStorage implements Storage, MemoryFileSystem {
   /** Called when power is back after a power loss. */
   protected comeUp(): void {
     this.#upSinceMs = this.#nowMs();
-  }
-
-  protected releaseLocks(): void {
-    this.#locks.clear();
   }
 
   #create<Entry extends MemoryDirectory | MemoryNode>(parent: MemoryDirectory, name: string, entry: Entry): Entry {

@@ -1,4 +1,5 @@
 /** The changes of a directory as values, so that they can wait in a queue and be applied by another thread. */
+import { getOrInsert } from '@skarab/base';
 import { isWithin } from '../paths.ts';
 import type { Storage, StorageFile } from '../ports.ts';
 
@@ -74,9 +75,7 @@ export class ChangeApplier {
   }
 
   #file(path: string): StorageFile {
-    const file = this.#files.get(path) ?? this.#storage.file(path);
-    this.#files.set(path, file);
-    return file;
+    return getOrInsert(this.#files, path, () => this.#storage.file(path));
   }
 
   #close(path: string): void {

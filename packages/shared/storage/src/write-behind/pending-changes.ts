@@ -5,6 +5,7 @@
  * else at the path that the file still has on the disk. Changes are kept by the entry of the directory that they affect, such as one partition, so
  * that a lookup does not pass those of the others.
  */
+import { getOrInsert } from '@skarab/base';
 import { baseName, isWithin, parentOf } from '../paths.ts';
 import type { Change, Patch } from './change.ts';
 
@@ -35,11 +36,7 @@ export class PendingChanges {
   }
 
   add(numbered: Numbered): void {
-    for (const entry of this.#entriesOf(numbered.change)) {
-      const changes = this.#byEntry.get(entry);
-      if (changes === undefined) this.#byEntry.set(entry, [numbered]);
-      else changes.push(numbered);
-    }
+    for (const entry of this.#entriesOf(numbered.change)) getOrInsert(this.#byEntry, entry, () => []).push(numbered);
   }
 
   /** Removes changes that have been applied. They must be the oldest ones, in order. */
