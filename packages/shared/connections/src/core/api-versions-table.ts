@@ -3,19 +3,12 @@
  *
  * Source: org.apache.kafka.clients.NodeApiVersions.
  */
-import type { ApiInfo } from '@skarab/protocol';
-
-/** The versions of one API that a node supports. */
-export interface SupportedVersions {
-  readonly apiKey: number;
-  readonly minVersion: number;
-  readonly maxVersion: number;
-}
+import type { ApiInfo, ApiVersion } from '@skarab/protocol';
 
 export class ApiVersionsTable {
-  readonly #supported: ReadonlyMap<number, SupportedVersions>;
+  readonly #supported: ReadonlyMap<number, ApiVersion>;
 
-  constructor(supported: readonly SupportedVersions[]) {
+  constructor(supported: readonly ApiVersion[]) {
     this.#supported = new Map(supported.map((versions) => [versions.apiKey, versions]));
   }
 

@@ -21,9 +21,7 @@ interface NamedLeader {
   readonly leaderEpoch: number;
 }
 
-interface NodeEndpoint extends Address {
-  readonly nodeId: number;
-}
+type NodeEndpoint = Required<Address>;
 
 interface KnownTopic {
   readonly errorCode: ErrorCode;

@@ -5,47 +5,25 @@
  * The address is looked up for every attempt, so a node that moves is found.
  * Shape: host around `ClientConnection`. Source: org.apache.kafka.server.network.BrokerBlockingSender, ClusterConnectionStates.
  */
-import {
-  type BackoffSettings,
-  type Clock,
-  ExponentialBackoff,
-  type Random,
-  StateError,
-  TransportError,
-} from '@skarab/base';
-import type { Api, ApiVersionsResponse, FrameMemory } from '@skarab/protocol';
-import type { SaslClient } from '@skarab/security';
-import type { Address, ConnectionObserver, Dialer } from '../ports.ts';
+import { type BackoffSettings, ExponentialBackoff, type Random, StateError, TransportError } from '@skarab/base';
+import type { Api } from '@skarab/protocol';
+import type { Address, ConnectionObserver } from '../ports.ts';
 import { Attempts } from './attempts.ts';
-import { ClientConnection } from './client-connection.ts';
+import { ClientConnection, type ClientConnectionOptions } from './client-connection.ts';
 
 /** The settings that all connections of one purpose share. */
-export interface ChannelSettings {
-  readonly clientId: string;
-  readonly dialer: Dialer;
-  readonly maxInFlight: number;
-  readonly maxResponseBytes: number;
+export interface ChannelSettings
+  extends Omit<ClientConnectionOptions, 'setupTimeoutMs' | 'openingSignal' | 'onResponse'> {
   /** `socket.connection.setup.timeout.ms` up to `socket.connection.setup.timeout.max.ms`. */
   readonly setupTimeout: BackoffSettings;
   /** `reconnect.backoff.ms` up to `reconnect.backoff.max.ms`. */
   readonly reconnect: BackoffSettings;
-  /** For version negotiation, and for requests without a timeout of their own. */
-  readonly requestTimeoutMs: number;
-  readonly clock: Clock;
   readonly random: Random;
   /**
    * A connection that was idle for longer is replaced by the next request, because the node may be about to close it (`connections.max.idle.ms`).
    * Default: never.
    */
   readonly maxIdleMs?: number;
-  /** See `ClientConnectionOptions`. */
-  readonly sasl?: SaslClient;
-  /** See `ClientConnectionOptions`. */
-  readonly frameMemory?: FrameMemory;
-  /** See `ClientConnectionOptions`. */
-  readonly onVersions?: (response: ApiVersionsResponse) => void;
-  /** Called when an open connection ends, unless `close` ended it. */
-  readonly onLost?: () => void;
   /** Called when a node rejects the credentials of a new connection. */
   readonly onRejected?: (node: string, error: TransportError) => void;
   readonly observer?: ConnectionObserver;

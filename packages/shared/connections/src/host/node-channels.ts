@@ -3,7 +3,7 @@
  *
  * Source: org.apache.kafka.server.util.InterBrokerSendThread.
  */
-import { StateError } from '@skarab/base';
+import { getOrInsert, StateError } from '@skarab/base';
 import type { Api } from '@skarab/protocol';
 import type { Address } from '../ports.ts';
 import { type ChannelSettings, NodeChannel } from './node-channel.ts';
@@ -29,18 +29,15 @@ export class NodeChannels {
   /** Returns the channel to a node. Errors: StateError once closed. */
   to(nodeId: number): NodeChannel {
     this.#checkOpen();
-    let channel = this.#channels.get(nodeId);
-    if (channel === undefined) {
+    return getOrInsert(this.#channels, nodeId, () => {
       const onLost = this.#onLost;
-      channel = new NodeChannel({
+      return new NodeChannel({
         ...this.#settings,
         node: `node ${nodeId}`,
         address: () => this.#addressOf(nodeId),
         ...(onLost !== undefined && { onLost: () => onLost(nodeId) }),
       });
-      this.#channels.set(nodeId, channel);
-    }
-    return channel;
+    });
   }
 
   /** Returns a channel with a connection; undefined if there is none. Errors: StateError once closed. */

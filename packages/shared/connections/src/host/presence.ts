@@ -4,7 +4,7 @@
  * When a process has ended, its machine refuses connections. Nothing else proves that it is gone: a timeout may mean a hanging host or a broken
  * network, a reset may come from a proxy, and a name may be missing from DNS for a moment.
  */
-import type { Clock } from '@skarab/base';
+import { type Clock, withDeadline } from '@skarab/base';
 import type { Address, Dialer } from '../ports.ts';
 
 export type Presence = 'present' | 'absent' | 'unknown';
@@ -17,9 +17,5 @@ export function presenceAt(address: Address, dialer: Dialer, clock: Clock, timeo
     onBytes: () => {},
     onClosed: (_reason, isRefused) => resolve(isRefused === true ? 'absent' : 'unknown'),
   });
-  const timer = clock.after(timeoutMs, () => resolve('unknown'));
-  return promise.finally(() => {
-    timer.cancel();
-    conversation.close();
-  });
+  return withDeadline(clock, timeoutMs, promise, (): Presence => 'unknown').finally(() => conversation.close());
 }

@@ -4,7 +4,7 @@
  * While an authentication runs, no other request may be sent. Source: org.apache.kafka.common.security.authenticator.SaslClientAuthenticator.
  */
 import { Buffer } from 'node:buffer';
-import { type Clock, TransportError } from '@skarab/base';
+import { type Clock, TransportError, withDeadline } from '@skarab/base';
 import {
   type Api,
   ApiError,
@@ -12,6 +12,7 @@ import {
   newSaslAuthenticateRequest,
   newSaslHandshakeRequest,
   type SaslAuthenticateResponse,
+  type SaslHandshakeResponse,
   saslAuthenticateApi,
   saslHandshakeApi,
 } from '@skarab/protocol';
@@ -52,13 +53,10 @@ export class SaslSession {
    * Errors: TransportError AUTHENTICATION if the server rejects the credentials, TIMEOUT, or as of `send`.
    */
   authenticate(): Promise<void> {
-    const timedOut = Promise.withResolvers<never>();
-    const timer = this.#clock.after(this.#timeoutMs, () => {
-      const text = `not authenticated after ${this.#timeoutMs} ms`;
-      timedOut.reject(new TransportError('TIMEOUT', text, { retriable: true }));
-    });
-    const running = Promise.race([this.#authenticate(), timedOut.promise]).finally(() => {
-      timer.cancel();
+    const timedOut = (): never => {
+      throw new TransportError('TIMEOUT', `not authenticated after ${this.#timeoutMs} ms`, { retriable: true });
+    };
+    const running = withDeadline(this.#clock, this.#timeoutMs, this.#authenticate(), timedOut).finally(() => {
       this.#running = undefined;
     });
     running.catch(() => {});
@@ -97,10 +95,7 @@ export class SaslSession {
   }
 }
 
-function handshakeFailure(
-  mechanism: string,
-  { errorCode, mechanisms }: { readonly errorCode: ErrorCode; readonly mechanisms: readonly string[] },
-): string {
+function handshakeFailure(mechanism: string, { errorCode, mechanisms }: SaslHandshakeResponse): string {
   const enabled = `enabled mechanisms are [${mechanisms.join(', ')}]`;
   return errorCode === ErrorCode.UNSUPPORTED_SASL_MECHANISM
     ? `Client SASL mechanism '${mechanism}' not enabled in the server, ${enabled}`
