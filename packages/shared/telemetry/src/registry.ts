@@ -4,6 +4,7 @@
  * Callers look up a metric once and keep it, so that counting is a single addition. Rendering iterates over all metrics.
  * Names follow the conventions of Prometheus; the help text names the corresponding Kafka metric.
  */
+import { getOrInsert } from '@skarab/base';
 import { Summary } from './summary.ts';
 
 /** The labels of one series. */
@@ -124,22 +125,12 @@ export class MetricsRegistry {
 
   #series(name: MetricName, help: string, type: MetricType, labels: Labels, make: () => Metric): Metric {
     const { series } = this.#family(name, help, type, Object.keys(labels));
-    const key = JSON.stringify(labels);
-    let entry = series.get(key);
-    if (entry === undefined) {
-      entry = { labels, metric: make() };
-      series.set(key, entry);
-    }
-    return entry.metric;
+    return getOrInsert(series, JSON.stringify(labels), () => ({ labels, metric: make() })).metric;
   }
 
   #family(names: MetricName, help: string, type: MetricType, labelNames: readonly string[]): Family {
     const [name, ...aliases] = typeof names === 'string' ? [names] : names;
-    let family = this.#families.get(name);
-    if (family === undefined) {
-      family = { name, aliases, help, type, labelNames, series: new Map(), collectors: [] };
-      this.#families.set(name, family);
-    }
-    return family;
+    const create = (): Family => ({ name, aliases, help, type, labelNames, series: new Map(), collectors: [] });
+    return getOrInsert(this.#families, name, create);
   }
 }

@@ -1,7 +1,7 @@
 /**
  * Provides a share consumer with records: joins the group, acquires records, extends their locks and acknowledges them.
  */
-import { ExponentialBackoff, TimeSlice } from '@skarab/base';
+import { ExponentialBackoff, getOrInsert, TimeSlice } from '@skarab/base';
 import { CoordinatorChannel, CoordinatorType, type MemberCall } from '@skarab/connections';
 import { type ClientError, clientError } from '../client-error.ts';
 import type { ClientContext } from '../cluster/client-context.ts';
@@ -348,14 +348,11 @@ export class ShareSupply {
   }
 
   #sourceOf({ topic, partition }: TopicPartition): RecordSource {
-    const name = nameOf({ topic, partition });
-    const known = this.#sources.get(name);
-    if (known !== undefined) return known;
-    const { key, value } = this.#config;
-    const contexts = { keyContext: { topic, isKey: true }, valueContext: { topic, isKey: false } };
-    const source = { topic, partition, key, value, ...contexts };
-    this.#sources.set(name, source);
-    return source;
+    return getOrInsert(this.#sources, nameOf({ topic, partition }), () => {
+      const { key, value } = this.#config;
+      const contexts = { keyContext: { topic, isKey: true }, valueContext: { topic, isKey: false } };
+      return { topic, partition, key, value, ...contexts };
+    });
   }
 
   async #leave(timeoutMs: number): Promise<void> {

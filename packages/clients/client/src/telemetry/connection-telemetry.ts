@@ -1,6 +1,7 @@
 /**
  * Measures the connections and requests of a client.
  */
+import { getOrInsert } from '@skarab/base';
 import type { ConnectionObserver } from '@skarab/connections';
 import type { ApiInfo } from '@skarab/protocol';
 import type { Counter, Summary } from '@skarab/telemetry';
@@ -32,13 +33,10 @@ export class ConnectionTelemetry implements ConnectionObserver {
 
   onResponse(node: string, api: ApiInfo, latencyMs: number, sizeInBytes: number): void {
     this.#latencyMs.observe(latencyMs);
-    let ofNode = this.#latencyByNode.get(node);
-    if (ofNode === undefined) {
-      // Java's clients name nodes with a hyphen, such as `node-1`.
-      ofNode = this.#metrics.distribution('node.request.latency', { node_id: node.replace(' ', '-') });
-      this.#latencyByNode.set(node, ofNode);
-    }
-    ofNode.observe(latencyMs);
+    // Java's clients name nodes with a hyphen, such as `node-1`.
+    const create = (): Summary =>
+      this.#metrics.distribution('node.request.latency', { node_id: node.replace(' ', '-') });
+    getOrInsert(this.#latencyByNode, node, create).observe(latencyMs);
     if (responded.hasSubscribers)
       responded.publish({ clientId: this.#clientId, node, api: api.name, latencyMs, sizeInBytes });
   }
