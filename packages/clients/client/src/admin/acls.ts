@@ -7,14 +7,12 @@ import {
   type DeleteAclsMatchingAcl,
   deleteAclsApi,
   describeAclsApi,
-  newCreateAclsRequest,
-  newDeleteAclsRequest,
   newDescribeAclsRequest,
 } from '@skarab/protocol';
 import { type AclOperation, aclNames, type ResourceType } from '@skarab/security';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
-import { checkResponse, errorIn } from './response-errors.ts';
+import { errorIn } from './response-errors.ts';
 
 export type { ResourceType } from '@skarab/security';
 
@@ -76,8 +74,7 @@ export function authorizedOperations(bits: number): AuthorizedOperation[] | unde
 
 /** Returns the ACLs that match the filter. Errors: `ApiError`, `TransportError`. */
 export async function describeAcls(access: AdminCluster, filter: AclFilter = {}): Promise<AclBinding[]> {
-  const response = await access.send(describeAclsApi, newDescribeAclsRequest(filterFields(filter)));
-  checkResponse(response.errorCode, response.errorMessage);
+  const response = await access.call(describeAclsApi, newDescribeAclsRequest(filterFields(filter)));
   return response.resources.flatMap((resource) => resource.acls.map((acl) => aclOf({ ...resource, ...acl })));
 }
 
@@ -92,14 +89,14 @@ export async function createAcls(access: AdminCluster, acls: readonly Acl[]): Pr
     operation: OPERATIONS.indexOf(acl.operation),
     permissionType: PERMISSION_TYPES.indexOf(acl.permissionType ?? 'ALLOW'),
   }));
-  const { results } = await access.send(createAclsApi, newCreateAclsRequest({ creations }));
+  const { results } = await access.send(createAclsApi, { creations });
   const textOf = (acl: Acl): string => aclText({ patternType: 'LITERAL', permissionType: 'ALLOW', ...acl });
   return new Map(acls.map((acl, i) => [textOf(acl), errorIn(results[i]!) ?? true]));
 }
 
 /** Deletes the ACLs that match each filter, and returns them. The key of each outcome is the filter as `aclText` formats it. */
 export async function deleteAcls(access: AdminCluster, filters: readonly AclFilter[]): Promise<Outcomes<AclBinding[]>> {
-  const request = newDeleteAclsRequest({ filters: filters.map(filterFields) });
+  const request = { filters: filters.map(filterFields) };
   const { filterResults } = await access.send(deleteAclsApi, request);
   return new Map(
     filters.map((filter, i) => {

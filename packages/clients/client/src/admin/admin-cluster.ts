@@ -12,11 +12,10 @@ import {
   type DescribeClusterResponse,
   describeClusterApi,
   ErrorCode,
-  newDescribeClusterRequest,
   newMetadataResponse,
 } from '@skarab/protocol';
 import type { CallLimits } from '../cluster/call-limits.ts';
-import { checkResponse } from './response-errors.ts';
+import { checkResponse, type PossibleFailure } from './response-errors.ts';
 
 /** Source: org.apache.kafka.common.requests.DescribeClusterRequest. */
 const EndpointType = { BROKER: 1, CONTROLLER: 2 } as const;
@@ -87,6 +86,16 @@ export class AdminCluster {
     });
   }
 
+  /** Like `send`, but throws the error that the response as a whole has. */
+  async call<Request extends object, Response extends PossibleFailure>(
+    api: Api<Request, Response>,
+    request: Request,
+  ): Promise<Response> {
+    const response = await this.send(api, request);
+    checkResponse(response.errorCode, response.errorMessage);
+    return response;
+  }
+
   /** Checks that the API can be used. Errors: `ApiError` if this client connects to controllers and they don't serve the API. */
   checkEndpoint({ listeners }: Pick<AnyApi, 'listeners'>): void {
     if (!this.usesControllers || listeners.includes('controller')) return;
@@ -142,11 +151,11 @@ export class AdminCluster {
   async #describeCluster(options: DescribeClusterOptions = {}): Promise<DescribeClusterResponse> {
     const response = await this.cluster.sendToAny(
       describeClusterApi,
-      newDescribeClusterRequest({
+      {
         endpointType: this.usesControllers ? EndpointType.CONTROLLER : EndpointType.BROKER,
         includeFencedBrokers: options.includeFencedBrokers ?? false,
         includeClusterAuthorizedOperations: options.includeAuthorizedOperations ?? false,
-      }),
+      },
       this.requestTimeoutMs,
     );
     checkResponse(response.errorCode, response.errorMessage);

@@ -358,8 +358,7 @@ export class Admin implements AsyncDisposable {
   /** Returns the SCRAM mechanisms and iteration counts of the given users. Without `users`, describes every user who has credentials. */
   async describeScramCredentials(users?: OneOrMany<string>, options: CallLimits = {}): Promise<ScramUser[]> {
     const what = 'cannot describe the credentials of';
-    const wanted = users === undefined ? undefined : listOf(users);
-    return resultsOf(what, await this.#one(what, options, 'describeScramCredentials', wanted));
+    return resultsOf(what, await this.#one(what, options, 'describeScramCredentials', listOrAll(users)));
   }
 
   /** Sets or deletes the SCRAM passwords of users. */
@@ -405,12 +404,7 @@ export class Admin implements AsyncDisposable {
 
   /** Returns the tokens that this client may describe. `owners`, such as `User:alice`, limits the result to their tokens. */
   describeDelegationTokens(owners?: OneOrMany<string>, options: CallLimits = {}): Promise<DelegationToken[]> {
-    return this.#one(
-      'cannot describe delegation tokens',
-      options,
-      'describeDelegationTokens',
-      owners === undefined ? undefined : listOf(owners),
-    );
+    return this.#one('cannot describe delegation tokens', options, 'describeDelegationTokens', listOrAll(owners));
   }
 
   /** Returns the quotas of the users, client IDs and IP addresses that match the filter. */
@@ -477,12 +471,7 @@ export class Admin implements AsyncDisposable {
     partitions?: OneOrMany<TopicPartition>,
     options: CallLimits = {},
   ): Promise<OngoingReassignment[]> {
-    return this.#one(
-      'cannot list reassignments',
-      options,
-      'listReassignments',
-      partitions === undefined ? undefined : listOf(partitions),
-    );
+    return this.#one('cannot list reassignments', options, 'listReassignments', listOrAll(partitions));
   }
 
   /** Elects leaders for the given partitions, or for all that need an election. It is not an error if a partition already has the right leader. */
@@ -492,8 +481,7 @@ export class Admin implements AsyncDisposable {
     options: CallLimits = {},
   ): Promise<void> {
     const what = 'cannot elect a leader of';
-    const wanted = partitions === undefined ? undefined : listOf(partitions);
-    resultsOf(what, await this.#one(what, options, 'electLeaders', type, wanted));
+    resultsOf(what, await this.#one(what, options, 'electLeaders', type, listOrAll(partitions)));
   }
 
   /** Returns the supported and finalized feature levels, as the node `nodeId` knows them. Without `nodeId`, any node responds. */
@@ -590,6 +578,11 @@ export class Admin implements AsyncDisposable {
 
 function listOf<Item>(items: OneOrMany<Item>): readonly Item[] {
   return Array.isArray(items) ? items : [items as Item];
+}
+
+/** Keeps undefined, which stands for all items. */
+function listOrAll<Item>(items: OneOrMany<Item> | undefined): readonly Item[] | undefined {
+  return items === undefined ? undefined : listOf(items);
 }
 
 const queryOf = (group: string | GroupOffsetsQuery): GroupOffsetsQuery =>

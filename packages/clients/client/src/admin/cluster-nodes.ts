@@ -1,11 +1,10 @@
 /**
  * The nodes of a cluster.
  */
-import { newUnregisterBrokerRequest, unregisterBrokerApi } from '@skarab/protocol';
+import { unregisterBrokerApi } from '@skarab/protocol';
 import { type AuthorizedOperation, authorizedOperations } from './acls.ts';
 import type { AdminCluster, DescribeClusterOptions } from './admin-cluster.ts';
 import type { ClusterNode } from './consumer-groups.ts';
-import { checkResponse } from './response-errors.ts';
 
 /** A broker or controller, as `describeCluster` lists it. */
 export interface DescribedNode extends ClusterNode {
@@ -43,6 +42,5 @@ export async function describeCluster(
 
 /** Removes a broker that has been shut down for good. */
 export async function unregisterBroker(access: AdminCluster, brokerId: number): Promise<void> {
-  const response = await access.send(unregisterBrokerApi, newUnregisterBrokerRequest({ brokerId }));
-  checkResponse(response.errorCode, response.errorMessage);
+  await access.call(unregisterBrokerApi, { brokerId });
 }

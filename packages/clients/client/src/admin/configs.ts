@@ -1,19 +1,20 @@
 /**
  * Configurations of topics, brokers, loggers, groups and subscriptions to client metrics.
  */
+
 import type { KafkaError } from '@skarab/base';
 import { ConfigResourceType } from '@skarab/config';
 import {
+  type CreatableTopicConfigs,
+  type DescribeConfigsResourceResult,
   describeConfigsApi,
   incrementalAlterConfigsApi,
   listConfigResourcesApi,
-  newDescribeConfigsRequest,
-  newIncrementalAlterConfigsRequest,
-  newListConfigResourcesRequest,
 } from '@skarab/protocol';
 import type { AdminCluster } from './admin-cluster.ts';
-import { type Outcomes, outcomesOf } from './outcomes.ts';
-import { checkResponse, errorIn } from './response-errors.ts';
+import type { Outcomes } from './outcomes.ts';
+import { errorIn } from './response-errors.ts';
+import { requestFromNodes } from './routes.ts';
 
 /** The kinds of resources that have configurations, such as `TOPIC` and `BROKER`. */
 export type ConfigType = Exclude<keyof typeof ConfigResourceType, 'UNKNOWN'>;
@@ -110,15 +111,7 @@ const TYPES: ReadonlyMap<number, ConfigType> = new Map(
 /** Returns the key of a resource's outcome, such as `TOPIC orders`. */
 export const resourceName = ({ type, name }: ConfigResource): string => `${type} ${name}`;
 
-interface EntryFields {
-  readonly name: string;
-  readonly value: string | null;
-  readonly readOnly: boolean;
-  readonly configSource: number;
-  readonly isSensitive: boolean;
-  readonly synonyms?: readonly { readonly name: string; readonly value: string | null; readonly source: number }[];
-  readonly documentation?: string | null;
-}
+type EntryFields = CreatableTopicConfigs & Partial<DescribeConfigsResourceResult>;
 
 export function configEntry(fields: EntryFields): ConfigEntry {
   const { name, value, readOnly, configSource, isSensitive, synonyms = [], documentation } = fields;
@@ -142,7 +135,7 @@ export function describeConfigs(
   { includeSynonyms = false, includeDocumentation = false }: DescribeConfigsOptions = {},
 ): Promise<Outcomes<DescribedResource>> {
   return requestFromOwners(access, resources, async (send, those) => {
-    const request = newDescribeConfigsRequest({
+    const request = {
       includeSynonyms,
       includeDocumentation,
       resources: those.map(({ type, name, configs }) => ({
@@ -150,7 +143,7 @@ export function describeConfigs(
         resourceName: name,
         configurationKeys: configs === undefined ? null : [...configs],
       })),
-    });
+    };
     const { results } = await send(describeConfigsApi, request);
     return results.map((result) => {
       const resource: ConfigResource = { type: TYPES.get(result.resourceType)!, name: result.resourceName };
@@ -167,14 +160,14 @@ export function alterConfigs(
   { validateOnly = false }: { readonly validateOnly?: boolean | undefined } = {},
 ): Promise<Outcomes<true>> {
   return requestFromOwners(access, changes, async (send, those) => {
-    const request = newIncrementalAlterConfigsRequest({
+    const request = {
       validateOnly,
       resources: those.map((change) => ({
         resourceType: ConfigResourceType[change.type],
         resourceName: change.name,
         configs: operationsOf(change),
       })),
-    });
+    };
     const { responses } = await send(incrementalAlterConfigsApi, request);
     return responses.map((result) => {
       const resource = { type: TYPES.get(result.resourceType)!, name: result.resourceName };
@@ -199,9 +192,8 @@ export async function listConfigResources(
   access: AdminCluster,
   types: readonly ConfigType[] = [],
 ): Promise<ConfigResource[]> {
-  const request = newListConfigResourcesRequest({ resourceTypes: types.map((type) => ConfigResourceType[type]) });
-  const { errorCode, configResources } = await access.send(listConfigResourcesApi, request);
-  checkResponse(errorCode);
+  const request = { resourceTypes: types.map((type) => ConfigResourceType[type]) };
+  const { configResources } = await access.call(listConfigResourcesApi, request);
   return configResources
     .map(({ resourceType, resourceName: name }) => ({ type: TYPES.get(resourceType)!, name }))
     .sort((a, b) => (a.name < b.name ? -1 : 1));
@@ -224,16 +216,9 @@ export async function requestFromOwners<Resource extends ConfigResource, Result>
   const hasOwners = resources.some((resource) => ownerOf(resource) !== ANY_NODE);
   // Describing the cluster loads the addresses of the controllers.
   if (access.usesControllers && hasOwners) await access.describeCluster();
-  return outcomesOf(access, resources, {
-    nameOf: resourceName,
-    locate: (those) => Promise.resolve(those.map(ownerOf)),
-    forget: () => {},
-    send: async (nodeId, those) => {
-      const send: AdminCluster['send'] = (api, message) =>
-        nodeId === ANY_NODE ? access.send(api, message) : access.sendOnce(nodeId, api, message);
-      return new Map(await request(send, those));
-    },
-    // Only connection failures are retried. An error in a broker's response is final.
-    isTemporary: (error) => error.name === 'TransportError',
+  return requestFromNodes(access, resources, resourceName, ownerOf, async (nodeId, those) => {
+    const send: AdminCluster['send'] = (api, message) =>
+      nodeId === ANY_NODE ? access.send(api, message) : access.sendOnce(nodeId, api, message);
+    return new Map(await request(send, those));
   });
 }

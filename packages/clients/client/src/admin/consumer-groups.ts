@@ -9,8 +9,6 @@ import {
   type DescribeGroupsResponseDescribedGroup,
   decodeConsumerProtocolAssignment,
   describeGroupsApi,
-  newConsumerGroupDescribeRequest,
-  newDescribeGroupsRequest,
   Reader,
 } from '@skarab/protocol';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
@@ -134,7 +132,7 @@ function describeByConsumerProtocol(
   { includeAuthorizedOperations = false }: DescribeOptions,
 ): Promise<Outcomes<ConsumerGroupDescription>> {
   return requestFromCoordinators(access, CoordinatorType.GROUP, groupIds, async (nodeId, those) => {
-    const request = newConsumerGroupDescribeRequest({ groupIds: [...those], includeAuthorizedOperations });
+    const request = { groupIds: [...those], includeAuthorizedOperations };
     const { groups } = await access.sendOnce(nodeId, consumerGroupDescribeApi, request);
     return new Map(
       groups.map((group) => {
@@ -177,7 +175,7 @@ export function describeClassicGroups(
   { includeAuthorizedOperations = false }: DescribeOptions = {},
 ): Promise<Outcomes<ClassicGroupDescription>> {
   return requestFromCoordinators(access, CoordinatorType.GROUP, groupIds, async (nodeId, those) => {
-    const request = newDescribeGroupsRequest({ groups: [...those], includeAuthorizedOperations });
+    const request = { groups: [...those], includeAuthorizedOperations };
     const { groups } = await access.sendOnce(nodeId, describeGroupsApi, request);
     return new Map(groups.map((group) => [group.groupId, errorIn(group) ?? classicGroup(access, nodeId, group)]));
   });

@@ -8,15 +8,10 @@ import {
   type DescribedDelegationToken,
   describeDelegationTokenApi,
   expireDelegationTokenApi,
-  newCreateDelegationTokenRequest,
-  newDescribeDelegationTokenRequest,
-  newExpireDelegationTokenRequest,
-  newRenewDelegationTokenRequest,
   renewDelegationTokenApi,
 } from '@skarab/protocol';
 import { formatPrincipal, type Principal, parsePrincipal } from '@skarab/security';
 import type { AdminCluster } from './admin-cluster.ts';
-import { checkResponse } from './response-errors.ts';
 
 /** A delegation token as the broker has issued it. Principals have the form `User:alice`. */
 export interface DelegationToken {
@@ -54,14 +49,13 @@ export async function createDelegationToken(
   { owner, renewers = [], maxLifetimeMs = -1 }: NewDelegationToken = {},
 ): Promise<DelegationToken> {
   const ownerPrincipal = owner === undefined ? undefined : principalOf(owner);
-  const request = newCreateDelegationTokenRequest({
+  const request = {
     ownerPrincipalType: ownerPrincipal?.type ?? null,
     ownerPrincipalName: ownerPrincipal?.name ?? null,
     renewers: renewers.map(principalOf).map(fieldsOf),
     maxLifetimeMs: BigInt(maxLifetimeMs),
-  });
-  const { errorCode, ...token } = await access.send(createDelegationTokenApi, request);
-  checkResponse(errorCode);
+  };
+  const token = await access.call(createDelegationTokenApi, request);
   return tokenOf({
     ...token,
     issueTimestamp: token.issueTimestampMs,
@@ -73,17 +67,15 @@ export async function createDelegationToken(
 
 /** Renews a token and returns its new expiry time. Without `periodMs`, the broker's `delegation.token.expiry.time.ms` applies. */
 export async function renewDelegationToken(access: AdminCluster, hmac: Uint8Array, periodMs = -1): Promise<number> {
-  const request = newRenewDelegationTokenRequest({ hmac, renewPeriodMs: BigInt(periodMs) });
-  const { errorCode, expiryTimestampMs } = await access.send(renewDelegationTokenApi, request);
-  checkResponse(errorCode);
+  const request = { hmac, renewPeriodMs: BigInt(periodMs) };
+  const { expiryTimestampMs } = await access.call(renewDelegationTokenApi, request);
   return Number(expiryTimestampMs);
 }
 
 /** Makes a token expire after `periodMs`, or immediately without it. Returns the new expiry time. */
 export async function expireDelegationToken(access: AdminCluster, hmac: Uint8Array, periodMs = -1): Promise<number> {
-  const request = newExpireDelegationTokenRequest({ hmac, expiryTimePeriodMs: BigInt(periodMs) });
-  const { errorCode, expiryTimestampMs } = await access.send(expireDelegationTokenApi, request);
-  checkResponse(errorCode);
+  const request = { hmac, expiryTimePeriodMs: BigInt(periodMs) };
+  const { expiryTimestampMs } = await access.call(expireDelegationTokenApi, request);
   return Number(expiryTimestampMs);
 }
 
@@ -92,9 +84,8 @@ export async function describeDelegationTokens(
   access: AdminCluster,
   owners?: readonly string[],
 ): Promise<DelegationToken[]> {
-  const request = newDescribeDelegationTokenRequest({ owners: owners?.map(principalOf).map(fieldsOf) ?? null });
-  const { errorCode, tokens } = await access.send(describeDelegationTokenApi, request);
-  checkResponse(errorCode);
+  const request = { owners: owners?.map(principalOf).map(fieldsOf) ?? null };
+  const { tokens } = await access.call(describeDelegationTokenApi, request);
   return tokens.map(tokenOf);
 }
 

@@ -2,7 +2,7 @@
  * The levels of features such as `metadata.version`, on which the cluster has agreed.
  */
 import type { KafkaError } from '@skarab/base';
-import { apiVersionsApi, newApiVersionsRequest, newUpdateFeaturesRequest, updateFeaturesApi } from '@skarab/protocol';
+import { apiVersionsApi, updateFeaturesApi } from '@skarab/protocol';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
@@ -45,7 +45,7 @@ export async function describeFeatures(
   access: AdminCluster,
   { nodeId }: { readonly nodeId?: number | undefined } = {},
 ): Promise<FeatureSet> {
-  const request = newApiVersionsRequest({ clientSoftwareName: 'skarab', clientSoftwareVersion: '1' });
+  const request = { clientSoftwareName: 'skarab', clientSoftwareVersion: '1' };
   // Describing the cluster loads the addresses of the controllers.
   if (nodeId !== undefined) await access.describeCluster();
   const response = await (nodeId === undefined
@@ -70,7 +70,7 @@ export async function updateFeatures(
   updates: readonly FeatureUpdate[],
   { validateOnly = false }: { readonly validateOnly?: boolean | undefined } = {},
 ): Promise<Outcomes<true>> {
-  const request = newUpdateFeaturesRequest({
+  const request = {
     validateOnly,
     timeoutMs: access.requestTimeoutMs,
     featureUpdates: updates.map(({ name: feature, level: maxVersionLevel, type = 'upgrade' }) => ({
@@ -80,7 +80,7 @@ export async function updateFeatures(
       // Brokers since Kafka 3.3 have `upgradeType` instead.
       allowDowngrade: false,
     })),
-  });
+  };
   const response = await access.send(updateFeaturesApi, request);
   const errors = new Map<string, KafkaError | undefined>(
     response.results.map((result) => [result.feature, errorIn(result)]),

@@ -6,7 +6,6 @@ import { CoordinatorType } from '@skarab/connections';
 import {
   ErrorCode,
   newOffsetCommitRequest,
-  newOffsetDeleteRequest,
   newOffsetFetchRequest,
   newOffsetFetchRequestGroup,
   offsetCommitApi,
@@ -127,7 +126,7 @@ export async function deleteGroupOffsets(
   partitions: readonly TopicPartition[],
 ): Promise<Outcomes<true>> {
   const topics = topicsOf(partitions, ({ partition }) => ({ partitionIndex: partition }));
-  const request = newOffsetDeleteRequest({ groupId, topics });
+  const request = { groupId, topics };
   const response = await sendToGroup(access, groupId, offsetDeleteApi, request);
   return partitionOutcomes(response.topics, () => true as const);
 }

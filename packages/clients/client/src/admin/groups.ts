@@ -2,14 +2,7 @@
  * Groups of all types: lists them, deletes them, and removes their members.
  */
 import { CoordinatorType } from '@skarab/connections';
-import {
-  deleteGroupsApi,
-  leaveGroupApi,
-  listGroupsApi,
-  newDeleteGroupsRequest,
-  newLeaveGroupRequest,
-  newListGroupsRequest,
-} from '@skarab/protocol';
+import { deleteGroupsApi, leaveGroupApi, listGroupsApi, newLeaveGroupRequest } from '@skarab/protocol';
 import type { AdminCluster } from './admin-cluster.ts';
 import { describeConsumerGroups } from './consumer-groups.ts';
 import { type Outcomes, onlyResult } from './outcomes.ts';
@@ -54,7 +47,7 @@ export interface MemberRemoval {
 export async function listGroups(access: AdminCluster, filter: GroupFilter = {}): Promise<GroupListing[]> {
   const { states = [], types = [], protocolTypes } = filter;
   access.checkEndpoint(listGroupsApi);
-  const request = newListGroupsRequest({ statesFilter: [...states], typesFilter: [...types] });
+  const request = { statesFilter: [...states], typesFilter: [...types] };
   const responses = await requestFromAllBrokers(access, async (brokerId) => {
     const response = await access.sendOnce(brokerId, listGroupsApi, request);
     checkResponse(response.errorCode);
@@ -76,7 +69,7 @@ export async function listGroups(access: AdminCluster, filter: GroupFilter = {})
 /** Deletes groups without members, and their offsets. */
 export function deleteGroups(access: AdminCluster, groupIds: readonly string[]): Promise<Outcomes<true>> {
   return requestFromCoordinators(access, CoordinatorType.GROUP, groupIds, async (nodeId, those) => {
-    const request = newDeleteGroupsRequest({ groupsNames: [...those] });
+    const request = { groupsNames: [...those] };
     const { results } = await access.sendOnce(nodeId, deleteGroupsApi, request);
     return new Map(results.map((result) => [result.groupId, errorIn(result) ?? true]));
   });

@@ -1,20 +1,15 @@
 /**
  * The log directories of brokers, and the replicas in them.
  */
+
 import type { KafkaError } from '@skarab/base';
-import {
-  alterReplicaLogDirsApi,
-  type DescribeLogDirsResult,
-  describeLogDirsApi,
-  ErrorCode,
-  newAlterReplicaLogDirsRequest,
-  newDescribeLogDirsRequest,
-} from '@skarab/protocol';
+import { alterReplicaLogDirsApi, type DescribeLogDirsResult, describeLogDirsApi, ErrorCode } from '@skarab/protocol';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
-import { type Outcomes, outcomesOf } from './outcomes.ts';
+import type { Outcomes } from './outcomes.ts';
 import { partitionIndex, partitionOutcomes, topicsOf } from './partition-lists.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
+import { requestFromNodes } from './routes.ts';
 
 /** A replica in a log directory, with its size and lag. */
 export interface ReplicaSize extends TopicPartition {
@@ -82,7 +77,7 @@ export function describeLogDirs(
   brokerIds: readonly number[],
   { partitions }: { readonly partitions?: readonly TopicPartition[] | undefined } = {},
 ): Promise<Outcomes<BrokerLogDirs>> {
-  return requestFromBrokers(access, brokerIds, String, Number, async (brokerId) => {
+  return requestFromNodes(access, brokerIds, String, Number, async (brokerId) => {
     const logDirs = await logDirsOf(access, brokerId, partitions);
     return new Map([[String(brokerId), { brokerId, logDirs }]]);
   });
@@ -93,7 +88,7 @@ export function describeReplicaLogDirs(
   access: AdminCluster,
   replicas: readonly Replica[],
 ): Promise<Outcomes<ReplicaLocation>> {
-  return requestFromBrokers(access, replicas, replicaName, brokerOf, async (brokerId, those) => {
+  return requestFromNodes(access, replicas, replicaName, brokerOf, async (brokerId, those) => {
     const logDirs = await logDirsOf(access, brokerId, those);
     const found = logDirs.flatMap(({ path, replicas: sizes }) => sizes.map((size) => ({ ...size, path })));
     return new Map(
@@ -118,12 +113,12 @@ export function describeReplicaLogDirs(
 
 /** Starts to move replicas to other directories of their brokers. A replica that its broker does not have yet fails with REPLICA_NOT_AVAILABLE. */
 export function alterReplicaLogDirs(access: AdminCluster, moves: readonly ReplicaMove[]): Promise<Outcomes<true>> {
-  return requestFromBrokers(access, moves, replicaName, brokerOf, async (brokerId, those) => {
+  return requestFromNodes(access, moves, replicaName, brokerOf, async (brokerId, those) => {
     const dirs = [...Map.groupBy(those, ({ logDir }) => logDir)].map(([path, replicas]) => ({
       path,
       topics: topicsOf(replicas, partitionIndex),
     }));
-    const request = newAlterReplicaLogDirsRequest({ dirs });
+    const request = { dirs };
     const { results } = await access.sendOnce(brokerId, alterReplicaLogDirsApi, request);
     const topics = results.map(({ topicName: name, partitions }) => ({ name, partitions }));
     const outcomes = partitionOutcomes(topics, () => true as const);
@@ -133,32 +128,15 @@ export function alterReplicaLogDirs(access: AdminCluster, moves: readonly Replic
 
 const brokerOf = ({ brokerId }: Replica): number => brokerId;
 
-function requestFromBrokers<Item, Result>(
-  access: AdminCluster,
-  items: readonly Item[],
-  itemName: (item: Item) => string,
-  brokerIdOf: (item: Item) => number,
-  send: (brokerId: number, items: readonly Item[]) => Promise<ReadonlyMap<string, Result | KafkaError>>,
-): Promise<Outcomes<Result>> {
-  return outcomesOf(access, items, {
-    nameOf: itemName,
-    send,
-    locate: (those) => Promise.resolve(those.map(brokerIdOf)),
-    forget: () => {},
-    // Only connection failures are retried. An error in a broker's response is final.
-    isTemporary: (error) => error.name === 'TransportError',
-  });
-}
-
 async function logDirsOf(
   access: AdminCluster,
   brokerId: number,
   partitions: readonly TopicPartition[] | undefined,
 ): Promise<LogDir[]> {
   const topics = partitions && topicsOf(partitions, partitionIndex);
-  const request = newDescribeLogDirsRequest({
+  const request = {
     topics: topics?.map(({ name: topic, partitions: indexes }) => ({ topic, partitions: indexes })) ?? null,
-  });
+  };
   const { errorCode, results } = await access.sendOnce(brokerId, describeLogDirsApi, request);
   checkResponse(errorCode);
   // Older brokers return an empty list to principals that may not describe the cluster.

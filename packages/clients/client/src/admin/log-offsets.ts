@@ -1,13 +1,7 @@
 /**
  * Offsets of logs: looks them up, and deletes the records before them.
  */
-import {
-  deleteRecordsApi,
-  listOffsetsApi,
-  newDeleteRecordsRequest,
-  newListOffsetsPartition,
-  newListOffsetsRequest,
-} from '@skarab/protocol';
+import { deleteRecordsApi, listOffsetsApi, newListOffsetsPartition } from '@skarab/protocol';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
@@ -78,7 +72,7 @@ export function listOffsets(
   { isolationLevel }: IsolationOptions = {},
 ): Promise<Outcomes<ListedOffset>> {
   return requestFromLeaders(access, partitions, async (nodeId, those) => {
-    const request = newListOffsetsRequest({
+    const request = {
       replicaId: -1,
       isolationLevel: isolationLevel === 'read_committed' ? 1 : 0,
       timeoutMs: access.requestTimeoutMs,
@@ -86,7 +80,7 @@ export function listOffsets(
         const timestamp = BigInt(at instanceof Date ? at.getTime() : TIMESTAMPS[at]);
         return newListOffsetsPartition({ partitionIndex: partition, timestamp });
       }),
-    });
+    };
     const { topics } = await access.sendOnce(nodeId, listOffsetsApi, request);
     return partitionOutcomes(topics, ({ offset, timestamp, leaderEpoch }, partition) => {
       return { ...partition, offset: Number(offset), timestamp: Number(timestamp), leaderEpoch };
@@ -100,12 +94,12 @@ export function deleteRecords(
   partitions: readonly DeletionPoint[],
 ): Promise<Outcomes<DeletedRecords>> {
   return requestFromLeaders(access, partitions, async (nodeId, those) => {
-    const request = newDeleteRecordsRequest({
+    const request = {
       timeoutMs: access.requestTimeoutMs,
       topics: topicsOf(those, ({ partition, before }) => {
         return { partitionIndex: partition, offset: BigInt(before === 'latest' ? TIMESTAMPS.latest : before) };
       }),
-    });
+    };
     const { topics } = await access.sendOnce(nodeId, deleteRecordsApi, request);
     return partitionOutcomes(topics, ({ lowWatermark }, partition) => {
       return { ...partition, lowWatermark: Number(lowWatermark) };

@@ -5,7 +5,7 @@
  * Source: org.apache.kafka.clients.admin.internals.AdminApiDriver.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { ConfigError, KafkaError, TransportError } from '@skarab/base';
+import { ConfigError, getOrInsert, KafkaError, TransportError } from '@skarab/base';
 
 /** The result or the error of each item, by its name. */
 export type Outcomes<Result> = Map<string, Result | KafkaError>;
@@ -15,7 +15,7 @@ export interface ItemRequests<Item, Result> {
   /** Finds the node that is responsible for each item, or returns the error. */
   readonly locate: (items: readonly Item[]) => Promise<readonly (number | KafkaError)[]>;
   /** Called before an item is located again, because its node has failed or refused the request. */
-  readonly forget: (item: Item) => void;
+  readonly forget?: (item: Item) => void;
   /** Sends one request. If it rejects, the error becomes the outcome of all its items. */
   readonly send: (nodeId: number, items: readonly Item[]) => Promise<ReadonlyMap<string, Result | KafkaError>>;
   /** Decides whether to retry an item after a retriable error. By default, every retriable error is retried. */
@@ -41,7 +41,7 @@ export async function outcomesOf<Item, Result>(
       const name = nameOf(item);
       const result = results instanceof KafkaError ? results : results.get(name);
       outcomes.set(name, result === undefined ? missing(name) : result);
-      if (isPending(item)) forget(item);
+      if (isPending(item)) forget?.(item);
     }
   };
   const attempt = async (): Promise<void> => {
@@ -51,8 +51,7 @@ export async function outcomesOf<Item, Result>(
     for (const [i, item] of pending.entries()) {
       const place = places[i]!;
       if (place instanceof KafkaError) outcomes.set(nameOf(item), place);
-      else if (located.has(place)) located.get(place)!.push(item);
-      else located.set(place, [item]);
+      else getOrInsert(located, place, () => []).push(item);
     }
     await Promise.all([...located].map(([nodeId, those]) => sendTo(nodeId, those)));
     const unsettled = items.find(isPending);

@@ -7,8 +7,6 @@ import {
   type DescribeQuorumResponseReplicaState,
   describeQuorumApi,
   newAddRaftVoterRequest,
-  newDescribeQuorumRequest,
-  newRemoveRaftVoterRequest,
   removeRaftVoterApi,
 } from '@skarab/protocol';
 import type { AdminCluster } from './admin-cluster.ts';
@@ -74,11 +72,10 @@ const METADATA_TOPIC = '__cluster_metadata';
 
 /** Returns the leader, voters and observers of the metadata quorum. */
 export async function describeQuorum(access: AdminCluster): Promise<QuorumDescription> {
-  const request = newDescribeQuorumRequest({
+  const request = {
     topics: [{ topicName: METADATA_TOPIC, partitions: [{ partitionIndex: 0 }] }],
-  });
-  const { errorCode, errorMessage, topics, nodes } = await access.send(describeQuorumApi, request);
-  checkResponse(errorCode, errorMessage);
+  };
+  const { topics, nodes } = await access.call(describeQuorumApi, request);
   const partition = topics[0]!.partitions[0]!;
   checkResponse(partition.errorCode, partition.errorMessage);
   const { leaderId, leaderEpoch, highWatermark, currentVoters, observers } = partition;
@@ -116,14 +113,12 @@ export async function addVoter(access: AdminCluster, voter: NewVoter): Promise<v
     listeners: [...voter.endpoints],
     timeoutMs: access.requestTimeoutMs,
   });
-  const { errorCode, errorMessage } = await access.send(addRaftVoterApi, request);
-  checkResponse(errorCode, errorMessage);
+  await access.call(addRaftVoterApi, request);
 }
 
 /** Removes a controller from the voters of the metadata quorum. */
 export async function removeVoter(access: AdminCluster, voter: Voter): Promise<void> {
   const { clusterId = null, nodeId: voterId, directoryId: voterDirectoryId } = voter;
-  const request = newRemoveRaftVoterRequest({ clusterId, voterId, voterDirectoryId });
-  const { errorCode, errorMessage } = await access.send(removeRaftVoterApi, request);
-  checkResponse(errorCode, errorMessage);
+  const request = { clusterId, voterId, voterDirectoryId };
+  await access.call(removeRaftVoterApi, request);
 }

@@ -2,15 +2,10 @@
  * Quotas of users, clients and IP addresses.
  */
 import type { KafkaError } from '@skarab/base';
-import {
-  alterClientQuotasApi,
-  describeClientQuotasApi,
-  newAlterClientQuotasRequest,
-  newDescribeClientQuotasRequest,
-} from '@skarab/protocol';
+import { alterClientQuotasApi, describeClientQuotasApi } from '@skarab/protocol';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
-import { checkResponse, errorIn } from './response-errors.ts';
+import { errorIn } from './response-errors.ts';
 
 /** What a quota applies to: a user, a client ID, both together, or an IP address. Null selects the default, which applies to names without a quota. */
 export interface QuotaEntity {
@@ -89,9 +84,8 @@ export async function describeQuotas(
     })),
     ...anyOf.map((type) => ({ entityType: TYPES[type], match: null, matchType: Match.SPECIFIED })),
   ];
-  const request = newDescribeClientQuotasRequest({ components, strict: isStrict });
-  const { errorCode, errorMessage, entries } = await access.send(describeClientQuotasApi, request);
-  checkResponse(errorCode, errorMessage);
+  const request = { components, strict: isStrict };
+  const { entries } = await access.call(describeClientQuotasApi, request);
   return (entries ?? []).map(({ entity: parts, values }) => ({
     entity: entityOf(parts),
     quotas: Object.fromEntries(values.map(({ key, value }) => [key, value])),
@@ -104,13 +98,13 @@ export async function alterQuotas(
   changes: readonly QuotaChange[],
   { validateOnly = false }: { readonly validateOnly?: boolean | undefined } = {},
 ): Promise<Outcomes<true>> {
-  const request = newAlterClientQuotasRequest({
+  const request = {
     validateOnly,
     entries: changes.map(({ entity, quotas }) => ({
       entity: partsOf(entity),
       ops: Object.entries(quotas).map(([key, value]) => ({ key, value: value ?? 0, remove: value === null })),
     })),
-  });
+  };
   const { entries } = await access.send(alterClientQuotasApi, request);
   return new Map<string, true | KafkaError>(entries.map((entry) => [entityText(entry.entity), errorIn(entry) ?? true]));
 }

@@ -6,15 +6,12 @@ import {
   ErrorCode,
   electLeadersApi,
   listPartitionReassignmentsApi,
-  newAlterPartitionReassignmentsRequest,
-  newElectLeadersRequest,
-  newListPartitionReassignmentsRequest,
 } from '@skarab/protocol';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
 import { partitionIndex, partitionOutcomes, topicsOf } from './partition-lists.ts';
-import { checkResponse, errorIn } from './response-errors.ts';
+import { errorIn } from './response-errors.ts';
 
 /** The new replicas of a partition. */
 export interface Reassignment extends TopicPartition {
@@ -49,15 +46,14 @@ export async function alterReassignments(
   reassignments: readonly Reassignment[],
   { allowReplicationFactorChange = true }: ReassignmentOptions = {},
 ): Promise<Outcomes<true>> {
-  const request = newAlterPartitionReassignmentsRequest({
+  const request = {
     allowReplicationFactorChange,
     timeoutMs: access.requestTimeoutMs,
     topics: topicsOf(reassignments, ({ partition, replicas }) => {
       return { partitionIndex: partition, replicas: replicas && [...replicas] };
     }),
-  });
-  const { errorCode, errorMessage, responses } = await access.send(alterPartitionReassignmentsApi, request);
-  checkResponse(errorCode, errorMessage);
+  };
+  const { responses } = await access.call(alterPartitionReassignmentsApi, request);
   return partitionOutcomes(responses, () => true as const);
 }
 
@@ -67,12 +63,11 @@ export async function listReassignments(
   partitions?: readonly TopicPartition[],
 ): Promise<OngoingReassignment[]> {
   const wanted = partitions && topicsOf(partitions, partitionIndex);
-  const request = newListPartitionReassignmentsRequest({
+  const request = {
     timeoutMs: access.requestTimeoutMs,
     topics: wanted?.map(({ name, partitions: partitionIndexes }) => ({ name, partitionIndexes })) ?? null,
-  });
-  const { errorCode, errorMessage, topics } = await access.send(listPartitionReassignmentsApi, request);
-  checkResponse(errorCode, errorMessage);
+  };
+  const { topics } = await access.call(listPartitionReassignmentsApi, request);
   return topics.flatMap(({ name: topic, partitions: ongoing }) =>
     ongoing.map(({ partitionIndex: partition, replicas, addingReplicas, removingReplicas }) => {
       return { topic, partition, replicas, addingReplicas, removingReplicas };
@@ -87,13 +82,12 @@ export async function electLeaders(
   partitions?: readonly TopicPartition[],
 ): Promise<Outcomes<boolean>> {
   const wanted = partitions && topicsOf(partitions, partitionIndex);
-  const request = newElectLeadersRequest({
+  const request = {
     electionType: ELECTION_TYPES.indexOf(type),
     timeoutMs: access.requestTimeoutMs,
     topicPartitions: wanted?.map(({ name: topic, partitions: indexes }) => ({ topic, partitions: indexes })) ?? null,
-  });
-  const { errorCode, replicaElectionResults } = await access.send(electLeadersApi, request);
-  checkResponse(errorCode);
+  };
+  const { replicaElectionResults } = await access.call(electLeadersApi, request);
   return new Map(
     replicaElectionResults.flatMap(({ topic, partitionResult }) =>
       partitionResult.map((result) => {

@@ -5,7 +5,7 @@
  * Source: org.apache.kafka.clients.admin.internals.PartitionLeaderStrategy, CoordinatorStrategy.
  */
 import type { KafkaError } from '@skarab/base';
-import { CoordinatorType, type PartitionLeader } from '@skarab/connections';
+import { CoordinatorType, isCoordinatorGone, type PartitionLeader } from '@skarab/connections';
 import { type Api, ErrorCode, findCoordinatorApi, metadataApi, newFindCoordinatorRequest } from '@skarab/protocol';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
@@ -129,7 +129,6 @@ export async function requestFromController<Item, Result>(
     send: (_, those) => send(those),
     // `AdminCluster.send` finds the controller.
     locate: (those) => Promise.resolve(those.map(() => 0)),
-    forget: () => {},
     isTemporary: ({ code }) => retryOnQuotaViolation && code === THROTTLED,
   });
 }
@@ -138,9 +137,21 @@ const THROTTLED = 'THROTTLING_QUOTA_EXCEEDED';
 
 /** Whether the code says that the coordinator is loading, unavailable or has moved, so that the whole request must be retried. */
 export function isCoordinatorError(errorCode: ErrorCode): boolean {
-  return (
-    errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS ||
-    errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE ||
-    errorCode === ErrorCode.NOT_COORDINATOR
-  );
+  return errorCode === ErrorCode.COORDINATOR_LOAD_IN_PROGRESS || isCoordinatorGone(errorCode);
+}
+
+/** Sends each item to the node that it names. Only connection failures are retried; an error in a response is final. */
+export function requestFromNodes<Item, Result>(
+  access: AdminCluster,
+  items: readonly Item[],
+  itemName: (item: Item) => string,
+  nodeIdOf: (item: Item) => number,
+  send: (nodeId: number, items: readonly Item[]) => Promise<ReadonlyMap<string, Result | KafkaError>>,
+): Promise<Outcomes<Result>> {
+  return outcomesOf(access, items, {
+    nameOf: itemName,
+    send,
+    locate: (those) => Promise.resolve(those.map(nodeIdOf)),
+    isTemporary: (error) => error.name === 'TransportError',
+  });
 }

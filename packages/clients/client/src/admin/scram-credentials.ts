@@ -2,16 +2,11 @@
  * The SCRAM credentials of users.
  */
 import type { KafkaError, Random } from '@skarab/base';
-import {
-  alterUserScramCredentialsApi,
-  describeUserScramCredentialsApi,
-  newAlterUserScramCredentialsRequest,
-  newDescribeUserScramCredentialsRequest,
-} from '@skarab/protocol';
+import { alterUserScramCredentialsApi, describeUserScramCredentialsApi } from '@skarab/protocol';
 import { SCRAM_SHA_256, SCRAM_SHA_512, saltPassword } from '@skarab/security';
 import type { AdminCluster } from './admin-cluster.ts';
 import type { Outcomes } from './outcomes.ts';
-import { checkResponse, errorIn } from './response-errors.ts';
+import { errorIn } from './response-errors.ts';
 
 /** The SCRAM mechanisms that Kafka supports. */
 export type ScramMechanismName = 'SCRAM-SHA-256' | 'SCRAM-SHA-512';
@@ -56,9 +51,8 @@ export async function describeScramCredentials(
   access: AdminCluster,
   users?: readonly string[],
 ): Promise<Outcomes<ScramUser>> {
-  const request = newDescribeUserScramCredentialsRequest({ users: users?.map((name) => ({ name })) ?? null });
-  const { errorCode, errorMessage, results } = await access.send(describeUserScramCredentialsApi, request);
-  checkResponse(errorCode, errorMessage);
+  const request = { users: users?.map((name) => ({ name })) ?? null };
+  const { results } = await access.call(describeUserScramCredentialsApi, request);
   return new Map(
     results.map((result) => {
       const credentials = result.credentialInfos.map(({ mechanism, iterations }) => ({
@@ -86,7 +80,7 @@ export async function alterScramCredentials(
   const deletions = changes
     .filter(({ password }) => password === null)
     .map(({ user: name, mechanism }) => ({ name, mechanism: idOf(mechanism) }));
-  const request = newAlterUserScramCredentialsRequest({ deletions, upsertions: await Promise.all(upsertions) });
+  const request = { deletions, upsertions: await Promise.all(upsertions) };
   const { results } = await access.send(alterUserScramCredentialsApi, request);
   return new Map<string, true | KafkaError>(results.map((result) => [result.user, errorIn(result) ?? true]));
 }

@@ -6,10 +6,6 @@ import {
   alterShareGroupOffsetsApi,
   deleteShareGroupOffsetsApi,
   describeShareGroupOffsetsApi,
-  newAlterShareGroupOffsetsRequest,
-  newDeleteShareGroupOffsetsRequest,
-  newDescribeShareGroupOffsetsRequest,
-  newShareGroupDescribeRequest,
   shareGroupDescribeApi,
 } from '@skarab/protocol';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
@@ -72,7 +68,7 @@ export function describeShareGroups(
   { includeAuthorizedOperations = false }: DescribeOptions = {},
 ): Promise<Outcomes<ShareGroupDescription>> {
   return requestFromCoordinators(access, CoordinatorType.GROUP, groupIds, async (nodeId, those) => {
-    const request = newShareGroupDescribeRequest({ groupIds: [...those], includeAuthorizedOperations });
+    const request = { groupIds: [...those], includeAuthorizedOperations };
     const { groups } = await access.sendOnce(nodeId, shareGroupDescribeApi, request);
     return new Map(
       groups.map((group) => {
@@ -109,7 +105,7 @@ export function listShareGroupOffsets(
   const partitionsOfGroup = new Map(queries.map(({ groupId, partitions }) => [groupId, partitions]));
   const keys = [...partitionsOfGroup.keys()];
   return requestFromCoordinators(access, CoordinatorType.GROUP, keys, async (nodeId, groupIds) => {
-    const request = newDescribeShareGroupOffsetsRequest({
+    const request = {
       groups: groupIds.map((groupId) => {
         const partitions = partitionsOfGroup.get(groupId);
         const topics = partitions && topicsOf(partitions, partitionIndex);
@@ -119,7 +115,7 @@ export function listShareGroupOffsets(
             topics?.map(({ name: topicName, partitions: indexes }) => ({ topicName, partitions: indexes })) ?? null,
         };
       }),
-    });
+    };
     const { groups } = await access.sendOnce(nodeId, describeShareGroupOffsetsApi, request);
     return new Map(
       groups.map((group) => {
@@ -158,7 +154,7 @@ export async function alterShareGroupOffsets(
   const topics = topicsOf(offsets, ({ partition, offset }) => {
     return { partitionIndex: partition, startOffset: BigInt(offset) };
   }).map(({ name: topicName, partitions }) => ({ topicName, partitions }));
-  const request = newAlterShareGroupOffsetsRequest({ groupId, topics });
+  const request = { groupId, topics };
   const { responses } = await sendToGroup(access, groupId, alterShareGroupOffsetsApi, request);
   const results = responses.map(({ topicName: name, partitions }) => ({ name, partitions }));
   return partitionOutcomes(results, () => true as const);
@@ -170,7 +166,7 @@ export async function deleteShareGroupOffsets(
   groupId: string,
   topics: readonly string[],
 ): Promise<Outcomes<true>> {
-  const request = newDeleteShareGroupOffsetsRequest({ groupId, topics: topics.map((topicName) => ({ topicName })) });
+  const request = { groupId, topics: topics.map((topicName) => ({ topicName })) };
   const { responses } = await sendToGroup(access, groupId, deleteShareGroupOffsetsApi, request);
   return new Map(responses.map((result) => [result.topicName, errorIn(result) ?? true]));
 }

@@ -4,7 +4,6 @@
 import { StateError } from '@skarab/base';
 import { type Address, CoordinatorType } from '@skarab/connections';
 import {
-  newStreamsGroupDescribeRequest,
   type StreamsGroupDescribeResponseAssignment,
   type StreamsGroupDescribeResponseDescribedGroup,
   type StreamsGroupDescribeResponseKeyValue,
@@ -125,7 +124,7 @@ export function describeStreamsGroups(
   { includeAuthorizedOperations = false }: DescribeOptions = {},
 ): Promise<Outcomes<StreamsGroupDescription>> {
   return requestFromCoordinators(access, CoordinatorType.GROUP, groupIds, async (nodeId, those) => {
-    const request = newStreamsGroupDescribeRequest({ groupIds: [...those], includeAuthorizedOperations });
+    const request = { groupIds: [...those], includeAuthorizedOperations };
     const { groups } = await access.sendOnce(nodeId, streamsGroupDescribeApi, request);
     return new Map(groups.map((group) => [group.groupId, errorIn(group) ?? descriptionOf(access, nodeId, group)]));
   });

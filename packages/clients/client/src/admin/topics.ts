@@ -6,14 +6,13 @@ import {
   createPartitionsApi,
   createTopicsApi,
   type DescribeTopicPartitionsResponseCursor,
+  type DescribeTopicPartitionsResponsePartition,
   type DescribeTopicPartitionsResponseTopic,
   deleteTopicsApi,
   describeTopicPartitionsApi,
   ErrorCode,
   type MetadataResponseTopic,
   metadataApi,
-  newCreatePartitionsRequest,
-  newCreateTopicsRequest,
   newDeleteTopicsRequest,
   newDescribeTopicPartitionsRequest,
   newMetadataRequest,
@@ -22,7 +21,7 @@ import { type AuthorizedOperation, authorizedOperations } from './acls.ts';
 import type { AdminCluster } from './admin-cluster.ts';
 import { type ConfigEntry, configEntry } from './configs.ts';
 import type { Outcomes } from './outcomes.ts';
-import { checkResponse, errorIn } from './response-errors.ts';
+import { errorIn } from './response-errors.ts';
 import { type QuotaOptions, requestFromController } from './routes.ts';
 
 /** Configurations by their name in Kafka. Numbers and booleans are sent as strings. */
@@ -122,7 +121,7 @@ export function createTopics(
   { validateOnly = false, ...quota }: ChangeOptions = {},
 ): Promise<Outcomes<CreatedTopic>> {
   const send = async (those: readonly NewTopic[]) => {
-    const request = newCreateTopicsRequest({
+    const request = {
       validateOnly,
       timeoutMs: access.requestTimeoutMs,
       topics: those.map(({ name, partitions = -1, replicationFactor = -1, assignment = [], configs = {} }) => ({
@@ -132,7 +131,7 @@ export function createTopics(
         assignments: assignment.map((brokerIds, partitionIndex) => ({ partitionIndex, brokerIds: [...brokerIds] })),
         configs: Object.entries(configs).map(([config, value]) => ({ name: config, value: String(value) })),
       })),
-    });
+    };
     const response = await access.send(createTopicsApi, request);
     return new Map(
       response.topics.map((result) => {
@@ -152,6 +151,8 @@ export function createTopics(
 }
 
 const referenceName = (topic: TopicReference): string => (typeof topic === 'string' ? topic : topic.topicId);
+const referenceFields = (topic: TopicReference): { name: string | null; topicId: Uuid } =>
+  typeof topic === 'string' ? { name: topic, topicId: ZERO_UUID } : { name: null, topicId: topic.topicId };
 
 /** Deletes topics. The key of each outcome is the name or ID by which the topic was given. */
 export function deleteTopics(
@@ -161,9 +162,7 @@ export function deleteTopics(
 ): Promise<Outcomes<true>> {
   const send = async (those: readonly TopicReference[]) => {
     const request = newDeleteTopicsRequest({
-      topics: those.map((topic) =>
-        typeof topic === 'string' ? { name: topic, topicId: ZERO_UUID } : { name: null, topicId: topic.topicId },
-      ),
+      topics: those.map(referenceFields),
       // Older brokers read this field instead of `topics`.
       topicNames: those.filter((topic) => typeof topic === 'string'),
       timeoutMs: access.requestTimeoutMs,
@@ -185,7 +184,7 @@ export function createPartitions(
   { validateOnly = false, ...quota }: ChangeOptions = {},
 ): Promise<Outcomes<true>> {
   const send = async (those: readonly NewPartitions[]) => {
-    const request = newCreatePartitionsRequest({
+    const request = {
       validateOnly,
       timeoutMs: access.requestTimeoutMs,
       topics: those.map(({ topic: name, total: count, assignment }) => ({
@@ -193,7 +192,7 @@ export function createPartitions(
         count,
         assignments: assignment?.map((brokerIds) => ({ brokerIds: [...brokerIds] })) ?? null,
       })),
-    });
+    };
     const { results } = await access.send(createPartitionsApi, request);
     return new Map(results.map((result) => [result.name, errorIn(result) ?? (true as const)]));
   };
@@ -205,8 +204,7 @@ export async function listTopics(
   access: AdminCluster,
   { includeInternal = false }: { readonly includeInternal?: boolean | undefined } = {},
 ): Promise<TopicListing[]> {
-  const { errorCode, topics } = await access.send(metadataApi, newMetadataRequest({ topics: null }));
-  checkResponse(errorCode);
+  const { topics } = await access.call(metadataApi, newMetadataRequest({ topics: null }));
   return topics
     .filter((topic) => topic.errorCode === ErrorCode.NONE && (includeInternal || !topic.isInternal))
     .map(({ name, topicId, isInternal }) => ({ name: name!, topicId, isInternal }))
@@ -257,17 +255,10 @@ async function describeByName(
     remaining = next === undefined ? [] : remaining.filter((name) => name >= next);
   }
   return new Map(
-    [...described].map(([name, topic]) => {
-      const { topicId, isInternal, partitions, topicAuthorizedOperations } = topic;
-      const description = {
-        name,
-        topicId,
-        isInternal,
-        partitions: partitions.map(partitionDescription).sort((a, b) => a.partition - b.partition),
-        authorizedOperations: includeAuthorizedOperations ? authorizedOperations(topicAuthorizedOperations) : undefined,
-      };
-      return [name, errorIn(topic) ?? description];
-    }),
+    [...described].map(([name, topic]) => [
+      name,
+      errorIn(topic) ?? topicDescription(topic, includeAuthorizedOperations),
+    ]),
   );
 }
 
@@ -280,12 +271,9 @@ async function describeByMetadata(
   const request = newMetadataRequest({
     includeTopicAuthorizedOperations,
     allowAutoTopicCreation: false,
-    topics: references.map((topic) =>
-      typeof topic === 'string' ? { name: topic, topicId: ZERO_UUID } : { name: null, topicId: topic.topicId },
-    ),
+    topics: references.map(referenceFields),
   });
-  const { errorCode, topics } = await access.send(metadataApi, request);
-  checkResponse(errorCode);
+  const { topics } = await access.call(metadataApi, request);
   const found = topics.flatMap((topic) => {
     const outcome = errorIn(topic) ?? topicDescription(topic, includeTopicAuthorizedOperations);
     return [topic.name, topic.topicId].flatMap((name) => (name === null ? [] : [[name, outcome] as const]));
@@ -294,7 +282,7 @@ async function describeByMetadata(
   return new Map(references.map((topic) => [referenceName(topic), outcomes.get(referenceName(topic))!]));
 }
 
-function topicDescription(topic: MetadataResponseTopic, includesOperations: boolean): TopicDescription {
+function topicDescription(topic: TopicFields, includesOperations = false): TopicDescription {
   const { name, topicId, isInternal, partitions, topicAuthorizedOperations } = topic;
   return {
     name: name!,
@@ -305,14 +293,8 @@ function topicDescription(topic: MetadataResponseTopic, includesOperations: bool
   };
 }
 
-interface PartitionFields {
-  readonly partitionIndex: number;
-  readonly leaderId: number;
-  readonly replicaNodes: readonly number[];
-  readonly isrNodes: readonly number[];
-  readonly eligibleLeaderReplicas?: readonly number[] | null;
-  readonly lastKnownElr?: readonly number[] | null;
-}
+type PartitionFields = TopicFields['partitions'][number] & Partial<DescribeTopicPartitionsResponsePartition>;
+type TopicFields = MetadataResponseTopic | DescribeTopicPartitionsResponseTopic;
 
 function partitionDescription(fields: PartitionFields): PartitionDescription {
   return {

@@ -11,21 +11,17 @@ import {
   ErrorCode,
   initProducerIdApi,
   listTransactionsApi,
-  newDescribeProducersRequest,
-  newDescribeTransactionsRequest,
   newInitProducerIdRequest,
-  newListTransactionsRequest,
-  newWriteTxnMarkersRequest,
   type PartitionResponse,
   type ProducerState,
   writeTxnMarkersApi,
 } from '@skarab/protocol';
 import { nameOf, type TopicPartition } from '../core/consumer/assignment.ts';
 import type { AdminCluster } from './admin-cluster.ts';
-import { type Outcomes, onlyResult, outcomesOf } from './outcomes.ts';
+import { type Outcomes, onlyResult } from './outcomes.ts';
 import { partitionIndex, partitionOutcomes, partitionsOf, topicsOf } from './partition-lists.ts';
 import { checkResponse, errorIn } from './response-errors.ts';
-import { requestFromAllBrokers, requestFromCoordinators, requestFromLeaders } from './routes.ts';
+import { requestFromAllBrokers, requestFromCoordinators, requestFromLeaders, requestFromNodes } from './routes.ts';
 
 /** Selects the transactions to list. A field that is omitted matches every transaction. */
 export interface TransactionFilter {
@@ -111,12 +107,12 @@ export async function listTransactions(
   filter: TransactionFilter = {},
 ): Promise<TransactionListing[]> {
   const { states = [], producerIds = [], minDurationMs = -1, transactionalIdPattern = null } = filter;
-  const request = newListTransactionsRequest({
+  const request = {
     stateFilters: [...states],
     producerIdFilters: producerIds.map(BigInt),
     transactionalIdPattern,
     durationFilter: BigInt(minDurationMs),
-  });
+  };
   access.checkEndpoint(listTransactionsApi);
   const lists = await requestFromAllBrokers(access, async (brokerId) => {
     const response = await access.sendOnce(brokerId, listTransactionsApi, request);
@@ -137,7 +133,7 @@ export function describeTransactions(
   transactionalIds: readonly string[],
 ): Promise<Outcomes<TransactionDescription>> {
   return requestFromCoordinators(access, CoordinatorType.TRANSACTION, transactionalIds, async (nodeId, those) => {
-    const request = newDescribeTransactionsRequest({ transactionalIds: [...those] });
+    const request = { transactionalIds: [...those] };
     const { transactionStates } = await access.sendOnce(nodeId, describeTransactionsApi, request);
     return new Map(
       transactionStates.map(({ errorCode, transactionalId, ...fields }) => {
@@ -207,7 +203,7 @@ export function describeProducers(
     const topics = topicsOf(those, partitionIndex).map(({ name, partitions: partitionIndexes }) => {
       return { name, partitionIndexes };
     });
-    const request = newDescribeProducersRequest({ topics });
+    const request = { topics };
     const response = await access.sendOnce(nodeId, describeProducersApi, request);
     const explained = response.topics.map(({ name, partitions: results }) => ({
       name,
@@ -218,13 +214,7 @@ export function describeProducers(
     });
   };
   if (brokerId === undefined) return requestFromLeaders(access, partitions, send);
-  return outcomesOf(access, partitions, {
-    nameOf,
-    send,
-    locate: (those) => Promise.resolve(those.map(() => brokerId)),
-    forget: () => {},
-    isTemporary: (error) => error.name === 'TransportError',
-  });
+  return requestFromNodes(access, partitions, nameOf, () => brokerId, send);
 }
 
 function failureText(topic: string, result: PartitionResponse, brokerId: number | undefined): string | null {
@@ -255,7 +245,7 @@ export async function abortTransaction(access: AdminCluster, transaction: Hangin
     transactionResult: false,
     topics: [{ name: topic, partitionIndexes: [partition] }],
   };
-  const request = newWriteTxnMarkersRequest({ markers: [marker] });
+  const request = { markers: [marker] };
   const outcomes = await requestFromLeaders(access, [transaction], async (nodeId) => {
     const { markers } = await access.sendOnce(nodeId, writeTxnMarkersApi, request);
     return partitionOutcomes(
