@@ -78,16 +78,16 @@ class Host {
 
   /** Starts a copy in `/b` and copies the first batch; returns the future log. */
   async copyFirst(): Promise<PartitionLog> {
-    const future = this.manager.createFuture(AT, '/b');
-    await this.manager.copyToFuture(AT, 1);
+    const future = this.manager.moves.begin(AT, '/b');
+    await this.manager.moves.copy(AT, 1);
     return future;
   }
 
   async finishMove(): Promise<PartitionLog> {
     for (;;) {
-      while ((await this.manager.copyToFuture(AT, 10_000)) > 0);
-      await this.manager.settleFuture(AT);
-      const log = this.manager.maybeReplaceCurrentWithFuture(AT);
+      while ((await this.manager.moves.copy(AT, 10_000)) > 0);
+      await this.manager.moves.settle(AT);
+      const log = this.manager.moves.maybeReplace(AT);
       if (log !== null) return log;
     }
   }
@@ -118,7 +118,7 @@ describe('a log that is being copied to another directory', () => {
     const host = await Host.start({ compact: true, delete: false, minCleanableDirtyRatio: 0, segmentBytes: 200 });
     host.append('a', 'b', 'a', 'b', 'c', 'd');
     await host.copyFirst();
-    host.manager.deleteFuture(AT);
+    host.manager.moves.delete(AT);
     assert.equal(await host.manager.cleaner!.cleanDirtiest(), true);
   });
 
@@ -133,11 +133,11 @@ describe('a log that is being copied to another directory', () => {
 
   test('keeps unsynced records, which become visible once the copy has synced them', async () => {
     const host = await Host.start({ flushMessages: 1 });
-    host.manager.createFuture(AT, '/b');
-    await host.manager.settleFuture(AT);
+    host.manager.moves.begin(AT, '/b');
+    await host.manager.moves.settle(AT);
     host.append('a');
     assert.deepEqual([host.log.logEndOffset, host.log.state.writtenEndOffset], [0, 1]);
-    const log = host.manager.maybeReplaceCurrentWithFuture(AT)!;
+    const log = host.manager.moves.maybeReplace(AT)!;
     assert.deepEqual([log.logEndOffset, log.state.writtenEndOffset], [0, 1]);
     const appended: PartitionLog[] = [];
     host.manager.host.listener = { onAppended: (moved) => appended.push(moved) };
@@ -150,9 +150,9 @@ describe('a log that is being copied to another directory', () => {
     host.append('a');
     await host.copyFirst();
     await host.manager.host.flushed(host.log);
-    assert.equal(host.manager.maybeReplaceCurrentWithFuture(AT), null);
-    await host.manager.settleFuture(AT);
-    assert.notEqual(host.manager.maybeReplaceCurrentWithFuture(AT), null);
+    assert.equal(host.manager.moves.maybeReplace(AT), null);
+    await host.manager.moves.settle(AT);
+    assert.notEqual(host.manager.moves.maybeReplace(AT), null);
   });
 
   test('does not contain deleted or truncated records after the move', async () => {
@@ -161,7 +161,7 @@ describe('a log that is being copied to another directory', () => {
     const future = await host.copyFirst();
     assert.equal(host.log.maybeIncrementLogStartOffset(4), ErrorCode.NONE);
     assert.equal(future.logStartOffset, 4);
-    while ((await host.manager.copyToFuture(AT, 10_000)) > 0);
+    while ((await host.manager.moves.copy(AT, 10_000)) > 0);
     host.log.truncateTo(8);
     host.log.appendAsLeader(batchOf(['new']), { leaderEpoch: 1 });
     assert.deepEqual(readAll(await host.finishMove()), ['4:4', '5:5', '6:6', '7:7', '8:new']);
@@ -172,7 +172,7 @@ describe('a log that is being copied to another directory', () => {
     host.log.appendAsLeader(batchOf(['a', 'b', 'c']), { leaderEpoch: 0 });
     host.append('d');
     host.log.maybeIncrementLogStartOffset(2);
-    host.manager.createFuture(AT, '/b');
+    host.manager.moves.begin(AT, '/b');
     const log = await host.finishMove();
     assert.deepEqual([log.logStartOffset, readAll(log)], [2, ['0:a', '1:b', '2:c', '3:d']]);
   });
@@ -184,7 +184,7 @@ describe('a log that is being copied to another directory', () => {
     host.append('b');
     host.log.maybeIncrementLogStartOffset(1);
     host.log.assignEpochStartOffset(3, 2);
-    host.manager.createFuture(AT, '/b');
+    host.manager.moves.begin(AT, '/b');
     const log = await host.finishMove();
     assert.equal(log.appendAsLeader(batchOf(['a'], options), { leaderEpoch: 3 }).isDuplicate, true);
     assert.deepEqual(log.epochEntries, [
@@ -202,18 +202,18 @@ describe('a log that is being copied to another directory', () => {
     host.append('c');
     await host.settle();
     assert.deepEqual([readAll(host.log), host.manager.getFuture(AT)], [['0:c'], undefined]);
-    assert.throws(() => host.manager.createFuture(AT, '/b'), StateError);
+    assert.throws(() => host.manager.moves.begin(AT, '/b'), StateError);
 
     const other = await Host.start();
     other.append('a');
     await other.copyFirst();
-    await other.manager.settleFuture(AT);
+    await other.manager.moves.settle(AT);
     other.storage.fail({ operation: 'rename', path: '/a/t-0', errno: 'EIO' });
-    const log = other.manager.maybeReplaceCurrentWithFuture(AT)!;
+    const log = other.manager.moves.maybeReplace(AT)!;
     other.append('b');
     await other.settle();
     assert.deepEqual([other.manager.get(AT), readAll(log)], [log, ['0:a', '1:b']]);
-    assert.throws(() => other.manager.createFuture(AT, '/a'), StateError);
+    assert.throws(() => other.manager.moves.begin(AT, '/a'), StateError);
     // The directory is back online, with the old log.
     assert.deepEqual(other.directories(), ['/a/t-0', '/b/t-0']);
     await other.restart();
@@ -294,7 +294,7 @@ class RandomMoves extends Host {
         () => void this.log.deleteOldSegments(),
         () => this.#configure(),
         () => this.#checkpoint(),
-        () => void this.manager.deleteFuture(AT),
+        () => void this.manager.moves.delete(AT),
         () => void this.log.flush(),
         () => this.settle(),
         () => this.#crashProcess(),
@@ -331,8 +331,8 @@ class RandomMoves extends Host {
   }
 
   async #copy(): Promise<void> {
-    if (this.manager.getFuture(AT) === undefined) this.manager.createFuture(AT, this.log.logDir === '/a' ? '/b' : '/a');
-    const copying = this.manager.copyToFuture(AT, 1 + this.#random.int(1000));
+    if (this.manager.getFuture(AT) === undefined) this.manager.moves.begin(AT, this.log.logDir === '/a' ? '/b' : '/a');
+    const copying = this.manager.moves.copy(AT, 1 + this.#random.int(1000));
     if (this.#random.int(4) === 0) await this.#truncate();
     await copying;
   }
@@ -340,8 +340,8 @@ class RandomMoves extends Host {
   async #replace(): Promise<void> {
     const future = this.manager.getFuture(AT);
     if (future === undefined || future.logEndOffset < this.log.logEndOffset) return;
-    await this.manager.settleFuture(AT);
-    this.manager.maybeReplaceCurrentWithFuture(AT);
+    await this.manager.moves.settle(AT);
+    this.manager.moves.maybeReplace(AT);
   }
 
   /** Truncates the log, like a follower whose new leader has fewer records, and flushes it. Before that, a power loss could undo the truncation. */

@@ -1,6 +1,7 @@
 /**
  * Segments with offsets out of range for their indexes: recovery and compaction split them, even after failures in between.
  */
+
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { describe, test } from 'node:test';
@@ -10,6 +11,7 @@ import { RecordBatch } from '@skarab/records';
 import { FaultyStorage, type StorageOperation } from '@skarab/storage/testing';
 import { decodeEpochs } from '../src/core/checkpoint-text.ts';
 import { LEADER_EPOCH_CHECKPOINT } from '../src/core/file-names.ts';
+import { findOffset } from '../src/core/reading.ts';
 import { closePartitionLog, openPartitionLog, type PartitionLog } from '../src/index.ts';
 import { batchOf, LOG_DIR, LogFixture, namesIn, readAll, START_MS } from '../src/testing/log-fixture.ts';
 import { cleanerOf } from './cleaner-fixture.ts';
@@ -64,7 +66,7 @@ describe('recovery', () => {
       before,
     );
     assert.deepEqual(transientNames(storage), []);
-    for (const offset of offsets) assert.equal(log.offsetMetadata(offset).offset, offset);
+    for (const offset of offsets) assert.equal(findOffset(log.state, offset).offset, offset);
   });
 
   test('keeps the leader epochs of all batches in the checkpoint', async () => {

@@ -64,7 +64,7 @@ function move(
   index: number,
 ): ErrorCode {
   if (!canHaveFuture({ topic, partition: index })) return ErrorCode.INVALID_TOPIC_EXCEPTION;
-  const known = logs.directories().some((directory) => directory.path === path);
+  const known = logs.directories.describe().some((directory) => directory.path === path);
   if (!known) return ErrorCode.LOG_DIR_NOT_FOUND;
   if (!logs.isOnline(path)) return ErrorCode.KAFKA_STORAGE_ERROR;
   if (isCordoned(path)) return ErrorCode.INVALID_REPLICA_ASSIGNMENT;

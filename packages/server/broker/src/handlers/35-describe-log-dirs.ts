@@ -34,7 +34,7 @@ export function describeLogDirsHandler(parts: DescribeLogDirsParts): HandlerOf<t
         return newDescribeLogDirsResponse({ errorCode: ErrorCode.CLUSTER_AUTHORIZATION_FAILED });
       const isRequested = filterOf(request);
       return newDescribeLogDirsResponse({
-        results: parts.logs.directories().map(({ path }) => describe(parts, path, isRequested)),
+        results: parts.logs.directories.describe().map(({ path }) => describe(parts, path, isRequested)),
       });
     },
     failure: (_request, errorCode) => newDescribeLogDirsResponse({ errorCode }),

@@ -20,7 +20,7 @@ interface BrokerIdentity {
   readonly incarnationId: Uuid;
   /** The advertised listeners, with the ports actually bound. */
   readonly listeners: readonly RegisteredEndpoint[];
-  readonly logs: Pick<LogManager, 'directoryIds' | 'previousBrokerEpoch'>;
+  readonly logs: Pick<LogManager, 'directories'>;
 }
 
 export function brokerRegistration(identity: BrokerIdentity): BrokerRegistrationRequest {
@@ -34,7 +34,7 @@ export function brokerRegistration(identity: BrokerIdentity): BrokerRegistration
       ([name, { min, max }]) => ({ name, minSupportedVersion: min, maxSupportedVersion: max }),
     ),
     rack: config.get('broker.rack'),
-    logDirs: logs.directoryIds(),
-    previousBrokerEpoch: BigInt(logs.previousBrokerEpoch ?? -1),
+    logDirs: logs.directories.ids('online'),
+    previousBrokerEpoch: BigInt(logs.directories.previousBrokerEpoch ?? -1),
   });
 }

@@ -13,14 +13,14 @@ function addDirectories(metrics: MetricsRegistry, logs: LogManager): void {
   metrics.gauge(
     'kafka_log_logmanager_offlinelogdirectorycount',
     'Log directories that have failed (OfflineLogDirectoryCount).',
-    () => logs.directories().filter(({ isOnline }) => !isOnline).length,
+    () => logs.directories.describe().filter(({ isOnline }) => !isOnline).length,
   );
   metrics.collected(
     'kafka_log_logmanager_logdirectoryoffline',
     '1 for a log directory that has failed, else 0 (LogDirectoryOffline).',
     'gauge',
     ['logDirectory'],
-    () => logs.directories().map(({ path, isOnline }) => [{ logDirectory: path }, isOnline ? 0 : 1] as const),
+    () => logs.directories.describe().map(({ path, isOnline }) => [{ logDirectory: path }, isOnline ? 0 : 1] as const),
   );
   const space = (name: string, help: string, key: 'totalBytes' | 'usableBytes'): void => {
     function* series(): Generator<CollectedSeries> {

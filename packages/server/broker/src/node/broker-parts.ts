@@ -158,7 +158,7 @@ function newLifecycle(
     controller,
     isQuorumPossible,
     metadataOffset: () => metadata.image.provenance.lastContainedOffset,
-    offlineDirectories: () => logs.offlineDirectoryIds(),
+    offlineDirectories: () => logs.directories.ids('offline'),
     cordonedDirectories,
     heartbeatIntervalMs: config.current.get('broker.heartbeat.interval.ms'),
     registrationTimeoutMs: config.current.get('initial.broker.registration.timeout.ms'),

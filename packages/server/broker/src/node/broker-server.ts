@@ -34,7 +34,7 @@ export class BrokerServer {
     this.#options = options;
     this.#parts = parts;
     parts.logs.host.onLogDirFailure((directory, error) => this.#onLogDirFailure(directory, error));
-    parts.logs.cordon(options.config.current.cordonedLogDirs);
+    parts.logs.directories.cordon(options.config.current.cordonedLogDirs);
     this.#stopWatchingConfig = options.config.onChange(({ changed }) => this.#onConfigChanged(changed));
   }
 
@@ -142,7 +142,7 @@ export class BrokerServer {
     const { config, onFatal } = this.#options;
     this.#parts.replication.manager.onLogDirFailure(directory);
     const timeoutMs = config.current.get('log.dir.failure.timeout.ms');
-    for (const id of this.logs.offlineDirectoryIds()) {
+    for (const id of this.logs.directories.ids('offline')) {
       this.#parts.lifecycle.reportOfflineDirectory(id, timeoutMs, () =>
         onFatal(
           new StateError(
@@ -160,7 +160,7 @@ export class BrokerServer {
     for (const topic of this.replicas.topics()) this.#parts.replication.manager.onTopicConfigChanged(topic);
     this.#parts.replication.onConfigChanged(changed);
     this.logs.host.settings = logSettingsOf(this.#options.config.current);
-    this.logs.cordon(this.#options.config.current.cordonedLogDirs);
+    this.logs.directories.cordon(this.#options.config.current.cordonedLogDirs);
     if (changed.has('cordoned.log.dirs')) this.sendHeartbeat();
     if (changed.has('listeners')) void this.listeners.update();
     const concernsCleaner = [...changed].some((name) => name.startsWith('log.cleaner.'));

@@ -23,12 +23,14 @@ test('starts the next move after one that can be neither completed nor cancelled
   const copied: number[] = [];
   const logs = {
     getFuture: ({ partition }: PartitionLog['topicPartition']) => futures[partition],
-    copyToFuture: ({ partition }: PartitionLog['topicPartition']) => {
-      copied.push(partition);
-      return Promise.reject(new CorruptDataError('a segment is damaged'));
-    },
-    deleteFuture: () => {
-      throw new StorageError('/b', 'EIO', 'cannot rename');
+    moves: {
+      copy: ({ partition }: PartitionLog['topicPartition']) => {
+        copied.push(partition);
+        return Promise.reject(new CorruptDataError('a segment is damaged'));
+      },
+      delete: () => {
+        throw new StorageError('/b', 'EIO', 'cannot rename');
+      },
     },
     directoryId: () => null,
   };
@@ -46,9 +48,11 @@ test('a move to a hanging disk delays only the moves between the same directorie
   const copied: number[] = [];
   const logs = {
     getFuture: ({ partition }: PartitionLog['topicPartition']) => futures[partition],
-    copyToFuture: ({ partition }: PartitionLog['topicPartition']) => {
-      copied.push(partition);
-      return new Promise(() => {});
+    moves: {
+      copy: ({ partition }: PartitionLog['topicPartition']) => {
+        copied.push(partition);
+        return new Promise(() => {});
+      },
     },
   };
   const mover = moverOf(logs);
@@ -63,12 +67,14 @@ test('copies larger chunks until it gains on a log that grows faster than one ch
   const chunks: number[] = [];
   const logs = {
     getFuture: () => future,
-    // Each record has 1 MiB, and three arrive while a chunk is written.
-    copyToFuture: async (_: unknown, maxBytes: number) => {
-      chunks.push(maxBytes >> 20);
-      future.logEndOffset += maxBytes >> 20;
-      log.logEndOffset += 3;
-      return maxBytes;
+    moves: {
+      // Each record has 1 MiB, and three arrive while a chunk is written.
+      copy: async (_: unknown, maxBytes: number) => {
+        chunks.push(maxBytes >> 20);
+        future.logEndOffset += maxBytes >> 20;
+        log.logEndOffset += 3;
+        return maxBytes;
+      },
     },
   };
   const clock = new ManualClock(0);

@@ -65,8 +65,8 @@ export class DirectoryMover {
     const { topicPartition } = partition.log;
     const future = logs.getFuture(topicPartition);
     if (future?.logDir === directory) return;
-    if (future !== undefined) logs.deleteFuture(topicPartition);
-    if (partition.log.logDir !== directory) this.#add(partition, logs.createFuture(topicPartition, directory));
+    if (future !== undefined) logs.moves.delete(topicPartition);
+    if (partition.log.logDir !== directory) this.#add(partition, logs.moves.begin(topicPartition, directory));
   }
 
   /** Resumes a move that a restart interrupted. */
@@ -127,7 +127,7 @@ export class DirectoryMover {
 
   #cancel({ future }: Move): void {
     try {
-      this.#options.logs.deleteFuture(future.topicPartition);
+      this.#options.logs.moves.delete(future.topicPartition);
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
     }
@@ -152,7 +152,7 @@ export class DirectoryMover {
     const lag = logEndOffset - future.logEndOffset;
     if (lag > 0 && lag >= move.lag) move.chunkBytes = Math.min(2 * move.chunkBytes, MAX_CHUNK_BYTES);
     move.lag = lag;
-    quota.record(await this.#track(logs.copyToFuture(topicPartition, move.chunkBytes)), clock.monotonicMs());
+    quota.record(await this.#track(logs.moves.copy(topicPartition, move.chunkBytes)), clock.monotonicMs());
     if (future.logEndOffset < logEndOffset) {
       await nextTurn(clock);
       return false;
@@ -163,15 +163,15 @@ export class DirectoryMover {
       return false;
     }
     if (!move.isSettled) {
-      await this.#track(logs.settleFuture(topicPartition));
+      await this.#track(logs.moves.settle(topicPartition));
       move.isSettled = true;
       return false;
     }
     if (!this.#isCurrent(move)) return false;
-    await this.#track(logs.catchUpFuture(topicPartition));
+    await this.#track(logs.moves.catchUp(topicPartition));
     // Even a mover that was stopped meanwhile must go on, because this ends the pause of the log.
     if (logs.getFuture(topicPartition) !== future || partition.isOffline) return false;
-    const log = logs.maybeReplaceCurrentWithFuture(topicPartition);
+    const log = logs.moves.maybeReplace(topicPartition);
     if (log === null) return false;
     partition.replaceLog(log);
     logger.info(

@@ -212,7 +212,7 @@ export class ReplicaManager {
     if (chosen !== null && chosen !== assigned) onDirectoryChosen(partition, chosen);
     const future = logs.getFuture(log.topicPartition);
     if (future?.assignTopicId(topicId) === true) onFutureFound(partition, future);
-    else logs.deleteFuture(log.topicPartition);
+    else logs.moves.delete(log.topicPartition);
     if (partition.isLeader) listener?.onElected?.(partition);
     this.#fetch(partition, true);
   }
@@ -224,7 +224,7 @@ export class ReplicaManager {
   #isCertainlyNew({ topic, partition, registration }: LocalReplica, assigned: string): boolean {
     const { logs, nodeId } = this.#options;
     if (logs.getFuture({ topic, partition }) !== undefined) return false;
-    if (assigned !== UNASSIGNED_DIRECTORY) return logs.directoryIds().includes(assigned);
+    if (assigned !== UNASSIGNED_DIRECTORY) return logs.directories.ids('online').includes(assigned);
     return registration.leaderEpoch === 0 || !registration.isr.includes(nodeId);
   }
 

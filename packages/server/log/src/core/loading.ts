@@ -8,6 +8,7 @@
  * After a clean shutdown, only names, sizes and the tail of the last segment are read; the tail must end with a complete batch.
  * Source: org.apache.kafka.storage.internals.log.LogLoader.
  */
+
 import { CorruptDataError } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import { BatchScan } from './batch-scan.ts';
@@ -25,13 +26,14 @@ import {
   TIME_INDEX_SUFFIX,
   TXN_INDEX_SUFFIX,
 } from './file-names.ts';
-import { LogSegment } from './log-segment.ts';
+import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 import { rebuildProducers } from './producer-rebuild.ts';
 import { ProducerState } from './producer-state.ts';
-import { createSegment, deleteSnapshotsLater, removeSegments } from './rolling.ts';
+import { createSegment, deleteSnapshotsLater, removeSegments, segmentOf } from './rolling.ts';
 import { type RecoveredSegment, recoverSegment } from './segment-recovery.ts';
 import type { Steps } from './steps.ts';
+import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 
 interface LoadOptions {
   /** The files in the partition directory; empty for a new log. */
@@ -58,7 +60,7 @@ interface LoadOptions {
  * Errors: `StorageError`; `SegmentOverflow` for a segment that must be split before loading is retried.
  */
 export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
-  const { environment, segments, epochs } = state;
+  const { segments, epochs } = state;
   yield* openSegments(state, finishSwaps(state, options.fileNames), options);
   if (options.isClean) yield* truncateIncompleteTail(state, options);
   else yield* recover(state, options);
@@ -74,20 +76,7 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   epochs.truncateFromStart(options.logStartOffset);
   state.setEnd(nextOffset);
   state.snapshots.deleteStray(segments.all().map((segment) => segment.baseOffset));
-  rebuildProducers(
-    {
-      segments,
-      producers: state.producers,
-      snapshots: state.snapshots,
-      logStartOffset: state.logStartOffset,
-      nowMs: environment.clock.nowMs(),
-      producerIdExpirationMs: environment.settings.producerIdExpirationMs,
-      isCleanReload: options.isClean,
-      onDamage: (error) => state.reportDamage(error),
-      removesExpired: !options.isClean,
-    },
-    nextOffset,
-  );
+  rebuildProducers(state, nextOffset, { isCleanReload: options.isClean, removesExpired: !options.isClean });
   state.setHighWatermark(state.logStartOffset);
 }
 
@@ -138,12 +127,8 @@ function completeSwaps(state: LogState, swaps: readonly string[]): void {
 
 /** Returns the offset after the last batch, or a lower bound of it if the end of the segment is damaged. */
 function nextOffsetOf(segment: LogSegment): number {
-  try {
-    return Math.max(segment.readNextOffset(), segment.baseOffset + 1);
-  } catch (error) {
-    if (error instanceof CorruptDataError) return segment.baseOffset + 1;
-    throw error;
-  }
+  const least = segment.baseOffset + 1;
+  return unlessCorrupt(() => Math.max(segment.readNextOffset(), least), least);
 }
 
 /** Opens all segments. Recovers those whose offset index is missing or whose transaction index is damaged. */
@@ -159,7 +144,8 @@ function* openSegments(state: LogState, fileNames: readonly string[], options: L
     }
     if (!name.endsWith(LOG_SUFFIX)) continue;
     const segment = openSegment(state, offset, names.has(segmentFileName(offset, TXN_INDEX_SUFFIX)));
-    const isDamaged = !names.has(segmentFileName(offset, INDEX_SUFFIX)) || !hasGoodTxnIndex(segment);
+    const isDamaged =
+      !names.has(segmentFileName(offset, INDEX_SUFFIX)) || !isIntact(() => segment.txnIndex.check(offset));
     if (!names.has(segmentFileName(offset, TIME_INDEX_SUFFIX))) segment.timeIndex.reset();
     // The remaining segments will be recovered anyway.
     if (isDamaged && (options.isClean || offset < options.recoveryPoint)) {
@@ -170,31 +156,10 @@ function* openSegments(state: LogState, fileNames: readonly string[], options: L
   }
 }
 
-function hasGoodTxnIndex(segment: LogSegment): boolean {
-  try {
-    segment.txnIndex.check(segment.baseOffset);
-    return true;
-  } catch (error) {
-    if (error instanceof CorruptDataError) return false;
-    throw error;
-  }
-}
-
 function openSegment(state: LogState, baseOffset: number, hasTxnIndex: boolean, transition = ''): LogSegment {
-  const { storage, clock, recentWrites } = state.environment;
   const path = `${state.directory}/${segmentFileName(baseOffset, LOG_SUFFIX, transition)}`;
-  return new LogSegment({
-    storage,
-    directory: state.directory,
-    baseOffset,
-    config: state.config,
-    nowMs: clock.nowMs(),
-    rollJitterMs: state.rollJitterMs(),
-    writesBefore: recentWrites.total,
-    transition,
-    existingSize: storage.status(path)?.size ?? 0,
-    hasTxnIndex,
-  });
+  const existingSize = state.environment.storage.status(path)?.size ?? 0;
+  return segmentOf(state, baseOffset, { transition, existingSize, hasTxnIndex });
 }
 
 /** Recovers the segments that may not be durable. Removes everything after the first damaged or missing batch. */
@@ -282,26 +247,14 @@ function* recoverOne(
   segment: LogSegment,
   { logStartOffset, isLast }: SegmentOptions,
 ): Steps<Recovered> {
-  const { segments, snapshots, epochs, environment } = state;
+  const { snapshots, epochs, environment } = state;
   const nowMs = environment.clock.nowMs();
   const { indexIntervalBytes } = state.config;
   let removedBytes = 0;
   let isSparse = false;
   for (let isDone = false; !isDone; ) {
     const producers = new ProducerState(state.name);
-    rebuildProducers(
-      {
-        segments,
-        producers,
-        snapshots,
-        logStartOffset,
-        nowMs,
-        isCleanReload: false,
-        producerIdExpirationMs: environment.settings.producerIdExpirationMs,
-        onDamage: (error) => state.reportDamage(error),
-      },
-      segment.baseOffset,
-    );
+    rebuildProducers(state, segment.baseOffset, { producers, logStartOffset, nowMs });
     const recovered = yield* recoverSegment(segment, { logStartOffset, producers, epochs, indexIntervalBytes, nowMs });
     removedBytes += recovered.removedBytes;
     isSparse = recovered.isSparse;

@@ -372,3 +372,9 @@ export function maxSegmentMs(config: LogConfig): number {
     ? Math.min(config.maxCompactionLagMs, config.segmentMs)
     : config.segmentMs;
 }
+
+/** Deletes those files of a segment that exist. */
+export function deleteSegmentFiles(storage: Storage, directory: string, baseOffset: number, transition = ''): void {
+  for (const suffix of [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX])
+    storage.delete(`${directory}/${segmentFileName(baseOffset, suffix, transition)}`);
+}

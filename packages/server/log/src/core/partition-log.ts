@@ -13,15 +13,8 @@ import { PARTITION_METADATA, type TopicPartition } from './file-names.ts';
 import type { EpochEndOffset, EpochEntry } from './leader-epochs.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
-import { findOffset, planRead } from './reading.ts';
-import type {
-  AppendOptions,
-  AppendResult,
-  LogOffsetMetadata,
-  ProducerDescription,
-  ReadOptions,
-  ReadResult,
-} from './results.ts';
+import { planRead } from './reading.ts';
+import type { AppendOptions, AppendResult, ProducerDescription, ReadOptions, ReadResult } from './results.ts';
 import { deleteOldSegments, maybeIncrementLogStartOffset } from './retention.ts';
 import { roll } from './rolling.ts';
 import { stageAsLeader, stageWithOffsets } from './staging.ts';
@@ -191,11 +184,6 @@ export class PartitionLog {
     return this.#onStorage(() => planRead(this.state, options));
   }
 
-  /** Returns the position of an offset; -1 if it is not in the log. Errors: `StorageError`. */
-  offsetMetadata(offset: number): LogOffsetMetadata {
-    return this.#onStorage(() => findOffset(this.state, offset));
-  }
-
   /** Sets the high watermark, clamped to the log; returns the result. It may decrease. */
   updateHighWatermark(offset: number): number {
     this.state.setHighWatermark(offset);
@@ -295,10 +283,6 @@ export class PartitionLog {
 
   activeProducers(): ProducerDescription[] {
     return [...this.state.producers.producers.values()].map((entry) => entry.describe());
-  }
-
-  get producerIdCount(): number {
-    return this.state.producers.producers.size;
   }
 
   /**

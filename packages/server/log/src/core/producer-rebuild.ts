@@ -3,41 +3,44 @@
  *
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog (rebuildProducerState).
  */
+
 import { assert, CorruptDataError } from '@skarab/base';
 import { RecordBatch } from '@skarab/records';
 import type { BatchScan } from './batch-scan.ts';
 import type { LogSegment } from './log-segment.ts';
+import type { LogState } from './log-state.ts';
 import { recallBatches } from './producer-recall.ts';
-import type { ProducerSnapshots } from './producer-snapshots.ts';
 import type { ProducerState } from './producer-state.ts';
 import { applyReplicated } from './segment-recovery.ts';
-import type { LogSegments } from './segments.ts';
 
-/** The log whose producer state is restored. */
+/** What is restored, and as of when. Default: what the log has, now. */
 interface RebuildTarget {
-  readonly segments: LogSegments;
   readonly producers: ProducerState;
-  readonly snapshots: ProducerSnapshots;
   readonly logStartOffset: number;
   readonly nowMs: number;
-  readonly producerIdExpirationMs: number;
+}
+
+interface RebuildOptions extends Partial<RebuildTarget> {
   /** True after a clean shutdown: a log without snapshots then has no producers. */
-  readonly isCleanReload: boolean;
-  /** Called for a damaged segment. The rest of that segment is ignored; later segments are still read. */
-  readonly onDamage: (error: CorruptDataError) => void;
+  readonly isCleanReload?: boolean;
   /** True to remove expired producers whether they come from a snapshot or from the batches; otherwise only those from a snapshot are removed. */
   readonly removesExpired?: boolean;
 }
 
 /** Restores the producer state as of `endOffset`, and takes the snapshots that make the next load fast. */
-export function rebuildProducers(target: RebuildTarget, endOffset: number): void {
-  const { segments, producers, snapshots, logStartOffset } = target;
+export function rebuildProducers(state: LogState, endOffset: number, options: RebuildOptions = {}): void {
+  const { segments, snapshots, environment } = state;
+  const {
+    producers = state.producers,
+    logStartOffset = state.logStartOffset,
+    nowMs = environment.clock.nowMs(),
+  } = options;
   const active = segments.all().at(-1);
   const previous = active === undefined ? undefined : segments.lower(active.baseOffset);
   const offsetsToSnapshot = [previous?.baseOffset, active?.baseOffset, endOffset].filter(
     (offset) => offset !== undefined,
   );
-  if (snapshots.latestOffset === null && target.isCleanReload) {
+  if (snapshots.latestOffset === null && options.isCleanReload) {
     for (const offset of offsetsToSnapshot) {
       producers.mapEndOffset = offset;
       snapshots.take(producers);
@@ -45,7 +48,7 @@ export function rebuildProducers(target: RebuildTarget, endOffset: number): void
     return;
   }
   const wasEmpty = producers.isEmpty && producers.mapEndOffset >= endOffset;
-  truncateAndReload(target, endOffset);
+  truncateAndReload(state, endOffset, { producers, logStartOffset, nowMs });
   if (endOffset > producers.mapEndOffset && !wasEmpty) {
     for (const segment of segments.range(producers.mapEndOffset, endOffset)) {
       const startOffset = Math.max(segment.baseOffset, producers.mapEndOffset, logStartOffset);
@@ -55,23 +58,25 @@ export function rebuildProducers(target: RebuildTarget, endOffset: number): void
         applyBatches(segment, producers, startOffset, endOffset);
       } catch (error) {
         if (!(error instanceof CorruptDataError)) throw error;
-        target.onDamage(error);
+        // The rest of a damaged segment is ignored; later segments are still read.
+        state.reportDamage(error);
       }
     }
   }
   producers.mapEndOffset = endOffset;
   snapshots.take(producers);
-  if (target.removesExpired === true) producers.removeExpired(target.nowMs, target.producerIdExpirationMs);
+  if (options.removesExpired === true) producers.removeExpired(nowMs, environment.settings.producerIdExpirationMs);
 }
 
 /** Deletes snapshots outside the log's range, and reloads the producer state unless it is already as of `endOffset`. */
-function truncateAndReload(target: RebuildTarget, endOffset: number): void {
-  const { producers, snapshots, logStartOffset } = target;
+function truncateAndReload(state: LogState, endOffset: number, target: RebuildTarget): void {
+  const { segments, snapshots, environment } = state;
+  const { producers, logStartOffset, nowMs } = target;
   snapshots.deleteOutside(logStartOffset, endOffset);
   if (endOffset !== producers.mapEndOffset) {
     producers.clear(logStartOffset);
-    snapshots.loadLatest(producers, logStartOffset, target.nowMs, target.producerIdExpirationMs);
-    recallBatches(target.segments, producers, producers.mapEndOffset);
+    snapshots.loadLatest(producers, logStartOffset, nowMs, environment.settings.producerIdExpirationMs);
+    recallBatches(segments, producers, producers.mapEndOffset);
   } else {
     producers.onLogStartOffset(logStartOffset);
     snapshots.onLogStartOffset(logStartOffset);

@@ -7,13 +7,14 @@
  *
  * Kafka restores only the last batch.
  */
-import { CorruptDataError } from '@skarab/base';
+
 import { incrementSequence } from '@skarab/records';
 import { BatchScan } from './batch-scan.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { ProducerState } from './producer-state.ts';
 import { BATCHES_TO_RETAIN, type BatchMetadata, firstSequence } from './producer-state-entry.ts';
 import type { LogSegments } from './segments.ts';
+import { unlessCorrupt } from './unless-corrupt.ts';
 
 /** How far back the log is read: enough for the in-flight batches of a dozen producers with Kafka's batch size. */
 const RECALLED_BYTES = 1 << 20;
@@ -22,9 +23,10 @@ const RECALLED_BYTES = 1 << 20;
 export function recallBatches(segments: LogSegments, producers: ProducerState, endOffset: number): void {
   if (producers.producers.size === 0) return;
   const found = new Map<number, BatchMetadata[]>();
-  ignoringDamage(() => {
-    for (const scan of scansOfEnd(segments, endOffset)) ignoringDamage(() => collect(scan, producers, found));
-  });
+  // Nothing more is restored from where the data is damaged.
+  unlessCorrupt(() => {
+    for (const scan of scansOfEnd(segments, endOffset)) unlessCorrupt(() => collect(scan, producers, found), undefined);
+  }, undefined);
   for (const [producerId, batches] of found) {
     const entry = producers.producers.get(producerId)!;
     if (isFollowedBy(batches, entry.batches[0]!)) entry.recall(batches);
@@ -64,15 +66,6 @@ function scanEnd(segment: LogSegment, offset: number, bytes: number): { scan: Ba
 function isFollowedBy(batches: readonly BatchMetadata[], next: BatchMetadata): boolean {
   const last = batches.at(-1);
   return last === undefined || incrementSequence(last.lastSequence, 1) === firstSequence(next);
-}
-
-/** Runs `action` and ignores damaged data: nothing more is restored from there. */
-function ignoringDamage(action: () => void): void {
-  try {
-    action();
-  } catch (error) {
-    if (!(error instanceof CorruptDataError)) throw error;
-  }
 }
 
 /** Collects the batches before the known ones. Errors: `CorruptDataError`, `StorageError`. */

@@ -7,6 +7,7 @@ import { buildBatch, buildEndTransactionMarkerBatch, RecordBatch } from '@skarab
 import { BatchInspector } from '../host/batch-inspector.ts';
 import { appendValues, LogFixture, readValues, START_MS } from '../testing/log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';
+import { findOffset } from './reading.ts';
 import { EARLIEST_TIMESTAMP, LATEST_TIMESTAMP, MAX_TIMESTAMP } from './timestamp-search.ts';
 
 describe('reading', () => {
@@ -51,7 +52,7 @@ describe('reading', () => {
     assert.equal((records as Uint8Array).length, 10);
     const beyond = log.read({ startOffset: 4, maxBytes: 10, minOneMessage: true, upperBound: 'highWatermark' });
     assert.deepEqual([beyond.records.byteLength, beyond.fetchOffset.position], [0, result.fetchOffset.position]);
-    assert.deepEqual(log.offsetMetadata(3), result.fetchOffset);
+    assert.deepEqual(findOffset(log.state, 3), result.fetchOffset);
   });
 
   test('returns a batch larger than maxBytes if minOneMessage is set', () => {

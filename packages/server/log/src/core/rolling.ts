@@ -5,35 +5,30 @@
  * `file.delete.delay.ms`. Loading deletes what a crash leaves behind. Source: org.apache.kafka.storage.internals.log.LocalLog, UnifiedLog.
  */
 import { assert } from '@skarab/base';
-import {
-  DELETED_SUFFIX,
-  INDEX_SUFFIX,
-  LOG_SUFFIX,
-  segmentFileName,
-  TIME_INDEX_SUFFIX,
-  TXN_INDEX_SUFFIX,
-} from './file-names.ts';
-import { LogSegment } from './log-segment.ts';
+import { DELETED_SUFFIX } from './file-names.ts';
+import { deleteSegmentFiles, LogSegment, type SegmentOptions } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 import { writeStaged } from './writing.ts';
 
 /** Creates an empty segment. Deletes existing files with its names, unless the partition directory is new. */
 export function createSegment(state: LogState, baseOffset: number, { isDirectoryNew = false } = {}): LogSegment {
-  const { environment, directory, config } = state;
-  if (!isDirectoryNew) {
-    for (const suffix of [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX]) {
-      environment.storage.delete(`${directory}/${segmentFileName(baseOffset, suffix)}`);
-    }
-  }
+  if (!isDirectoryNew) deleteSegmentFiles(state.environment.storage, state.directory, baseOffset);
   state.isDirectoryDirty = true;
+  return segmentOf(state, baseOffset);
+}
+
+/** Opens the files of a segment, or creates them if `found` has no size. */
+export function segmentOf(state: LogState, baseOffset: number, found: Partial<SegmentOptions> = {}): LogSegment {
+  const { storage, clock, recentWrites } = state.environment;
   return new LogSegment({
-    storage: environment.storage,
-    directory,
+    storage,
+    directory: state.directory,
     baseOffset,
-    config,
-    nowMs: environment.clock.nowMs(),
+    config: state.config,
+    nowMs: clock.nowMs(),
     rollJitterMs: state.rollJitterMs(),
-    writesBefore: environment.recentWrites.total,
+    writesBefore: recentWrites.total,
+    ...found,
   });
 }
 

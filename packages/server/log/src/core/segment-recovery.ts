@@ -3,6 +3,7 @@
  *
  * Source: org.apache.kafka.storage.internals.log.LogSegment (recover).
  */
+
 import { CorruptDataError } from '@skarab/base';
 import { batchAt, type RecordBatch } from '@skarab/records';
 import { IndexBuilder } from './index-rebuild.ts';
@@ -12,6 +13,7 @@ import { TRANSACTION_VERSION_UNKNOWN } from './producer-append.ts';
 import type { ProducerState } from './producer-state.ts';
 import { SegmentOverflow } from './segment-split.ts';
 import type { Steps } from './steps.ts';
+import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 import { eachWholeBatch } from './whole-batches.ts';
 
 /** The state that recovery updates in addition to the segment. */
@@ -80,12 +82,9 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
 }
 
 function isValidBatch(batch: RecordBatch, size: number): boolean {
-  try {
-    return batch.isValidCrc() && batch.sizeInBytes === size && batch.lastOffset >= batch.baseOffset;
-  } catch (error) {
-    if (error instanceof CorruptDataError) return false;
-    throw error;
-  }
+  const isValid = (): boolean =>
+    batch.isValidCrc() && batch.sizeInBytes === size && batch.lastOffset >= batch.baseOffset;
+  return unlessCorrupt(isValid, false);
 }
 
 /** Checks the order of offsets in a segment. */
@@ -136,12 +135,7 @@ class OffsetOrder {
 
 /** Applies a batch to producers and epochs; returns false if it is a control batch without a valid marker, despite its correct CRC. */
 function applyBatch(batch: RecordBatch, segment: LogSegment, { producers, epochs }: RecoveryTargets): boolean {
-  try {
-    applyReplicated(batch, producers, segment);
-  } catch (error) {
-    if (error instanceof CorruptDataError) return false;
-    throw error;
-  }
+  if (!isIntact(() => applyReplicated(batch, producers, segment))) return false;
   const epoch = batch.partitionLeaderEpoch;
   if (epoch >= 0 && epoch > (epochs.latestEpoch ?? -1)) epochs.assign(epoch, batch.baseOffset);
   return true;

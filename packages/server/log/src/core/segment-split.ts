@@ -10,9 +10,7 @@
  * Source: org.apache.kafka.storage.internals.log.LocalLog (splitOverflowedSegment).
  */
 import { readSaturatedInt64 } from '@skarab/base';
-import type { LogConfig } from '@skarab/config';
-import type { Storage } from '@skarab/storage';
-import { CleanedSegmentWriter } from './cleaner/cleaned-segment-writer.ts';
+import { type CleanedSegmentOptions, CleanedSegmentWriter } from './cleaner/cleaned-segment-writer.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { Steps } from './steps.ts';
 import { eachWholeBatch } from './whole-batches.ts';
@@ -28,12 +26,7 @@ export class SegmentOverflow extends Error {
   }
 }
 
-export interface SplitTarget {
-  readonly storage: Storage;
-  readonly directory: string;
-  readonly config: LogConfig;
-  readonly nowMs: number;
-}
+export type SplitTarget = Omit<CleanedSegmentOptions, 'baseOffset'>;
 
 /** Writes the new segments as `.cleaned` files, not synced. Errors: `StorageError`, after deleting the files. */
 export function* splitSegment(segment: LogSegment, target: SplitTarget): Steps<readonly CleanedSegmentWriter[]> {
@@ -72,7 +65,7 @@ class Split {
   }
 
   append(bytes: Uint8Array, baseOffset: number, lastOffset: number): void {
-    if (!this.#last.canAppendOffset(lastOffset)) this.#begin(baseOffset);
+    if (!this.#last.offsetIndex.canAppendOffset(lastOffset)) this.#begin(baseOffset);
     this.#last.append([bytes]);
   }
 
@@ -95,7 +88,7 @@ class Split {
     for (const [index, writer] of this.writers.entries()) {
       const end = this.writers[index + 1]?.baseOffset ?? Number.POSITIVE_INFINITY;
       writer.appendAborted(txns.filter(({ lastOffset }) => lastOffset >= writer.baseOffset && lastOffset < end));
-      writer.complete();
+      writer.becomeInactive();
     }
   }
 

@@ -51,12 +51,9 @@ export class LogSegments {
   }
 
   /** Removes a segment; returns whether it was present. */
-  remove(segment: LogSegment): boolean {
-    const without = this.#sorted.filter((other) => other !== segment);
-    const isFound = without.length < this.#sorted.length;
+  remove(segment: LogSegment): void {
     this.#inactiveBytes = null;
-    this.#sorted = without;
-    return isFound;
+    this.#sorted = this.#sorted.filter((other) => other !== segment);
   }
 
   get(baseOffset: number): LogSegment | undefined {

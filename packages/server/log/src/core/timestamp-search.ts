@@ -3,7 +3,7 @@
  *
  * Source: org.apache.kafka.storage.internals.log.UnifiedLog (fetchOffsetByTimestamp), LogSegment (findOffsetByTimestamp), FileRecords.
  */
-import { CorruptDataError } from '@skarab/base';
+
 import {
   batchAt,
   type DecodedRecord,
@@ -16,6 +16,7 @@ import {
 import type { BatchScan } from './batch-scan.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
+import { unlessCorrupt } from './unless-corrupt.ts';
 
 /** The log end offset. */
 export const LATEST_TIMESTAMP = -1;
@@ -120,11 +121,5 @@ function findRecord(
 /** Returns the first record that matches, or null; undefined if the batch takes too long to search or is damaged. */
 function findWithinTurn(batch: RecordBatch, matches: (record: Candidate) => boolean): DecodedRecord | null | undefined {
   if (batch.recordCount > ONE_TURN.readRecords) return undefined;
-  try {
-    for (const record of batch.records(ONE_TURN.decompressedBytes)) if (matches(record)) return record;
-    return null;
-  } catch (error) {
-    if (error instanceof CorruptDataError) return undefined;
-    throw error;
-  }
+  return unlessCorrupt(() => batch.records(ONE_TURN.decompressedBytes).find(matches) ?? null, undefined);
 }

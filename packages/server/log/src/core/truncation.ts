@@ -31,7 +31,7 @@ export function truncateTo(state: LogState, targetOffset: number): boolean {
   state.epochs.truncateFromEnd(targetOffset);
   state.logStartOffset = Math.min(targetOffset, state.logStartOffset);
   finishTruncation(state, targetOffset);
-  rebuild(state, targetOffset);
+  rebuildProducers(state, targetOffset);
   if (state.highWatermark > targetOffset) state.setHighWatermark(targetOffset);
   return true;
 }
@@ -48,7 +48,7 @@ export function truncateFullyAndStartAt(state: LogState, newOffset: number, logS
   state.snapshots.deleteAll();
   state.logStartOffset = logStartOffset;
   finishTruncation(state, newOffset);
-  rebuild(state, newOffset);
+  rebuildProducers(state, newOffset);
   state.setHighWatermark(newOffset);
 }
 
@@ -60,21 +60,4 @@ function finishTruncation(state: LogState, endOffset: number): void {
   state.setEnd(endOffset);
   state.knownBounds = [];
   state.onTruncated();
-}
-
-function rebuild(state: LogState, endOffset: number): void {
-  const { segments, producers, snapshots, logStartOffset, environment } = state;
-  rebuildProducers(
-    {
-      segments,
-      producers,
-      snapshots,
-      logStartOffset,
-      nowMs: environment.clock.nowMs(),
-      producerIdExpirationMs: environment.settings.producerIdExpirationMs,
-      isCleanReload: false,
-      onDamage: (error) => state.reportDamage(error),
-    },
-    endOffset,
-  );
 }

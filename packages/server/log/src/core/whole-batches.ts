@@ -3,10 +3,11 @@
  *
  * For operations that need the records or check the CRC. `BatchScan` is for those that need only headers.
  */
-import { CorruptDataError } from '@skarab/base';
+
 import { checkMessageCrc, MAGIC_V2, nextBatchSize, RecordBatch } from '@skarab/records';
 import type { StorageFile } from '@skarab/storage';
 import type { Steps } from './steps.ts';
+import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 
 const PIECE_SIZE = 1024 * 1024;
 const MAGIC_POSITION = 16;
@@ -51,19 +52,9 @@ function visitPiece(piece: Uint8Array, position: number, visit: BatchVisitor): {
     if (size === DAMAGED) return { size: at, isEnd: true };
     if (size < 0 || size > piece.length - at) return { size: at, isEnd: false };
     const batch = piece[at + MAGIC_POSITION]! >= MAGIC_V2 ? new RecordBatch(piece, at) : null;
-    if (batch === null && !isValidMessage(piece, at, size)) return { size: at, isEnd: true };
+    if (batch === null && !isIntact(() => checkMessageCrc(piece, at, at + size))) return { size: at, isEnd: true };
     if (!visit(batch, position + at, size, piece, at)) return { size: at, isEnd: true };
     at += size;
-  }
-}
-
-function isValidMessage(piece: Uint8Array, at: number, size: number): boolean {
-  try {
-    checkMessageCrc(piece, at, at + size);
-    return true;
-  } catch (error) {
-    if (error instanceof CorruptDataError) return false;
-    throw error;
   }
 }
 
@@ -71,10 +62,5 @@ const DAMAGED = -2;
 
 /** Returns the size of the batch at a position; -1 if too little of it is in the piece, `DAMAGED` if it is invalid. */
 function sizeAt(piece: Uint8Array, at: number): number {
-  try {
-    return nextBatchSize(piece, at);
-  } catch (error) {
-    if (error instanceof CorruptDataError) return DAMAGED;
-    throw error;
-  }
+  return unlessCorrupt(() => nextBatchSize(piece, at), DAMAGED);
 }

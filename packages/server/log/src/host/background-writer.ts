@@ -3,9 +3,10 @@
  *
  * A log stays here until the disk is fast again or little is left to write. Meanwhile, its further batches wait here too.
  */
+
 import { ConcurrencyLimit, StorageError } from '@skarab/base';
-import type { Storage } from '@skarab/storage';
 import { beginWrite, endWrite } from '../core/background-write.ts';
+import type { LogEnvironment } from '../core/log-environment.ts';
 import type { BackgroundWrite, LogState } from '../core/log-state.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 
@@ -17,10 +18,7 @@ const CROWD_MIN_BYTES = 32 * 1024;
 /** Above this total, the caller must write synchronously, which slows clients down. */
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 
-interface BackgroundWriterOwner {
-  readonly storage: Storage;
-  isOnline(logDir: string): boolean;
-  onStorageError(logDir: string, error: StorageError): void;
+interface BackgroundWriterOwner extends Pick<LogEnvironment, 'storage' | 'isOnline' | 'onStorageError'> {
   /** Called after each write, also if others have written the batches. */
   onWritten(log: PartitionLog): void;
   /** Called with staged batches that this writer leaves to the caller. */

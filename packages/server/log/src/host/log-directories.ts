@@ -42,8 +42,9 @@ export class LogDirectories {
     return this.all.map(({ path, id }) => ({ path, id, isOnline: this.#isOnline(path) }));
   }
 
-  /** Returns the known IDs of the online or offline log directories. */
-  ids(isOnline: boolean): Uuid[] {
+  /** Returns the known IDs of the online or offline log directories; the latter if they were read before the failure. */
+  ids(which: 'online' | 'offline'): Uuid[] {
+    const isOnline = which === 'online';
     return this.all.flatMap(({ path, id }) => (id !== null && this.#isOnline(path) === isOnline ? [id] : []));
   }
 

@@ -5,8 +5,9 @@
  *  flush ─► write what is only in memory ─► epochs settled, files synced, directory synced ─► recovery point, visible end ─► callbacks
  * ```
  */
+
 import { ConcurrencyLimits, StorageError } from '@skarab/base';
-import type { Storage } from '@skarab/storage';
+import type { LogEnvironment } from '../core/log-environment.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { completeAppend, completeFlush, type FlushPlan, planFlush } from '../core/writing.ts';
 import type { EpochCheckpoints } from './epoch-checkpoints.ts';
@@ -16,10 +17,7 @@ const MAX_SYNCS = 16;
 
 type OnFlushed = (error: StorageError | null) => void;
 
-interface LogFlusherOwner {
-  readonly storage: Storage;
-  onStorageError(logDir: string, error: StorageError): void;
-  isOnline(logDir: string): boolean;
+interface LogFlusherOwner extends Pick<LogEnvironment, 'storage' | 'isOnline' | 'onStorageError'> {
   /** Called after a flush. `hasMoved` is true if the visible end of the log has advanced. */
   onSynced(log: PartitionLog, hasMoved: boolean): void;
 }

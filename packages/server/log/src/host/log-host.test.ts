@@ -238,7 +238,10 @@ describe('flushing', () => {
     storage.crash();
     const again = new LogFixture({ storage: storage.attach(), clock: fixture.clock });
     const reopened = again.open({ isClean: true });
-    assert.deepEqual([readValues(reopened), reopened.producerIdCount, reopened.recoveryPoint], [['0:a'], 1, 1]);
+    assert.deepEqual(
+      [readValues(reopened), reopened.activeProducers().length, reopened.recoveryPoint],
+      [['0:a'], 1, 1],
+    );
     assert.equal(reopened.maybeIncrementLogStartOffset(1), ErrorCode.OFFSET_OUT_OF_RANGE);
   });
 });

@@ -25,7 +25,7 @@ describe('LogManager', () => {
     assert.equal(fixture.text('/a/replication-offset-checkpoint'), '0\n2\nt 1 2\nu 0 0\n');
     fixture.storage.crash();
     const again = await fixture.open();
-    assert.equal(again.previousBrokerEpoch, 17);
+    assert.equal(again.directories.previousBrokerEpoch, 17);
     assert.equal(fixture.storage.status('/a/.kafka_cleanshutdown'), null);
     const reopened = again.get(at('t', 1))!;
     assert.deepEqual(
@@ -59,7 +59,7 @@ describe('LogManager', () => {
     const log = again.get(at('t'))!;
     assert.equal(log.recoveryPoint, 5);
     assert.ok(log.logEndOffset >= 5);
-    assert.equal(again.previousBrokerEpoch, null);
+    assert.equal(again.directories.previousBrokerEpoch, null);
     await again.close();
   });
 
@@ -99,15 +99,15 @@ describe('LogManager', () => {
     const where = (partition: number, directory?: string): string =>
       manager.getOrCreate(at('t', partition), directory === undefined ? {} : { directory }).logDir;
     assert.deepEqual([where(0), where(1), where(2, IDS.b), where(3), where(4, '/b')], ['/a', '/b', '/b', '/a', '/b']);
-    manager.cordon(['/a']);
+    manager.directories.cordon(['/a']);
     assert.equal(where(5), '/b');
-    manager.cordon(['/a', '/b']);
+    manager.directories.cordon(['/a', '/b']);
     assert.equal(where(6), '/a');
-    assert.deepEqual(manager.directories(), [
+    assert.deepEqual(manager.directories.describe(), [
       { path: '/a', id: IDS.a, isOnline: true },
       { path: '/b', id: IDS.b, isOnline: true },
     ]);
-    assert.deepEqual([manager.directoryIds(), manager.directoryId('/b')], [[IDS.a, IDS.b], IDS.b]);
+    assert.deepEqual([manager.directories.ids('online'), manager.directoryId('/b')], [[IDS.a, IDS.b], IDS.b]);
     await manager.close();
   });
 
@@ -117,13 +117,13 @@ describe('LogManager', () => {
     fixture.append(manager, 't', 0, 'a', 'b');
     const current = manager.get(at('t'))!;
     current.updateHighWatermark(2);
-    assert.throws(() => manager.createFuture(at('t'), '/a'), StateError);
-    const future = manager.createFuture(at('t'), IDS.b);
+    assert.throws(() => manager.moves.begin(at('t'), '/a'), StateError);
+    const future = manager.moves.begin(at('t'), IDS.b);
     assert.equal(future.isFuture, true);
     const { records } = current.read({ startOffset: 0, maxBytes: 10_000, minOneMessage: true, upperBound: 'logEnd' });
     future.appendAsFollower(Buffer.from(records as Uint8Array), { leaderEpoch: 0 });
     fixture.clock.runSoon();
-    assert.equal(manager.maybeReplaceCurrentWithFuture(at('t')), future);
+    assert.equal(manager.moves.maybeReplace(at('t')), future);
     assert.deepEqual([future.directory, future.isFuture, future.highWatermark], ['/b/t-0', false, 2]);
     assert.equal(manager.get(at('t')), future);
     assert.deepEqual(readValues(future), ['0:a', '1:b']);
@@ -146,7 +146,7 @@ describe('LogManager', () => {
     fixture.append(manager, 't', 1, 'y');
     assert.deepEqual(fixture.failures, ['/a EIO']);
     assert.deepEqual([manager.get(at('t', 0)), manager.onlineDirectories()], [undefined, ['/b']]);
-    assert.deepEqual([manager.directoryIds(), manager.offlineDirectoryIds()], [[IDS.b], [IDS.a]]);
+    assert.deepEqual([manager.directories.ids('online'), manager.directories.ids('offline')], [[IDS.b], [IDS.a]]);
     assert.deepEqual(readValues(manager.get(at('t', 1))!), ['0:y']);
     assert.throws(() => manager.getOrCreate(at('t', 0)), StorageError);
     assert.equal(manager.getOrCreate(at('t', 2), { isNew: true }).logDir, '/b');
@@ -181,10 +181,6 @@ describe('LogManager', () => {
     assert.deepEqual(
       again.logs().map((log) => log.name),
       ['kept-0'],
-    );
-    assert.deepEqual(
-      again.strayLogs().map((log) => log.name),
-      ['stray-0'],
     );
     assert.ok(namesIn(fixture.storage, '/a').some((name) => /^stray-0\.\w+-stray$/.test(name)));
     await again.close();

@@ -16,7 +16,7 @@ import { logDirectoryName, type TopicPartition } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { LogCleaner } from './cleaner/log-cleaner.ts';
 import { loadDirectory } from './load-directory.ts';
-import { LogDirectories, type LogDirectoryDescription } from './log-directories.ts';
+import { LogDirectories } from './log-directories.ts';
 import { LogDirectory } from './log-directory.ts';
 import { LogHost } from './log-host.ts';
 import type { CreateLogOptions, LogManagerOptions } from './log-manager-options.ts';
@@ -28,13 +28,13 @@ import { PartitionDirectories } from './partition-directories.ts';
 
 export class LogManager implements UpkeepOwner {
   readonly host: LogHost;
+  /** The moves of logs to other log directories. */
+  readonly moves: LogMoves;
   readonly #options: LogManagerOptions;
-  readonly #directories: LogDirectories;
+  readonly directories: LogDirectories;
   readonly #current = new LogTable();
   readonly #future = new LogTable();
-  readonly #stray = new Map<string, PartitionLog>();
   readonly #partitionDirectories: PartitionDirectories;
-  readonly #moves: LogMoves;
   #upkeep: LogUpkeep | null = null;
   #cleaner: LogCleaner | null = null;
 
@@ -47,8 +47,8 @@ export class LogManager implements UpkeepOwner {
       onFailure?.(logDir, error);
     });
     this.host.onTruncated = (log) => {
-      const directory = this.#directories.get(log.logDir);
-      directory?.recoveryPoints.writeSoon((error) => this.onStorageError(log.logDir, error));
+      const directory = this.directories.get(log.logDir);
+      directory?.recoveryPoints.write().catch((error: StorageError) => this.onStorageError(log.logDir, error));
       this.#cleaner?.onTruncated(log);
     };
     const directories = options.logDirs.map(
@@ -57,15 +57,15 @@ export class LogManager implements UpkeepOwner {
           this.isOnline(path) ? this.logsIn(path) : null,
         ),
     );
-    this.#directories = new LogDirectories(directories, (path) => this.isOnline(path));
-    const parts = { host: this.host, directories: this.#directories };
+    this.directories = new LogDirectories(directories, (path) => this.isOnline(path));
+    const parts = { host: this.host, directories: this.directories };
     const [current, future] = [this.#current, this.#future];
     this.#partitionDirectories = new PartitionDirectories({
       ...parts,
       options,
       countIn: (path) => current.countIn(path) + future.countIn(path),
     });
-    this.#moves = new LogMoves({
+    this.moves = new LogMoves({
       ...parts,
       partitionDirectories: this.#partitionDirectories,
       current,
@@ -85,7 +85,7 @@ export class LogManager implements UpkeepOwner {
     try {
       await manager.#load();
     } catch (error) {
-      for (const directory of manager.#directories.all) directory.release();
+      for (const directory of manager.directories.all) directory.release();
       throw error;
     }
     manager.#partitionDirectories.isLoading = false;
@@ -142,11 +142,6 @@ export class LogManager implements UpkeepOwner {
     return this.logs().filter((log) => log.logDir === logDir);
   }
 
-  /** Returns the logs that were set aside because they do not belong on this broker. */
-  strayLogs(): PartitionLog[] {
-    return [...this.#stray.values()];
-  }
-
   /** Returns the log of a partition, creating it if necessary. Errors: `StorageError`. */
   getOrCreate(topicPartition: TopicPartition, options: CreateLogOptions = {}): PartitionLog {
     const name = logDirectoryName(topicPartition);
@@ -174,49 +169,11 @@ export class LogManager implements UpkeepOwner {
     }
   }
 
-  /**
-   * Starts copying a partition's log to another log directory. The log is not compacted until the copy has replaced it or is deleted.
-   *
-   * Errors: `StateError`; `StorageError`, including while any log directory is offline, because it may contain another copy.
-   */
-  createFuture(topicPartition: TopicPartition, directory: Uuid | string): PartitionLog {
-    return this.#moves.begin(topicPartition, directory);
-  }
-
-  /**
-   * Copies the next bytes of a log to its future log, at least one batch. Returns their number; 0 if the copy is currently complete.
-   *
-   * Errors: rejects with `StateError`, including for a damaged log, and with `StorageError`.
-   */
-  copyToFuture(topicPartition: TopicPartition, maxBytes: number): Promise<number> {
-    return this.#moves.copy(topicPartition, maxBytes);
-  }
-
-  /** Makes the copied records durable and updates the checkpoints. Errors: rejects with `StateError`, `StorageError`. */
-  settleFuture(topicPartition: TopicPartition): Promise<void> {
-    return this.#moves.settle(topicPartition);
-  }
-
-  /** Stops acknowledging appends until the future log has caught up. See `LogMoves.catchUp`. Errors: rejects with `StateError`, `StorageError`. */
-  catchUpFuture(topicPartition: TopicPartition): Promise<void> {
-    return this.#moves.catchUp(topicPartition);
-  }
-
-  /**
-   * Copies the last few bytes and replaces the log with its future log, which is returned; the old log is deleted. Returns null if the copy is still
-   * incomplete, and copying must continue.
-   *
-   * Call `settleFuture` first. If a crash in between leaves two logs, the next start keeps the more recent one. Errors: `StateError`, `StorageError`.
-   */
-  maybeReplaceCurrentWithFuture(topicPartition: TopicPartition): PartitionLog | null {
-    return this.#moves.maybeReplace(topicPartition);
-  }
-
   /** Removes a partition's log and schedules the deletion of its directory. Returns whether there was one. Errors: `StorageError`. */
   delete(topicPartition: TopicPartition): boolean {
     const name = logDirectoryName(topicPartition);
     const log = this.#current.get(name);
-    const hadFuture = this.deleteFuture(topicPartition);
+    const hadFuture = this.moves.delete(topicPartition);
     if (log === undefined) return hadFuture;
     this.#current.delete(name);
     this.#cleaner?.onRemoved(topicPartition, log.logDir);
@@ -224,27 +181,16 @@ export class LogManager implements UpkeepOwner {
     return true;
   }
 
-  /** Cancels the copy of a partition's log. Returns whether there was one. Errors: `StorageError`. */
-  deleteFuture(topicPartition: TopicPartition): boolean {
-    return this.#moves.delete(topicPartition);
-  }
-
   /** Takes a log that does not belong on this broker out of service, without deleting it. Errors: `StorageError`. */
   setAsideStray(log: PartitionLog): void {
     // While logs are being loaded, another log directory may contain the right log of this partition.
-    if (this.getFuture(log.topicPartition) === log) this.#moves.forget(log);
+    if (this.getFuture(log.topicPartition) === log) this.moves.forget(log);
     if (this.get(log.topicPartition) === log) this.#current.delete(log.name);
     if (!log.isFuture) this.#cleaner?.onRemoved(log.topicPartition, log.logDir);
     this.#partitionDirectories.rename(log, this.#partitionDirectories.transientName(log.topicPartition, 'stray'));
     log.abandon();
     this.#partitionDirectories.forget(log);
-    this.#stray.set(log.name, log);
     this.logger.warn({ log: log.name, directory: log.directory }, 'stray log renamed and taken out of service');
-  }
-
-  /** Returns all configured log directories. */
-  directories(): LogDirectoryDescription[] {
-    return this.#directories.describe();
   }
 
   onlineDirectories(): string[] {
@@ -252,41 +198,21 @@ export class LogManager implements UpkeepOwner {
   }
 
   onlineLogDirectories(): LogDirectory[] {
-    return this.#directories.online();
+    return this.directories.online();
   }
 
   isOnline(logDir: string): boolean {
     return this.host.isOnline(logDir);
   }
 
-  /** Returns the IDs of the online log directories. */
-  directoryIds(): Uuid[] {
-    return this.#directories.ids(true);
-  }
-
-  /** Returns the IDs of the offline log directories, if they were read before the failure. */
-  offlineDirectoryIds(): Uuid[] {
-    return this.#directories.ids(false);
-  }
-
   /** Returns the ID of a log directory, or null if it has none. */
   directoryId(logDir: string): Uuid | null {
-    return this.#directories.get(logDir)?.id ?? null;
+    return this.directories.get(logDir)?.id ?? null;
   }
 
   /** Returns the total and usable bytes of a log directory's volume. Errors: `StorageError`. */
   space(logDir: string): { readonly totalBytes: number; readonly usableBytes: number } {
     return this.storage.space(logDir);
-  }
-
-  /** Excludes these log directories from new logs, unless there are no others. */
-  cordon(logDirs: readonly string[]): void {
-    this.#directories.cordon(logDirs);
-  }
-
-  /** The broker epoch of the last clean shutdown if all log directories have the same one, otherwise null. */
-  get previousBrokerEpoch(): number | null {
-    return this.#directories.previousBrokerEpoch;
   }
 
   isLeftToCleaner(log: PartitionLog): boolean {
@@ -315,12 +241,12 @@ export class LogManager implements UpkeepOwner {
     await this.#cleaner?.stop();
     this.host.writer.flushStaged();
     await Promise.all(this.onlineLogDirectories().map((directory) => this.#closeDirectory(directory, brokerEpoch)));
-    for (const directory of this.#directories.all) directory.release();
+    for (const directory of this.directories.all) directory.release();
     this.storage.close();
   }
 
   async #load(): Promise<void> {
-    for (const directory of this.#directories.all)
+    for (const directory of this.directories.all)
       this.#partitionDirectories.onDirectory(directory, () => directory.open());
     const duplicates: PartitionLog[] = [];
     const loads = this.onlineLogDirectories().map(async (directory) => {
@@ -334,7 +260,7 @@ export class LogManager implements UpkeepOwner {
       }
     });
     await Promise.all(loads);
-    await this.#moves.resolveLoaded(duplicates);
+    await this.moves.resolveLoaded(duplicates);
     // Recovery points on disk may be too high for logs that were truncated shortly before a crash. New records would then count as durable.
     const unclean = this.onlineLogDirectories().filter(({ wasClean }) => !wasClean);
     await Promise.all(unclean.map(({ path }) => this.#partitionDirectories.renewCheckpoints(path, this.logsIn(path))));
@@ -381,10 +307,10 @@ export class LogManager implements UpkeepOwner {
   #abandonLogsIn(logDir: string): void {
     for (const log of this.logsIn(logDir)) {
       log.abandon();
-      if (log.isFuture) this.#moves.forget(log);
+      if (log.isFuture) this.moves.forget(log);
       else this.#current.delete(log.name);
     }
-    this.#directories.get(logDir)?.release();
+    this.directories.get(logDir)?.release();
     this.#cleaner?.onLogDirFailure(logDir);
   }
 }

@@ -53,7 +53,7 @@ export class LogMoves {
   /**
    * Starts a copy in another log directory. Compaction of the log is paused until the copy replaces it or is deleted.
    *
-   * Errors: `StateError`, `StorageError`.
+   * Errors: `StateError`; `StorageError`, including while any log directory is offline, because it may contain another copy.
    */
   begin(topicPartition: TopicPartition, directory: Uuid | string): PartitionLog {
     const { directories, partitionDirectories, current, future, cleaner } = this.#parts;
@@ -75,7 +75,11 @@ export class LogMoves {
     return copy;
   }
 
-  /** Copies the next bytes. Errors: rejects as `copyNext`. */
+  /**
+   * Copies the next bytes, at least one batch. Returns their number; 0 if the copy is currently complete.
+   *
+   * Errors: rejects with `StateError`, including for a damaged log, and with `StorageError`.
+   */
   copy(topicPartition: TopicPartition, maxBytes: number): Promise<number> {
     return copyNext(this.#parts.host, this.#copyOf(topicPartition), maxBytes);
   }
@@ -113,8 +117,10 @@ export class LogMoves {
   }
 
   /**
-   * Copies the last few bytes and replaces the log with the copy. Returns null if the copy is still incomplete. If a crash in between leaves two
-   * logs, the next start keeps the more recent one. Errors: `StateError`, `StorageError`.
+   * Copies the last few bytes and replaces the log with the copy, which is returned; the old log is deleted. Returns null if the copy is still
+   * incomplete, and copying must continue.
+   *
+   * Call `settle` first. If a crash in between leaves two logs, the next start keeps the more recent one. Errors: `StateError`, `StorageError`.
    */
   maybeReplace(topicPartition: TopicPartition): PartitionLog | null {
     const { host } = this.#parts;

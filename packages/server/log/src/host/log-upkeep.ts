@@ -3,8 +3,9 @@
  *
  * Each task is scheduled again after it has completed, so it never overlaps itself. Source: kafka.log.LogManager (startup).
  */
-import { type Clock, type Logger, mapSliced, StorageError, type Timer } from '@skarab/base';
-import type { Storage } from '@skarab/storage';
+
+import { mapSliced, StorageError, type Timer } from '@skarab/base';
+import type { LogEnvironment } from '../core/log-environment.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import type { LogDirectory } from './log-directory.ts';
 import type { OffsetCheckpoint } from './offset-checkpoint.ts';
@@ -39,15 +40,11 @@ export const defaultUpkeepIntervals: UpkeepIntervals = {
 };
 
 /** The logs to be maintained; a `LogManager`. */
-export interface UpkeepOwner {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly storage: Storage;
-  isOnline(logDir: string): boolean;
+export interface UpkeepOwner
+  extends Pick<LogEnvironment, 'clock' | 'logger' | 'storage' | 'isOnline' | 'onStorageError'> {
   /** Returns all logs in online log directories. */
   logs(): PartitionLog[];
   onlineLogDirectories(): LogDirectory[];
-  onStorageError(logDir: string, error: StorageError): void;
   /** True if the cleaner applies the retention of this log, or is currently cleaning it. */
   isLeftToCleaner(log: PartitionLog): boolean;
 }

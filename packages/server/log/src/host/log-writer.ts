@@ -9,20 +9,17 @@
  * With several log directories, the storage itself writes in the background, and batches become visible when it has done so.
  * If a write fails, its log directory goes offline and the other logs in that directory are skipped; the remaining logs are written.
  */
-import { type Clock, realTimers, StorageError } from '@skarab/base';
-import type { Storage } from '@skarab/storage';
+
+import { realTimers, StorageError } from '@skarab/base';
+import type { LogEnvironment } from '../core/log-environment.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { completeAppend, mustSyncFirst, writeStaged } from '../core/writing.ts';
 import { BackgroundWriter } from './background-writer.ts';
 import type { LogListener } from './log-listener.ts';
 
-interface LogWriterOwner {
-  readonly clock: Clock;
-  readonly storage: Storage;
+interface LogWriterOwner extends Pick<LogEnvironment, 'clock' | 'storage' | 'isOnline' | 'onStorageError'> {
   readonly listener: LogListener;
   flush(log: PartitionLog, onFlushed: (error: StorageError | null) => void): void;
-  onStorageError(logDir: string, error: StorageError): void;
-  isOnline(logDir: string): boolean;
 }
 
 /** Total staged bytes that are written without waiting for the end of the turn. */

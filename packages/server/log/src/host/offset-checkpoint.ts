@@ -1,9 +1,3 @@
-/**
- * One offset checkpoint file of a log directory, written durably in the background and only if its content has changed.
- *
- * Requests during a write share the next one, which writes the values current at that time.
- */
-import type { StorageError } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import { decodeOffsets, encodeOffsets, type PartitionOffset } from '../core/checkpoint-text.ts';
 
@@ -36,11 +30,6 @@ export class OffsetCheckpoint {
     return this.#writing;
   }
 
-  /** Like `write`, for callers that do not wait for the result. */
-  writeSoon(onError: (error: StorageError) => void): void {
-    this.write().catch(onError);
-  }
-
   async #run(): Promise<void> {
     this.#isWriting = true;
     try {
@@ -49,7 +38,7 @@ export class OffsetCheckpoint {
         const offsets = this.#current();
         if (offsets === null) continue;
         const bytes = encodeOffsets(offsets);
-        if (this.#written !== null && areEqual(bytes, this.#written)) continue;
+        if (this.#written !== null && Buffer.compare(bytes, this.#written) === 0) continue;
         this.#written = null;
         await this.#storage.replaceFileDurably(this.path, bytes);
         this.#written = bytes;
@@ -58,8 +47,4 @@ export class OffsetCheckpoint {
       this.#isWriting = false;
     }
   }
-}
-
-function areEqual(a: Uint8Array, b: Uint8Array): boolean {
-  return a.length === b.length && a.every((byte, i) => byte === b[i]);
 }

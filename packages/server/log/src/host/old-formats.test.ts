@@ -50,10 +50,10 @@ test('they move to another log directory', async () => {
   const fixture = new ManagerFixture();
   const manager = await fixture.open({ logDirs: ['/a', '/b'] });
   manager.getOrCreate(at('t'), { directory: '/a' }).appendAsFollower(MESSAGES, { leaderEpoch: 0 });
-  manager.createFuture(at('t'), '/b');
-  while ((await manager.copyToFuture(at('t'), 1)) > 0);
-  await manager.settleFuture(at('t'));
-  assert.deepEqual(readAll(manager.maybeReplaceCurrentWithFuture(at('t'))!), VALUES);
+  manager.moves.begin(at('t'), '/b');
+  while ((await manager.moves.copy(at('t'), 1)) > 0);
+  await manager.moves.settle(at('t'));
+  assert.deepEqual(readAll(manager.moves.maybeReplace(at('t'))!), VALUES);
 });
 
 test('the reader of consumers returns their offsets, times and values', () => {
@@ -75,13 +75,13 @@ test('they move although the log starts within a compressed message', async () =
     const manager = await new ManagerFixture().open({ logDirs: ['/a', '/b'] });
     const log = manager.getOrCreate(at('t'), { directory: '/a' });
     log.appendAsFollower(MESSAGES, { leaderEpoch: 0 });
-    manager.createFuture(at('t'), '/b');
-    await manager.copyToFuture(at('t'), 1);
+    manager.moves.begin(at('t'), '/b');
+    await manager.moves.copy(at('t'), 1);
     log.updateHighWatermark(7);
     log.maybeIncrementLogStartOffset(startOffset);
-    while ((await manager.copyToFuture(at('t'), 1)) > 0);
-    await manager.settleFuture(at('t'));
-    const moved = manager.maybeReplaceCurrentWithFuture(at('t'))!;
+    while ((await manager.moves.copy(at('t'), 1)) > 0);
+    await manager.moves.settle(at('t'));
+    const moved = manager.moves.maybeReplace(at('t'))!;
     assert.equal(moved.logStartOffset, startOffset);
     assert.deepEqual(readAll(moved).slice(startOffset - 7), VALUES.slice(startOffset));
   }

@@ -77,12 +77,12 @@ for (const flushMessages of [1, Number.POSITIVE_INFINITY]) {
       slowDisk.resume();
       await running;
     };
-    manager.createFuture(at('healthy'), '/b');
-    await underLoad(() => manager.copyToFuture(at('healthy'), 1 << 20));
-    await underLoad(() => manager.settleFuture(at('healthy')));
-    await underLoad(() => manager.catchUpFuture(at('healthy')));
+    manager.moves.begin(at('healthy'), '/b');
+    await underLoad(() => manager.moves.copy(at('healthy'), 1 << 20));
+    await underLoad(() => manager.moves.settle(at('healthy')));
+    await underLoad(() => manager.moves.catchUp(at('healthy')));
     assert.equal(healthy.logEndOffset, 4, 'the last records are not acknowledged during the pause');
-    const moved = manager.maybeReplaceCurrentWithFuture(at('healthy'));
+    const moved = manager.moves.maybeReplace(at('healthy'));
     await fixture.settle();
     assert.deepEqual([moved?.logDir, moved?.logEndOffset], ['/b', 6]);
   });
@@ -90,21 +90,21 @@ for (const flushMessages of [1, Number.POSITIVE_INFINITY]) {
 
 test('a log is not replaced before the disk of its copy has the acknowledged records', async () => {
   const { fixture, manager, slowDisk } = await twoDisks();
-  manager.createFuture(at('healthy'), '/b');
-  await manager.settleFuture(at('healthy'));
+  manager.moves.begin(at('healthy'), '/b');
+  await manager.moves.settle(at('healthy'));
   slowDisk.isHanging = true;
   fixture.append(manager, 'healthy', 0, 'acknowledged');
   await fixture.settle();
-  assert.equal(manager.maybeReplaceCurrentWithFuture(at('healthy')), null);
+  assert.equal(manager.moves.maybeReplace(at('healthy')), null);
 });
 
 test('a move that is cancelled during its pause lets the log go on', async () => {
   const { fixture, manager, healthy } = await twoDisks();
-  manager.createFuture(at('healthy'), '/b');
-  await manager.catchUpFuture(at('healthy'));
+  manager.moves.begin(at('healthy'), '/b');
+  await manager.moves.catchUp(at('healthy'));
   fixture.append(manager, 'healthy', 0, 'x');
   await fixture.settle();
-  manager.deleteFuture(at('healthy'));
+  manager.moves.delete(at('healthy'));
   await fixture.settle();
   assert.deepEqual(readAll(healthy), ['0:x']);
 });
@@ -115,7 +115,7 @@ test('a log whose start offset lies within its first batch moves, and keeps that
   await fixture.settle();
   healthy.updateHighWatermark(3);
   healthy.maybeIncrementLogStartOffset(2);
-  const future = manager.createFuture(at('healthy'), '/b');
-  await manager.copyToFuture(at('healthy'), 1 << 20);
+  const future = manager.moves.begin(at('healthy'), '/b');
+  await manager.moves.copy(at('healthy'), 1 << 20);
   assert.deepEqual([future.logStartOffset, future.logEndOffset], [2, 3]);
 });

@@ -7,26 +7,16 @@
  * ```
  * After a crash before the last rename to `.swap`, the old segment remains; after a later one, the new segments (see `loading.ts`).
  */
+
 import type { CleanedSegmentWriter } from '../core/cleaner/cleaned-segment-writer.ts';
-import {
-  CLEANED_SUFFIX,
-  INDEX_SUFFIX,
-  LOG_SUFFIX,
-  SWAP_SUFFIX,
-  segmentFileName,
-  TIME_INDEX_SUFFIX,
-  TXN_INDEX_SUFFIX,
-} from '../core/file-names.ts';
-import type { LogSegment } from '../core/log-segment.ts';
+import type { CleanedSegment } from '../core/cleaner/cleaning-task.ts';
+import { CLEANED_SUFFIX, SWAP_SUFFIX } from '../core/file-names.ts';
+import { deleteSegmentFiles, type LogSegment } from '../core/log-segment.ts';
 import { type SplitTarget, splitSegment } from '../core/segment-split.ts';
 import { runSteps } from './run-steps.ts';
 
 /** One of the new segments. */
-interface SplitPart {
-  readonly baseOffset: number;
-  readonly size: number;
-  readonly hasTxnIndex: boolean;
-}
+type SplitPart = Omit<CleanedSegment, 'replaces'>;
 
 /** Writes the parts of a segment as durable `.cleaned` files. Errors: rejects with `StorageError`. */
 export async function writeSplit(segment: LogSegment, target: SplitTarget): Promise<readonly SplitPart[]> {
@@ -37,11 +27,7 @@ export async function writeSplit(segment: LogSegment, target: SplitTarget): Prom
 
 /** Deletes parts that were not committed. Errors: `StorageError`. */
 export function discardSplit({ storage, directory }: SplitTarget, parts: readonly SplitPart[]): void {
-  for (const { baseOffset } of parts) {
-    for (const suffix of [LOG_SUFFIX, INDEX_SUFFIX, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX]) {
-      storage.delete(`${directory}/${segmentFileName(baseOffset, suffix, CLEANED_SUFFIX)}`);
-    }
-  }
+  for (const { baseOffset } of parts) deleteSegmentFiles(storage, directory, baseOffset, CLEANED_SUFFIX);
 }
 
 /** Splits a segment so that its parts replace it when the log is loaded again. Errors: rejects with `StorageError`. */
@@ -64,6 +50,6 @@ async function syncAll(segment: LogSegment, writers: readonly CleanedSegmentWrit
   for (const writer of writers) {
     await Promise.all(writer.files.map((file) => file.sync()));
     writer.setModifiedMs(modifiedMs);
-    writer.close();
+    writer.closeFiles();
   }
 }

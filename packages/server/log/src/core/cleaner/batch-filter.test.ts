@@ -14,7 +14,7 @@ import { legacyMessage } from '../../../test/cleaner-legacy.ts';
 import type { AbortedTxn } from '../transaction-index.ts';
 import { BatchFilter } from './batch-filter.ts';
 import { CleanedTransactions } from './cleaned-transactions.ts';
-import { newCleanerStats } from './cleaner-stats.ts';
+import { CleanerStats } from './cleaner-stats.ts';
 import type { LastRecord } from './cleaning-task.ts';
 import { OffsetMap } from './offset-map.ts';
 
@@ -35,7 +35,7 @@ function filterOf(given: Given) {
   const map = new OffsetMap({ maxBytes: 4800, loadFactor: 0.9, seed: 1 });
   for (const [key, offset] of Object.entries(given.map ?? {})) map.put(Buffer.from(key), offset);
   map.latestOffset = given.latestOffset ?? 1000;
-  const stats = newCleanerStats();
+  const stats = new CleanerStats();
   const task = {
     name: 't-0',
     directory: '/data/t-0',

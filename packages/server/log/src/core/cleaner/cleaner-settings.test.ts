@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { ConfigError } from '@skarab/base';
 import { type CleanerConfigs, cleanerSettingsOf, defaultCleanerSettings, limitsOf } from './cleaner-settings.ts';
 
-const defaults: CleanerConfigs = {
+const defaults = {
   'log.cleaner.enable': true,
   'log.cleaner.threads': 1,
   'log.cleaner.dedupe.buffer.size': 134217728,
@@ -14,7 +14,7 @@ const defaults: CleanerConfigs = {
 };
 
 const read = (configs: Partial<CleanerConfigs>) => {
-  const all = { ...defaults, ...configs };
+  const all = { ...defaults, ...configs } as CleanerConfigs;
   return cleanerSettingsOf((name) => all[name]);
 };
 

@@ -3,7 +3,9 @@
  *
  * Source: org.apache.kafka.storage.internals.log.CleanerConfig.
  */
+
 import { ConfigError } from '@skarab/base';
+import type { BrokerConfigValues } from '@skarab/config';
 import { DEFAULT_MAX_DECOMPRESSED_BYTES } from '@skarab/records';
 import type { CleaningLimits } from './cleaning-task.ts';
 import { offsetMapCapacity } from './offset-map.ts';
@@ -38,15 +40,7 @@ export const defaultCleanerSettings: CleanerSettings = {
 };
 
 /** The settings by their configuration names. */
-export interface CleanerConfigs {
-  readonly 'log.cleaner.enable': boolean;
-  readonly 'log.cleaner.threads': number;
-  readonly 'log.cleaner.dedupe.buffer.size': number;
-  readonly 'log.cleaner.io.buffer.load.factor': number;
-  readonly 'log.cleaner.io.buffer.size': number;
-  readonly 'log.cleaner.io.max.bytes.per.second': number;
-  readonly 'log.cleaner.backoff.ms': number;
-}
+export type CleanerConfigs = Pick<BrokerConfigValues, keyof BrokerConfigValues & `log.cleaner.${string}`>;
 
 /** Reads the settings from a broker's configuration. Errors: `ConfigError` if the offset map would be too small to clean any log. */
 export function cleanerSettingsOf(

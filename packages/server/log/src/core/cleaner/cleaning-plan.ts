@@ -9,10 +9,10 @@
  * Source: org.apache.kafka.storage.internals.log.LocalLog (replaceSegments).
  */
 import { CLEANED_SUFFIX, SWAP_SUFFIX } from '../file-names.ts';
-import { LogSegment } from '../log-segment.ts';
+import type { LogSegment } from '../log-segment.ts';
 import type { LogState } from '../log-state.ts';
 import { collectAborted } from '../reading.ts';
-import { deleteFilesLater, deleteSnapshotsLater } from '../rolling.ts';
+import { deleteFilesLater, deleteSnapshotsLater, segmentOf } from '../rolling.ts';
 import type { CleanedSegment, CleaningLimits, CleaningTask, LastRecord, SegmentToClean } from './cleaning-task.ts';
 import type { LogToClean } from './log-to-clean.ts';
 
@@ -90,19 +90,7 @@ export class CleaningPlan {
 }
 
 function openCleaned(state: LogState, { baseOffset, size, hasTxnIndex }: Omit<CleanedSegment, 'replaces'>): LogSegment {
-  const { storage, clock, recentWrites } = state.environment;
-  return new LogSegment({
-    storage,
-    directory: state.directory,
-    config: state.config,
-    baseOffset,
-    nowMs: clock.nowMs(),
-    rollJitterMs: state.rollJitterMs(),
-    writesBefore: recentWrites.total,
-    transition: CLEANED_SUFFIX,
-    existingSize: size,
-    hasTxnIndex,
-  });
+  return segmentOf(state, baseOffset, { transition: CLEANED_SUFFIX, existingSize: size, hasTxnIndex });
 }
 
 /** Swaps files from the last to the first. After a crash, a `.cleaned` file before `.swap` files shows that the swap is incomplete. */

@@ -16,7 +16,7 @@ import type { Steps } from '../steps.ts';
 import { BatchFilter } from './batch-filter.ts';
 import { CleanedSegmentWriter } from './cleaned-segment-writer.ts';
 import { CleanedTransactions } from './cleaned-transactions.ts';
-import { type CleanerStats, newCleanerStats } from './cleaner-stats.ts';
+import { CleanerStats } from './cleaner-stats.ts';
 import type { CleaningTask, SegmentToClean } from './cleaning-task.ts';
 import { MapBuilder } from './map-builder.ts';
 import { OffsetMap } from './offset-map.ts';
@@ -26,7 +26,7 @@ import { groupSegments } from './segment-groups.ts';
 const MAGIC_POSITION = 16;
 
 export class Cleaning {
-  readonly stats: CleanerStats = newCleanerStats();
+  readonly stats = new CleanerStats();
   readonly #storage: Storage;
   readonly #task: CleaningTask;
   readonly #map: OffsetMap;
@@ -96,7 +96,7 @@ export class Cleaning {
         return true;
       });
     }
-    target.complete();
+    target.becomeInactive();
   }
 
   #copy(piece: Uint8Array, target: CleanedSegmentWriter): void {

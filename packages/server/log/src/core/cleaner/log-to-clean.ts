@@ -88,7 +88,5 @@ function compactionDelayMs({ state }: PartitionLog, firstDirtyOffset: number, no
 }
 
 function sizeOf(segments: readonly LogSegment[]): number {
-  let size = 0;
-  for (const segment of segments) size += segment.size;
-  return size;
+  return segments.reduce((sum, { size }) => sum + size, 0);
 }

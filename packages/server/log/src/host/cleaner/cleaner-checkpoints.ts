@@ -6,18 +6,15 @@
  * from its start again.
  * Source: org.apache.kafka.storage.internals.log.LogCleanerManager (updateCheckpoints).
  */
-import { CorruptDataError, type Logger, StorageError } from '@skarab/base';
-import type { Storage } from '@skarab/storage';
+
+import { CorruptDataError, StorageError } from '@skarab/base';
 import type { PartitionOffset } from '../../core/checkpoint-text.ts';
 import { CLEANER_OFFSET_CHECKPOINT, logDirectoryName, type TopicPartition } from '../../core/file-names.ts';
+import type { LogEnvironment } from '../../core/log-environment.ts';
 import type { PartitionLog } from '../../core/partition-log.ts';
 import { OffsetCheckpoint } from '../offset-checkpoint.ts';
 
-interface CleanerCheckpointsOwner {
-  readonly storage: Storage;
-  readonly logger: Logger;
-  onStorageError(logDir: string, error: StorageError): void;
-}
+type CleanerCheckpointsOwner = Pick<LogEnvironment, 'logger' | 'storage' | 'onStorageError'>;
 
 interface Directory {
   readonly file: OffsetCheckpoint;

@@ -8,23 +8,15 @@
  * Operations on a log never wait for its cleaning: a cancelled cleaning no longer changes the log, and ends by itself.
  * A log whose cleaning fails is not tried again. Source: org.apache.kafka.storage.internals.log.LogCleaner, LogCleanerManager.
  */
-import {
-  type Clock,
-  CorruptDataError,
-  type Logger,
-  mapSliced,
-  type Random,
-  StorageError,
-  systemRandom,
-  type Timer,
-} from '@skarab/base';
-import type { Storage } from '@skarab/storage';
+
+import { CorruptDataError, mapSliced, type Random, StorageError, systemRandom, type Timer } from '@skarab/base';
 import { type CleanerSettings, limitsOf } from '../../core/cleaner/cleaner-settings.ts';
 import { CleaningPlan } from '../../core/cleaner/cleaning-plan.ts';
 import { CleaningStates } from '../../core/cleaner/cleaning-states.ts';
 import type { CleanedSegment, CleaningOutcome } from '../../core/cleaner/cleaning-task.ts';
 import { assessLog, dirtiest, type LogToClean, needsCleaning } from '../../core/cleaner/log-to-clean.ts';
 import { logDirectoryName, type TopicPartition } from '../../core/file-names.ts';
+import type { LogEnvironment } from '../../core/log-environment.ts';
 import type { LogSegment } from '../../core/log-segment.ts';
 import type { PartitionLog } from '../../core/partition-log.ts';
 import { hasOverflow } from '../../core/segment-split.ts';
@@ -36,15 +28,11 @@ import type { CleaningRunner } from './run-cleaning.ts';
 import { ThreadRunner } from './thread-runner.ts';
 
 /** Provides the logs to clean; a `LogManager`. */
-interface LogCleanerOwner {
-  readonly clock: Clock;
-  readonly logger: Logger;
-  readonly storage: Storage;
+interface LogCleanerOwner extends Pick<LogEnvironment, 'clock' | 'logger' | 'storage' | 'onStorageError'> {
   /** Returns all loaded logs. Future ones are ignored. */
   logs(): readonly PartitionLog[];
   /** Returns the paths of the online log directories. */
   onlineDirectories(): readonly string[];
-  onStorageError(logDir: string, error: StorageError): void;
 }
 
 export interface LogCleanerOptions {
@@ -63,7 +51,7 @@ export class LogCleaner {
   readonly #states = new CleaningStates();
   /** Logs that could not be cleaned. */
   readonly #uncleanable = new Set<PartitionLog>();
-  readonly #running = new Set<Promise<void>>();
+  readonly #running = new Set<Promise<unknown>>();
   #settings: CleanerSettings;
   #timer: Timer | null = null;
   #assessing: Promise<LogToClean | null> | null = null;
@@ -218,18 +206,10 @@ export class LogCleaner {
   }
 
   #track(work: Promise<unknown>): void {
-    const tracked: Promise<void> = work.then(
-      () => this.#settle(tracked),
-      (error: unknown) => {
-        this.#settle(tracked);
-        this.#owner.logger.error({ error: String(error) }, 'log cleaning failed');
-      },
-    );
+    const tracked: Promise<unknown> = work
+      .catch((error: unknown) => this.#owner.logger.error({ error: String(error) }, 'log cleaning failed'))
+      .finally(() => this.#running.delete(tracked));
     this.#running.add(tracked);
-  }
-
-  #settle(tracked: Promise<void>): void {
-    this.#running.delete(tracked);
   }
 
   /** Returns the dirtiest log that needs cleaning, or null. Assesses the logs after any assessment that is already running. */

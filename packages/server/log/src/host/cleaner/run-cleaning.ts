@@ -103,7 +103,7 @@ class CleaningRun {
     await this.#drive(this.#cleaning.clean(group, target));
     await Promise.all(target.files.map((file) => file.sync()));
     target.setModifiedMs(group.at(-1)!.modifiedMs);
-    target.close();
+    target.closeFiles();
     const { size, hasTxnIndex } = target;
     const replaces = group.map(({ baseOffset }) => baseOffset);
     if (!(await commit({ baseOffset: replaces[0]!, size, hasTxnIndex, replaces }))) throw new CleaningAborted();
@@ -149,7 +149,7 @@ class CleaningRun {
 /** Deletes the files of an uncommitted segment. If that fails, loading deletes them. */
 function deleteIfPossible(target: CleanedSegmentWriter): void {
   try {
-    target.close();
+    target.closeFiles();
     target.delete();
   } catch {}
 }

@@ -7,7 +7,7 @@
 import { Worker } from 'node:worker_threads';
 import { CorruptDataError, KafkaError, type Logger, realTimers } from '@skarab/base';
 import { ONE_TURN } from '@skarab/records';
-import { newCleanerStats } from '../../core/cleaner/cleaner-stats.ts';
+import { CleanerStats } from '../../core/cleaner/cleaner-stats.ts';
 import type { CleanedSegment, CleaningOutcome, CleaningTask } from '../../core/cleaner/cleaning-task.ts';
 import type { CleaningRunner, CommitCleaned } from './run-cleaning.ts';
 import { errorOf, type FromCleanerThread, type ToCleanerThread } from './worker-messages.ts';
@@ -74,7 +74,7 @@ export class ThreadRunner implements CleaningRunner {
       if (!hasCommitted) return null;
       // The log has changed since it was planned. The next cleaning starts over, in a thread.
       this.#heavy.add(task.name);
-      return { isComplete: false, endOffset: task.firstDirtyOffset, stats: newCleanerStats() };
+      return { isComplete: false, endOffset: task.firstDirtyOffset, stats: new CleanerStats() };
     }
   }
 
