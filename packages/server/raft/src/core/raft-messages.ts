@@ -43,6 +43,18 @@ export const raftApis = {
 
 export type RaftApiKey = keyof typeof raftApis;
 
+const NEW_RESPONSES = {
+  [ApiKey.FETCH]: newFetchResponse,
+  [ApiKey.API_VERSIONS]: newApiVersionsResponse,
+  [ApiKey.VOTE]: newVoteResponse,
+  [ApiKey.BEGIN_QUORUM_EPOCH]: newBeginQuorumEpochResponse,
+  [ApiKey.END_QUORUM_EPOCH]: newEndQuorumEpochResponse,
+  [ApiKey.FETCH_SNAPSHOT]: newFetchSnapshotResponse,
+  [ApiKey.ADD_RAFT_VOTER]: newAddRaftVoterResponse,
+  [ApiKey.REMOVE_RAFT_VOTER]: newRemoveRaftVoterResponse,
+  [ApiKey.UPDATE_RAFT_VOTER]: newUpdateRaftVoterResponse,
+} satisfies { [K in RaftApiKey]: () => RaftApis[K]['response'] };
+
 /** Request and response types by API key. */
 export type RaftApis = {
   [K in RaftApiKey]: { request: RequestOf<(typeof raftApis)[K]>; response: ResponseOf<(typeof raftApis)[K]> };
@@ -71,24 +83,5 @@ export interface RequestContext {
 
 /** Returns a response that contains only a top-level error. */
 export function errorResponse(apiKey: RaftApiKey, errorCode: ErrorCode): RaftResponse {
-  switch (apiKey) {
-    case ApiKey.FETCH:
-      return { apiKey, message: newFetchResponse({ errorCode }) };
-    case ApiKey.API_VERSIONS:
-      return { apiKey, message: newApiVersionsResponse({ errorCode }) };
-    case ApiKey.VOTE:
-      return { apiKey, message: newVoteResponse({ errorCode }) };
-    case ApiKey.BEGIN_QUORUM_EPOCH:
-      return { apiKey, message: newBeginQuorumEpochResponse({ errorCode }) };
-    case ApiKey.END_QUORUM_EPOCH:
-      return { apiKey, message: newEndQuorumEpochResponse({ errorCode }) };
-    case ApiKey.FETCH_SNAPSHOT:
-      return { apiKey, message: newFetchSnapshotResponse({ errorCode }) };
-    case ApiKey.ADD_RAFT_VOTER:
-      return { apiKey, message: newAddRaftVoterResponse({ errorCode }) };
-    case ApiKey.REMOVE_RAFT_VOTER:
-      return { apiKey, message: newRemoveRaftVoterResponse({ errorCode }) };
-    case ApiKey.UPDATE_RAFT_VOTER:
-      return { apiKey, message: newUpdateRaftVoterResponse({ errorCode }) };
-  }
+  return { apiKey, message: NEW_RESPONSES[apiKey]({ errorCode }) } as RaftResponse;
 }

@@ -5,7 +5,7 @@
  */
 import { ZERO_UUID } from '@skarab/base';
 import { newVotersRecord, type VotersRecord } from '@skarab/protocol';
-import { isSameReplica, matchesReplica, type ReplicaKey } from './replica-key.ts';
+import { isSameReplica, matchesReplica, type ReplicaKey, replicaKey } from './replica-key.ts';
 
 /** A controller listener. */
 export interface VoterEndpoint {
@@ -51,10 +51,7 @@ export class VoterSet implements Iterable<VoterNode> {
   static fromRecord(record: VotersRecord): VoterSet {
     return new VoterSet(
       record.voters.map((voter) => ({
-        key: {
-          id: voter.voterId,
-          directoryId: voter.voterDirectoryId === ZERO_UUID ? null : voter.voterDirectoryId,
-        },
+        key: replicaKey(voter.voterId, voter.voterDirectoryId),
         endpoints: voter.endpoints.map(({ name, host, port }) => ({ name, host, port })),
         kraftVersions: {
           min: voter.kRaftVersionFeature.minSupportedVersion,

@@ -39,18 +39,14 @@ export class EffectExecutor {
   readonly #targets: EffectTargets;
   readonly #options: RaftNodeOptions;
   readonly #fetchedSnapshot: FetchedSnapshot;
-  readonly #election: ElectionFile;
+  readonly election: ElectionFile;
   #isStopped = false;
 
   constructor(targets: EffectTargets) {
     this.#targets = targets;
     this.#options = targets.options;
     this.#fetchedSnapshot = new FetchedSnapshot(targets.snapshots);
-    this.#election = new ElectionFile(targets.options.storage, targets.options.directory);
-  }
-
-  get election(): ElectionFile {
-    return this.#election;
+    this.election = new ElectionFile(targets.options.storage, targets.options.directory);
   }
 
   /** Executes an effect; returns a promise if it waits for the disk. Errors: throws or rejects with `StorageError`. */
@@ -59,7 +55,7 @@ export class EffectExecutor {
     switch (effect.kind) {
       case 'storeElection':
         this.#options.logger.debug({ election: effect.election }, 'storing election state');
-        return this.#election.store(effect.election, history.kraftVersion, history.voters.ids);
+        return this.election.store(effect.election, history.kraftVersion, history.voters.ids);
       case 'finishSnapshot':
         return this.#finishSnapshot(effect.id);
       default:

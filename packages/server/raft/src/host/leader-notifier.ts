@@ -13,19 +13,14 @@ export class LeaderNotifier {
   #leader: LeaderAndEpoch = { leaderId: null, epoch: 0 };
   /** A change that the listener has not been notified of. */
   #pending: { readonly leader: LeaderAndEpoch; readonly epochStartOffset: number } | null = null;
-  #resolve: () => void = () => {};
-  #reject: (error: Error) => void = () => {};
+  readonly #known = Promise.withResolvers<void>();
   /** Resolves once the listener has been notified of a leader. Errors: rejects when the node stops first. */
-  readonly known: Promise<void>;
+  readonly known: Promise<void> = this.#known.promise;
 
   constructor(nodeId: number, listener: RaftListener, delivery: LogDelivery) {
     this.#nodeId = nodeId;
     this.#listener = listener;
     this.#delivery = delivery;
-    this.known = new Promise((resolve, reject) => {
-      this.#resolve = resolve;
-      this.#reject = reject;
-    });
     this.known.catch(() => {});
   }
 
@@ -53,11 +48,11 @@ export class LeaderNotifier {
     this.#listener.handleLeaderChange(leader);
     // A former leader has dropped its uncommitted records, so they must be delivered to it if they are committed after all.
     if (wasLocal && !isLocal) this.#delivery.skipTo(this.#listener.nextOffset);
-    if (leader.leaderId !== null) this.#resolve();
+    if (leader.leaderId !== null) this.#known.resolve();
   }
 
   /** The node has stopped. */
   fail(error: Error): void {
-    this.#reject(error);
+    this.#known.reject(error);
   }
 }

@@ -34,10 +34,6 @@ function bootstrapServers(
   if (servers.length > 0) {
     return servers.map(({ host, port }, index) => ({ nodeId: FIRST_BOOTSTRAP_ID - index, host, port }));
   }
-  const addresses: NodeAddress[] = [];
-  for (const { key, endpoints } of staticVoters) {
-    const address = key.id === nodeId ? null : addressOf(key.id, endpoints, listener);
-    if (address !== null) addresses.push(address);
-  }
-  return addresses;
+  const others = [...staticVoters].filter(({ key }) => key.id !== nodeId);
+  return others.flatMap(({ key, endpoints }) => addressOf(key.id, endpoints, listener) ?? []);
 }

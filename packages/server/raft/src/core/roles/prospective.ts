@@ -10,12 +10,7 @@ import type { RoleBase } from './role-base.ts';
 import { canGrantVoteWithoutLeader } from './unattached.ts';
 
 /** State of the epoch that a prospective candidate keeps from its previous role. */
-interface EpochState {
-  readonly epoch: number;
-  readonly leaderId: number | null;
-  readonly leaderEndpoints: readonly VoterEndpoint[];
-  readonly votedKey: ReplicaKey | null;
-}
+type EpochState = Omit<RoleBase, 'canGrantVote'>;
 
 export class ProspectiveRole implements RoleBase {
   readonly kind = 'prospective';

@@ -7,7 +7,6 @@
 import { ZERO_UUID } from '@skarab/base';
 import {
   type AddRaftVoterRequest,
-  type AddRaftVoterResponse,
   ApiKey,
   type ApiVersionsResponse,
   ErrorCode,
@@ -134,18 +133,6 @@ function addVoter(
   }
   writeVoters(quorum, change, history.voters.with({ key, endpoints, kraftVersions: range }));
   if (!change.ackWhenCommitted) respondToVoterChange(quorum, change, ErrorCode.NONE, null);
-}
-
-/** Handles the response to this replica's own request to become a voter. */
-export function handleAddRaftVoterResponse(quorum: Quorum, { errorCode }: AddRaftVoterResponse): Outcome {
-  const isDone =
-    errorCode === ErrorCode.NONE ||
-    errorCode === ErrorCode.REQUEST_TIMED_OUT ||
-    errorCode === ErrorCode.DUPLICATE_VOTER;
-  const { role } = quorum;
-  if (!isDone || role.kind !== 'follower') return 'backOff';
-  role.onVotersUpdated(quorum.nowMs);
-  return 'retry';
 }
 
 /** Builds the request to add this replica to the voters. */

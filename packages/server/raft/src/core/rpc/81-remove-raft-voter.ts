@@ -11,13 +11,11 @@ import {
   newRemoveRaftVoterRequest,
   newRemoveRaftVoterResponse,
   type RemoveRaftVoterRequest,
-  type RemoveRaftVoterResponse,
 } from '@skarab/protocol';
 import type { Quorum } from '../quorum.ts';
 import type { RaftRequest, RaftResponse } from '../raft-messages.ts';
 import { isSameReplica, type ReplicaKey, replicaKey } from '../replica-key.ts';
 import { voterChangeRejection, voterChangeResponse, writeVoters } from '../voter-change.ts';
-import type { Outcome } from './current-leader.ts';
 import { describeReplica } from './kafka-texts.ts';
 
 /** Handles a request; returns null when it starts a removal, whose response follows later. */
@@ -61,18 +59,6 @@ export function handleRemoveRaftVoterRequest(
   };
   writeVoters(quorum, role.pendingChange, voters.without(voterKey.id));
   return null;
-}
-
-/** Handles the response to the request to remove this node's former replica key. */
-export function handleRemoveRaftVoterResponse(quorum: Quorum, { errorCode }: RemoveRaftVoterResponse): Outcome {
-  const isDone =
-    errorCode === ErrorCode.NONE ||
-    errorCode === ErrorCode.REQUEST_TIMED_OUT ||
-    errorCode === ErrorCode.VOTER_NOT_FOUND;
-  const { role } = quorum;
-  if (!isDone || role.kind !== 'follower') return 'backOff';
-  role.onVotersUpdated(quorum.nowMs);
-  return 'retry';
 }
 
 export function buildRemoveRaftVoterRequest({ options }: Quorum, voter: ReplicaKey): RaftRequest {

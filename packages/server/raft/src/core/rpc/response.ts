@@ -10,8 +10,7 @@ import { handleVoteResponse } from './52-vote.ts';
 import { handleBeginQuorumEpochResponse } from './53-begin-quorum-epoch.ts';
 import { handleEndQuorumEpochResponse } from './54-end-quorum-epoch.ts';
 import { handleFetchSnapshotResponse } from './59-fetch-snapshot.ts';
-import { handleAddRaftVoterResponse, handleApiVersionsResponse } from './80-add-raft-voter.ts';
-import { handleRemoveRaftVoterResponse } from './81-remove-raft-voter.ts';
+import { handleApiVersionsResponse } from './80-add-raft-voter.ts';
 import { handleUpdateRaftVoterResponse } from './82-update-raft-voter.ts';
 import type { Outcome } from './current-leader.ts';
 
@@ -61,10 +60,18 @@ function outcomeOf(quorum: Quorum, response: RaftResponse, source: NodeAddress):
     case ApiKey.API_VERSIONS:
       return handleApiVersionsResponse(quorum, response.message, source);
     case ApiKey.ADD_RAFT_VOTER:
-      return handleAddRaftVoterResponse(quorum, response.message);
+      return onAutoJoinResponse(quorum, response.message.errorCode, ErrorCode.DUPLICATE_VOTER);
     case ApiKey.REMOVE_RAFT_VOTER:
-      return handleRemoveRaftVoterResponse(quorum, response.message);
+      return onAutoJoinResponse(quorum, response.message.errorCode, ErrorCode.VOTER_NOT_FOUND);
     case ApiKey.UPDATE_RAFT_VOTER:
       return handleUpdateRaftVoterResponse(quorum, response.message);
   }
+}
+
+/** Handles the response to this node's request to add itself, or to remove its former self. `alreadyDone` means that the change exists. */
+function onAutoJoinResponse({ role, nowMs }: Quorum, errorCode: ErrorCode, alreadyDone: ErrorCode): Outcome {
+  const isDone = errorCode === ErrorCode.NONE || errorCode === ErrorCode.REQUEST_TIMED_OUT || errorCode === alreadyDone;
+  if (!isDone || role.kind !== 'follower') return 'backOff';
+  role.onVotersUpdated(nowMs);
+  return 'retry';
 }

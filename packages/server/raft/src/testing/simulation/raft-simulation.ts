@@ -247,20 +247,14 @@ class RaftSimulation {
     if (!node.isAlive) return;
     this.#trace(`kill ${node.id}`);
     node.kill();
-    this.#time.after(this.#random.int(600), () => {
-      if (!node.isAlive) node.start();
-    });
+    this.#restartWithin(600, node);
   }
 
   #stopAndRestart(): void {
     const node = this.#pick();
     if (!node.isAlive) return;
     this.#trace(`stop ${node.id}`);
-    void node.stop().then(() => {
-      this.#time.after(this.#random.int(300), () => {
-        if (!node.isAlive) node.start();
-      });
-    });
+    void node.stop().then(() => this.#restartWithin(300, node));
   }
 
   /** Replaces the disk of one node, but only while all voters have their disks, so that a majority survives until the node votes again. */
@@ -272,9 +266,7 @@ class RaftSimulation {
     if (voters.size < 3 || !this.#haveDisks(voters) || highWatermark !== logEndOffset) return;
     this.#trace(`replace the disk of ${node.id}`);
     node.replaceDisk();
-    this.#time.after(this.#random.int(300), () => {
-      if (!node.isAlive) node.start();
-    });
+    this.#restartWithin(300, node);
   }
 
   #haveDisks(voters: VoterSet): boolean {
@@ -337,6 +329,12 @@ class RaftSimulation {
   #onVoterChange(errorCode: number): void {
     this.#trace(`voter change: ${errorCode}`);
     if (errorCode === 0) this.#voterChanges++;
+  }
+
+  #restartWithin(maxMs: number, node: SimulatedNode): void {
+    this.#time.after(this.#random.int(maxMs), () => {
+      if (!node.isAlive) node.start();
+    });
   }
 
   #pick(): SimulatedNode {

@@ -2,10 +2,10 @@
  * A simulated node: its disk survives while its processes start and stop.
  */
 import { type Random, silentLogger, type Uuid } from '@skarab/base';
-import { ApiKey, ErrorCode } from '@skarab/protocol';
+import { ApiKey } from '@skarab/protocol';
 import { BOOTSTRAP_SNAPSHOT_ID, SNAPSHOT_SUFFIX, snapshotName } from '../../core/offset-and-epoch.ts';
 import type { QuorumConfig } from '../../core/quorum-config.ts';
-import { errorResponse, type RaftRequest, type RaftResponse } from '../../core/raft-messages.ts';
+import type { RaftRequest, RaftResponse } from '../../core/raft-messages.ts';
 import { SnapshotBatches } from '../../core/snapshot-batches.ts';
 import { VoterSet } from '../../core/voter-set.ts';
 import { RaftNode } from '../../host/raft-node.ts';
@@ -234,8 +234,5 @@ async function receiveBy(raft: RaftNode, request: RaftRequest): Promise<RaftResp
   const { apiKey, message } = request;
   if (apiKey === ApiKey.API_VERSIONS) return apiVersions();
   const context = { listener: LISTENER, apiVersion: 18 };
-  const response = await raft.handle(apiKey, message, context);
-  return (
-    response === undefined ? errorResponse(apiKey, ErrorCode.UNKNOWN_SERVER_ERROR) : { apiKey, message: response }
-  ) as RaftResponse;
+  return { apiKey, message: await raft.handle(apiKey, message, context) } as RaftResponse;
 }
