@@ -1,10 +1,10 @@
 import type { Serde } from '@skarab/client';
-import { AvroSchema, type ParsedSchema, type SchemaReference } from '@skarab/schemas';
+import type { AvroSchema, SchemaReference } from '@skarab/schemas';
 import { avroReader } from './core/avro/avro-reader.ts';
 import { isBytes } from './core/avro/avro-value.ts';
 import { avroWriter } from './core/avro/avro-writer.ts';
 import { DEFAULT_LOGICAL_TYPES, type LogicalTypes } from './core/avro/logical-types.ts';
-import type { SchemaFormat } from './schema-format.ts';
+import { definitionOf, ofType, type SchemaFormat } from './schema-format.ts';
 import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 
 /** The options of `avro`. */
@@ -27,19 +27,12 @@ export interface AvroOptions extends SerdeOptions {
 export function avro<T = unknown>(options: AvroOptions): Serde<T> {
   const { schema, references } = options;
   const logicalTypes = { ...DEFAULT_LOGICAL_TYPES, ...options.logicalTypes };
-  const definition =
-    schema === undefined
-      ? undefined
-      : {
-          schemaType: 'AVRO' as const,
-          schema: typeof schema === 'string' ? schema : JSON.stringify(schema),
-          references,
-        };
+  const definition = definitionOf('AVRO', schema, references);
   const format: SchemaFormat<T, T> = {
     definition: async () => definition,
-    writer: (parsed) => ({ write: payloadWriter(avroSchemaOf(parsed), logicalTypes) }),
+    writer: (parsed) => ({ write: payloadWriter(ofType('AVRO', parsed), logicalTypes) }),
     reader: (written, own = written) => {
-      const [writer, reader] = [avroSchemaOf(written), avroSchemaOf(own)];
+      const [writer, reader] = [ofType('AVRO', written), ofType('AVRO', own)];
       if (isBytes(writer) && isBytes(reader)) return (bytes, at) => Buffer.from(bytes.subarray(at)) as T;
       // Equal schemas need no resolution.
       const isSame = writer.completeText() === reader.completeText();
@@ -61,9 +54,4 @@ function payloadWriter(
     if (!(value instanceof Uint8Array)) throw new TypeError('the value is not bytes');
     return Buffer.concat([prefix, value]);
   };
-}
-
-function avroSchemaOf(schema: ParsedSchema): AvroSchema {
-  if (schema instanceof AvroSchema) return schema;
-  throw new TypeError(`the schema has the type ${schema.type}, not AVRO`);
 }

@@ -1,8 +1,8 @@
 import type { Serde } from '@skarab/client';
-import { JsonSchema, type ParsedSchema, type SchemaReference } from '@skarab/schemas';
+import type { SchemaReference } from '@skarab/schemas';
 import { isPlainJson, parseJsonWithBigints, stringifyExactly } from './core/exact-json.ts';
 import { jsonValidator } from './json-validator.ts';
-import type { SchemaFormat } from './schema-format.ts';
+import { definitionOf, ofType, type SchemaFormat } from './schema-format.ts';
 import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 
 /** The options of `jsonSchema`. */
@@ -24,19 +24,12 @@ export interface JsonSchemaOptions extends SerdeOptions {
  */
 export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T> {
   const { schema, references, validate = 'written' } = options;
-  const definition =
-    schema === undefined
-      ? undefined
-      : {
-          schemaType: 'JSON' as const,
-          schema: typeof schema === 'string' ? schema : JSON.stringify(schema),
-          references,
-        };
+  const definition = definitionOf('JSON', schema, references);
   const read = (bytes: Uint8Array, at: number): T => parseJsonWithBigints(textAt(bytes, at)) as T;
   const format: SchemaFormat<T, T> = {
     definition: async () => definition,
     writer: async (parsed) => {
-      const check = validate === 'none' ? undefined : await jsonValidator(jsonSchemaOf(parsed));
+      const check = validate === 'none' ? undefined : await jsonValidator(ofType('JSON', parsed));
       return {
         write(value, prefix) {
           const isPlain = isPlainJson(value);
@@ -49,7 +42,7 @@ export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T> {
     },
     readerWithoutSchema: () => (validate === 'all' ? undefined : read),
     reader: async (written) => {
-      const check = await jsonValidator(jsonSchemaOf(written));
+      const check = await jsonValidator(ofType('JSON', written));
       return (bytes, at) => {
         const value = read(bytes, at);
         check(isPlainJson(value) ? value : JSON.parse(textAt(bytes, at)));
@@ -62,9 +55,4 @@ export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T> {
 
 function textAt(bytes: Uint8Array, at: number): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset + at, bytes.length - at).toString();
-}
-
-function jsonSchemaOf(schema: ParsedSchema): JsonSchema {
-  if (schema instanceof JsonSchema) return schema;
-  throw new TypeError(`the schema has the type ${schema.type}, not JSON`);
 }

@@ -1,10 +1,10 @@
 import type { DescFile, DescMessage, Message, MessageInitShape, MessageShape } from '@bufbuild/protobuf';
 import type { Deserializer, Serializer } from '@skarab/client';
-import { type ParsedSchema, ProtobufSchema, protobufRuntime, type SchemaReference } from '@skarab/schemas';
+import { ProtobufSchema, protobufRuntime, type SchemaReference } from '@skarab/schemas';
 import { changedPart, hasChangedFields } from './core/protobuf-resolution.ts';
 import { invalidPart } from './core/protobuf-value.ts';
 import type { RegisteredSchema, SchemaDefinition } from './registry/schema-registry.ts';
-import type { PayloadReader, SchemaFormat } from './schema-format.ts';
+import { definitionOf, ofType, type PayloadReader, type SchemaFormat } from './schema-format.ts';
 import { SchemaSerde, type SerdeOptions } from './schema-serde.ts';
 
 /** The options of `protobuf` for a message whose code protoc-gen-es has generated. */
@@ -57,12 +57,12 @@ function generated(options: SerdeOptions, message: DescMessage): MessageFormat {
       schema: ProtobufSchema.textOf(message.file),
       references: await registerImports(options, contextPrefix, message.file),
     }),
-    writer: (schema) => writerOf(message, protobufSchemaOf(schema).messageIndexes(message.typeName)),
+    writer: (schema) => writerOf(message, ofType('PROTOBUF', schema).messageIndexes(message.typeName)),
     // A record with other message indexes may be a different message, so its schema must be loaded to check.
     readerWithoutSchema: (indexes) =>
       (indexes.length === 1 ? String(indexes[0]) : indexes.join()) === position ? read : undefined,
     reader(written, _own, indexes) {
-      checkMessage(protobufSchemaOf(written), indexes, message.typeName);
+      checkMessage(ofType('PROTOBUF', written), indexes, message.typeName);
       return read;
     },
   };
@@ -88,19 +88,18 @@ function checkMessage(written: ProtobufSchema, indexes: readonly number[], wante
 }
 
 function fromText({ schema, references, message }: ProtoOptions): MessageFormat {
-  const definition: SchemaDefinition | undefined =
-    schema === undefined ? undefined : { schemaType: 'PROTOBUF', schema, references };
+  const definition = definitionOf('PROTOBUF', schema, references);
   return {
     name: message,
     definition: async () => definition,
     writer(parsed) {
-      const own = protobufSchemaOf(parsed);
+      const own = ofType('PROTOBUF', parsed);
       const name = message ?? own.name ?? '';
       return writerOf(own.message(name), own.messageIndexes(name));
     },
     reader(written, own, indexes) {
-      const writer = protobufSchemaOf(written);
-      const source = protobufSchemaOf(own ?? written);
+      const writer = ofType('PROTOBUF', written);
+      const source = ofType('PROTOBUF', own ?? written);
       const old = writer.message(writer.messageName(indexes));
       const same = source.findMessage(old.typeName);
       if (same !== undefined && (own === undefined || message === undefined)) return resolvingReader(old, same);
@@ -180,9 +179,4 @@ async function registerImports(
     references.push({ name, subject: name, version: registered.version! });
   }
   return references;
-}
-
-function protobufSchemaOf(schema: ParsedSchema): ProtobufSchema {
-  if (schema instanceof ProtobufSchema) return schema;
-  throw new TypeError(`the schema has the type ${schema.type}, not PROTOBUF`);
 }

@@ -1,4 +1,4 @@
-import type { ParsedSchema } from '@skarab/schemas';
+import type { ParsedSchema, parseSchema, SchemaReference, SchemaType } from '@skarab/schemas';
 import type { SchemaDefinition } from './registry/schema-registry.ts';
 
 /** Writes values of one schema. */
@@ -29,4 +29,22 @@ export interface SchemaFormat<In, Out> {
     own: ParsedSchema | undefined,
     indexes: readonly number[],
   ): PayloadReader<Out> | Promise<PayloadReader<Out>>;
+}
+
+/** Returns the definition of the schema in the options of a serde, if they have one. */
+export function definitionOf(
+  schemaType: SchemaType,
+  schema: string | object | undefined,
+  references: readonly SchemaReference[] | undefined,
+): SchemaDefinition | undefined {
+  if (schema === undefined) return undefined;
+  return { schemaType, schema: typeof schema === 'string' ? schema : JSON.stringify(schema), references };
+}
+
+type SchemaOf<Type> = Extract<ReturnType<typeof parseSchema>, { type: Type }>;
+
+/** Returns `schema` if it has this type. Errors: `TypeError` otherwise. */
+export function ofType<Type extends SchemaType>(type: Type, schema: ParsedSchema): SchemaOf<Type> {
+  if (schema.type !== type) throw new TypeError(`the schema has the type ${schema.type}, not ${type}`);
+  return schema as SchemaOf<Type>;
 }

@@ -23,6 +23,7 @@ export {
   JsonNumber,
   type JsonObject,
   jsonValueOf,
+  membersOf,
 } from './json/json-text.ts';
 export { parseSchema } from './parse-schema.ts';
 export { ProtobufSchema } from './protobuf/protobuf-schema.ts';

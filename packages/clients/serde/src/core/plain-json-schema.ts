@@ -13,6 +13,7 @@ import {
   JsonReferences,
   type JsonSchema,
   jsonValueOf,
+  membersOf,
 } from '@skarab/schemas';
 
 type Keywords = Record<string, unknown>;
@@ -196,11 +197,6 @@ function assertionsOf(schema: JsonObject): Keywords {
 
 function isSchema(node: JsonNode | undefined): boolean {
   return typeof node === 'boolean' || isJsonObject(node);
-}
-
-function membersOf(schema: JsonObject, keyword: string): JsonObject {
-  const members = schema.get(keyword);
-  return isJsonObject(members) ? members : new Map();
 }
 
 function textsIn(list: JsonNode | undefined): string[] {

@@ -2,7 +2,9 @@
  * Finds what @bufbuild/protobuf would drop or change without an error when it writes an object as a message: unknown fields, Dates, Maps, and values of
  * another type, such as the string 'false', which it writes as true.
  */
+
 import type { DescField, DescMessage, DescOneof } from '@bufbuild/protobuf';
+import { getOrInsert } from '@skarab/base';
 import { protobufRuntime } from '@skarab/schemas';
 import { isFields } from './avro/avro-value.ts';
 
@@ -30,14 +32,6 @@ export function invalidPart(message: DescMessage, value: unknown): string | unde
     if (found !== undefined) return `.${name}${found}`;
   }
   return undefined;
-}
-
-function membersOf(message: DescMessage): Members {
-  const known = membersByMessage.get(message);
-  if (known !== undefined) return known;
-  const members = new Map(message.members.map((member) => [member.localName, member]));
-  membersByMessage.set(message, members);
-  return members;
 }
 
 function adviceFor({ typeName }: DescMessage, value: unknown): string {
@@ -130,4 +124,8 @@ function invalidJson(value: unknown): string | undefined {
 function isPlain({ fieldKind, oneof, parent }: DescField, message: DescMessage): boolean {
   if (message.typeName === STRUCT) return parent.typeName !== 'google.protobuf.Value';
   return fieldKind === 'message' && oneof === undefined && protobufRuntime().isWrapperDesc(message);
+}
+
+function membersOf(message: DescMessage): Members {
+  return getOrInsert(membersByMessage, message, () => new Map(message.members.map((one) => [one.localName, one])));
 }

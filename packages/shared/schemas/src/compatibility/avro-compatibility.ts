@@ -13,7 +13,6 @@ import {
   type AvroType,
   type AvroUnion,
   isNamed,
-  namespaceOf,
 } from '../avro/avro-type.ts';
 import { Comparisons } from './comparisons.ts';
 import type { Incompatibility, SideNames } from './incompatibility.ts';
@@ -159,6 +158,5 @@ function isSameName(reader: AvroNamedType, writer: AvroNamedType): boolean {
 }
 
 function simpleName(fullName: string): string {
-  const namespace = namespaceOf(fullName);
-  return namespace === '' ? fullName : fullName.slice(namespace.length + 1);
+  return fullName.slice(fullName.lastIndexOf('.') + 1);
 }

@@ -3,6 +3,7 @@
  *
  * A comparison that reaches itself again assumes that the recursive part is compatible, so only the other parts decide the result.
  */
+import { getOrInsert } from '@skarab/base';
 import type { Incompatibility } from './incompatibility.ts';
 
 /** The deepest nesting of comparisons on the call stack. A deeper comparison restarts from an empty stack (see `TooDeep`). */
@@ -111,8 +112,6 @@ export class Comparisons {
   }
 
   #idOf(schema: unknown): number {
-    const id = this.#ids.get(schema) ?? this.#ids.size;
-    this.#ids.set(schema, id);
-    return id;
+    return getOrInsert(this.#ids, schema, () => this.#ids.size);
   }
 }

@@ -2,9 +2,9 @@
  * Compares what two JSON Schemas say about properties and elements, with the names that Confluent's Schema Registry gives to the differences.
  */
 
-import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../json/json-text.ts';
+import { isJsonArray, isJsonObject, type JsonNode, type JsonObject, membersOf } from '../json/json-text.ts';
 import type { Incompatibility, SideNames } from './incompatibility.ts';
-import { type ContentRule, membersOf, namesIn, ruleOfElement, rulesOfProperty, tupleLength } from './json-content.ts';
+import { type ContentRule, namesIn, ruleOfElement, rulesOfProperty, tupleLength } from './json-content.ts';
 import { numberOf } from './json-limits.ts';
 import { jsonReason } from './json-reason.ts';
 import type { JsonWriter } from './json-writer.ts';

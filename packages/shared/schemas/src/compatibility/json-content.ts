@@ -3,7 +3,7 @@
  *
  * The content model is open if a schema allows members that it does not declare, closed if it forbids them, and partially open if they need a type.
  */
-import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../json/json-text.ts';
+import { isJsonArray, type JsonNode, type JsonObject, membersOf } from '../json/json-text.ts';
 import { matchesPattern } from './property-pattern.ts';
 
 export interface ContentRule {
@@ -57,14 +57,7 @@ function tupleOf(schema: JsonObject): {
   return { keyword: 'items', elements: [], restKeyword: 'items' };
 }
 
-export function membersOf(schema: JsonObject, keyword: string): JsonObject {
-  const members = schema.get(keyword);
-  return isJsonObject(members) ? members : NO_MEMBERS;
-}
-
 /** Returns the strings of a list such as `required`. */
 export function namesIn(list: JsonNode | undefined): readonly string[] {
   return isJsonArray(list) ? list.filter((name) => typeof name === 'string') : [];
 }
-
-const NO_MEMBERS: JsonObject = new Map();

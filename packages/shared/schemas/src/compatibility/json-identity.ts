@@ -1,6 +1,7 @@
 /**
  * Recognizes equal JSON Schemas, so that unchanged parts are not compared keyword by keyword.
  */
+import { getOrInsert } from '@skarab/base';
 import type { JsonReferences } from '../json/json-references.ts';
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../json/json-text.ts';
 import { keyOfValue } from './json-values.ts';
@@ -39,10 +40,7 @@ export class JsonIdentity {
     const [id, otherId] = [this.#idOf(one), this.#idOf(other)];
     if (id === otherId) return true;
     if (!this.#uncertain.has(id) || !this.#uncertain.has(otherId)) return false;
-    const key = `${id} ${otherId}`;
-    const verdict = this.#verdicts.get(key) ?? this.#walk(one, other);
-    this.#verdicts.set(key, verdict);
-    return verdict;
+    return getOrInsert(this.#verdicts, `${id} ${otherId}`, () => this.#walk(one, other));
   }
 
   /** Returns the list without repetitions. */
@@ -85,8 +83,7 @@ export class JsonIdentity {
 
   /** Returns whether a schema in `list` has the same ID as a schema in `others`. */
   hasCommon(list: readonly JsonNode[], others: readonly JsonNode[]): boolean {
-    const ids = this.#lists.get(list) ?? new Set(list.map((schema) => this.#idOf(schema)));
-    this.#lists.set(list, ids);
+    const ids = getOrInsert(this.#lists, list, () => new Set(list.map((schema) => this.#idOf(schema))));
     return others.some((other) => ids.has(this.#idOf(other)));
   }
 
@@ -129,8 +126,6 @@ export class JsonIdentity {
   }
 
   #intern(key: string): number {
-    const id = this.#ids.get(key) ?? ++this.#last;
-    this.#ids.set(key, id);
-    return id;
+    return getOrInsert(this.#ids, key, () => ++this.#last);
   }
 }

@@ -1,7 +1,7 @@
 /** Works out what a writer's JSON Schema guarantees. It flattens the schema into parts that all apply, and splits alternatives into cases. */
+import { getOrInsert } from '@skarab/base';
 import type { JsonReferences } from '../json/json-references.ts';
-import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../json/json-text.ts';
-import { membersOf } from './json-content.ts';
+import { isJsonArray, isJsonObject, type JsonNode, type JsonObject, membersOf } from '../json/json-text.ts';
 import { allowedTypes, keyOfValue, typeNames, valuesOf } from './json-values.ts';
 
 const MAX_VALUES = 100;
@@ -84,10 +84,7 @@ export class JsonWriter {
 
   /** Returns a schema with a single keyword. */
   only(keyword: 'const' | 'type', value: JsonNode): JsonObject {
-    const key = `${keyword} ${keyOfValue(value)}`;
-    const schema = this.#single.get(key) ?? new Map([[keyword, value]]);
-    this.#single.set(key, schema);
-    return schema;
+    return getOrInsert(this.#single, `${keyword} ${keyOfValue(value)}`, () => new Map([[keyword, value]]));
   }
 
   /**
@@ -140,11 +137,8 @@ export class JsonWriter {
   }
 
   #make(schema: JsonObject, key: string, make: () => JsonObject): JsonObject {
-    const made = this.#made.get(schema) ?? new Map<string, JsonObject>();
-    this.#made.set(schema, made);
-    const known = made.get(key) ?? make();
-    made.set(key, known);
-    return known;
+    const made = getOrInsert(this.#made, schema, () => new Map());
+    return getOrInsert(made, key, make);
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * What the wire format says about a Protobuf field. A map is a repeated message with the fields 1 and 2.
  */
-import type { DescEnum, DescField, DescMessage, ScalarType } from '@bufbuild/protobuf';
+import type { DescEnum, DescField, DescMessage } from '@bufbuild/protobuf';
 import { scalarNameOf } from '../protobuf/scalar-types.ts';
 
 export interface ProtobufField {
@@ -60,7 +60,7 @@ export function protobufFieldOf(field: DescField): ProtobufField {
 
 function entryOf(field: DescField & { fieldKind: 'map' }): readonly ProtobufField[] {
   const single = { isRepeated: false, isPacked: false, isRequired: false };
-  const key = { kind: scalarName(field.mapKey), type: undefined, entry: undefined };
+  const key = { kind: scalarNameOf(field.mapKey as number), type: undefined, entry: undefined };
   return [
     { number: 1, ...key, ...single },
     { number: 2, ...typeOf(field, false), ...single },
@@ -70,10 +70,6 @@ function entryOf(field: DescField & { fieldKind: 'map' }): readonly ProtobufFiel
 function typeOf({ message, enum: type, scalar }: DescField, isGroup: boolean) {
   if (message !== undefined) return { kind: isGroup ? 'group' : 'message', type: message, entry: undefined };
   if (type !== undefined) return { kind: 'enum', type, entry: undefined };
-  return { kind: scalarName(scalar!), type: undefined, entry: undefined };
-}
-
-/** ScalarType uses the same numbers as FieldDescriptorProto.Type. */
-function scalarName(type: ScalarType): string {
-  return scalarNameOf(type as number);
+  // ScalarType uses the same numbers as FieldDescriptorProto.Type.
+  return { kind: scalarNameOf(scalar as number), type: undefined, entry: undefined };
 }

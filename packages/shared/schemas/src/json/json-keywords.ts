@@ -5,7 +5,7 @@
 import { SchemaError } from '../schema.ts';
 import { compilePattern } from './json-pattern.ts';
 import { type JsonDocuments, JsonReferences, ROOT } from './json-references.ts';
-import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from './json-text.ts';
+import { isJsonArray, isJsonObject, type JsonNode, type JsonObject, membersOf } from './json-text.ts';
 
 const TYPES: readonly JsonNode[] = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'];
 /** Keywords whose value maps names to schemas. */
@@ -46,19 +46,15 @@ function checkedParts(schema: JsonObject): JsonNode[] {
     if (!isJsonObject(value)) throw new SchemaError(`${keyword} must be an object`);
     return [...value.values()];
   });
-  for (const pattern of [schema.get('pattern'), ...membersIn(schema.get('patternProperties')).keys()])
+  for (const pattern of [schema.get('pattern'), ...membersOf(schema, 'patternProperties').keys()])
     if (typeof pattern === 'string') compilePattern(pattern);
   const optional = [
     ...NEWER_SINGLES.map((keyword) => schema.get(keyword)),
-    ...DEPENDENCIES.flatMap((keyword) => [...membersIn(schema.get(keyword)).values()]),
+    ...DEPENDENCIES.flatMap((keyword) => [...membersOf(schema, keyword).values()]),
   ];
   return [
     ...named,
     ...[...SCHEMA_LISTS, ...SINGLES].flatMap((keyword) => schema.get(keyword) ?? []),
     ...optional.filter(isJsonObject),
   ];
-}
-
-function membersIn(node: JsonNode | undefined): JsonObject {
-  return isJsonObject(node) ? node : new Map();
 }

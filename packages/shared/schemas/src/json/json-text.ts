@@ -39,6 +39,14 @@ export function isJsonArray(node: JsonNode | undefined): node is readonly JsonNo
   return Array.isArray(node);
 }
 
+const NO_MEMBERS: JsonObject = new Map();
+
+/** Returns the object that `keyword` names in `schema`, or an empty one. */
+export function membersOf(schema: JsonObject, keyword: string): JsonObject {
+  const members = schema.get(keyword);
+  return isJsonObject(members) ? members : NO_MEMBERS;
+}
+
 /** These are the limits of Jackson, the JSON parser of Confluent's registry. */
 const MAX_DEPTH = 1000;
 const MAX_DIGITS = 1000;

@@ -1,4 +1,5 @@
 import type { DescFile } from '@bufbuild/protobuf';
+import { getOrInsert } from '@skarab/base';
 import { COMMON_PROTOS } from './common-protos.ts';
 import { linkProto } from './proto-linker.ts';
 import { parseProto } from './proto-parser.ts';
@@ -14,9 +15,7 @@ export function commonImport(path: string): DescFile | undefined {
   }
   const text = Object.hasOwn(COMMON_PROTOS, path) ? COMMON_PROTOS[path] : undefined;
   if (text === undefined) return undefined;
-  const file = loaded.get(path) ?? linkProto(parseProto(path, text), commonImport).registry.getFile(path)!;
-  loaded.set(path, file);
-  return file;
+  return getOrInsert(loaded, path, () => linkProto(parseProto(path, text), commonImport).registry.getFile(path)!);
 }
 
 const WELL_KNOWN = [

@@ -23,9 +23,3 @@ export class ProtoLayout {
   /** The `extensions` statements of a message. */
   readonly extensions = new Map<DescriptorProto, (readonly DescriptorProto_ExtensionRange[])[]>();
 }
-
-export function addStatement<Type, Statement>(byType: Map<Type, Statement[]>, type: Type, statement: Statement): void {
-  const statements = byType.get(type) ?? [];
-  statements.push(statement);
-  byType.set(type, statements);
-}

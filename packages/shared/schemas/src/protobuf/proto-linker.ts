@@ -4,7 +4,8 @@
  * The linker also accepts files that Confluent's registry stores and protoc refuses, as long as they can be used to read records. Unknown or invalid options
  * stay uninterpreted, a missing import is dropped, and a type may come from a file that is available but not imported.
  */
-import type { DescFile, DescMessage, FileRegistry, Message } from '@bufbuild/protobuf';
+
+import type { DescFile, DescMessage, FileRegistry } from '@bufbuild/protobuf';
 import type {
   DescriptorProto,
   EnumDescriptorProto,
@@ -16,12 +17,12 @@ import { finishNow, type Steps } from '@skarab/base';
 import { SchemaError } from '../schema.ts';
 import { deepCopy, shallowCopy } from './descriptor-copy.ts';
 import { withJsonNames } from './json-names.ts';
+import type { Options } from './option-texts.ts';
 import { assign, formatOptionValue, type OptionMessage, type OptionValue, parseOptionValue } from './option-value.ts';
 import { optionValueText } from './proto-options.ts';
 import { protobufRuntime, type Runtime } from './runtime.ts';
 
 type SymbolKind = 'message' | 'enum' | 'extension';
-type Options = Message & { uninterpretedOption: UninterpretedOption[] };
 
 /** The most options that one declaration may have. The cost of setting an option grows with the number of the others. */
 const MAX_OPTIONS = 200;

@@ -2,6 +2,7 @@
  * Parses the text of a .proto file into a descriptor, as protoc's parser does: the names of types and options stay unresolved.
  * The messages of map fields come after the declared nested messages, so that positions in `nestedType` equal the message indexes in records.
  */
+import type { DescMessage } from '@bufbuild/protobuf';
 import type {
   DescriptorProto,
   EnumDescriptorProto,
@@ -11,8 +12,10 @@ import type {
   ServiceDescriptorProto,
   UninterpretedOption,
 } from '@bufbuild/protobuf/wkt';
+import { getOrInsert } from '@skarab/base';
 import { SchemaError } from '../schema.ts';
-import { addStatement, ProtoLayout, type Range } from './proto-layout.ts';
+import type { Options } from './option-texts.ts';
+import { ProtoLayout, type Range } from './proto-layout.ts';
 import { checkDepth } from './proto-limits.ts';
 import { optionValueText, parseOption } from './proto-options.ts';
 import { escapeBytes, ProtoTokens } from './proto-tokens.ts';
@@ -65,10 +68,8 @@ class ProtoParser {
         if (file.package !== '') throw new SchemaError('The file has two packages');
         file.package = this.#end(tokens.path());
       } else if (tokens.skip('import')) this.#import(file);
-      else if (tokens.skip('option')) {
-        file.options ??= create(FileOptionsSchema);
-        file.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
-      } else if (tokens.skip('message')) file.messageType.push(this.#message());
+      else if (tokens.skip('option')) this.#option(file, FileOptionsSchema);
+      else if (tokens.skip('message')) file.messageType.push(this.#message());
       else if (tokens.skip('enum')) file.enumType.push(this.#enum());
       else if (tokens.skip('service')) file.service.push(this.#service());
       else if (tokens.skip('extend')) this.#extend(file.extension, file.messageType);
@@ -98,6 +99,18 @@ class ProtoParser {
     }
   }
 
+  /** Reads a block in braces, and calls `statement` for each statement that is not empty. */
+  #block(statement: () => void): void {
+    this.#tokens.expect('{');
+    while (!this.#tokens.skip('}')) if (!this.#tokens.skip(';')) statement();
+  }
+
+  /** Reads the rest of an `option` statement into the options of `owner`, whose type is `schema`. */
+  #option(owner: { options?: Options | undefined }, schema: DescMessage): void {
+    owner.options ??= this.#runtime.create(schema) as Options;
+    owner.options.uninterpretedOption.push(this.#end(parseOption(this.#tokens, this.#layout)));
+  }
+
   #import(file: FileDescriptorProto): void {
     const position = file.dependency.length;
     if (this.#tokens.skip('public')) file.publicDependency.push(position);
@@ -112,20 +125,16 @@ class ProtoParser {
     const message = create(DescriptorProtoSchema, { name });
     const mapEntries: DescriptorProto[] = [];
     const scope = { fields: message.field, messages: message.nestedType, mapEntries };
-    tokens.expect('{');
-    while (!tokens.skip('}')) {
-      if (tokens.skip(';')) continue;
+    this.#block(() => {
       if (tokens.skip('message')) message.nestedType.push(this.#message());
       else if (tokens.skip('enum')) message.enumType.push(this.#enum());
       else if (tokens.skip('extend')) this.#extend(message.extension, message.nestedType);
       else if (tokens.skip('oneof')) this.#oneof(message, scope);
       else if (tokens.skip('extensions')) this.#extensionRanges(message);
       else if (tokens.skip('reserved')) this.#reserved(message, END_OF_FIELDS - 1, 1);
-      else if (tokens.skip('option')) {
-        message.options ??= create(MessageOptionsSchema);
-        message.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
-      } else this.#field(scope);
-    }
+      else if (tokens.skip('option')) this.#option(message, MessageOptionsSchema);
+      else this.#field(scope);
+    });
     for (const entry of mapEntries) message.nestedType.push(entry);
     this.#addOptionalOneofs(message);
     this.#depth--;
@@ -154,20 +163,15 @@ class ProtoParser {
     const oneof = create(OneofDescriptorProtoSchema, { name: tokens.word() });
     const { fields, messages } = scope;
     const oneofIndex = message.oneofDecl.push(oneof) - 1;
-    tokens.expect('{');
-    while (!tokens.skip('}')) {
-      if (tokens.skip(';')) continue;
-      if (tokens.skip('option')) {
-        oneof.options ??= create(OneofOptionsSchema);
-        oneof.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
-      } else this.#field({ fields, messages, oneofIndex });
-    }
+    this.#block(() => {
+      if (tokens.skip('option')) this.#option(oneof, OneofOptionsSchema);
+      else this.#field({ fields, messages, oneofIndex });
+    });
   }
 
   #extend(fields: FieldDescriptorProto[], messages: DescriptorProto[]): void {
     const extendee = this.#tokens.path();
-    this.#tokens.expect('{');
-    while (!this.#tokens.skip('}')) if (!this.#tokens.skip(';')) this.#field({ fields, messages, extendee });
+    this.#block(() => this.#field({ fields, messages, extendee }));
   }
 
   #field(scope: FieldScope): void {
@@ -275,13 +279,9 @@ class ProtoParser {
     const { create, EnumDescriptorProtoSchema, EnumOptionsSchema, EnumValueDescriptorProtoSchema } = this.#runtime;
     const tokens = this.#tokens;
     const type = create(EnumDescriptorProtoSchema, { name: tokens.word() });
-    tokens.expect('{');
-    while (!tokens.skip('}')) {
-      if (tokens.skip(';')) continue;
-      if (tokens.skip('option')) {
-        type.options ??= create(EnumOptionsSchema);
-        type.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
-      } else if (tokens.skip('reserved')) this.#reserved(type, MAX_ENUM_NUMBER, 0);
+    this.#block(() => {
+      if (tokens.skip('option')) this.#option(type, EnumOptionsSchema);
+      else if (tokens.skip('reserved')) this.#reserved(type, MAX_ENUM_NUMBER, 0);
       else {
         const name = tokens.word();
         tokens.expect('=');
@@ -291,7 +291,7 @@ class ProtoParser {
           value.options = create(this.#runtime.EnumValueOptionsSchema, { uninterpretedOption });
         type.value.push(value);
       }
-    }
+    });
     return type;
   }
 
@@ -323,14 +323,14 @@ class ProtoParser {
       message.extensionRange.push(extensionRange);
       return extensionRange;
     });
-    addStatement(this.#layout.extensions, message, statement);
+    getOrInsert(this.#layout.extensions, message, () => []).push(statement);
   }
 
   #reserved(type: DescriptorProto | EnumDescriptorProto, max: number, beyond: 0 | 1): void {
     const { create, DescriptorProto_ReservedRangeSchema, EnumDescriptorProto_EnumReservedRangeSchema } = this.#runtime;
     const tokens = this.#tokens;
     const statement: (Range | string)[] = [];
-    addStatement(this.#layout.reserved, type, statement);
+    getOrInsert(this.#layout.reserved, type, () => []).push(statement);
     if (tokens.isString || tokens.isWord) {
       do {
         const name = tokens.isString ? tokens.string().toString() : tokens.word();
@@ -351,16 +351,13 @@ class ProtoParser {
     const { create, ServiceDescriptorProtoSchema, ServiceOptionsSchema } = this.#runtime;
     const tokens = this.#tokens;
     const service = create(ServiceDescriptorProtoSchema, { name: tokens.word() });
-    tokens.expect('{');
-    while (!tokens.skip('}')) {
-      if (tokens.skip(';')) continue;
+    this.#block(() => {
       if (tokens.skip('rpc')) service.method.push(this.#method());
       else {
         tokens.expect('option');
-        service.options ??= create(ServiceOptionsSchema);
-        service.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
+        this.#option(service, ServiceOptionsSchema);
       }
-    }
+    });
     return service;
   }
 
@@ -378,13 +375,10 @@ class ProtoParser {
     method.outputType = tokens.path();
     tokens.expect(')');
     if (tokens.skip(';')) return method;
-    tokens.expect('{');
-    while (!tokens.skip('}')) {
-      if (tokens.skip(';')) continue;
+    this.#block(() => {
       tokens.expect('option');
-      method.options ??= create(MethodOptionsSchema);
-      method.options.uninterpretedOption.push(this.#end(parseOption(tokens, this.#layout)));
-    }
+      this.#option(method, MethodOptionsSchema);
+    });
     return method;
   }
 

@@ -12,7 +12,7 @@
  * Source: "JSON Encoding" in the Avro specification; org.apache.avro.io.JsonEncoder for numbers that JSON lacks.
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError } from '@skarab/base';
+import { CorruptDataError, getOrInsert } from '@skarab/base';
 import {
   type AvroField,
   type AvroFixed,
@@ -153,11 +153,9 @@ function writeRecord(writing: Writing, type: AvroRecord, value: Fields, path: st
 const defaultBytes = new WeakMap<AvroField, Uint8Array>();
 
 function defaultBytesOf(field: AvroField): Uint8Array {
-  const bytes =
-    defaultBytes.get(field) ??
+  const encode = (): Uint8Array =>
     avroWriter(field.type, {})(defaultValue(field.type, field.default!, {}), new Uint8Array());
-  defaultBytes.set(field, bytes);
-  return bytes;
+  return getOrInsert(defaultBytes, field, encode);
 }
 
 function writeBranch(writing: Writing, union: AvroUnion, value: unknown, path: string): void {

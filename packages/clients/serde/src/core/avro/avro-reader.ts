@@ -5,7 +5,7 @@
  * Source: "Schema Resolution" in the Avro specification; org.apache.avro.Resolver where it leaves a choice.
  */
 import { type Buffer, isUtf8 } from 'node:buffer';
-import { CorruptDataError } from '@skarab/base';
+import { CorruptDataError, getOrInsert } from '@skarab/base';
 import {
   type AvroEnum,
   type AvroField,
@@ -106,8 +106,7 @@ class ReaderCompiler {
   }
 
   #record(writer: AvroRecord, reader: AvroRecord): Read {
-    const known = this.#records.get(writer) ?? new Map<AvroRecord, Read>();
-    this.#records.set(writer, known);
+    const known = getOrInsert(this.#records, writer, () => new Map());
     const existing = known.get(reader);
     if (existing !== undefined) return existing;
     const names: (string | undefined)[] = [];

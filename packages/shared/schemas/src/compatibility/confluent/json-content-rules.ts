@@ -1,8 +1,8 @@
 /**
  * The part of `ConfluentJsonRules` that concerns the properties of objects and the elements of arrays.
  */
-import { isJsonArray, isJsonObject, type JsonNode } from '../../json/json-text.ts';
-import { membersOf, namesIn } from '../json-content.ts';
+import { isJsonArray, isJsonObject, type JsonNode, membersOf } from '../../json/json-text.ts';
+import { namesIn } from '../json-content.ts';
 import { matchesPattern } from '../property-pattern.ts';
 import type { JsonShape, JsonShapes } from './json-shape.ts';
 

@@ -2,6 +2,7 @@
  * A JSON Schema as Confluent's registry models it for comparisons. Each schema has exactly one kind. A schema with keywords of several kinds becomes an `allOf`
  * with one member for each kind.
  */
+import { getOrInsert } from '@skarab/base';
 import type { JsonReferences } from '../../json/json-references.ts';
 import { isJsonArray, isJsonObject, type JsonNode, type JsonObject } from '../../json/json-text.ts';
 import type { JsonIdentity } from '../json-identity.ts';
@@ -58,9 +59,7 @@ export class JsonShapes {
   of(schema: JsonNode, isModern: boolean): JsonShape {
     if (!isJsonObject(schema))
       return { kind: schema === false ? 'nothing' : 'anything', keywords: NO_KEYWORDS, isModern };
-    const shape = this.#known.get(schema) ?? this.#make(schema, isModern);
-    this.#known.set(schema, shape);
-    return shape;
+    return getOrInsert(this.#known, schema, () => this.#make(schema, isModern));
   }
 
   /** Follows one `$ref`. */
