@@ -1,9 +1,11 @@
 /**
  * Creates X.509 certificates for TLS tests: an authority, and the certificates that it signs. All keys use the curve P-256.
  */
+
 import { Buffer } from 'node:buffer';
-import { generateKeyPairSync, type KeyObject, randomBytes, sign } from 'node:crypto';
+import { generateKeyPairSync, type KeyObject, randomBytes, sign, X509Certificate } from 'node:crypto';
 import { isIPv4 } from 'node:net';
+import { encodeDer } from '@skarab/security';
 
 /** A certificate and its key as PEM. */
 export interface Identity {
@@ -44,24 +46,20 @@ export class CertificateAuthority {
     };
   }
 
-  #certify(subject: string, publicKey: KeyObject, validMs: number, ...extensions: Buffer[]): string {
+  #certify(subject: string, publicKey: KeyObject, validMs: number, ...extensions: Uint8Array[]): string {
     const nowMs = Date.now();
     const content = sequence(
-      der(0xa0, der(0x02, Buffer.from([2]))),
-      der(0x02, Buffer.concat([Buffer.from([1]), randomBytes(8)])),
+      encodeDer(0xa0, encodeDer(0x02, Buffer.from([2]))),
+      encodeDer(0x02, Buffer.concat([Buffer.from([1]), randomBytes(8)])),
       ECDSA_WITH_SHA256,
       commonName(this.#name),
       sequence(utcTime(nowMs - VALIDITY_MS), utcTime(nowMs + validMs)),
       commonName(subject),
       publicKey.export({ type: 'spki', format: 'der' }),
-      ...(extensions.length > 0 ? [der(0xa3, sequence(...extensions))] : []),
+      ...(extensions.length > 0 ? [encodeDer(0xa3, sequence(...extensions))] : []),
     );
-    const signature = der(0x03, Buffer.from([0]), sign('sha256', content, this.#key));
-    const lines =
-      sequence(content, ECDSA_WITH_SHA256, signature)
-        .toString('base64')
-        .match(/.{1,64}/g) ?? [];
-    return ['-----BEGIN CERTIFICATE-----', ...lines, '-----END CERTIFICATE-----', ''].join('\n');
+    const signature = encodeDer(0x03, Buffer.from([0]), sign('sha256', content, this.#key));
+    return new X509Certificate(sequence(content, ECDSA_WITH_SHA256, signature)).toString();
   }
 }
 
@@ -69,32 +67,24 @@ function newKeys(): { publicKey: KeyObject; privateKey: KeyObject } {
   return generateKeyPairSync('ec', { namedCurve: 'P-256' });
 }
 
-/** One element of the Distinguished Encoding Rules: tag, length, content. */
-function der(tag: number, ...content: readonly Buffer[]): Buffer {
-  const { length } = Buffer.concat(content);
-  const header =
-    length < 0x80 ? [tag, length] : length < 0x100 ? [tag, 0x81, length] : [tag, 0x82, length >> 8, length & 0xff];
-  return Buffer.concat([Buffer.from(header), ...content]);
+function sequence(...content: readonly Uint8Array[]): Uint8Array {
+  return encodeDer(0x30, ...content);
 }
 
-function sequence(...content: readonly Buffer[]): Buffer {
-  return der(0x30, ...content);
-}
-
-function commonName(name: string): Buffer {
-  return sequence(der(0x31, sequence(COMMON_NAME, der(0x0c, Buffer.from(name)))));
+function commonName(name: string): Uint8Array {
+  return sequence(encodeDer(0x31, sequence(COMMON_NAME, encodeDer(0x0c, Buffer.from(name)))));
 }
 
 /** The extension subjectAltName. */
-function alternativeNames(hosts: readonly string[]): Buffer {
+function alternativeNames(hosts: readonly string[]): Uint8Array {
   const names = hosts.map((host) =>
-    isIPv4(host) ? der(0x87, Buffer.from(host.split('.').map(Number))) : der(0x82, Buffer.from(host)),
+    isIPv4(host) ? encodeDer(0x87, Buffer.from(host.split('.').map(Number))) : encodeDer(0x82, Buffer.from(host)),
   );
-  return sequence(SUBJECT_ALTERNATIVE_NAME, der(0x04, sequence(...names)));
+  return sequence(SUBJECT_ALTERNATIVE_NAME, encodeDer(0x04, sequence(...names)));
 }
 
 /** `YYMMDDhhmmssZ`. */
-function utcTime(timeMs: number): Buffer {
+function utcTime(timeMs: number): Uint8Array {
   const digits = new Date(timeMs).toISOString().replace(/[-:T]/g, '').slice(2, 14);
-  return der(0x17, Buffer.from(`${digits}Z`));
+  return encodeDer(0x17, Buffer.from(`${digits}Z`));
 }

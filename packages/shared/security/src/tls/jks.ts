@@ -1,9 +1,11 @@
 /**
  * Reads stores in Java's own format JKS. Source: sun.security.provider.JavaKeyStore.
  */
+
 import { Buffer } from 'node:buffer';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { CorruptDataError, crypto } from '@skarab/base';
+import { ByteCursor } from '../byte-cursor.ts';
 import { type CertificateStore, certificateOf, type KeyEntry, privateKeyOf } from './certificate-store.ts';
 import { elementsOf, octetsOf, readDer } from './der.ts';
 import { StorePasswordError, utf16PasswordOf } from './store-encryption.ts';
@@ -25,64 +27,27 @@ export function readJks(
   keyPassword: string | undefined,
 ): CertificateStore {
   if (password !== undefined) checkDigest(bytes, password);
-  const reader = new JksReader(bytes);
+  const cursor = new ByteCursor(bytes, 4, 'truncated JKS store');
+  const int32 = (): number => cursor.take(4).readInt32BE(0);
+  const version = int32();
+  const certificate = (): X509Certificate => {
+    if (version === 2) cursor.counted(2); // the type, which is always X.509
+    return certificateOf(cursor.counted(4));
+  };
   const keys: KeyEntry[] = [];
   const trusted: X509Certificate[] = [];
-  for (let remaining = reader.count; remaining > 0; remaining--) {
-    const tag = reader.int32();
-    const alias = reader.text();
-    reader.skip(8); // the time of its creation
-    if (tag === TRUSTED_CERTIFICATE) trusted.push(reader.certificate());
+  for (let remaining = int32(); remaining > 0; remaining--) {
+    const tag = int32();
+    const alias = cursor.counted(2).toString('utf8');
+    cursor.take(8); // the time of its creation
+    if (tag === TRUSTED_CERTIFICATE) trusted.push(certificate());
     else if (tag === KEY_ENTRY) {
-      const protectedKey = reader.block();
+      const protectedKey = cursor.counted(4);
       const privateKey = (): KeyObject => privateKeyOf(decryptKey(protectedKey, keyPassword ?? ''));
-      keys.push({ alias, privateKey, chain: Array.from({ length: reader.int32() }, () => reader.certificate()) });
+      keys.push({ alias, privateKey, chain: Array.from({ length: int32() }, certificate) });
     } else throw new CorruptDataError(`unknown entry ${tag} in a JKS store`);
   }
   return { keys, trusted };
-}
-
-class JksReader {
-  readonly count: number;
-  readonly #bytes: Buffer;
-  readonly #version: number;
-  #position = 4;
-
-  constructor(bytes: Buffer) {
-    this.#bytes = bytes;
-    this.#version = this.int32();
-    this.count = this.int32();
-  }
-
-  int32(): number {
-    return this.#take(4).readInt32BE(0);
-  }
-
-  text(): string {
-    return this.#take(this.#take(2).readUInt16BE(0)).toString('utf8');
-  }
-
-  skip(length: number): void {
-    this.#take(length);
-  }
-
-  block(): Buffer {
-    return this.#take(this.int32());
-  }
-
-  certificate(): X509Certificate {
-    if (this.#version === 2) this.text(); // the type, which is always X.509
-    return certificateOf(this.block());
-  }
-
-  #take(length: number): Buffer {
-    const end = this.#position + length;
-    if (length < 0 || end > this.#bytes.length)
-      throw new CorruptDataError('truncated JKS store', { position: this.#position });
-    const taken = this.#bytes.subarray(this.#position, end);
-    this.#position = end;
-    return taken;
-  }
 }
 
 function checkDigest(bytes: Buffer, password: string): void {

@@ -3,7 +3,7 @@
  */
 import type { Buffer } from 'node:buffer';
 import type { X509Certificate } from 'node:crypto';
-import { ConfigError } from '@skarab/base';
+import { ConfigError, getOrInsert } from '@skarab/base';
 import type { BrokerConfigValues } from '@skarab/config';
 import { type CertificateStore, type KeyEntry, trustedCertificates } from './certificate-store.ts';
 import { certificatesIn, privateKeysIn } from './pem.ts';
@@ -130,10 +130,8 @@ function loadFile(
 }
 
 function decryptOnce(bytes: Buffer, use: string, decrypt: () => CertificateStore): CertificateStore {
-  const stores = decryptedStores.get(bytes) ?? new Map<string, CertificateStore>();
-  const store = stores.get(use) ?? decrypt();
-  decryptedStores.set(bytes, stores.set(use, store));
-  return store;
+  const stores = getOrInsert(decryptedStores, bytes, () => new Map());
+  return getOrInsert(stores, use, decrypt);
 }
 
 function withDecryptedKeys({ keys, trusted }: CertificateStore): CertificateStore {

@@ -3,8 +3,10 @@
  *
  * Shape: 0x0504, a header, the user, then one entry per ticket. Source: MIT Kerberos, "The Kerberos Credential Cache and Keytab File Formats".
  */
+
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
+import { ByteCursor } from '../../byte-cursor.ts';
 import type { ServiceTicket } from './ap-initiator.ts';
 
 const FORMAT = 0x0504;
@@ -13,10 +15,10 @@ const FORMAT = 0x0504;
 export function grantingTicketIn(bytes: Uint8Array): ServiceTicket | undefined {
   const file = Buffer.from(bytes);
   if (file.length < 4 || file.readUInt16BE(0) !== FORMAT) throw new CorruptDataError('not a ticket cache');
-  const reader = new CacheReader(file, 4 + file.readUInt16BE(2));
-  const user = reader.principal();
-  while (!reader.isAtEnd) {
-    const { service, ticket } = reader.entry();
+  const cursor = new ByteCursor(file, 4 + file.readUInt16BE(2), 'incomplete ticket cache');
+  const user = readPrincipal(cursor);
+  while (!cursor.isAtEnd) {
+    const { service, ticket } = readEntry(cursor);
     const isOwn = ticket.client === user.name && ticket.realm === user.realm;
     if (isOwn && service.name === `krbtgt/${user.realm}` && service.realm === user.realm) return ticket;
   }
@@ -28,60 +30,30 @@ interface Principal {
   readonly realm: string;
 }
 
-class CacheReader {
-  readonly #file: Buffer;
-  #position: number;
+function readPrincipal(cursor: ByteCursor): Principal {
+  cursor.take(4);
+  const count = cursor.unsigned(4);
+  const realm = cursor.counted(4).toString();
+  const components: string[] = [];
+  for (let i = 0; i < count; i++) components.push(cursor.counted(4).toString());
+  return { name: components.join('/'), realm };
+}
 
-  constructor(file: Buffer, position: number) {
-    this.#file = file;
-    this.#position = position;
-  }
-
-  get isAtEnd(): boolean {
-    return this.#position >= this.#file.length;
-  }
-
-  principal(): Principal {
-    this.#skip(4);
-    const count = this.#number(4);
-    const realm = this.#counted().toString();
-    const components: string[] = [];
-    for (let i = 0; i < count; i++) components.push(this.#counted().toString());
-    return { name: components.join('/'), realm };
-  }
-
-  entry(): { readonly service: Principal; readonly ticket: ServiceTicket } {
-    const client = this.principal();
-    const service = this.principal();
-    const key = { type: this.#number(2), value: this.#counted() };
-    this.#skip(8);
-    const endMs = this.#number(4) * 1000;
-    // The end of the renewal, whether the ticket is encrypted in the session key, and flags.
-    this.#skip(9);
-    for (const _ of ['addresses', 'authorization data']) {
-      for (let count = this.#number(4); count > 0; count--) {
-        this.#skip(2);
-        this.#counted();
-      }
+function readEntry(cursor: ByteCursor): { readonly service: Principal; readonly ticket: ServiceTicket } {
+  const client = readPrincipal(cursor);
+  const service = readPrincipal(cursor);
+  const key = { type: cursor.unsigned(2), value: cursor.counted(4) };
+  cursor.take(8);
+  const endMs = cursor.unsigned(4) * 1000;
+  // The end of the renewal, whether the ticket is encrypted in the session key, and flags.
+  cursor.take(9);
+  for (const _ of ['addresses', 'authorization data']) {
+    for (let count = cursor.unsigned(4); count > 0; count--) {
+      cursor.take(2);
+      cursor.counted(4);
     }
-    const ticket = this.#counted();
-    this.#counted();
-    return { service, ticket: { client: client.name, realm: client.realm, key, ticket, endMs } };
   }
-
-  #number(bytes: 2 | 4): number {
-    this.#skip(bytes);
-    return this.#file.readUIntBE(this.#position - bytes, bytes);
-  }
-
-  #counted(): Buffer {
-    const length = this.#number(4);
-    this.#skip(length);
-    return this.#file.subarray(this.#position - length, this.#position);
-  }
-
-  #skip(bytes: number): void {
-    this.#position += bytes;
-    if (this.#position > this.#file.length) throw new CorruptDataError('incomplete ticket cache');
-  }
+  const ticket = cursor.counted(4);
+  cursor.counted(4);
+  return { service, ticket: { client: client.name, realm: client.realm, key, ticket, endMs } };
 }

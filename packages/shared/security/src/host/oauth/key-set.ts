@@ -8,7 +8,7 @@
 import { Buffer } from 'node:buffer';
 import type { webcrypto } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
-import { backoffMs, type Clock, crypto, type Logger } from '@skarab/base';
+import { backoffMs, type Clock, crypto, getOrInsert, type Logger } from '@skarab/base';
 import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
 import type { ProviderFetch } from './provider-fetch.ts';
 
@@ -60,16 +60,11 @@ export class KeySet {
   /** Whether a key that `find` has returned is among the last known ones. Loads them again in the background if they are stale. */
   isPublished(key: object): boolean {
     if (this.#isStale) void this.#refresh();
-    let number = this.#numbersOfKeys.get(key);
-    if (number === undefined) {
-      number = numberOf(
-        crypto()
-          .KeyObject.from(key as webcrypto.CryptoKey)
-          .export({ format: 'jwk' }),
-      );
-      this.#numbersOfKeys.set(key, number);
-    }
-    return this.#numbers.has(number);
+    const exported = () =>
+      crypto()
+        .KeyObject.from(key as webcrypto.CryptoKey)
+        .export({ format: 'jwk' });
+    return this.#numbers.has(getOrInsert(this.#numbersOfKeys, key, () => numberOf(exported())));
   }
 
   get #isStale(): boolean {
