@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { silentLogger, systemClock } from '@skarab/base';
+import { type Dialer, tcpDialer } from '@skarab/connections';
 import { Replicator, startReplication, verify } from '../src/index.ts';
 import {
   eventually,
@@ -147,16 +148,17 @@ test('copies in both directions without a cycle, keeps topics in their region, a
   );
 });
 
-test('with the same names on both sides, holds back a topic that both flows select', async (t) => {
+test('with the same names on both sides, holds back a topic that both flows select, and connects only through the given dialer', async (t) => {
   const [a, b] = await Promise.all([startSide(t, { topics: ['both', 'mine'] }), startSide(t)]);
   await produce(a, 'mine', ['1']);
   const lines: string[] = [];
-  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
+  const properties = fileOf(`a.invalid:${a.broker.port}`, `b.invalid:${b.broker.port}`, {
     'replication.policy.class': 'org.apache.kafka.connect.mirror.IdentityReplicationPolicy',
     'B->A.enabled': 'true',
     'B->A.topics': 'both',
   });
-  await using _ = await Replicator.start({ properties, logger: recordingLogger(lines) });
+  const dialer: Dialer = { dial: ({ port }, events) => tcpDialer.dial({ host: '127.0.0.1', port }, events) };
+  await using _ = await Replicator.start({ properties, clients: { dialer }, logger: recordingLogger(lines) });
   await eventually(async () => assert.deepEqual(await valuesIn(b, 'mine'), ['1']));
   assert.deepEqual(await topicsIn(b), ['mine']);
   assert.match(lines.join('\n'), /would copy it back for ever.*"topic":"both"/);
