@@ -41,7 +41,7 @@ export interface WorkerOptions extends OptionsOf<typeof taskSettings>, OptionsOf
    * of tasks are made from them alone, as on the JVM. Without it, they have the address and the login of `kafka`.
    */
   readonly properties?: Properties | undefined;
-  /** Plugins besides the built-in ones. They run on the worker's thread. */
+  /** Plugins besides the built-in ones, which they replace if they have the same class name. They run on the worker's thread. */
   readonly plugins?: readonly Plugin[] | undefined;
   /** Makes the worker standalone: it has no group and no topics, and stores the offsets of sources in this file. */
   readonly offsetFile?: string | undefined;

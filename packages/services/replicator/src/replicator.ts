@@ -24,6 +24,7 @@ import {
   workerProperties,
 } from './core/flows.ts';
 import { FlowConnectors } from './flow-connectors.ts';
+import { guardedSource } from './guarded-source.ts';
 import { type FileOptions, providersOf, withResolvedFile } from './replication-file.ts';
 
 /** The options of `Replicator.start`. */
@@ -81,9 +82,12 @@ export class Replicator implements AsyncDisposable {
     const flows = withResolvedFile(options, (file) => {
       for (const name of ignoredProperties(file)) options.logger?.warn({ name }, `${name} has no effect`);
       return flowsOf(file, options.targets).map((flow) => {
-        readSettings(sourceSettings, connectorProperties(file, flow));
+        const plugins = [guardedSource(readSettings(sourceSettings, connectorProperties(file, flow)))];
         const properties = { ...workerProperties(file, flow), ...providerProperties(file) };
-        return { flow, worker: workerOptionsOf(new Map(Object.entries(properties)), clientsOf(options)) };
+        return {
+          flow,
+          worker: { ...workerOptionsOf(new Map(Object.entries(properties)), clientsOf(options)), plugins },
+        };
       });
     });
     try {

@@ -213,3 +213,16 @@ test('on the way back, copies only new records, and translates no offset from be
   await eventually(async () => assert.deepEqual(await offsetsIn(b, 'fast'), { 't-0': 12 }));
   assert.deepEqual([await valuesIn(b, 't'), await offsetsIn(b, 'slow')], [numbers(0, 15), {}]);
 });
+
+test('a task obeys the regions of its file, even if its stored configuration has none', async (t) => {
+  const [a, b] = await Promise.all([startSide(t, { topics: ['open', 'people'] }), startSide(t)]);
+  await Promise.all([produce(a, 'open', ['1']), produce(a, 'people', ['1'])]);
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, { 'topics.confined': 'eu:people' });
+  const lines: string[] = [];
+  await using replicator = await Replicator.start({ properties, logger: recordingLogger(lines) });
+  await replicator.herderOf({ source: 'A', target: 'B' })!.patch('MirrorSourceConnector', { 'topics.confined': null });
+  await eventually(async () => {
+    assert.match(lines.join('\n'), /leaves out a partition.*"topic":"people"/);
+    assert.deepEqual([await valuesIn(b, 'A.open'), await valuesIn(b, 'A.people')], [['1'], []]);
+  });
+});

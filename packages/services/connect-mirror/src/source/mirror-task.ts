@@ -52,8 +52,14 @@ export class MirrorTask implements SourceTask {
     for (const name of namesIn(properties, PARTITIONS_PROPERTY)) {
       const dash = name.lastIndexOf('-');
       const [topic, partition] = [name.slice(0, dash), Number(name.slice(dash + 1))];
-      // A JVM worker may have assigned the partition, and it knows no regions.
-      if (verdictOf(topic) === 'confined') continue;
+      // The connector may have run with other settings, or on a JVM worker, which knows no regions.
+      if (verdictOf(topic) === 'confined') {
+        context.logger.warn(
+          { topic, partition },
+          'the task leaves out a partition that topics.confined keeps in another region',
+        );
+        continue;
+      }
       const cluster = settings['source.cluster.alias'];
       this.#partitions.set(name, new MirroredPartition(cluster, { topic, partition }, naming.remote(topic)));
     }
