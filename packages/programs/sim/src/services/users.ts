@@ -89,7 +89,7 @@ export class Users {
     for (let hop = 0; hop < MAX_HOPS && url !== undefined; hop++)
       try {
         await this.#fleet.call({ id: USER, clock }, url, ({ herder }) => request(herder));
-        logger.info({ url }, `-- ${what}`);
+        logger.info({ url, step: this.#fleet.steps }, `-- ${what}`);
         return true;
       } catch (error) {
         logger.info({ url, error }, `-- cannot ${what}`);
