@@ -132,6 +132,18 @@ test('fences every task of the former generation before a new one starts', async
   assert.deepEqual((await workers.values(topic)).sort(), counted(1));
 });
 
+test('a connector stores its tasks again after a superseded leader has left it without any', async (t) => {
+  const workers = new Workers(t, broker, { plugins: [countingSource({ n: 0 })] });
+  const topic = `${workers.id}-configs`;
+  const { herder } = await workers.start();
+  await herder.put('s', { 'connector.class': 'Counter', 'tasks.max': '2' });
+  await until(t, () => ownersOf(herder, 's') === 'aa');
+  await broker.produce(topic, { key: 'commit-s', value: '{"tasks":2}' });
+  await herder.refresh();
+  await until(t, () => ownersOf(herder, 's') === 'aa');
+  assert.equal((await workers.values(topic)).filter((value) => value === '{"tasks":2}').length, 3);
+});
+
 test('a task that a superseded worker has fenced goes on, and writes nothing twice', async (t) => {
   const limit = { n: 1 };
   const workers = new Workers(t, broker, { plugins: [countingSource(limit)], exactlyOnce: 'enabled' });

@@ -165,8 +165,12 @@ export function parseFields(text: string): Fields {
 
 function propertiesOf({ properties }: Fields): Properties {
   if (typeof properties !== 'object' || properties === null) throw new CorruptDataError('the value has no properties');
-  return Object.fromEntries(Object.entries(properties).filter(([, value]) => typeof value === 'string'));
+  return textsOf(properties);
 }
+
+/** Returns those properties that the config topic can keep. */
+export const textsOf = (properties: object): Properties =>
+  Object.fromEntries(Object.entries(properties).filter(([, value]) => typeof value === 'string'));
 
 function targetOf(fields: Fields): TargetState {
   const target = fields['state.v2'] ?? fields['state'];

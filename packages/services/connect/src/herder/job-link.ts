@@ -1,6 +1,7 @@
 /** Serves what one run of a job asks of its worker. */
-import { backoffMs, StateError, sleep, withDeadline } from '@skarab/base';
-import { type ConnectorState, needsTasks } from '../core/config-state.ts';
+import { backoffMs, ConcurrencyLimit, StateError, sleep, withDeadline } from '@skarab/base';
+import type { Properties } from '@skarab/connector';
+import { type ConnectorState, needsTasks, textsOf } from '../core/config-state.ts';
 import { ConnectError, isRetriable, messageOf } from '../core/connect-error.ts';
 import { keyOf } from '../core/job.ts';
 import { restorePlaceholders } from '../core/secrets.ts';
@@ -22,10 +23,19 @@ export interface LinkedRun {
   onStarted(): void;
 }
 
+export interface JobLink {
+  readonly link: WorkerLink;
+  /** Call this when the connector has a new generation of tasks. */
+  onTasksChanged(): void;
+  close(): Promise<void>;
+}
+
+/** A connector waits so long before it replaces foreign tasks, so that it does not compete with a superseded run of itself. */
+const REPAIR_DELAY_MS = 1000;
 const BACKOFF = { initialMs: 100, maxMs: 10_000 };
 
 /** After `close`, a job that was abandoned can change nothing any more. */
-export function linkOf(parts: LinkParts, run: LinkedRun): { link: WorkerLink; close(): Promise<void> } {
+export function linkOf(parts: LinkParts, run: LinkedRun): JobLink {
   const { stores, requests, settings } = parts;
   const { spec, connector } = run;
   const { name } = connector;
@@ -36,10 +46,8 @@ export function linkOf(parts: LinkParts, run: LinkedRun): { link: WorkerLink; cl
     opened ??= stores.offsetsOf(spec);
     return opened;
   };
-  const latest = async (): Promise<ConnectorState | undefined> => {
-    await unlessAborted(stores.configLog.readToEnd(), run.signal);
-    return stores.config.get(name);
-  };
+  const tasks = new PublishedTasks(parts, run);
+  const latest = () => latestOf(parts, run);
   const persist = <Result>(what: string, work: () => Promise<Result>) => persistently(parts, run, what, work);
   const confirmOwnership = async (): Promise<void> => {
     const isCurrent = (await persist('read the config topic', latest))?.tasksRevision === connector.tasksRevision;
@@ -49,17 +57,7 @@ export function linkOf(parts: LinkParts, run: LinkedRun): { link: WorkerLink; cl
   const link: WorkerLink = {
     onStarted: () => void (isClosed || run.onStarted()),
     onTopic: (topic) => void (settings.tracksTopics && !isClosed && stores.statuses.addTopic(spec.job, topic)),
-    publishTasks: (given) => {
-      const tasks = given.map((task) =>
-        restorePlaceholders(task, { stored: connector.config, resolved: spec.config }, spec.secrets),
-      );
-      return persist('store the tasks', async () => {
-        const current = await latest();
-        // If the connector has changed, this run is about to be stopped.
-        if (current?.revision === connector.revision && needsTasks(current, tasks))
-          await requests.send('tasks', name, tasks);
-      });
-    },
+    publishTasks: (given) => tasks.publish(given),
     readOffsets: () => persist('read the offsets', () => unlessAborted(offsets().read(), run.signal)),
     writeOffsets: async (records) => offsets().write(records),
     copyOffsets: (records) => void (isClosed || offsets().copy(records)),
@@ -74,9 +72,70 @@ export function linkOf(parts: LinkParts, run: LinkedRun): { link: WorkerLink; cl
   };
   const close = async (): Promise<void> => {
     isClosed = true;
+    tasks.forget();
     if (opened !== undefined) await withDeadline(parts.clock, settings.stopTimeoutMs, opened.close(), () => {});
   };
-  return { link, close };
+  return { link, close, onTasksChanged: () => void tasks.repair() };
+}
+
+/**
+ * Keeps the stored tasks equal to those that the connector has last computed. A leader that dies or wakes up in the middle of a change can leave other ones,
+ * or none.
+ */
+class PublishedTasks {
+  readonly #parts: LinkParts;
+  readonly #run: LinkedRun;
+  readonly #writes = new ConcurrencyLimit(1);
+  #wanted: readonly Properties[] | undefined;
+  #isRepairDue = false;
+
+  constructor(parts: LinkParts, run: LinkedRun) {
+    this.#parts = parts;
+    this.#run = run;
+  }
+
+  publish(given: readonly Properties[]): Promise<void> {
+    const { spec, connector } = this.#run;
+    const configs = { stored: connector.config, resolved: spec.config };
+    this.#wanted = given.map((task) => textsOf(restorePlaceholders(task, configs, spec.secrets)));
+    return this.#write();
+  }
+
+  async repair(): Promise<void> {
+    const { clock, logger } = this.#parts;
+    const { signal, spec } = this.#run;
+    if (this.#wanted === undefined || this.#isRepairDue) return;
+    this.#isRepairDue = true;
+    await sleep(clock, REPAIR_DELAY_MS, signal);
+    this.#isRepairDue = false;
+    await this.#write().catch((error: unknown) => {
+      if (!signal.aborted) logger.error({ ...spec.job, error: messageOf(error) }, 'cannot store the tasks again');
+    });
+  }
+
+  /** Gives up the tasks, so that a run that has failed stores none. */
+  forget(): void {
+    this.#wanted = undefined;
+  }
+
+  #write(): Promise<void> {
+    const { name, revision } = this.#run.connector;
+    const attempt = async (): Promise<void> => {
+      const current = await latestOf(this.#parts, this.#run);
+      // If the connector has changed, this run is about to be stopped.
+      if (this.#wanted !== undefined && current?.revision === revision && needsTasks(current, this.#wanted))
+        await this.#parts.requests.send('tasks', name, this.#wanted);
+    };
+    return this.#writes.run(() => persistently(this.#parts, this.#run, 'store the tasks', attempt));
+  }
+}
+
+async function latestOf(
+  { stores }: WorkerParts,
+  { connector, signal }: LinkedRun,
+): Promise<ConnectorState | undefined> {
+  await unlessAborted(stores.configLog.readToEnd(), signal);
+  return stores.config.get(connector.name);
 }
 
 /** Ends the wait for a read at once when the job must stop. The read itself goes on. */

@@ -24,6 +24,7 @@ export class SupervisedJob {
   #trace: string | undefined;
   #host: PluginHost | undefined;
   #hasStarted = false;
+  #onTasksChanged: (() => void) | undefined;
   #onTargetChanged: (() => void) | undefined;
 
   /** The job starts once its `predecessors` have stopped. */
@@ -43,6 +44,7 @@ export class SupervisedJob {
   /** Call this when the connector or the group has changed, but not the job's revision. */
   update(connector: ConnectorState): void {
     const isChanged = connector.target !== this.#target;
+    if (connector.tasksRevision !== this.#connector.tasksRevision) this.#onTasksChanged?.();
     this.#connector = connector;
     this.generation = this.#parts.membership.generation;
     if (!isChanged) return;
@@ -121,7 +123,8 @@ export class SupervisedJob {
       this.#hasStarted = true;
       this.#showTarget();
     };
-    const { link, close } = linkOf(this.#parts, { spec, connector, signal, onStarted });
+    const { link, close, onTasksChanged } = linkOf(this.#parts, { spec, connector, signal, onStarted });
+    this.#onTasksChanged = onTasksChanged;
     const host = hosts.open(spec, link, isTask(job));
     const late = Promise.withResolvers<undefined>();
     let timer: Timer | undefined;
