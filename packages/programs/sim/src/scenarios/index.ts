@@ -19,6 +19,7 @@ import {
 } from './killing.ts';
 import { oneWayPartition, partitionedController, partitionedLeader, poorNetwork } from './partitions.ts';
 import { contestedElections, reassignment, votersChanged } from './quorum.ts';
+import { replicatorScenarios, replicatorSweeps } from './replicator.ts';
 import { connectionsReset } from './resets.ts';
 import type { Scenario } from './scenario.ts';
 import { clientShare, share } from './share.ts';
@@ -64,10 +65,11 @@ export const scenarios: readonly Scenario[] = [
   clientBank,
   clientBankVersion1,
   ...connectScenarios,
+  ...replicatorScenarios,
   chaos,
 ];
 
-export const sweeps: readonly Sweep[] = [...connectSweeps];
+export const sweeps: readonly Sweep[] = [...connectSweeps, ...replicatorSweeps];
 
 /** Also knows the runs of sweeps, by names such as `connect-poll/kill-worker/120`. Errors: RangeError for an unknown name. */
 export function scenarioNamed(name: string): Scenario {

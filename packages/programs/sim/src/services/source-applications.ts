@@ -1,0 +1,126 @@
+/**
+ * The applications of the cluster that a replicator reads: a producer for each partition, and a consumer group that follows them.
+ *
+ * Each producer has another codec. Those of odd partitions write in transactions, and abort some of them.
+ */
+import { type Admin, ClientError, type Producer } from '@skarab/client';
+import { compressionTypes } from '@skarab/records';
+import { SimClient } from '../clients/sim-client.ts';
+import type { Simulation } from '../cluster/simulation.ts';
+
+export const EVENTS_TOPIC = 'events';
+export const EVENTS_GROUP = 'readers';
+
+const APPLICATIONS = 197;
+const MAX_BURST = 6;
+const MAX_PAUSE_MS = 400;
+const RETRY_MS = 100;
+/** Longer than all faults. */
+const PATIENCE_MS = 600_000;
+
+export class SourceApplications {
+  /** For each partition, the offset before which the group has read all records. It commits no other offsets. */
+  readonly positions: number[] = [];
+  readonly #simulation: Simulation;
+  readonly #client: SimClient;
+  readonly #admin: Admin;
+  /** For each partition, the offset after its last committed record. */
+  readonly #ends: number[] = [];
+  readonly #loops: Promise<void>[] = [];
+  #values = 0;
+  #isStopped = false;
+
+  constructor(simulation: Simulation) {
+    this.#simulation = simulation;
+    this.#client = new SimClient(simulation, APPLICATIONS, simulation.remoteNodes);
+    this.#admin = this.#client.kafka().admin();
+  }
+
+  /** The partitions that have a producer. */
+  get partitions(): number {
+    return this.#ends.length;
+  }
+
+  /** Creates the topic, and starts the applications. */
+  async start(partitions: number): Promise<void> {
+    await this.#admin.ensureTopic({ name: EVENTS_TOPIC, partitions });
+    while (this.partitions < partitions) this.#addProducer();
+    this.#loops.push(this.#consume());
+  }
+
+  /** Adds partitions to the topic until it has so many. */
+  async grow(total: number): Promise<void> {
+    await this.#insist(() => this.#admin.createPartitions({ topic: EVENTS_TOPIC, total }), 'INVALID_PARTITIONS');
+    while (this.partitions < total && !this.#isStopped) this.#addProducer();
+  }
+
+  /** Each producer writes once more, and the group then reads and commits everything. */
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    await Promise.all(this.#loops);
+    this.positions.splice(0, this.partitions, ...this.#ends);
+    await this.#commit();
+  }
+
+  #addProducer(): void {
+    const partition = this.#ends.push(0) - 1;
+    this.positions.push(0);
+    this.#loops.push(this.#produce(partition));
+  }
+
+  async #produce(partition: number): Promise<void> {
+    const { random, seed } = this.#simulation;
+    const isTransactional = partition % 2 === 1;
+    await using producer = this.#client.kafka().producer({
+      compression: compressionTypes[(seed + partition) % compressionTypes.length],
+      deliveryTimeoutMs: PATIENCE_MS,
+      maxBlockMs: PATIENCE_MS,
+      ...(isTransactional && { transactionalId: `application-${partition}` }),
+    });
+    for (let isLast = false; !isLast; ) {
+      await this.#client.pause(random.int(MAX_PAUSE_MS));
+      isLast = this.#isStopped;
+      const transaction = isTransactional ? await producer.beginTransaction() : undefined;
+      const end = await this.#sendBurst(producer, partition);
+      if (transaction !== undefined && !isLast && random.int(4) === 0) await transaction.abort();
+      else {
+        await transaction?.commit();
+        this.#ends[partition] = end;
+      }
+    }
+  }
+
+  /** Returns the offset after the records. */
+  async #sendBurst(producer: Producer, partition: number): Promise<number> {
+    const length = 1 + this.#simulation.random.int(MAX_BURST);
+    const send = () => producer.send({ topic: EVENTS_TOPIC, partition, value: `event-${this.#values++}` });
+    return (await Promise.all(Array.from({ length }, send))).at(-1)!.offset + 1;
+  }
+
+  /** The group lags at random, so that it also stops in the middle of batches and at markers. */
+  async #consume(): Promise<void> {
+    const { random } = this.#simulation;
+    while (!this.#isStopped) {
+      for (const [partition, position] of this.positions.entries())
+        this.positions[partition] = position + random.int(Math.ceil((this.#ends[partition]! - position) / 2) + 1);
+      await this.#commit();
+      await this.#client.pause(random.int(2 * MAX_PAUSE_MS));
+    }
+  }
+
+  #commit(): Promise<void> {
+    const offsets = this.positions.map((offset, partition) => ({ topic: EVENTS_TOPIC, partition, offset }));
+    return this.#insist(() => this.#admin.alterGroupOffsets(EVENTS_GROUP, offsets));
+  }
+
+  /** `doneCode` is the error which says that an earlier attempt has succeeded. */
+  async #insist(attempt: () => Promise<void>, doneCode?: string): Promise<void> {
+    for (; ; await this.#client.pause(RETRY_MS))
+      try {
+        return await attempt();
+      } catch (error) {
+        if (!(error instanceof ClientError)) throw error;
+        if (error.code === doneCode) return;
+      }
+  }
+}

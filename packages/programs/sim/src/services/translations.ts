@@ -1,0 +1,73 @@
+/**
+ * Watches the offsets that a replicator commits for a group in the target. They must not pass a record that the group has not read, and must not go back.
+ */
+import assert from 'node:assert/strict';
+import { ClientError } from '@skarab/client';
+import type { CommittedRecord } from '../clients/committed-records.ts';
+import { RunningClient } from '../clients/running-client.ts';
+import type { Simulation } from '../cluster/simulation.ts';
+import type { Fleet } from './fleet.ts';
+import { EVENTS_GROUP, type SourceApplications } from './source-applications.ts';
+
+const WATCHER = 196;
+const INTERVAL_MS = 200;
+
+interface Translation {
+  readonly partition: number;
+  /** The offset in the target. */
+  readonly here: number;
+  /** How far the group had read in the source when this offset was first seen. */
+  readonly there: number;
+}
+
+export class Translations extends RunningClient {
+  /** The last offset of each partition in the target. */
+  readonly latest = new Map<number, number>();
+  readonly #seen: Translation[] = [];
+  readonly #applications: SourceApplications;
+  readonly #fleet: Pick<Fleet, 'lateUntilMs'>;
+
+  constructor(simulation: Simulation, applications: SourceApplications, fleet: Pick<Fleet, 'lateUntilMs'>) {
+    super(simulation, WATCHER);
+    this.#applications = applications;
+    this.#fleet = fleet;
+  }
+
+  /** Takes the committed records of each partition. Errors: AssertionError. */
+  check(sources: readonly CommittedRecord[][], copies: readonly CommittedRecord[][]): void {
+    for (const { partition, here, there } of this.#seen) {
+      const ahead = new Set(copies[partition]!.flatMap(({ offset, value }) => (offset >= here ? [value] : [])));
+      const passed = sources[partition]!.find(({ offset, value }) => offset >= there && !ahead.has(value));
+      assert.ok(
+        passed === undefined,
+        `offset ${there} of partition ${partition} became ${here}, which passes the unread record at ${passed?.offset}`,
+      );
+    }
+  }
+
+  protected async run(): Promise<void> {
+    const { clock } = this.simulation;
+    await using admin = this.client.kafka().admin();
+    for (let lastMs = 0; !this.isStopped; await this.client.pause(INTERVAL_MS)) {
+      const sentMs = clock.monotonicMs();
+      const listed = await admin.listGroupOffsets(EVENTS_GROUP).catch((error: unknown) => {
+        if (!(error instanceof ClientError)) throw error;
+      });
+      if (listed === undefined) continue;
+      // Kafka cannot refuse the commit of a superseded process. It only makes the group read records again.
+      const mayGoBack = lastMs < this.#fleet.lateUntilMs;
+      for (const { partition, offset } of listed.offsets) this.#see(partition, offset, mayGoBack);
+      lastMs = sentMs;
+    }
+  }
+
+  #see(partition: number, here: number, mayGoBack: boolean): void {
+    const before = this.latest.get(partition) ?? -1;
+    assert.ok(
+      here >= before || mayGoBack,
+      `the translated offset of partition ${partition} went back from ${before} to ${here}`,
+    );
+    if (here !== before) this.#seen.push({ partition, here, there: this.#applications.positions[partition]! });
+    this.latest.set(partition, here);
+  }
+}
