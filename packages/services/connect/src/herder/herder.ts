@@ -133,12 +133,13 @@ export class Herder {
   }
 
   /** Validates a configuration, and creates or replaces its connector. Only the leader can do that. */
-  async put(
-    name: string,
-    given: Properties,
-    options: PutOptions = {},
-  ): Promise<{ isNew: boolean; info: ConnectorInfo }> {
-    const { mayReplace = true, target } = options;
+  put(name: string, given: Properties, options: PutOptions = {}): Promise<{ isNew: boolean; info: ConnectorInfo }> {
+    return this.#put(name, given, options);
+  }
+
+  /** With `revision`, the connector must still have it after the validation. */
+  async #put(name: string, given: Properties, options: PutOptions & { readonly revision?: number }) {
+    const { mayReplace = true, target, revision } = options;
     const config = { ...given, name: given['name'] ?? name };
     if (config.name !== name)
       throw new ConnectError(
@@ -152,6 +153,8 @@ export class Herder {
     return this.#leader.change(async (append) => {
       const known = this.#parts.stores.config.get(name);
       if (known !== undefined && !mayReplace) throw new ConnectError(409, `Connector ${name} already exists`);
+      if (revision !== undefined && this.#leader.existing(name).revision !== revision)
+        throw new ConnectError(409, `Connector ${name} was changed during the validation. Repeat the request.`);
       const tasks = known === undefined ? [] : this.info(name).tasks;
       await append(
         ...(target === undefined ? [] : [configRecords.target(name, target)]),
@@ -162,12 +165,14 @@ export class Herder {
   }
 
   /** Changes some settings of a connector, and removes those whose value is null. Only the leader can do that. */
-  async patch(name: string, changes: Readonly<Record<string, string | null>>): Promise<ConnectorInfo> {
-    const { config } = await this.#leader.change(async () => this.#leader.existing(name));
-    const patched = Object.entries({ ...config, ...changes }).filter(
-      (entry): entry is [string, string] => entry[1] !== null,
-    );
-    return (await this.put(name, Object.fromEntries(patched))).info;
+  patch(name: string, changes: Readonly<Record<string, string | null>>): Promise<ConnectorInfo> {
+    return this.#leader.forConnector(name, async () => {
+      const { config, revision } = await this.#leader.change(async () => this.#leader.existing(name));
+      const patched = Object.entries({ ...config, ...changes }).filter(
+        (entry): entry is [string, string] => entry[1] !== null,
+      );
+      return (await this.#put(name, Object.fromEntries(patched), { revision })).info;
+    });
   }
 
   /** Deletes a connector, but not its offsets. Only the leader can do that. */

@@ -47,7 +47,7 @@ export class LeaderRequests {
     const leader = this.#leader;
     return kind === 'tasks'
       ? leader.putTasks(connector, tasks)
-      : leader.change((append) => leader.fence(connector, append));
+      : leader.forConnector(connector, () => leader.fence(connector));
   }
 }
 

@@ -1,6 +1,6 @@
 /** What only the leader does: it changes connectors and tasks, one change at a time, fences former tasks, and renews the session key. */
 import { Buffer } from 'node:buffer';
-import { ConcurrencyLimit, type Timer } from '@skarab/base';
+import { ConcurrencyLimit, getOrInsert, type Timer } from '@skarab/base';
 import type { Producer } from '@skarab/client';
 import type { Properties } from '@skarab/connector';
 import { clientProperties } from '../core/client-properties.ts';
@@ -21,6 +21,7 @@ const WRITE_TIMEOUT_MS = 30_000;
 export class Leader {
   readonly #parts: WorkerParts;
   readonly #changes = new ConcurrencyLimit(1);
+  readonly #ofConnectors = new Map<string, { readonly limit: ConcurrencyLimit; users: number }>();
   /** With exactly-once sources, the leader writes in transactions, so that its successor can fence it. */
   #producer: Producer | undefined;
   #timer: Timer | undefined;
@@ -47,6 +48,17 @@ export class Leader {
     });
   }
 
+  /** Runs `work` after the earlier work for the same connector. Waits for a connector's own systems belong here, because in `change` they would delay all others. */
+  async forConnector<Result>(name: string, work: () => Promise<Result>): Promise<Result> {
+    const queue = getOrInsert(this.#ofConnectors, name, () => ({ limit: new ConcurrencyLimit(1), users: 0 }));
+    queue.users++;
+    try {
+      return await queue.limit.run(work);
+    } finally {
+      if (--queue.users === 0) this.#ofConnectors.delete(name);
+    }
+  }
+
   /** Errors: ConnectError 404. */
   existing(name: string, message = `Connector ${name} not found`): ConnectorState {
     const connector = this.#parts.stores.config.get(name);
@@ -64,15 +76,19 @@ export class Leader {
     });
   }
 
-  /** Fences the producers of all tasks of the former generation, and records that the new ones may start. Call it within `change`. */
-  async fence(name: string, append: Append): Promise<void> {
+  /** Fences the producers of all tasks of the former generation, and records that the new ones may start. Call it within `forConnector`. */
+  async fence(name: string): Promise<void> {
     const { stores } = this.#parts;
-    const { needsFencing, tasks, config } = this.existing(name);
+    const { needsFencing, tasks, tasksRevision, config } = await this.change(async () => this.existing(name));
     if (!needsFencing) return;
     const former = stores.config.transactionalTasksOf(name);
     // A single task fences its single predecessor by itself.
     if (former > 0 && (former > 1 || tasks.length !== 1)) await this.#fenceProducers(name, config, former);
-    await append(configRecords.fencing(name, tasks.length));
+    await this.change(async (append) => {
+      if (this.existing(name).tasksRevision !== tasksRevision)
+        throw new ConnectError(409, `Connector ${name} got new tasks during the fencing`, { retriable: true });
+      await append(configRecords.fencing(name, tasks.length));
+    });
   }
 
   /** Takes up or lays down the leader's duties. */

@@ -58,8 +58,8 @@ export class OffsetAdmin {
 
   /** Without `changes`, all offsets are deleted. Resolves with the message for the user. */
   change(name: string, changes: readonly ConnectorOffset[] | undefined): Promise<string> {
-    return this.#leader.change(async (append) => {
-      const connector = this.#leader.existing(name);
+    return this.#leader.forConnector(name, async () => {
+      const connector = await this.#leader.change(async () => this.#leader.existing(name));
       if (connector.target !== 'STOPPED' || connector.tasks.length > 0)
         throw new ConnectError(
           400,
@@ -71,7 +71,7 @@ export class OffsetAdmin {
         const check = (all: OffsetChanges) =>
           this.#parts.hosts.inquire(name, connector.config, (host) => host.checkOffsets(all));
         if (isSink) return this.#changeSink(spec, changes?.map(sinkChangeOf), check);
-        if (this.#parts.settings.exactlyOnce === 'enabled') await this.#leader.fence(name, append);
+        if (this.#parts.settings.exactlyOnce === 'enabled') await this.#leader.fence(name);
         return this.#changeSource(spec, changes, check);
       });
       const done = changes === undefined ? 'reset' : 'altered';
