@@ -8,6 +8,7 @@ export type Secrets = ReadonlyMap<string, string>;
 export const HIDDEN = '[hidden]';
 /** Shorter values occur in any text. */
 const MIN_LENGTH = 4;
+const PLAIN_WORD = /^[a-z]{1,10}$/;
 const SECRET_NAME = /(password|secret|token|jaas\.config|user\.info|keystore\.key|secret\.access\.key)$/i;
 
 /** Returns whether the name of a property shows that its value is a secret. */
@@ -35,7 +36,13 @@ export function hiding(secrets: Secrets): (text: string) => string {
   const spellings = [...secrets].flatMap(([value, mask]) =>
     [value, value.trim(), JSON.stringify(value).slice(1, -1)].map((spelling) => [spelling, mask] as const),
   );
-  return replacing(new Map(spellings));
+  return replacing(new Map(spellings), aroundSecret);
+}
+
+/** Splits a text at a secret. A plain word stays where it is only a part of a longer one: `[hidden]ql` would show that the password is `postgres`. */
+function aroundSecret(text: string, value: string): string[] {
+  // The letter of an escape, such as `\n` or `%3a`, does not belong to the word after it.
+  return text.split(PLAIN_WORD.test(value) ? new RegExp(`(?<!(?<![%\\\\]\\w?)[a-z])${value}(?![a-z])`) : value);
 }
 
 /** Puts the placeholders back into the configuration of a task, also where the connector has moved a value to another property. */
@@ -52,7 +59,10 @@ export function restorePlaceholders(
   return Object.fromEntries(restored);
 }
 
-function replacing(masks: Secrets): (text: string) => string {
+function replacing(
+  masks: Secrets,
+  around = (text: string, value: string) => text.split(value),
+): (text: string) => string {
   const values = [...masks.keys()].filter(({ length }) => length >= MIN_LENGTH).sort((a, b) => b.length - a.length);
   if (values.length === 0) return (text) => text;
   // A regular expression would do, but V8 refuses one that is as long as a large certificate.
@@ -62,7 +72,7 @@ function replacing(masks: Secrets): (text: string) => string {
       parts = parts.flatMap((part, i) =>
         i % 2 === 1
           ? [part]
-          : part.split(value).flatMap((piece, j) => (j === 0 ? [piece] : [masks.get(value)!, piece])),
+          : around(part, value).flatMap((piece, j) => (j === 0 ? [piece] : [masks.get(value)!, piece])),
       );
     return parts.join('');
   };

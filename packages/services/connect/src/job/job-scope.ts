@@ -13,7 +13,7 @@ import {
 } from '@skarab/connector';
 import { type ClientKind, clientProperties } from '../core/client-properties.ts';
 import { isTask } from '../core/job.ts';
-import type { PluginCatalogue } from '../core/plugin-catalogue.ts';
+import { CONNECTOR_TYPES, type PluginCatalogue } from '../core/plugin-catalogue.ts';
 import { type Failure, failureOf } from '../core/restart-policy.ts';
 import { hiding } from '../core/secrets.ts';
 import { hidingLogger } from './hiding-logger.ts';
@@ -57,8 +57,9 @@ export class JobScope {
 
   constructor(spec: JobSpec, surroundings: Surroundings, link: WorkerLink) {
     const { job, config, secrets } = spec;
+    const className = config['connector.class'];
     const fields = {
-      component: config['connector.class'],
+      component: surroundings.plugins.find(className, CONNECTOR_TYPES) && className,
       connector: job.connector,
       ...(isTask(job) && { task: job.task }),
     };
@@ -67,7 +68,7 @@ export class JobScope {
     this.plugins = surroundings.plugins;
     this.clock = surroundings.clock;
     this.hide = hiding(secrets);
-    this.logger = hidingLogger(surroundings.logger, this.hide).child(fields);
+    this.logger = hidingLogger(surroundings.logger.child(fields), this.hide);
     this.#surroundings = { ...surroundings, logger: this.logger };
     this.stopping = new Promise((resolve) => this.signal.addEventListener('abort', () => resolve()));
     setMaxListeners(0, this.#pluginStop.signal);
