@@ -1,13 +1,15 @@
 /** What an operator meets: requests at the same time, systems that are away, and mistakes in configurations. */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { DataError, RetriableError } from '@skarab/connector';
 import { startBroker } from '@skarab/testing';
-import { scriptedSource, statesOf, until, Workers } from './workers.ts';
+import { scriptedSource, sinkOf, statesOf, until, Workers } from './workers.ts';
 
 const broker = await startBroker();
 after(() => broker.close());
 
 const SOURCE = { 'connector.class': 'test.Source' };
+const SINK = { 'connector.class': 'test.Sink' };
 
 test('patches that arrive together all take effect', async (t) => {
   const { herder } = await new Workers(t, broker, { plugins: [scriptedSource([])] }).start();
@@ -48,4 +50,53 @@ test('other connectors start while a reset of offsets waits for its system', asy
   await until(t, () => statesOf(herder, 'other') === 'RUNNING RUNNING');
   gate.resolve(true);
   assert.match(await resetting, /reset successfully/);
+});
+
+test('a sink whose target takes nothing shows the reason, and fetches no more than its consumer buffers', async (t) => {
+  const [count, value] = [400, 'x'.repeat(100_000)];
+  const taken: unknown[] = [];
+  let [attempts, isAway] = [0, true];
+  const plugin = sinkOf(() => ({
+    async put(records) {
+      attempts++;
+      if (isAway) throw new RetriableError('the target is away');
+      taken.push(...records.map((record) => record.value));
+    },
+  }));
+  const workers = new Workers(t, broker, { plugins: [plugin] });
+  const topic = `${workers.id}-large`;
+  await broker.createTopic({ topic });
+  await using producer = (await broker.client()).producer();
+  for (let i = 0; i < count; i++) if (!producer.write({ topic, value })) await producer.drained();
+  await producer.flush();
+  const { herder } = await workers.start();
+  await herder.put('s', { ...SINK, topics: topic });
+  await until(t, () => attempts >= 4 && statesOf(herder, 's') === 'RUNNING RUNNING');
+  await until(t, () => herder.status('s').tasks[0]!.trace?.includes('the target is away'));
+  // Once the topic is empty, the task can receive only those records that the worker has in its memory.
+  await using admin = (await broker.client()).admin();
+  await admin.deleteRecords([{ topic, partition: 0, before: count }]);
+  await producer.send({ topic, value: 'last' });
+  isAway = false;
+  await until(t, () => taken.at(-1) === 'last' && herder.status('s').tasks[0]!.trace === undefined);
+  assert.ok(taken.length < count / 4, `${taken.length} records were in memory`);
+});
+
+test('the trace of a sink that a record has failed names the place of that record', async (t) => {
+  const plugin = sinkOf(({ reject }) => ({ put: async (records) => reject(records[0]!, new DataError('bad')) }));
+  const workers = new Workers(t, broker, { plugins: [plugin] });
+  const topic = `${workers.id}-bad`;
+  await using producer = (await broker.client()).producer();
+  await producer.send({ topic, partition: 0, value: 'x' });
+  const { herder } = await workers.start();
+  await herder.put('s', { ...SINK, topics: topic });
+  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
+  assert.match(herder.status('s').tasks[0]!.trace!, new RegExp(`for offset 0 of ${topic}-0`));
+});
+
+test('a dead letter queue with more replicas than there are brokers names its setting', async (t) => {
+  const { herder } = await new Workers(t, broker, { plugins: [sinkOf(() => ({ async put() {} }))] }).start();
+  await herder.put('s', { ...SINK, topics: 'any', 'errors.deadletterqueue.topic.name': 'three-replicas' });
+  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
+  assert.match(herder.status('s').tasks[0]!.trace!, /Lower errors.deadletterqueue.topic.replication.factor/);
 });

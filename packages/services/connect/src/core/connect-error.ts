@@ -34,3 +34,13 @@ export const messageOf = (error: unknown): string => (error instanceof Error ? e
 export const isRetriable = (error: unknown): boolean => (error as Partial<KafkaError> | null)?.retriable === true;
 
 export const codeOf = (error: unknown): string | undefined => (error as Partial<KafkaError> | null)?.code;
+
+/** Returns a handler for the failed creation of a topic. It throws again, and names the setting to lower if the cluster has too few brokers. */
+export const namingReplicas =
+  (setting: string) =>
+  (error: unknown): never => {
+    if (codeOf(error) !== 'INVALID_REPLICATION_FACTOR') throw error;
+    throw new Error(`The cluster has too few brokers for a new topic. Lower ${setting}, or set it to -1.`, {
+      cause: error,
+    });
+  };

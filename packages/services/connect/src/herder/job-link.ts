@@ -21,6 +21,7 @@ export interface LinkedRun {
   /** Is aborted when the job must stop. */
   readonly signal: AbortSignal;
   onStarted(): void;
+  onStalled(reason: string | undefined): void;
 }
 
 export interface JobLink {
@@ -56,6 +57,7 @@ export function linkOf(parts: LinkParts, run: LinkedRun): JobLink {
   };
   const link: WorkerLink = {
     onStarted: () => void (isClosed || run.onStarted()),
+    onStalled: (reason) => void (isClosed || run.onStalled(reason)),
     onTopic: (topic) => void (settings.tracksTopics && !isClosed && stores.statuses.addTopic(spec.job, topic)),
     publishTasks: (given) => tasks.publish(given),
     readOffsets: () => persist('read the offsets', () => unlessAborted(offsets().read(), run.signal)),

@@ -94,7 +94,8 @@ export class SupervisedJob {
       const failure = await this.#runOnce().catch((error: unknown) => failureOf(error, (text) => text));
       if (failure === undefined || signal.aborted) return;
       const { state, delayMs } = policy.onFailure(failure, clock.monotonicMs() - startMs);
-      const fields = { ...this.job, error: failure.trace, restartsInMs: delayMs };
+      const where = isTask(this.job) ? this.job : { connector: this.job.connector };
+      const fields = { ...where, error: failure.trace, ...(delayMs !== undefined && { restartsInMs: delayMs }) };
       logger[state === 'FAILED' ? 'error' : 'warn'](
         fields,
         `the ${isTask(this.job) ? 'task' : 'connector'} has failed`,
@@ -123,7 +124,13 @@ export class SupervisedJob {
       this.#hasStarted = true;
       this.#showTarget();
     };
-    const { link, close, onTasksChanged } = linkOf(this.#parts, { spec, connector, signal, onStarted });
+    const onStalled = (reason: string | undefined): void => {
+      // The first reason stays, so that retries do not fill the status topic.
+      if (this.state !== 'RUNNING' || signal.aborted || (reason === undefined) === (this.#trace === undefined)) return;
+      this.#trace = reason;
+      this.report();
+    };
+    const { link, close, onTasksChanged } = linkOf(this.#parts, { spec, connector, signal, onStarted, onStalled });
     this.#onTasksChanged = onTasksChanged;
     const host = hosts.open(spec, link, isTask(job));
     const late = Promise.withResolvers<undefined>();

@@ -2,7 +2,7 @@
 import { stackOf } from '@skarab/base';
 import type { ConsumerRecord, HeaderValue, Producer } from '@skarab/client';
 import type { SettingsOf } from '@skarab/connector';
-import { codeOf, messageOf } from '../core/connect-error.ts';
+import { codeOf, messageOf, namingReplicas } from '../core/connect-error.ts';
 import type { sinkConfig } from '../core/connector-config.ts';
 import type { JobScope } from './job-scope.ts';
 import type { Stage } from './record-stages.ts';
@@ -40,7 +40,9 @@ export class DeadLetters {
     if (name === '') return undefined;
     const replicationFactor = settings['errors.deadletterqueue.topic.replication.factor'];
     await using admin = scope.kafkaFor('admin', scope.clientId('dlq-adminclient')).admin();
-    await admin.ensureTopic({ name, partitions: 1, replicationFactor }, { signal: scope.signal });
+    await admin
+      .ensureTopic({ name, partitions: 1, replicationFactor }, { signal: scope.signal })
+      .catch(namingReplicas('errors.deadletterqueue.topic.replication.factor'));
     return new DeadLetters(scope, name, settings['errors.deadletterqueue.context.headers.enable']);
   }
 

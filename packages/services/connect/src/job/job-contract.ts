@@ -21,6 +21,8 @@ export interface JobSpec {
 /** What a job may ask of its worker. */
 export interface WorkerLink {
   onStarted(): void;
+  /** Reports why a task that runs makes no progress, or with undefined that it does again. */
+  onStalled(reason: string | undefined): void;
   /** Reports that the task uses a topic. */
   onTopic(topic: string): void;
   /** Resolves when the cluster has these tasks, or the job is stopping. */

@@ -9,6 +9,8 @@ import type { Eventually, Stage } from './record-stages.ts';
 export interface ErrorRoute<Item> {
   /** Returns what a log line says about a record with `errors.log.include.messages`. */
   describe(item: Item): LogFields;
+  /** Returns the words by which the trace of a failed task names a record. They quote none of its content. */
+  placeOf(item: Item): string;
   /** Writes a dead letter. */
   report?(item: Item, stage: Stage, error: unknown): void;
 }
@@ -94,7 +96,7 @@ export class RecordErrors<Item> {
     }
     this.#route.report?.(item, stage, error);
     if (!this.isTolerant) {
-      const message = `Tolerance exceeded in error handler, at the stage ${stage.name} of ${stage.className}`;
+      const message = `Tolerance exceeded in error handler, at the stage ${stage.name} of ${stage.className}, for ${this.#route.placeOf(item)}`;
       throw new KafkaError('TOLERANCE', message, { cause: error });
     }
     this.#skipped++;

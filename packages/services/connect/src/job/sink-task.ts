@@ -12,6 +12,7 @@ import {
 } from '@skarab/connector';
 import { isRetriable, messageOf } from '../core/connect-error.ts';
 import { sinkConfig } from '../core/connector-config.ts';
+import { failureOf } from '../core/restart-policy.ts';
 import { SinkProgress } from '../core/sink-progress.ts';
 import { CommitTimer } from './commit-timer.ts';
 import { DeadLetters } from './dead-letters.ts';
@@ -55,6 +56,7 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const deadLetters = await DeadLetters.open(scope, settings);
   const errors = new RecordErrors<PartitionOffset>(scope, {
     describe: ({ topic, partition, offset }) => ({ topic, partition, offset }),
+    placeOf: ({ topic, partition, offset }) => `offset ${offset} of ${topic}-${partition}`,
     report: (item, stage, error) =>
       deadLetters?.write('keyBytes' in item ? (item as ConsumerRecord) : Origin.consumedOf(item), stage, error),
   });
@@ -185,8 +187,9 @@ class SinkPump {
         this.#sent += records.length;
         this.#progress.onPut(batch, batch.firstOffset, batch.lastOffset);
       });
-      if (obstacle === undefined) return;
+      if (obstacle === undefined) return failures === 0 ? undefined : scope.link.onStalled(undefined);
       scope.logger.warn({ error: messageOf(obstacle) }, 'the target does not take the records, retrying');
+      scope.link.onStalled(failureOf(obstacle, scope.hide).trace);
       await sleep(scope.clock, backoffMs(BACKOFF, failures), scope.signal);
       batch.keepAlive();
     }

@@ -9,6 +9,7 @@ import {
   type SourceTask,
 } from '@skarab/connector';
 import { MAX_INT } from '../core/client-properties.ts';
+import { namingReplicas } from '../core/connect-error.ts';
 import { sourceConfig } from '../core/connector-config.ts';
 import { transactionalIdOf } from '../core/job.ts';
 import { lookUp } from '../core/stored-offsets.ts';
@@ -34,6 +35,7 @@ export async function runSourceTask(scope: JobScope, plugin: SourceConnector): P
   const stages = new RecordStages(scope);
   const errors = new RecordErrors<SourceRecord>(scope, {
     describe: ({ topic, key, value }) => ({ topic, key, value }),
+    placeOf: ({ topic }) => `a record for ${topic}`,
   });
   const context = scope.connectorContext(plugin);
   const transactions = await openTransactions(scope);
@@ -179,7 +181,9 @@ class SourcePump {
   async #create(topic: string): Promise<void> {
     const scope = this.#scope;
     this.#admin ??= scope.own(scope.kafkaFor('admin', scope.clientId('adminclient')).admin());
-    await this.#admin.ensureTopic(this.#newTopic!(topic), { signal: scope.signal });
+    await this.#admin
+      .ensureTopic(this.#newTopic!(topic), { signal: scope.signal })
+      .catch(namingReplicas('topic.creation.GROUP.replication.factor'));
     this.#created.add(topic);
   }
 }

@@ -22,6 +22,7 @@ const refuse = (): never => {
 };
 const NO_LINK: WorkerLink = {
   onStarted: refuse,
+  onStalled: refuse,
   onTopic: refuse,
   publishTasks: refuse,
   readOffsets: refuse,

@@ -45,6 +45,7 @@ function surroundingsOf(plugins: PluginCatalogue, clock = systemClock, random = 
 
 const link: WorkerLink = {
   onStarted: () => worker.send('onStarted'),
+  onStalled: (reason) => worker.send('onStalled', reason),
   onTopic: (topic) => worker.send('onTopic', topic),
   copyOffsets: (records) => worker.send('copyOffsets', records),
   publishTasks: (tasks) => worker.call('publishTasks', tasks),
