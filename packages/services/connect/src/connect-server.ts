@@ -50,6 +50,7 @@ const OWN_OPTIONS: readonly (keyof ConnectServerOptions)[] = [
 ];
 /** One request of a worker has the configurations of all tasks of a connector. */
 const MAX_BODY_BYTES = 16 << 20;
+const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/i;
 const STARTING = 'Worker is still starting up.';
 /** The JVM's messages for errors that occur before a handler runs, by status. */
 const TEXTS: Readonly<Record<number, string>> = {
@@ -84,6 +85,15 @@ export class ConnectServer extends Service {
   get herder(): Herder {
     return this.#logic.worker().herder;
   }
+}
+
+const isOnLoopback = ({ host = 'localhost' }: ConnectServerOptions): boolean => LOOPBACK.test(host);
+
+/** The JVM has the file connectors only in its `plugin.path`. A worker that replaces one must not give its callers more. */
+function offersFiles(options: ConnectServerOptions): boolean {
+  const { hasFileConnectors, http, pluginPath = [] } = options;
+  const isPrivate = isOnLoopback(options) && http?.authentication === undefined;
+  return hasFileConnectors ?? (isPrivate || pluginPath.some((entry) => /connect-file|filestream/i.test(entry)));
 }
 
 class ConnectLogic implements ServiceLogic {
@@ -131,11 +141,22 @@ class ConnectLogic implements ServiceLogic {
 
   async open(): Promise<void> {
     const options = this.#options;
-    const { address, metrics, fail } = this.#context;
+    const { address, metrics, fail, logger } = this.#context;
     const { scheme, host, port } = address();
     const authority = `${host.includes(':') ? `[${host}]` : host}:${options.advertisedPort ?? port}`;
     const url = `${options.advertisedScheme ?? scheme}://${authority}/`;
-    const worker = await ConnectWorker.start({ ...options, url, metrics, leaderPort: httpLeaderPort(options.http) });
+    if (isOnLoopback(options) && !LOOPBACK.test(host))
+      logger.warn(
+        { host },
+        'the worker listens only on loopback, but advertises another host: set listeners=http://0.0.0.0:8083',
+      );
+    const worker = await ConnectWorker.start({
+      ...options,
+      hasFileConnectors: offersFiles(options),
+      url,
+      metrics,
+      leaderPort: httpLeaderPort(options.http),
+    });
     this.#worker = worker;
     worker.failed.catch((error: Error) => {
       this.#failure = error;

@@ -16,7 +16,7 @@ import type { Plugin, Properties } from '@skarab/connector';
 import type { ServiceEnvironment } from '@skarab/service';
 import type { Labels, MetricsRegistry } from '@skarab/telemetry';
 import { CONVERTER_ROLES, converterUse, type WorkerProfile } from './core/connector-config.ts';
-import { hasVersion, PluginCatalogue } from './core/plugin-catalogue.ts';
+import { hasVersion, isFileConnector, PluginCatalogue } from './core/plugin-catalogue.ts';
 import { Herder } from './herder/herder.ts';
 import { Leader } from './herder/leader.ts';
 import { LeaderRequests } from './herder/leader-requests.ts';
@@ -215,7 +215,9 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
   const profile: WorkerProfile = { settings, properties, cluster };
   checkProfile(profile);
   const plugins = new PluginCatalogue([
-    ...builtInPlugins(options.plugins),
+    ...builtInPlugins(options.plugins).filter(
+      ({ className }) => settings.hasFileConnectors !== false || !isFileConnector(className),
+    ),
     ...(await pluginsIn(settings.pluginPath, clock, logger)),
   ]);
   for (const role of CONVERTER_ROLES) {

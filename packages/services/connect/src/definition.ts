@@ -11,7 +11,7 @@ export const connectService: ServiceDefinition = {
     description: [
       'Runs connectors, which move records between Kafka and other systems, and serves the REST API of Kafka Connect. Start it on several ' +
         'machines to share the work: all workers with the same group are one cluster, which may also have JVM workers.',
-      'By default, every client that reaches the address may create connectors, and so read and write files of this machine. A property ' +
+      'By default, every client that reaches the address may create connectors, and so reach the network of this machine. A property ' +
         'file can configure TLS and authentication.',
       "The property file of Kafka's distributed worker works as it is. Variables such as CONNECT_GROUP_ID override the file, as in the " +
         'usual container images. Options override both.',

@@ -41,6 +41,14 @@ export const taskSettings = {
   headerConverter: text('header.converter', 'org.apache.kafka.connect.storage.SimpleHeaderConverter'),
   /** The directories with npm packages that offer further plugins. */
   pluginPath: list('plugin.path', []),
+  /**
+   * Whether the file source and the file sink exist, with which callers can read and write all files of the worker. By default, they do if the worker listens
+   * on loopback without a login, or if `plugin.path` names the JVM's (`connect-file` or `filestream`).
+   */
+  hasFileConnectors: restricting<boolean | undefined>({
+    ...flag('file.connectors.enable', false),
+    fallback: undefined,
+  }),
   /** The time between two commits of a task's offsets. */
   commitIntervalMs: integer('offset.flush.interval.ms', 60_000),
   /** How long a commit waits for Kafka. The next commit makes up for one that takes longer. */

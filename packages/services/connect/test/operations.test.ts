@@ -1,15 +1,43 @@
 /** What an operator meets: requests at the same time, systems that are away, and mistakes in configurations. */
 import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { type Logger, silentLogger, systemClock } from '@skarab/base';
+import { ConnectServer, type ConnectServerOptions, serviceCode } from '@skarab/connect';
 import { DataError, RetriableError } from '@skarab/connector';
 import { startBroker } from '@skarab/testing';
+import { workerProperties } from '../../../../tests/harness/connect/worker-process.ts';
 import { scriptedSource, sinkOf, statesOf, until, Workers } from './workers.ts';
 
 const broker = await startBroker();
-after(() => broker.close());
+const directory = await mkdtemp(join(tmpdir(), 'connect-'));
+after(() => Promise.all([broker.close(), rm(directory, { recursive: true })]));
 
 const SOURCE = { 'connector.class': 'test.Source' };
 const SINK = { 'connector.class': 'test.Sink' };
+
+let servers = 0;
+
+/** Returns a logger that appends its warnings and errors to `lines`. */
+function loggerInto(lines: string[]): Logger {
+  const add = (fields: object, message: string): void => void lines.push(`${message} ${JSON.stringify(fields)}`);
+  return { ...silentLogger, warn: add, error: add, child: () => loggerInto(lines) };
+}
+
+function startServer(
+  more: Record<string, string> = {},
+  options: Partial<ConnectServerOptions> = {},
+): Promise<ConnectServer> {
+  const properties = { ...workerProperties(broker.bootstrapServers, `server-${++servers}`), ...more };
+  const environment = { env: {}, clock: systemClock, logger: silentLogger, clients: {} };
+  return ConnectServer.start({
+    ...serviceCode.optionsOf(new Map(Object.entries(properties)), environment),
+    port: 0,
+    ...options,
+  });
+}
 
 test('patches that arrive together all take effect', async (t) => {
   const { herder } = await new Workers(t, broker, { plugins: [scriptedSource([])] }).start();
@@ -99,4 +127,27 @@ test('a dead letter queue with more replicas than there are brokers names its se
   await herder.put('s', { ...SINK, topics: 'any', 'errors.deadletterqueue.topic.name': 'three-replicas' });
   await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
   assert.match(herder.status('s').tasks[0]!.trace!, /Lower errors.deadletterqueue.topic.replication.factor/);
+});
+
+test("a worker with a login has the file connectors only if its properties ask for them, as in Kafka's quickstart", async () => {
+  await writeFile(join(directory, 'users'), 'alice: open\n');
+  const login = { 'authentication.method': 'BASIC', 'authentication.users.file': join(directory, 'users') };
+  const config = { 'connector.class': 'FileStreamSource', name: 'f', topic: 't', file: join(directory, 'users') };
+  await using closed = await startServer(login);
+  await assert.rejects(closed.herder.put('f', config), /file.connectors.enable=true/);
+  for (const more of [
+    { 'file.connectors.enable': 'true' },
+    { 'plugin.path': 'libs/connect-file-4.3.1.jar' },
+  ] as object[]) {
+    const lines: string[] = [];
+    await using open = await startServer({ ...login, ...more }, { logger: loggerInto(lines) });
+    assert.equal((await open.herder.validate(config)).error_count, 0);
+    assert.doesNotMatch(lines.join(), /plugin.path/);
+  }
+});
+
+test('warns if it advertises a host at which it does not listen, as with the variables of a compose file', async () => {
+  const lines: string[] = [];
+  await using _ = await startServer({ 'rest.advertised.host.name': 'connect' }, { logger: loggerInto(lines) });
+  assert.match(lines.join(), /listens only on loopback/);
 });

@@ -27,6 +27,10 @@ export interface CatalogueEntry extends PluginDescription {
 
 const SUFFIX = /(?<=.)(Connector|HeaderConverter|Converter|Transformation|Predicate)$/;
 
+/** Returns whether a full or short name means the file source or the file sink. */
+export const isFileConnector = (name: string): boolean =>
+  /^(org\.apache\.kafka\.connect\.file\.)?FileStream(Source|Sink)(Connector)?$/.test(name.trim());
+
 export function describePlugin(plugin: Plugin, packageVersion: string, module?: string): PluginDescription {
   const { className, aliases = [], version = packageVersion } = plugin;
   const settings = Object.entries(plugin.settings).map(([name, { read: _, ...described }]) => [name, described]);
@@ -74,7 +78,9 @@ export class PluginCatalogue {
     const available = this.ofTypes(types).map(({ className }) => className);
     if (!types.includes('source'))
       throw new ConfigError(setting, name, `Class ${name} could not be found. Available are: ${available.join(', ')}`);
-    const text = `Failed to find any class that implements Connector and which name matches ${name}, available connectors are: ${available.join(', ')}`;
+    const text = isFileConnector(name)
+      ? `The file connectors are switched off, because they reach all files of the worker. To use ${name}, start the worker with file.connectors.enable=true.`
+      : `Failed to find any class that implements Connector and which name matches ${name}, available connectors are: ${available.join(', ')}`;
     throw new ConfigError(setting, name, text, text);
   }
 }

@@ -33,6 +33,15 @@ export async function pluginsIn(path: readonly string[], clock: Clock, logger: L
 
 /** An entry is a package itself, or a directory in which `npm install` has installed some, or a directory of packages. */
 async function packagesIn(entry: string, logger: Logger): Promise<string[]> {
+  const skip = (directory: string): void =>
+    logger.info(
+      { directory },
+      'skipping a part of plugin.path that is not an npm package; Java classes cannot be loaded',
+    );
+  if (/\.(jar|zip)$/.test(entry)) {
+    skip(entry);
+    return [];
+  }
   const own = await manifestOf(entry);
   const names = await readdir(entry);
   if (own !== undefined) {
@@ -44,11 +53,7 @@ async function packagesIn(entry: string, logger: Logger): Promise<string[]> {
     const directory = join(entry, name);
     if (name.startsWith('@')) packages.push(...(await packagesIn(directory, logger)));
     else if ((await manifestOf(directory)) !== undefined) packages.push(directory);
-    else
-      logger.info(
-        { directory },
-        'skipping a part of plugin.path that is not an npm package; Java classes cannot be loaded',
-      );
+    else skip(directory);
   }
   return packages;
 }
