@@ -1,6 +1,8 @@
 /** What an operator meets: requests at the same time, systems that are away, and mistakes in configurations. */
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { request } from 'node:http';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
@@ -150,4 +152,48 @@ test('warns if it advertises a host at which it does not listen, as with the var
   const lines: string[] = [];
   await using _ = await startServer({ 'rest.advertised.host.name': 'connect' }, { logger: loggerInto(lines) });
   assert.match(lines.join(), /listens only on loopback/);
+});
+
+test('takes a byte order mark and a slash at the end of any path, and explains the body of POST in a PUT', async () => {
+  await using server = await startServer({}, { plugins: [scriptedSource([])] });
+  const call = async (method: string, path: string, body = ''): Promise<string> => {
+    const response = await fetch(server.url + path, { method, headers: { 'content-type': 'application/json' }, body });
+    return `${response.status} ${await response.text()}`;
+  };
+  const wrapped = JSON.stringify({ name: 's', config: SOURCE });
+  assert.match(await call('POST', '/connectors', `\ufeff${wrapped}`), /^201/);
+  assert.match(await call('PUT', '/connectors/s/pause/'), /^202/);
+  assert.match(await call('PUT', '/connectors/s/config', wrapped), /^400 .*Send only the settings/);
+});
+
+test('with a login, refuses an unsigned request of a worker before its body has arrived', async () => {
+  const users = join(directory, 'other-users');
+  await writeFile(users, 'alice: open\n');
+  await using server = await startServer({ 'authentication.method': 'BASIC', 'authentication.users.file': users });
+  const sent = request(`${server.url}/connectors/s/tasks`, { method: 'POST', headers: { 'content-length': 1 << 20 } });
+  sent.flushHeaders();
+  const [response] = await once(sent, 'response');
+  sent.on('error', () => {}).destroy();
+  assert.equal(response.statusCode, 400);
+});
+
+test('warns of the settings of a converter that the connector does not name, and of overrides without effect', async (t) => {
+  const lines: string[] = [];
+  const { herder } = await new Workers(t, broker, { plugins: [scriptedSource([])], logger: loggerInto(lines) }).start();
+  const ignored = [
+    'value.converter.schemas.enable',
+    'producer.override.lingr.ms',
+    'producer.override.interceptor.classes',
+  ];
+  const used = {
+    'key.converter': 'JsonConverter',
+    'key.converter.schemas.enable': 'false',
+    'producer.override.linger.ms': '1',
+  };
+  await herder.put('s', { ...SOURCE, ...used, ...Object.fromEntries(ignored.map((name) => [name, 'false'])) });
+  await until(t, () => statesOf(herder, 's') === 'RUNNING RUNNING');
+  assert.deepEqual(
+    lines.flatMap((line) => /^(\S+) has no effect/.exec(line)?.[1] ?? []),
+    ignored,
+  );
 });

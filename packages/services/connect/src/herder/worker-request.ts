@@ -28,13 +28,18 @@ export function sign(body: Uint8Array, algorithm: string, key: SessionKey | unde
   return key && { algorithm, value: hmac(algorithm, key, body).toString('base64') };
 }
 
+/** Errors: ConnectError 400. */
+export function requireSignature(signature: WorkerRequest['signature']): asserts signature {
+  if (signature === undefined) throw new ConnectError(400, 'Internal request missing required signature');
+}
+
 /** Errors: ConnectError. */
 export function checkSignature(
   { body, signature }: WorkerRequest,
   accepted: readonly string[],
   key: SessionKey | undefined,
 ): void {
-  if (signature === undefined) throw new ConnectError(400, 'Internal request missing required signature');
+  requireSignature(signature);
   if (!accepted.includes(signature.algorithm))
     throw new ConnectError(
       400,

@@ -10,6 +10,7 @@ import {
 import { isClientProperty, knownToClients } from '../core/client-properties.ts';
 import { ConnectError, messageOf } from '../core/connect-error.ts';
 import { commonConfig, type PluginUse } from '../core/connector-config.ts';
+import { ignoredSettings } from '../core/ignored-settings.ts';
 import { isTask } from '../core/job.ts';
 import { type CatalogueEntry, CONNECTOR_TYPES, codeOfPlugin } from '../core/plugin-catalogue.ts';
 import type { Failure } from '../core/restart-policy.ts';
@@ -110,7 +111,8 @@ export class LocalHost implements PluginHost {
 }
 
 async function runConnector(scope: JobScope, plugin: AnyConnector): Promise<void> {
-  const { config, job } = scope.spec;
+  const { config, job, worker } = scope.spec;
+  for (const sentence of ignoredSettings(config, worker.properties)) scope.logger.warn({}, sentence);
   const { 'tasks.max': maxTasks, 'tasks.max.enforce': isEnforced } = readSettings(commonConfig, config);
   const context = scope.connectorContext(plugin);
   const count = plugin.kind === 'source' ? 1 : Math.min(maxTasks, MAX_TASKS + 1);

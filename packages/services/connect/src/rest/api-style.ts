@@ -1,5 +1,4 @@
 /** What all routes of the REST API share: content types, errors, and forwarding to the worker that can serve a request. */
-import { Buffer } from 'node:buffer';
 import { type Clock, KafkaError, type Logger } from '@skarab/base';
 import { parseJson } from '@skarab/connector';
 import { HttpError, type HttpRequest, type HttpResponse, type HttpSecurity } from '@skarab/http';
@@ -34,13 +33,14 @@ export const parseConfigJson = (text: string): unknown =>
 
 export function connectRoutes(parts: ApiParts, parse: (text: string) => unknown = parseJson): DeclareRoute<ApiCall> {
   const bodies = new WeakMap<HttpRequest, Uint8Array>();
-  return routesIn<ApiCall>({
+  const declare = routesIn<ApiCall>({
     clock: parts.clock,
     readJson: async (request) => {
       const body = await request.bytes();
       bodies.set(request, body);
       try {
-        return parse(Buffer.from(body).toString());
+        // Unlike a buffer, the decoder drops the byte order mark that editors of Windows write.
+        return parse(new TextDecoder().decode(body));
       } catch {
         throw new HttpError(400, 'The request body is not valid JSON');
       }
@@ -62,6 +62,8 @@ export function connectRoutes(parts: ApiParts, parse: (text: string) => unknown 
       }
     },
   });
+  // Jersey accepts a slash at the end of every path.
+  return (line, summary, shape, handle) => declare(line, summary, { ...shape, acceptsEndSlash: true }, handle);
 }
 
 /** Without a CORS preflight, a web page can make a browser send only other content types, or none. Browsers add the header `Origin`. */

@@ -21,6 +21,15 @@ export function withoutNulls(config: Readonly<Record<string, string | null>>): P
   return config as Properties;
 }
 
+/** The body of `POST /connectors` is often sent to `PUT …/config`. */
+function explainWrapped(error: unknown): never {
+  if (!(error instanceof HttpError && error.message.startsWith('config must be'))) throw error;
+  throw new ConnectError(
+    400,
+    'Send only the settings here, without {"name", "config"} around them. That form is for POST /connectors.',
+  );
+}
+
 function created({ request }: ApiCall, info: ConnectorInfo, scheme: string): HttpResponse {
   const { status, headers, body } = json(201, info);
   const host = request.headers.host ?? request.headers[':authority'];
@@ -52,8 +61,8 @@ export function configRoutes(parts: ApiParts): DeclaredRoute[] {
   const route = connectRoutes(parts, parseConfigJson);
   const scheme = parts.security.certificates === undefined ? 'http' : 'https';
   const list = { query: { expand: v.array(v.string()) }, returns: schemas.CONNECTORS };
-  const create = { body: schemas.NEW_CONNECTOR, returns: schemas.CONNECTOR, statuses: [201], acceptsEndSlash: true };
-  const change = { body: schemas.GIVEN_CONFIG, returns: schemas.CONNECTOR, acceptsEndSlash: true };
+  const create = { body: schemas.NEW_CONNECTOR, returns: schemas.CONNECTOR, statuses: [201] };
+  const change = { body: schemas.GIVEN_CONFIG, returns: schemas.CONNECTOR };
   return [
     route('GET /connectors', 'Lists the connectors', list, async ({ herder }, { query }) =>
       query.expand.length === 0 ? herder.connectors() : expanded(herder, query.expand),
@@ -67,7 +76,7 @@ export function configRoutes(parts: ApiParts): DeclaredRoute[] {
     route(`GET ${ONE}`, 'Returns a connector', { returns: schemas.CONNECTOR }, async ({ herder, name }) =>
       herder.info(name),
     ),
-    route(`DELETE ${ONE}`, 'Deletes a connector', { acceptsEndSlash: true }, ({ herder, name }) => herder.delete(name)),
+    route(`DELETE ${ONE}`, 'Deletes a connector', {}, ({ herder, name }) => herder.delete(name)),
     route(
       `GET ${ONE}/config`,
       'Returns the configuration',
@@ -79,7 +88,7 @@ export function configRoutes(parts: ApiParts): DeclaredRoute[] {
       'Creates or replaces a connector',
       { ...change, statuses: [200, 201] },
       async (call, { body }) => {
-        const { isNew, info } = await call.herder.put(call.name, withoutNulls(await body()));
+        const { isNew, info } = await call.herder.put(call.name, withoutNulls(await body().catch(explainWrapped)));
         return isNew ? asIs(created(call, info, scheme)) : info;
       },
     ),

@@ -23,7 +23,7 @@ export function pluginRoutes(parts: ApiParts): DeclaredRoute[] {
     returns: v.array(v.object({ class: v.string(), type: v.string(), version: v.string() })),
   };
   const describe = { query: { version: v.optional(v.string(), 'latest') }, returns: v.array(schemas.DEFINITION) };
-  const validate = { body: schemas.GIVEN_CONFIG, returns: schemas.VALIDATION, acceptsEndSlash: true };
+  const validate = { body: schemas.GIVEN_CONFIG, returns: schemas.VALIDATION };
   return [
     route('GET /', 'Returns the versions of the worker and the ID of its Kafka cluster', root, async ({ worker }) => {
       return { version: KAFKA_VERSION, commit: `skarab-${VERSION}`, kafka_cluster_id: worker.clusterId };

@@ -3,7 +3,7 @@ import { type HttpRequest, type HttpResponse, type HttpSecurity, json, type Rout
 import { sendToNode } from '@skarab/service';
 import { ConnectError } from '../core/connect-error.ts';
 import type { Herder } from '../herder/herder.ts';
-import type { LeaderPort, WorkerRequest } from '../herder/worker-request.ts';
+import { type LeaderPort, requireSignature, type WorkerRequest } from '../herder/worker-request.ts';
 
 const SIGNATURE = 'x-connect-authorization';
 const ALGORITHM = 'x-connect-request-signature-algorithm';
@@ -39,6 +39,8 @@ export function workerRoutes(
     const { [SIGNATURE]: value, [ALGORITHM]: algorithm } = request.headers;
     const signature = typeof value === 'string' && typeof algorithm === 'string' ? { algorithm, value } : undefined;
     try {
+      // Anyone can send this request, so its body is not read in vain.
+      if (security.authentication !== undefined) requireSignature(signature);
       const herder = herderOf(request);
       const received = { kind, connector: request.params['connector']!, body: await request.bytes(), signature };
       await herder.onWorkerRequest(received, security.authentication !== undefined);
