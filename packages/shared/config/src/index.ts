@@ -39,6 +39,7 @@ export { describeGroup } from './group/describe-group.ts';
 export { type GroupConfig, resolveGroupConfig } from './group/group-config.ts';
 export { validateGroupConfigs } from './group/validate-group.ts';
 export { kafkaProviders } from './host/kafka-providers.ts';
+export { readNamedFile } from './host/named-file.ts';
 export { inHashSetOrder } from './java-hash-order.ts';
 export { misspelledName } from './misspelled-name.ts';
 export { formatProperties, parseProperties } from './properties.ts';

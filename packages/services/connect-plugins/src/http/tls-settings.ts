@@ -1,5 +1,4 @@
 /** Kafka's `ssl.*` settings under a prefix. */
-import { readFileSync } from 'node:fs';
 import { type PluginSettings, setting } from '@skarab/connector';
 import type { TlsFiles } from '@skarab/http-client';
 
@@ -41,7 +40,7 @@ export function tlsSettings(prefix: string): Readonly<Record<`${string}ssl.${str
 /** Reads the stores that the values of `tlsSettings(prefix)` name. Errors: `ConfigError`. */
 export async function loadTls(prefix: string, values: Readonly<Record<string, unknown>>): Promise<TlsFiles> {
   if (Object.keys(SETTINGS).every((name) => name.endsWith('.type') || values[prefix + name] === null)) return {};
-  const { clientTlsContext } = await import('@skarab/security');
+  const { clientTlsContext, StoreFiles } = await import('@skarab/security');
   const get = (name: string): never => (FIXED[name] ?? values[prefix + name] ?? null) as never;
-  return { secureContext: clientTlsContext({ get }, (path) => readFileSync(path), false) };
+  return { secureContext: clientTlsContext({ get }, new StoreFiles().read, false) };
 }

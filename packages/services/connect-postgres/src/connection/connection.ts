@@ -61,7 +61,7 @@ export class Connection implements AsyncDisposable {
   static async open(options: ConnectionOptions, clock: Clock, signal: AbortSignal): Promise<Connection> {
     const { Client } = (await import('pg')).default;
     let refusal: unknown;
-    for (const ssl of await tlsAttempts(options.tls)) {
+    for (const ssl of tlsAttempts(options.tls)) {
       signal.throwIfAborted();
       const connection = new Connection(new Client(configOf(options, ssl)), options, clock);
       try {

@@ -1,7 +1,7 @@
 /** TLS with the modes and files of PostgreSQL's JDBC driver. */
-import { readFile } from 'node:fs/promises';
 import type { ConnectionOptions } from 'node:tls';
 import { crypto } from '@skarab/base';
+import { readNamedFile } from '@skarab/config';
 
 export const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'] as const;
 
@@ -17,15 +17,15 @@ export interface TlsOptions {
 }
 
 /** Returns the ways to connect, in the order in which to try them. False means without TLS. Errors: those of reading the files. */
-export async function tlsAttempts(tls: TlsOptions): Promise<(ConnectionOptions | false)[]> {
+export function tlsAttempts(tls: TlsOptions): (ConnectionOptions | false)[] {
   if (tls.mode === 'disable') return [false];
   const verifies = tls.mode.startsWith('verify');
   const secure: ConnectionOptions = {
     rejectUnauthorized: verifies,
     ...(tls.mode === 'verify-ca' && { checkServerIdentity: () => undefined }),
-    ...(verifies && tls.rootCertificate && { ca: await readCertificates(tls.rootCertificate) }),
-    ...(tls.certificate && { cert: await readCertificates(tls.certificate) }),
-    ...(tls.key && (await readKey(tls.key, tls.keyPassword ?? ''))),
+    ...(verifies && tls.rootCertificate && { ca: readCertificates(tls.rootCertificate) }),
+    ...(tls.certificate && { cert: readCertificates(tls.certificate) }),
+    ...(tls.key && readKey(tls.key, tls.keyPassword ?? '')),
   };
   if (tls.mode === 'allow') return [false, secure];
   return tls.mode === 'prefer' ? [secure, false] : [secure];
@@ -33,13 +33,13 @@ export async function tlsAttempts(tls: TlsOptions): Promise<(ConnectionOptions |
 
 const isPem = (bytes: Buffer): boolean => bytes.includes('-----BEGIN');
 
-async function readCertificates(path: string): Promise<string> {
-  const bytes = await readFile(path);
+function readCertificates(path: string): string {
+  const bytes = readNamedFile(path);
   return isPem(bytes) ? bytes.toString() : new (crypto().X509Certificate)(bytes).toString();
 }
 
-async function readKey(path: string, passphrase: string): Promise<ConnectionOptions> {
-  const key = await readFile(path);
+function readKey(path: string, passphrase: string): ConnectionOptions {
+  const key = readNamedFile(path);
   if (/\.(p12|pfx)$/.test(path)) return { pfx: key, passphrase };
   if (isPem(key)) return { key, passphrase };
   const parsed = crypto().createPrivateKey({ key, format: 'der', type: 'pkcs8', passphrase });

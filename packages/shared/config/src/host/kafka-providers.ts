@@ -9,12 +9,13 @@
  * Other provider classes are not supported.
  */
 
-import { existsSync, readFileSync, statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, normalize, sep } from 'node:path';
 import { ConfigError } from '@skarab/base';
 import type { ConfigProvider, ConfigProviderFactory } from '../config-variables.ts';
 import { misspelledName } from '../misspelled-name.ts';
 import { parseProperties } from '../properties.ts';
+import { readNamedFile } from './named-file.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -66,7 +67,7 @@ function fileProvider(allowed: (path: string) => string | undefined): ConfigProv
       if (file === undefined) return undefined;
       let text: string;
       try {
-        text = readFileSync(file, 'utf8');
+        text = readNamedFile(file).toString();
       } catch {
         throw providerError(`Could not read properties from file ${path}`);
       }
@@ -84,7 +85,7 @@ function directoryProvider(allowed: (path: string) => string | undefined): Confi
       const file = join(directory, key);
       if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
       try {
-        return readFileSync(file, 'utf8');
+        return readNamedFile(file).toString();
       } catch {
         throw providerError(`Could not read file ${file} for property ${key}`);
       }

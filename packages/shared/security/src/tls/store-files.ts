@@ -3,7 +3,8 @@
  * milliseconds, which happens once per buffer.
  */
 import type { Buffer } from 'node:buffer';
-import { readFileSync, statSync } from 'node:fs';
+import { statSync } from 'node:fs';
+import { readNamedFile } from '@skarab/config';
 
 export class StoreFiles {
   readonly #read = new Map<string, { readonly state: string; readonly bytes: Buffer }>();
@@ -13,7 +14,7 @@ export class StoreFiles {
     const state = stateOfFile(path);
     const known = this.#read.get(path);
     if (known !== undefined && known.state === state) return known.bytes;
-    const bytes = readFileSync(path);
+    const bytes = readNamedFile(path);
     this.#read.set(path, { state, bytes });
     return bytes;
   };

@@ -3,8 +3,9 @@
  *
  * The keytab is read at each login, so that its keys can be replaced. Source: com.sun.security.auth.module.Krb5LoginModule.
  */
-import { readFileSync } from 'node:fs';
+
 import { type Clock, ConfigError, KafkaError, type Logger, type Random } from '@skarab/base';
+import { readNamedFile } from '@skarab/config';
 import type { LoginModule } from '../../core/jaas.ts';
 import { gssapiExchange, RequestReplays } from '../../core/kerberos/gssapi-exchange.ts';
 import { type KeytabEntry, newestKey, parseKeytab } from '../../core/kerberos/keytab.ts';
@@ -48,7 +49,7 @@ export class KerberosLogin {
     this.#module = module;
     this.#conf = new Krb5Conf(options.systemProperties);
     this.#principal = principal.includes('@') ? principal : `${principal}@${this.#conf.defaultRealm}`;
-    this.#keytab = () => parseKeytab(readFileSync(file));
+    this.#keytab = () => parseKeytab(readNamedFile(file));
     if (!checked(this.#keytab).some((entry) => entry.principal === this.#principal))
       throw new ConfigError('sasl.jaas.config', null, '', `${file} has no keys of ${this.#principal}`);
   }

@@ -3,8 +3,9 @@
  *
  * The cache is read for each new ticket, so that kinit can be repeated. Source: com.sun.security.auth.module.Krb5LoginModule.
  */
-import { readFileSync } from 'node:fs';
+
 import { StateError } from '@skarab/base';
+import { readNamedFile } from '@skarab/config';
 import type { LoginModule } from '../../core/jaas.ts';
 import type { ServiceTicket } from '../../core/kerberos/ap-initiator.ts';
 import { grantingTicketIn } from '../../core/kerberos/ticket-cache.ts';
@@ -38,7 +39,7 @@ export function ticketCacheClient(
 function validTicketIn(file: string, nowMs: number): ServiceTicket {
   let ticket: ServiceTicket | undefined;
   try {
-    ticket = grantingTicketIn(readFileSync(file));
+    ticket = grantingTicketIn(readNamedFile(file));
   } catch (error) {
     throw new StateError(`cannot read the ticket cache ${file}; run kinit first (${(error as Error).message})`);
   }

@@ -4,9 +4,7 @@
  * Source: org.apache.kafka.common.security.oauthbearer.internals.secured.JaasOptionsUtils.
  */
 
-import type { Buffer } from 'node:buffer';
-import { readFileSync } from 'node:fs';
-import { parseSecurityConfigs } from '@skarab/config';
+import { parseSecurityConfigs, readNamedFile } from '@skarab/config';
 import { HttpClient } from '@skarab/http-client';
 import { clientTlsContext } from '../../tls/tls-options.ts';
 
@@ -23,6 +21,6 @@ const LIMITS = { timeoutMs: 3_600_000, maxResponseBytes: 16 << 20 };
 export function providerFetch(url: URL, options: ReadonlyMap<string, string>): ProviderFetch {
   const isConfigured = [...options.keys()].some((name) => name.startsWith('ssl.'));
   if (url.protocol !== 'https:' || !isConfigured) return fetch;
-  const secureContext = clientTlsContext(parseSecurityConfigs(options), (path): Buffer => readFileSync(path), false);
+  const secureContext = clientTlsContext(parseSecurityConfigs(options), readNamedFile, false);
   return new HttpClient({ ...LIMITS, tls: { secureContext } }).request;
 }
