@@ -76,3 +76,14 @@ test('columns keep names that objects treat specially, and two with the same adj
     /same name/,
   );
 });
+
+test('warns once if the replica identity of a delete lacks a column of the key', () => {
+  const warnings: string[] = [];
+  const capture = captureWith({}, warnings);
+  const [records, table] = [new RecordFactory(capture.settings, 'run'), tableWith(capture)];
+  records.ofChange(table, change(1, ['1', null], undefined), {});
+  assert.deepEqual(warnings, []);
+  for (const lsn of [2, 3]) records.ofChange(table, change(lsn, [null, 'unique'], undefined), {});
+  assert.equal(warnings.length, 1);
+  assert.match(warnings[0]!, /deletes have wrong keys/);
+});

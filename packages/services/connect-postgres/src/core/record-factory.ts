@@ -143,6 +143,7 @@ export class RecordFactory {
     const [key, after] = next ? [keyOf(table, next, true), table.value.decode(next)] : [null, null];
     if (oldKey === undefined || key === undefined) return this.ofChange(table.lenient(true), change, source);
     if (before === undefined || after === undefined) return this.ofChange(table.lenient(false), change, source);
+    if (next === undefined && !isBeforeWhole) table.checkOldKey(old!);
     if (next === undefined) return this.#deletion(table, oldKey, before, source, this.#headers);
     if (old !== undefined && hasNewKey(table, change, next)) {
       const headers = (name: string, value: unknown): Header[] => [

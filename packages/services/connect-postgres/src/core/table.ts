@@ -23,6 +23,7 @@ export class Table {
   readonly #capture: Capture;
   readonly #enums: { readonly index: number; readonly labels: Set<string> }[];
   readonly #lenient = new Map<boolean, Table>();
+  #hasWarned = false;
 
   /** Errors: `PermanentError` if the table cannot have a schema. */
   constructor(info: TableInfo, capture: Capture, keyOf?: Table) {
@@ -60,6 +61,16 @@ export class Table {
       const columns = this.info.columns.map((column) => ({ ...column, isRequired: false, default: null }));
       return new Table({ ...this.info, columns }, this.#capture, isKeyAffected ? undefined : this);
     });
+  }
+
+  /** Warns once if the old row of a delete lacks a column of the key. As in Debezium, the record's key then has a default or a zero there. */
+  checkOldKey(old: Tuple): void {
+    if (this.#hasWarned || this.key.indexes.every((index) => old[index] !== null)) return;
+    this.#hasWarned = true;
+    this.#capture.logger.warn(
+      { table: this.id },
+      'deletes have wrong keys, because the replica identity lacks a column of the key; set REPLICA IDENTITY FULL, or name the columns of the identity in message.key.columns',
+    );
   }
 
   /** Returns true the first time that a row has a value of an enum that the schema does not list. The stream does not announce new values. */

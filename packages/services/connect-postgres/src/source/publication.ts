@@ -1,5 +1,5 @@
 /** Prepares the publication and the replica identities of the captured tables. */
-import { javaPattern, PermanentError } from '@skarab/connector';
+import { javaPattern, type Logger, PermanentError } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteName, quoteTable } from '../connection/sql.ts';
 import { entriesOf } from '../core/patterns.ts';
@@ -38,6 +38,24 @@ export async function preparePublication(
     if (present.size !== tables.length || tables.some(({ id }) => !present.has(id)))
       await connection.query(`alter publication ${quoteName(name)} set ${list}`);
   }
+}
+
+const UNPUBLISHED = {
+  plain: 'the publication lacks captured tables, so their topics get no changes',
+  partitioned:
+    'the topics of these tables get no changes, because a publication reports either a partitioned table or its partitions; ' +
+    'for the whole table, run ALTER PUBLICATION name SET (publish_via_partition_root = true), and capture only that table',
+};
+
+/** Warns of captured tables whose topics get a snapshot but no changes. `published` has the keys `schema.table`. */
+export function warnOfUnpublished(
+  captured: readonly ListedTable[],
+  published: ReadonlyMap<string, unknown>,
+  logger: Logger,
+): void {
+  const missing = captured.filter((table) => !published.has(idOf(table)));
+  for (const [kind, tables] of Map.groupBy(missing, ({ isPartitioned }) => (isPartitioned ? 'partitioned' : 'plain')))
+    logger.warn({ tables: tables.slice(0, 20).map(idOf).join(), count: tables.length }, UNPUBLISHED[kind]);
 }
 
 /** Applies `replica.identity.autoset.values`. It alters only the tables that differ, because that locks them. */

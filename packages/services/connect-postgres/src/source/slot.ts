@@ -29,6 +29,8 @@ export const WAL_END =
   'case when pg_is_in_recovery() then pg_last_wal_replay_lsn() else pg_current_wal_flush_lsn() end';
 
 const POLL_INTERVAL_MS = 200;
+/** The session of a former task has usually ended before this attempt. */
+const WARNING_ATTEMPT = 5;
 
 /** The columns differ between versions, so they are read as JSON. */
 interface SlotRow extends Pick<Slot, 'plugin' | 'database' | 'retainedBytes' | 'lagBytes'> {
@@ -76,8 +78,11 @@ export async function readIdleSlot(
       throw new RetriableError(
         `The slot ${name} is in use by the database's process ${slot.activePid}. If that is another connector, give each its own slot.name.`,
       );
-    if (attempt === 0)
-      logger.info({ slot: name, pid: slot.activePid }, 'waiting until another session releases the slot');
+    if (attempt === WARNING_ATTEMPT)
+      logger.warn(
+        { slot: name, pid: slot.activePid },
+        'waiting until another session releases the slot; if that is another connector, give each its own slot.name',
+      );
     await sleep(clock, POLL_INTERVAL_MS, signal);
   }
 }

@@ -7,11 +7,10 @@ import { ChangeStream, type StreamStart } from '../core/change-stream.ts';
 import { type Lsn, parseLsn } from '../core/lsn.ts';
 import { readOffset, type StoredOffset } from '../core/offset.ts';
 import { RecordFactory } from '../core/record-factory.ts';
-import { idOf } from '../core/selection.ts';
 import { SnapshotQueue } from '../core/snapshot-queue.ts';
 import { planStart, type StartPlan, snapshotPolicy } from '../core/start-plan.ts';
 import { Catalog } from './catalog.ts';
-import { preparePublication, setReplicaIdentities } from './publication.ts';
+import { preparePublication, setReplicaIdentities, warnOfUnpublished } from './publication.ts';
 import { ReplicationStream } from './replication-stream.ts';
 import { inSession, openSession } from './sessions.ts';
 import { createSlot, dropSlot, readIdleSlot, type Slot, WAL_END } from './slot.ts';
@@ -144,16 +143,7 @@ async function prepareTables({ context, catalog }: TaskParts, session: Connectio
   if (tables.length === 0) logger.warn({}, 'no table matches the filters yet; check table.include.list');
   await preparePublication(session, settings, tables);
   await setReplicaIdentities(session, settings, tables);
-  const published = await catalog.published(session);
-  const hasPartitions = tables.some((table) => table.isPartitioned && published.has(idOf(table)));
-  const missing = tables
-    .filter((table) => !published.has(idOf(table)) && !(table.isPartitioned && hasPartitions))
-    .map(idOf);
-  if (missing.length > 0)
-    logger.warn(
-      { tables: missing.slice(0, 20).join(), count: missing.length },
-      'the publication lacks captured tables, so their topics get no changes',
-    );
+  warnOfUnpublished(tables, await catalog.published(session), logger);
 }
 
 /**

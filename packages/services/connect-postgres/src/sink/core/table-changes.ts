@@ -30,7 +30,9 @@ export function tableChanges(shape: Shape, columns: readonly Column[] | undefine
   }));
   if (columns === undefined) {
     if (!options.createsTables)
-      throw new DataError(`The table ${table} does not exist, and the settings do not let the sink create it`);
+      throw new DataError(
+        `The table ${table} does not exist. Create it, or set schema.evolution=basic (auto.create=true in Confluent's settings).`,
+      );
     // Other columns may be null, so that the table still takes rows after the source has dropped one of them.
     const parts = wanted.map(({ quoted, type }) => `${quoted} ${type}`);
     const key = wanted.slice(0, shape.keyCount).map(({ quoted }) => quoted);
@@ -41,7 +43,9 @@ export function tableChanges(shape: Shape, columns: readonly Column[] | undefine
   return wanted.flatMap(({ name, quoted, type }) => {
     const present = columns.find((column) => column.name === name)?.type;
     if (present === undefined && !options.widensTables)
-      throw new DataError(`The table ${table} has no column ${quoted}, and the settings do not let the sink add it`);
+      throw new DataError(
+        `The table ${table} has no column ${quoted}. Add it, or set schema.evolution=basic (auto.evolve=true in Confluent's settings).`,
+      );
     if (present === undefined) return `alter table ${table} add column ${quoted} ${type}`;
     const wider = options.widensTables ? widerType(present, type) : undefined;
     return wider === undefined ? [] : `alter table ${table} alter column ${quoted} type ${wider}`;
