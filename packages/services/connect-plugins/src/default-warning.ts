@@ -3,6 +3,8 @@ import type { Logger } from '@skarab/connector';
 import type { OnDefault } from './core/json/json-writer.ts';
 
 const MAX_WARNINGS = 100;
+/** Each streamed record of Debezium leaves this field of `source` to its default on purpose. */
+const MEANT_AS_DEFAULT = 'snapshot';
 
 /** Returns a function that warns once for each field. `advice` says how to keep the nulls. */
 export function defaultWarning(
@@ -11,7 +13,7 @@ export function defaultWarning(
 ): OnDefault {
   const warned = new Set<string | undefined>();
   return (field) => {
-    if (warned.has(field) || warned.size >= MAX_WARNINGS) return;
+    if (field === MEANT_AS_DEFAULT || warned.has(field) || warned.size >= MAX_WARNINGS) return;
     warned.add(field);
     logger.warn({ field }, `A null was replaced with the default of its schema. ${advice}`);
   };

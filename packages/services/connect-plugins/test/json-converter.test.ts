@@ -32,6 +32,14 @@ test('JsonConverter replaces null with the default and warns once, unless it is 
   }
 });
 
+test("JsonConverter does not warn of the field that Debezium's records leave to its default", () => {
+  const { warnings, logger } = recordingLogger();
+  const schema = schemaOf.struct({ snapshot: schemaOf.string({ optional: true, defaultValue: 'false' }) });
+  const converter = converterOf(['json.JsonConverter', { 'schemas.enable': 'false' }], logger);
+  assert.equal(converter.encode('t', { schema, value: { snapshot: null } }), '{"snapshot":"false"}');
+  assert.deepEqual(warnings, []);
+});
+
 test('a transform that replaces null with the default warns once', () => {
   for (const name of ['ReplaceField$Value', 'Flatten$Value']) {
     const { warnings, logger } = recordingLogger();

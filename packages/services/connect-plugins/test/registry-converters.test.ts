@@ -23,7 +23,10 @@ const server = createServer(async (request, response) => {
     return void response.end(JSON.stringify({ access_token: `for-${new URLSearchParams(given).get('scope')}` }));
   logins.push(request.headers.authorization);
   const { status, body } = refusal
-    ? { status: Number(refusal), body: { error_code: Number(refusal) } }
+    ? {
+        status: Number(refusal),
+        body: { error_code: Number(refusal), message: refusal === '422' ? 'Invalid name: "my-shop"' : undefined },
+      }
     : stub.handle(request.method!, request.url!, given && JSON.parse(given));
   response.writeHead(status).end(JSON.stringify(body));
 });
@@ -331,4 +334,21 @@ test("each format keeps decimals with PostgreSQL's unusual scales, and floats th
       value,
       format,
     );
+});
+
+test('says what to do about a null within an array of Protobuf, and about a name that Avro forbids', async () => {
+  const tags = schemaOf.struct({ tags: schemaOf.array(schemaOf.string({ optional: true })) });
+  await assert.rejects(
+    registryConverter('Protobuf', url).encode('null-item', { schema: tags, value: { tags: ['a', null] } }),
+    /no null value within an array/,
+  );
+  const schema = schemaOf.struct({ id: schemaOf.int32() }, { name: 'my-shop.public.orders.Key' });
+  await assert.rejects(
+    registryConverter('Avro', url).encode('refuse-422', { schema, value: { id: 1 } }),
+    /scrub.invalid.names/,
+  );
+  await registryConverter('Avro', url, { 'scrub.invalid.names': 'true' }).encode('bad-name', {
+    schema,
+    value: { id: 1 },
+  });
 });

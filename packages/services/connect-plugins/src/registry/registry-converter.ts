@@ -74,12 +74,17 @@ async function serdeOptionsOf(context: RegistryContext, isKey: boolean): Promise
   };
 }
 
+const NAME_ADVICE =
+  ". Names may have only letters, digits and underscores: set the converter's scrub.invalid.names=true, or a PostgreSQL source's schema.name.adjustment.mode=avro.";
+
 /** A failure that concerns all records is no `DataError`, because `errors.tolerance=all` would then drop them all. */
 function rethrow(error: unknown): never {
   if (error instanceof DataError || error instanceof RetriableError) throw error;
   if (error instanceof RegistryError && error.retriable) throw new RetriableError(error.message, { cause: error });
   if (error instanceof RegistryError && !error.isAboutSchema) throw new PermanentError(error.message, { cause: error });
-  throw new DataError((error as Error).message, { cause: error });
+  const { message } = error as Error;
+  const advice = /Invalid name|Illegal (initial )?character/.test(message) ? NAME_ADVICE : '';
+  throw new DataError(message + advice, { cause: error });
 }
 
 function guarded<Result>(work: () => Result | Promise<Result>): Result | Promise<Result> {

@@ -124,7 +124,12 @@ export class ProtobufWriterCompiler {
       this.#checked(required, field, this.#value(required, target, field), true),
       wireTypeOf(target),
     ];
+    const refusesNull = schema.items.optional === true && (schema.items.defaultValue ?? null) === null;
     return (writer, items) => {
+      if (refusesNull && items.includes(null))
+        throw new DataError(
+          `Protobuf has no null value within an array${inField(field)}. Use Avro or JSON, or drop the field.`,
+        );
       if (!target.packed || items.length === 0) {
         for (const item of items) write(writer.tag(target.number, wireType), item);
         return;
