@@ -156,7 +156,8 @@ export class MirrorTask implements SourceTask {
       const here = ends.get(nameOf({ topic: partition.remoteTopic, partition: partition.partition }));
       // This translates the offsets of a partition that stays empty.
       if (here !== undefined) this.#runs?.add(partition, [isAtStart ? FROM_START : offset, here, 0]);
-      partition.isAtStart = isAtStart;
+      // A first record that arrives late must not displace the runs of a task that has taken over meanwhile.
+      partition.isAtStart = isAtStart && here === undefined;
       this.#seek(partition, offset);
       if (isAtStart) return [];
       this.#context.requestCommit();
