@@ -22,7 +22,8 @@ const BASIC_AUTH = 'org.apache.kafka.connect.rest.basic.auth.extension.BasicAuth
 const catalogue = new PropertyCatalogue({
   variablePrefix: 'CONNECT_',
   tables: [taskSettings, clusterSettings, addressSettings],
-  isPassedOn: (name) => PASSED_ON.test(name) || isClientProperty(name.replace(OF_CLIENT, '')),
+  isPassedOn: (name) =>
+    PASSED_ON.test(name) || (isClientProperty(name.replace(OF_CLIENT, '')) && !name.endsWith('interceptor.classes')),
 });
 
 /** Converts the properties of Kafka's worker into the options of a `ConnectWorker`, for programs that embed one. Errors: ConfigError. */
@@ -53,8 +54,9 @@ export function httpPropertiesOf(given: Properties): Map<string, string> {
   const listener = properties.get('listeners')?.trim();
   if (listener !== undefined) properties.set('listeners', listener.replace('://:', '://0.0.0.0:'));
   if (adminListeners.trim() !== '') throw withoutEffect('admin.listeners', 'there is only one listener');
-  if (extensions.some((name) => name !== BASIC_AUTH))
-    throw withoutEffect('rest.extension.classes', 'Java classes cannot be loaded');
+  const foreign = extensions.find((name) => name !== BASIC_AUTH);
+  if (foreign !== undefined)
+    throw withoutEffect('rest.extension.classes', `Java classes cannot be loaded, such as ${foreign}`);
   if (extensions.length > 0)
     properties.set('authentication.method', 'BASIC').set('authentication.realm', 'KafkaConnect');
   return properties;

@@ -193,7 +193,7 @@ test('writes its status again when a former owner has written over it, and fails
 
 test("forwards changes over HTTP with the caller's login, and accepts only signed requests without one", async (t) => {
   const [users, jaas] = [join(directory, 'users'), join(directory, 'jaas.conf')];
-  await writeFile(users, 'alice: open\n');
+  await writeFile(users, 'alice: open\nbob=with,comma\n');
   await writeFile(
     jaas,
     `KafkaConnect { org.apache.kafka.connect.rest.basic.auth.extension.PropertyFileLoginModule required file="${users}"; };`,
@@ -224,6 +224,8 @@ test("forwards changes over HTTP with the caller's login, and accepts only signe
   };
   const config = { 'connector.class': 'Counter' };
   assert.equal(await call(follower.url, 'PUT', '/connectors/a/config', config, {}), 401);
+  for (const [login, status] of Object.entries({ 'bob:with': 401, 'bob:with,comma': 200 }))
+    assert.equal(await call(leader.url, 'GET', '/', undefined, { authorization: `Basic ${btoa(login)}` }), status);
   for (const name of ['a', 'b%2F%C3%A4']) {
     assert.equal(await call(follower.url, 'PUT', `/connectors/${name}/config`, config), 201);
     assert.equal(await call(follower.url, 'GET', `/connectors/${name}`), 200);
@@ -324,7 +326,11 @@ test("reads the JVM's properties and the variables of its images, and refuses re
     [properties['producer.linger.ms'], properties['value.converter.schemas.enable'], properties['timeout']],
     ['7', 'false', undefined],
   );
-  assert.throws(() => optionsOf({ 'rest.extension.classes': 'com.example.Auth' }), /Java classes cannot be loaded/);
+  assert.throws(
+    () => optionsOf({ 'rest.extension.classes': 'com.example.Auth' }),
+    /Java classes cannot be loaded, such as com.example.Auth/,
+  );
+  assert.equal(serviceCode.catalogue.ignoredIn(new Map([['producer.interceptor.classes', 'x']])).length, 1);
   assert.throws(() => optionsOf({ 'admin.listeners': 'http://localhost:8085' }), /only one listener/);
   assert.throws(() => optionsOf({ 'listeners.https.ssl.client.auth': 'required' }), /listeners=https/);
   assert.throws(() => optionsOf({ 'connector.client.config.overide.policy': 'None' }), /its name should be/);

@@ -158,18 +158,17 @@ function authenticationOf(
 function usersOf({ usersFile, realm, roles }: HttpSettings, { env, clock, logger }: HttpEnvironment): UserFile {
   const { SCHEMA_REGISTRY_OPTS = '', KAFKAREST_OPTS = '', KAFKA_OPTS = '' } = env;
   const system = systemProperties({ KAFKA_OPTS: `${KAFKA_OPTS} ${KAFKAREST_OPTS} ${SCHEMA_REGISTRY_OPTS}` });
-  const path =
-    usersFile ??
-    readJaasFile(system)
-      .get(realm)
-      ?.find(({ name }) => name.endsWith(LOGIN_MODULE))
-      ?.options.get('file');
+  const entry = usersFile === undefined ? readJaasFile(system).get(realm) : undefined;
+  const login = entry?.find(({ name }) => name.endsWith(LOGIN_MODULE));
+  const path = usersFile ?? login?.options.get('file');
   if (path === undefined) {
     const text =
-      'authentication.method=BASIC needs authentication.users.file, with a line `USER: PASSWORD` for each user';
+      'authentication.method=BASIC needs authentication.users.file, with a line `USER: PASSWORD` for each user, ' +
+      `or the entry ${realm} in the JAAS file that KAFKA_OPTS names`;
     throw new ConfigError('authentication.users.file', null, text, text);
   }
-  return new UserFile(path, roles, clock, logger);
+  // The login module of Kafka Connect knows no roles.
+  return new UserFile(path, roles, clock, logger, login?.name.startsWith('org.apache.kafka.') !== true);
 }
 
 /** Omits `ssl.client.auth`, because its values in Confluent's services differ from Kafka's. */

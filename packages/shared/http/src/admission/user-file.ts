@@ -21,10 +21,11 @@ export class UserFile {
   /** Checked in place of an unknown user's password, so that the time of the response does not reveal which users exist. */
   readonly #decoy = new PasswordEntry('', crypto().randomUUID());
 
-  /** Only users with one of the roles may log in; `*` stands for all users. Errors: ConfigError. */
-  constructor(path: string, allowedRoles: readonly string[], clock: Clock, logger: Logger) {
+  /** Only users with one of the roles may log in; `*` stands for all users. Without `hasRoles`, commas belong to the passwords. Errors: ConfigError. */
+  constructor(path: string, allowedRoles: readonly string[], clock: Clock, logger: Logger, hasRoles = true) {
+    const parse = (text: string) => parseUsers(text, hasRoles);
     this.#allowedRoles = allowedRoles;
-    this.#users = new ReloadedFile({ option: 'authentication.users.file', path, parse: parseUsers, clock, logger });
+    this.#users = new ReloadedFile({ option: 'authentication.users.file', path, parse, clock, logger });
   }
 
   /** Whether the password is known to be correct, without a slow check. */
@@ -53,10 +54,10 @@ export class UserFile {
   }
 }
 
-function parseUsers(text: string): ReadonlyMap<string, User> {
+function parseUsers(text: string, hasRoles: boolean): ReadonlyMap<string, User> {
   return new Map(
     [...parseProperties(text)].map(([name, value]) => {
-      const [password = '', ...roles] = value.split(',').map((part) => part.trim());
+      const [password = '', ...roles] = hasRoles ? value.split(',').map((part) => part.trim()) : [value];
       return [name, { password: new PasswordEntry(name, password), passwordText: password, roles }];
     }),
   );
