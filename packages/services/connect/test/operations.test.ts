@@ -197,3 +197,12 @@ test('warns of the settings of a converter that the connector does not name, and
     ignored,
   );
 });
+
+test('a regular expression that would backtrack for years fails only its task', async (t) => {
+  const workers = new Workers(t, broker, { plugins: [sinkOf(() => ({ async put() {} }))] });
+  await broker.createTopic({ topic: 'a'.repeat(60) });
+  const { herder } = await workers.start();
+  await herder.put('s', { ...SINK, 'topics.regex': '(a+)+b' });
+  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
+  assert.match(herder.status('s').tasks[0]!.trace!, /regular expression takes too long/);
+});

@@ -160,11 +160,11 @@ function checkSink({ config, worker, report }: Subject): void {
   const refusal = `The DLQ topic '${deadLetters}' may not be included in the`;
   if (topics.includes(deadLetters))
     report.refuse('topics', `${refusal} list of topics ('topics=[${topics.join(', ')}]') consumed by the connector`);
-  if (deadLetters !== '' && report.errorCount === 0 && javaPattern(pattern).test(deadLetters))
-    report.refuse(
-      'topics.regex',
-      `${refusal} regex matching the topics ('topics.regex=${pattern}') consumed by the connector`,
-    );
+  if (deadLetters !== '' && report.errorCount === 0)
+    report.check('topics.regex', () => {
+      if (javaPattern(pattern).test(deadLetters))
+        throw new Error(`${refusal} regex matching the topics ('topics.regex=${pattern}') consumed by the connector`);
+    });
   const name = config['name'] ?? '';
   const group = groupOfSink(name, config, worker);
   if (group !== worker.cluster?.groupId) return;

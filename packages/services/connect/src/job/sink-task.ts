@@ -72,13 +72,27 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const task = await plugin.start({ ...context, taskId: job.task, reject, requestCommit: timer.request });
   scope.defer(() => task.close?.());
   scope.finishesWork = true;
-  const topics = settings.topics.length > 0 ? settings.topics : javaPattern(settings['topics.regex']);
+  const topics = settings.topics.length > 0 ? settings.topics : subscriptionOf(scope, settings['topics.regex']);
   const pump = new SinkPump({ scope, task, decode, deadLetters }, (events) =>
     kafka.consumer({ ...events, topics, autoCommit: false, signal: scope.signal }),
   );
   scope.link.onStarted();
   await Promise.all([pump.run().catch(scope.fail), timer.run(worker.settings.commitIntervalMs, () => pump.commit())]);
   await pump.finish();
+}
+
+/** A match that takes too long fails the task. The consumer expects no error from it. */
+function subscriptionOf(scope: JobScope, text: string): RegExp {
+  const pattern = javaPattern(text);
+  const test = (topic: string): boolean => {
+    try {
+      return pattern.test(topic);
+    } catch (error) {
+      scope.fail(error);
+      return false;
+    }
+  };
+  return Object.assign(new RegExp(pattern), { test });
 }
 
 interface SinkParts {

@@ -1,4 +1,5 @@
 /** Translates regular expressions and replacements from Java's syntax, because users bring them in their configurations. Source: java.util.regex. */
+import { LimitedPattern, mayBacktrack } from './limited-pattern.ts';
 
 /** Java's named classes that JavaScript lacks, as the contents of a character class. */
 const NAMED_CLASSES: Readonly<Record<string, string>> = {
@@ -42,18 +43,21 @@ const TOKEN =
   /\\(?:[pPx]\{[^}]*\}|[pPc].|x\w\w|u\w{4}|0[0-3]?[0-7]{1,2}|k<\w+>|.)|\(\?[a-zA-Z-]+\)|\{\d+,?\d*\}|&&|./gsu;
 const FLAGS_TOKEN = /^\(\?([a-zA-Z-]+)\)$/;
 
+const kindOf = (pattern: string): (new (source: string, flags: string) => RegExp) =>
+  mayBacktrack(pattern) ? LimitedPattern : RegExp;
 const codePoint = (code: number): string => `\\u{${code.toString(16)}}`;
 const literal = (text: string): string =>
   text.replace(/[^a-zA-Z]/gu, (character) => codePoint(character.codePointAt(0)!));
 
 /**
  * Returns a regular expression that matches a text if Java's pattern matches all of it. `flags` are added to those that the pattern begins with, as in `(?i)`.
- * Errors: `SyntaxError` if the pattern is invalid, or uses what JavaScript lacks, such as possessive quantifiers.
+ * Errors: `SyntaxError` if the pattern is invalid, or uses what JavaScript lacks, such as possessive quantifiers. A match that takes longer than a second throws a
+ * `PermanentError`.
  */
 export function javaPattern(pattern: string, flags = ''): RegExp {
   // The pattern is compiled alone first, so that it cannot close the group around it.
   const alone = javaSearchPattern(pattern, flags);
-  return new RegExp(`${ASSERTIONS['\\A']}(?:${alone.source})${ASSERTIONS['\\z']}`, alone.flags);
+  return new (kindOf(pattern))(`${ASSERTIONS['\\A']}(?:${alone.source})${ASSERTIONS['\\z']}`, alone.flags);
 }
 
 /** Like `javaPattern`, but the result finds the pattern anywhere in a text. */
@@ -67,7 +71,7 @@ export function javaSearchPattern(pattern: string, flags = ''): RegExp {
         : quoted.replace(/[^a-zA-Z]/gu, (character) => `\\x{${character.codePointAt(0)!.toString(16)}}`),
     );
   const all = new Set(`${flags}${leading?.[1]?.replace('u', '') ?? ''}v`);
-  return new RegExp(translate((text.match(TOKEN) ?? []).reverse()), [...all].join(''));
+  return new (kindOf(pattern))(translate((text.match(TOKEN) ?? []).reverse()), [...all].join(''));
 }
 
 /** `tokens` are in reverse order, and are used up. */
