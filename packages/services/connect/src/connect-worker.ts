@@ -213,7 +213,7 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
   const cluster =
     offsetFile === undefined ? { groupId: settings.groupId, offsetTopic: settings.offsetTopic } : undefined;
   const profile: WorkerProfile = { settings, properties, cluster };
-  checkProfile(profile);
+  checkProfile(profile, settings);
   const plugins = new PluginCatalogue([
     ...builtInPlugins(options.plugins).filter(
       ({ className }) => settings.hasFileConnectors !== false || !isFileConnector(className),
@@ -243,7 +243,7 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
   return { settings, stores, hosts, failed, root };
 }
 
-function checkProfile({ settings, properties, cluster }: WorkerProfile): void {
+function checkProfile({ properties, cluster }: WorkerProfile, settings: WorkerSettings): void {
   if (settings.pluginPath.length > 0 && properties['bootstrap.servers'] === undefined)
     throw new ConfigError(
       'pluginPath',
@@ -251,6 +251,12 @@ function checkProfile({ settings, properties, cluster }: WorkerProfile): void {
       '',
       'pluginPath needs bootstrap.servers in the option properties, because threads cannot share `kafka`',
     );
+  const { configTopic, offsetTopic, statusTopic } = settings;
+  if (cluster !== undefined && new Set([configTopic, offsetTopic, statusTopic]).size < 3) {
+    const text = 'config.storage.topic, offset.storage.topic and status.storage.topic must name three different topics';
+    throw new ConfigError('config.storage.topic', null, text, text);
+  }
+  if (cluster?.groupId === '') throw new ConfigError('group.id', '', 'must not be empty');
   if (cluster === undefined && settings.exactlyOnce !== 'disabled')
     throw new ConfigError(
       'exactly.once.source.support',

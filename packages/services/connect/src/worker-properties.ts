@@ -26,11 +26,16 @@ const catalogue = new PropertyCatalogue({
     PASSED_ON.test(name) || (isClientProperty(name.replace(OF_CLIENT, '')) && !name.endsWith('interceptor.classes')),
 });
 
+/** The JVM drops the spaces at the end of a line. With them, `group.id` would name a second group that uses the same topics. */
+const trimmed = (properties: Properties): Properties =>
+  new Map([...properties].map(([name, value]) => [name, catalogue.has(name) ? value.trim() : value]));
+
 /** Converts the properties of Kafka's worker into the options of a `ConnectWorker`, for programs that embed one. Errors: ConfigError. */
 export function workerOptionsOf(
-  given: Properties,
+  untrimmed: Properties,
   clients: ServiceEnvironment['clients'] = {},
 ): WorkerOptions & { readonly kafka: Kafka } {
+  const given = trimmed(untrimmed);
   const { bootstrapServers } = readSettings(addressSettings, given);
   const properties = { ...Object.fromEntries(given), 'bootstrap.servers': bootstrapServers };
   const { 'ssl.client.auth': _, ...own } = ownClientProperties(properties);
@@ -64,7 +69,7 @@ export function httpPropertiesOf(given: Properties): Map<string, string> {
 
 function serverOptionsOf(unresolved: Properties, environment: ServiceEnvironment): ConnectServerOptions {
   const providers = kafkaProviders(environment.env);
-  const given = resolveConfigVariables(unresolved, providers);
+  const given = trimmed(resolveConfigVariables(unresolved, providers));
   const { advertisedHost, advertisedPort, advertisedScheme, adminListeners } = readSettings(addressSettings, given);
   const common = catalogue.commonOptions(httpPropertiesOf(given), environment);
   const worker = workerOptionsOf(given, environment.clients);
@@ -98,7 +103,7 @@ export function scriptCode(connectorFiles: readonly string[] | undefined): Servi
   const optionsOf = (properties: Properties, environment: ServiceEnvironment): ConnectServerOptions => {
     const options = serverOptionsOf(new Map([['listeners', 'http://:8083'], ...properties]), environment);
     if (connectorFiles === undefined) return options;
-    const { offsetFile } = readSettings(addressSettings, properties);
+    const { offsetFile } = readSettings(addressSettings, trimmed(properties));
     const { kafkaName } = addressSettings.offsetFile;
     if (offsetFile === undefined)
       throw new ConfigError(

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { type Logger, silentLogger, systemClock } from '@skarab/base';
-import { ConnectServer, type ConnectServerOptions, serviceCode } from '@skarab/connect';
+import { ConnectServer, type ConnectServerOptions, serviceCode, workerOptionsOf } from '@skarab/connect';
 import { DataError, RetriableError } from '@skarab/connector';
 import { startBroker } from '@skarab/testing';
 import { workerProperties } from '../../../../tests/harness/connect/worker-process.ts';
@@ -205,4 +205,35 @@ test('a regular expression that would backtrack for years fails only its task', 
   await herder.put('s', { ...SINK, 'topics.regex': '(a+)+b' });
   await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
   assert.match(herder.status('s').tasks[0]!.trace!, /regular expression takes too long/);
+});
+
+test('drops the spaces after the value of a property, as the JVM does', () => {
+  const { groupId, configTopic } = workerOptionsOf(
+    new Map(Object.entries({ 'group.id': 'g ', 'config.storage.topic': 'c\t' })),
+  );
+  assert.deepEqual([groupId, configTopic], ['g', 'c']);
+});
+
+test('does not start with one topic in two roles, an empty group or too many replicas, and names the setting', async () => {
+  await assert.rejects(
+    startServer({ 'config.storage.topic': 'one', 'offset.storage.topic': 'one' }),
+    /three different topics/,
+  );
+  await assert.rejects(startServer({ 'group.id': '' }), /group.id: must not be empty/);
+  await assert.rejects(
+    startServer({ 'status.storage.replication.factor': '3' }),
+    /Lower status.storage.replication.factor/,
+  );
+});
+
+test('says what to do while the brokers refuse its session timeout', async (t) => {
+  const [lines, stop] = [[] as string[], new AbortController()];
+  const starting = new Workers(t, broker).start('a', {
+    sessionTimeoutMs: 2 ** 30,
+    logger: loggerInto(lines),
+    signal: stop.signal,
+  });
+  await until(t, () => lines.join().includes('group.max.session.timeout.ms'));
+  stop.abort();
+  await assert.rejects(starting);
 });

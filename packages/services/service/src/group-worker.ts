@@ -35,6 +35,12 @@ export interface GroupWorkerOptions extends Omit<MembershipSettings, 'groupInsta
 }
 
 const LEAVE_TIMEOUT_MS = 2000;
+/** What to do about the errors that no retry ends, by their codes. */
+const ADVICE: Readonly<Record<string, string>> = {
+  INCONSISTENT_GROUP_PROTOCOL: ' (consumers or another kind of service use this group: choose another ID)',
+  INVALID_SESSION_TIMEOUT:
+    " (choose a timeout between the brokers' group.min.session.timeout.ms and group.max.session.timeout.ms)",
+};
 
 export class GroupWorker {
   /** The worker's connections, for further requests of the role. */
@@ -80,8 +86,11 @@ export class GroupWorker {
           if (this.#task === undefined && this.#membership.phase === 'stable')
             this.#run(() => role.onHeartbeat(sentMs));
         },
-        onFailure: ({ message }) => {
-          options.logger.warn({ group: options.groupId, error: message }, 'cannot take part in the group, retrying');
+        onFailure: ({ message, code }) => {
+          options.logger.warn(
+            { group: options.groupId, error: message + (ADVICE[code] ?? '') },
+            'cannot take part in the group, retrying',
+          );
           this.#membership.rejoin();
         },
       },

@@ -55,5 +55,5 @@ export function clientProperties(
 
 /** Returns the consumer group of a sink. */
 export function groupOfSink(name: string, config: Properties, { properties }: WorkerProfile): string {
-  return config['consumer.override.group.id'] ?? properties['consumer.group.id'] ?? `connect-${name}`;
+  return (config['consumer.override.group.id'] ?? properties['consumer.group.id'])?.trim() ?? `connect-${name}`;
 }

@@ -40,7 +40,11 @@ export const namingReplicas =
   (setting: string) =>
   (error: unknown): never => {
     if (codeOf(error) !== 'INVALID_REPLICATION_FACTOR') throw error;
-    throw new Error(`The cluster has too few brokers for a new topic. Lower ${setting}, or set it to -1.`, {
-      cause: error,
-    });
+    throw new KafkaError(
+      'INVALID_REPLICATION_FACTOR',
+      `The cluster has too few brokers for a new topic. Lower ${setting}, or set it to -1.`,
+      {
+        cause: error,
+      },
+    );
   };

@@ -4,6 +4,7 @@ import type { Kafka } from '@skarab/client';
 import { type Properties, withoutPrefix } from '@skarab/connector';
 import { clientProperties } from '../core/client-properties.ts';
 import { type ConfigCommand, ConfigState } from '../core/config-state.ts';
+import { namingReplicas } from '../core/connect-error.ts';
 import type { Job } from '../core/job.ts';
 import { StatusTable } from '../core/status-table.ts';
 import { OffsetTable } from '../core/stored-offsets.ts';
@@ -66,7 +67,9 @@ export class WorkerStores {
     };
     const open = async (kind: 'config' | 'status' | 'offset', apply: ApplyRecord): Promise<RecordLog> => {
       if (offsetFile !== undefined) return kind === 'offset' ? FileLog.open(offsetFile, table) : new MemoryLog(apply);
-      const opened = await KafkaLog.open(this.#topic(kind), { kafka, admin, clock, logger }, apply);
+      const opened = await KafkaLog.open(this.#topic(kind), { kafka, admin, clock, logger }, apply).catch(
+        namingReplicas(`${kind}.storage.replication.factor`),
+      );
       this.#closers.unshift(() => opened.close());
       opened.log.failed.catch((error: Error) => this.#isClosed || this.#options.fail(error));
       // A transaction that a dead leader has left open ends only when the next leader fences it.
