@@ -131,7 +131,7 @@ async function followsPartitions(postgres: Postgres): Promise<void> {
     insert into t values (1); ${SIGNALS}`;
   const settings = { ...WITH_SIGNALS, 'table.include.list': 'public.t', 'column.exclude.list': 'public.t.[ab]' };
   await using source = await (await TestSource.create(postgres, 'parts', sql, settings)).start();
-  assert.match(source.warnings.join(), /publication lacks captured tables/);
+  assert.match(source.warnings.join(), /publish_via_partition_root/);
   await source.stop();
   await source.query(`select pg_drop_replication_slot('parts')`);
   await source.start({ 'publication.name': 'root', 'publish.via.partition.root': 'true' });

@@ -197,6 +197,17 @@ test('the stream', async (t) => {
     assert.equal(await source.slot(), undefined);
   });
 
+  await t.test('says what to do if the publication is newer than the changes of the slot', async () => {
+    await using source = await (await TestSource.create(postgres, 'renamed', TABLE)).start();
+    await source.run.next();
+    await source.stop();
+    await source.query(insert(1));
+    await assert.rejects(async () => (await source.start({ 'publication.name': 'newer' })).take(1), {
+      name: 'PermanentError',
+      message: /creating it now does not help/,
+    });
+  });
+
   await t.test('fails for good if max_slot_wal_keep_size has invalidated the slot', async () => {
     await using source = await (await TestSource.create(postgres, 'lost', TABLE)).start();
     await source.run.next();

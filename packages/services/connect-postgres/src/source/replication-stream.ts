@@ -1,12 +1,18 @@
 /** The session that streams a slot. It reports its status by a timer of its own, and so it survives while nobody takes its messages. */
 import type { Timer } from '@skarab/base';
-import { RetriableError } from '@skarab/connector';
+import { PermanentError, RetriableError } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { CopyOut } from '../connection/copy-out.ts';
+import { DatabaseError } from '../connection/database-error.ts';
 import { quoteName, quoteText } from '../connection/sql.ts';
 import { type Lsn, lsnToText } from '../core/lsn.ts';
 import { decodeMessage, encodeStatus, type Message } from '../core/pgoutput.ts';
 import type { SourceContext } from './sessions.ts';
+
+const UNDEFINED_OBJECT = '42704';
+const MISSING_PUBLICATION =
+  'The slot has changes from a time at which the publication did not exist, and creating it now does not help. ' +
+  'Name an older one in publication.name, or create it, drop the slot, and set snapshot.mode=when_needed to read all tables again.';
 
 /** The part of pg's protocol layer that its types lack. */
 interface CopyWriter {
@@ -84,7 +90,11 @@ export class ReplicationStream {
   /** Throws if the stream has ended. */
   check(): void {
     if (this.#failure !== undefined) throw this.#failure;
-    if (this.#copy.hasEnded) throw this.#copy.error ?? new RetriableError('PostgreSQL has ended the stream');
+    if (!this.#copy.hasEnded) return;
+    const error = this.#copy.error ?? new RetriableError('PostgreSQL has ended the stream');
+    const lacksPublication =
+      error instanceof DatabaseError && error.code === UNDEFINED_OBJECT && error.message.includes('publication');
+    throw lacksPublication ? new PermanentError(MISSING_PUBLICATION, { cause: error }) : error;
   }
 
   /** Returns the messages that have arrived. */
