@@ -1,4 +1,4 @@
 /** Lets each fault strike each sweep at every one of its steps. */
 import { testSweeps } from './sweeps.ts';
 
-testSweeps();
+testSweeps(Number.POSITIVE_INFINITY);

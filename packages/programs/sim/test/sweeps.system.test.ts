@@ -1,4 +1,4 @@
-/** Lets each fault strike each sweep at one of its steps. SIM_SAMPLES sets how many. */
+/** Lets each fault strike each sweep at one of its steps. */
 import { testSweeps } from './sweeps.ts';
 
-testSweeps(Number(process.env['SIM_SAMPLES'] ?? 1));
+testSweeps(1);

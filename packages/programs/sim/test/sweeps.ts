@@ -1,4 +1,4 @@
-/** Defines the tests of all sweeps. SIM_SEED sets the seed. */
+/** Defines the tests of all sweeps. SIM_SEED sets the seed, and SIM_SAMPLES the number of steps. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { run, sweeps } from '../src/index.ts';
@@ -6,8 +6,9 @@ import { SWEEP_FAULTS, sweepAt } from '../src/scenarios/sweep.ts';
 
 const SEED = Number(process.env['SIM_SEED'] ?? 1);
 
-/** With `samples`, each fault strikes only at so many steps. They differ between the faults and the sweeps. */
-export function testSweeps(samples = Number.POSITIVE_INFINITY): void {
+/** Each fault strikes at so many steps. They differ between the faults and the sweeps. */
+export function testSweeps(defaultSamples: number): void {
+  const samples = Number(process.env['SIM_SAMPLES'] ?? defaultSamples);
   for (const [i, sweep] of sweeps.entries()) {
     let counting: ReturnType<typeof run> | undefined;
     for (const [j, fault] of SWEEP_FAULTS.entries())

@@ -120,6 +120,7 @@ export class Pipeline implements ServiceWorkload {
 
   meddle(): void {
     this.#users.meddle();
+    if (this.#simulation.random.int(4) === 0) this.#target.crash(0);
   }
 
   async settle(): Promise<void> {
