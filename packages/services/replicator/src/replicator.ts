@@ -11,18 +11,11 @@ import {
 } from '@skarab/base';
 import { ConnectError, ConnectWorker, type Herder, type LeaderPort, workerOptionsOf } from '@skarab/connect';
 import { sourceSettings } from '@skarab/connect-mirror/flow';
-import { readSettings } from '@skarab/connector';
+import { type Properties, readSettings } from '@skarab/connector';
 import type { ServiceEnvironment } from '@skarab/service';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import { providerProperties, withFileProvider, withPlaceholders } from './core/file-secrets.ts';
-import {
-  connectorProperties,
-  type Flow,
-  flowsOf,
-  ignoredProperties,
-  nameOfFlow,
-  workerProperties,
-} from './core/flows.ts';
+import { connectorProperties, type Flow, flowsOf, nameOfFlow, warningsAbout, workerProperties } from './core/flows.ts';
 import { FlowConnectors } from './flow-connectors.ts';
 import { guardedSource } from './guarded-source.ts';
 import { type FileOptions, providersOf, withResolvedFile } from './replication-file.ts';
@@ -45,6 +38,13 @@ export interface ReplicatorOptions extends FileOptions {
   readonly clock?: Clock | undefined;
   /** The source of randomness. Default: the system's. */
   readonly random?: Random | undefined;
+}
+
+/** What a flow is started with. `config` is that of its connectors. */
+interface FlowPlan {
+  readonly flow: Flow;
+  readonly config: Properties;
+  readonly worker: ReturnType<typeof workerOptionsOf>;
 }
 
 const withoutPeers: LeaderPort = async () => {
@@ -80,18 +80,19 @@ export class Replicator implements AsyncDisposable {
   static async start(options: ReplicatorOptions): Promise<Replicator> {
     const replicator = new Replicator();
     const flows = withResolvedFile(options, (file) => {
-      for (const name of ignoredProperties(file)) options.logger?.warn({ name }, `${name} has no effect`);
+      for (const warning of warningsAbout(file)) options.logger?.warn({}, warning);
       return flowsOf(file, options.targets).map((flow) => {
         const plugins = [guardedSource(readSettings(sourceSettings, connectorProperties(file, flow)))];
         const properties = { ...workerProperties(file, flow), ...providerProperties(file) };
         return {
           flow,
+          config: connectorProperties(withPlaceholders(options.properties), flow, file),
           worker: { ...workerOptionsOf(new Map(Object.entries(properties)), clientsOf(options)), plugins },
         };
       });
     });
     try {
-      replicator.#starts = flows.map(({ flow, worker }) => replicator.#startFlow(flow, worker, options));
+      replicator.#starts = flows.map((plan) => replicator.#startFlow(plan, options));
       await Promise.race([replicator.failed, Promise.all(replicator.#starts)]);
       return replicator;
     } catch (error) {
@@ -117,12 +118,11 @@ export class Replicator implements AsyncDisposable {
     return this.close();
   }
 
-  async #startFlow(flow: Flow, given: ReturnType<typeof workerOptionsOf>, options: ReplicatorOptions): Promise<void> {
+  async #startFlow({ flow, config, worker: given }: FlowPlan, options: ReplicatorOptions): Promise<void> {
     const { properties: file, peers, metrics, clock = systemClock, random = systemRandom } = options;
     const name = nameOfFlow(flow);
     const logger = (options.logger ?? silentLogger).child({ flow: name });
     const { signal } = this.#stop;
-    const config = connectorProperties(withPlaceholders(file), flow);
     const connectors = new FlowConnectors(config, { clock, logger, signal, fail: this.#fail });
     const id = randomUuid((size) => random.bytes(size));
     const worker = await ConnectWorker.start({

@@ -5,7 +5,14 @@ import { parseProperties } from '@skarab/config';
 import { clientProperties, namingOf, selectionOf, sourceSettings } from '@skarab/connect-mirror/flow';
 import { readSettings } from '@skarab/connector';
 import { withPlaceholders } from './file-secrets.ts';
-import { connectorProperties, flowsOf, ignoredProperties, nameOfFlow, workerProperties } from './flows.ts';
+import {
+  connectorProperties,
+  flowsOf,
+  ignoredProperties,
+  nameOfFlow,
+  warningsAbout,
+  workerProperties,
+} from './flows.ts';
 
 const fileOf = (text: string) =>
   Object.fromEntries(
@@ -80,4 +87,29 @@ test('replaces passwords with placeholders, and keeps those of the file', () => 
   const connector = connectorProperties(withPlaceholders(file), FLOW);
   assert.equal(connector['source.consumer.sasl.jaas.config'], file['A.sasl.jaas.config']);
   assert.equal(connector['target.admin.sasl.jaas.config'], `$\{mm2:B.sasl.jaas.config}`);
+});
+
+test('warns of properties of a flow or a cluster that reach nothing, and if no flow is enabled', () => {
+  const file = fileOf(`
+    A->B.enabled = true # active
+    A->B.topic = orders
+    A->B.topics.blacklist = private
+    A->B.producer.override.linger.ms = 1
+    A->B.transforms.x.type = X
+    A.topics = orders
+    A.consumer.isolation.level = read_committed`);
+  assert.deepEqual(warningsAbout(file), [
+    'A->B.topic has no effect',
+    'A->B.topics.blacklist has no effect, as in Kafka 4: rename it to A->B.topics.exclude',
+    'A.topics has no effect',
+    'No flow is enabled, so nothing is copied. Add a line such as: A->B.enabled = true',
+  ]);
+});
+
+test('enables a flow and prevents a cycle by the values of placeholders', () => {
+  const textOf = (on: string, policy: string): string =>
+    `A->B.enabled = ${on}\nB->A.enabled = ${on}\nreplication.policy.class = ${policy}\ntopics = t`;
+  const resolved = fileOf(textOf('true', 'org.apache.kafka.connect.mirror.IdentityReplicationPolicy'));
+  const connector = connectorProperties(fileOf(textOf(`$\{env:ON}`, `$\{env:POLICY}`)), FLOW, resolved);
+  assert.deepEqual([connector['enabled'], connector['returning.topics']], ['true', 't']);
 });

@@ -18,6 +18,9 @@ const OF_CLIENT = /^(producer|consumer|admin)/;
 const FOR_WORKERS = /^((offset|config|status)\.storage|(key|value|header)\.converter|task|worker|config\.providers)/;
 const FOR_CONNECTORS =
   /^(tasks\.max(\.enforce)?|(key|value|header)\.converter|transforms|predicates|config\.action\.reload|errors\..+|config\.providers.*)$/;
+/** What else connectors take, but only with the prefix of a flow. */
+const FOR_ONE_FLOW =
+  /^(source|target|consumer|producer|admin|transforms|predicates|(key|value|header)\.converter|topic\.creation|exactly\.once(?!\.source)|transaction|offsets\.storage|task\.restart)\./;
 const FOR_PROGRAM = /^(clusters$|dedicated\.mode\.enable\.internal\.rest$|listeners|rest\.advertised\.)/;
 const SETTINGS = new Set(plugins.flatMap(({ settings }) => Object.keys(settings)));
 
@@ -95,8 +98,8 @@ export function workerProperties(file: Properties, flow: Flow): Properties {
   };
 }
 
-/** Returns what the three connectors of a flow are configured with, except for their names and classes. */
-export function connectorProperties(file: Properties, flow: Flow): Properties {
+/** Returns what the three connectors of a flow are configured with, except for their names and classes. `resolved` is the file without placeholders. */
+export function connectorProperties(file: Properties, flow: Flow, resolved = file): Properties {
   const ofSide = (side: keyof Flow): [string, string][] =>
     Object.entries(clusterProperties(file, flow[side])).map(([name, value]) => [
       OF_CLIENT.test(name) ? `${side}.${name}` : `${side}.cluster.${name}`,
@@ -107,22 +110,32 @@ export function connectorProperties(file: Properties, flow: Flow): Properties {
     'target.cluster.alias': flow.target,
     ...sharedSettings(file),
     ...Object.fromEntries([...ofSide('source'), ...ofSide('target')]),
-    ...returningTopics(file, flow),
+    ...(isCopiedBack(resolved, flow) ? returningTopics(file, flow) : {}),
     ...withoutPrefix(file, `${nameOfFlow(flow)}.`),
     // Any other value than true means false, such as one that a comment follows.
-    enabled: String(isEnabled(file, flow)),
+    enabled: String(isEnabled(resolved, flow)),
   };
 }
 
 const sharedSettings = (file: Properties): Properties =>
   picked(file, (name) => SETTINGS.has(name) || FOR_CONNECTORS.test(name));
 
+const oppositeSettings = (file: Properties, { source, target }: Flow): Properties => ({
+  ...sharedSettings(file),
+  ...withoutPrefix(file, `${target}->${source}.`),
+});
+
+/** Returns whether the opposite flow copies topics under their own names. */
+function isCopiedBack(file: Properties, flow: Flow): boolean {
+  const back = oppositeSettings(file, flow);
+  const prefix = `${back['source.cluster.alias'] ?? flow.target}${back['replication.policy.separator'] ?? '.'}`;
+  const keepsNames = /IdentityReplicationPolicy\s*$/i.test(back['replication.policy.class'] ?? '') || prefix === '';
+  return keepsNames && isEnabled(file, { source: flow.target, target: flow.source });
+}
+
 /** Without prefixes, nothing shows that a topic has come from the target. So a flow must know what the opposite flow copies. */
-function returningTopics(file: Properties, { source, target }: Flow): Properties {
-  const back = { ...sharedSettings(file), ...withoutPrefix(file, `${target}->${source}.`) };
-  const prefix = `${back['source.cluster.alias'] ?? target}${back['replication.policy.separator'] ?? '.'}`;
-  const keepsNames = /IdentityReplicationPolicy\s*$/.test(back['replication.policy.class'] ?? '') || prefix === '';
-  if (!isEnabled(file, { source: target, target: source }) || !keepsNames) return {};
+function returningTopics(file: Properties, flow: Flow): Properties {
+  const back = oppositeSettings(file, flow);
   const listOf = (name: 'topics' | 'topics.exclude'): string => back[name] ?? sourceSettings[name].defaultText!;
   return { 'returning.topics': listOf('topics'), 'returning.topics.exclude': listOf('topics.exclude') };
 }
@@ -134,10 +147,25 @@ export function ignoredProperties(file: Properties): string[] {
   for (const name of Object.keys(file))
     if (/confin/.test(name) && !['', ...flows].some((prefix) => name === `${prefix}topics.confined`))
       throw new ConfigError(name, null, '', `${name} would have no effect; did you mean topics.confined?`);
-  const prefixes = [...flows, ...aliases.map((alias) => `${alias}.`)];
+  const clusters = aliases.map((alias) => `${alias}.`);
+  const after = (prefixes: readonly string[], name: string): string[] =>
+    prefixes.filter((prefix) => name.startsWith(prefix)).map((prefix) => name.slice(prefix.length));
   const isKnown = (name: string): boolean =>
     SETTINGS.has(name) ||
     isConnectionProperty(name) ||
-    [FOR_WORKERS, FOR_CONNECTORS, FOR_PROGRAM].some((one) => one.test(name));
-  return Object.keys(file).filter((name) => !isKnown(name) && !prefixes.some((prefix) => name.startsWith(prefix)));
+    [FOR_WORKERS, FOR_CONNECTORS, FOR_PROGRAM].some((one) => one.test(name)) ||
+    after(flows, name).some((rest) => SETTINGS.has(rest) || FOR_CONNECTORS.test(rest) || FOR_ONE_FLOW.test(rest)) ||
+    after(clusters, name).some((rest) => !SETTINGS.has(rest));
+  return Object.keys(file).filter((name) => !isKnown(name));
+}
+
+/** Returns what the user should know about a file that can run. Errors: those of `ignoredProperties`. */
+export function warningsAbout(file: Properties): string[] {
+  const warnings = ignoredProperties(file).map((name) => {
+    const renamed = name.replace(/(topics|groups|config\.properties)\.blacklist$/, '$1.exclude');
+    return `${name} has no effect${renamed === name ? '' : `, as in Kafka 4: rename it to ${renamed}`}`;
+  });
+  const aliases = aliasesIn(file);
+  if (aliases.some((source) => aliases.some((target) => isEnabled(file, { source, target })))) return warnings;
+  return [...warnings, 'No flow is enabled, so nothing is copied. Add a line such as: A->B.enabled = true'];
 }
