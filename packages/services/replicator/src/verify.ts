@@ -41,6 +41,7 @@ interface Pair {
   readonly flow: string;
   readonly source: Extent;
   readonly target: Extent;
+  readonly hasCopy: boolean;
 }
 
 const PARTITIONS_AT_ONCE = 4;
@@ -103,10 +104,12 @@ async function pairsOf({ name: flow, settings, source, target }: Sides): Promise
   const copies = new Map(remotes.map((extent) => [`${extent.topic}-${extent.partition}`, extent]));
   return (await extentsOf(source, topics)).map((extent) => {
     const [topic, { partition }] = [naming.remote(extent.topic), extent];
+    const copy = copies.get(`${topic}-${partition}`);
     return {
       flow,
       source: extent,
-      target: copies.get(`${topic}-${partition}`) ?? { ...extent, topic, start: 0, end: 0 },
+      target: copy ?? { ...extent, topic, start: 0, end: 0 },
+      hasCopy: copy !== undefined,
     };
   });
 }
@@ -136,7 +139,7 @@ async function extentsOf(side: Sides['source'], topics: readonly string[]): Prom
 }
 
 async function compare(
-  { flow, source, target }: Pair,
+  { flow, source, target, hasCopy }: Pair,
   clock: Clock,
   onRead: (count: number) => void,
 ): Promise<VerifiedPartition> {
@@ -151,7 +154,9 @@ async function compare(
     if (comparison.step(original, copy)) originals.advance();
     copies.advance();
   }
-  return { flow, topic: source.topic, partition: source.partition, remoteTopic: target.topic, ...comparison.report() };
+  const report = comparison.report();
+  const verdict = hasCopy ? report.verdict : 'missing';
+  return { flow, topic: source.topic, partition: source.partition, remoteTopic: target.topic, ...report, verdict };
 }
 
 /** The records of an extent, one at a time. */

@@ -190,3 +190,15 @@ test('over a slow link, merges compressed batches until five of them carry 50 MB
     copies.slice(0, 3).every(({ sizeInBytes, compressionType }) => sizeInBytes > 950_000 && compressionType === 'zstd'),
   );
 });
+
+test('verifying finds an empty partition without a copy, and a copy that lacks the first record that is left', async (t) => {
+  const { a, b, properties } = await setUp(t);
+  await Promise.all([a.admin.createPartitions({ topic: 't', total: 2 }), b.admin.createTopics({ name: 'A.t' })]);
+  const records = [3, 2, 1].map((age) => ({ partition: 0, value: String(age), timestamp: Date.now() - age * 1000 }));
+  await Promise.all([a.broker.produce('t', records), b.broker.produce('A.t', [records[0]!, records[2]!])]);
+  await a.admin.deleteRecords({ topic: 't', partition: 0, before: 1 });
+  assert.deepEqual(
+    (await verify({ properties })).map(({ verdict }) => verdict),
+    ['different', 'missing'],
+  );
+});

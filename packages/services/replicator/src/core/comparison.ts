@@ -7,8 +7,9 @@ import { crc32c, type DecodedRecord } from '@skarab/records';
  * - `extra`: the copy has all records in order, and others besides, such as duplicates after a crash.
  * - `behind`: the copy has the records up to some offset, and nothing after them.
  * - `different`: the copy lacks a record, and has other records in its place.
+ * - `missing`: the target does not have the partition.
  */
-export type Verdict = 'equal' | 'extra' | 'behind' | 'different';
+export type Verdict = 'equal' | 'extra' | 'behind' | 'different' | 'missing';
 
 /** The records of one side that were compared. */
 export interface SideReport {
@@ -76,6 +77,8 @@ export class Comparison {
   #mayBeOlder: boolean;
   #olderCount = 0;
   #unmatchedCount = 0;
+  /** Whether the last record that counts as older has a later timestamp than the first of the source. The copy then does not merely end early. */
+  #endsLater = false;
   #firstMissingOffset: number | null = null;
 
   constructor(hasSourceDeleted: boolean) {
@@ -87,8 +90,10 @@ export class Comparison {
     const isMatch = source !== undefined && target !== undefined && areEqual(source, target);
     this.#mayBeOlder &&= !isMatch;
     if (target === undefined) this.#firstMissingOffset ??= source?.offset ?? null;
-    else if (this.#mayBeOlder) this.#olderCount++;
-    else {
+    else if (this.#mayBeOlder) {
+      this.#olderCount++;
+      this.#endsLater = (target.timestamp ?? -1) > (source?.timestamp ?? Number.POSITIVE_INFINITY);
+    } else {
       this.#target.add(target);
       this.#unmatchedCount = isMatch ? 0 : this.#unmatchedCount + 1;
     }
@@ -100,7 +105,7 @@ export class Comparison {
   report(): PartitionReport {
     const [source, target] = [this.#source.report(), this.#target.report()];
     const complete = target.count === source.count ? 'equal' : 'extra';
-    const incomplete = this.#unmatchedCount === 0 ? 'behind' : 'different';
+    const incomplete = this.#unmatchedCount === 0 && !(this.#mayBeOlder && this.#endsLater) ? 'behind' : 'different';
     const verdict = this.#firstMissingOffset === null ? complete : incomplete;
     return { verdict, source, target, firstMissingOffset: this.#firstMissingOffset, olderCount: this.#olderCount };
   }
