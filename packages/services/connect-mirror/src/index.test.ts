@@ -5,7 +5,7 @@ import type { Properties, SourceConnector } from '@skarab/connector';
 import { validateConnector } from '@skarab/connector/testing';
 import { plugins } from './index.ts';
 
-const [source, checkpoint] = plugins as [SourceConnector, SourceConnector];
+const [source, checkpoint, heartbeat] = plugins as [SourceConnector, SourceConnector, SourceConnector];
 const VALID = {
   'source.cluster.alias': 'A',
   'source.cluster.bootstrap.servers': 'a:1',
@@ -26,7 +26,7 @@ test('refuses a bad setting with its name and what is allowed', async () => {
   assert.equal(await problemsOf({}), '');
   assert.match(
     await problemsOf({ 'replication.policy.class': 'com.example.Mine' }),
-    /one of: .*DefaultReplicationPolicy/,
+    /cannot be loaded.*one of: .*DefaultReplicationPolicy.*only keeps the names/,
   );
   assert.match(await problemsOf({ topics: 'a(' }), /^topics: .*Invalid regex/);
   assert.match(
@@ -45,4 +45,8 @@ test('refuses an offset that no task could use, but deletes any', () => {
   assert.equal(alter({}, null), true);
   assert.throws(() => alter(partition, { offset: '7' }), /'offset' key/);
   assert.throws(() => alter({ ...partition, partition: -1 }, { offset: 7 }), /'partition' key/);
+});
+
+test('accepts heartbeats without the address of a target', async () => {
+  assert.deepEqual(await validateConnector(heartbeat, { 'source.cluster.alias': 'source' }), []);
 });

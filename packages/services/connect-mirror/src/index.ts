@@ -84,7 +84,9 @@ const checkpoint = defineSource({
 const heartbeat = defineSource({
   ...namesOf('Heartbeat'),
   settings: heartbeatSettings,
-  validate: (context) => checkClusters(context, ['target']),
+  // Many people use this connector as a source of sample records, without an address. It then uses the worker's cluster.
+  validate: (context) =>
+    context.settings['target.cluster.bootstrap.servers'] === null ? [] : checkClusters(context, ['target']),
   alterOffsets: (_, changes) => checkOffsets(changes, ['sourceClusterAlias', 'targetClusterAlias'], true),
   tasks: ({ settings, properties }) => [Number.isFinite(intervalMsOf(settings, 'emit.heartbeats')) ? [properties] : []],
   start: async (context) => (await import('./heartbeat-task.ts')).heartbeatTask(context),

@@ -36,6 +36,21 @@ function checkConfinements(list: readonly string[]): string | undefined {
   return checkPatterns(entries.map((entry) => entry![2]!));
 }
 
+const POLICIES = [`${PACKAGE}.DefaultReplicationPolicy`, `${PACKAGE}.IdentityReplicationPolicy`];
+
+function checkPolicy(name: string): string | undefined {
+  if (POLICIES.includes(name)) return undefined;
+  return `Java classes cannot be loaded, so it must be one of: ${POLICIES.join(', ')}. If the class only keeps the names of topics, use the second.`;
+}
+
+const policy = {
+  ...setting.string('How copies are named: with the alias of the source before the name, or with the same name.', {
+    default: POLICIES[0]!,
+    check: checkPolicy,
+  }),
+  choices: POLICIES,
+};
+
 const common = {
   enabled: setting.boolean('Whether the flow copies topics and offsets. Heartbeats do not depend on it.', {
     default: true,
@@ -55,11 +70,7 @@ const common = {
     min: 1,
     max: 0x7fffffff,
   }),
-  'replication.policy.class': setting.choice(
-    'How copies are named: with the alias of the source before the name, or with the same name.',
-    [`${PACKAGE}.DefaultReplicationPolicy`, `${PACKAGE}.IdentityReplicationPolicy`],
-    { default: `${PACKAGE}.DefaultReplicationPolicy` },
-  ),
+  'replication.policy.class': policy,
   'replication.policy.separator': setting.string('The text between the alias and the name.', { default: '.' }),
   'replication.policy.internal.topic.separator.enabled': setting.boolean(
     'Whether the names of internal topics also use that separator, instead of a dot.',
