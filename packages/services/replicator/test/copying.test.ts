@@ -202,3 +202,17 @@ test('verifying finds an empty partition without a copy, and a copy that lacks t
     ['different', 'missing'],
   );
 });
+
+test('reports a copy that was deleted in the target', async (t) => {
+  const { a, b, start, lines } = await setUp(t);
+  await produce(a, 't', numbers(0, 5));
+  {
+    await using _ = await start();
+    await eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t'), numbers(0, 5)));
+  }
+  assert.doesNotMatch(lines.join('\n'), /the copy was deleted/);
+  await b.admin.deleteTopics('A.t');
+  await produce(a, 't', ['5']);
+  await using _ = await start();
+  await eventually(() => assert.match(lines.join('\n'), /the copy was deleted.*"topic":"A.t".*"sourceOffset":5/));
+});

@@ -21,7 +21,7 @@ import type { sourceSettings } from '../core/settings.ts';
 import { namesIn } from '../task-lists.ts';
 import { GapReporter } from './gap-reporter.ts';
 import { batchesOf, recordsOf } from './items.ts';
-import { type MirroredItem, MirroredPartition } from './mirrored-partition.ts';
+import { type MirroredItem, MirroredPartition, type Receipt } from './mirrored-partition.ts';
 import { RoundTrip } from './round-trip.ts';
 import { RunWriter } from './run-writer.ts';
 import { TargetProbe } from './target-probe.ts';
@@ -99,7 +99,9 @@ export class MirrorTask implements SourceTask {
     const { partition, ranges, isFirst } = receipt;
     partition.onDone(receipt, place !== undefined, this.#context.clock.nowMs());
     // The broker does not return the offset of a batch that it has received twice long ago, nor any with acks=0.
-    if (place === undefined || place.offset < 0 || this.#runs === undefined) return;
+    if (place === undefined || place.offset < 0) return;
+    if (place.topic === partition.remoteTopic) this.#checkCopy(receipt, place.offset);
+    if (this.#runs === undefined) return;
     let here = place.offset;
     if (isFirst) this.#runs.add(partition, [FROM_START, here, 0]);
     for (const [there, length] of ranges) {
@@ -122,6 +124,17 @@ export class MirrorTask implements SourceTask {
     ]);
   }
 
+  /** Reports a copy that was deleted or truncated, which shows when records get offsets that others have had. */
+  #checkCopy({ partition, ranges }: Receipt, offset: number): void {
+    const { remoteTopic: topic, copyEndOffset } = partition;
+    partition.copyEndOffset = offset + 1;
+    if (offset >= copyEndOffset) return;
+    this.#context.logger.error(
+      { topic, partition: partition.partition, sourceOffset: ranges[0]![0] },
+      'the copy was deleted or truncated in the target; the records before sourceOffset are copied again only if the offsets of the connector are reset',
+    );
+  }
+
   /** Seeks in all partitions. Returns the positions that must be stored at once, because a restart would choose later ones. */
   async #findPositions(): Promise<SourceItem[]> {
     const all = [...this.#partitions.values()];
@@ -130,6 +143,8 @@ export class MirrorTask implements SourceTask {
       const { offset, topicId } = stored[index] ?? {};
       if (typeof offset !== 'number') return true;
       partition.topicId = typeof topicId === 'string' && isUuid(topicId) ? topicId : undefined;
+      // The ID is stored once something has been fetched.
+      if (partition.topicId !== undefined) partition.copyEndOffset = 1;
       this.#seek(partition, Math.max(0, offset + 1));
       return false;
     });

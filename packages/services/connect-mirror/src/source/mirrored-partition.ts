@@ -31,6 +31,8 @@ export class MirroredPartition implements TopicPartition {
   isAtStart = false;
   /** The end of the source partition, as last seen. */
   endOffset = 0;
+  /** The copy had at least this end offset. */
+  copyEndOffset = 0;
   records = 0;
   bytes = 0;
   /** How old the latest record was when the target had stored it. */
