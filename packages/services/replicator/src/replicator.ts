@@ -8,6 +8,7 @@ import {
   silentLogger,
   systemClock,
   systemRandom,
+  withDeadline,
 } from '@skarab/base';
 import { ConnectError, ConnectWorker, type Herder, type LeaderPort, workerOptionsOf } from '@skarab/connect';
 import { sourceSettings } from '@skarab/connect-mirror/flow';
@@ -19,6 +20,7 @@ import { connectorProperties, type Flow, flowsOf, nameOfFlow, warningsAbout, wor
 import { FlowConnectors } from './flow-connectors.ts';
 import { guardedSource } from './guarded-source.ts';
 import { type FileOptions, providersOf, withResolvedFile } from './replication-file.ts';
+import { untilReachable } from './target-wait.ts';
 
 /** The options of `Replicator.start`. */
 export interface ReplicatorOptions extends FileOptions {
@@ -47,6 +49,9 @@ interface FlowPlan {
   readonly worker: ReturnType<typeof workerOptionsOf>;
 }
 
+/** How much longer the start waits once no target has responded to the first attempt. */
+const PATIENCE_MS = 55_000;
+
 const withoutPeers: LeaderPort = async () => {
   const message =
     'Another process leads this flow. To run several, set dedicated.mode.enable.internal.rest=true in all of them.';
@@ -67,7 +72,7 @@ export class Replicator implements AsyncDisposable {
   readonly #workers = new Map<string, ConnectWorker>();
   readonly #stop = new AbortController();
   readonly #fail: (error: unknown) => void;
-  #starts: Promise<unknown>[] = [];
+  readonly #starts: Promise<unknown>[] = [];
 
   private constructor() {
     const { promise, reject } = Promise.withResolvers<never>();
@@ -76,7 +81,10 @@ export class Replicator implements AsyncDisposable {
     this.#fail = reject;
   }
 
-  /** Resolves when all workers have joined their groups, and their leaders have the connectors. Errors: ConfigError; those of `ConnectWorker.start`. */
+  /**
+   * Resolves when the workers have joined their groups, and their leaders have the connectors. A flow whose target is away starts later, so that it does not
+   * delay the others. Errors: ConfigError; ClientError if no target responds for a minute; those of `ConnectWorker.start`.
+   */
   static async start(options: ReplicatorOptions): Promise<Replicator> {
     const replicator = new Replicator();
     const flows = withResolvedFile(options, (file) => {
@@ -92,8 +100,7 @@ export class Replicator implements AsyncDisposable {
       });
     });
     try {
-      replicator.#starts = flows.map((plan) => replicator.#startFlow(plan, options));
-      await Promise.race([replicator.failed, Promise.all(replicator.#starts)]);
+      await Promise.race([replicator.failed, replicator.#startFlows(flows, options)]);
       return replicator;
     } catch (error) {
       await replicator.close();
@@ -118,12 +125,31 @@ export class Replicator implements AsyncDisposable {
     return this.close();
   }
 
-  async #startFlow({ flow, config, worker: given }: FlowPlan, options: ReplicatorOptions): Promise<void> {
+  async #startFlows(plans: readonly FlowPlan[], options: ReplicatorOptions): Promise<void> {
+    const attempts = plans.map((plan) => {
+      const { promise: away, resolve: onAway } = Promise.withResolvers<Error>();
+      const start = this.#startFlow(plan, options, onAway);
+      start.catch((error: unknown) => this.#stop.signal.aborted || this.#fail(error));
+      this.#starts.push(start);
+      return Promise.race([start, away]);
+    });
+    const [error] = await Promise.all(attempts);
+    await withDeadline(options.clock ?? systemClock, PATIENCE_MS, Promise.race(this.#starts), () => {
+      if (this.#workers.size === 0) throw error;
+    });
+  }
+
+  async #startFlow(
+    { flow, config, worker: given }: FlowPlan,
+    options: ReplicatorOptions,
+    onAway: (error: Error) => void,
+  ): Promise<void> {
     const { properties: file, peers, metrics, clock = systemClock, random = systemRandom } = options;
     const name = nameOfFlow(flow);
     const logger = (options.logger ?? silentLogger).child({ flow: name });
     const { signal } = this.#stop;
     const connectors = new FlowConnectors(config, { clock, logger, signal, fail: this.#fail });
+    await untilReachable(given.kafka, { clock, logger, signal, onAway });
     const id = randomUuid((size) => random.bytes(size));
     const worker = await ConnectWorker.start({
       ...given,

@@ -226,3 +226,24 @@ test('a task obeys the regions of its file, even if its stored configuration has
     assert.deepEqual([await valuesIn(b, 'A.open'), await valuesIn(b, 'A.people')], [['1'], []]);
   });
 });
+
+test('starts the other flows while one target is away, and its flow when it returns', async (t) => {
+  const [a, b, c] = await Promise.all([startSide(t, { topics: ['t'] }), startSide(t), startSide(t)]);
+  await produce(a, 't', ['1']);
+  c.broker.pause();
+  const lines: string[] = [];
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
+    clusters: 'A, B, C',
+    'C.bootstrap.servers': c.broker.bootstrapServers,
+    'A->C.enabled': 'true',
+    'emit.checkpoints.enabled': 'false',
+    'refresh.topics.enabled': 'false',
+    'sync.topic.configs.enabled': 'false',
+    'sync.topic.acls.enabled': 'false',
+  });
+  await using _ = await Replicator.start({ properties, logger: recordingLogger(lines) });
+  assert.match(lines.join('\n'), /waits for its target.*"flow":"A->C"/);
+  await eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t'), ['1']));
+  c.broker.resume();
+  await eventually(async () => assert.deepEqual(await valuesIn(c, 'A.t'), ['1']));
+});

@@ -1,0 +1,30 @@
+/** Waits for the target of a flow before its worker starts, because a worker gives up after a minute and says nothing until then. */
+import { type Clock, KafkaError, type Logger, sleep } from '@skarab/base';
+import type { Kafka } from '@skarab/client';
+
+const FIRST_TIMEOUT_MS = 5000;
+const TIMEOUT_MS = 30_000;
+const RETRY_MS = 1000;
+
+export interface WaitSurroundings {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly signal: AbortSignal;
+  /** Called after each attempt that has failed. */
+  readonly onAway: (error: KafkaError) => void;
+}
+
+/** Resolves when the cluster responds. Errors: those that a retry cannot mend, such as a refused login; the reason of the signal. */
+export async function untilReachable(kafka: Kafka, { clock, logger, signal, onAway }: WaitSurroundings): Promise<void> {
+  await using admin = kafka.admin();
+  for (let timeoutMs = FIRST_TIMEOUT_MS; ; timeoutMs = TIMEOUT_MS)
+    try {
+      await admin.describeCluster({ signal, timeoutMs });
+      return;
+    } catch (error) {
+      if (signal.aborted || !(error instanceof KafkaError && error.retriable)) throw error;
+      logger.warn({ error: error.message }, 'the flow waits for its target');
+      onAway(error);
+      await sleep(clock, RETRY_MS, signal);
+    }
+}
