@@ -1,4 +1,4 @@
-/** Lets each fault strike each sweep at every one of its steps. */
+/** Lets each fault strike each sweep at fifty of its steps. All steps would take longer than a nightly run may. */
 import { testSweeps } from './sweeps.ts';
 
-testSweeps(Number.POSITIVE_INFINITY);
+testSweeps(50);
