@@ -34,6 +34,9 @@ export interface StoreOptions extends Surroundings {
 /** The properties with the prefix of a store that do not configure its topic. */
 const NOT_OF_TOPIC = /^(topic|partitions|replication\.factor|file\.filename)$/;
 
+/** A worker that has waited this long for its first response says so. */
+const SLOW_START_MS = 3000;
+
 export class WorkerStores {
   readonly config = new ConfigState();
   /** It is set once the old records are read, so that their commands are not repeated. */
@@ -56,7 +59,10 @@ export class WorkerStores {
     const [statusTable, table] = [new StatusTable(), new OffsetTable()];
     const admin = kafka.admin();
     this.#closers.push(() => admin.close());
-    this.clusterId = (await admin.describeCluster()).clusterId;
+    const slow = clock.after(SLOW_START_MS, () =>
+      logger.warn({}, 'Kafka does not respond yet: check bootstrap.servers and the login'),
+    );
+    this.clusterId = (await admin.describeCluster().finally(() => slow.cancel())).clusterId;
     const applyConfig: ApplyRecord = (key, value, offset) => {
       const command = this.config.apply(key, value, offset);
       this.listener?.onConfig(command);
