@@ -8,8 +8,15 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { type TestContext, test } from 'node:test';
 import type { TLSSocket } from 'node:tls';
-import { type Clock, Decimal, type Properties, RetriableError, schemaOf } from '@skarab/connector';
-import { SinkRun, validateConnector } from '@skarab/connector/testing';
+import {
+  type Clock,
+  Decimal,
+  type Properties,
+  RetriableError,
+  SinkRun,
+  schemaOf,
+  validateConnector,
+} from '@skarab/connector';
 import { retryAfterMs } from '../src/core/responses.ts';
 import { httpSink } from '../src/index.ts';
 

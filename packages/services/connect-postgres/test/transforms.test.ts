@@ -4,11 +4,11 @@ import { test } from 'node:test';
 import {
   type ConnectRecord,
   type Properties,
+  pluginContext,
   type StructSchema,
   schemaOf,
   type TransformPlugin,
 } from '@skarab/connector';
-import { pluginContext } from '@skarab/connector/testing';
 import { RecordFactory } from '../src/core/record-factory.ts';
 import { eventRouter } from '../src/transforms/event-router.ts';
 import { extractNewRecordState } from '../src/transforms/extract-new-record-state.ts';

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Decimal, type Properties, schemaOf } from '@skarab/connector';
-import { type TestRecord, validateConnector } from '@skarab/connector/testing';
+import { Decimal, type Properties, schemaOf, type TestRecord, validateConnector } from '@skarab/connector';
 import { ObjectStoreError } from '@skarab/object-store';
 import { MemorySink, NOON_MS } from './memory-sink.ts';
 

@@ -2,7 +2,7 @@
 import { gunzipSync } from 'node:zlib';
 import { ManualClock } from '@skarab/base/testing';
 import type { Properties } from '@skarab/connector';
-import { SinkRun } from '@skarab/connector/testing';
+import { SinkRun } from '@skarab/connector';
 import { MemoryObjectStore } from '@skarab/object-store/testing';
 import { objectSink } from '../src/s3-sink.ts';
 

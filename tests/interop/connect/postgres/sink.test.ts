@@ -2,8 +2,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { plugins } from '@skarab/connect-postgres';
-import { type Properties, RetriableError, type Schema, type SinkConnector, schemaOf } from '@skarab/connector';
-import { SinkRun, type TestRecord, validateConnector } from '@skarab/connector/testing';
+import {
+  type Properties,
+  RetriableError,
+  type Schema,
+  type SinkConnector,
+  SinkRun,
+  schemaOf,
+  type TestRecord,
+  validateConnector,
+} from '@skarab/connector';
 import { type Postgres, startPostgres } from '../../../harness/postgres/postgres.ts';
 
 const pluginOf = (className: string) => plugins.find((plugin) => plugin.className === className) as SinkConnector;

@@ -9,9 +9,9 @@ import {
   type Encoded,
   type HeaderConverter,
   type Properties,
+  pluginContext,
   type TransformPlugin,
 } from '@skarab/connector';
-import { pluginContext } from '@skarab/connector/testing';
 import { dateFormat, dateParser } from '../../src/data.ts';
 import { plugins } from '../../src/index.ts';
 
