@@ -10,17 +10,33 @@ import {
   systemRandom,
   withDeadline,
 } from '@skarab/base';
-import { ConnectError, ConnectWorker, type Herder, type LeaderPort, workerOptionsOf } from '@skarab/connect';
-import { sourceSettings } from '@skarab/connect-mirror/flow';
+import { Kafka } from '@skarab/client';
+import {
+  ConnectError,
+  ConnectWorker,
+  type Herder,
+  knownToClients,
+  type LeaderPort,
+  workerOptionsOf,
+} from '@skarab/connect';
+import { clientProperties, sourceSettings } from '@skarab/connect-mirror/flow';
 import { type Properties, readSettings } from '@skarab/connector';
 import type { ServiceEnvironment } from '@skarab/service';
 import type { MetricsRegistry } from '@skarab/telemetry';
+import { untilReachable } from './cluster-wait.ts';
 import { providerProperties, withFileProvider, withPlaceholders } from './core/file-secrets.ts';
-import { connectorProperties, type Flow, flowsOf, nameOfFlow, warningsAbout, workerProperties } from './core/flows.ts';
+import {
+  connectorProperties,
+  type Flow,
+  flowsOf,
+  isEnabled,
+  nameOfFlow,
+  warningsAbout,
+  workerProperties,
+} from './core/flows.ts';
 import { FlowConnectors } from './flow-connectors.ts';
 import { guardedSource } from './guarded-source.ts';
 import { type FileOptions, providersOf, withResolvedFile } from './replication-file.ts';
-import { untilReachable } from './target-wait.ts';
 
 /** The options of `Replicator.start`. */
 export interface ReplicatorOptions extends FileOptions {
@@ -46,6 +62,8 @@ export interface ReplicatorOptions extends FileOptions {
 interface FlowPlan {
   readonly flow: Flow;
   readonly config: Properties;
+  /** The properties of a client of the source, if the flow reads it. */
+  readonly source: Properties | undefined;
   readonly worker: ReturnType<typeof workerOptionsOf>;
 }
 
@@ -90,11 +108,13 @@ export class Replicator implements AsyncDisposable {
     const flows = withResolvedFile(options, (file) => {
       for (const warning of warningsAbout(file)) options.logger?.warn({}, warning);
       return flowsOf(file, options.targets).map((flow) => {
-        const plugins = [guardedSource(readSettings(sourceSettings, connectorProperties(file, flow)))];
+        const resolved = connectorProperties(file, flow);
+        const plugins = [guardedSource(readSettings(sourceSettings, resolved))];
         const properties = { ...workerProperties(file, flow), ...providerProperties(file) };
         return {
           flow,
           config: connectorProperties(withPlaceholders(options.properties), flow, file),
+          source: isEnabled(file, flow) ? clientProperties(resolved, 'source', 'admin', 'start') : undefined,
           worker: { ...workerOptionsOf(new Map(Object.entries(properties)), clientsOf(options)), plugins },
         };
       });
@@ -140,7 +160,7 @@ export class Replicator implements AsyncDisposable {
   }
 
   async #startFlow(
-    { flow, config, worker: given }: FlowPlan,
+    { flow, config, source, worker: given }: FlowPlan,
     options: ReplicatorOptions,
     onAway: (error: Error) => void,
   ): Promise<void> {
@@ -149,7 +169,19 @@ export class Replicator implements AsyncDisposable {
     const logger = (options.logger ?? silentLogger).child({ flow: name });
     const { signal } = this.#stop;
     const connectors = new FlowConnectors(config, { clock, logger, signal, fail: this.#fail });
-    await untilReachable(given.kafka, { clock, logger, signal, onAway });
+    const waitFor = async (side: keyof Flow, kafkaOf: () => Kafka): Promise<void> =>
+      untilReachable(kafkaOf(), {
+        clock,
+        signal,
+        onAway(error) {
+          logger.warn({ error: error.message }, `the flow waits for its ${side}`);
+          if (side === 'target') onAway(error);
+        },
+      });
+    // The worker starts without the source, and its connectors report all other errors.
+    if (source !== undefined)
+      waitFor('source', () => Kafka.fromProperties(knownToClients(source), clientsOf(options))).catch(() => {});
+    await waitFor('target', () => given.kafka);
     const id = randomUuid((size) => random.bytes(size));
     const worker = await ConnectWorker.start({
       ...given,

@@ -227,7 +227,7 @@ test('a task obeys the regions of its file, even if its stored configuration has
   });
 });
 
-test('starts the other flows while one target is away, and its flow when it returns', async (t) => {
+test('starts the other flows while one cluster is away, says so, and starts its flow when it returns', async (t) => {
   const [a, b, c] = await Promise.all([startSide(t, { topics: ['t'] }), startSide(t), startSide(t)]);
   await produce(a, 't', ['1']);
   c.broker.pause();
@@ -236,6 +236,8 @@ test('starts the other flows while one target is away, and its flow when it retu
     clusters: 'A, B, C',
     'C.bootstrap.servers': c.broker.bootstrapServers,
     'A->C.enabled': 'true',
+    'C->B.enabled': 'true',
+    'C->B.topics': 'none',
     'emit.checkpoints.enabled': 'false',
     'refresh.topics.enabled': 'false',
     'sync.topic.configs.enabled': 'false',
@@ -244,6 +246,7 @@ test('starts the other flows while one target is away, and its flow when it retu
   await using _ = await Replicator.start({ properties, logger: recordingLogger(lines) });
   assert.match(lines.join('\n'), /waits for its target.*"flow":"A->C"/);
   await eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t'), ['1']));
+  await eventually(() => assert.match(lines.join('\n'), /waits for its source.*"flow":"C->B"/));
   c.broker.resume();
   await eventually(async () => assert.deepEqual(await valuesIn(c, 'A.t'), ['1']));
 });

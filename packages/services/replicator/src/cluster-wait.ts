@@ -1,5 +1,5 @@
-/** Waits for the target of a flow before its worker starts, because a worker gives up after a minute and says nothing until then. */
-import { type Clock, KafkaError, type Logger, sleep } from '@skarab/base';
+/** Waits for a cluster of a flow, and reports that early. Workers and connectors say nothing for a minute, and a worker then gives up. */
+import { type Clock, KafkaError, sleep } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 
 const FIRST_TIMEOUT_MS = 5000;
@@ -8,14 +8,13 @@ const RETRY_MS = 1000;
 
 export interface WaitSurroundings {
   readonly clock: Clock;
-  readonly logger: Logger;
   readonly signal: AbortSignal;
   /** Called after each attempt that has failed. */
   readonly onAway: (error: KafkaError) => void;
 }
 
 /** Resolves when the cluster responds. Errors: those that a retry cannot mend, such as a refused login; the reason of the signal. */
-export async function untilReachable(kafka: Kafka, { clock, logger, signal, onAway }: WaitSurroundings): Promise<void> {
+export async function untilReachable(kafka: Kafka, { clock, signal, onAway }: WaitSurroundings): Promise<void> {
   await using admin = kafka.admin();
   for (let timeoutMs = FIRST_TIMEOUT_MS; ; timeoutMs = TIMEOUT_MS)
     try {
@@ -23,7 +22,6 @@ export async function untilReachable(kafka: Kafka, { clock, logger, signal, onAw
       return;
     } catch (error) {
       if (signal.aborted || !(error instanceof KafkaError && error.retriable)) throw error;
-      logger.warn({ error: error.message }, 'the flow waits for its target');
       onAway(error);
       await sleep(clock, RETRY_MS, signal);
     }
