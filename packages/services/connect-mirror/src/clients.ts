@@ -28,6 +28,10 @@ export function internalTopic(name: string, replicas: number | null, configs: Ne
 export const hasCode = (error: unknown, ...codes: string[]): boolean =>
   error instanceof KafkaError && codes.includes(error.code);
 
+/** Returns whether a cluster will refuse the same request again, until a person changes its rights or its configuration. */
+const isRefusal = (error: unknown): boolean =>
+  hasCode(error, 'SECURITY_DISABLED', 'CLUSTER_AUTHORIZATION_FAILED', 'POLICY_VIOLATION');
+
 /** Logs why something has failed, unless the connector is stopping. */
 export function warn({ logger, signal }: MirrorContext, what: string, error: unknown): void {
   if (!signal.aborted) logger.warn({ error: error instanceof Error ? error.message : String(error) }, what);
@@ -44,7 +48,7 @@ export async function partly<Result>(call: Promise<Result[]>, onError: (error: K
   }
 }
 
-/** Calls `round` at once and then regularly, until the signal is aborted. A failure is logged as `what`, and retried soon. Never rejects. */
+/** Calls `round` at once and then regularly, until the signal is aborted. A failure is logged as `what`, and retried soon unless it is a refusal. Never rejects. */
 export async function repeat(
   context: MirrorContext,
   intervalMs: number,
@@ -56,7 +60,7 @@ export async function repeat(
     let delayMs = intervalMs;
     await round().catch((error: unknown) => {
       warn(context, what, error);
-      delayMs = Math.min(intervalMs, RETRY_MS);
+      if (!isRefusal(error)) delayMs = Math.min(intervalMs, RETRY_MS);
     });
     await sleep(clock, delayMs, signal);
   }

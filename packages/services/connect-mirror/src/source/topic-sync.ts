@@ -12,6 +12,7 @@ type Context = ConnectorContext<typeof sourceSettings>;
 
 export const PARTITIONS_PROPERTY = 'task.assigned.partitions';
 const DEFAULT_REPLICAS = 2;
+const ACLS_FAILED = 'cannot sync ACLs; to do without them, set sync.topic.acls.enabled=false';
 const HELD_BACK: Partial<Record<Verdict, string>> = {
   confined: 'the topic is not copied, because topics.confined keeps it in another region',
   returning: 'the topic is not copied, because another flow would copy it back for ever: exclude it from one of them',
@@ -37,7 +38,7 @@ export async function* sourceTasks(context: Context, maxTasks: number): AsyncGen
         repeat(own, intervalMsOf(settings, 'sync.topic.configs'), 'cannot sync configurations', () =>
           sync.syncConfigs(),
         ),
-        repeat(own, intervalMsOf(settings, 'sync.topic.acls'), 'cannot sync ACLs', () => sync.syncAcls()),
+        repeat(own, intervalMsOf(settings, 'sync.topic.acls'), ACLS_FAILED, () => sync.syncAcls()),
       ]);
       yield tasks;
     }
