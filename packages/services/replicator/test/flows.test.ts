@@ -250,3 +250,32 @@ test('starts the other flows while one cluster is away, says so, and starts its 
   c.broker.resume();
   await eventually(async () => assert.deepEqual(await valuesIn(c, 'A.t'), ['1']));
 });
+
+test('copies no topic into itself, and warns if the worker does not belong to the target', async (t) => {
+  const [a, b] = await Promise.all([startSide(t, { topics: ['t'] }), startSide(t)]);
+  await produce(a, 't', ['1']);
+  const lines: string[] = [];
+  const properties = fileOf(a.broker.bootstrapServers, b.broker.bootstrapServers, {
+    'replication.policy.class': 'org.apache.kafka.connect.mirror.IdentityReplicationPolicy',
+    'emit.checkpoints.enabled': 'false',
+    'A->B.target.admin.bootstrap.servers': a.broker.bootstrapServers,
+  });
+  await using replicator = await Replicator.start({ properties, logger: recordingLogger(lines) });
+  await eventually(() => assert.match(lines.join('\n'), /t would be copied into itself/));
+  await eventually(() => assert.match(lines.join('\n'), /its own cluster, which is not the target/));
+  const herder = replicator.herderOf({ source: 'A', target: 'B' })!;
+  assert.deepEqual(herder.status('MirrorSourceConnector').tasks, []);
+});
+
+test("without the address of a target, heartbeats go to the worker's cluster", async (t) => {
+  const b = await startSide(t);
+  const properties = fileOf('a.invalid:1', b.broker.bootstrapServers, {
+    'A->B.enabled': 'false',
+    'A->B.emit.heartbeats.enabled': 'true',
+    'A->B.emit.heartbeats.interval.seconds': '-1',
+  });
+  await using replicator = await Replicator.start({ properties });
+  const config = { name: 'beats', 'connector.class': 'MirrorHeartbeatConnector', 'source.cluster.alias': 'source' };
+  await replicator.herderOf({ source: 'A', target: 'B' })!.put('beats', config);
+  await eventually(async () => assert.notDeepEqual(await valuesIn(b, 'heartbeats'), []));
+});

@@ -7,6 +7,7 @@ import { filterOf, namingOf, selectionOf, type Verdict } from '../core/selection
 import { intervalMsOf, type sourceSettings } from '../core/settings.ts';
 import { type ConfigRules, configChange, initialConfigs, missingAcls } from '../core/topic-plan.ts';
 import { taskLists } from '../task-lists.ts';
+import { checkWorkerCluster, isSameCluster } from './cluster-checks.ts';
 
 type Context = ConnectorContext<typeof sourceSettings>;
 
@@ -25,6 +26,7 @@ export async function* sourceTasks(context: Context, maxTasks: number): AsyncGen
   const ended = new AbortController();
   const own = { ...context, signal: AbortSignal.any([context.signal, ended.signal]) };
   const sync = new TopicSync(own, source, target);
+  void checkWorkerCluster(own, target);
   const intervalMs = intervalMsOf(settings, 'refresh.topics');
   let rounds: Promise<unknown> | undefined;
   try {
@@ -89,6 +91,9 @@ class TopicSync {
     const existing = new Set((await this.#target.listTopics(this.#limits)).map(({ name }) => name));
     const remotes = topics.map(({ name }) => this.#naming.remote(name)).filter((name) => existing.has(name));
     const copies = await this.#describe(this.#target, remotes);
+    // A transform may send the records to a topic of another name.
+    const needsCopy = (this.#context.properties['transforms'] ?? '').trim() === '';
+    if (needsCopy) await this.#refuseSelfCopies(topics, copies);
     const counts = new Map(copies.map(({ name, partitions }) => [name, partitions.length]));
     const countOf = ({ name }: TopicDescription): number => counts.get(this.#naming.remote(name)) ?? 0;
     await this.#create(
@@ -100,8 +105,6 @@ class TopicSync {
       counts,
     );
     this.#copied = topics.filter((topic) => countOf(topic) > 0).map(({ name }) => name);
-    // A transform may send the records to a topic of another name.
-    const needsCopy = (this.#context.properties['transforms'] ?? '').trim() === '';
     const names = topics.flatMap((topic) =>
       topic.partitions
         .filter(({ partition }) => !needsCopy || partition < countOf(topic))
@@ -141,6 +144,16 @@ class TopicSync {
     if (missing.length === 0) return;
     await this.#target.createAcls(missing, this.#limits);
     this.#context.logger.info({ count: missing.length }, 'copied ACLs');
+  }
+
+  /** Errors: Error if a topic is its own copy, because it would grow until the disk is full. */
+  async #refuseSelfCopies(topics: readonly TopicDescription[], copies: readonly TopicDescription[]): Promise<void> {
+    const ids = new Map(copies.map(({ name, topicId }) => [name, topicId]));
+    const same = topics.find(({ name, topicId }) => this.#naming.remote(name) === name && ids.get(name) === topicId);
+    if (same !== undefined && (await isSameCluster(this.#source, this.#target, this.#context.signal)))
+      throw new Error(
+        `${same.name} would be copied into itself, because source and target are one cluster: check their bootstrap.servers`,
+      );
   }
 
   /** Returns the topics to copy, and logs those that are held back for the first time. */
