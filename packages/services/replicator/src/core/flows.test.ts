@@ -113,3 +113,8 @@ test('enables a flow and prevents a cycle by the values of placeholders', () => 
   const connector = connectorProperties(fileOf(textOf(`$\{env:ON}`, `$\{env:POLICY}`)), FLOW, resolved);
   assert.deepEqual([connector['enabled'], connector['returning.topics']], ['true', 't']);
 });
+
+test('refuses a key whose lines are not continued, and quotes none of them', () => {
+  const file = fileOf('A.ssl.keystore.key = -----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----');
+  assert.throws(() => warningsAbout(file), { message: /^Each line of a key .* backslash$/ });
+});

@@ -129,7 +129,7 @@ const oppositeSettings = (file: Properties, { source, target }: Flow): Propertie
 function isCopiedBack(file: Properties, flow: Flow): boolean {
   const back = oppositeSettings(file, flow);
   const prefix = `${back['source.cluster.alias'] ?? flow.target}${back['replication.policy.separator'] ?? '.'}`;
-  const keepsNames = /IdentityReplicationPolicy\s*$/i.test(back['replication.policy.class'] ?? '') || prefix === '';
+  const keepsNames = /IdentityReplicationPolicy\s*$/.test(back['replication.policy.class'] ?? '') || prefix === '';
   return keepsNames && isEnabled(file, { source: flow.target, target: flow.source });
 }
 
@@ -159,8 +159,16 @@ export function ignoredProperties(file: Properties): string[] {
   return Object.keys(file).filter((name) => !isKnown(name));
 }
 
-/** Returns what the user should know about a file that can run. Errors: those of `ignoredProperties`. */
+/** Returns what the user should know about a file that can run. Errors: ConfigError. */
 export function warningsAbout(file: Properties): string[] {
+  // The lines of such a key are names of properties, which the warnings would quote.
+  if ('-----END' in file)
+    throw new ConfigError(
+      'ssl.keystore.key',
+      null,
+      '',
+      'Each line of a key or certificate but the last must end with a backslash',
+    );
   const warnings = ignoredProperties(file).map((name) => {
     const renamed = name.replace(/(topics|groups|config\.properties)\.blacklist$/, '$1.exclude');
     return `${name} has no effect${renamed === name ? '' : `, as in Kafka 4: rename it to ${renamed}`}`;
