@@ -146,6 +146,7 @@ export class Replicator implements AsyncDisposable {
   }
 
   async #startFlows(plans: readonly FlowPlan[], options: ReplicatorOptions): Promise<void> {
+    const { clock = systemClock } = options;
     const attempts = plans.map((plan) => {
       const { promise: away, resolve: onAway } = Promise.withResolvers<Error>();
       const start = this.#startFlow(plan, options, onAway);
@@ -154,7 +155,7 @@ export class Replicator implements AsyncDisposable {
       return Promise.race([start, away]);
     });
     const [error] = await Promise.all(attempts);
-    await withDeadline(options.clock ?? systemClock, PATIENCE_MS, Promise.race(this.#starts), () => {
+    await withDeadline(clock, PATIENCE_MS, Promise.race(this.#starts), () => {
       if (this.#workers.size === 0) throw error;
     });
   }
