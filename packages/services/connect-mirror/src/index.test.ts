@@ -1,8 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Kafka } from '@skarab/client';
-import type { Properties, SourceConnector } from '@skarab/connector';
-import { validateConnector } from '@skarab/connector';
+import { type Properties, type SourceConnector, validateConnector } from '@skarab/connector';
 import { plugins } from './index.ts';
 
 const [source, checkpoint, heartbeat] = plugins as [SourceConnector, SourceConnector, SourceConnector];

@@ -1,7 +1,6 @@
 /** Creates the converters that have a registry. */
 import { type Logger, silentLogger } from '@skarab/base';
-import type { ConverterPlugin, Data, Properties } from '@skarab/connector';
-import { pluginContext } from '@skarab/connector';
+import { type ConverterPlugin, type Data, type Properties, pluginContext } from '@skarab/connector';
 import { plugins } from '../src/index.ts';
 
 export type Format = 'Avro' | 'JsonSchema' | 'Protobuf';

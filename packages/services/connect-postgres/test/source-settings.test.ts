@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Properties } from '@skarab/connector';
-import { validateConnector } from '@skarab/connector';
+import { type Properties, validateConnector } from '@skarab/connector';
 import { postgresSource } from '../src/source/postgres-source.ts';
 import { captureWith, REQUIRED } from './tables.ts';
 

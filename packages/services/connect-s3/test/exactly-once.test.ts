@@ -2,8 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
-import type { SinkRun, TestRecord } from '@skarab/connector';
-import { type Properties, RetriableError } from '@skarab/connector';
+import { type Properties, RetriableError, type SinkRun, type TestRecord } from '@skarab/connector';
 import { ObjectStoreError } from '@skarab/object-store';
 import { MemorySink } from './memory-sink.ts';
 

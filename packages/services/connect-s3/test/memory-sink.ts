@@ -1,8 +1,7 @@
 /** Runs the S3 sink on a store in memory and a manual clock. */
 import { gunzipSync } from 'node:zlib';
 import { ManualClock } from '@skarab/base/testing';
-import type { Properties } from '@skarab/connector';
-import { SinkRun } from '@skarab/connector';
+import { type Properties, SinkRun } from '@skarab/connector';
 import { MemoryObjectStore } from '@skarab/object-store/testing';
 import { objectSink } from '../src/s3-sink.ts';
 

@@ -2,8 +2,13 @@
 import { silentLogger } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { plugins } from '@skarab/connect-postgres';
-import type { Logger, SourceConnector, SourceRecord } from '@skarab/connector';
-import { SourceRun, type SourceRunOptions } from '@skarab/connector';
+import {
+  type Logger,
+  type SourceConnector,
+  type SourceRecord,
+  SourceRun,
+  type SourceRunOptions,
+} from '@skarab/connector';
 import type { Postgres } from '../../../harness/postgres/postgres.ts';
 import { sourceConfig, until } from './pipeline.ts';
 
