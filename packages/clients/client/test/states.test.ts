@@ -2,7 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Admin, Consumer, Kafka, Producer, ShareConsumer, text } from '@skarab/client';
+import { writeBatch } from '@skarab/client/batches';
 import { FAST_GROUPS, Scene, take } from '@skarab/client/testing';
+import { buildBatch } from '@skarab/records';
 import { startBroker } from '@skarab/testing';
 import { type Calls, checkStates } from '../../../../tests/harness/client-tests/state-table.ts';
 
@@ -38,10 +40,14 @@ test('a producer', async () => {
     return { handle, end: () => handle.close() };
   };
   const states = ['open', 'closing', 'closed'];
+  const delivery = () => ({ index: 0, onWritten() {}, onFailed() {} });
+  const batch = () => buildBatch({ records: [{ timestamp: 1, key: null, value: null }] });
   const plain: Calls<Producer> = {
     send: [(p) => p.send(record), 'ok no no'],
     sendTogether: [(p) => p.sendTogether([{ ...record, partition: 0 }]), 'ok no no'],
     write: [(p) => p.write(record), 'ok no no'],
+    writeTracked: [(p) => p.writeTracked(record, delivery()), 'ok no no'],
+    writeEntry: [(p) => writeBatch(p, { topic: 't', partition: 0, bytes: batch() }, delivery()), 'ok no no'],
     drained: [(p) => p.drained(), 'ok ok ok'],
     flush: [(p) => p.flush(), 'ok ok no'],
     metrics: [(p) => p.metrics(), 'ok ok ok'],
