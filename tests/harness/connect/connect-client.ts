@@ -9,6 +9,9 @@ export interface RestResponse {
   readonly body: any;
 }
 
+/** The JVM responds with 500 if its leader has just left, and to some requests before a rebalance. */
+const NOT_CARRIED_OUT = /forward REST request: .*Connection refused|a rebalance is expected/;
+
 export class ConnectClient {
   readonly url: string;
 
@@ -30,7 +33,8 @@ export class ConnectClient {
     for (;;) {
       const response = await this.request(method, path, body);
       if (response.status < 300) return response.body;
-      assert.equal(response.status, 409, `${method} ${path}: ${JSON.stringify(response.body)}`);
+      const text = JSON.stringify(response.body);
+      assert.ok(response.status === 409 || NOT_CARRIED_OUT.test(text), `${method} ${path}: ${response.status} ${text}`);
       await sleep(100);
     }
   }
