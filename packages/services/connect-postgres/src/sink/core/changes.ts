@@ -31,6 +31,8 @@ interface Layout extends Shape {
 }
 
 const MAX_NAME_SIZE = 63;
+/** The names of tables can come from the records, so nothing else limits their number. */
+const MAX_LAYOUTS = 10_000;
 const KAFKA_KEY: readonly Field[] = [
   { name: '__connect_topic', schema: schemaOf.string() },
   { name: '__connect_partition', schema: schemaOf.int32() },
@@ -63,6 +65,7 @@ export class ChangeReader {
     let shape = this.#layouts.get(id);
     if (shape === undefined || shape.keySchema !== record.keySchema || shape.rowSchema !== rowSchema) {
       shape = this.#layoutOf(record, kind, table, rowSchema);
+      if (this.#layouts.size >= MAX_LAYOUTS) this.#layouts.clear();
       this.#layouts.set(id, shape);
     }
     return { record, kind, shape, values: this.#valuesOf(record, row, shape) };

@@ -102,3 +102,13 @@ test('a JDBC URL gives the database, the login and the mode of TLS', () => {
   for (const url of ['jdbc:mysql://db/shop', 'jdbc:postgresql://a,b/shop', 'jdbc:postgresql://db/shop?sslmode=maybe'])
     assert.equal(parseJdbcUrl(url), undefined);
 });
+
+test('the reader remembers a bounded number of tables', () => {
+  const reader = new ChangeReader(options);
+  const shapeOf = (topic: string): Shape =>
+    reader.read({ topic, keySchema, key: { id: 1 }, value: null } as SinkRecord)!.shape;
+  const first = shapeOf('first');
+  assert.equal(shapeOf('first'), first);
+  for (let index = 0; index < 10_000; index++) shapeOf(`other${index}`);
+  assert.notEqual(shapeOf('first'), first);
+});
