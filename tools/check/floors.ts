@@ -20,6 +20,7 @@ export const floors: Readonly<Record<string, Place>> = {
   'shared/records': { floor: 1, pure: true, nodeModules: ['node:zlib', 'node:module'] },
   'shared/config': { floor: 1, pure: true },
   'shared/telemetry': { floor: 1 },
+  'shared/threads': { floor: 1 },
   'shared/http-client': { floor: 1 },
   'shared/storage': { floor: 1 },
   'shared/schemas': { floor: 1, pure: true, nodeModules: ['node:module'] },

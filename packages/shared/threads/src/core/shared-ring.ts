@@ -1,0 +1,54 @@
+/**
+ * Shared memory through which one thread passes bytes to another.
+ *
+ * ```
+ *  [ the sender's │ the receiver's, oldest first │ the sender's ]
+ *                 └ released                      └ head
+ * ```
+ * Each byte has one owner at a time. The sender owns what it has not allocated. The receiver owns each allocated range until it releases that, in the
+ * order of allocation. The ring wakes nobody and never waits: the position of a range travels in a message, and a full ring refuses to allocate.
+ */
+import { Buffer } from 'node:buffer';
+
+/** The position up to which the receiver has released has a cache line of its own. */
+const HEADER_BYTES = 64;
+
+export class SharedRing {
+  readonly bytes: Buffer;
+  readonly #released: Int32Array;
+  /** The end of the newest range. Only the sender knows it. */
+  #head = 0;
+
+  /** Returns the memory for a ring of `capacity` bytes. Pages that are never written take no physical memory. */
+  static memory(capacity: number): SharedArrayBuffer {
+    return new SharedArrayBuffer(HEADER_BYTES + capacity);
+  }
+
+  /** Sender and receiver each create a ring over the same memory. */
+  constructor(memory: SharedArrayBuffer) {
+    this.#released = new Int32Array(memory, 0, 1);
+    this.bytes = Buffer.from(memory, HEADER_BYTES);
+  }
+
+  /** For the sender: returns the start of a range of `length` bytes, at least one; undefined if there is no room. */
+  allocate(length: number): number | undefined {
+    let released = Atomics.load(this.#released, 0);
+    if (released === this.#head) {
+      // The receiver has nothing. Starting again at the front keeps a light load in a few pages.
+      released = 0;
+      this.#head = 0;
+      Atomics.store(this.#released, 0, 0);
+    }
+    const wraps = this.#head >= released && this.#head + length > this.bytes.length;
+    const start = wraps ? 0 : this.#head;
+    // The head must stay short of the released position, or a full ring would look empty.
+    if ((wraps || this.#head < released) && start + length >= released) return undefined;
+    this.#head = start + length;
+    return start;
+  }
+
+  /** For the receiver: gives back the oldest range, which ends at `end`. */
+  release(end: number): void {
+    Atomics.store(this.#released, 0, end);
+  }
+}

@@ -1,0 +1,2 @@
+export type { Mailbox } from './mailbox.ts';
+export { mailboxOfThread, Thread, type ThreadLoad } from './thread.ts';

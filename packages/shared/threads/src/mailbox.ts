@@ -1,0 +1,136 @@
+/**
+ * One end of the exchange between two threads: messages in both directions, each with optional bytes, in order.
+ *
+ * Waking a thread costs as much as handling a small request. So the messages of one turn of the event loop travel together, and their bytes are copied
+ * through shared memory. Nothing waits for that memory: if it is full, the bytes travel with their message. Callers must limit what they have in flight.
+ */
+import { Buffer } from 'node:buffer';
+import type { MessagePort, Transferable, Worker } from 'node:worker_threads';
+import { systemClock } from '@skarab/base';
+import { SharedRing } from './core/shared-ring.ts';
+
+/** So many bytes are sent without waiting for the end of the turn, so that both threads work at the same time. */
+const EAGER_BYTES = 256 * 1024;
+/** The longest time that a message of `postLater` waits for company. */
+const LATER_MS = 5;
+/** With SKARAB_OVERWRITE_RELEASED=1, which this repository's tests set, released memory is overwritten with this byte. */
+const OVERWRITTEN = 0xdd;
+const NO_BYTES = Buffer.alloc(0);
+
+/** A message with the range of its bytes in the ring, or with the bytes themselves. */
+type Letter<Message> = [message: Message, start: number, end: number] | [message: Message, bytes?: ArrayBuffer];
+
+/** `bytes` are valid only during the call. */
+export type Receiver<Message> = (message: Message, bytes: Buffer) => void;
+
+/** A worker, or the port to its parent. */
+type Port = Worker | MessagePort;
+
+export class Mailbox<Sent> {
+  readonly #port: Port;
+  readonly #ring: SharedRing;
+  #letters: Letter<Sent>[] = [];
+  #transferred: Transferable[] = [];
+  #pendingBytes = 0;
+  #isDueSoon = false;
+  #isDueLater = false;
+
+  /** `outgoing` is the memory of the ring that the other thread passes to `receiveLetters`. */
+  constructor(port: Port, outgoing: SharedArrayBuffer) {
+    this.#port = port;
+    this.#ring = new SharedRing(outgoing);
+  }
+
+  /**
+   * Sends a message at the end of this turn, with a copy of `chunks` in one piece. If the same object is posted twice in a row with bytes, it may arrive
+   * once with the bytes of both.
+   */
+  post(message: Sent, chunks: readonly Uint8Array[] = []): void {
+    let length = 0;
+    for (const chunk of chunks) length += chunk.length;
+    if (length === 0) this.#letters.push([message]);
+    else this.#addWithBytes(message, chunks, length);
+    this.#pendingBytes += length;
+    if (this.#pendingBytes >= EAGER_BYTES) this.flush();
+    else if (!this.#isDueSoon) {
+      this.#isDueSoon = true;
+      systemClock.soon(this.#onTurnEnd);
+    }
+  }
+
+  /** Sends a message with the next one, or after a few milliseconds. This is for messages that are not worth waking the other thread. */
+  postLater(message: Sent): void {
+    this.#letters.push([message]);
+    if (this.#isDueLater) return;
+    this.#isDueLater = true;
+    systemClock.after(LATER_MS, () => {
+      this.#isDueLater = false;
+      this.flush();
+    });
+  }
+
+  /** Sends a message at once, and moves `part` of it, such as a socket, to the other thread. */
+  move(message: Sent, part: Transferable): void {
+    this.#letters.push([message]);
+    this.#transferred.push(part);
+    this.flush();
+  }
+
+  /** Sends the posted messages now. */
+  flush(): void {
+    if (this.#letters.length === 0) return;
+    const [letters, transferred] = [this.#letters, this.#transferred];
+    this.#letters = [];
+    this.#transferred = [];
+    this.#pendingBytes = 0;
+    this.#port.postMessage(letters, transferred);
+  }
+
+  readonly #onTurnEnd = (): void => {
+    this.#isDueSoon = false;
+    this.flush();
+  };
+
+  #addWithBytes(message: Sent, chunks: readonly Uint8Array[], length: number): void {
+    const start = this.#ring.allocate(length);
+    if (start === undefined) {
+      const bytes = new ArrayBuffer(length);
+      copy(chunks, new Uint8Array(bytes), 0);
+      this.#letters.push([message, bytes]);
+      this.#transferred.push(bytes);
+      return;
+    }
+    copy(chunks, this.#ring.bytes, start);
+    const last = this.#letters.at(-1);
+    if (last?.length === 3 && last[0] === message && last[2] === start) last[2] += length;
+    else this.#letters.push([message, start, start + length]);
+  }
+}
+
+/** Passes each message of the other thread's mailbox to `receiver`, and then releases its bytes. */
+export function receiveLetters<Message>(port: Port, incoming: SharedArrayBuffer, receiver: Receiver<Message>): void {
+  const ring = new SharedRing(incoming);
+  const overwrites = process.env['SKARAB_OVERWRITE_RELEASED'] === '1';
+  port.on('message', (letters: Letter<Message>[]) => {
+    for (const letter of letters) {
+      if (letter.length === 3) {
+        const [message, start, end] = letter;
+        receiver(message, ring.bytes.subarray(start, end));
+        if (overwrites) ring.bytes.fill(OVERWRITTEN, start, end);
+        ring.release(end);
+      } else {
+        const [message, bytes] = letter;
+        receiver(message, bytes === undefined ? NO_BYTES : Buffer.from(bytes));
+        bytes?.transfer(0);
+      }
+    }
+  });
+}
+
+function copy(chunks: readonly Uint8Array[], target: Uint8Array, start: number): void {
+  let position = start;
+  for (const chunk of chunks) {
+    target.set(chunk, position);
+    position += chunk.length;
+  }
+}

@@ -1,0 +1,72 @@
+/** A worker thread with a mailbox at both ends. */
+import type { Worker } from 'node:worker_threads';
+import { StateError, stackOf, startThread } from '@skarab/base';
+import { SharedRing } from './core/shared-ring.ts';
+import { Mailbox, type Receiver, receiveLetters } from './mailbox.ts';
+
+const RING_BYTES = 4 * 1024 * 1024;
+
+interface Rings {
+  readonly toThread: SharedArrayBuffer;
+  readonly fromThread: SharedArrayBuffer;
+}
+
+/** What metrics report about a thread. */
+export interface ThreadLoad {
+  readonly name: string;
+  readonly busySeconds: number;
+}
+
+interface ThreadOptions<Received> {
+  /** The name in `top -H` and in errors, at most 15 characters. */
+  readonly name: string;
+  readonly onMessage: Receiver<Received>;
+  /** Called once if the thread cannot start, or ends before `stop`. Its sockets are closed then. */
+  readonly onFailed: (error: StateError) => void;
+}
+
+export class Thread<Sent, Received> implements ThreadLoad {
+  readonly name: string;
+  /** Messages wait here until the thread has started. */
+  readonly mailbox: Mailbox<Sent>;
+  readonly #worker: Worker;
+  #isStopping = false;
+
+  /** `entry` and `besideUrl` are those of `startThread`. The entry point must call `mailboxOfThread`. */
+  constructor(entry: string, besideUrl: string, { name, onMessage, onFailed }: ThreadOptions<Received>) {
+    const rings: Rings = { toThread: SharedRing.memory(RING_BYTES), fromThread: SharedRing.memory(RING_BYTES) };
+    this.name = name;
+    this.#worker = startThread(entry, besideUrl, { name, workerData: rings });
+    this.mailbox = new Mailbox(this.#worker, rings.toThread);
+    receiveLetters(this.#worker, rings.fromThread, onMessage);
+    let cause: unknown;
+    this.#worker.on('error', (error) => {
+      cause = error;
+    });
+    this.#worker.on('exit', (code) => {
+      if (this.#isStopping) return;
+      const reason = cause === undefined ? `exit code ${code}` : stackOf(cause);
+      const advice = 'Start the node again, with SKARAB_CORES=1 if this repeats, and please report it';
+      onFailed(new StateError(`The thread ${name} has ended, so the node stops. ${advice}: ${reason}`));
+    });
+  }
+
+  /** The time that the thread's event loop has not spent waiting. */
+  get busySeconds(): number {
+    return this.#worker.performance.eventLoopUtilization().active / 1000;
+  }
+
+  /** Ends the thread, whatever it is doing. */
+  async stop(): Promise<void> {
+    this.#isStopping = true;
+    await this.#worker.terminate();
+  }
+}
+
+/** For the entry point of a `Thread`: returns the mailbox to the main thread, whose messages go to `onMessage`. */
+export function mailboxOfThread<Sent, Received>(onMessage: Receiver<Received>): Mailbox<Sent> {
+  const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');
+  const { toThread, fromThread } = workerData as Rings;
+  receiveLetters(parentPort!, toThread, onMessage);
+  return new Mailbox(parentPort!, fromThread);
+}

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { type TestContext, test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Thread } from '@skarab/threads';
+
+process.env['SKARAB_OVERWRITE_RELEASED'] = '1';
+
+function startEcho(t: TestContext) {
+  const received: { message: string; view: Buffer; copy: Buffer }[] = [];
+  const failure = Promise.withResolvers<Error>();
+  const thread = new Thread<string, string>('echo-thread', import.meta.url, {
+    name: 'echo',
+    onMessage: (message, view) => received.push({ message, view, copy: Buffer.from(view) }),
+    onFailed: failure.resolve,
+  });
+  t.after(() => thread.stop());
+  const until = async (count: number): Promise<typeof received> => {
+    while (received.length < count) await sleep(5);
+    return received;
+  };
+  return { mailbox: thread.mailbox, until, failure: failure.promise };
+}
+
+test('passes messages and their bytes in order, also if these exceed the shared memory', async (t) => {
+  const { mailbox, until } = startEcho(t);
+  const sizes = [0, 1, 3 << 20, 100, 3 << 20, 9 << 20, 0, 70_000, 5];
+  const sent = sizes.map((size) => randomBytes(size));
+  for (const [index, bytes] of sent.entries()) mailbox.post(`${index}`, [bytes.subarray(0, 7), bytes.subarray(7)]);
+  for (const [index, { message, copy }] of (await until(sent.length)).entries())
+    assert.ok(message === `${index}` && copy.equals(sent[index]!), `message ${index}`);
+});
+
+test('joins the bytes of a repeated message, and overwrites them after the call', async (t) => {
+  const { mailbox, until } = startEcho(t);
+  for (const text of ['a', 'b', 'c']) mailbox.post('same', [Buffer.from(text)]);
+  const [{ copy, view }] = (await until(1)) as [{ message: string; view: Buffer; copy: Buffer }];
+  assert.deepEqual([String(copy), view.toString('hex')], ['abc', 'dddddd']);
+});
+
+test('sends a message that is not urgent even if no other follows', async (t) => {
+  const { mailbox, until } = startEcho(t);
+  mailbox.post('later');
+  assert.equal((await until(1))[0]!.message, 'later');
+});
+
+test('reports a thread that has ended, with its name and the cause', async (t) => {
+  const { mailbox, failure } = startEcho(t);
+  mailbox.post('throw');
+  assert.match((await failure).message, /^The thread echo has ended.*SKARAB_CORES=1.*a fault in the thread/s);
+});
