@@ -54,7 +54,9 @@ export { replacementFault } from './tls/store-replacement.ts';
 export {
   type ClientAuth,
   clientTlsContext,
+  nodeTlsOptions,
   type ServerTls,
+  type ServerTlsOptions,
   serverTlsOptions,
 } from './tls/tls-options.ts';
 export { writeCertificate } from './tls/write-certificate.ts';

@@ -6,6 +6,7 @@ import { type Clock, ConfigError, type Logger, type Timer } from '@skarab/base';
 import {
   type ClientAuth,
   clientTlsContext,
+  nodeTlsOptions,
   type SslConfigs,
   StoreFiles,
   serverTlsOptions,
@@ -79,7 +80,7 @@ export class ServerCertificates {
   }
 
   #load(): TlsOptions {
-    return serverTlsOptions(this.#options.configs, this.#options.clientAuth, this.#files.read).options;
+    return nodeTlsOptions(serverTlsOptions(this.#options.configs, this.#options.clientAuth, this.#files.read).options);
   }
 
   #checkLater(): void {

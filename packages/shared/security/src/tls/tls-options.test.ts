@@ -7,7 +7,7 @@ import { connect, createSecureContext, createServer } from 'node:tls';
 import { ConfigError } from '@skarab/base';
 import { BrokerConfig } from '@skarab/config';
 import { loadKeyStore, type SslConfigs } from './ssl-stores.ts';
-import { clientTlsContext, serverTlsOptions } from './tls-options.ts';
+import { clientTlsContext, nodeTlsOptions, serverTlsOptions } from './tls-options.ts';
 
 const stores = new URL('testdata/', import.meta.url).pathname;
 const keyStore = { 'ssl.keystore.location': `${stores}broker-keytool.p12`, 'ssl.keystore.password': 'secret1' };
@@ -53,7 +53,10 @@ test('ssl.protocol limits the version if ssl.enabled.protocols is empty', () => 
 
 test('a client that names a host gets the certificate for it', async (t) => {
   const store = { 'ssl.keystore.location': `${stores}hosts.p12`, 'ssl.keystore.password': 'secret1' };
-  const server = createServer(serverTlsOptions(configs(store), 'none', readFileSync).options).listen(0, '127.0.0.1');
+  const server = createServer(nodeTlsOptions(serverTlsOptions(configs(store), 'none', readFileSync).options)).listen(
+    0,
+    '127.0.0.1',
+  );
   t.after(() => server.close());
   await once(server, 'listening');
   const { port } = server.address() as AddressInfo;

@@ -14,9 +14,15 @@ import { type FileReader, loadKeyStore, loadTrustStore, type SslConfigs } from '
 /** Java, too, no longer speaks older versions, even if they are enabled. */
 const versions: readonly SecureVersion[] = ['TLSv1.2', 'TLSv1.3'];
 
+/** The options of a listener as plain data, which can be sent to a thread. `nodeTlsOptions` completes them. */
+export interface ServerTlsOptions extends TlsOptions {
+  /** Further keys, each with its certificate, for clients that name a host which the standard certificates lack. */
+  readonly alternatives?: readonly SecureContextOptions[];
+}
+
 /** The options of a listener, and the key store that they were made from. */
 export interface ServerTls {
-  readonly options: TlsOptions;
+  readonly options: ServerTlsOptions;
   readonly keyStore: CertificateStore;
 }
 
@@ -35,13 +41,16 @@ export function serverTlsOptions(configs: SslConfigs, clientAuth: ClientAuth, re
   // Without it, Node would load all authorities that the platform trusts.
   const trusted = isRequested ? loadTrustStore(configs, readFile) : [];
   const options = contextOptions(configs, keyStore.keys, trusted);
-  newContext(options);
-  const contextFor = (keys: readonly KeyEntry[]): SecureContext => newContext(contextOptions(configs, keys, trusted));
+  const standard = firstOfEachType(keyStore.keys);
+  const alternatives = keyStore.keys
+    .filter((entry) => entry.chain.length > 0 && !standard.includes(entry))
+    .map((entry) => contextOptions(configs, [entry], trusted));
+  for (const each of [options, ...alternatives]) newContext(each);
   return {
     keyStore,
     options: {
       ...options,
-      ...namedContexts(keyStore.keys, contextFor),
+      alternatives,
       honorCipherOrder: true,
       requestCert: isRequested,
       rejectUnauthorized: clientAuth === 'required',
@@ -97,23 +106,22 @@ function newContext(options: SecureContextOptions): SecureContext {
   }
 }
 
-/** Returns the option that selects a certificate by the host that a client names; none if each type of key has only one certificate. */
-function namedContexts(
-  keys: readonly KeyEntry[],
-  contextFor: (keys: readonly KeyEntry[]) => SecureContext,
-): Pick<TlsOptions, 'SNICallback'> {
-  const standard = firstOfEachType(keys);
-  const others = keys
-    .filter((entry) => entry.chain.length > 0 && !standard.includes(entry))
-    .map((entry) => ({ entry, context: contextFor([entry]) }));
-  if (others.length === 0) return {};
+/** Returns the options for Node's TLS server, which selects among the certificates by the host that a client names. Errors: ConfigError. */
+export function nodeTlsOptions({ alternatives = [], ...options }: ServerTlsOptions): TlsOptions {
+  if (alternatives.length === 0) return options;
+  const standard = hostsOf(options);
+  const others = alternatives.map((each) => ({ has: hostsOf(each), context: newContext(each) }));
   return {
-    SNICallback: (host, callback) => {
-      const isFor = ({ chain }: KeyEntry): boolean => chain[0]!.checkHost(host) !== undefined;
-      const other = standard.some(isFor) ? undefined : others.find(({ entry }) => isFor(entry));
-      callback(null, other?.context);
-    },
+    ...options,
+    SNICallback: (host, callback) =>
+      callback(null, standard(host) ? undefined : others.find(({ has }) => has(host))?.context),
   };
+}
+
+/** Returns a function that tells whether one of the certificates is for a host. */
+function hostsOf({ cert = [] }: SecureContextOptions): (host: string) => boolean {
+  const certificates = [cert].flat().map((chain) => new (crypto().X509Certificate)(chain));
+  return (host) => certificates.some((certificate) => certificate.checkHost(host) !== undefined);
 }
 
 /** A store can have an RSA and an EC key; the client's cipher suites determine which one is used. */
