@@ -14,7 +14,7 @@ const LARGE = 1 << 20;
 async function serve(t: TestContext, hosts: readonly string[]): Promise<number> {
   const { transport } = new TlsAcceptor({
     options: authority.issue('node', hosts),
-    principalOf: () => assert.fail('no client has a certificate'),
+    principalRules: 'DEFAULT',
     handshakeTimeoutMs: 5000,
     clock: systemClock,
   });

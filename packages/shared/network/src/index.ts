@@ -9,7 +9,7 @@ export { Mute } from './host/mute.ts';
 export { openFramePool } from './host/open-frame-pool.ts';
 export { canSetSocketBuffers, setSocketBuffers } from './host/socket-buffers.ts';
 export { tcpTransport } from './host/tcp-transport.ts';
-export { TlsAcceptor } from './host/tls-acceptor.ts';
+export { type Acceptor, TlsAcceptor } from './host/tls-acceptor.ts';
 export type { TlsSettings } from './host/tls-transport.ts';
 export {
   type FrameHandler,
@@ -19,4 +19,5 @@ export {
   type ServerListener,
   silentProbe,
 } from './ports.ts';
+export { canMoveSockets, NetworkThreads } from './threads/network-threads.ts';
 export type { TlsSession, Transport, TransportEvents, TransportFactory } from './transport.ts';

@@ -31,6 +31,10 @@ export interface Transport {
   flushed(): Promise<void>;
   /** Sends file bytes without copying them through this process; absent if the transport cannot do that. */
   sendFile?(source: ByteSource, offset: number): SendFileResult;
+  /**
+   * Like `write`, for a transport that reads files itself and releases them afterwards. Returns undefined, and does nothing, if a source is not in a file.
+   */
+  writeFiles?(chunks: readonly (Uint8Array | ByteSource)[]): number | undefined;
   /** Closes the connection immediately; queued bytes may be lost. `onClosed` follows, with `error` if given. */
   close(error?: Error): void;
 }

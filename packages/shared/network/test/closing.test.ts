@@ -7,7 +7,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { ManualClock } from '@skarab/base/testing';
 import { type FrameHandler, RequestBudget, silentProbe } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
-import { bindListener, openSecureSocket, openSocket, secureTransport } from './test-listener.ts';
+import { acceptorOf, bindListener, openSecureSocket, openSocket, SECURED, type Secured } from './test-listener.ts';
 
 /** More than enough for the end of the stream to arrive over loopback. */
 const TURNS = 20;
@@ -28,20 +28,21 @@ class Handler implements FrameHandler {
   };
 }
 
-async function connect(t: TestContext, handler: FrameHandler, isSecure: boolean): Promise<Socket> {
-  const listener = await bindListener(handler, isSecure ? { transport: secureTransport(authority.issue('b')) } : {});
+async function connect(t: TestContext, handler: FrameHandler, protocol: Secured | 'TCP'): Promise<Socket> {
+  const isSecure = protocol !== 'TCP';
+  const listener = await bindListener(
+    handler,
+    isSecure ? { transport: acceptorOf(protocol, authority.issue('b')).transport } : {},
+  );
   listener.open();
   t.after(() => listener.stop(0));
   return isSecure ? openSecureSocket(listener, { ca: authority.cert }) : openSocket(listener);
 }
 
-for (const [protocol, isSecure] of [
-  ['TCP', false],
-  ['TLS', true],
-] as const) {
+for (const protocol of ['TCP', ...SECURED] as const) {
   test(`handles the requests that wait behind a slow one after the client has closed, over ${protocol}`, async (t) => {
     const handler = new Handler();
-    const socket = await connect(t, handler, isSecure);
+    const socket = await connect(t, handler, protocol);
     await once(socket.end(Buffer.concat([0, 1, 2].map(requestOf))), 'finish');
     const respond = await handler.first.promise;
     for (let turn = 0; turn < TURNS; turn++) await nextTurn();
@@ -52,7 +53,7 @@ for (const [protocol, isSecure] of [
 
   test(`closes at once if no request waits behind the slow one, over ${protocol}`, async (t) => {
     const handler = new Handler();
-    const socket = await connect(t, handler, isSecure);
+    const socket = await connect(t, handler, protocol);
     socket.end(requestOf(0));
     await handler.closed.promise;
     assert.deepEqual(handler.seen, [0]);

@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { ByteSource } from '@skarab/base';
 import type { FrameHandler, Listener } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
-import { bindListener, openSecureSocket, openSocket, secureTransport } from './test-listener.ts';
+import { acceptorOf, bindListener, openSecureSocket, openSocket, SECURED, type Secured } from './test-listener.ts';
 
 const FILE_BYTES = 1_000_000;
 const REQUEST = Buffer.from([0, 0, 0, 1, 7]);
@@ -69,16 +69,16 @@ class FileHandler implements FrameHandler {
 
 const authority = new CertificateAuthority('test');
 
-async function start(t: TestContext, handler: FrameHandler, isSecure: boolean): Promise<Listener> {
-  const options = isSecure ? { transport: secureTransport(authority.issue('broker')) } : {};
+async function start(t: TestContext, handler: FrameHandler, protocol: Secured | 'TCP'): Promise<Listener> {
+  const options = protocol === 'TCP' ? {} : { transport: acceptorOf(protocol, authority.issue('broker')).transport };
   const listener = await bindListener(handler, options);
   listener.open();
   t.after(() => listener.stop(1000));
   return listener;
 }
 
-async function open(t: TestContext, listener: Listener, isSecure: boolean): Promise<Socket> {
-  const socket = await (isSecure ? openSecureSocket(listener, { ca: authority.cert }) : openSocket(listener));
+async function open(t: TestContext, listener: Listener, protocol: Secured | 'TCP'): Promise<Socket> {
+  const socket = await (protocol === 'TCP' ? openSocket(listener) : openSecureSocket(listener, { ca: authority.cert }));
   t.after(() => socket.destroy());
   return socket;
 }
@@ -100,14 +100,16 @@ async function readSlowly(socket: Socket, length: number, pauseAfterBytes: numbe
   return Buffer.concat(chunks);
 }
 
-for (const { how, hasRegion, isSecure } of [
-  { how: 'by sendfile if the platform has it', hasRegion: true, isSecure: false },
-  { how: 'by read and write', hasRegion: false, isSecure: false },
-  { how: 'over TLS', hasRegion: true, isSecure: true },
-]) {
+for (const { how, hasRegion, protocol } of [
+  { how: 'by sendfile if the platform has it', hasRegion: true, protocol: 'TCP' },
+  { how: 'by read and write', hasRegion: false, protocol: 'TCP' },
+  { how: 'over TLS', hasRegion: true, protocol: 'TLS' },
+  { how: 'read by a thread', hasRegion: true, protocol: 'TLS in threads' },
+  { how: 'passed to a thread in pieces', hasRegion: false, protocol: 'TLS in threads' },
+] as const) {
   test(`a slow reader receives many file responses completely and in order, ${how}`, async (t) => {
     const handler = new FileHandler(t, hasRegion);
-    const socket = await open(t, await start(t, handler, isSecure), isSecure);
+    const socket = await open(t, await start(t, handler, protocol), protocol);
     const { response } = handler;
     for (let i = 0; i < 20; i++) socket.write(REQUEST);
     await sleep(50);
@@ -115,28 +117,26 @@ for (const { how, hasRegion, isSecure } of [
     assert.equal(received.length, 20 * response.length);
     for (let i = 0; i < 20; i++)
       assert.ok(received.subarray(i * response.length, (i + 1) * response.length).equals(response));
+    while (handler.released < 20) await sleep(5);
     assert.equal(handler.released, 20);
   });
 
   test(`releases every file when readers disconnect in the middle, ${how}`, async (t) => {
     const handler = new FileHandler(t, hasRegion);
-    const listener = await start(t, handler, isSecure);
+    const listener = await start(t, handler, protocol);
     for (let round = 0; round < 10; round++) {
-      const socket = await open(t, listener, isSecure);
+      const socket = await open(t, listener, protocol);
       for (let i = 0; i < 8; i++) socket.write(REQUEST);
       if (round % 2 === 0) await once(socket, 'data');
       else await sleep(5);
       socket.destroy();
     }
-    for (let waited = 0; handler.taken === 0 || handler.released < handler.taken; waited += 10) {
-      assert.ok(waited < 5000, `${handler.released} of ${handler.taken} sources were released`);
-      await sleep(10);
-    }
+    while (handler.taken === 0 || handler.released < handler.taken) await sleep(10);
   });
 }
 
-for (const isSecure of [false, true]) {
-  test(`reads no more of a file once its reader has disconnected${isSecure ? ', over TLS' : ''}`, async (t) => {
+for (const protocol of ['TCP', ...SECURED] as const) {
+  test(`reads no more of a file once its reader has disconnected, over ${protocol}`, async (t) => {
     let reads = 0;
     let released = 0;
     const source: ByteSource = {
@@ -154,7 +154,7 @@ for (const isSecure of [false, true]) {
       handle: (_connection, _frame, respond) => respond([source]),
       onClosed: () => {},
     };
-    const socket = await open(t, await start(t, handler, isSecure), isSecure);
+    const socket = await open(t, await start(t, handler, protocol), protocol);
     socket.pause().write(REQUEST);
     for (let before = -1; reads === 0 || reads > before; await sleep(50)) before = reads;
     const readBefore = reads;

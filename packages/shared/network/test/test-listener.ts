@@ -1,10 +1,19 @@
 /** A listener on a free port of loopback, and raw connections to it. */
-import type { X509Certificate } from 'node:crypto';
+import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { after } from 'node:test';
 import { type ConnectionOptions, type TLSSocket, type TlsOptions, connect as tlsConnect } from 'node:tls';
 import { silentLogger, systemClock } from '@skarab/base';
-import { type FrameHandler, Listener, type ListenerOptions, TlsAcceptor, type TransportFactory } from '@skarab/network';
+import {
+  type Acceptor,
+  type FrameHandler,
+  Listener,
+  type ListenerOptions,
+  NetworkThreads,
+  TlsAcceptor,
+  type TlsSettings,
+} from '@skarab/network';
 
 /** Returns a listener that is bound but not open yet. The caller must stop it. */
 export async function bindListener(handler: FrameHandler, options: Partial<ListenerOptions> = {}): Promise<Listener> {
@@ -24,10 +33,18 @@ export async function bindListener(handler: FrameHandler, options: Partial<Liste
   return listener;
 }
 
-/** Returns a TLS transport whose principals are named by the subjects of their certificates. */
-export function secureTransport(options: TlsOptions, handshakeTimeoutMs = 5000): TransportFactory {
-  const principalOf = ({ subject }: X509Certificate) => ({ type: 'User', name: subject });
-  return new TlsAcceptor({ options, principalOf, handshakeTimeoutMs, clock: systemClock }).transport;
+const threads = new NetworkThreads((error) => assert.fail(error));
+after(() => threads.stop());
+let listeners = 0;
+
+/** The places in which TLS can run. */
+export const SECURED = ['TLS', 'TLS in threads'] as const;
+export type Secured = (typeof SECURED)[number];
+
+/** By default, principals are named by the subjects of their certificates. */
+export function acceptorOf(place: Secured, options: TlsOptions, own: Partial<TlsSettings> = {}): Acceptor {
+  const settings = { options, principalRules: 'DEFAULT', handshakeTimeoutMs: 3_600_000, clock: systemClock, ...own };
+  return place === 'TLS' ? new TlsAcceptor(settings) : threads.acceptor(`SSL${listeners++}`, settings, () => 2);
 }
 
 /** Opens a connection whose errors are ignored. */

@@ -72,8 +72,12 @@ export class ResponseWriter {
       return;
     }
     if (this.#streaming || chunks.some((chunk) => !(chunk instanceof Uint8Array))) {
-      this.#queue.push(...chunks);
-      if (!this.#streaming) void this.#stream();
+      const queued = this.#streaming ? undefined : this.#transport.writeFiles?.(chunks);
+      if (queued !== undefined) this.#probe.onBytesOut(queued);
+      else {
+        this.#queue.push(...chunks);
+        if (!this.#streaming) void this.#stream();
+      }
       return;
     }
     this.#send(chunks as readonly Uint8Array[]);

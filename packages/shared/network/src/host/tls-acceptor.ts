@@ -10,7 +10,13 @@
  * because Node verifies client certificates only there.
  */
 import type { Socket } from 'node:net';
-import type { Server, TLSSocket, TlsOptions } from 'node:tls';
+import type { Server, TLSSocket } from 'node:tls';
+import {
+  type CertificatePrincipal,
+  certificatePrincipal,
+  nodeTlsOptions,
+  type ServerTlsOptions,
+} from '@skarab/security';
 import type { TransportFactory } from '../transport.ts';
 import { type TlsSettings, TlsTransport } from './tls-transport.ts';
 
@@ -18,8 +24,17 @@ import { type TlsSettings, TlsTransport } from './tls-transport.ts';
 const MAX_WAITING = 5_000;
 const MAX_HANDSHAKES = 1_000;
 
-export class TlsAcceptor {
+/** Secures the connections of one listener, in this thread or in others. */
+export interface Acceptor {
+  /** Creates the transport of an accepted connection. */
+  readonly transport: TransportFactory;
+  /** Replaces keys and certificates for new connections. They must be valid. */
+  replaceOptions(options: ServerTlsOptions): void;
+}
+
+export class TlsAcceptor implements Acceptor {
   readonly settings: TlsSettings;
+  readonly principalOf: CertificatePrincipal;
   readonly #transports = new WeakMap<Socket, TlsTransport>();
   readonly #waiting = new Set<TlsTransport>();
   /** Those of the waiting connections that have sent their ClientHello. */
@@ -28,22 +43,21 @@ export class TlsAcceptor {
   #server: Server;
   #requiresCertificate: boolean;
 
-  /** Errors: throws if a key, certificate or cipher is invalid. */
+  /** Errors: throws if a key, certificate, cipher or rule is invalid. */
   constructor(settings: TlsSettings) {
     this.settings = settings;
+    this.principalOf = certificatePrincipal(settings.principalRules);
     this.#server = this.#newServer(settings.options);
     this.#requiresCertificate = settings.options.rejectUnauthorized === true;
   }
 
-  /** Creates the transport of an accepted connection. */
   readonly transport: TransportFactory = (accepted) => {
     const transport = new TlsTransport(accepted, this);
     this.#transports.set(accepted, transport);
     return transport;
   };
 
-  /** Replaces keys and certificates for new connections. Errors: as the constructor; nothing changes then. */
-  replaceOptions(options: TlsOptions): void {
+  replaceOptions(options: ServerTlsOptions): void {
     this.#server = this.#newServer(options);
     this.#requiresCertificate = options.rejectUnauthorized === true;
   }
@@ -81,12 +95,12 @@ export class TlsAcceptor {
     if (this.#ready.size > 0) this.settings.clock.soon(() => this.#startNext());
   }
 
-  #newServer(options: TlsOptions): Server {
+  #newServer(options: ServerTlsOptions): Server {
     // Loaded on first use, because it takes megabytes of memory.
     const { createServer } = process.getBuiltinModule('node:tls');
     const transportOf = (secured: TLSSocket): TlsTransport | undefined =>
       this.#transports.get(acceptedSocketOf(secured));
-    const server = createServer(options, (secured) => transportOf(secured)?.onSecured(secured));
+    const server = createServer(nodeTlsOptions(options), (secured) => transportOf(secured)?.onSecured(secured));
     server.on('tlsClientError', (error, secured) => transportOf(secured)?.close(error));
     return server;
   }

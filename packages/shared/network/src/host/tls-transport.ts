@@ -3,11 +3,10 @@
  */
 
 import type { Buffer } from 'node:buffer';
-import type { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
-import type { Server, TLSSocket, TlsOptions } from 'node:tls';
+import type { Server, TLSSocket } from 'node:tls';
 import type { Clock, Timer } from '@skarab/base';
-import { ANONYMOUS, type Principal } from '@skarab/security';
+import { ANONYMOUS, type CertificatePrincipal, type ServerTlsOptions } from '@skarab/security';
 import type { TlsSession, TransportEvents } from '../transport.ts';
 import { readInto } from './read-into.ts';
 import { SocketTransport, sharedReceiveBuffer } from './socket-transport.ts';
@@ -16,8 +15,9 @@ import { SocketTransport, sharedReceiveBuffer } from './socket-transport.ts';
 const HANDSHAKE_RECORD = 22;
 
 /** What a connection reports to its `TlsAcceptor`. */
-interface Acceptor {
+interface Handshakes {
   readonly settings: TlsSettings;
+  readonly principalOf: CertificatePrincipal;
   onAccepted(transport: TlsTransport): void;
   onHello(transport: TlsTransport): void;
   onEnded(transport: TlsTransport): void;
@@ -25,7 +25,7 @@ interface Acceptor {
 }
 
 export class TlsTransport extends SocketTransport {
-  readonly #acceptor: Acceptor;
+  readonly #acceptor: Handshakes;
   readonly #accepted: Socket;
   #deadline: Timer | undefined;
   #events: TransportEvents | undefined;
@@ -33,7 +33,7 @@ export class TlsTransport extends SocketTransport {
   #failure: Error | undefined;
   #isHandshaking = false;
 
-  constructor(accepted: Socket, acceptor: Acceptor) {
+  constructor(accepted: Socket, acceptor: Handshakes) {
     super(accepted);
     this.#accepted = accepted;
     this.#acceptor = acceptor;
@@ -74,7 +74,7 @@ export class TlsTransport extends SocketTransport {
       this.close(new Error(`untrusted client certificate: ${secured.authorizationError}`));
       return;
     }
-    const principal = certificate === undefined ? ANONYMOUS : this.#acceptor.settings.principalOf(certificate);
+    const principal = certificate === undefined ? ANONYMOUS : this.#acceptor.principalOf(certificate);
     if (principal === undefined) {
       this.close(new Error('no rule of ssl.principal.mapping.rules applies to the client certificate'));
       return;
@@ -131,13 +131,17 @@ export class TlsTransport extends SocketTransport {
   }
 }
 
-export interface TlsSettings {
+/** The settings of a listener that are plain data, and so can be sent to a thread. */
+export interface TlsConfiguration {
   /** Keys, certificates, and whether clients need a certificate. */
-  readonly options: TlsOptions;
-  /** Returns the principal of a verified client certificate, or undefined to close the connection; must not throw. */
-  readonly principalOf: (certificate: X509Certificate) => Principal | undefined;
+  readonly options: ServerTlsOptions;
+  /** The value of `ssl.principal.mapping.rules`. A client to whose certificate no rule applies is disconnected. */
+  readonly principalRules: string;
   /** The connection is closed if its handshake takes longer than this. */
   readonly handshakeTimeoutMs: number;
+}
+
+export interface TlsSettings extends TlsConfiguration {
   /** Called after each handshake. Clients that connect and send nothing, as health checks do, are not reported. */
   readonly onHandshake?: (remoteAddress: string, failure: Error | undefined) => void;
   readonly clock: Clock;

@@ -1,0 +1,52 @@
+/**
+ * Limits the bytes that a network thread has read and the main thread has not taken yet, because a pause would reach the thread too late.
+ *
+ * Each connection has a small credit of its own, so that none starves. Beyond that, it borrows from an allowance that all connections of the thread share.
+ */
+
+/** The main thread confirms what it has taken in steps of at least this size. */
+export const CONFIRMATION_BYTES: number = 32 * 1024;
+/** More than can stay unconfirmed, so a connection without credit always has a confirmation to come. */
+const OWN_BYTES = 2 * CONFIRMATION_BYTES;
+/** The usual size of a large request, so that one is decrypted while the one before is handled. */
+const MAX_CONNECTION_BYTES = 1024 * 1024;
+const SHARED_BYTES = 3 * 1024 * 1024;
+
+const borrowed = (bytes: number): number => Math.max(0, bytes - OWN_BYTES);
+
+/** What the connections of one thread have borrowed. */
+export interface SharedCredit {
+  borrowedBytes: number;
+}
+
+export class ReadCredit {
+  readonly #shared: SharedCredit;
+  #unconfirmedBytes = 0;
+
+  constructor(shared: SharedCredit) {
+    this.#shared = shared;
+  }
+
+  get mayRead(): boolean {
+    const bytes = this.#unconfirmedBytes;
+    return bytes < OWN_BYTES || (bytes < MAX_CONNECTION_BYTES && this.#shared.borrowedBytes < SHARED_BYTES);
+  }
+
+  onRead(bytes: number): void {
+    this.#set(this.#unconfirmedBytes + bytes);
+  }
+
+  onConfirmed(bytes: number): void {
+    this.#set(this.#unconfirmedBytes - bytes);
+  }
+
+  /** Returns what the connection has borrowed. */
+  onClosed(): void {
+    this.#set(0);
+  }
+
+  #set(bytes: number): void {
+    this.#shared.borrowedBytes += borrowed(bytes) - borrowed(this.#unconfirmedBytes);
+    this.#unconfirmedBytes = bytes;
+  }
+}

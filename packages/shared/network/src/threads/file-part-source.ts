@@ -1,0 +1,25 @@
+/** Reads a part of a file in a network thread, through the descriptor of the main thread. */
+import { read, readSync } from 'node:fs';
+import { promisify } from 'node:util';
+import type { ByteSource } from '@skarab/base';
+import type { FilePart } from './messages.ts';
+
+const readAsync = promisify(read);
+
+/** Bytes that may not be in the page cache are read in the background, because the thread has other connections. */
+export function filePartSource({ fd, position, byteLength, isRecent }: FilePart, release: () => void): ByteSource {
+  return {
+    byteLength,
+    readInto(offset, target) {
+      const length = Math.min(target.length, byteLength - offset);
+      if (isRecent) return checked(readSync(fd, target, 0, length, position + offset), length);
+      return readAsync(fd, target, 0, length, position + offset).then(({ bytesRead }) => checked(bytesRead, length));
+    },
+    release,
+  };
+}
+
+function checked(length: number, wanted: number): number {
+  if (length < wanted) throw new Error('the file was truncated while it was being read');
+  return length;
+}

@@ -1,0 +1,58 @@
+/** The messages between the main thread and a network thread. `id` is the number of a connection. */
+import type { Socket } from 'node:net';
+import type { FileRegion } from '@skarab/base';
+import type { TlsConfiguration } from '../host/tls-transport.ts';
+import type { TlsSession } from '../transport.ts';
+
+/** Bytes of a file whose descriptor the main thread keeps open until their write is confirmed. */
+export interface FilePart extends FileRegion {
+  readonly byteLength: number;
+  readonly isRecent: boolean;
+}
+
+/** A part of a write. A number stands for so many of the bytes that come with the message. */
+export type WritePart = number | FilePart;
+
+/** The fields of an error that explain it. Copying an `Error` to another thread would lose OpenSSL's. */
+export interface Failure {
+  readonly message: string;
+  readonly code: string | undefined;
+  readonly reason: string | undefined;
+}
+
+export type ToConnection =
+  | { readonly kind: 'write'; readonly id: number; readonly parts: readonly WritePart[] }
+  /** The main thread waits for the confirmation of its writes. */
+  | { readonly kind: 'flush'; readonly id: number }
+  /** The main thread has taken so many received bytes. */
+  | { readonly kind: 'taken'; readonly id: number; readonly bytes: number }
+  | { readonly kind: 'close'; readonly id: number };
+
+export type ToThread =
+  /** The configuration for the next connections of a listener. */
+  | { readonly kind: 'configure'; readonly listener: string; readonly configuration: TlsConfiguration }
+  | { readonly kind: 'open'; readonly id: number; readonly listener: string; readonly socket: Socket }
+  | ToConnection;
+
+export type FromConnection =
+  | { readonly kind: 'secured'; readonly id: number; readonly session: TlsSession }
+  /** Comes with the received bytes. */
+  | { readonly kind: 'received'; readonly id: number }
+  /** The operating system has accepted the oldest `writes` writes. */
+  | { readonly kind: 'written'; readonly id: number; readonly writes: number }
+  | { readonly kind: 'ended'; readonly id: number }
+  | { readonly kind: 'closed'; readonly id: number; readonly failure: Failure | undefined }
+  /** The last message: the thread reads none of the connection's files any more. */
+  | { readonly kind: 'released'; readonly id: number };
+
+export type FromThread =
+  | { readonly kind: 'handshake'; readonly listener: string; readonly address: string; readonly failure?: Failure }
+  | FromConnection;
+
+export function failureOf({ message, code, reason }: Error & Partial<Failure>): Failure {
+  return { message, code, reason };
+}
+
+export function errorOf(failure: Failure | undefined): Error | undefined {
+  return failure && Object.assign(new Error(failure.message), failure);
+}

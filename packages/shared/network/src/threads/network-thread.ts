@@ -1,0 +1,39 @@
+/** The entry point of a network thread: runs the handshakes of its connections, decrypts what they receive, and reads and encrypts what they send. */
+import { systemClock } from '@skarab/base';
+import { mailboxOfThread } from '@skarab/threads';
+import { openFramePool } from '../host/open-frame-pool.ts';
+import { TlsAcceptor } from '../host/tls-acceptor.ts';
+import type { TlsConfiguration } from '../host/tls-transport.ts';
+import { type FromThread, failureOf, type ToThread } from './messages.ts';
+import { Relay, type RelaySettings } from './relay.ts';
+
+/** For the pieces of files. */
+const IDLE_POOL_BYTES = 1024 * 1024;
+
+const acceptors = new Map<string, TlsAcceptor>();
+const relays = new Map<number, Relay>();
+
+const mailbox = mailboxOfThread<FromThread, ToThread>((message, bytes) => {
+  if (message.kind === 'configure')
+    acceptors.set(message.listener, acceptorOf(message.listener, message.configuration));
+  else if (message.kind === 'open') {
+    const { id, listener, socket } = message;
+    relays.set(id, new Relay(id, acceptors.get(listener)!.transport(socket), settings));
+  } else relays.get(message.id)?.onMessage(message, bytes);
+});
+
+const settings: RelaySettings = {
+  mailbox,
+  pool: openFramePool(IDLE_POOL_BYTES),
+  credit: { borrowedBytes: 0 },
+  onClosed: (id) => relays.delete(id),
+};
+
+function acceptorOf(listener: string, configuration: TlsConfiguration): TlsAcceptor {
+  return new TlsAcceptor({
+    ...configuration,
+    onHandshake: (address, error) =>
+      mailbox.post({ kind: 'handshake', listener, address, ...(error && { failure: failureOf(error) }) }),
+    clock: systemClock,
+  });
+}

@@ -1,0 +1,129 @@
+/**
+ * The threads to which the TLS listeners of a node move their connections.
+ *
+ * ```
+ *  main thread:     accept ─► ThreadTransport ◄─► ServerConnection: frames, order, SASL, quotas, handlers
+ *                      │ socket      ▲ ▼ decrypted bytes; responses, with files by their descriptors
+ *  network thread:     └─► TlsTransport ◄─► Relay
+ * ```
+ * A thread starts when a connection needs it. A new connection goes to the thread that has the fewest, and stays there.
+ */
+import { Socket } from 'node:net';
+import { crypto, type StateError } from '@skarab/base';
+import { certificatePrincipal, type ServerTlsOptions } from '@skarab/security';
+import { Thread, type ThreadLoad } from '@skarab/threads';
+import { openFramePool } from '../host/open-frame-pool.ts';
+import type { Acceptor } from '../host/tls-acceptor.ts';
+import type { TlsConfiguration, TlsSettings } from '../host/tls-transport.ts';
+import { errorOf, type FromThread, type ToThread } from './messages.ts';
+import { ThreadTransport } from './thread-transport.ts';
+
+/** For what connections receive during a pause. */
+const IDLE_POOL_BYTES = 4 * 1024 * 1024;
+const TICKET_KEY_BYTES = 48;
+
+interface NetworkThread {
+  readonly thread: Thread<ToThread, FromThread>;
+  readonly transports: Map<number, ThreadTransport>;
+  /** What the thread knows about each listener. */
+  readonly configurations: Map<string, TlsConfiguration>;
+}
+
+/** Returns whether this version of Node can move a socket to another thread. */
+export function canMoveSockets(): boolean {
+  const symbols = Object.getOwnPropertySymbols(Socket.prototype);
+  return symbols.some(({ description }) => description === 'messaging_transfer_symbol');
+}
+
+export class NetworkThreads {
+  readonly #onFailed: (error: StateError) => void;
+  readonly #threads: NetworkThread[] = [];
+  readonly #onHandshake = new Map<string, TlsSettings['onHandshake']>();
+  readonly #pool = openFramePool(IDLE_POOL_BYTES);
+  #nextId = 0;
+
+  /** `onFailed` is called if a thread ends. Its connections are closed then. */
+  constructor(onFailed: (error: StateError) => void) {
+    this.#onFailed = onFailed;
+  }
+
+  get running(): ThreadLoad[] {
+    return this.#threads.map(({ thread }) => thread);
+  }
+
+  /**
+   * Returns the acceptor of a listener. Each new connection goes to one of the first `threadCount()` threads, which all listeners share.
+   * Errors: ConfigError if the rules for principals are invalid.
+   */
+  acceptor(listener: string, settings: Omit<TlsSettings, 'clock'>, threadCount: () => number): Acceptor {
+    const { principalRules, handshakeTimeoutMs } = settings;
+    certificatePrincipal(principalRules);
+    // With the same keys for their tickets, a client can resume its session in any thread.
+    const configurationOf = (options: ServerTlsOptions): TlsConfiguration => ({
+      options: { ...options, ticketKeys: crypto().randomBytes(TICKET_KEY_BYTES) },
+      principalRules,
+      handshakeTimeoutMs,
+    });
+    let configuration = configurationOf(settings.options);
+    this.#onHandshake.set(listener, settings.onHandshake);
+    return {
+      transport: (socket) => this.#move(socket, this.#choose(threadCount()), listener, configuration),
+      replaceOptions: (options) => {
+        configuration = configurationOf(options);
+      },
+    };
+  }
+
+  /** Ends the threads. The listeners must have stopped. */
+  async stop(): Promise<void> {
+    await Promise.all(this.#threads.splice(0).map(({ thread }) => thread.stop()));
+  }
+
+  #choose(threadCount: number): NetworkThread {
+    let [best] = this.#threads;
+    for (const each of this.#threads.slice(1, threadCount))
+      if (each.transports.size < best!.transports.size) best = each;
+    return best === undefined || (best.transports.size > 0 && this.#threads.length < threadCount)
+      ? this.#start()
+      : best;
+  }
+
+  #move(socket: Socket, target: NetworkThread, listener: string, configuration: TlsConfiguration): ThreadTransport {
+    const { mailbox } = target.thread;
+    if (target.configurations.get(listener) !== configuration) {
+      target.configurations.set(listener, configuration);
+      mailbox.post({ kind: 'configure', listener, configuration });
+    }
+    const id = this.#nextId++;
+    const transport = new ThreadTransport(id, socket, mailbox, this.#pool);
+    target.transports.set(id, transport);
+    mailbox.move({ kind: 'open', id, listener, socket }, socket);
+    return transport;
+  }
+
+  #start(): NetworkThread {
+    const transports = new Map<number, ThreadTransport>();
+    const thread = new Thread<ToThread, FromThread>('network-thread', import.meta.url, {
+      name: `network-${this.#threads.length}`,
+      onMessage: (message, bytes) => {
+        if (message.kind === 'handshake') {
+          this.#onHandshake.get(message.listener)?.(message.address, errorOf(message.failure));
+          return;
+        }
+        transports.get(message.id)!.onMessage(message, bytes);
+        if (message.kind === 'released') transports.delete(message.id);
+      },
+      onFailed: (error) => {
+        this.#threads.splice(this.#threads.indexOf(started), 1);
+        for (const transport of transports.values()) {
+          transport.onClosed(error);
+          transport.onReleased();
+        }
+        this.#onFailed(error);
+      },
+    });
+    const started = { thread, transports, configurations: new Map<string, TlsConfiguration>() };
+    this.#threads.push(started);
+    return started;
+  }
+}

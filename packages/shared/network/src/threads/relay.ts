@@ -1,0 +1,152 @@
+/**
+ * One connection in a network thread: passes what its transport receives to the main thread, and sends what that writes. `ThreadTransport` is the other end.
+ */
+import { Buffer } from 'node:buffer';
+import { nextTurn, systemClock } from '@skarab/base';
+import type { Mailbox } from '@skarab/threads';
+import type { FramePool } from '../core/frame-pool.ts';
+import { ReadCredit, type SharedCredit } from '../core/read-credit.ts';
+import { ResponseWriter } from '../host/response-writer.ts';
+import { silentProbe } from '../ports.ts';
+import type { Transport } from '../transport.ts';
+import { filePartSource } from './file-part-source.ts';
+import { type FromConnection, failureOf, type ToConnection, type WritePart } from './messages.ts';
+
+/** Smaller writes are confirmed without waking the main thread. It starts no further request only at a multiple of this size. */
+const URGENT_BYTES = 128 * 1024;
+
+/** What all connections of a thread share. */
+export interface RelaySettings {
+  readonly mailbox: Pick<Mailbox<FromConnection>, 'post' | 'postLater'>;
+  readonly pool: FramePool;
+  readonly credit: SharedCredit;
+  /** The connection takes no more messages. */
+  readonly onClosed: (id: number) => void;
+}
+
+export class Relay {
+  readonly #id: number;
+  readonly #transport: Transport;
+  readonly #settings: RelaySettings;
+  readonly #writer: ResponseWriter;
+  readonly #credit: ReadCredit;
+  /** Always the same object, so that the mailbox joins consecutive bytes. */
+  #received: FromConnection | undefined;
+  #isReading = true;
+  #unconfirmedWrites = 0;
+  /** Bytes that were written since the last confirmation that has woken the main thread. */
+  #quietBytes = 0;
+  #isAwaited = false;
+  #isConfirming = false;
+  #openFiles = 0;
+  #isClosed = false;
+
+  constructor(id: number, transport: Transport, settings: RelaySettings) {
+    this.#id = id;
+    this.#transport = transport;
+    this.#settings = settings;
+    this.#credit = new ReadCredit(settings.credit);
+    const onFailed = (error: unknown): void => transport.close(new Error(`cannot read a file: ${String(error)}`));
+    this.#writer = new ResponseWriter(transport, settings.pool, silentProbe, () => void this.#confirm(), onFailed);
+    transport.start({
+      space: () => undefined,
+      onFilled: () => {},
+      onBytes: (chunk, length) => this.#onBytes(chunk.subarray(0, length)),
+      onDrained: () => {},
+      onEnded: () => settings.mailbox.post({ kind: 'ended', id }),
+      onClosed: (error) => this.#onClosed(error),
+    });
+  }
+
+  onMessage(message: ToConnection, bytes: Buffer): void {
+    switch (message.kind) {
+      case 'write':
+        this.#write(message.parts, Buffer.from(bytes));
+        break;
+      case 'flush':
+        this.#isAwaited = true;
+        void this.#confirm();
+        break;
+      case 'taken':
+        this.#credit.onConfirmed(message.bytes);
+        this.#followCredit();
+        break;
+      case 'close':
+        this.#transport.close();
+    }
+  }
+
+  #onBytes(bytes: Buffer): void {
+    const { mailbox } = this.#settings;
+    if (this.#received === undefined) {
+      mailbox.post({ kind: 'secured', id: this.#id, session: this.#transport.tls! });
+      this.#received = { kind: 'received', id: this.#id };
+    }
+    mailbox.post(this.#received, [bytes]);
+    this.#credit.onRead(bytes.length);
+    this.#followCredit();
+  }
+
+  #followCredit(): void {
+    if (this.#isReading === this.#credit.mayRead) return;
+    this.#isReading = !this.#isReading;
+    if (this.#isReading) this.#transport.resume();
+    else this.#transport.pause();
+  }
+
+  #write(parts: readonly WritePart[], bytes: Buffer): void {
+    let position = 0;
+    const chunks = parts.map((part) => {
+      if (typeof part !== 'number') {
+        this.#openFiles++;
+        this.#quietBytes += part.byteLength;
+        return filePartSource(part, () => this.#onFileReleased());
+      }
+      position += part;
+      return bytes.subarray(position - part, position);
+    });
+    this.#quietBytes += bytes.length;
+    this.#unconfirmedWrites++;
+    this.#writer.write(chunks);
+    void this.#confirm();
+  }
+
+  /** Confirms the writes once the operating system has accepted them. While a file is being sent, the writer calls this again. */
+  async #confirm(): Promise<void> {
+    if (this.#isConfirming) return;
+    this.#isConfirming = true;
+    const transport = this.#transport;
+    // A TLS socket reports even a write that was accepted at once only at the end of the turn.
+    await nextTurn(systemClock);
+    while (transport.queuedBytes > 0 && !transport.isClosed) await transport.flushed();
+    this.#isConfirming = false;
+    if (this.#writer.isStreaming || transport.isClosed) return;
+    const { mailbox } = this.#settings;
+    const message = { kind: 'written', id: this.#id, writes: this.#unconfirmedWrites } as const;
+    this.#unconfirmedWrites = 0;
+    if (this.#isAwaited || this.#quietBytes >= URGENT_BYTES) {
+      this.#isAwaited = false;
+      this.#quietBytes = 0;
+      mailbox.post(message);
+    } else mailbox.postLater(message);
+  }
+
+  #onClosed(error: Error | undefined): void {
+    this.#credit.onClosed();
+    this.#writer.destroy();
+    this.#isClosed = true;
+    this.#settings.onClosed(this.#id);
+    this.#settings.mailbox.post({ kind: 'closed', id: this.#id, failure: error && failureOf(error) });
+    this.#reportIfReleased();
+  }
+
+  #onFileReleased(): void {
+    this.#openFiles--;
+    this.#reportIfReleased();
+  }
+
+  /** A read may outlast the connection. Until it ends, its descriptor must not be closed and given to another file. */
+  #reportIfReleased(): void {
+    if (this.#isClosed && this.#openFiles === 0) this.#settings.mailbox.post({ kind: 'released', id: this.#id });
+  }
+}
