@@ -14,7 +14,7 @@
  * Source: org.apache.kafka.storage.internals.log.LogValidator, UnifiedLog (analyzeAndValidateRecords, append).
  */
 import { assert, CorruptDataError } from '@skarab/base';
-import { MAGIC_V2, NO_TIMESTAMP, RECORD_BATCH_OVERHEAD } from './batch-layout.ts';
+import { ATTRIBUTES, COMPRESSION_MASK, MAGIC_V2, NO_TIMESTAMP, RECORD_BATCH_OVERHEAD } from './batch-layout.ts';
 import { recompress, reencode } from './batch-rebuild.ts';
 import { wholeBatchSize } from './batch-size.ts';
 import { decompress, decompressToScratch } from './codec/codec.ts';
@@ -153,6 +153,11 @@ export function targetOf(batch: RecordBatch, target: AppendOptions['targetCompre
   // Control records are not recompressed.
   if (target === 'producer' || batch.isControlBatch) return batch.compressionType;
   return target === 'uncompressed' ? 'none' : target;
+}
+
+/** Returns whether the validation of a batch decompresses it, or compresses it for a topic with `compression.type` = `target`. */
+export function needsCodec(bytes: Uint8Array, target: AppendOptions['targetCompression']): boolean {
+  return (bytes[ATTRIBUTES + 1]! & COMPRESSION_MASK) !== 0 || (target !== 'producer' && target !== 'uncompressed');
 }
 
 function validateRecords(

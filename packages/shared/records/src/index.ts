@@ -2,6 +2,7 @@ export {
   type AppendOptions,
   assignOffsets,
   type InspectedBatch,
+  needsCodec,
   type ValidatedBatch,
   validateAndAssignOffsets,
   validateAtOnce,

@@ -4,7 +4,7 @@ import { describe, test } from 'node:test';
 import { AssertionError, systemClock } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
 import { buildBatch, buildEndTransactionMarkerBatch, RecordBatch } from '@skarab/records';
-import { BatchInspector } from '../host/batch-inspector.ts';
+import { BatchInspector } from '../host/inspector/batch-inspector.ts';
 import { appendValues, LogFixture, readValues, START_MS } from '../testing/log-fixture.ts';
 import type { PartitionLog } from './partition-log.ts';
 import { findOffset } from './reading.ts';

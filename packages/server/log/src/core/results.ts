@@ -7,7 +7,7 @@ import type { AppendOrigin, InspectedBatch, RecordError, ValidationFailure } fro
 import type { AbortedTxn } from './transaction-index.ts';
 import type { VerificationGuard } from './verification-state.ts';
 
-/** The result of validating a batch that is too expensive to validate within one event-loop turn. */
+/** The result of validating a batch outside its append: in slices, or in another thread. */
 export interface Inspection {
   /** The result is valid only while the log has this configuration. */
   readonly config: LogConfig;

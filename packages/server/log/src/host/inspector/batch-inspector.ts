@@ -3,13 +3,15 @@
  *
  * Runs a few at a time in order of arrival, and yields to the event loop between slices. Each takes at most some hundred KB of memory, whatever it
  * decompresses to. Callers must not change the bytes in the meantime, and must preserve the order of their appends.
+ * A node with several cores also has ordinary compressed batches validated ahead of their append, by `InspectorThreads`.
  */
 import { type Clock, ConcurrencyLimit } from '@skarab/base';
-import { findRecord, inspectBatch, type Pause } from '@skarab/records';
-import { appendRules } from '../core/append-rules.ts';
-import type { PartitionLog } from '../core/partition-log.ts';
-import type { Inspection } from '../core/results.ts';
-import type { TimestampAndOffset } from '../core/timestamp-search.ts';
+import { findRecord, inspectBatch, needsCodec, type Pause } from '@skarab/records';
+import { appendRules } from '../../core/append-rules.ts';
+import type { PartitionLog } from '../../core/partition-log.ts';
+import type { Inspection } from '../../core/results.ts';
+import type { TimestampAndOffset } from '../../core/timestamp-search.ts';
+import type { InspectorThreads } from './inspector-threads.ts';
 
 /** While one waits for a thread of node:zlib, the other one can use the event loop. */
 const CONCURRENCY = 2;
@@ -21,13 +23,30 @@ const MAX_WAITING_BYTES = 256 * 1024 * 1024;
 
 export class BatchInspector {
   readonly #clock: Clock;
+  readonly #threads: InspectorThreads | undefined;
   readonly #limit = new ConcurrencyLimit(CONCURRENCY);
   #waitingBytes = 0;
   /** Start of the current slice. */
   #sliceStartMs = 0;
 
-  constructor(clock: Clock) {
+  constructor(clock: Clock, threads?: InspectorThreads) {
     this.#clock = clock;
+    this.#threads = threads;
+  }
+
+  get hasThreads(): boolean {
+    return this.#threads !== undefined;
+  }
+
+  /**
+   * Has a thread validate a batch before the first attempt to append it, if that needs a codec. `validateProduceBatches` must have accepted `bytes`.
+   * Returns undefined, or resolves with null, if the append has to validate them.
+   */
+  inspectAhead(log: PartitionLog, bytes: Uint8Array): Promise<Inspection | null> | undefined {
+    const { config } = log;
+    if (!needsCodec(bytes, config.compressionType)) return undefined;
+    const rules = appendRules(log.state, log.latestEpoch ?? 0, 'client');
+    return this.#threads?.inspect(bytes, rules)?.then((outcome) => outcome && { config, outcome });
   }
 
   /**

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { systemClock } from '@skarab/base';
 import { buildBatch } from '@skarab/records';
-import { LogFixture, START_MS } from '../testing/log-fixture.ts';
+import { LogFixture, START_MS } from '../../testing/log-fixture.ts';
 import { BatchInspector } from './batch-inspector.ts';
 
 const large = buildBatch({

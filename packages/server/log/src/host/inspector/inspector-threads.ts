@@ -1,0 +1,109 @@
+/**
+ * The threads that check, decompress and recompress batches before they are appended.
+ *
+ * They only save time: whatever they decline, the main thread validates as it does without them. It keeps the first few bytes of each turn of the event loop,
+ * because they take less time than waking a thread. Another thread starts only when the running ones are busy.
+ */
+import { Buffer } from 'node:buffer';
+import type { Clock, StateError } from '@skarab/base';
+import { type AppendOptions, type InspectedBatch, RecordBatch, type ValidationFailure } from '@skarab/records';
+import { Thread, type ThreadLoad } from '@skarab/threads';
+import type { InspectionRequest, InspectionResponse } from './messages.ts';
+
+/** The main thread keeps batches of this total size in each turn. */
+const KEPT_BYTES = 4 * 1024;
+/** A thread with so many pending bytes is busy for most of a millisecond. */
+const BUSY_BYTES = 256 * 1024;
+/** If all threads have so many pending bytes, the main thread helps. */
+const MAX_PENDING_BYTES = 2 * 1024 * 1024;
+/** Each batch counts as so many bytes more, which limits the number of tiny ones. */
+const OVERHEAD_BYTES = 1024;
+
+type Outcome = InspectedBatch | ValidationFailure | null;
+
+interface InspectorThread {
+  readonly thread: Thread<InspectionRequest, InspectionResponse>;
+  readonly pending: { readonly bytes: Uint8Array; readonly resolve: (outcome: Outcome) => void }[];
+  pendingBytes: number;
+}
+
+export class InspectorThreads {
+  readonly #maxThreads: () => number;
+  readonly #clock: Clock;
+  readonly #onFailed: (error: StateError) => void;
+  readonly #threads: InspectorThread[] = [];
+  /** Of this turn. */
+  #keptBytes = 0;
+  #isStopped = false;
+
+  /** `onFailed` is called if a thread ends. */
+  constructor(maxThreads: () => number, clock: Clock, onFailed: (error: StateError) => void) {
+    this.#maxThreads = maxThreads;
+    this.#clock = clock;
+    this.#onFailed = onFailed;
+  }
+
+  get running(): ThreadLoad[] {
+    return this.#threads.map(({ thread }) => thread);
+  }
+
+  /**
+   * Validates the only batch in `bytes`, which must not change until the promise has resolved. Returns undefined, or resolves with null, if the caller has to
+   * do that.
+   */
+  inspect(bytes: Uint8Array, rules: AppendOptions): Promise<Outcome> | undefined {
+    const target = this.#isStopped || this.#keeps(bytes.length) ? undefined : this.#choose();
+    if (target === undefined) return undefined;
+    target.pendingBytes += bytes.length + OVERHEAD_BYTES;
+    target.thread.mailbox.post(rules, [bytes]);
+    return new Promise((resolve) => target.pending.push({ bytes, resolve }));
+  }
+
+  async stop(): Promise<void> {
+    this.#isStopped = true;
+    const threads = this.#threads.splice(0);
+    await Promise.all(threads.map(({ thread }) => thread.stop()));
+    for (const { pending } of threads) for (const { resolve } of pending.splice(0)) resolve(null);
+  }
+
+  #keeps(length: number): boolean {
+    if (this.#keptBytes + length > KEPT_BYTES) return false;
+    if (this.#keptBytes === 0) {
+      this.#clock.soon(() => {
+        this.#keptBytes = 0;
+      });
+    }
+    this.#keptBytes += length;
+    return true;
+  }
+
+  /** Prefers the first threads, so that a light load wakes only one. */
+  #choose(): InspectorThread | undefined {
+    const maxThreads = this.#maxThreads();
+    let best: InspectorThread | undefined;
+    for (const each of this.#threads.slice(0, maxThreads)) {
+      if (each.pendingBytes < BUSY_BYTES) return each;
+      if (each.pendingBytes < (best?.pendingBytes ?? MAX_PENDING_BYTES)) best = each;
+    }
+    return this.#threads.length < maxThreads ? this.#start() : best;
+  }
+
+  #start(): InspectorThread {
+    const thread = new Thread<InspectionRequest, InspectionResponse>('inspector-thread', import.meta.url, {
+      name: `inspector-${this.#threads.length}`,
+      onMessage: (response, rebuilt) => {
+        const { bytes, resolve } = started.pending.shift()!;
+        started.pendingBytes -= bytes.length + OVERHEAD_BYTES;
+        if (response?.ok !== true) resolve(response);
+        else resolve({ ...response, batch: new RecordBatch(response.isRebuilt ? Buffer.from(rebuilt) : bytes) });
+      },
+      onFailed: (error) => {
+        void this.stop();
+        this.#onFailed(error);
+      },
+    });
+    const started: InspectorThread = { thread, pending: [], pendingBytes: 0 };
+    this.#threads.push(started);
+    return started;
+  }
+}

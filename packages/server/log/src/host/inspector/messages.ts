@@ -1,0 +1,8 @@
+/** The messages between the main thread and an inspector thread. Each request has one response, in order. */
+import type { AppendOptions, InspectedBatch, ValidationFailure } from '@skarab/records';
+
+/** Comes with the bytes of the batch. */
+export type InspectionRequest = AppendOptions;
+
+/** Comes with the new bytes if the batch was rebuilt. It is null if the batch is too expensive for one turn of an event loop. */
+export type InspectionResponse = Omit<InspectedBatch, 'batch'> | ValidationFailure | null;
