@@ -10,6 +10,8 @@ const ENTRIES = {
   skarab: 'packages/programs/cli/src/main.ts',
   'cleaner-thread': 'packages/server/log/src/host/cleaner/cleaner-thread.ts',
   'writer-thread': 'packages/shared/storage/src/write-behind/writer-thread.ts',
+  'network-thread': 'packages/shared/network/src/threads/network-thread.ts',
+  'inspector-thread': 'packages/server/log/src/host/inspector/inspector-thread.ts',
   'parquet-thread': 'packages/services/connect-s3/src/formats/parquet-thread.ts',
   'plugin-thread': 'packages/services/connect/src/plugins/plugin-thread.ts',
   'probe-thread': 'packages/programs/cli/src/doctor/probe-thread.ts',

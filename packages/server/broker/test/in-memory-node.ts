@@ -24,7 +24,8 @@ export async function startInMemoryNode(
     storage = new MemoryStorage(),
     listen,
     configProviders,
-  }: Pick<KafkaNodeOptions, 'storage' | 'listen' | 'configProviders'> = {},
+    cores = 1,
+  }: Pick<KafkaNodeOptions, 'cores' | 'storage' | 'listen' | 'configProviders'> = {},
 ): Promise<InMemoryNode> {
   const [port, controllerPort] = [await freePort(), await freePort()];
   const listeners = `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`;
@@ -68,6 +69,7 @@ export async function startInMemoryNode(
   const node = await KafkaNode.start({
     config,
     storage,
+    cores,
     logger: silentLogger,
     ...(listen !== undefined && { listen }),
     ...(configProviders !== undefined && { configProviders }),

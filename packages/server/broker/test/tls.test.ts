@@ -10,7 +10,7 @@ test('a client produces and fetches over TLS', async (t) => {
   const authority = new CertificateAuthority('test authority');
   const { transport } = new TlsAcceptor({
     options: authority.issue('broker'),
-    principalOf: () => assert.fail('no client has a certificate'),
+    principalRules: 'DEFAULT',
     handshakeTimeoutMs: 5000,
     clock: systemClock,
   });

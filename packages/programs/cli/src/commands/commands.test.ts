@@ -145,10 +145,10 @@ test('exits with code 1 and logs the error when a node cannot start or fails', a
 test('warns about configurations that have no effect or are unknown', async (t) => {
   const { directory, server, run, logDir } = setUp(t);
   const file = join(directory, 'server.properties');
-  writeFileSync(file, `log.dirs=${logDir}\nnum.io.threads=4\nno.such.thing=1\n`);
+  writeFileSync(file, `log.dirs=${logDir}\nbackground.threads=4\nno.such.thing=1\n`);
   const { stdout } = await run(['broker', '--config', file, '--cluster-id', 'c', '--log-format', 'kafka']);
   assert.deepEqual(server.started[0]?.logDirs, [logDir]);
-  assert.match(stdout, /WARN .*num\.io\.threads has no effect/);
+  assert.match(stdout, /WARN .*background\.threads has no effect/);
   assert.match(stdout, /WARN .*no\.such\.thing is not a known configuration/);
 });
 

@@ -16,6 +16,7 @@ export const startNode: StartNode = async (config, logger, options = {}) => {
     logger,
     configProviders: allowedProviders(configProviders(process.env), systemProperties(process.env), config.originals),
     systemProperties: systemProperties(process.env),
+    cores: Number(process.env['SKARAB_CORES']) || 1,
     topicsOnDemand,
     traces: traceSettings(process.env, logger),
     ...(observability !== undefined && { observability }),

@@ -8,6 +8,7 @@
  * acks=1 responds after the write, acks=all once the in-sync replicas have the records. acks=0 has no response, and any error closes the connection.
  * A batch that is expensive to check (more than 2 MiB decompressed, or megabytes to recompress) is checked in slices, while later requests of its
  * connection wait. If 500 requests or 256 MiB are waiting for that, the next fails with NOT_ENOUGH_REPLICAS, which producers retry.
+ * With threads (`num.io.threads`), the compressed batches of all requests in flight are checked side by side, and appended in the order of their connection.
  * A client above producer_byte_rate is throttled after its records are appended (KIP-13, KIP-219).
  */
 import { toBytes } from '@skarab/base';
@@ -64,6 +65,8 @@ class ProduceCall {
   readonly #context: RequestContext;
   readonly #request: ProduceRequest;
   readonly #appends: ProduceAppends;
+  /** Resolves when threads have validated their batches; undefined if they have none. */
+  #inspected: Promise<unknown> | undefined;
 
   constructor(parts: ProduceParts, locks: ConnectionLocks, context: RequestContext, request: ProduceRequest) {
     this.#parts = parts;
@@ -75,9 +78,10 @@ class ProduceCall {
 
   /** Most requests are appended at once. The others wait for something, and hold the lock of their connection meanwhile. */
   run(): ProduceResponse | null | Promise<ProduceResponse | null> {
+    if (this.#parts.inspector.hasThreads) this.#inspected = this.#appends.inspectAhead();
     if (hasTransactionalBatch(this.#request.topicData)) return this.#runLocked(() => this.#beginVerified());
     const decided = this.#whenTopicsDecided();
-    if (decided !== undefined || this.#locks.isHeld(this.#context.connection))
+    if (decided !== undefined || this.#inspected !== undefined || this.#locks.isHeld(this.#context.connection))
       return this.#runLocked(() => this.#beginAfter(decided));
     this.#appends.begin();
     return this.#appends.hasDelayed ? this.#runLocked() : this.#acknowledge();
@@ -87,6 +91,7 @@ class ProduceCall {
   async #runLocked(begin?: () => Promise<ErrorCode>): Promise<ProduceResponse | null> {
     const release = await this.#locks.acquire(this.#context.connection);
     try {
+      if (this.#inspected !== undefined) await this.#inspected;
       const errorCode = begin === undefined ? ErrorCode.NONE : await begin();
       if (errorCode !== ErrorCode.NONE) return failedResponse(this.#request, errorCode);
       await this.#appends.finish();

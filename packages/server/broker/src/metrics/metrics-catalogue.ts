@@ -16,6 +16,7 @@ import { ControllerMetrics } from './controller-metrics.ts';
 import { opaMetrics } from './opa-metrics.ts';
 import { addQuorumMetrics } from './quorum-metrics.ts';
 import { addMutationMetrics } from './quota-metrics.ts';
+import { addThreadMetrics } from './thread-metrics.ts';
 
 export function metricsCatalogue(): MetricsRegistry {
   const metrics = new MetricsRegistry();
@@ -42,6 +43,7 @@ export function metricsCatalogue(): MetricsRegistry {
     () => [],
     () => 0,
   );
+  addThreadMetrics(metrics, () => []);
   opaMetrics(metrics);
   const requests = new RequestMetrics(metrics);
   requests.onCompleted(produceApi.key, 0);

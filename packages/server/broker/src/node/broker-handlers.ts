@@ -122,7 +122,7 @@ export function brokerHandlers(parts: BrokerHandlerParts): AnyApiHandler[] {
   const isStreamsProtocolEnabled = (): boolean =>
     config.current.get('group.coordinator.rebalance.protocols').includes('streams') &&
     (metadata.image.features.finalizedVersions.get('streams.version') ?? 0) >= 1;
-  const inspector = new BatchInspector(clock);
+  const inspector = new BatchInspector(clock, parts.threads?.inspectors);
   const alterations = { nodeId, broker: config, stored };
   return [
     produceHandler({ metadata, replicas, purgatory, verification, quotas, inspector, clock }),

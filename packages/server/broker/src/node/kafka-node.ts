@@ -33,6 +33,7 @@ import { identifyDirectories } from './node-identity.ts';
 import { NodeLifetime } from './node-lifetime.ts';
 import { joinQuorum, type NodeQuorum } from './node-quorum.ts';
 import { nodeReadiness } from './node-readiness.ts';
+import { MIN_CORES_FOR_THREADS, NodeThreads } from './node-threads.ts';
 
 export interface KafkaNodeOptions {
   readonly config: BrokerConfig;
@@ -41,6 +42,8 @@ export interface KafkaNodeOptions {
   readonly configProviders?: ConfigProviderFactory;
   /** Java's system properties that take effect here, such as `java.security.auth.login.config`. */
   readonly systemProperties?: ReadonlyMap<string, string>;
+  /** How many cores the node may keep busy. From four on, it has threads for TLS and compression. Default: 1. */
+  readonly cores?: number;
   /** Default: the file system. */
   readonly storage?: Storage;
   /** Replaces the configured store of tiered storage, for tests. */
@@ -93,14 +96,20 @@ export class KafkaNode {
    * Errors: `ConfigError`, `CorruptDataError`, `StateError`, `StorageError`, `TransportError`.
    */
   static async start(options: KafkaNodeOptions): Promise<KafkaNode> {
-    const { config, dialer = tcpDialer, listen } = options;
+    const { config, cores = 1, dialer = tcpDialer, listen } = options;
     const { clock = systemClock, random = systemRandom } = options;
     const logger = LevelledLogger.over(options.logger);
     checkRestrictions(config);
     const lifetime = new NodeLifetime(clock, logger);
     const storage = options.storage ?? openStorage(config, lifetime);
     const dynamicConfig = new DynamicBrokerConfig(config, options.configProviders);
-    const tls = new NodeTls({ config: dynamicConfig, dialer, clock, logger });
+    const metrics = new MetricsRegistry();
+    const onFailed = (error: unknown): void => lifetime.fail(error);
+    const threads =
+      cores < MIN_CORES_FOR_THREADS
+        ? undefined
+        : new NodeThreads({ cores, config: dynamicConfig, onFailed, metrics, clock, logger });
+    const tls = new NodeTls({ config: dynamicConfig, threads, dialer, clock, logger });
     const environment: NodeEnvironment = {
       ...identifyDirectories(storage, config),
       config: dynamicConfig,
@@ -109,12 +118,14 @@ export class KafkaNode {
       objectStore: options.objectStore,
       dialer,
       tls,
-      metrics: new MetricsRegistry(),
+      threads,
+      metrics,
       clock,
       random,
       logger,
       ...(listen !== undefined && { listen }),
     };
+    lifetime.onStop(() => threads?.stop());
     lifetime.onStop(() => tls.stop());
     const limits = { maxMs: config.get('server.max.startup.time.ms'), signal: options.signal };
     const parts = await lifetime.start(() => startParts(options, environment, lifetime), limits);

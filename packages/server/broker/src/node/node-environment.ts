@@ -10,6 +10,7 @@ import type { Storage } from '@skarab/storage';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import type { LoginContexts } from '../security/login-contexts.ts';
 import type { NodeTls } from '../security/node-tls.ts';
+import type { NodeThreads } from './node-threads.ts';
 
 export interface NodeEnvironment {
   readonly clusterId: string;
@@ -24,6 +25,8 @@ export interface NodeEnvironment {
   readonly dialer: Dialer;
   /** Secures listeners, and connections that carry requests. */
   readonly tls: NodeTls;
+  /** undefined on a small machine. */
+  readonly threads?: NodeThreads | undefined;
   /** Creates the listeners; those of TCP unless given. */
   readonly listen?: (options: ListenerOptions) => ServerListener;
   readonly metrics: MetricsRegistry;

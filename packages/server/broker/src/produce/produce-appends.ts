@@ -11,6 +11,7 @@ import {
   type TopicProduceResponse,
 } from '@skarab/protocol';
 import { validateProduceBatches } from '@skarab/records';
+import type { Audit } from '@skarab/security';
 import { keyOf, type ProduceVerdict } from '../coordinator/produce-verification.ts';
 import type { RequestContext } from '../dispatch/request-context.ts';
 import { isInternalTopic } from '../metadata/internal-topics.ts';
@@ -65,6 +66,8 @@ export class ProduceAppends {
   /** Results of the verification of transactional batches, by partition. */
   #verdicts: ReadonlyMap<string, ProduceVerdict> | undefined;
   readonly #delayed: Delayed[] = [];
+  /** What threads have found out, by the records of the request. */
+  #inspections: Map<unknown, Inspection | null> | undefined;
   /** Only a request for several partitions reads the clock. */
   #slice: TimeSlice | undefined;
 
@@ -78,6 +81,30 @@ export class ProduceAppends {
   /** True if `begin` has left batches for `finish`. */
   get hasDelayed(): boolean {
     return this.#delayed.length > 0;
+  }
+
+  /**
+   * Has threads validate the compressed batches that the client may append here. Returns undefined if no thread has taken one. Otherwise `begin` must wait
+   * for the promise.
+   */
+  inspectAhead(): Promise<unknown> | undefined {
+    const { replicas, inspector } = this.#parts;
+    const context = this.#context;
+    const running: Promise<unknown>[] = [];
+    for (const topic of this.#request.topicData) {
+      const name = this.#nameOf(topic);
+      if (topicErrorOf(context, name, 'never') !== ErrorCode.NONE) continue;
+      for (const { index, records } of topic.partitionData) {
+        const partition = replicas.get(name, index);
+        if (partition?.isLeader !== true || !(records instanceof Uint8Array)) continue;
+        if (validateProduceBatches(records, context.apiVersion) !== null) continue;
+        const inspected = inspector.inspectAhead(partition.log, records);
+        if (inspected === undefined) continue;
+        this.#inspections ??= new Map();
+        running.push(inspected.then((inspection) => this.#inspections?.set(records, inspection)));
+      }
+    }
+    return running.length > 0 ? Promise.all(running) : undefined;
   }
 
   /** Appends the batches that need no inspection, until it must yield to the event loop. */
@@ -94,7 +121,7 @@ export class ProduceAppends {
     const { inspector } = this.#parts;
     for (const { topic, result, records, partition } of this.#delayed) {
       if (this.#slice?.isOver) await this.#slice.renew();
-      let uninspected = partition ?? this.#appendPartition(topic, result, records, null);
+      let uninspected = partition ?? this.#appendPartition(topic, result, records);
       while (uninspected !== undefined) {
         const inspection = await inspector.inspect(uninspected.log, records!, this.#context.frameBytes);
         if (inspection === null) fail(result, ErrorCode.NOT_ENOUGH_REPLICAS);
@@ -103,9 +130,15 @@ export class ProduceAppends {
     }
   }
 
+  /** Returns an empty name for an unknown topic ID. */
+  #nameOf({ name, topicId }: TopicProduceData): string {
+    if (this.#context.apiVersion < TOPIC_IDS_VERSION) return name;
+    return this.#parts.metadata.topicById(topicId)?.name ?? '';
+  }
+
   #appendTopic(topic: TopicProduceData): void {
     const usesIds = this.#context.apiVersion >= TOPIC_IDS_VERSION;
-    const name = usesIds ? (this.#parts.metadata.topicById(topic.topicId)?.name ?? '') : topic.name;
+    const name = this.#nameOf(topic);
     const topicError = topicErrorOf(this.#context, name);
     const response = this.#entryOf(name, usesIds ? topic.topicId : ZERO_UUID);
     for (const { index, records } of topic.partitionData) {
@@ -132,7 +165,7 @@ export class ProduceAppends {
 
   #appendOrDelay(topic: RequestedTopic, result: PartitionProduceResponse, records: Uint8Array | null): void {
     const isDelayed = this.#slice?.isOver === true;
-    const partition = isDelayed ? undefined : this.#appendPartition(topic, result, records, null);
+    const partition = isDelayed ? undefined : this.#appendPartition(topic, result, records);
     if (isDelayed || partition !== undefined) this.#delayed.push({ topic, result, records, partition });
   }
 
@@ -141,7 +174,7 @@ export class ProduceAppends {
     { name: topic, topicId }: RequestedTopic,
     result: PartitionProduceResponse,
     records: Uint8Array | null,
-    inspection: Inspection | null,
+    inspection: Inspection | null = this.#inspections?.get(records) ?? null,
   ): Partition | undefined {
     const { metadata, replicas } = this.#parts;
     const { acks } = this.#request;
@@ -198,12 +231,12 @@ export class ProduceAppends {
 }
 
 /** Returns why the client cannot write to a topic, or NONE. `name` is empty for an unknown topic ID. */
-export function topicErrorOf(context: RequestContext, name: string): ErrorCode {
+export function topicErrorOf(context: RequestContext, name: string, audit: Audit = 'always'): ErrorCode {
   if (context.apiVersion >= TOPIC_IDS_VERSION && name === '') return ErrorCode.UNKNOWN_TOPIC_ID;
   // The topic was created since the decisions were requested. Running again would append other batches twice.
   if (context.isRemotelyAuthorized && context.whenDecided('WRITE', 'TOPIC', () => [name]) !== undefined)
     return ErrorCode.UNKNOWN_TOPIC_ID;
-  if (!context.isAuthorized('WRITE', 'TOPIC', name)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+  if (!context.isAuthorized('WRITE', 'TOPIC', name, audit)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
   return ErrorCode.NONE;
 }
 

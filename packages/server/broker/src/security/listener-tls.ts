@@ -1,17 +1,10 @@
 /**
  * TLS on a listener with the security protocol SSL or SASL_SSL, by the `ssl.*` configurations of the listener.
  */
-import { type Clock, ConfigError } from '@skarab/base';
+import { ConfigError } from '@skarab/base';
 import type { BrokerConfig, Endpoint } from '@skarab/config';
-import { TlsAcceptor, type TransportFactory } from '@skarab/network';
-import {
-  type ClientAuth,
-  certificatePrincipal,
-  type FileReader,
-  replacementFault,
-  type ServerTls,
-  serverTlsOptions,
-} from '@skarab/security';
+import type { Acceptor, TlsSettings, TransportFactory } from '@skarab/network';
+import { type ClientAuth, type FileReader, replacementFault, type ServerTls, serverTlsOptions } from '@skarab/security';
 import type { OnAuthenticated } from '../dispatch/authentication-step.ts';
 import { meaningOfHandshakeFailure } from './handshake-failure.ts';
 import type { TlsUse } from './tls-use.ts';
@@ -21,7 +14,7 @@ const HANDSHAKE_TIMEOUT_MS = 30_000;
 export class ListenerTls implements TlsUse {
   readonly listener: string;
   readonly #endpoint: Endpoint;
-  readonly #acceptor: TlsAcceptor;
+  readonly #acceptor: Acceptor;
   readonly #readFile: FileReader;
   #loaded: ServerTls;
 
@@ -30,7 +23,7 @@ export class ListenerTls implements TlsUse {
     endpoint: Endpoint,
     config: BrokerConfig,
     readFile: FileReader,
-    clock: Clock,
+    newAcceptor: (settings: Omit<TlsSettings, 'clock'>) => Acceptor,
     onAuthenticated: OnAuthenticated,
   ) {
     const { listener, securityProtocol } = endpoint;
@@ -38,9 +31,9 @@ export class ListenerTls implements TlsUse {
     this.#endpoint = endpoint;
     this.#readFile = readFile;
     this.#loaded = this.#load(config);
-    this.#acceptor = new TlsAcceptor({
+    this.#acceptor = newAcceptor({
       options: this.#loaded.options,
-      principalOf: certificatePrincipal(config.forListener(listener).get('ssl.principal.mapping.rules')),
+      principalRules: config.forListener(listener).get('ssl.principal.mapping.rules'),
       handshakeTimeoutMs: HANDSHAKE_TIMEOUT_MS,
       onHandshake: (remoteAddress, failure) => {
         const source = { remoteAddress, listenerName: listener };
@@ -48,7 +41,6 @@ export class ListenerTls implements TlsUse {
           onAuthenticated(source, `TLS handshake failed: ${meaningOfHandshakeFailure(failure)}`);
         else if (securityProtocol === 'SSL') onAuthenticated(source, undefined);
       },
-      clock,
     });
   }
 

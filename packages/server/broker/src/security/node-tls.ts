@@ -9,7 +9,7 @@
 import { type Clock, ConfigError, getOrInsert, type Logger, type Timer } from '@skarab/base';
 import type { BrokerConfig, DynamicBrokerConfig, Endpoint, SecurityProtocol } from '@skarab/config';
 import type { Dialer } from '@skarab/connections';
-import type { TransportFactory } from '@skarab/network';
+import { type Acceptor, TlsAcceptor, type TlsSettings, type TransportFactory } from '@skarab/network';
 import { loadKeyStore, loadTrustStore, StoreFiles, stateOfFile } from '@skarab/security';
 import type { OnAuthenticated } from '../dispatch/authentication-step.ts';
 import { LinkTls } from './link-tls.ts';
@@ -18,6 +18,8 @@ import type { TlsUse } from './tls-use.ts';
 
 interface NodeTlsOptions {
   readonly config: DynamicBrokerConfig;
+  /** Creates the acceptors of listeners. Default: they run on the event loop. */
+  readonly threads?: { acceptor(listener: string, settings: TlsSettings): Acceptor } | undefined;
   /** Opens connections without TLS. */
   readonly dialer: Dialer;
   readonly clock: Clock;
@@ -59,9 +61,13 @@ export class NodeTls {
    */
   transportOf(endpoint: Endpoint, onAuthenticated: OnAuthenticated): TransportFactory | undefined {
     if (!isSecured(endpoint.securityProtocol)) return undefined;
-    const { config, clock } = this.#options;
+    const { config, threads, clock } = this.#options;
     this.#noteFilesOf(endpoint.listener);
-    const listener = new ListenerTls(endpoint, config.current, this.#files.read, clock, onAuthenticated);
+    const newAcceptor = (own: Omit<TlsSettings, 'clock'>): Acceptor => {
+      const settings = { ...own, clock };
+      return threads?.acceptor(endpoint.listener, settings) ?? new TlsAcceptor(settings);
+    };
+    const listener = new ListenerTls(endpoint, config.current, this.#files.read, newAcceptor, onAuthenticated);
     this.#add(listener);
     return listener.transport;
   }

@@ -95,8 +95,8 @@ test('forListener applies the overrides of the listener and of its SASL mechanis
 
 test('lists configurations without effect and unknown ones', () => {
   const broker = config({
-    'num.io.threads': '16',
-    'num.network.threads': '3',
+    'background.threads': '16',
+    'num.recovery.threads.per.data.dir': '2',
     'metric.reporters': 'a.B',
     'my.plugin.key': 'x',
     'listener.name.plaintext.ssl.provider': 'p',
@@ -104,7 +104,7 @@ test('lists configurations without effect and unknown ones', () => {
     'listener.name.plaintext.nonsense': 'j',
   });
   assert.deepEqual(broker.inertConfigs, [
-    { name: 'num.io.threads', reason: 'the broker uses an event loop instead of thread pools' },
+    { name: 'background.threads', reason: 'the broker uses an event loop instead of thread pools' },
     { name: 'metric.reporters', reason: 'there is no JMX; metrics are served over HTTP' },
     { name: 'listener.name.plaintext.ssl.provider', reason: 'there are no Java security providers' },
   ]);
@@ -122,7 +122,7 @@ test('returns warnings for the start of a node', () => {
     'num.partitions': '3',
     'group.coordinator.rebalance.protocols': 'classic',
     'my.plugin.key': 'x',
-    'num.io.threads': '9',
+    'background.threads': '9',
   };
   const { warnings } = BrokerConfig.fromProperties(new Map(Object.entries(properties)));
   assert.deepEqual(
@@ -133,7 +133,7 @@ test('returns warnings for the start of a node', () => {
       'num.partitions is defined in the broker role. This configuration will be ignored in 5.0. Please set num.partitions in the controller role instead.',
       'The config `group.coordinator.rebalance.protocols` is deprecated and will be removed in Kafka 5.0. The following protocol(s) are currently disabled: consumer, streams.',
       "These configurations '[my.plugin.key]' were supplied but are not used yet.",
-      "The config 'num.io.threads' has no effect: the broker uses an event loop instead of thread pools.",
+      "The config 'background.threads' has no effect: the broker uses an event loop instead of thread pools.",
     ],
   );
   assert.deepEqual(config().warnings, []);

@@ -47,8 +47,6 @@ const table: readonly (readonly [string, string])[] = [
   ['background.threads', threads],
   ['group.coordinator.background.threads', threads],
   ['group.coordinator.threads', threads],
-  ['num.io.threads', threads],
-  ['num.network.threads', threads],
   ['num.recovery.threads.per.data.dir', threads],
   ['num.replica.alter.log.dirs.threads', threads],
   ['remote.log.manager.follower.thread.pool.size', threads],

@@ -26,7 +26,8 @@ export const nodeDocumentation = {
   'metrics.recording.level': 'Most detailed level of metrics to record: INFO, DEBUG or TRACE.',
   'metrics.sample.window.ms': 'Milliseconds per time window of a metric.',
   'node.id': 'Number that identifies the node; it must be unique in the cluster.',
-  'num.io.threads': 'Threads that process requests, including disk reads and writes.',
+  'num.io.threads':
+    'The most threads that validate compressed batches. They start when the load needs them, and a node with fewer than four cores has none.',
   'num.partitions': 'Number of partitions of a new topic if its creator does not set it.',
   'process.roles': 'Roles of the node: broker, controller, or both.',
   'server.max.startup.time.ms': 'Maximum milliseconds for startup; a node that takes longer fails to start.',

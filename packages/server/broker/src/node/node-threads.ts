@@ -1,0 +1,60 @@
+/**
+ * The threads that take TLS and compression from the event loop of a broker: `num.network.threads` and `num.io.threads`.
+ *
+ * Kafka's own properties files set both, to 3 and 8, whatever the machine. So they are upper limits here, and a small machine has no threads at all.
+ */
+import type { Clock, Logger, StateError } from '@skarab/base';
+import type { DynamicBrokerConfig } from '@skarab/config';
+import { InspectorThreads } from '@skarab/log';
+import { type Acceptor, canMoveSockets, NetworkThreads, TlsAcceptor, type TlsSettings } from '@skarab/network';
+import type { MetricsRegistry } from '@skarab/telemetry';
+import { addThreadMetrics } from '../metrics/thread-metrics.ts';
+
+/** With fewer cores, threads would only compete with the kernel, the garbage collector and the writes to disk. */
+export const MIN_CORES_FOR_THREADS = 4;
+
+interface NodeThreadsOptions {
+  /** How many cores the node may keep busy. */
+  readonly cores: number;
+  readonly config: DynamicBrokerConfig;
+  /** Called if a thread ends. */
+  readonly onFailed: (error: StateError) => void;
+  readonly metrics: MetricsRegistry;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+export class NodeThreads {
+  readonly inspectors: InspectorThreads;
+  readonly #network: NetworkThreads;
+  readonly #options: NodeThreadsOptions;
+
+  constructor(options: NodeThreadsOptions) {
+    const { config, onFailed, metrics, clock } = options;
+    this.#options = options;
+    this.#network = new NetworkThreads(onFailed);
+    this.inspectors = new InspectorThreads(() => this.#limited(config.current.get('num.io.threads')), clock, onFailed);
+    addThreadMetrics(metrics, () => [...this.#network.running, ...this.inspectors.running]);
+  }
+
+  /** Returns the acceptor of a listener with TLS. That of a controller has no threads, because its requests are few and small. */
+  acceptor(listener: string, settings: TlsSettings): Acceptor {
+    const { config, logger } = this.#options;
+    if (!config.current.listeners.broker.some((each) => each.listener === listener)) return new TlsAcceptor(settings);
+    if (!canMoveSockets()) {
+      logger.info({ listener }, `TLS stays on one core, because Node.js ${process.versions.node} cannot move sockets`);
+      return new TlsAcceptor(settings);
+    }
+    const threadCount = (): number => this.#limited(config.current.forListener(listener).get('num.network.threads'));
+    return this.#network.acceptor(listener, settings, threadCount);
+  }
+
+  async stop(): Promise<void> {
+    await Promise.all([this.#network.stop(), this.inspectors.stop()]);
+  }
+
+  /** One core is left to the event loop. */
+  #limited(threads: number): number {
+    return Math.min(threads, this.#options.cores - 1);
+  }
+}
