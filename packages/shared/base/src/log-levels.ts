@@ -71,6 +71,11 @@ export class LogLevels {
     return [...new Set([...this.#own.keys()].flatMap(namesFor))];
   }
 
+  /** Returns the levels that have been set, by their names. */
+  configured(): [string, LoggerLevel][] {
+    return [...this.#own].filter((entry): entry is [string, LoggerLevel] => entry[1] !== undefined);
+  }
+
   /** Returns the effective level of a logger. */
   levelOf(name: string): LoggerLevel {
     let level = this.#effective.get(name);

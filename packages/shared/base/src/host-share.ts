@@ -1,0 +1,26 @@
+/** The part of the host's memory and cores that belongs to this process. The nodes of one `--nodes N` get equal parts. */
+
+/** The launcher of several nodes sets this variable to their number. */
+export const NODES_ON_HOST_VARIABLE = 'SKARAB_NODES_ON_HOST';
+
+const nodesOnHost = (): number => Math.max(1, Number(process.env[NODES_ON_HOST_VARIABLE]) || 1);
+
+let availableBytes: number | undefined;
+
+/** Returns the memory of the machine, or the limit of this process's cgroup if that is lower. */
+function readAvailableBytes(): number {
+  const total = process.getBuiltinModule('node:os').totalmem();
+  // Without a limit, this is 0 or larger than any machine.
+  return Math.min(process.constrainedMemory() || total, total);
+}
+
+/** Returns the default size of a pool or cache in bytes: `maxBytes`, or `fraction` of this process's memory if that is less. */
+export function memoryShare(fraction: number, maxBytes: number): number {
+  availableBytes ??= readAvailableBytes();
+  return Math.min(maxBytes, Math.floor((availableBytes / nodesOnHost()) * fraction));
+}
+
+/** Returns how many cores this process may keep busy; at least one. */
+export function coreShare(): number {
+  return Math.max(1, Math.floor(process.getBuiltinModule('node:os').availableParallelism() / nodesOnHost()));
+}

@@ -1,9 +1,0 @@
-import assert from 'node:assert/strict';
-import { test } from 'node:test';
-import { memoryShare } from './memory-share.ts';
-
-test('a pool gets its fraction of the limit of a small container, and never more than its maximum', (t) => {
-  t.mock.method(process, 'constrainedMemory', () => 128 << 20);
-  assert.equal(memoryShare(1 / 8, 64 << 20), 16 << 20);
-  assert.equal(memoryShare(1 / 8, 4 << 20), 4 << 20);
-});

@@ -1,0 +1,32 @@
+/**
+ * How the nodes that `--nodes N` runs on one host are numbered and stored, and how others recognize them. Pure.
+ *
+ * Kafka's metadata has no field for a host. Such nodes have the same rack, the same advertised host name, and the same last four digits in their IDs.
+ */
+
+/** The distance between the IDs of a host's nodes. The first ID is below it, so hosts with different first IDs have no ID in common. */
+export const NODE_ID_STEP = 10_000;
+
+/** In each log directory of a host's first node, this directory contains those of the further nodes, named by their IDs. */
+export const FURTHER_NODES_DIRECTORY = 'nodes';
+
+export interface BrokerPlace {
+  readonly id: number;
+  readonly rack: string | null;
+  /** The advertised host name. */
+  readonly host: string;
+}
+
+/** Returns the brokers that share their host with others: for each ID, a number that stands for its host and is the ID of a broker there. */
+export function sharedHosts(brokers: Iterable<BrokerPlace>): Map<number, number> {
+  const withRack = [...brokers].filter(({ rack }) => rack !== null);
+  const hosts = Map.groupBy(withRack, ({ id, rack, host }) => `${id % NODE_ID_STEP} ${host} ${rack}`);
+  const shared = [...hosts.values()].filter((nodes) => nodes.length > 1);
+  return new Map(shared.flatMap((nodes) => nodes.map(({ id }) => [id, nodes[0]!.id])));
+}
+
+/** True if there are several replicas, and one host has them all. `hosts` is the result of `sharedHosts`. */
+export function isOnOneHost(replicas: readonly number[], hosts: ReadonlyMap<number, number>): boolean {
+  const host = replicas.length > 1 ? hosts.get(replicas[0]!) : undefined;
+  return host !== undefined && replicas.every((id) => hosts.get(id) === host);
+}
