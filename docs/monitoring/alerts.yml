@@ -80,6 +80,14 @@ groups:
         annotations:
           summary: "{{ $value }} registered brokers do not serve clients"
           runbook: docs/monitoring/README.md#kafkabrokerfenced
+      - alert: KafkaReplicasOnOneHost
+        expr: max by (cluster) (skarab_partitions_on_one_host) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} partitions have all their replicas on one host"
+          runbook: docs/monitoring/README.md#kafkareplicasononehost
       - alert: KafkaNodeOverloaded
         expr: kafka_network_socketserver_networkprocessoravgidle_percent < 0.1
         for: 10m

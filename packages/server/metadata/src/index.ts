@@ -53,6 +53,7 @@ export type { FeaturesImage } from './core/image/features-image.ts';
 export { EMPTY_IMAGE, type MetadataImage } from './core/image/metadata-image.ts';
 export { type ScramCredential, ScramMechanismId, scramKey } from './core/image/scram-image.ts';
 export type { TopicImage, TopicsImage } from './core/image/topics-image.ts';
+export { hostsOf, partitionsOnOneHost } from './core/placement/broker-hosts.ts';
 export { placeReplicas } from './core/placement/striped-replica-placer.ts';
 export type { LoaderManifest, MetadataPublisher } from './core/publisher.ts';
 // Quotas and registrations

@@ -1,6 +1,6 @@
 /** `--generate` of `skarab reassign-partitions`. */
 
-import { StateError, systemRandom } from '@skarab/base';
+import { StateError, sharedHosts, systemRandom } from '@skarab/base';
 import { placeReplicas } from '@skarab/metadata';
 import type { AdminClient } from '../client/admin-client.ts';
 import { parseBrokerId } from '../command-line.ts';
@@ -43,9 +43,16 @@ function readTopics(file: string): string[] {
 }
 
 async function usableBrokers(client: AdminClient, ids: readonly number[], isRackAware: boolean): Promise<Broker[]> {
-  const brokers = (await client.describeCluster()).brokers
+  const all = (await client.describeCluster()).brokers;
+  const hosts = sharedHosts(all.map(({ brokerId, rack, host }) => ({ id: brokerId, rack, host })));
+  const brokers = all
     .filter(({ brokerId }) => ids.includes(brokerId))
-    .map(({ brokerId, rack }) => ({ id: brokerId, rack: isRackAware ? rack : null, fenced: false }));
+    .map(({ brokerId, rack }) => ({
+      id: brokerId,
+      rack: isRackAware ? rack : null,
+      fenced: false,
+      host: hosts.get(brokerId),
+    }));
   const withoutRack = brokers.filter(({ rack }) => rack === null).length;
   if (withoutRack === 0 || withoutRack === brokers.length) return brokers;
   throw new StateError(

@@ -3,7 +3,7 @@
  * Source: ControllerMetadataMetrics, QuorumControllerMetrics.
  */
 import type { Clock } from '@skarab/base';
-import type { MetadataDelta, MetadataImage, MetadataPublisher } from '@skarab/metadata';
+import { type MetadataDelta, type MetadataImage, type MetadataPublisher, partitionsOnOneHost } from '@skarab/metadata';
 import type { MetricsRegistry, Summary } from '@skarab/telemetry';
 import { eventLoopWait } from '../dispatch/request-metrics.ts';
 import { meterName } from './kafka-names.ts';
@@ -22,6 +22,7 @@ interface PartitionCounts {
   readonly all: number;
   readonly offline: number;
   readonly imbalanced: number;
+  readonly onOneHost: number;
 }
 
 export class ControllerMetrics implements MetadataPublisher {
@@ -51,6 +52,11 @@ export class ControllerMetrics implements MetadataPublisher {
       'preferredreplicaimbalancecount',
       'Partitions that are not led by their preferred replica (PreferredReplicaImbalanceCount).',
       () => partitions().imbalanced,
+    );
+    metrics.gauge(
+      'skarab_partitions_on_one_host',
+      'Partitions whose replicas are all on the nodes of one host (`--nodes`).',
+      () => partitions().onOneHost,
     );
     gauge(
       'lastappliedrecordoffset',
@@ -100,7 +106,7 @@ export class ControllerMetrics implements MetadataPublisher {
 /** Counts the partitions of each image only once. */
 function countedOnce(image: () => MetadataImage): () => PartitionCounts {
   let counted: MetadataImage | undefined;
-  let counts: PartitionCounts = { all: 0, offline: 0, imbalanced: 0 };
+  let counts: PartitionCounts = { all: 0, offline: 0, imbalanced: 0, onOneHost: 0 };
   return () => {
     const current = image();
     if (current !== counted) counts = countPartitions(current);
@@ -118,5 +124,5 @@ function countPartitions(image: MetadataImage): PartitionCounts {
       if (leader !== replicas[0]) imbalanced++;
     }
   }
-  return { all, offline, imbalanced };
+  return { all, offline, imbalanced, onOneHost: partitionsOnOneHost(image).length };
 }

@@ -8,6 +8,7 @@ import { withChangeLog } from '../controller/change-log.ts';
 import { ClusterEvents } from '../controller/cluster-events.ts';
 import { EventPerformance } from '../controller/event-performance.ts';
 import { InitialHeartbeatCheck } from '../controller/initial-heartbeat-check.ts';
+import { OneHostWarning } from '../controller/one-host-warning.ts';
 import { DynamicConfigPublisher } from '../metadata/dynamic-config-publisher.ts';
 import { ControllerMetrics } from '../metrics/controller-metrics.ts';
 import { addQuorumMetrics } from '../metrics/quorum-metrics.ts';
@@ -120,6 +121,9 @@ function watchController(
   const events = new ClusterEvents({ isActive, clock, logger: clusterLogger });
   metadata.install(events);
   lifetime.onStop(() => events.stop());
+  const oneHostWarning = new OneHostWarning({ image: () => metadata.image, isActive, clock, logger: clusterLogger });
+  metadata.install(oneHostWarning);
+  lifetime.onStop(() => oneHostWarning.stop());
   return withChangeLog(events.withHeartbeats(performance.timed(metadata.controller)), clusterLogger);
 }
 

@@ -25,6 +25,7 @@ import {
 import { rangeContains } from '../feature/version-range.ts';
 import { isActiveBroker } from '../image/cluster-image.ts';
 import { toNumber } from '../int64.ts';
+import { hostsOf } from '../placement/broker-hosts.ts';
 import type { UsableBroker } from '../placement/striped-replica-placer.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
 import {
@@ -145,9 +146,11 @@ export class ClusterControl {
   /** Returns the brokers that may receive replicas. */
   *usableBrokers(): Generator<UsableBroker> {
     const { brokers } = this.#state.image.cluster;
+    const hosts = hostsOf(this.#state.image);
     for (const { id, fenced } of this.#state.heartbeats.usable()) {
       const broker = brokers.get(id);
-      if (broker !== undefined && hasUncordonedDirectory(broker)) yield { id, fenced, rack: broker.rack };
+      if (broker !== undefined && hasUncordonedDirectory(broker))
+        yield { id, fenced, rack: broker.rack, host: hosts.get(id) };
     }
   }
 

@@ -59,3 +59,15 @@ test('a fenced broker becomes a follower if needed, but never a leader', () => {
     assert.deepEqual([...replicas].sort(), [0, 1, 2]);
   }
 });
+
+test('puts the replicas of a partition on different hosts, whether each host has its own rack or all have the same', () => {
+  for (const rackOf of [(host: number) => `rack-${host}`, () => 'zone']) {
+    const brokers = [1, 2, 3].flatMap((host) =>
+      [0, 10_000, 20_000].map((step) => ({ ...broker(host + step, rackOf(host)), host })),
+    );
+    const placement = placeReplicas(seededRandom(1), { partitionCount: 90, replicationFactor: 3 }, brokers);
+    assert.ok(placement.ok);
+    for (const replicas of placement.assignments) assert.equal(new Set(replicas.map((id) => id % 10_000)).size, 3);
+    assert.equal(new Set(placement.assignments.map(([leader]) => leader)).size, 9);
+  }
+});

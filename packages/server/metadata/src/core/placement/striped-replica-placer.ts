@@ -15,6 +15,8 @@ export interface UsableBroker {
   readonly id: number;
   readonly rack: string | null;
   readonly fenced: boolean;
+  /** For a broker that shares its host with others, the number from `sharedHosts`. */
+  readonly host?: number | undefined;
 }
 
 interface PlacementSpec {
@@ -29,7 +31,7 @@ type Placement =
 
 /** Assigns the replicas of `spec.partitionCount` partitions to `brokers`. */
 export function placeReplicas(random: Random, spec: PlacementSpec, brokers: Iterable<UsableBroker>): Placement {
-  const racks = new RackList(random, brokers);
+  const racks = new RackList(random, withHostsAsRacks([...brokers]));
   const { replicationFactor } = spec;
   if (replicationFactor <= 0) {
     return refuse(`Invalid replication factor ${replicationFactor}: the replication factor must be positive.`);
@@ -45,6 +47,13 @@ export function placeReplicas(random: Random, spec: PlacementSpec, brokers: Iter
   }
   const assignments = Array.from({ length: spec.partitionCount }, () => racks.place(replicationFactor));
   return { ok: true, assignments };
+}
+
+/** With two racks or more, every partition is in two of them, and so on two hosts. Within a single rack, the hosts take the place of racks. */
+function withHostsAsRacks(brokers: readonly UsableBroker[]): readonly UsableBroker[] {
+  const isOneRack = brokers.every(({ rack }) => rack === brokers[0]!.rack);
+  if (!isOneRack || brokers.every(({ host }) => host === undefined)) return brokers;
+  return brokers.map((broker) => ({ ...broker, rack: String(broker.host ?? broker.id) }));
 }
 
 const refuse = (reason: string): Placement => ({ ok: false, reason });

@@ -1,0 +1,25 @@
+/** Finds the registered brokers that share a host, and the partitions that depend on a single such host. */
+import { isOnOneHost, sharedHosts } from '@skarab/base';
+import type { MetadataImage } from '../image/metadata-image.ts';
+
+/** See `sharedHosts`. */
+export function hostsOf({ cluster }: MetadataImage): ReadonlyMap<number, number> {
+  return sharedHosts(
+    cluster.brokers.values().map(({ id, rack, listeners }) => {
+      const [listener] = listeners.values();
+      return { id, rack, host: listener?.host ?? '' };
+    }),
+  );
+}
+
+/** Returns the names of the partitions whose replicas are all on one host. Without shared hosts, it reads no partition. */
+export function partitionsOnOneHost(image: MetadataImage): string[] {
+  const hosts = hostsOf(image);
+  const names: string[] = [];
+  if (hosts.size === 0) return names;
+  for (const { name, partitions } of image.topics.byName.values()) {
+    for (const [id, { replicas }] of partitions.entries())
+      if (isOnOneHost(replicas, hosts)) names.push(`${name}-${id}`);
+  }
+  return names;
+}
