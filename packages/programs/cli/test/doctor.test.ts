@@ -7,7 +7,7 @@ import { after, before, type TestContext, test } from 'node:test';
 import { createServer } from 'node:tls';
 import { runProgram } from '@skarab/command-line/testing';
 import { CertificateAuthority, type Identity } from '@skarab/network/testing';
-import { startBroker, type TestBroker } from '@skarab/testing';
+import { startBroker, startCluster, type TestBroker } from '@skarab/testing';
 import { doctorCommand } from '../src/commands/doctor-command.ts';
 import { skarab } from '../src/skarab.ts';
 
@@ -43,6 +43,12 @@ test('describes a healthy cluster', async () => {
     findings.map(({ subject, status }) => `${subject} ${status}`),
     ['Port ok', 'Protocol ok', 'Cluster ok', 'Broker 1 ok', 'Clock ok', 'Topics ok', 'Settings ok'],
   );
+});
+
+test('reads the settings through any broker of a cluster', async () => {
+  await using cluster = await startCluster({ brokers: 2 });
+  for (const address of cluster.bootstrapServers.split(','))
+    assert.doesNotMatch((await examine(address)).last['text']!, /cannot be read/);
 });
 
 test('finds the step that fails, and says what to do', async () => {

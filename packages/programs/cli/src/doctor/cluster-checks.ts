@@ -2,6 +2,7 @@
  * The cluster behind a connection: its brokers and their advertised addresses, its topics, clocks, and configurations that risk data.
  */
 import { isIP } from 'node:net';
+import { isOnOneHost, sharedHosts } from '@skarab/base';
 import { formatProperties } from '@skarab/config';
 import type { Address, ClientConnection } from '@skarab/connections';
 import {
@@ -70,6 +71,8 @@ export function topicFindings({ topics, brokers }: Pick<MetadataResponse, 'topic
   const single = topics
     .filter((topic) => brokers.length > 1 && topic.partitions.some(({ replicaNodes }) => replicaNodes.length === 1))
     .map(({ name }) => name ?? '');
+  const hosts = sharedHosts(brokers.map(({ nodeId, rack, host }) => ({ id: nodeId, rack, host })));
+  const onOneHost = partitions.filter(({ replicaNodes }) => isOnOneHost(replicaNodes, hosts)).map(nameOf);
   const findings: Finding[] = [];
   if (offline.length > 0) {
     const advice = 'They can be neither written nor read: start the brokers that have their replicas.';
@@ -82,6 +85,11 @@ export function topicFindings({ topics, brokers }: Pick<MetadataResponse, 'topic
   if (single.length > 0) {
     const advice = 'Records are lost with the disk of one broker: add replicas with kafka-reassign-partitions.sh.';
     findings.push(warning('Topics', `a single replica: ${listed(single)}`, advice));
+  }
+  if (onOneHost.length > 0) {
+    const advice =
+      'They fail together with that host: move a replica to another one with kafka-reassign-partitions.sh.';
+    findings.push(warning('Topics', `all replicas on one host: ${listed(onOneHost)}`, advice));
   }
   if (findings.length > 0) return findings;
   return [
@@ -130,15 +138,16 @@ const RISKS: readonly Risk[] = [
 ];
 
 async function checkConfigs(connection: ClientConnection, { brokers }: MetadataResponse): Promise<Finding[]> {
-  const [broker] = brokers;
-  if (broker === undefined) return [];
-  const resource = {
+  if (brokers.length === 0) return [];
+  // A broker describes only itself, and a connection does not show which one it leads to.
+  const resources = brokers.map(({ nodeId }) => ({
     resourceType: BROKER_RESOURCE,
-    resourceName: String(broker.nodeId),
+    resourceName: String(nodeId),
     configurationKeys: RISKS.map(({ name }) => name),
-  };
-  const { results } = await connection.send(describeConfigsApi, newDescribeConfigsRequest({ resources: [resource] }));
-  const { errorCode = ErrorCode.NONE, configs = [] } = results[0] ?? {};
+  }));
+  const { results } = await connection.send(describeConfigsApi, newDescribeConfigsRequest({ resources }));
+  const own = results.find(({ errorCode }) => errorCode === ErrorCode.NONE) ?? results[0];
+  const { errorCode = ErrorCode.NONE, configs = [] } = own ?? {};
   if (errorCode !== ErrorCode.NONE) {
     const advice = 'This user needs DESCRIBE_CONFIGS on the cluster.';
     return [warning('Settings', `cannot be read (${errorName(errorCode)})`, advice)];

@@ -65,3 +65,18 @@ test('compares the clock with that of the leader of the quorum', () => {
   const denied = clockFinding(newDescribeQuorumResponse({ errorCode: 31 }), 0, 0);
   assert.equal(denied.text, 'cannot be compared (CLUSTER_AUTHORIZATION_FAILED)');
 });
+
+test('finds partitions whose replicas are all on one host, but not those that are only in one rack', () => {
+  const brokers = [1, 10_001, 2].map((nodeId) => newMetadataResponseBroker({ nodeId, rack: 'r' }));
+  const partitions = [
+    [1, 2],
+    [10_001, 1],
+  ].map((replicaNodes, partitionIndex) =>
+    newMetadataResponsePartition({ partitionIndex, leaderId: 1, replicaNodes, isrNodes: replicaNodes }),
+  );
+  const findings = topicFindings({ brokers, topics: [newMetadataResponseTopic({ name: 'a', partitions })] });
+  assert.deepEqual(
+    findings.map(({ status, text }) => `${status} ${text}`),
+    ['warning all replicas on one host: a-1'],
+  );
+});
