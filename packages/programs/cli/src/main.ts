@@ -13,6 +13,7 @@ import manifest from '../package.json' with { type: 'json' };
 import { loadCommands } from './commands/load-commands.ts';
 import { endRequest } from './end-request.ts';
 import { reportFault } from './fault-handler.ts';
+import { HOST_NODE_COMMAND } from './host/messages.ts';
 import { splitLines } from './input-lines.ts';
 import { loadStartNode } from './node/load-on-demand.ts';
 
@@ -37,6 +38,7 @@ async function chooseProgram(name: string | undefined): Promise<Program> {
   if (name === 'kafka-server-start') {
     return (await import('./kafka-server-start/kafka-server-start.ts')).kafkaServerStart(loadStartNode);
   }
+  if (name === HOST_NODE_COMMAND) return (await import('./host/host-node.ts')).hostNode;
   if (name === 'connect-mirror-maker') return (await import('./replicate/mirror-maker-script.ts')).mirrorMakerScript;
   if (isConnectScript(name)) return (await import('./service/connect-scripts.ts')).connectScript(name!);
   const loadTool = name?.startsWith('kafka-') ? KAFKA_TOOLS[name] : undefined;
@@ -53,6 +55,7 @@ const SERVICES = [
   'kafka-server-start',
   'broker',
   'container',
+  HOST_NODE_COMMAND,
   'schema-registry',
   'gateway',
   'connect',

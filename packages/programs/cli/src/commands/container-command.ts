@@ -16,7 +16,7 @@ import { whenFilled } from '../container/when-filled.ts';
 import { jvmSettings } from '../kafka-server-start/jvm-settings.ts';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
 import type { StartNode } from '../node/running-node.ts';
-import { nodeOptions, observabilityOptions, withSettings } from './node-options.ts';
+import { hostOptions, nodeOptions, observabilityOptions, withSettings } from './node-options.ts';
 import { formatAlone, isFormatted } from './prepare-directory.ts';
 import { serveNode } from './serve-node.ts';
 
@@ -42,6 +42,7 @@ const options = {
     help: 'Start a new cluster with the feature levels of this Kafka release, such as 4.2.',
   },
   'wait-for': { value: 'FILE', help: 'Start only when this file exists and is not empty.' },
+  ...hostOptions,
   ...observabilityOptions,
   ...loggingOptions,
   ...logFileOption,
@@ -69,7 +70,8 @@ export function containerCommand(
     run: async (context) => {
       const { args, env } = context;
       const values = parseOptions(options, args, env);
-      const logger = await openLogger(values, logOutput(values, context));
+      const output = logOutput(values, context);
+      const logger = await openLogger(values, output);
       for (const line of [...applyLog4jLevels(env, logger.levels), ...jvmSettings(env)]) logger.warn({}, line);
       if (values['wait-for'] !== undefined && !(await whenFilled(values['wait-for'], context.endRequested, logger)))
         return 0;
@@ -85,7 +87,7 @@ export function containerCommand(
       if (format !== undefined)
         await formatAlone(config, clusterId, await loadFormatter(), (line) => logger.info({}, line), format);
       if (values.prepare !== undefined) return 0;
-      return serveNode(context, { config, logger, loadStartNode, observability: values });
+      return serveNode(context, { config, logger, output, loadStartNode, values });
     },
   };
 }

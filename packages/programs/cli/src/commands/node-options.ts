@@ -3,7 +3,7 @@
  *
  * Options override the file given with --config, and --set overrides both. Pure.
  */
-import { UsageError } from '@skarab/command-line';
+import { envName, UsageError } from '@skarab/command-line';
 
 export const nodeOptions = {
   config: { value: 'FILE', help: 'A server.properties file; options override it.' },
@@ -55,6 +55,37 @@ export function observabilityAddresses(values: ObservabilityValues): {
     ...(address !== undefined && { observability: parseAddress('metrics-addr', address) }),
     ...(url !== undefined && { clientMetricsUrl: parseHttpUrl('client-metrics-url', url) }),
   };
+}
+
+/** Options that turn the configuration of one node into several nodes on this host. */
+export const hostOptions = {
+  nodes: {
+    value: 'N',
+    help: 'Run N brokers on this host, to use more cores; 1 by default. Each further one adds 10000 to node.id, and has its directories in LOG_DIR/nodes.',
+  },
+  'port-step': { value: 'N', help: 'What each further node adds to every port; 10 by default.' },
+} as const;
+
+export interface HostValues {
+  readonly nodes?: string | undefined;
+  readonly 'port-step'?: string | undefined;
+}
+
+export interface HostShape {
+  readonly nodes: number;
+  readonly portStep: number;
+}
+
+/** Errors: UsageError. */
+export function hostShape(values: HostValues): HostShape {
+  const count = (option: keyof HostValues, fallback: number, max: number): number => {
+    const text = values[option] || String(fallback);
+    if (/^[1-9]\d*$/.test(text) && Number(text) <= max) return Number(text);
+    throw new UsageError(
+      `invalid value '${text}' for --${option} (${envName(option)}); expected a number from 1 to ${max}`,
+    );
+  };
+  return { nodes: count('nodes', 1, 256), portStep: count('port-step', 10, 65_535) };
 }
 
 export interface NodeOptionValues {

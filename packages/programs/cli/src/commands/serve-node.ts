@@ -1,26 +1,23 @@
-/** Runs the node of a command that only a signal ends, and reports to systemd. */
+/** Runs the node of a command that only a signal ends, or the nodes of a host, and reports to systemd. */
 
-import type { Logger } from '@skarab/base';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { FURTHER_NODES_DIRECTORY } from '@skarab/base';
 import type { ProgramContext } from '@skarab/command-line';
-import type { BrokerConfig } from '@skarab/config';
 import { runNode } from '../node/run-node.ts';
-import type { StartNode } from '../node/running-node.ts';
 import { ServiceManager } from '../systemd/service-manager.ts';
-import { type ObservabilityValues, observabilityAddresses } from './node-options.ts';
+import { hostShape, observabilityAddresses } from './node-options.ts';
+import type { ServedNode } from './served-node.ts';
 
-export interface ServedNode {
-  readonly config: BrokerConfig;
-  readonly logger: Logger;
-  readonly loadStartNode: () => Promise<StartNode>;
-  readonly observability: ObservabilityValues;
-}
-
-/** Resolves with the exit code. Errors: `UsageError` for an invalid address. */
-export async function serveNode(
-  { env, endRequested, onHangup }: ProgramContext,
-  { config, logger, loadStartNode, observability }: ServedNode,
-): Promise<number> {
+/** Resolves with the exit code. Errors: `UsageError` for an invalid option, `StateError` if the nodes of the host cannot run. */
+export async function serveNode(context: ProgramContext, served: ServedNode): Promise<number> {
+  const { env, endRequested, onHangup } = context;
+  const { config, logger, loadStartNode, values } = served;
+  const shape = hostShape(values);
+  if (shape.nodes > 1) return (await import('../host/run-host.ts')).runHost(context, served, shape);
+  if ([config.metadataLogDir, ...config.logDirs].some((path) => existsSync(join(path, FURTHER_NODES_DIRECTORY))))
+    (await import('../host/left-out-nodes.ts')).checkLeftOutNodes(config, 1, logger);
   const startNode = await loadStartNode();
-  const addresses = observabilityAddresses(observability);
+  const addresses = observabilityAddresses(values);
   return runNode({ config, logger, startNode, endRequested, onHangup, service: ServiceManager.of(env), ...addresses });
 }

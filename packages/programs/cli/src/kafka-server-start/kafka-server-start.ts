@@ -21,6 +21,7 @@ Set SKARAB_METRICS_ADDR=HOST:PORT in the environment to serve /metrics, /healthz
 SKARAB_CLIENT_METRICS_URL=http://HOST:4318/v1/metrics to send the metrics of clients to an OpenTelemetry collector.
 OTEL_EXPORTER_OTLP_ENDPOINT=http://HOST:4318 sends the broker's part of clients' traces there.
 SKARAB_LOG_FILE=FILE appends log lines to a file of at most 100 MiB and five older ones instead of printing them.
+SKARAB_NODES=N runs N brokers on this host, whose ports are SKARAB_PORT_STEP (10) apart; see skarab broker --help.
 `;
 
 export function kafkaServerStart(loadStartNode: () => Promise<StartNode>): Program {
@@ -40,11 +41,14 @@ export function kafkaServerStart(loadStartNode: () => Promise<StartNode>): Progr
     try {
       const [file = '', ...rest] = args;
       const config = await readConfig(file, env, parseOverrides(rest));
-      const observability = {
+      const values = {
+        'log-format': 'kafka',
+        nodes: env['SKARAB_NODES'],
+        'port-step': env['SKARAB_PORT_STEP'],
         'metrics-addr': env['SKARAB_METRICS_ADDR'],
         'client-metrics-url': env['SKARAB_CLIENT_METRICS_URL'],
       };
-      return await serveNode(context, { config, logger, loadStartNode, observability });
+      return await serveNode(context, { config, logger, output, loadStartNode, values });
     } catch (error) {
       logger
         .child({ component: 'kafka.Kafka$' })

@@ -12,6 +12,16 @@ import { notificationSocket, type SendNotification } from './notification-socket
 const EXTENSION_INTERVAL_MS = 10_000;
 const EXTENSION_MS = 30_000;
 
+/** Returns the way to the service manager that started this process, and the time limit of its watchdog; undefined if there is none. */
+export function serviceChannel(
+  env: Environment,
+): { send: SendNotification; watchdogMs: number | undefined } | undefined {
+  const { NOTIFY_SOCKET: address, WATCHDOG_USEC: watchdogUs, WATCHDOG_PID: watched } = env;
+  if (address === undefined || address === '') return undefined;
+  const isWatched = Number(watchdogUs) > 0 && (watched === undefined || Number(watched) === process.pid);
+  return { send: notificationSocket(address), watchdogMs: isWatched ? Number(watchdogUs) / 1000 : undefined };
+}
+
 export class ServiceManager {
   readonly #send: SendNotification;
   readonly #clock: Clock;
@@ -29,10 +39,8 @@ export class ServiceManager {
 
   /** Returns the service manager that started this process; undefined if there is none. */
   static of(env: Environment, clock: Clock = systemClock): ServiceManager | undefined {
-    const { NOTIFY_SOCKET: address, WATCHDOG_USEC: watchdogUs, WATCHDOG_PID: watched } = env;
-    if (address === undefined || address === '') return undefined;
-    const isWatched = Number(watchdogUs) > 0 && (watched === undefined || Number(watched) === process.pid);
-    return new ServiceManager(notificationSocket(address), isWatched ? Number(watchdogUs) / 1000 : undefined, clock);
+    const channel = serviceChannel(env);
+    return channel && new ServiceManager(channel.send, channel.watchdogMs, clock);
   }
 
   starting(): void {

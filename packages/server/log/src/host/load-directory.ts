@@ -4,7 +4,7 @@
  * After a clean shutdown, a thousand logs are loaded in a fraction of a second, in slices. Otherwise the logs are recovered one after the other, with
  * asynchronous reads. Source: kafka.log.LogManager (loadLogs).
  */
-import { finishInTurns, getOrInsert, mapSliced } from '@skarab/base';
+import { FURTHER_NODES_DIRECTORY, finishInTurns, getOrInsert, mapSliced } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
 import { parseLogDirectoryName, type TopicPartition } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
@@ -96,7 +96,7 @@ export async function loadDirectory(
 function partitionDirectoriesIn(host: LogHost, directory: LogDirectory): PartitionDirectory[] {
   const directories: PartitionDirectory[] = [];
   for (const { name, isDirectory } of host.storage.list(directory.path)) {
-    if (!isDirectory || name === JVM_INDEX_CACHE) continue;
+    if (!isDirectory || name === JVM_INDEX_CACHE || name === FURTHER_NODES_DIRECTORY) continue;
     const parsed = parseLogDirectoryName(name);
     if (parsed === null) {
       host.logger.warn(

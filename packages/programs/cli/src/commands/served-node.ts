@@ -1,0 +1,15 @@
+import type { LevelledLogger } from '@skarab/base';
+import type { Output } from '@skarab/command-line';
+import type { BrokerConfig } from '@skarab/config';
+import type { StartNode } from '../node/running-node.ts';
+import type { HostValues, ObservabilityValues } from './node-options.ts';
+
+/** What a command has prepared for its node, or for the nodes of its host. */
+export interface ServedNode {
+  readonly config: BrokerConfig;
+  readonly logger: LevelledLogger;
+  /** Where `logger` writes. */
+  readonly output: Output;
+  readonly loadStartNode: () => Promise<StartNode>;
+  readonly values: ObservabilityValues & HostValues & { readonly 'log-format'?: string | undefined };
+}

@@ -1,0 +1,30 @@
+/** Finds the further nodes that have run on this host, but are not among those that start now. */
+import { existsSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { FURTHER_NODES_DIRECTORY, type Logger, NODE_ID_STEP, StateError } from '@skarab/base';
+import type { BrokerConfig } from '@skarab/config';
+
+/** Without the metadata log, and without the directories of deleted and stray partitions. */
+const PARTITION = /^(?!__cluster_metadata-).+-\d+(\.\w+-future)?$/;
+
+const namesIn = (directory: string): string[] => (existsSync(directory) ? readdirSync(directory) : []);
+
+/** Warns of such a node if it is empty. Errors: StateError if it has partitions, which the cluster would silently lack. */
+export function checkLeftOutNodes(first: BrokerConfig, nodes: number, logger: Logger): void {
+  const found = [...new Set([first.metadataLogDir, ...first.logDirs])].flatMap((directory) => {
+    const parent = join(directory, FURTHER_NODES_DIRECTORY);
+    return namesIn(parent).map((name) => ({ id: Number(name), path: join(parent, name) }));
+  });
+  const positionOf = (id: number): number => Math.floor(id / NODE_ID_STEP) + 1;
+  const leftOut = found.filter(({ id }) => positionOf(id) > nodes).sort((a, b) => b.id - a.id);
+  const filled = leftOut.find(({ path }) => namesIn(path).some((name) => PARTITION.test(name)));
+  if (filled !== undefined) {
+    const needed = positionOf(filled.id);
+    throw new StateError(
+      `node ${filled.id} has partitions in ${filled.path}, but would not start. Run with --nodes ${needed} or SKARAB_NODES=${needed}, ` +
+        'and move them to other brokers before you lower the number. To give them up instead, move that directory elsewhere',
+    );
+  }
+  for (const { id, path } of leftOut)
+    logger.warn({}, `node ${id} no longer runs: run kafka-cluster.sh unregister --id ${id}, and delete ${path}`);
+}
