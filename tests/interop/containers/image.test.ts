@@ -110,6 +110,19 @@ async function readsCgroupV2(t: TestContext, podman: Podman): Promise<void> {
   assert.ok(limit >= 100 && limit < 120, `${limit} MiB`);
 }
 
+async function runsTwoNodes(t: TestContext, podman: Podman): Promise<void> {
+  const options = '--env SKARAB_NODES=2 --env SKARAB_METRICS_ADDR=:9404 --publish 9102:9102 --memory 400m'.split(' ');
+  const id = await startNode(t, podman, ...RESTRICTED, ...options, IMAGE);
+  await podman.untilLogged(id, /All 2 nodes of this host have started/);
+  const client = new HostClient(podman, 'localhost:9102');
+  await client.untilBrokers(2);
+  await client.assertRoundTrip();
+  assert.ok((await heapLimitMiB(podman, id)) < 120);
+  assert.equal(await podman.stop(id), 0);
+  await podman.run('start', id);
+  assert.equal(await untilPasses(() => client.first('greetings')), 'hello');
+}
+
 test('the images', async (t) => {
   const podman = await startPodman(t);
   if (podman === undefined) return;
@@ -122,5 +135,6 @@ test('the images', async (t) => {
   await t.test("has Kafka's scripts and the commands of health checks", (sub) => hasScripts(sub, podman));
   await t.test('stays within a limit of 192 MiB under load and during compaction', (sub) => fitsLimit(sub, podman));
   await t.test('takes its memory limit from cgroup v2', (sub) => readsCgroupV2(sub, podman));
+  await t.test('runs two nodes that share its memory and its volume', (sub) => runsTwoNodes(sub, podman));
   await runStrimziTests(t, podman);
 });

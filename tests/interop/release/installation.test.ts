@@ -100,10 +100,18 @@ test('the deb package is installed, started, upgraded and removed', options, asy
     assert.equal(await machine.run(consume), 'tea');
   });
 
+  await t.test('SKARAB_NODES adds a node beside the first, and both restart when one dies', async () => {
+    await machine.run('echo SKARAB_NODES=2 >> /etc/skarab/environment && systemctl restart skarab');
+    assert.equal(await show('StatusText'), 'Serving clients with the nodes 1, 10001');
+    await machine.run('systemctl reload skarab && kill -KILL $(pgrep -u skarab -f "host-node 10001")');
+    await machine.until('[ $(systemctl show --value -p NRestarts skarab) = 1 ] && systemctl is-active skarab');
+    assert.equal(await machine.run(consume.replace('9092', '9102')), 'tea');
+  });
+
   await t.test('removal stops the node cleanly, and a purge deletes the configuration but no records', async () => {
     await machine.run('dpkg --remove skarab');
     await machine.run('! pgrep -u skarab && test ! -e /usr/bin/skarab && test -f /etc/skarab/server.properties');
-    await machine.run('test -f /var/lib/skarab/data/.kafka_cleanshutdown');
+    await machine.run('ls /var/lib/skarab/data/{,nodes/10001/}.kafka_cleanshutdown');
     await machine.run('dpkg --purge skarab');
     assert.equal(await machine.run('find /etc /usr/lib /var/cache -maxdepth 4 -name "skarab*"'), '');
     await machine.run('grep -q tea /var/lib/skarab/data/kept-*/*.log');
