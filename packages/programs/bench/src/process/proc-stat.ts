@@ -36,6 +36,11 @@ export function busySecondsIn(stat: string): number | undefined {
   return (ticks.reduce((sum, value) => sum + value, 0) - idle - ioWait) / TICKS_PER_SECOND;
 }
 
+/** Returns the processes that the main thread has started. */
+export function childrenOf(pid: number): number[] {
+  return (readProc(`/proc/${pid}/task/${pid}/children`)?.match(/\d+/g) ?? []).map(Number);
+}
+
 /** Resident memory. */
 export interface Resident {
   readonly nowMiB: number;

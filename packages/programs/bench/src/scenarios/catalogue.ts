@@ -1,6 +1,7 @@
 /**
  * Lists all scenarios in the order in which they run.
  */
+import { hostScenarios } from './all-cores.ts';
 import { clusterScenarios } from './cluster.ts';
 import { clusterPartitions } from './cluster-partitions.ts';
 import { consumeScenarios } from './consume.ts';
@@ -23,6 +24,7 @@ export const scenarios: readonly Scenario[] = [
   ...fairnessScenarios,
   ...tlsScenarios,
   ...saslScenarios,
+  ...hostScenarios,
   ...lifecycleScenarios,
   ...clusterScenarios,
   ...groupScenarios,

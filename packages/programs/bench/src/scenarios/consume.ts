@@ -12,30 +12,36 @@ const FILL_TIMEOUT_MS = 600_000;
 /** Otherwise filling a topic with tiny records would take longer than the measurement. */
 const MAX_FILL_RECORDS = 10_000_000;
 
-const recordsOf = ({ fillBytes }: Target, size: number): number =>
-  Math.min(MAX_FILL_RECORDS, Math.max(1, Math.floor(fillBytes / size)));
+const recordsOf = ({ fillBytes }: Target, size: number, partitions: number): number =>
+  Math.min(MAX_FILL_RECORDS, Math.max(1, Math.floor((fillBytes * partitions) / PARTITIONS / size)));
 
-function catchUp(size: number, codec: 'none' | 'lz4', clients: 1 | 4): LoadScenario {
+/** The topic grows with its partitions. */
+export function catchUp(
+  size: number,
+  codec: 'none' | 'lz4' | 'zstd',
+  clients: number,
+  partitions = PARTITIONS,
+): LoadScenario {
   return {
     kind: 'load',
     name: `consume-${sizeName(size)}${codec === 'none' ? '' : `-${codec}`}${clients === 1 ? '' : `-${clients}c`}`,
     about:
-      `${clients === 1 ? 'One consumer reads' : `${clients} consumers read`} a topic of ${PARTITIONS} partitions from the beginning: ` +
+      `${clients === 1 ? 'One consumer reads' : `${clients} consumers read`} a topic of ${partitions} partitions from the beginning: ` +
       `records of ${sizeText(size)}, compression ${codec}.`,
     metrics: THROUGHPUT_METRICS,
     set: size === 1024 && codec === 'none' && clients === 1 ? 'quick' : 'full',
     needsStorage: false,
-    partitions: PARTITIONS,
+    partitions,
     fill: async (target) => {
       const { server, topic, loads } = target;
-      const records = recordsOf(target, size);
+      const records = recordsOf(target, size, partitions);
       const options = { ...server.access, topic, records, size, compression: codec };
       await loads.driver.run('produce', options, FILL_TIMEOUT_MS);
     },
     run: (target) => {
       const { server, topic, loads } = target;
-      const records = recordsOf(target, size);
-      const options = { ...server.access, topic, records, partitions: PARTITIONS, clients };
+      const records = recordsOf(target, size, partitions);
+      const options = { ...server.access, topic, records, partitions, clients };
       return measure(loads.driver, 'consume', options, server.pids);
     },
   };

@@ -10,9 +10,9 @@ import type { LoadScenario } from './scenario.ts';
 
 interface Variant {
   readonly size: number;
-  readonly codec: 'none' | 'lz4';
+  readonly codec: 'none' | 'lz4' | 'zstd';
   readonly acks: 'all' | '1';
-  readonly clients: 1 | 4;
+  readonly clients: number;
   readonly isBatched: boolean;
 }
 
@@ -37,18 +37,18 @@ export const produceScenarios: readonly LoadScenario[] = RECORD_SIZES.flatMap((s
   (['none', 'lz4'] as const).flatMap((codec) =>
     (['all', '1'] as const).flatMap((acks) =>
       ([1, 4] as const).flatMap((clients) =>
-        [true, false].map((isBatched) => scenarioOf({ size, codec, acks, clients, isBatched })),
+        [true, false].map((isBatched) => produceScenario({ size, codec, acks, clients, isBatched })),
       ),
     ),
   ),
 );
 
-function scenarioOf(variant: Variant): LoadScenario {
+export function produceScenario(variant: Variant, batchedPartitions = 12): LoadScenario {
   const { size, codec, acks, clients, isBatched } = variant;
   const name = nameOf(variant);
   const batching = isBatched ? { linger: 5, batch: 65_536 } : { linger: 0, batch: 0, buffer: SINGLE_BUFFER_BYTES };
   // With several partitions, a request would have one record of each.
-  const partitions = isBatched ? 12 : 1;
+  const partitions = isBatched ? batchedPartitions : 1;
   return {
     kind: 'load',
     name,

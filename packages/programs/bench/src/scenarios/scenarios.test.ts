@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { allCoresScenarios } from './all-cores.ts';
 import { scenarios, selectScenarios } from './catalogue.ts';
 import { failoverArgs } from './failover.ts';
 import { derive } from './measure.ts';
@@ -47,6 +48,11 @@ test('patterns select scenarios, and a pattern without a match is an error', () 
   assert.equal(select('raw-*').length, 30);
   assert.deepEqual(select('sasl-*-*k'), ['sasl-produce-1k', 'sasl-consume-1k', 'sasl-open-loop-2k']);
   assert.throws(() => select('produce'), /no scenario matches 'produce'; see --list/);
+});
+
+test('the nodes, clients and partitions of all-cores-* grow with the machine', () => {
+  const [produce] = allCoresScenarios(16);
+  assert.match(produce!.about, /^Skarab runs 8 nodes.* 16 producers .* 96 partitions/);
 });
 
 test('derives rates and CPU costs', () => {

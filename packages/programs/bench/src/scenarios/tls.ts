@@ -41,7 +41,8 @@ function securedServer(protocol: 'SSL' | 'SASL_SSL'): ServerKind {
   };
 }
 
-const [TLS, SASL] = [securedServer('SSL'), securedServer('SASL_SSL')];
+export const TLS = securedServer('SSL');
+const SASL = securedServer('SASL_SSL');
 const LOADS = ['produce-1k', 'consume-1k', 'open-loop-2k'];
 
 export const tlsScenarios: readonly LoadScenario[] = [

@@ -1,9 +1,10 @@
 /**
  * Defines the systems: Skarab, JVM Kafka with its start script's default heap and with a small one, and the null broker.
  */
+import { availableParallelism } from 'node:os';
 import type { JvmInstallation } from './jvm-installation.ts';
 import type { NodeFiles } from './node-files.ts';
-import { nullBrokerProgram, skarabScripts } from './repository.ts';
+import { nullBrokerProgram, skarabProgram, skarabScripts } from './repository.ts';
 import { CLUSTER_ID, type SystemUnderTest } from './system.ts';
 
 export const systemNames = ['skarab', 'jvm', 'jvm-256m', 'null'] as const;
@@ -25,13 +26,29 @@ export const skarabSystem: SystemUnderTest = {
   storesRecords: true,
   formatCommand: (files) => ({ program: skarabScripts.storage, args: formatArgs(files) }),
   startCommand: ({ propertiesFile }) => ({ program: skarabScripts.serverStart, args: [propertiesFile] }),
+  onHost: (nodes) => ({
+    ...skarabSystem,
+    brokers: nodes,
+    startCommand: ({ propertiesFile }) => ({
+      program: skarabProgram,
+      args: ['broker', '--config', propertiesFile, '--nodes', String(nodes), '--log-format', 'kafka'],
+    }),
+  }),
 };
 
-const jvm = (name: SystemName, heap: string, installation: JvmInstallation): SystemUnderTest => ({
+/** Kafka's defaults of 3 and 8 threads would leave a large machine idle. */
+function threadsForAllCores(): string[] {
+  const cores = availableParallelism();
+  const threads = [`num.network.threads=${Math.max(3, Math.ceil(cores / 2))}`, `num.io.threads=${Math.max(8, cores)}`];
+  return threads.flatMap((setting) => ['--override', setting]);
+}
+
+const jvm = (name: SystemName, heap: string, installation: JvmInstallation, args: string[] = []): SystemUnderTest => ({
   name,
   storesRecords: true,
   formatCommand: (files) => installation.tool('kafka.tools.StorageTool', formatArgs(files)),
-  startCommand: ({ propertiesFile }) => installation.server('kafka.Kafka', heap, [propertiesFile]),
+  startCommand: ({ propertiesFile }) => installation.server('kafka.Kafka', heap, [propertiesFile, ...args]),
+  onHost: () => jvm(name, heap, installation, threadsForAllCores()),
 });
 
 /** The null broker. Also used to warm up clients. */

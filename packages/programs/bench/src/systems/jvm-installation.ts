@@ -6,7 +6,7 @@
 import { createHash } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { mkdir, mkdtemp, rename } from 'node:fs/promises';
-import { homedir } from 'node:os';
+import { availableParallelism, homedir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Command } from '../process/server-process.ts';
 import { runCommand } from './program.ts';
@@ -21,7 +21,8 @@ const SERVER_FLAGS = [
   '-XX:+ExplicitGCInvokesConcurrent',
   '-Djava.awt.headless=true',
 ];
-const DRIVER_HEAP = ['-Xms1g', '-Xmx1g'];
+/** There may be a client for each core, with a buffer of 32 MiB. */
+const DRIVER_HEAP = ['-Xms', '-Xmx'].map((flag) => `${flag}${Math.max(1024, 128 * availableParallelism())}m`);
 
 export class JvmInstallation {
   readonly #home: string;

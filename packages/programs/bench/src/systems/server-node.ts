@@ -85,7 +85,7 @@ export class ServerNode {
   /** Kills the node and removes its directory. */
   async discard(): Promise<void> {
     await this.kill();
-    await rm(this.#files.directory, { recursive: true, force: true });
+    await rm(this.#files.directory, { recursive: true, force: true, maxRetries: 3 });
   }
 
   get #started(): ServerProcess {

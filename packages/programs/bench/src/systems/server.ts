@@ -5,6 +5,7 @@ import { type Admin, type ClientError, Kafka } from '@skarab/client';
 import type { ClientConnection } from '@skarab/connections';
 import { awaitLeaders } from '@skarab/load';
 import type { Options } from '../process/line-process.ts';
+import { childrenOf } from '../process/proc-stat.ts';
 import { type AdditionalProperties, createNodeFiles } from './node-files.ts';
 import { ServerNode } from './server-node.ts';
 import type { SystemUnderTest } from './system.ts';
@@ -43,8 +44,9 @@ export class Server {
     return this.securedAccess ?? { bootstrap: this.bootstrap };
   }
 
+  /** With the nodes that a launcher has started. */
   get pids(): readonly number[] {
-    return this.nodes.map(({ pid }) => pid);
+    return this.nodes.flatMap(({ pid }) => [pid, ...childrenOf(pid)]);
   }
 
   /** Time at which the first process was spawned, as returned by `now()`. */
@@ -74,7 +76,7 @@ export class Server {
 
   /** Starts all nodes and resolves when they serve requests. Errors: rejects with the end of a node's log. */
   async start(): Promise<void> {
-    await Promise.all(this.nodes.map((node) => node.start(this.nodes.length)));
+    await Promise.all(this.nodes.map((node) => node.start(this.nodes.length * (node.system.brokers ?? 1))));
   }
 
   /** Shuts all nodes down cleanly, at the same time. Resolves with the elapsed milliseconds. */
