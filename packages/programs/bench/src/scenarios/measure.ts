@@ -2,7 +2,7 @@
  * Measures one run of a load: CPU of broker and client between the load's BEGIN and END marks, memory and delayed ACKs.
  */
 import type { LineProcess, Options } from '../process/line-process.ts';
-import { cpuSecondsOf, machineBusySeconds, resetPeak, residentOf } from '../process/proc-stat.ts';
+import { cpuSecondsOf, machineBusySeconds, mainThreadSecondsOf, resetPeak, residentOf } from '../process/proc-stat.ts';
 import { delayedAcks } from '../process/tcp-counters.ts';
 import type { Measurement } from '../report/metrics.ts';
 
@@ -11,6 +11,7 @@ const TIMEOUT_MS = 600_000;
 /** Cumulative counters: CPU seconds, and delayed ACKs. */
 interface Counters {
   readonly broker: number;
+  readonly mainThread: number;
   readonly client: number;
   readonly machine: number;
   readonly delayedAcks: number;
@@ -25,6 +26,7 @@ export async function measure(
 ): Promise<Measurement> {
   const read = (): Counters => ({
     broker: sum(brokerPids.map((pid) => cpuSecondsOf(pid) ?? Number.NaN)),
+    mainThread: sum(brokerPids.map((pid) => mainThreadSecondsOf(pid) ?? Number.NaN)),
     client: cpuSecondsOf(load.pid) ?? Number.NaN,
     machine: machineBusySeconds() ?? Number.NaN,
     delayedAcks: delayedAcks() ?? Number.NaN,
@@ -44,6 +46,7 @@ export async function measure(
   return derive({
     ...result,
     brokerCpuSeconds,
+    mainThreadSeconds: end.mainThread - begin.mainThread,
     clientCpuSeconds,
     otherCpuSeconds: Math.max(0, end.machine - begin.machine - brokerCpuSeconds - clientCpuSeconds),
     delayedAcks: end.delayedAcks - begin.delayedAcks,
@@ -69,6 +72,7 @@ export function derive(counted: Measurement): Measurement {
     brokerUsPerRequest: quotient(cpu, requests, 1e6),
     brokerMsPerMb: quotient(cpu, bytes, 1e9),
     brokerSecondsPerGb: quotient(cpu, bytes, 1e9),
+    mainThreadSecondsPerGb: quotient(counted.mainThreadSeconds, bytes, 1e9),
     brokerCores: quotient(cpu, seconds, 1),
     clientCores: quotient(clientCpuSeconds, seconds, 1),
     otherCores: quotient(otherCpuSeconds, seconds, 1),

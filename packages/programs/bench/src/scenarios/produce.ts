@@ -23,6 +23,7 @@ export const THROUGHPUT_METRICS: readonly MetricName[] = [
   'mbPerSecond',
   'brokerUsPerRecord',
   'brokerSecondsPerGb',
+  'mainThreadSecondsPerGb',
   'brokerCores',
   'clientCores',
   'rssPeakMiB',

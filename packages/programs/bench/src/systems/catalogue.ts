@@ -7,7 +7,7 @@ import type { NodeFiles } from './node-files.ts';
 import { nullBrokerProgram, skarabProgram, skarabScripts } from './repository.ts';
 import { CLUSTER_ID, type SystemUnderTest } from './system.ts';
 
-export const systemNames = ['skarab', 'jvm', 'jvm-256m', 'null'] as const;
+export const systemNames = ['skarab', 'skarab-threads', 'jvm', 'jvm-256m', 'null'] as const;
 
 export type SystemName = (typeof systemNames)[number];
 
@@ -33,6 +33,17 @@ export const skarabSystem: SystemUnderTest = {
       program: skarabProgram,
       args: ['broker', '--config', propertiesFile, '--nodes', String(nodes), '--log-format', 'kafka'],
     }),
+  }),
+};
+
+/** Has the threads of a machine with eight cores, whatever this one has. */
+const threadedSystem: SystemUnderTest = {
+  name: 'skarab-threads',
+  storesRecords: true,
+  formatCommand: skarabSystem.formatCommand,
+  startCommand: ({ propertiesFile }) => ({
+    program: 'env',
+    args: ['SKARAB_CORES=8', skarabScripts.serverStart, propertiesFile],
   }),
 };
 
@@ -63,6 +74,8 @@ export function systemOf(name: SystemName, installation: JvmInstallation): Syste
   switch (name) {
     case 'skarab':
       return skarabSystem;
+    case 'skarab-threads':
+      return threadedSystem;
     case 'jvm':
       return jvm(name, '1g', installation);
     case 'jvm-256m':
