@@ -53,8 +53,8 @@ async function start(t: TestContext, cores: number, properties: Record<string, s
   return { node, client, connectSecurely };
 }
 
-async function threadsOf({ metrics }: InMemoryNode): Promise<string[]> {
-  const text = await renderPrometheus(metrics);
+function threadsOf({ metrics }: InMemoryNode): string[] {
+  const text = [...renderPrometheus(metrics, () => 0)].join('');
   return [...text.matchAll(/^skarab_thread_busy_seconds_total\{thread="(.*)"\}/gm)].map(([, name]) => name!);
 }
 
@@ -74,17 +74,17 @@ async function produce(client: RawClient, records: Uint8Array): Promise<number> 
 test('runs at most num.network.threads for TLS and num.io.threads for compressed batches', async (t) => {
   const properties = { 'listener.name.ssl.num.network.threads': '2', 'num.io.threads': '1' };
   const { node, client, connectSecurely } = await start(t, 8, properties);
-  assert.deepEqual(await threadsOf(node), []);
+  assert.deepEqual(threadsOf(node), []);
   await Promise.all([1, 2, 3, 4].map(connectSecurely));
   await Promise.all(Array.from({ length: 8 }, () => produce(client, batchOf('lz4', 200_000))));
-  assert.deepEqual(await threadsOf(node), ['network-0', 'network-1', 'inspector-0']);
+  assert.deepEqual(threadsOf(node), ['network-0', 'network-1', 'inspector-0']);
 });
 
 test('has no threads with fewer than four cores, whatever is configured', async (t) => {
   const { node, client, connectSecurely } = await start(t, 3, { 'num.network.threads': '3', 'num.io.threads': '8' });
   await connectSecurely();
   await produce(client, batchOf('lz4', 200_000));
-  assert.deepEqual(await threadsOf(node), []);
+  assert.deepEqual(threadsOf(node), []);
 });
 
 test('appends the batches of a connection in their order, wherever they are validated', async (t) => {

@@ -19,3 +19,11 @@ test('the nodes of a host get equal parts of its memory and cores, and at least 
   process.env[NODES_ON_HOST_VARIABLE] = '16';
   assert.equal(coreShare(), 1);
 });
+
+test('SKARAB_CORES replaces the cores of the machine', (t) => {
+  t.after(() => delete process.env['SKARAB_CORES']);
+  process.env['SKARAB_CORES'] = '48';
+  assert.equal(coreShare(), 48);
+  process.env['SKARAB_CORES'] = 'all';
+  assert.throws(coreShare, /SKARAB_CORES.*a number of cores/);
+});

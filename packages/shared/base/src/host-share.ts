@@ -1,4 +1,5 @@
 /** The part of the host's memory and cores that belongs to this process. The nodes of one `--nodes N` get equal parts. */
+import { ConfigError } from './errors.ts';
 
 /** The launcher of several nodes sets this variable to their number. */
 export const NODES_ON_HOST_VARIABLE = 'SKARAB_NODES_ON_HOST';
@@ -20,7 +21,12 @@ export function memoryShare(fraction: number, maxBytes: number): number {
   return Math.min(maxBytes, Math.floor((availableBytes / nodesOnHost()) * fraction));
 }
 
-/** Returns how many cores this process may keep busy; at least one. */
+/**
+ * Returns how many cores this process may keep busy; at least one. The variable SKARAB_CORES replaces the cores of the machine or container.
+ * Errors: ConfigError if that is no positive integer.
+ */
 export function coreShare(): number {
-  return Math.max(1, Math.floor(process.getBuiltinModule('node:os').availableParallelism() / nodesOnHost()));
+  const text = process.env['SKARAB_CORES'] || String(process.getBuiltinModule('node:os').availableParallelism());
+  if (!/^[1-9]\d*$/.test(text)) throw new ConfigError('SKARAB_CORES', text, 'expected a number of cores, such as 8');
+  return Math.max(1, Math.floor(Number(text) / nodesOnHost()));
 }

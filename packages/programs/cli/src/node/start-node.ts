@@ -1,6 +1,6 @@
 /** Implements `StartNode` with @skarab/broker, on this machine's disks. */
 
-import { StateError, systemClock } from '@skarab/base';
+import { coreShare, StateError, systemClock } from '@skarab/base';
 import { KafkaNode } from '@skarab/broker';
 import { configProviders } from '@skarab/command-line/config-providers';
 import { allowedProviders } from '@skarab/config';
@@ -16,7 +16,7 @@ export const startNode: StartNode = async (config, logger, options = {}) => {
     logger,
     configProviders: allowedProviders(configProviders(process.env), systemProperties(process.env), config.originals),
     systemProperties: systemProperties(process.env),
-    cores: Number(process.env['SKARAB_CORES']) || 1,
+    cores: coreShare(),
     topicsOnDemand,
     traces: traceSettings(process.env, logger),
     ...(observability !== undefined && { observability }),
