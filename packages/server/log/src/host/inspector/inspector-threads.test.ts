@@ -88,16 +88,18 @@ test('leaves uncompressed batches, the first small ones of a turn, and huge ones
   assert.equal(inspector.inspectAhead(log, batchOf('lz4', 1000)), undefined);
 });
 
-test('starts another thread only under load, and declines batches when all threads are far behind', async (t) => {
+test('declines batches while its thread is far behind, and starts another one if that lasts', async (t) => {
   const own = new InspectorThreads(() => 2, systemClock, assert.fail);
   t.after(() => own.stop());
-  const [log, bytes] = [logWith({}), batchOf('lz4', 100_000)];
+  const [log, bytes] = [logWith({ compressionType: 'gzip' }), batchOf('lz4', 100_000)];
   const inspect = () => new BatchInspector(systemClock, own).inspectAhead(log, bytes);
-  await inspect();
-  await inspect();
-  assert.equal(own.running.length, 1);
-  const taken = Array.from({ length: 100 }, inspect).filter((each) => each !== undefined);
-  assert.deepEqual([own.running.length, taken.length], [2, 42]);
-  await own.stop();
-  await Promise.all(taken);
+  const stopped = new InspectorThreads(() => 2, { ...systemClock, monotonicMs: () => 0 }, assert.fail);
+  const burst = Array.from({ length: 100 }, () => new BatchInspector(systemClock, stopped).inspectAhead(log, bytes));
+  assert.deepEqual([stopped.running.length, burst.filter((each) => each !== undefined).length], [1, 21]);
+  await stopped.stop();
+  await Promise.all(burst);
+  const keepBusy = async (): Promise<void> => {
+    while (own.running.length < 2) await inspect();
+  };
+  await Promise.all(Array.from({ length: 20 }, keepBusy));
 });

@@ -2,7 +2,7 @@
  * The threads that check, decompress and recompress batches before they are appended.
  *
  * They only save time: whatever they decline, the main thread validates as it does without them. It keeps the first few bytes of each turn of the event loop,
- * because they take less time than waking a thread. Another thread starts only when the running ones are busy.
+ * because they take less time than waking a thread. Another thread starts only when the running ones have been busy for a while.
  */
 import { Buffer } from 'node:buffer';
 import type { Clock, StateError } from '@skarab/base';
@@ -16,6 +16,9 @@ const KEPT_BYTES = 4 * 1024;
 const BUSY_BYTES = 256 * 1024;
 /** If all threads have so many pending bytes, the main thread helps. */
 const MAX_PENDING_BYTES = 2 * 1024 * 1024;
+/** A single large request fills several threads for a moment, so their utilization over this time decides whether another one starts. */
+const OBSERVED_MS = 250;
+const MAX_UTILIZATION = 0.7;
 /** Each batch counts as so many bytes more, which limits the number of tiny ones. */
 const OVERHEAD_BYTES = 1024;
 
@@ -34,6 +37,7 @@ export class InspectorThreads {
   readonly #threads: InspectorThread[] = [];
   /** Of this turn. */
   #keptBytes = 0;
+  #observed = { atMs: 0, busySeconds: 0 };
   #isStopped = false;
 
   /** `onFailed` is called if a thread ends. */
@@ -85,7 +89,16 @@ export class InspectorThreads {
       if (each.pendingBytes < BUSY_BYTES) return each;
       if (each.pendingBytes < (best?.pendingBytes ?? MAX_PENDING_BYTES)) best = each;
     }
-    return this.#threads.length < maxThreads ? this.#start() : best;
+    return this.#threads.length < maxThreads && this.#isOverworked() ? this.#start() : best;
+  }
+
+  /** Returns true at most once in `OBSERVED_MS`, unless no thread runs yet. */
+  #isOverworked(): boolean {
+    const [count, before, atMs] = [this.#threads.length, this.#observed, this.#clock.monotonicMs()];
+    if (count > 0 && atMs - before.atMs < OBSERVED_MS) return false;
+    const busySeconds = this.running.reduce((sum, thread) => sum + thread.busySeconds, 0);
+    this.#observed = { atMs, busySeconds };
+    return 1000 * (busySeconds - before.busySeconds) >= MAX_UTILIZATION * count * (atMs - before.atMs);
   }
 
   #start(): InspectorThread {
