@@ -40,7 +40,6 @@ export { PriorityQueue } from './priority-queue.ts';
 export { type Random, seededRandom } from './random.ts';
 export { realTimers } from './real-timers.ts';
 export { holdMemory, ReusedMemory, releaseMemory } from './reused-memory.ts';
-export { FURTHER_NODES_DIRECTORY, isOnOneHost, NODE_ID_STEP, sharedHosts } from './shared-hosts.ts';
 export { logSlowPaths, reportSlowPath, slowPaths } from './slow-paths.ts';
 export { startThread } from './start-thread.ts';
 export { finishInTurns, finishNow, type Steps } from './steps.ts';

@@ -2,8 +2,8 @@
 
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { FURTHER_NODES_DIRECTORY } from '@skarab/base';
 import type { ProgramContext } from '@skarab/command-line';
+import { FURTHER_NODES_DIRECTORY } from '@skarab/config';
 import { runNode } from '../node/run-node.ts';
 import { ServiceManager } from '../systemd/service-manager.ts';
 import { hostShape, observabilityAddresses } from './node-options.ts';

@@ -2,8 +2,7 @@
  * The cluster behind a connection: its brokers and their advertised addresses, its topics, clocks, and configurations that risk data.
  */
 import { isIP } from 'node:net';
-import { isOnOneHost, sharedHosts } from '@skarab/base';
-import { formatProperties } from '@skarab/config';
+import { formatProperties, isOnOneHost, sharedHosts } from '@skarab/config';
 import type { Address, ClientConnection } from '@skarab/connections';
 import {
   describeConfigsApi,

@@ -4,9 +4,9 @@
  * The first node keeps its ID, roles, ports and directories, so that a host can grow without moving anything. The further nodes are brokers.
  */
 import { join } from 'node:path';
-import { ConfigError, FURTHER_NODES_DIRECTORY, NODE_ID_STEP, NODES_ON_HOST_VARIABLE, StateError } from '@skarab/base';
+import { ConfigError, NODES_ON_HOST_VARIABLE, StateError } from '@skarab/base';
 import type { Environment } from '@skarab/command-line';
-import { BrokerConfig } from '@skarab/config';
+import { BrokerConfig, FURTHER_NODES_DIRECTORY, NODE_ID_STEP } from '@skarab/config';
 import type { Address, HostShape } from '../commands/node-options.ts';
 
 export interface Host extends HostShape {

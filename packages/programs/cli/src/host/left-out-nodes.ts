@@ -1,8 +1,8 @@
 /** Finds the further nodes that have run on this host, but are not among those that start now. */
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
-import { FURTHER_NODES_DIRECTORY, type Logger, NODE_ID_STEP, StateError } from '@skarab/base';
-import type { BrokerConfig } from '@skarab/config';
+import { type Logger, StateError } from '@skarab/base';
+import { type BrokerConfig, FURTHER_NODES_DIRECTORY, NODE_ID_STEP } from '@skarab/config';
 
 /** Without the metadata log, and without the directories of deleted and stray partitions. */
 const PARTITION = /^(?!__cluster_metadata-).+-\d+(\.\w+-future)?$/;

@@ -1,6 +1,7 @@
 /** `--generate` of `skarab reassign-partitions`. */
 
-import { StateError, sharedHosts, systemRandom } from '@skarab/base';
+import { StateError, systemRandom } from '@skarab/base';
+import { sharedHosts } from '@skarab/config';
 import { placeReplicas } from '@skarab/metadata';
 import type { AdminClient } from '../client/admin-client.ts';
 import { parseBrokerId } from '../command-line.ts';

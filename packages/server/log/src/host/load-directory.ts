@@ -4,8 +4,8 @@
  * After a clean shutdown, a thousand logs are loaded in a fraction of a second, in slices. Otherwise the logs are recovered one after the other, with
  * asynchronous reads. Source: kafka.log.LogManager (loadLogs).
  */
-import { FURTHER_NODES_DIRECTORY, finishInTurns, getOrInsert, mapSliced } from '@skarab/base';
-import type { LogConfig } from '@skarab/config';
+import { finishInTurns, getOrInsert, mapSliced } from '@skarab/base';
+import { FURTHER_NODES_DIRECTORY, type LogConfig } from '@skarab/config';
 import { parseLogDirectoryName, type TopicPartition } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { SegmentOverflow } from '../core/segment-split.ts';

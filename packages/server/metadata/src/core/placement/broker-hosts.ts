@@ -1,5 +1,5 @@
 /** Finds the registered brokers that share a host, and the partitions that depend on a single such host. */
-import { isOnOneHost, sharedHosts } from '@skarab/base';
+import { isOnOneHost, sharedHosts } from '@skarab/config';
 import type { MetadataImage } from '../image/metadata-image.ts';
 
 /** See `sharedHosts`. */
