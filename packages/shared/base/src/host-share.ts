@@ -1,10 +1,9 @@
-/** The part of the host's memory and cores that belongs to this process. The nodes of one `--nodes N` get equal parts. */
-import { ConfigError } from './errors.ts';
+/** The part of the host's memory that belongs to this process. The nodes of one `--nodes N` get equal parts. */
 
 /** The launcher of several nodes sets this variable to their number. */
 export const NODES_ON_HOST_VARIABLE = 'SKARAB_NODES_ON_HOST';
 
-const nodesOnHost = (): number => Math.max(1, Number(process.env[NODES_ON_HOST_VARIABLE]) || 1);
+export const nodesOnHost = (): number => Math.max(1, Number(process.env[NODES_ON_HOST_VARIABLE]) || 1);
 
 let availableBytes: number | undefined;
 
@@ -19,14 +18,4 @@ function readAvailableBytes(): number {
 export function memoryShare(fraction: number, maxBytes: number): number {
   availableBytes ??= readAvailableBytes();
   return Math.min(maxBytes, Math.floor((availableBytes / nodesOnHost()) * fraction));
-}
-
-/**
- * Returns how many cores this process may keep busy; at least one. The variable SKARAB_CORES replaces the cores of the machine or container.
- * Errors: ConfigError if that is no positive integer.
- */
-export function coreShare(): number {
-  const text = process.env['SKARAB_CORES'] || String(process.getBuiltinModule('node:os').availableParallelism());
-  if (!/^[1-9]\d*$/.test(text)) throw new ConfigError('SKARAB_CORES', text, 'expected a number of cores, such as 8');
-  return Math.max(1, Math.floor(Number(text) / nodesOnHost()));
 }

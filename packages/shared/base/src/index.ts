@@ -27,7 +27,7 @@ export {
 export { type BackoffSettings, backoffMs, ExponentialBackoff } from './exponential-backoff.ts';
 export { freeMemory } from './free-memory.ts';
 export { getOrInsert } from './get-or-insert.ts';
-export { coreShare, memoryShare, NODES_ON_HOST_VARIABLE } from './host-share.ts';
+export { memoryShare, NODES_ON_HOST_VARIABLE, nodesOnHost } from './host-share.ts';
 export { keepingAlive } from './keeping-alive.ts';
 export { loadLibc } from './libc.ts';
 export { listed } from './listed.ts';

@@ -1,11 +1,12 @@
 /** Implements `StartNode` with @skarab/broker, on this machine's disks. */
 
-import { coreShare, StateError, systemClock } from '@skarab/base';
+import { StateError, systemClock } from '@skarab/base';
 import { KafkaNode } from '@skarab/broker';
 import { configProviders } from '@skarab/command-line/config-providers';
 import { allowedProviders } from '@skarab/config';
 import { systemProperties } from '@skarab/security';
 import type { MessageWriter } from '@skarab/testing/message-writer';
+import { coreShare } from './core-share.ts';
 import type { StartNode } from './running-node.ts';
 import { traceSettings } from './trace-settings.ts';
 
@@ -16,7 +17,7 @@ export const startNode: StartNode = async (config, logger, options = {}) => {
     logger,
     configProviders: allowedProviders(configProviders(process.env), systemProperties(process.env), config.originals),
     systemProperties: systemProperties(process.env),
-    cores: coreShare(),
+    cores: coreShare(process.env),
     topicsOnDemand,
     traces: traceSettings(process.env, logger),
     ...(observability !== undefined && { observability }),

@@ -1,0 +1,13 @@
+import os from 'node:os';
+import { ConfigError, nodesOnHost } from '@skarab/base';
+import type { Environment } from '@skarab/command-line';
+
+/**
+ * Returns how many cores this node may keep busy; at least one. The variable SKARAB_CORES replaces the cores of the machine or container.
+ * Errors: ConfigError if that is no positive integer.
+ */
+export function coreShare(env: Environment): number {
+  const text = env['SKARAB_CORES'] || String(os.availableParallelism());
+  if (!/^[1-9]\d*$/.test(text)) throw new ConfigError('SKARAB_CORES', text, 'expected a number of cores, such as 8');
+  return Math.max(1, Math.floor(Number(text) / nodesOnHost()));
+}
