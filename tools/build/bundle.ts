@@ -14,6 +14,7 @@ const ENTRIES = {
   'inspector-thread': 'packages/server/log/src/host/inspector/inspector-thread.ts',
   'parquet-thread': 'packages/services/connect-s3/src/formats/parquet-thread.ts',
   'plugin-thread': 'packages/services/connect/src/plugins/plugin-thread.ts',
+  'cel-thread': 'packages/services/console/src/filter/cel-thread.ts',
   'probe-thread': 'packages/programs/cli/src/doctor/probe-thread.ts',
   launch: 'packages/programs/cli/src/launch.ts',
 };

@@ -58,11 +58,13 @@ after(async () => {
   await broker.close();
 });
 
-test('a filter that would block the event loop for minutes ends its search', async () => {
+test('while a filter runs that would take minutes, the console serves other requests and other filters', async () => {
   await producer.send({ topic: 'slow', value: JSON.stringify([...Array(100_000).keys()]) });
-  const cel = encodeURIComponent('value.all(x, x in value)');
-  assert.match(await visitor.outcome('GET', `topics/slow/records?cel=${cel}`), /"failure".*too slow/);
+  const hostile = visitor.events('GET', `topics/slow/records?cel=${encodeURIComponent('value.all(x, x in value)')}`);
+  // On the event loop, the filter would have reached its time limit before these reports.
+  for (let count = 0; count < 2; count++) assert.equal((await hostile.next()).value?.type, 'progress');
   assert.equal((await visitor.search('slow', { cel: '7 in value' })).matched, 1);
+  await hostile.return(undefined);
 });
 
 test('a mask with the name from a Protobuf schema hides the field, although JSON spells it differently', async () => {

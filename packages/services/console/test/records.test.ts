@@ -160,14 +160,12 @@ test('a search ends at the marker of a transaction, and shows aborted records on
   assert.match(await visitor.outcome('GET', 'topics/payments/records/0/1'), /^404/);
 });
 
-test('a filter is no code: it reaches nothing but the record, cannot multiply its work, and reports where it fails', async () => {
+test('a filter is no code: it reaches nothing but the record, and reports where it fails', async () => {
   await fill('filtered', ['{"amount":5,"constructor":1,"tags":["a"]}', '{"amount":7.5}', 'plain']);
   const refused = async (cel: string) =>
     visitor.outcome('GET', `topics/filtered/records?cel=${encodeURIComponent(cel)}`);
   assert.match(await refused('value.amount >'), /^400.*not valid CEL/);
   assert.match(await refused('process.exit(1)'), /^400.*uses none of/);
-  assert.match(await refused('[1,2].all(a, [1,2].all(b, value != null))'), /^400.*within each other/);
-  assert.match(await refused(`[value]${'.map(x, x + x)'.repeat(4)}.size() > 0`), /^400.*3 times/);
   const { records, failed, firstFailure } = await visitor.search('filtered', { cel: 'value.amount > 6' });
   assert.deepEqual([records.map(({ offset }) => offset), failed, typeof firstFailure], [[1], 1, 'string']);
   assert.equal(

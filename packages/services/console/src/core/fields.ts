@@ -8,11 +8,12 @@ const SHORT_LENGTH = 2000;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: text does not have these, but small numbers do.
 const CONTROL = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 
-export function guessField(bytes: Buffer | null): Field {
+/** `parse` throws for a text that is not JSON. */
+export function guessField(bytes: Buffer | null, parse: (text: string) => unknown = JSON.parse): Field {
   if (bytes === null) return { format: 'null', text: '', size: 0 };
   const size = bytes.length;
   const text = isUtf8(bytes) ? bytes.toString() : undefined;
-  if (text !== undefined && isJson(text)) return { format: 'json', text, size };
+  if (text !== undefined && isJson(text, parse)) return { format: 'json', text, size };
   if (text !== undefined && !CONTROL.test(text)) return { format: 'text', text, size };
   if (size === 4) return { format: 'int32', text: String(bytes.readInt32BE()), size };
   if (size === 8) return { format: 'int64', text: String(bytes.readBigInt64BE()), size };
@@ -20,17 +21,17 @@ export function guessField(bytes: Buffer | null): Field {
 }
 
 /** Only objects and arrays count, so that `42` stays a text. */
-function isJson(text: string): boolean {
+function isJson(text: string, parse: (text: string) => unknown): boolean {
   if (!/^\s*[[{]/.test(text)) return false;
   try {
-    JSON.parse(text);
+    parse(text);
     return true;
   } catch {
     return false;
   }
 }
 
-export const isStructured = ({ format }: Field): boolean => format === 'json' || format === 'schema';
+export const isStructured = ({ format }: Pick<Field, 'format'>): boolean => format === 'json' || format === 'schema';
 
 export const hidden = ({ format, size }: Field, note: string): Field =>
   format === 'null' ? guessField(null) : { format: 'hidden', text: MASK, size, note };

@@ -21,9 +21,9 @@ interface Reading {
 }
 
 export class LogScanner implements AsyncDisposable {
+  readonly signal: AbortSignal;
   readonly #reader: PartitionReader;
   readonly #clock: Clock;
-  readonly #signal: AbortSignal;
   readonly #slice: TimeSlice;
   readonly #readings = new Map<AssignedPartition, Reading>();
   readonly #wakeAll = (): void => this.#readings.forEach(({ wake }) => void wake?.());
@@ -35,7 +35,7 @@ export class LogScanner implements AsyncDisposable {
     const fail = (what: string) => (assigned: AssignedPartition) =>
       change(assigned, { error: new KafkaError('LOG_CHANGED', `${nameOf(assigned)} ${what} meanwhile`) });
     this.#clock = clock;
-    this.#signal = signal;
+    this.signal = signal;
     this.#slice = new TimeSlice(clock);
     this.#reader = new PartitionReader(
       kafka,
@@ -51,7 +51,11 @@ export class LogScanner implements AsyncDisposable {
     signal.addEventListener('abort', this.#wakeAll);
   }
 
-  /** Read only one range of a partition at a time. Errors: KafkaError; the reason of the signal. */
+  /**
+   * Read only one range of a partition at a time. Errors: KafkaError; the reason of the signal.
+   *
+   * Walk: console-search 3 — fetches a range of a partition as the user, and yields its records in steps of 200.
+   */
   async *read(topic: string, { partition, from, to }: Range): AsyncGenerator<Step> {
     if (from >= to) return;
     const assigned = this.#reader.seek({ topic, partition }, from);
@@ -60,7 +64,7 @@ export class LogScanner implements AsyncDisposable {
     try {
       for (let position = from; position < to; ) {
         while (this.#slice.isOver) await this.#nextTurn();
-        this.#signal.throwIfAborted();
+        this.signal.throwIfAborted();
         if (reading.error !== undefined) throw reading.error;
         if (reading.isOutOfRange) await this.#skipDeleted(assigned, reading, position);
         else if (!assigned.hasRecords) await this.#wait(assigned, reading, to);
@@ -78,7 +82,7 @@ export class LogScanner implements AsyncDisposable {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    this.#signal.removeEventListener('abort', this.#wakeAll);
+    this.signal.removeEventListener('abort', this.#wakeAll);
     return this.#reader.close();
   }
 
@@ -91,7 +95,7 @@ export class LogScanner implements AsyncDisposable {
   }
 
   async #skipDeleted(assigned: AssignedPartition, reading: Reading, position: number): Promise<void> {
-    const [start = 0] = await this.#reader.offsetsAt('earliest', [assigned], { signal: this.#signal });
+    const [start = 0] = await this.#reader.offsetsAt('earliest', [assigned], { signal: this.signal });
     if (start <= position) throw new KafkaError('OFFSET_NOT_FOUND', `${nameOf(assigned)} has no offset ${position}`);
     reading.isOutOfRange = false;
     this.#reader.seek(assigned, start);

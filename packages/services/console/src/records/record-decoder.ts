@@ -1,10 +1,11 @@
-/** Turns the records of one topic into what a user may see. Filters only ever get its results, so they cannot probe a masked field. */
+/** Turns the records of one topic into what a user may see. Filters get records only from here, so they cannot probe a masked field. */
 import type { Buffer } from 'node:buffer';
 import type { ConsumerRecord } from '@skarab/client';
 import { RegistryError, schemaHeader } from '@skarab/serde';
 import type { Field, ShownRecord } from '../api/records.ts';
 import { beginningOf, guessField, hidden, isStructured, schemaIdOf, shortened } from '../core/fields.ts';
 import { type MaskedNames, maskJson, maskTest } from '../core/masks.ts';
+import type { FilterRecord } from '../filter/record-group.ts';
 import type { Cluster } from '../host/cluster.ts';
 import { segment } from '../host/rest-service.ts';
 
@@ -15,6 +16,9 @@ const MAX_UNKNOWN_SCHEMAS = 100;
 const MAX_LISTED_HEADERS = 32;
 /** It finds JSON that is broken, or within another text. */
 const FIELD_OF_JSON = /"\s*:/;
+
+const namesSchema = (record: ConsumerRecord, bytes: Buffer | null, isKey: boolean): boolean =>
+  bytes !== null && (record.header(schemaHeader(isKey)) != null || schemaIdOf(bytes) !== undefined);
 
 export class RecordDecoder {
   readonly #registry: Cluster['registry'];
@@ -39,6 +43,15 @@ export class RecordDecoder {
     return this.#masks.size === 0 && headers.length === 0 && !mayBeCoded(keyBytes) && !mayBeCoded(valueBytes);
   }
 
+  /** Returns the stored bytes for a filter, whose thread guesses their format, or undefined if the record needs `decode` for a mask or a schema. */
+  undecoded(record: ConsumerRecord): FilterRecord | undefined {
+    const { partition, offset, timestamp, keyBytes: key, valueBytes: value } = record;
+    if (this.#masks.size > 0 || namesSchema(record, key, true) || namesSchema(record, value, false)) return undefined;
+    const headers = record.headers.map(({ key: name, value }) => ({ name, value }));
+    return { partition, offset, timestamp, key, value, headers };
+  }
+
+  /** Walk: console-search 5 — decodes a record through the registry or by a guess, and masks it. Without masks and schemas, only the records of the page need this. */
   async decode(record: ConsumerRecord): Promise<ShownRecord> {
     const { partition, offset, timestamp } = record;
     const headers = record.headers.map(({ key: name, value }) => {
@@ -74,9 +87,9 @@ export class RecordDecoder {
 
   async #part(record: ConsumerRecord, part: Part): Promise<Field> {
     const bytes = part === 'key' ? record.keyBytes : record.valueBytes;
-    const header = record.header(schemaHeader(part === 'key'));
-    const namesSchema = bytes !== null && (header != null || schemaIdOf(bytes) !== undefined);
-    const field = namesSchema ? await this.#withSchema(bytes, header, `${record.topic}-${part}`) : guessField(bytes);
+    const field = namesSchema(record, bytes, part === 'key')
+      ? await this.#withSchema(bytes!, record.header(schemaHeader(part === 'key')), `${record.topic}-${part}`)
+      : guessField(bytes);
     if (part === 'key' && this.#masks.has('key')) return hidden(field, 'It is masked.');
     return this.#masked(field, part === 'value' || field.format === 'bytes' || field.note !== undefined);
   }

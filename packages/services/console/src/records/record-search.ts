@@ -4,7 +4,8 @@ import { ConcurrencyLimit } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 import type { Field, SearchProgress, ShownRecord } from '../api/records.ts';
 import { type Cursor, merged, nextCursor, type Range, windowsBackwards } from '../core/record-page.ts';
-import type { CelFilter } from './cel-filter.ts';
+import type { CelFilter } from '../filter/cel-filter.ts';
+import type { FilterRecord } from '../filter/record-group.ts';
 import type { LogScanner } from './log-scanner.ts';
 import { briefly, type RecordDecoder } from './record-decoder.ts';
 
@@ -39,7 +40,7 @@ export class RecordSearch {
     this.#needle = plan.text === undefined ? undefined : Buffer.from(plan.text);
   }
 
-  /** Errors: those of the scanner. */
+  /** Errors: those of the scanner and the filter. */
   async run(scanner: LogScanner): Promise<void> {
     const { ranges, direction } = this.#plan;
     const limit = new ConcurrencyLimit(PARTITIONS_AT_ONCE);
@@ -50,6 +51,7 @@ export class RecordSearch {
     );
   }
 
+  /** Walk: console-search 8 — merges the matches of the partitions into one page, which the browser gets five times a second. */
   async progress(hasEnded: boolean): Promise<SearchProgress> {
     const { direction, ranges, cursor, limit } = this.#plan;
     const type = hasEnded ? 'end' : 'progress';
@@ -73,7 +75,7 @@ export class RecordSearch {
 
   async #follow(scanner: LogScanner, range: Range): Promise<void> {
     for await (const { records, passed } of scanner.read(this.#plan.topic, range)) {
-      const matches = await this.#matchesIn(records, passed);
+      const matches = await this.#matchesIn(records, passed, scanner.signal);
       this.#newest = [...this.#newest, ...matches].slice(-this.#plan.limit);
     }
   }
@@ -86,7 +88,7 @@ export class RecordSearch {
     for (const window of isBackwards ? windowsBackwards(range, limit) : [range]) {
       const newerCount = found.length;
       for await (const { records, passed } of scanner.read(topic, window)) {
-        const matches = await this.#matchesIn(records, passed);
+        const matches = await this.#matchesIn(records, passed, scanner.signal);
         const kept = isBackwards ? matches.slice(newerCount - limit).reverse() : matches.slice(0, limit - found.length);
         const shown = await Promise.all(kept.map(async (record) => briefly(await this.#decoder.decode(record))));
         found.splice(isBackwards ? newerCount : found.length, 0, ...shown);
@@ -104,23 +106,26 @@ export class RecordSearch {
     return merged(a, b, this.#plan.direction === 'backwards', this.#plan.limit);
   }
 
-  async #matchesIn(records: readonly ConsumerRecord[], passed: number): Promise<readonly ConsumerRecord[]> {
+  /** Walk: console-search 4 — drops the records without the text, and collects the others for the filter in CEL. */
+  async #matchesIn(
+    records: readonly ConsumerRecord[],
+    passed: number,
+    signal: AbortSignal,
+  ): Promise<readonly ConsumerRecord[]> {
     const { text, cel } = this.#plan;
     const needle = this.#needle;
     const candidates: ConsumerRecord[] = [];
-    const decoded: ShownRecord[] = [];
+    const inputs: FilterRecord[] = [];
     for (const record of records) {
       const isVerbatim = needle !== undefined && this.#decoder.isVerbatim(record);
       if (isVerbatim && !record.valueBytes?.includes(needle) && !record.keyBytes?.includes(needle)) continue;
-      const hasText = text === undefined || isVerbatim;
-      if (!hasText || cel !== undefined) {
-        const shown = await this.#decoder.decode(record);
-        if (!hasText && !contains(shown, text)) continue;
-        if (cel !== undefined) decoded.push(shown);
-      }
+      const shown = text === undefined || isVerbatim ? undefined : await this.#decoder.decode(record);
+      if (shown !== undefined && !contains(shown, text!)) continue;
+      if (cel !== undefined)
+        inputs.push(shown ?? this.#decoder.undecoded(record) ?? (await this.#decoder.decode(record)));
       candidates.push(record);
     }
-    const verdicts = decoded.length === 0 ? [] : cel!(decoded);
+    const verdicts = cel === undefined ? [] : await cel.verdictsOn(inputs, signal);
     const matches = candidates.filter((_, index) => this.#accepts(verdicts[index] ?? true));
     this.#counts.scanned += passed;
     this.#counts.matched += matches.length;
@@ -130,7 +135,7 @@ export class RecordSearch {
   #accepts(verdict: boolean | string): boolean {
     if (typeof verdict === 'boolean') return verdict;
     this.#counts.failed++;
-    this.#counts.firstFailure ??= verdict.slice(0, 200);
+    this.#counts.firstFailure ??= verdict;
     return false;
   }
 }

@@ -15,6 +15,7 @@ import type { ServiceContext } from '@skarab/service';
 import * as v from 'valibot';
 import { isLoopback } from '../core/loopback.ts';
 import type { Masks } from '../core/masks.ts';
+import type { FilterThreads } from '../filter/filter-threads.ts';
 import type { AuditLog } from '../host/audit-log.ts';
 import type { Cluster } from '../host/cluster.ts';
 import { explained, Refusal } from '../host/failure.ts';
@@ -29,6 +30,7 @@ export interface ConsoleParts {
   readonly context: ServiceContext;
   readonly clusters: ReadonlyMap<string, Cluster>;
   readonly masks: Masks;
+  readonly filterThreads: FilterThreads;
   readonly sessions: Sessions;
   readonly audit: AuditLog;
   /** Whether only the loopback address protects the console. */
@@ -118,6 +120,7 @@ export class Api {
     return { ...response, headers: { ...HEADERS, ...response.headers } };
   }
 
+  /** Walk: console-search 1 — checks the login, and finds the user's own clients for the cluster. */
   async #visit(request: HttpRequest, route: DeclaredRoute): Promise<Visit> {
     const { settings, clusters, audit } = this.parts;
     const caller = await this.callerOf(request);

@@ -7,6 +7,8 @@ import { parseExactJson, type RegisteredSchema } from '@skarab/serde';
 import * as v from 'valibot';
 import type { NewField, Produced, ShownRecord } from '../api/records.ts';
 import { CURSOR, parseCursor, type Range, remainderOf } from '../core/record-page.ts';
+import { CelFilter } from '../filter/cel-filter.ts';
+import type { FilterThreads } from '../filter/filter-threads.ts';
 import { Refusal } from '../host/failure.ts';
 import { segment } from '../host/rest-service.ts';
 import { Copier, Redrive } from '../records/copies.ts';
@@ -86,7 +88,8 @@ async function rangesOf(visit: Visit, start: OffsetSpec, isCommitted: boolean, p
   }));
 }
 
-async function planOf(visit: Visit, query: QueryOf<typeof SEARCH>): Promise<SearchPlan> {
+/** Walk: console-search 2 — checks the right READ, finds the offsets to read in each partition, and has a thread compile the filter. */
+async function planOf(visit: Visit, query: QueryOf<typeof SEARCH>, threads: FilterThreads): Promise<SearchPlan> {
   const { from, at, limit } = query;
   const direction = from === 'newest' ? 'backwards' : from === 'live' ? 'live' : 'forwards';
   const cursor = parseCursor(query.cursor);
@@ -99,7 +102,7 @@ async function planOf(visit: Visit, query: QueryOf<typeof SEARCH>): Promise<Sear
       from === 'newest',
     );
   });
-  const cel = query.cel ? (await import('../records/cel-filter.ts')).celFilter(query.cel) : undefined;
+  const cel = query.cel ? await CelFilter.compile(query.cel, threads, visit.request.signal) : undefined;
   return { topic: visit.param('topic'), direction, ranges, cursor, limit, text: query.text || undefined, cel };
 }
 
@@ -154,7 +157,7 @@ export function recordRoutes(api: Api): Route[] {
   const decoderOf = ({ cluster, param }: Visit) => new RecordDecoder(cluster.registry, parts.masks.of(param('topic')));
   return [
     route('GET /topics/:topic/records', 'Searches records', { query: SEARCH }, async (visit, { query }) => {
-      const search = new RecordSearch(await planOf(visit, query), decoderOf(visit));
+      const search = new RecordSearch(await planOf(visit, query, parts.filterThreads), decoderOf(visit));
       const options = fetching(!query.uncommitted, query.from === 'live' ? 200 : undefined);
       return asIs(
         jobs.respond(visit, {

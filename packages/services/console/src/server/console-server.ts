@@ -5,6 +5,7 @@ import { Service, type ServiceContext, type ServiceLogic, type ServiceOptions } 
 import { isLoopback } from '../core/loopback.ts';
 import { Masks } from '../core/masks.ts';
 import { consoleService } from '../definition.ts';
+import { FilterThreads } from '../filter/filter-threads.ts';
 import { AuditLog } from '../host/audit-log.ts';
 import { Cluster, type ClusterOptions } from '../host/cluster.ts';
 import { renderError } from '../host/failure.ts';
@@ -74,6 +75,7 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
     context,
     clusters,
     masks: new Masks(settings.masks),
+    filterThreads: new FilterThreads(context.clock),
     sessions: new Sessions(settings, context),
     audit: new AuditLog(settings.auditFile, context),
     isLocalOnly: isOpen && !settings.allowsAnonymous,
@@ -85,6 +87,6 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
     open: () => parts.audit.open(),
     // A console is needed most when its cluster is down.
     reasonNotReady: () => undefined,
-    close: async () => void (await Promise.all(all.map((one) => one.close()))),
+    close: async () => void (await Promise.all([...all, parts.filterThreads].map((one) => one.close()))),
   };
 }

@@ -1,0 +1,74 @@
+/** A filter in the Common Expression Language, which is interpreted, and reaches nothing but the record. It can run for hours, so only a thread may use it. */
+import { type CelInput, CelScalar, celEnv, celFunc, isCelError, parse, plan } from '@bufbuild/cel';
+import { VARIABLES } from './cel-values.ts';
+import type { FilterRecord, Variable } from './record-group.ts';
+
+/** Whether a record matches, or the reason why the expression has failed for it. */
+export type Verdict = boolean | string;
+
+const { BYTES, STRING } = CelScalar;
+/** The functions that allocate at once what they return. A limit on the heap does not count bytes, and a huge text can end the whole process. */
+const ALLOCATING = [
+  ['_+_', [STRING, STRING], STRING],
+  ['_+_', [BYTES, BYTES], BYTES],
+  ['bytes', [STRING], BYTES],
+  ['string', [BYTES], STRING],
+] as const;
+const MAX_ALLOCATED_LENGTH = 8 << 20;
+const MAX_REASON_LENGTH = 200;
+
+const standard = celEnv().funcs;
+/** By the evaluation that is running. */
+let allocatedLength = 0;
+const environment = celEnv({
+  funcs: ALLOCATING.map(([name, parameters, result]) =>
+    celFunc(name, parameters, result, (...values: (string | Uint8Array)[]) => {
+      for (const { length } of values) allocatedLength += length;
+      if (allocatedLength > MAX_ALLOCATED_LENGTH) throw new Error('the filter builds too much text');
+      const value = standard.find(name)!.call(0, undefined, values);
+      if (isCelError(value)) throw value;
+      return value as string | Uint8Array;
+    }),
+  ),
+});
+
+export class CelProgram {
+  /** Those that the expression uses. */
+  readonly variables: readonly Variable[];
+  readonly #run: (inputs: Record<string, CelInput>) => unknown;
+
+  /** Errors: Error with a message for the user. */
+  constructor(expression: string) {
+    const all = Object.keys(VARIABLES) as Variable[];
+    try {
+      const parsed = parse(expression);
+      const names = namesIn(parsed.expr);
+      this.#run = plan(environment, parsed);
+      this.variables = all.filter((name) => names.includes(name));
+    } catch (error) {
+      throw new Error(`The filter is not valid CEL: ${(error as Error).message}`);
+    }
+    if (this.variables.length === 0) throw new Error(`The filter uses none of ${all.join(', ')}.`);
+  }
+
+  /** Walk: console-search 7 — in a thread, parses the fields that the expression uses, and evaluates it. */
+  verdictOn(record: FilterRecord): Verdict {
+    allocatedLength = 0;
+    try {
+      const inputs: Record<string, CelInput> = {};
+      for (const name of this.variables) inputs[name] = VARIABLES[name](record);
+      const result = this.#run(inputs);
+      if (typeof result === 'boolean') return result;
+      return isCelError(result) ? result.message.slice(0, MAX_REASON_LENGTH) : 'the result is neither true nor false';
+    } catch (error) {
+      return (error as Error).message.slice(0, MAX_REASON_LENGTH);
+    }
+  }
+}
+
+/** Returns the identifiers in a syntax tree. */
+function namesIn(tree: unknown): string[] {
+  if (typeof tree !== 'object' || tree === null) return [];
+  const node = tree as { readonly case?: string; readonly value: { readonly name: string } };
+  return node.case === 'identExpr' ? [node.value.name] : Object.values(tree).flatMap(namesIn);
+}

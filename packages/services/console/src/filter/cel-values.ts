@@ -1,0 +1,90 @@
+/** Turns the fields of a record into values of CEL. */
+import type { CelInput } from '@bufbuild/cel';
+import { parseExactJson } from '@skarab/serde';
+import { guessField, isStructured } from '../core/fields.ts';
+import type { FilterField, FilterRecord, Variable } from './record-group.ts';
+
+export const VARIABLES: Readonly<Record<Variable, (record: FilterRecord) => CelInput>> = {
+  key: ({ key }) => inputOf(key),
+  value: ({ value }) => inputOf(value),
+  headers: ({ headers }) => new Map(headers.map(({ name, value }) => [name, textOf(value)])),
+  partition: ({ partition }) => BigInt(partition),
+  offset: ({ offset }) => BigInt(offset),
+  timestamp: ({ timestamp }) => BigInt(timestamp),
+};
+
+function textOf(given: FilterField): string | null {
+  const { format, text } = given === null || given instanceof Uint8Array ? guessField(given) : given;
+  return format === 'null' ? null : text;
+}
+
+function inputOf(given: FilterField): CelInput {
+  let parsed: unknown;
+  // The guess parses JSON anyway.
+  const keep = (text: string): void => {
+    parsed = JSON.parse(text);
+  };
+  const field = given === null || given instanceof Uint8Array ? guessField(given, keep) : given;
+  if (field.format === 'null') return null;
+  if (field.format === 'int32' || field.format === 'int64') return BigInt(field.text);
+  if (!isStructured(field)) return field.text;
+  let exact: unknown;
+  const exactly = (): unknown => (exact ??= parseExactJson(field.text));
+  return converted(parsed ?? JSON.parse(field.text), exactly);
+}
+
+type Json = Readonly<Record<string | number, unknown>>;
+
+/** Whole numbers become CEL's integers. `exactly` returns the same value with all digits, which is slow, and seldom needed. */
+function converted(value: unknown, exactly: () => unknown): CelInput {
+  if (typeof value === 'number') {
+    if (Math.abs(value) <= Number.MAX_SAFE_INTEGER) return Number.isInteger(value) ? BigInt(value) : value;
+    const digits = (exactly() as { readonly rawJSON?: string }).rawJSON ?? '';
+    return /^-?\d+$/.test(digits) ? BigInt(digits) : value;
+  }
+  if (typeof value !== 'object' || value === null) return value as CelInput;
+  if (!Array.isArray(value)) return new LazyMap(value as Json, exactly);
+  return value.map((item, index) => converted(item, () => (exactly() as Json)[index]));
+}
+
+/** An object of JSON, whose fields are converted when a filter reads them. As a map, it has no field that is a property of JavaScript. */
+class LazyMap extends Map<string, CelInput> {
+  readonly #json: Json;
+  readonly #exactly: () => unknown;
+  #isComplete = false;
+
+  constructor(json: Json, exactly: () => unknown) {
+    super();
+    this.#json = json;
+    this.#exactly = exactly;
+  }
+
+  override get(name: string): CelInput | undefined {
+    if (!super.has(name) && typeof name === 'string' && Object.hasOwn(this.#json, name))
+      this.set(
+        name,
+        converted(this.#json[name], () => (this.#exactly() as Json)[name]),
+      );
+    return super.get(name);
+  }
+
+  override get size(): number {
+    this.#complete();
+    return super.size;
+  }
+
+  override keys(): MapIterator<string> {
+    this.#complete();
+    return super.keys();
+  }
+
+  override entries(): MapIterator<[string, CelInput]> {
+    this.#complete();
+    return super.entries();
+  }
+
+  #complete(): void {
+    if (!this.#isComplete) for (const name of Object.keys(this.#json)) this.get(name);
+    this.#isComplete = true;
+  }
+}
