@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempDisposableSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, get, type IncomingMessage } from 'node:http';
@@ -12,9 +12,10 @@ import { silentLogger, systemClock, systemRandom } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import type { ServiceContext } from '@skarab/service';
 import { startBroker, type TestBroker } from '@skarab/testing';
-import { exportJWK, generateKeyPair, SignJWT } from 'jose';
+import { exportJWK, generateKeyPair, SignJWT, UnsecuredJWT } from 'jose';
 import type { AclRow } from '../src/api/cluster.ts';
-import type { Page, Session } from '../src/api/common.ts';
+import type { Logout, Page, Session } from '../src/api/common.ts';
+import type { Pulse } from '../src/api/health.ts';
 import type { TopicRow } from '../src/api/topics.ts';
 import { ConsoleServer, consoleLogic } from '../src/server/console-server.ts';
 import { startConsole, Visitor } from './visitor.ts';
@@ -44,12 +45,14 @@ before(async () => {
     listeners: { LOGIN: {} },
     config: {
       'listener.security.protocol.map': 'PLAINTEXT:PLAINTEXT,LOGIN:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
-      'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256',
+      'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,OAUTHBEARER',
       'delegation.token.secret.key': 'not so secret',
       'connection.failed.authentication.delay.ms': 0,
       'listener.name.login.plain.sasl.jaas.config': `org.apache.kafka.common.security.plain.PlainLoginModule required ${users};`,
       'listener.name.login.scram-sha-256.sasl.jaas.config':
         'org.apache.kafka.common.security.scram.ScramLoginModule required;',
+      'listener.name.login.oauthbearer.sasl.jaas.config':
+        'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required;',
       'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
       'super.users': 'User:ANONYMOUS;User:root',
     },
@@ -212,7 +215,7 @@ test('settings that would expose the cluster, or give users the rights of the co
     await assert.rejects(startConsole(address, properties), message);
 });
 
-/** Logs everybody in as alice. Its tokens expire at once, so each request of the console renews them. */
+/** Logs everybody in as alice. Its tokens expire at once, so each request of the console renews them. Only a renewed one is valid for the broker. */
 async function startIssuer(t: TestContext) {
   const { publicKey, privateKey } = await generateKeyPair('RS256');
   const state = { url: '', challenge: '', isBlocked: false };
@@ -221,14 +224,20 @@ async function startIssuer(t: TestContext) {
       response.writeHead(status, { 'content-type': 'application/json' }).end(JSON.stringify(body));
     const { url: issuer } = state;
     if (request.url === '/keys') return send({ keys: [await exportJWK(publicKey)] });
+    if (request.url === '/user') return send({ sub: 'alice', email: 'alice@example.com' });
     if (request.url !== '/token')
       return send({
         issuer,
         authorization_endpoint: `${issuer}/authorize`,
         token_endpoint: `${issuer}/token`,
+        userinfo_endpoint: `${issuer}/user`,
+        end_session_endpoint: `${issuer}/logout`,
         jwks_uri: `${issuer}/keys`,
       });
     const form = new URLSearchParams(await text(request));
+    const isKnown = request.headers.authorization === `Basic ${btoa('console:a-b%3Ac')}`;
+    if (!isKnown && (form.has('client_secret') || !form.has('client_id')))
+      return send({ error: 'invalid_client' }, 400);
     const hasProof =
       createHash('sha256')
         .update(form.get('code_verifier') ?? '')
@@ -237,7 +246,9 @@ async function startIssuer(t: TestContext) {
     const claims = new SignJWT({ sub: 'alice', iss: issuer, aud: 'console' }).setIssuedAt().setExpirationTime('1h');
     return send({
       token_type: 'Bearer',
-      access_token: 'a',
+      access_token: new UnsecuredJWT({ sub: 'alice', jti: randomUUID() })
+        .setExpirationTime(form.has('refresh_token') ? '1h' : '-1h')
+        .encode(),
       refresh_token: 'r',
       expires_in: 0,
       id_token: await claims.setProtectedHeader({ alg: 'RS256' }).sign(privateKey),
@@ -277,4 +288,35 @@ test('a user of OIDC gets the rights of the own ACLs, returns to the shared view
   );
   issuer.isBlocked = true;
   assert.match(await visitor.outcome('GET', 'topics'), /^401/);
+});
+
+test('with OAUTHBEARER, the broker gets the newest token of the user, the charts outlive a token, and a logout leads to the issuer', async (t) => {
+  const issuer = await startIssuer(t);
+  await using server = await startConsole(address, {
+    'client.security.protocol': 'SASL_PLAINTEXT',
+    'login.method': 'OIDC',
+    'user.mechanism': 'OAUTHBEARER',
+    'oidc.issuer.url': issuer.url,
+    'oidc.client.id': 'console',
+    'oidc.client.secret': 'a-b:c',
+    'oidc.scope': 'openid email offline_access',
+    'oidc.user.claim': 'email',
+    'public.url': 'https://example.com',
+  });
+  const visitor = new Visitor(server);
+  const query = new URL((await visitor.send('GET', '/login')).headers.get('location')!).searchParams;
+  issuer.challenge = query.get('code_challenge')!;
+  await visitor.send('GET', `/login/callback?code=c&state=${query.get('state')}`);
+  assert.deepEqual(
+    [query.get('prompt'), (await visitor.get<Session>('/api/session')).user, await topicsOf(visitor)],
+    ['consent', 'alice@example.com', ['orders', 'visible']],
+  );
+  await visitor.search('orders');
+  assert.match(await visitor.outcome('GET', 'topics/visible/records'), /^403/);
+  const firstSample = async () => (await visitor.get<Pulse>('pulse')).samples[0];
+  assert.deepEqual(await firstSample(), await firstSample());
+  const { cookie } = visitor;
+  const { location } = await visitor.call<Logout>('DELETE', '/api/session');
+  assert.ok(location!.startsWith(`${issuer.url}/logout?id_token_hint=ey`), location);
+  assert.match(await Object.assign(visitor, { cookie }).outcome('GET', 'topics'), /^401/);
 });

@@ -14,7 +14,8 @@ export interface Caller {
 /** The secret with which a caller has authenticated. */
 export type CallerCredentials =
   | { readonly kind: 'password'; readonly username: string; readonly password: string }
-  | { readonly kind: 'token'; readonly token: string };
+  /** `latest` resolves with the newest successor of the token, if the service renews that itself. */
+  | { readonly kind: 'token'; readonly token: string; readonly latest?: () => Promise<string> };
 
 /** The caller of every request that is not authenticated. */
 export const ANONYMOUS_CALLER: Caller = { principal: ANONYMOUS };

@@ -1,4 +1,5 @@
 import { useContext } from 'preact/hooks';
+import type { Logout } from '../../src/api/common.ts';
 import { address, go, linkTo } from '../parts/address.ts';
 import { failureOf, request } from '../parts/api.ts';
 import { Icon } from '../parts/icon.tsx';
@@ -12,7 +13,11 @@ import { ThemeSwitch } from './theme.tsx';
 export function Sidebar({ section, onLogout }: { readonly section: string; onLogout(): void }) {
   const { clusters, user, login, isReadOnly } = useContext(SessionContext);
   const { cluster } = address();
-  const logOut = () => request('DELETE', 'api/session').then(onLogout, (error) => announce(failureOf(error).message));
+  const logOut = () =>
+    request<Logout>('DELETE', 'api/session').then(
+      ({ location: next }) => (next === undefined ? onLogout() : location.assign(next)),
+      (error) => announce(failureOf(error).message),
+    );
   return (
     <header class="sidebar">
       <button type="button" class="skip" onClick={() => document.querySelector('main')!.focus()}>

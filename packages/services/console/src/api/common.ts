@@ -29,6 +29,12 @@ export interface Session {
   readonly clusters: readonly ClusterSummary[];
 }
 
+/** The response to `DELETE session`. */
+export interface Logout {
+  /** Where the browser must go to log out at the issuer too. Otherwise, the next login would need no password. */
+  readonly location: string | undefined;
+}
+
 export interface ClusterSummary {
   readonly name: string;
   readonly hasRegistry: boolean;

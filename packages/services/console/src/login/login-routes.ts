@@ -2,7 +2,7 @@
 import { ANONYMOUS_CALLER, type Caller, type HttpResponse, json, type Route } from '@skarab/http';
 import { asIs, object } from '@skarab/http/api';
 import * as v from 'valibot';
-import type { Session } from '../api/common.ts';
+import type { Logout, Session } from '../api/common.ts';
 import { Refusal } from '../host/failure.ts';
 import { type Api, typed } from '../routes/api.ts';
 import { OidcLogin } from './oidc-login.ts';
@@ -50,9 +50,10 @@ export function loginRoutes(api: Api): Route[] {
         return asIs(withCookie(json(200, sessionOf(await login.caller())), sessions.open(login)));
       },
     ),
-    api.open('DELETE /session', 'Logs out', {}, async (request) =>
-      asIs(withCookie(json(200, {}), sessions.close(request))),
-    ),
+    api.open('DELETE /session', 'Logs out', {}, async (request) => {
+      const { cookie, location } = await sessions.close(request);
+      return asIs(withCookie(json(200, { location } satisfies Logout), cookie));
+    }),
     ...(settings.login === 'OIDC' ? oidcRoutes(api) : []),
   ];
 }

@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { type Clock, ConfigError } from '@skarab/base';
 import type { Caller } from '@skarab/http';
 import { USER_TYPE } from '@skarab/security';
-import type { Configuration, TokenEndpointResponse } from 'openid-client';
+import type { ClientAuth, Configuration, TokenEndpointResponse } from 'openid-client';
 import { isLoopback } from '../core/loopback.ts';
 import { Refusal } from '../host/failure.ts';
 import type { Settings } from '../routes/api.ts';
@@ -12,6 +12,16 @@ import type { Login } from './sessions.ts';
 /** A token is renewed this long before it expires. */
 const MARGIN_MS = 20_000;
 const library = () => import('openid-client');
+
+/** HTTP Basic is the standard's default. The library's own escapes even `-` and `.`, which not every issuer decodes. */
+const proofOf =
+  (secret: string | undefined): ClientAuth =>
+  ({ token_endpoint_auth_methods_supported: methods }, { client_id: id }, body, headers) => {
+    if (secret !== undefined && methods?.includes('client_secret_basic') !== false)
+      return headers.set('authorization', `Basic ${btoa([id, secret].map(encodeURIComponent).join(':'))}`);
+    body.set('client_id', id);
+    if (secret !== undefined) body.set('client_secret', secret);
+  };
 
 export class OidcLogin {
   readonly #settings: Settings;
@@ -41,6 +51,8 @@ export class OidcLogin {
       code_challenge: await oidc.calculatePKCECodeChallenge(verifier),
       code_challenge_method: 'S256',
       state,
+      // Source: OpenID Connect Core, 11. Without it, an issuer may ignore the scope.
+      ...(/\boffline_access\b/.test(this.#settings.oidcScope) && { prompt: 'consent' }),
     });
     return {
       location: href,
@@ -64,43 +76,53 @@ export class OidcLogin {
         throw new Refusal(401, `The login has failed: ${error.error ?? error.message}`, again);
       });
     const claim = this.#settings.oidcUserClaim;
-    const user = tokens.claims()![claim];
+    const claims = tokens.claims()!;
+    // Some issuers put nothing but `sub` into the ID token.
+    const lookUp = () => oidc.fetchUserInfo(configuration, tokens.access_token, claims.sub).catch(() => undefined);
+    const user = claims[claim] ?? (await lookUp())?.[claim];
     if (typeof user !== 'string' || user === '')
-      throw new Refusal(401, `The ID token has no claim ${claim}.`, 'Check oidc.user.claim and oidc.scope.');
+      throw new Refusal(401, `The issuer has sent no claim ${claim}.`, 'Check oidc.user.claim and oidc.scope.');
     const location = Object.assign(new URL(this.#home), { hash: Buffer.from(view, 'base64url').toString() }).href;
     return { login: this.#loginOf(user, tokens), location };
   }
 
   /** The login ends when the issuer no longer renews its token, so a user whom it has blocked is soon logged out. */
   #loginOf(user: string, first: TokenEndpointResponse): Login {
-    const stateOf = (
-      { access_token: token, expires_in: seconds, refresh_token }: TokenEndpointResponse,
-      earlier?: string,
-    ) => {
-      const caller: Caller = { principal: { type: USER_TYPE, name: user }, credentials: { kind: 'token', token } };
-      const lifetimeMs = 1000 * (seconds ?? Number.POSITIVE_INFINITY);
-      return {
-        caller,
-        refreshToken: refresh_token ?? earlier,
-        renewAtMs: this.#clock.nowMs() + Math.max(lifetimeMs / 2, lifetimeMs - MARGIN_MS),
-      };
+    const stateOf = (tokens: TokenEndpointResponse, earlier?: TokenEndpointResponse) => {
+      const lifetimeMs = 1000 * (tokens.expires_in ?? Number.POSITIVE_INFINITY);
+      const renewAtMs = this.#clock.nowMs() + Math.max(lifetimeMs / 2, lifetimeMs - MARGIN_MS);
+      return { tokens: { ...earlier, ...tokens }, renewAtMs };
     };
     type State = ReturnType<typeof stateOf> | undefined;
     const renewed = async (state: State): Promise<State> => {
       if (state === undefined || this.#clock.nowMs() < state.renewAtMs) return state;
-      if (state.refreshToken === undefined) return undefined;
-      return stateOf(
-        await (await library()).refreshTokenGrant(await this.#discovered(), state.refreshToken),
-        state.refreshToken,
-      );
+      const { refresh_token: token } = state.tokens;
+      if (token === undefined) return undefined;
+      return stateOf(await (await library()).refreshTokenGrant(await this.#discovered(), token), state.tokens);
     };
     let current = Promise.resolve<State>(stateOf(first));
+    // One renewal follows the other, because an issuer may accept each refresh token only once.
+    const fresh = (): Promise<State> => {
+      current = current.then(renewed).catch(() => undefined);
+      return current;
+    };
+    const latest = async (): Promise<string> =>
+      (await fresh())?.tokens.access_token ?? Promise.reject(new Refusal(401, 'The login has ended.'));
+    // The caller stays the same, so that a new token ends neither the user's connections nor the history of the charts.
+    const caller: Caller = {
+      principal: { type: USER_TYPE, name: user },
+      credentials: { kind: 'token', token: first.access_token, latest },
+    };
     return {
       user,
-      // One renewal follows the other, because an issuer may accept each refresh token only once.
-      caller: async () => {
-        current = current.then(renewed).catch(() => undefined);
-        return (await current)?.caller;
+      caller: async () => (await fresh()) && caller,
+      end: async () => {
+        const last = current;
+        current = Promise.resolve(undefined);
+        const [oidc, configuration] = await Promise.all([library(), this.#discovered()]);
+        if (configuration.serverMetadata().end_session_endpoint === undefined) return undefined;
+        const { id_token: hint } = (await last)?.tokens ?? first;
+        return oidc.buildEndSessionUrl(configuration, { id_token_hint: hint! }).href;
       },
     };
   }
@@ -110,7 +132,7 @@ export class OidcLogin {
     const issuer = new URL(oidcIssuer!);
     this.#configuration ??= library()
       .then(({ discovery, allowInsecureRequests }) =>
-        discovery(issuer, oidcClientId!, oidcClientSecret, undefined, {
+        discovery(issuer, oidcClientId!, undefined, proofOf(oidcClientSecret), {
           timeout: 10,
           execute: issuer.protocol === 'http:' ? [allowInsecureRequests] : [],
         }),

@@ -12,6 +12,8 @@ export interface Login {
   readonly user: string;
   /** Resolves with undefined if the login has ended, such as with a token that cannot be renewed. */
   caller(): Promise<Caller | undefined>;
+  /** Resolves with the address at which the user logs out at the issuer, if there is one. */
+  end?(): Promise<string | undefined>;
 }
 
 export function cookieOf({ headers }: HttpRequest, name: string): string | undefined {
@@ -54,10 +56,12 @@ export class Sessions {
     return caller;
   }
 
-  /** Returns the header `set-cookie`. */
-  close(request: HttpRequest): string {
-    this.#sessions.delete(cookieOf(request, COOKIE) ?? '');
-    return this.cookie(COOKIE, '', 0);
+  /** Resolves with the header `set-cookie`, and the address of `Login.end`. */
+  async close(request: HttpRequest): Promise<{ cookie: string; location: string | undefined }> {
+    const id = cookieOf(request, COOKIE) ?? '';
+    const session = this.#sessions.get(id);
+    this.#sessions.delete(id);
+    return { cookie: this.cookie(COOKIE, '', 0), location: await session?.login.end?.() };
   }
 
   /** `Lax` lets a shared link and the redirect of an issuer arrive with the cookie. Changes are protected by a header instead. */

@@ -28,23 +28,34 @@ function withPrefix(prefix: string, properties: Properties): Map<string, string>
   return new Map(own.map(([name, value]) => [name.slice(prefix.length), value]));
 }
 
-function clusterOf(properties: Properties, { clients }: ServiceEnvironment): ClusterOptions {
+function clusterOf(properties: Properties, login: string, { clients }: ServiceEnvironment): ClusterOptions {
   const { bootstrapServers, ...settings } = readSettings(clusterSettings, properties);
   const client = new Map([
     ...Object.entries(CLIENT_DEFAULTS),
     ['bootstrap.servers', bootstrapServers],
     ...withPrefix(CLIENT_PREFIX, properties),
   ]);
+  const { userMechanism = 'NONE' } = settings;
+  const isOnlyAsUser = userMechanism === 'OAUTHBEARER' || (login === 'KAFKA' && userMechanism !== 'NONE');
+  const protocol = client.get('security.protocol');
+  // The console needs no login of its own then. That of each user brings SASL back.
+  if (isOnlyAsUser && protocol !== undefined && !client.has('sasl.jaas.config'))
+    client.set('security.protocol', protocol.replace(/^SASL_/i, ''));
   return { ...settings, kafka: Kafka.fromProperties(client, clients) };
 }
 
-function furtherCluster(name: string, properties: Properties, environment: ServiceEnvironment): ClusterOptions {
+function furtherCluster(
+  name: string,
+  properties: Properties,
+  login: string,
+  environment: ServiceEnvironment,
+): ClusterOptions {
   const prefix = `clusters.${name}.`;
   const own = withPrefix(prefix, properties);
   const servers = `${prefix}bootstrap.servers`;
   if (!properties.has(servers)) throw new ConfigError(servers, null, '', `The cluster ${name} needs ${servers}`);
   try {
-    return { ...clusterOf(own, environment), name };
+    return { ...clusterOf(own, login, environment), name };
   } catch (error) {
     throw withFullName(prefix, error);
   }
@@ -54,14 +65,15 @@ function furtherCluster(name: string, properties: Properties, environment: Servi
 export const serviceCode: ServiceCode<ConsoleOptions> = {
   catalogue,
   optionsOf: (properties, environment) => {
-    const { kafka, ...cluster } = clusterOf(properties, environment);
+    const settings = readSettings(consoleSettings, properties);
+    const { kafka, ...cluster } = clusterOf(properties, settings.login, environment);
     const names = new Set(properties.keys().flatMap((name) => FURTHER_CLUSTER.exec(name)?.slice(1, 2) ?? []));
     return {
       ...catalogue.commonOptions(properties, environment),
-      settings: readSettings(consoleSettings, properties),
+      settings,
       kafka,
       cluster,
-      furtherClusters: [...names].map((name) => furtherCluster(name, properties, environment)),
+      furtherClusters: [...names].map((name) => furtherCluster(name, properties, settings.login, environment)),
     };
   },
   start: (options) => ConsoleServer.start(options),

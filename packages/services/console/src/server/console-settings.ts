@@ -31,9 +31,9 @@ export const consoleSettings = {
   oidcClientId: text('oidc.client.id', undefined),
   /** The console's secret at the issuer, unless it is a public client. */
   oidcClientSecret: secret(text('oidc.client.secret', undefined)),
-  /** The scopes that the console asks for. */
+  /** The scopes that the console asks for. Some issuers renew a token only with `offline_access`. */
   oidcScope: text('oidc.scope', 'openid'),
-  /** The claim of the ID token that has the user's name. Choose one that users cannot change. */
+  /** The claim of the ID token, or else of the user info, that has the user's name. Choose one that users cannot change. */
   oidcUserClaim: text('oidc.user.claim', 'sub'),
   /** The fields and headers to hide, each as `TOPIC:NAME`, in which `*` stands for any part of a topic's name. */
   masks: restricting(list('mask.fields', [])),

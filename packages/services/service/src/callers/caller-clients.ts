@@ -135,7 +135,7 @@ export class CallerClients {
       return { key: hashOf(credentials), open: () => ({ mechanism, username, password }) };
     }
     if (credentials?.kind === 'token' && passesTokens) {
-      const token = (): Promise<string> => Promise.resolve(credentials.token);
+      const token = credentials.latest ?? (() => Promise.resolve(credentials.token));
       return { key: hashOf(credentials), open: () => ({ mechanism: 'OAUTHBEARER', token }) };
     }
     if (tokens !== undefined && caller !== ANONYMOUS_CALLER) {
