@@ -13,6 +13,5 @@ export { httpPropertiesOf, workerOptionsOf } from './worker-properties.ts';
 /** @internal */
 export { knownToClients } from './core/client-properties.ts';
 /** @internal */
-export { isSecretName } from './core/secrets.ts';
 /** @internal */
 export { scriptCode, serviceCode } from './worker-properties.ts';

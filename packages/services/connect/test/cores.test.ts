@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
+import { HIDDEN } from '@skarab/config';
 import { assign, type Member, type Plan } from '../src/core/assignor.ts';
 import { configRecords, type TextRecord } from '../src/core/config-records.ts';
 import { ConfigState, needsTasks } from '../src/core/config-state.ts';
@@ -9,7 +10,7 @@ import { type Job, keyOf } from '../src/core/job.ts';
 import { decodeOffsetFile, encodeOffsetFile } from '../src/core/offset-file-format.ts';
 import { hasVersion } from '../src/core/plugin-catalogue.ts';
 import { failureOf, RestartPolicy } from '../src/core/restart-policy.ts';
-import { HIDDEN, hiding } from '../src/core/secrets.ts';
+import { hiding } from '../src/core/secrets.ts';
 import { SourceProgress } from '../src/core/source-progress.ts';
 import { type JobState, StatusTable, statusRecord } from '../src/core/status-table.ts';
 import { changeRecords, lookUp } from '../src/core/stored-offsets.ts';

@@ -45,6 +45,7 @@ export { inHashSetOrder } from './java-hash-order.ts';
 export { misspelledName } from './misspelled-name.ts';
 export { formatProperties, parseProperties } from './properties.ts';
 export { brokerConfigDef, groupConfigDef, topicConfigDef } from './resource-defs.ts';
+export { HIDDEN, isSecretName, mayBeSecret, passwordsIn } from './secret-settings.ts';
 export { parseSecurityConfigs, SECURITY_PROPERTIES } from './security-configs.ts';
 // Topics
 export {

@@ -1,9 +1,11 @@
 /** The secrets that a configuration has as they are, without a placeholder. Responses show a mask instead, which a request may send back. */
+
+import { HIDDEN, isSecretName, passwordsIn } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 import { ConnectError } from './connect-error.ts';
 import { pluginUses, type WorkerProfile } from './connector-config.ts';
 import { CONNECTOR_TYPES, type PluginCatalogue, type PluginDescription } from './plugin-catalogue.ts';
-import { HIDDEN, isSecretName, MIN_SECRET_LENGTH, passwordsIn } from './secrets.ts';
+import { MIN_SECRET_LENGTH } from './secrets.ts';
 
 /** The settings that say to whom a connector sends its secrets. */
 const ADDRESS = /(^|[._])(host(name)?|port|ur[il]s?|servers|endpoint)$/i;

@@ -1,29 +1,16 @@
 /** Keeps the values of placeholders, and passwords, out of topics, responses and logs. */
 import { ConfigError } from '@skarab/base';
-import { type ConfigProvider, replaceVariables } from '@skarab/config';
+import { type ConfigProvider, HIDDEN, passwordsIn, replaceVariables } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 
 /** What stands for each secret: its placeholder, or `[hidden]`. It can be sent to another thread. */
 export type Secrets = ReadonlyMap<string, string>;
 
-export const HIDDEN = '[hidden]';
 /** The start of a value that is encrypted. To a JVM worker, it is the placeholder of an unknown provider. */
 export const ENCRYPTED = '${skarab-encrypted:';
 /** Shorter values occur in any text. */
 export const MIN_SECRET_LENGTH = 4;
 const PLAIN_WORD = /^[a-z]{1,10}$/;
-const SECRET_NAME = /(password|secret|token|jaas\.config|user\.info|keystore\.key|secret\.access\.key)$/i;
-
-/** Returns whether the name of a property shows that its value is a secret. */
-export const isSecretName = (name: string): boolean => SECRET_NAME.test(name);
-
-/** Returns the passwords within a URL or the configuration of a login module. */
-export function passwordsIn(value: string): string[] {
-  const found = value.matchAll(
-    /:\/\/[^\s/:@]*:([^\s/@]+)@|(?:password|secret|token)=(?:"([^"]+)"|'([^']+)'|([^\s&;"']+))/gi,
-  );
-  return Array.from(found, (groups) => groups.slice(1).join(''));
-}
 
 /** Replaces the placeholders, and adds their values to `secrets`. Errors: ConfigError if a provider fails, or if a value is still encrypted. */
 export function resolvePlaceholders(

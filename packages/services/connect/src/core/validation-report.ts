@@ -1,9 +1,10 @@
 /** The result of validating a configuration, in the form of the REST API. Source: ConfigInfos, ConfigKeyInfo. */
+
+import { HIDDEN } from '@skarab/config';
 import type { PluginSetting, PluginSettings, Properties } from '@skarab/connector';
 import { messageOf } from './connect-error.ts';
 import { sinkConfig, sourceConfig } from './connector-config.ts';
 import type { PluginDescription, SettingDescription } from './plugin-catalogue.ts';
-import { HIDDEN } from './secrets.ts';
 
 /** Describes a setting to a form. */
 export interface Definition {

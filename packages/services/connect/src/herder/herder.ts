@@ -1,11 +1,11 @@
 /** Everything that users can do with the connectors of a cluster. The REST API is a thin layer over it. */
 import { ConfigError } from '@skarab/base';
+import { HIDDEN } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 import { configRecords, type RestartScope, type TargetState } from '../core/config-records.ts';
 import { ConnectError, WrongWorkerError } from '../core/connect-error.ts';
 import { connectorJob, isTask, type Job } from '../core/job.ts';
 import { CONNECTOR_TYPES, type PluginCatalogue } from '../core/plugin-catalogue.ts';
-import { HIDDEN } from '../core/secrets.ts';
 import type { Validation } from '../core/validation-report.ts';
 import {
   type ConnectorInfo,

@@ -1,11 +1,12 @@
 /** The routes below `/connectors`. Source: ConnectorsResource. */
+
+import { HIDDEN } from '@skarab/config';
 import { type Properties, stringifyJson } from '@skarab/connector';
 import { HttpError, type HttpResponse, json, text } from '@skarab/http';
 import { asIs, type DeclaredRoute } from '@skarab/http/api';
 import * as v from 'valibot';
 import { ConnectError } from '../core/connect-error.ts';
 import { connectorJob, type Job } from '../core/job.ts';
-import { HIDDEN } from '../core/secrets.ts';
 import type { ConnectorInfo } from '../core/views.ts';
 import { type Herder, refuseInvalid } from '../herder/herder.ts';
 import type { ConnectorOffset } from '../herder/offset-admin.ts';

@@ -1,4 +1,5 @@
 /** Connectors, through the REST API of Kafka Connect. Looking needs the right DESCRIBE on the cluster, and changing needs ALTER. */
+import { HIDDEN, mayBeSecret } from '@skarab/config';
 import type { Route } from '@skarab/http';
 import { mapOf, object } from '@skarab/http/api';
 import * as v from 'valibot';
@@ -33,12 +34,6 @@ interface Validation {
   }[];
 }
 
-const HIDDEN = '[hidden]';
-/** A plugin does not declare the passwords of its converters and clients, nor those within a URL. */
-const SECRET_NAME =
-  /password|passwd|passphrase|authorization|secret|jaas|credential|token|user\.info|(private|api|access|keystore)[._-]?key/i;
-const SECRET_VALUE =
-  /:\/\/[^/:@\s]*:[^/@\s]*@|(password|pwd|secret|token|(api|access|account)[_-]?key)=|authorization.?:/i;
 /** Without its plugin, any other setting of a connector might be a password. */
 const NEVER_SECRET = /^(name|connector\.class|tasks\.max|topics)$/;
 const CONFIG = object({ config: mapOf(v.string()) });
@@ -102,8 +97,7 @@ const configOf = (visit: Visit, name: string) => call<Texts>(visit, 'GET', `/con
 async function withoutSecrets(visit: Visit, config: Texts): Promise<Texts> {
   const definitions = await definitionsOf(visit, config['connector.class']).catch(() => undefined);
   const isSecret = (name: string, value: string): boolean =>
-    SECRET_NAME.test(name) ||
-    SECRET_VALUE.test(value) ||
+    mayBeSecret(name, value) ||
     (definitions?.some((one) => one.name === name && one.type === 'PASSWORD') ?? !NEVER_SECRET.test(name));
   const isPlaceholder = (value: string): boolean => /^\$\{[^}]*\}$/.test(value);
   return Object.fromEntries(

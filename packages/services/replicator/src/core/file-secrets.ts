@@ -1,6 +1,5 @@
 /** Keeps the passwords of `mm2.properties` out of the config topic: connectors get placeholders, which each process resolves from its own file. */
-import { type ConfigProviderFactory, providerDefinitions } from '@skarab/config';
-import { isSecretName } from '@skarab/connect';
+import { type ConfigProviderFactory, isSecretName, providerDefinitions } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 
 const NAME = 'mm2';
