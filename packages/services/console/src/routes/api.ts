@@ -22,6 +22,7 @@ import { explained, Refusal } from '../host/failure.ts';
 import type { View } from '../host/view.ts';
 import type { Sessions } from '../login/sessions.ts';
 import type { consoleSettings } from '../server/console-settings.ts';
+import { Jobs } from './jobs.ts';
 
 export type Settings = SettingsOf<typeof consoleSettings>;
 
@@ -68,6 +69,7 @@ const HEADERS = { 'cache-control': 'no-store', 'x-content-type-options': 'nosnif
 
 export class Api {
   readonly parts: ConsoleParts;
+  readonly jobs: Jobs = new Jobs(this);
   /** Declares a route below `api/` that needs no login. */
   readonly open: DeclareRoute<HttpRequest>;
   /** Declares a route below `api/clusters/NAME`. */

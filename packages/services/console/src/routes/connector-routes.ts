@@ -36,6 +36,14 @@ interface Validation {
 
 /** Without its plugin, any other setting of a connector might be a password. */
 const NEVER_SECRET = /^(name|connector\.class|tasks\.max|topics)$/;
+const UNDECLARED = {
+  type: 'STRING',
+  required: false,
+  default_value: null,
+  importance: 'LOW',
+  group: null,
+  documentation: '',
+};
 const CONFIG = object({ config: mapOf(v.string()) });
 const ACTIONS = {
   pause: 'PUT pause',
@@ -118,9 +126,17 @@ async function withSecrets(visit: Visit, name: string, config: Texts): Promise<T
   );
 }
 
+async function validated(visit: Visit, config: Texts): Promise<PluginSetting[]> {
+  const path = `/connector-plugins/${segment(config['connector.class'] ?? '')}/config/validate`;
+  const whole = await withSecrets(visit, config['name'] ?? '', config);
+  const { configs } = await call<Validation>(visit, 'PUT', path, whole);
+  return configs.map(({ definition, value }) =>
+    settingOf(definition ?? { ...UNDECLARED, name: value.name }, value.errors, value.recommended_values),
+  );
+}
+
 export function connectorRoutes({ route }: Api): Route[] {
   const pathOf = ({ param }: Visit): string => `/connectors/${segment(param('connector'))}`;
-  const settings = typed<{ settings: PluginSetting[] }>();
   return [
     route(
       'GET /connectors',
@@ -155,6 +171,12 @@ export function connectorRoutes({ route }: Api): Route[] {
         await visit.change(undefined, () => call(visit, method!, `${pathOf(visit)}/${path}`));
       }),
     ),
+  ];
+}
+
+export function pluginRoutes({ route }: Api): Route[] {
+  const settings = typed<{ settings: PluginSetting[] }>();
+  return [
     route('GET /connector-plugins', 'Lists plugins', { returns: typed<{ plugins: Plugin[] }>() }, async (visit) => ({
       plugins: await call<Plugin[]>(visit, 'GET', '/connector-plugins'),
     })),
@@ -165,29 +187,7 @@ export function connectorRoutes({ route }: Api): Route[] {
       'POST /connector-validation',
       'Validates the settings of a connector',
       { body: CONFIG, returns: settings },
-      async (visit, { body }) => {
-        const { config } = await body();
-        const path = `/connector-plugins/${segment(config['connector.class'] ?? '')}/config/validate`;
-        const { configs } = await call<Validation>(
-          visit,
-          'PUT',
-          path,
-          await withSecrets(visit, config['name'] ?? '', config),
-        );
-        const undeclared = {
-          type: 'STRING',
-          required: false,
-          default_value: null,
-          importance: 'LOW',
-          group: null,
-          documentation: '',
-        };
-        return {
-          settings: configs.map(({ definition, value }) =>
-            settingOf(definition ?? { ...undeclared, name: value.name }, value.errors, value.recommended_values),
-          ),
-        };
-      },
+      async (visit, { body }) => ({ settings: await validated(visit, (await body()).config) }),
     ),
   ];
 }

@@ -1,23 +1,17 @@
-/** Searches, shows, produces and copies records. */
-import { Buffer } from 'node:buffer';
+/** Searches and shows records. */
 import type { ConsumerRecord, OffsetSpec } from '@skarab/client';
 import type { Route } from '@skarab/http';
-import { asIs, COUNT, integer, maybe, object, orDigits, type QueryOf } from '@skarab/http/api';
-import { parseExactJson, type RegisteredSchema } from '@skarab/serde';
+import { asIs, COUNT, integer, orDigits, type QueryOf } from '@skarab/http/api';
 import * as v from 'valibot';
-import type { NewField, Produced, ShownRecord } from '../api/records.ts';
+import type { ShownRecord } from '../api/records.ts';
 import { CURSOR, parseCursor, type Range, remainderOf } from '../core/record-page.ts';
 import { CelFilter } from '../filter/cel-filter.ts';
 import type { FilterThreads } from '../filter/filter-threads.ts';
 import { Refusal } from '../host/failure.ts';
-import { segment } from '../host/rest-service.ts';
-import { Copier, Redrive } from '../records/copies.ts';
 import { LogScanner } from '../records/log-scanner.ts';
 import { RecordDecoder } from '../records/record-decoder.ts';
 import { RecordSearch, type SearchPlan } from '../records/record-search.ts';
 import { type Api, FLAG, PAGE_QUERY, typed, type Visit } from './api.ts';
-import { Jobs } from './jobs.ts';
-import { registryOf } from './schema-routes.ts';
 
 const FILTER = v.optional(v.pipe(v.string(), v.maxLength(500)));
 const SEARCH = {
@@ -30,17 +24,9 @@ const SEARCH = {
   cursor: v.optional(v.pipe(v.string(), v.regex(CURSOR))),
   uncommitted: FLAG,
 };
-const FIELD = object({ format: v.picklist(['null', 'text', 'schema', 'base64']), text: v.string() });
-const NEW_RECORD = object({
-  key: FIELD,
-  value: FIELD,
-  headers: v.array(object({ name: v.string(), value: v.nullable(v.string()) })),
-  partition: maybe(COUNT),
-});
-const TARGET = object({ to: maybe(v.string()) });
-const ONE_RECORD = '/topics/:topic/records/:partition/:offset';
+export const ONE_RECORD = '/topics/:topic/records/:partition/:offset';
 
-const fetching = (isCommitted: boolean, fetchMaxWaitMs = 5) =>
+export const fetching = (isCommitted: boolean, fetchMaxWaitMs = 5) =>
   ({
     isolationLevel: isCommitted ? 'read_committed' : 'read_uncommitted',
     fetchMaxWaitMs,
@@ -48,7 +34,7 @@ const fetching = (isCommitted: boolean, fetchMaxWaitMs = 5) =>
   }) as const;
 
 /** Errors: Refusal 403, 404; KafkaError. */
-async function describedFor(operation: 'READ' | 'WRITE', { view, param }: Visit, partition: number | undefined) {
+export async function describedFor(operation: 'READ' | 'WRITE', { view, param }: Visit, partition: number | undefined) {
   const { name, partitions, authorizedOperations } = await view.admin.describeTopics(param('topic'), {
     includeAuthorizedOperations: true,
   });
@@ -65,7 +51,12 @@ async function describedFor(operation: 'READ' | 'WRITE', { view, param }: Visit,
 }
 
 /** Resolves with the offsets from `start` to the end of each partition. A search must not leave one out in silence. */
-async function rangesOf(visit: Visit, start: OffsetSpec, isCommitted: boolean, partition?: number): Promise<Range[]> {
+export async function rangesOf(
+  visit: Visit,
+  start: OffsetSpec,
+  isCommitted: boolean,
+  partition?: number,
+): Promise<Range[]> {
   const topic = visit.param('topic');
   const chosen = await describedFor('READ', visit, partition);
   const offline = chosen.filter(({ leader }) => leader === null).map((one) => one.partition);
@@ -107,7 +98,7 @@ async function planOf(visit: Visit, query: QueryOf<typeof SEARCH>, threads: Filt
 }
 
 /** Errors: Refusal 404. */
-async function oneRecord(visit: Visit): Promise<ConsumerRecord> {
+export async function oneRecord(visit: Visit): Promise<ConsumerRecord> {
   const { view, param, request } = visit;
   const [partition, offset] = [Number(param('partition')), Number(param('offset'))];
   const [range] = await rangesOf(visit, 'earliest', false, partition);
@@ -127,33 +118,7 @@ async function oneRecord(visit: Visit): Promise<ConsumerRecord> {
   );
 }
 
-async function encoded(visit: Visit, part: 'key' | 'value', { format, text }: NewField): Promise<Uint8Array | null> {
-  if (format === 'null') return null;
-  if (format === 'text') return Buffer.from(text);
-  if (format === 'base64') {
-    if (!v.is(v.pipe(v.string(), v.base64()), text)) throw new Refusal(400, `The ${part} is not Base64.`);
-    return Buffer.from(text, 'base64');
-  }
-  const { client, codec } = registryOf(visit);
-  const subject = `${visit.param('topic')}-${part}`;
-  const write = await codec.writer(
-    (await client.call('GET', `/subjects/${segment(subject)}/versions/latest`)) as RegisteredSchema,
-  );
-  try {
-    return write(parseExactJson(text));
-  } catch (error) {
-    throw new Refusal(
-      400,
-      `The ${part} does not fit the schema of ${subject}: ${(((error as Error).cause ?? error) as Error).message}`,
-    );
-  }
-}
-
-const placeOf = ({ topic, partition, offset }: Produced): Produced => ({ topic, partition, offset });
-
-export function recordRoutes(api: Api): Route[] {
-  const { route, parts } = api;
-  const jobs = new Jobs(api);
+export function recordRoutes({ route, parts, jobs }: Api): Route[] {
   const decoderOf = ({ cluster, param }: Visit) => new RecordDecoder(cluster.registry, parts.masks.of(param('topic')));
   return [
     route('GET /topics/:topic/records', 'Searches records', { query: SEARCH }, async (visit, { query }) => {
@@ -170,47 +135,5 @@ export function recordRoutes(api: Api): Route[] {
     route(`GET ${ONE_RECORD}`, 'Shows a record', { returns: typed<ShownRecord>() }, async (visit) =>
       decoderOf(visit).decodeWithBytes(await oneRecord(visit)),
     ),
-    route(
-      'POST /topics/:topic/records',
-      'Produces a record',
-      { body: NEW_RECORD, returns: typed<Produced>() },
-      async (visit, { body }) => {
-        const { partition, ...given } = await body();
-        return visit.change({ partition }, async () => {
-          await describedFor('WRITE', visit, partition);
-          const [key, value] = [await encoded(visit, 'key', given.key), await encoded(visit, 'value', given.value)];
-          const headers = given.headers.map(({ name, value }) => [name, value] as const);
-          return placeOf(
-            await visit.view.producer.send({ topic: visit.param('topic'), partition, key, value, headers }),
-          );
-        });
-      },
-    ),
-    route(
-      `POST ${ONE_RECORD}/resend`,
-      'Sends a record again',
-      { body: TARGET, returns: typed<Produced>() },
-      async (visit, { body }) => {
-        const { to = visit.param('topic') } = await body();
-        return visit.change({ to }, async () => {
-          const [record, copier] = [await oneRecord(visit), new Copier(visit.view, parts.masks, visit.param('topic'))];
-          await copier.check(to);
-          return placeOf(await copier.send(record, to));
-        });
-      },
-    ),
-    route('POST /topics/:topic/redrive', 'Sends dead letters back', { body: TARGET }, async (visit, { body }) => {
-      const { to } = await body();
-      const redrive = new Redrive(visit.view, parts.masks, visit.param('topic'), to);
-      const run = (scanner: LogScanner) =>
-        visit.change({ to }, async () => redrive.run(scanner, await rangesOf(visit, 'earliest', true)));
-      return asIs(
-        jobs.respond(visit, {
-          fetching: fetching(true),
-          run,
-          progress: (hasEnded) => ({ type: hasEnded ? 'end' : 'progress', ...redrive.counts }),
-        }),
-      );
-    }),
   ];
 }

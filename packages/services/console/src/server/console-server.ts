@@ -13,10 +13,11 @@ import { loginRoutes } from '../login/login-routes.ts';
 import { Sessions } from '../login/sessions.ts';
 import { Api, type ConsoleParts } from '../routes/api.ts';
 import { brokerRoutes } from '../routes/broker-routes.ts';
-import { connectorRoutes } from '../routes/connector-routes.ts';
+import { connectorRoutes, pluginRoutes } from '../routes/connector-routes.ts';
 import { groupRoutes } from '../routes/group-routes.ts';
 import { healthRoutes } from '../routes/health-routes.ts';
 import { pageRoutes } from '../routes/page-routes.ts';
+import { produceRoutes } from '../routes/produce-routes.ts';
 import { rebalanceRoutes } from '../routes/rebalance-routes.ts';
 import { recordRoutes } from '../routes/record-routes.ts';
 import { schemaRoutes } from '../routes/schema-routes.ts';
@@ -51,11 +52,13 @@ const CLUSTER_ROUTES = [
   healthRoutes,
   topicRoutes,
   recordRoutes,
+  produceRoutes,
   groupRoutes,
   brokerRoutes,
   securityRoutes,
   schemaRoutes,
   connectorRoutes,
+  pluginRoutes,
   rebalanceRoutes,
 ];
 
