@@ -55,7 +55,7 @@ test('a filter sees each variable and each kind of field, and JSON with all digi
 });
 
 test('records that fill several groups keep their order, and one that is too large fails alone', async () => {
-  const values = [600, 600, 1, 2000, 5000, 1].map((kilobytes, index) => `${index}`.padEnd(1000 * kilobytes));
+  const values = [3000, 2000, 1, 3000, 5000, 1].map((kilobytes, index) => `${index}`.padEnd(1000 * kilobytes));
   assert.deepEqual(await verdictsOf('value.startsWith("1") || value.startsWith("3")', ...values), [
     ...[false, true, false, true],
     'the record is too large for a filter in CEL',

@@ -1,9 +1,10 @@
 /** The threads that evaluate filters for all searches. They start on demand, and end when they are idle, too slow, too large, or their search has stopped. */
+import { Buffer } from 'node:buffer';
 import type { Worker } from 'node:worker_threads';
 import { type Clock, ConcurrencyLimit, startThread, type Timer } from '@skarab/base';
 import { Refusal } from '../host/failure.ts';
 import type { FilterRequest, FilterResponse } from './cel-thread.ts';
-import { GROUP_SIZE, type RecordGroup } from './record-group.ts';
+import { MAX_GROUP_SIZE, type RecordGroup } from './record-group.ts';
 
 const MAX_THREADS = 4;
 const MAX_HEAP_MB = 128;
@@ -14,18 +15,18 @@ const SIMPLIFY = 'Simplify it, or add a text filter.';
 
 const shuttingDown = (): Refusal => new Refusal(503, 'The console is shutting down.');
 
-interface IdleThread {
+interface Thread {
   readonly worker: Worker;
-  /** It moves to the thread and back, because fresh memory is slow. */
-  readonly bytes: ArrayBuffer;
-  readonly timer: Timer;
+  /** Both threads share it. */
+  readonly buffer: Buffer;
+  idleTimer?: Timer;
 }
 
 export class FilterThreads {
   readonly #clock: Clock;
   readonly #limit = new ConcurrencyLimit(MAX_THREADS);
   readonly #workers = new Set<Worker>();
-  readonly #idle: IdleThread[] = [];
+  readonly #idle: Thread[] = [];
   #isClosed = false;
 
   constructor(clock: Clock) {
@@ -38,29 +39,23 @@ export class FilterThreads {
   }
 
   /**
-   * `pack` gets a buffer of at least `size` bytes. Errors: Refusal 400; the reason of the signal.
+   * Errors: Refusal 400; the reason of the signal.
    *
    * Walk: console-search 6 — passes a group to a free thread, and ends that if it takes too long or the search stops.
    */
-  evaluate(
-    expression: string,
-    size: number,
-    pack: (bytes: ArrayBuffer) => RecordGroup,
-    signal: AbortSignal,
-  ): Promise<FilterResponse> {
+  evaluate(expression: string, pack: (buffer: Buffer) => RecordGroup, signal: AbortSignal): Promise<FilterResponse> {
     return this.#limit.run(async () => {
       if (this.#isClosed) throw shuttingDown();
       const idle = this.#idle.pop();
-      idle?.timer.cancel();
-      const worker = idle?.worker ?? this.#start();
+      idle?.idleTimer?.cancel();
+      const thread = idle ?? this.#start();
+      const { worker, buffer } = thread;
       try {
         if (idle === undefined) await this.#nextMessage(worker, signal);
-        const hasRoom = idle !== undefined && idle.bytes.byteLength >= size;
-        const group = pack(hasRoom ? idle.bytes : new ArrayBuffer(Math.max(size, GROUP_SIZE)));
-        worker.postMessage({ expression, group } satisfies FilterRequest, [group.bytes]);
-        const response = (await this.#nextMessage(worker, signal, MAX_GROUP_MS)) as FilterResponse;
-        this.#keep(worker, response.bytes);
-        return response;
+        worker.postMessage({ expression, group: pack(buffer) } satisfies FilterRequest);
+        const response = await this.#nextMessage(worker, signal, MAX_GROUP_MS);
+        this.#keep(thread);
+        return response as FilterResponse;
       } catch (error) {
         await worker.terminate();
         if ((error as { code?: unknown }).code !== 'ERR_WORKER_OUT_OF_MEMORY') throw error;
@@ -71,16 +66,18 @@ export class FilterThreads {
 
   async close(): Promise<void> {
     this.#isClosed = true;
-    for (const { timer } of this.#idle.splice(0)) timer.cancel();
+    for (const { idleTimer } of this.#idle.splice(0)) idleTimer?.cancel();
     await Promise.all([...this.#workers].map((worker) => worker.terminate()));
   }
 
-  #start(): Worker {
+  #start(): Thread {
+    const workerData = new SharedArrayBuffer(MAX_GROUP_SIZE);
     const resourceLimits = { maxOldGenerationSizeMb: MAX_HEAP_MB, maxYoungGenerationSizeMb: 12 };
-    const worker = startThread('cel-thread', import.meta.url, { name: 'filter', resourceLimits });
+    const worker = startThread('cel-thread', import.meta.url, { name: 'filter', resourceLimits, workerData });
     this.#workers.add(worker);
     // An error that comes while nothing waits for the thread must not end the process.
-    return worker.on('error', () => {}).on('exit', () => this.#workers.delete(worker));
+    worker.on('error', () => {}).on('exit', () => this.#workers.delete(worker));
+    return { worker, buffer: Buffer.from(workerData) };
   }
 
   async #nextMessage(worker: Worker, signal: AbortSignal, maxMs?: number): Promise<unknown> {
@@ -100,13 +97,12 @@ export class FilterThreads {
     }
   }
 
-  #keep(worker: Worker, bytes: ArrayBuffer): void {
+  #keep(thread: Thread): void {
     if (this.#isClosed) return;
-    const timer = this.#clock.after(IDLE_MS, () => {
-      this.#idle.splice(this.#idle.indexOf(idle), 1);
-      void worker.terminate();
+    this.#idle.push(thread);
+    thread.idleTimer = this.#clock.after(IDLE_MS, () => {
+      this.#idle.splice(this.#idle.indexOf(thread), 1);
+      void thread.worker.terminate();
     });
-    const idle = { worker, bytes, timer };
-    this.#idle.push(idle);
   }
 }

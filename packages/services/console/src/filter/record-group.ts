@@ -1,4 +1,4 @@
-/** Records on their way to a thread. Their bytes share one buffer, because each object of a message is costly. */
+/** Records on their way to a thread. Their bytes are in memory that it shares, because each object and each buffer of a message is costly. */
 import { Buffer } from 'node:buffer';
 import type { Field } from '../api/records.ts';
 
@@ -18,13 +18,12 @@ export type Variable = keyof FilterRecord;
 
 export interface RecordGroup {
   readonly length: number;
-  readonly bytes: ArrayBuffer;
   /** The variables of one record after the other. A field is null, the size of its stored bytes, or its format and the size of its text. */
   readonly cells: readonly (number | string | null)[];
 }
 
-/** The size of a group, unless its only record is larger. */
-export const GROUP_SIZE = 1 << 20;
+/** As values, records can be many times as large, and must fit into the heap of a thread. */
+export const MAX_GROUP_SIZE = 4 << 20;
 
 const sizeOfField = (field: FilterField): number =>
   field === null ? 0 : field instanceof Uint8Array ? field.length : Buffer.byteLength(field.text);
@@ -37,20 +36,18 @@ export function sizeOf(record: FilterRecord, variables: readonly Variable[]): nu
   return size;
 }
 
-/** `bytes` must have room for `sizeOf` each record. */
+/** `buffer` must have room for `sizeOf` each record. */
 export function packed(
   records: readonly FilterRecord[],
   variables: readonly Variable[],
-  bytes: ArrayBuffer,
+  buffer: Buffer,
 ): RecordGroup {
-  const buffer = Buffer.from(bytes);
   const cells: RecordGroup['cells'][number][] = [];
   let position = 0;
   const add = (field: FilterField): void => {
     if (field === null) return void cells.push(null);
-    if (field instanceof Uint8Array) buffer.set(field, position);
-    else cells.push(field.format);
-    const size = field instanceof Uint8Array ? field.length : buffer.write(field.text, position);
+    if (!(field instanceof Uint8Array)) cells.push(field.format);
+    const size = field instanceof Uint8Array ? field.copy(buffer, position) : buffer.write(field.text, position);
     cells.push(size);
     position += size;
   };
@@ -65,12 +62,11 @@ export function packed(
           add(header.value);
         }
       }
-  return { length: records.length, bytes, cells };
+  return { length: records.length, cells };
 }
 
 /** The records have only these variables. */
-export function unpacked({ length, bytes, cells }: RecordGroup, variables: readonly Variable[]): FilterRecord[] {
-  const buffer = Buffer.from(bytes);
+export function unpacked({ length, cells }: RecordGroup, variables: readonly Variable[], buffer: Buffer): FilterRecord[] {
   let [index, position] = [0, 0];
   const take = (size: number): Buffer => {
     position += size;

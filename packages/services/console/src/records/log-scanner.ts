@@ -54,9 +54,9 @@ export class LogScanner implements AsyncDisposable {
   /**
    * Read only one range of a partition at a time. Errors: KafkaError; the reason of the signal.
    *
-   * Walk: console-search 3 — fetches a range of a partition as the user, and yields its records in steps of 200.
+   * Walk: console-search 3 — fetches a range of a partition as the user, and yields its records in steps.
    */
-  async *read(topic: string, { partition, from, to }: Range): AsyncGenerator<Step> {
+  async *read(topic: string, { partition, from, to }: Range, stepLength = RECORDS_PER_STEP): AsyncGenerator<Step> {
     if (from >= to) return;
     const assigned = this.#reader.seek({ topic, partition }, from);
     const reading: Reading = {};
@@ -68,7 +68,7 @@ export class LogScanner implements AsyncDisposable {
         if (reading.error !== undefined) throw reading.error;
         if (reading.isOutOfRange) await this.#skipDeleted(assigned, reading, position);
         else if (!assigned.hasRecords) await this.#wait(assigned, reading, to);
-        const records = assigned.takeFinished(RECORDS_PER_STEP) as readonly ConsumerRecord[];
+        const records = assigned.takeFinished(stepLength) as readonly ConsumerRecord[];
         const next = Math.min(to, assigned.position?.offset ?? position);
         if (next === position) continue;
         this.#reader.schedule();

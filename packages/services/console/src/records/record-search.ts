@@ -21,6 +21,8 @@ export interface SearchPlan {
 
 /** Each partition that is being read has fetched records and a page of its own. */
 const PARTITIONS_AT_ONCE = 8;
+/** Waking a thread costs as much as filtering dozens of records. */
+const RECORDS_PER_HANDOVER = 1000;
 
 export class RecordSearch {
   readonly #plan: SearchPlan;
@@ -81,13 +83,13 @@ export class RecordSearch {
   }
 
   async #collect(scanner: LogScanner, range: Range): Promise<void> {
-    const { topic, direction, limit } = this.#plan;
+    const { topic, direction, limit, cel } = this.#plan;
     const isBackwards = direction === 'backwards';
     const found: ShownRecord[] = [];
     this.#pending.add(found);
     for (const window of isBackwards ? windowsBackwards(range, limit) : [range]) {
       const newerCount = found.length;
-      for await (const { records, passed } of scanner.read(topic, window)) {
+      for await (const { records, passed } of scanner.read(topic, window, cel && RECORDS_PER_HANDOVER)) {
         const matches = await this.#matchesIn(records, passed, scanner.signal);
         const kept = isBackwards ? matches.slice(newerCount - limit).reverse() : matches.slice(0, limit - found.length);
         const shown = await Promise.all(kept.map(async (record) => briefly(await this.#decoder.decode(record))));
