@@ -22,6 +22,13 @@ export interface ItemRequests<Item, Result> {
   readonly isTemporary?: (error: KafkaError) => boolean;
 }
 
+/** With thousands of items, building and hashing their names again for each step would be most of the work. */
+interface Entry<Item, Result> {
+  readonly name: string;
+  readonly item: Item;
+  outcome: Result | KafkaError | undefined;
+}
+
 /** Sends each item to its node and collects the outcomes. `cluster.repeat` schedules the retries and ends them. The error of an item never rejects. */
 export async function outcomesOf<Item, Result>(
   cluster: { repeat(attempt: () => Promise<void>): Promise<void> },
@@ -29,46 +36,45 @@ export async function outcomesOf<Item, Result>(
   requests: ItemRequests<Item, Result>,
 ): Promise<Outcomes<Result>> {
   const { nameOf, locate, forget, send, isTemporary = () => true } = requests;
-  const items = distinct(given, nameOf);
-  const outcomes: Outcomes<Result> = new Map();
-  const isPending = (item: Item): boolean => {
-    const outcome = outcomes.get(nameOf(item));
-    return outcome === undefined || (outcome instanceof KafkaError && outcome.retriable && isTemporary(outcome));
-  };
-  const sendTo = async (nodeId: number, those: readonly Item[]): Promise<void> => {
-    const results = await send(nodeId, those).catch(kafkaErrorOf);
-    for (const item of those) {
-      const name = nameOf(item);
-      const result = results instanceof KafkaError ? results : results.get(name);
-      outcomes.set(name, result === undefined ? missing(name) : result);
-      if (isPending(item)) forget?.(item);
+  const entries = distinct<Item, Result>(given, nameOf);
+  const isPending = ({ outcome }: Entry<Item, Result>): boolean =>
+    outcome === undefined || (outcome instanceof KafkaError && outcome.retriable && isTemporary(outcome));
+  const sendTo = async (nodeId: number, those: readonly Entry<Item, Result>[]): Promise<void> => {
+    const results = await send(
+      nodeId,
+      those.map(({ item }) => item),
+    ).catch(kafkaErrorOf);
+    for (const entry of those) {
+      const result = results instanceof KafkaError ? results : results.get(entry.name);
+      entry.outcome = result === undefined ? missing(entry.name) : result;
+      if (isPending(entry)) forget?.(entry.item);
     }
   };
   const attempt = async (): Promise<void> => {
-    const pending = items.filter(isPending);
-    const places = await locate(pending);
-    const located = new Map<number, Item[]>();
-    for (const [i, item] of pending.entries()) {
+    const pending = entries.filter(isPending);
+    const places = await locate(pending.map(({ item }) => item));
+    const located = new Map<number, Entry<Item, Result>[]>();
+    for (const [i, entry] of pending.entries()) {
       const place = places[i]!;
-      if (place instanceof KafkaError) outcomes.set(nameOf(item), place);
-      else getOrInsert(located, place, () => []).push(item);
+      if (place instanceof KafkaError) entry.outcome = place;
+      else getOrInsert(located, place, () => []).push(entry);
     }
     await Promise.all([...located].map(([nodeId, those]) => sendTo(nodeId, those)));
-    const unsettled = items.find(isPending);
-    if (unsettled !== undefined) throw outcomes.get(nameOf(unsettled));
+    const unsettled = pending.find(isPending);
+    if (unsettled !== undefined) throw unsettled.outcome;
   };
   await cluster.repeat(attempt).catch(kafkaErrorOf);
-  return new Map(items.map((item) => [nameOf(item), outcomes.get(nameOf(item))!]));
+  return new Map(entries.map(({ name, outcome }) => [name, outcome!]));
 }
 
 /** Removes duplicate items, which brokers reject. Errors: `ConfigError` if two items have the same name but different values. */
-function distinct<Item>(items: readonly Item[], nameOf: (item: Item) => string): Item[] {
-  const found = new Map<string, Item>();
+function distinct<Item, Result>(items: readonly Item[], nameOf: (item: Item) => string): Entry<Item, Result>[] {
+  const found = new Map<string, Entry<Item, Result>>();
   for (const item of items) {
     const name = nameOf(item);
-    if (found.has(name) && !isDeepStrictEqual(found.get(name), item))
+    if (found.has(name) && !isDeepStrictEqual(found.get(name)!.item, item))
       throw new ConfigError('', name, '', `${name} is listed twice, with different values; use two calls`);
-    found.set(name, item);
+    found.set(name, { name, item, outcome: undefined });
   }
   return [...found.values()];
 }
