@@ -33,7 +33,5 @@ function responseTo({ expression, group }: FilterRequest): FilterResponse {
   return { variables: program.variables, verdicts };
 }
 
-parentPort!.on('message', (request: FilterRequest) =>
-  parentPort!.postMessage(responseTo(request)),
-);
+parentPort!.on('message', (request: FilterRequest) => parentPort!.postMessage(responseTo(request)));
 parentPort!.postMessage('ready');

@@ -1,5 +1,6 @@
 /** Turns the fields of a record into values of CEL. */
-import type { CelInput } from '@bufbuild/cel';
+import { type CelInput, celMap } from '@bufbuild/cel';
+import { getOrInsert } from '@skarab/base';
 import { parseExactJson } from '@skarab/serde';
 import { guessField, isStructured } from '../core/fields.ts';
 import type { FilterField, FilterRecord, Variable } from './record-group.ts';
@@ -43,48 +44,59 @@ function converted(value: unknown, exactly: () => unknown): CelInput {
     return /^-?\d+$/.test(digits) ? BigInt(digits) : value;
   }
   if (typeof value !== 'object' || value === null) return value as CelInput;
-  if (!Array.isArray(value)) return new LazyMap(value as Json, exactly);
+  if (!Array.isArray(value)) return celMap(new LazyMap(value as Json, exactly));
   return value.map((item, index) => converted(item, () => (exactly() as Json)[index]));
 }
 
-/** An object of JSON, whose fields are converted when a filter reads them. As a map, it has no field that is a property of JavaScript. */
-class LazyMap extends Map<string, CelInput> {
+/** An object of JSON, whose fields are converted when a filter reads them. It has no field that is a property of JavaScript. */
+class LazyMap implements ReadonlyMap<string, CelInput> {
   readonly #json: Json;
   readonly #exactly: () => unknown;
-  #isComplete = false;
+  /** A loop may read the same list again and again. */
+  #converted: Map<string, CelInput> | undefined;
 
   constructor(json: Json, exactly: () => unknown) {
-    super();
     this.#json = json;
     this.#exactly = exactly;
   }
 
-  override get(name: string): CelInput | undefined {
-    if (!super.has(name) && typeof name === 'string' && Object.hasOwn(this.#json, name))
-      this.set(
-        name,
-        converted(this.#json[name], () => (this.#exactly() as Json)[name]),
-      );
-    return super.get(name);
+  get size(): number {
+    return Object.keys(this.#json).length;
   }
 
-  override get size(): number {
-    this.#complete();
-    return super.size;
+  has(name: string): boolean {
+    return typeof name === 'string' && Object.hasOwn(this.#json, name);
   }
 
-  override keys(): MapIterator<string> {
-    this.#complete();
-    return super.keys();
+  get(name: string): CelInput | undefined {
+    if (!this.has(name)) return undefined;
+    const convert = (): CelInput => converted(this.#json[name], () => (this.#exactly() as Json)[name]);
+    if (typeof this.#json[name] !== 'object') return convert();
+    this.#converted ??= new Map();
+    return getOrInsert(this.#converted, name, convert);
   }
 
-  override entries(): MapIterator<[string, CelInput]> {
-    this.#complete();
-    return super.entries();
+  keys(): MapIterator<string> {
+    return Object.keys(this.#json).values();
   }
 
-  #complete(): void {
-    if (!this.#isComplete) for (const name of Object.keys(this.#json)) this.get(name);
-    this.#isComplete = true;
+  values(): MapIterator<CelInput> {
+    return this.#whole().values();
+  }
+
+  entries(): MapIterator<[string, CelInput]> {
+    return this.#whole().entries();
+  }
+
+  [Symbol.iterator](): MapIterator<[string, CelInput]> {
+    return this.entries();
+  }
+
+  forEach(visit: (value: CelInput, name: string, map: ReadonlyMap<string, CelInput>) => void): void {
+    this.#whole().forEach(visit);
+  }
+
+  #whole(): Map<string, CelInput> {
+    return new Map(this.keys().map((name) => [name, this.get(name) as CelInput]));
   }
 }

@@ -37,11 +37,7 @@ export function sizeOf(record: FilterRecord, variables: readonly Variable[]): nu
 }
 
 /** `buffer` must have room for `sizeOf` each record. */
-export function packed(
-  records: readonly FilterRecord[],
-  variables: readonly Variable[],
-  buffer: Buffer,
-): RecordGroup {
+export function packed(records: readonly FilterRecord[], variables: readonly Variable[], buffer: Buffer): RecordGroup {
   const cells: RecordGroup['cells'][number][] = [];
   let position = 0;
   const add = (field: FilterField): void => {
@@ -66,7 +62,11 @@ export function packed(
 }
 
 /** The records have only these variables. */
-export function unpacked({ length, cells }: RecordGroup, variables: readonly Variable[], buffer: Buffer): FilterRecord[] {
+export function unpacked(
+  { length, cells }: RecordGroup,
+  variables: readonly Variable[],
+  buffer: Buffer,
+): FilterRecord[] {
   let [index, position] = [0, 0];
   const take = (size: number): Buffer => {
     position += size;
