@@ -1,8 +1,10 @@
 /** Looks at all topics and groups of a cluster, with a number of requests that hardly grows with theirs. */
-import { mapSliced } from '@skarab/base';
+import { mapSliced, ZERO_UUID } from '@skarab/base';
 import type { TopicDescription } from '@skarab/client';
+import { nameOf } from '@skarab/client/parts';
 import type { GroupRow } from '../api/groups.ts';
 import type { Sample } from '../api/health.ts';
+import { optional, partial } from './failure.ts';
 import { committedOf, type Position, probe, totalOf, withEnd } from './lag.ts';
 import { onlinePartitions, type View } from './view.ts';
 
@@ -22,19 +24,37 @@ interface History {
 const histories = new WeakMap<View, History>();
 
 export function allTopics(view: View): Promise<readonly TopicDescription[]> {
-  return view.recent('all topics', async () => view.describe((await view.topicList()).map(({ name }) => name)));
+  return view.recent('all topics', async () => {
+    const listed = await view.topicList();
+    // By their IDs, topics take one request. By their names, they take one after the other for each 2,000 partitions.
+    const ids = listed.filter(({ topicId }) => topicId !== ZERO_UUID).map(({ topicId }) => ({ topicId }));
+    const described = await optional(partial(view.admin.describeTopics(ids)));
+    return described?.length === listed.length ? described : view.describe(listed.map(({ name }) => name));
+  });
 }
 
 export function allCommitted(view: View): Promise<ReadonlyMap<string, Position[]>> {
   return view.recent('all offsets', async () => committedOf(view, await view.groupList()));
 }
 
+/** Resolves with the end offsets of all partitions. They are read after the offsets of the groups, as `withEnd` needs it. */
+export function allEnds(view: View) {
+  return view.recent('all ends', async () => {
+    const committed = allCommitted(view);
+    const [topics] = await Promise.all([allTopics(view), optional(committed)]);
+    const ends = await view.offsets(onlinePartitions(topics), 'latest');
+    return { topics, committed, ends, timeMs: view.clock.nowMs() };
+  });
+}
+
 /** Also adds a sample to the history. */
 export function survey(view: View): Promise<Survey> {
   return view.recent('survey', async () => {
-    const [topics, listed, committed] = await Promise.all([allTopics(view), view.groupList(), allCommitted(view)]);
-    const ends = await view.offsets(onlinePartitions(topics.filter(({ isInternal }) => !isInternal)), 'latest');
-    const timeMs = view.clock.nowMs();
+    const [listed, read] = await Promise.all([view.groupList(), allEnds(view)]);
+    const { topics, timeMs } = read;
+    const [committed, ends] = [await read.committed, new Map(read.ends)];
+    for (const internal of onlinePartitions(topics.filter(({ isInternal }) => isInternal)))
+      ends.delete(nameOf(internal));
     const all = await mapSliced(view.clock, listed, ({ groupId, state }) => {
       const positions = (committed.get(groupId) ?? []).map((position) => withEnd(position, ends));
       return {

@@ -2,7 +2,7 @@
 import type { TopicPartition } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
 import { partial } from './failure.ts';
-import { allTopics } from './survey.ts';
+import { allEnds, allTopics } from './survey.ts';
 import { onlinePartitions, type View } from './view.ts';
 
 /** Kafka's default of `transaction.max.timeout.ms`. A coordinator would have aborted an older transaction. */
@@ -11,10 +11,7 @@ const HANGING_MS = 900_000;
 /** Resolves with the number of open transactions, and with those that no coordinator will end. */
 export async function openTransactions(view: View) {
   const partitions = onlinePartitions(await allTopics(view));
-  const [stable, ends] = await Promise.all([
-    view.offsets(partitions, 'latest', true),
-    view.offsets(partitions, 'latest'),
-  ]);
+  const [stable, { ends }] = await Promise.all([view.offsets(partitions, 'latest', true), allEnds(view)]);
   const held = partitions.filter(
     (one) => (stable.get(nameOf(one)) ?? Number.POSITIVE_INFINITY) < (ends.get(nameOf(one)) ?? 0),
   );
