@@ -36,6 +36,7 @@ test('dev --all --demo has a shop with a group that lags, and the console reache
     ),
   );
   await untilMatches('groups/revenue', /"active 0_0, 0_1, 0_2"/);
+  await untilMatches('groups/revenue', /"lag":\d+,"lagMs":\d+/);
   await untilMatches('topics/revenue-by-product', /"estimatedRecords":[1-9]/);
   const { records } = await visitor.search('customers', { cel: 'value.points == 10' });
   assert.deepEqual(

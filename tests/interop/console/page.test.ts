@@ -54,11 +54,36 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.change('Change', { Value: '7200000' }, user.row('retention.ms'));
     await user.row('7200000 2 h').waitFor();
     await user.inspect('configuration');
+    await user.press('Change', user.row('retention.ms'));
+    await user.enter({ Value: HTML });
+    await user.page.keyboard.press('Enter');
+    await user.sees(`Invalid value ${HTML}`);
+    assert.equal(await user.page.locator('main img').count(), 0);
+    await user.page.keyboard.press('Escape');
     await user.change('Reset', {}, user.row('retention.ms'));
     await user.row('retention.ms').waitFor({ state: 'detached' });
     await user.change('Delete', { 'Type the topic’s name': 'drafts' });
     await user.row('payments').waitFor();
     await user.row('drafts').waitFor({ state: 'detached' });
+  },
+
+  async 'the keyboard alone leads to a topic, and through a dialog'(user) {
+    const { keyboard } = user.page;
+    const activate = async (text: string) => {
+      for (let count = 0; (await user.page.evaluate('document.activeElement.textContent')) !== text; count++) {
+        assert.ok(count < 200, `the key Tab does not lead to ${text}`);
+        await keyboard.press('Tab');
+      }
+      await keyboard.press('Enter');
+    };
+    await activate('payments');
+    await user.sees('This topic has no records to show.');
+    await activate('Produce');
+    await user.dialog.waitFor();
+    await activate('Cancel');
+    await user.dialog.waitFor({ state: 'detached' });
+    await activate('Topics');
+    await user.row('payments').waitFor();
   },
 
   async 'records are paged, filtered, and followed live'(user, { kafka }) {

@@ -134,6 +134,23 @@ test('groups of each protocol show their members, and one with members refuses a
     );
 });
 
+test('a share group is behind in records and in time, and can be reset', async () => {
+  await using broker = await startBroker({ topics: ['jobs'] });
+  const kafka = await broker.client();
+  await using admin = kafka.admin();
+  await using producer = kafka.producer();
+  for (const value of 'abc') await producer.send({ topic: 'jobs', value, timestamp: Date.now() - 3_600_000 });
+  await admin.alterShareGroupOffsets('workers', { topic: 'jobs', partition: 0, offset: 1 });
+  await using server = await startConsole(broker.bootstrapServers, WRITABLE);
+  const visitor = new Visitor(server);
+  await visitor.until<GroupDetails>('groups/workers', ({ kind, lag, lagMs }) =>
+    assert.deepEqual([kind, lag, lagMs! >= 3_599_000], ['share', 2, true]),
+  );
+  const { rows } = await visitor.get<{ rows: ResetRow[] }>('groups/workers/reset-preview?to=latest');
+  await visitor.call('PUT', 'groups/workers/offsets', { rows });
+  await visitor.until<GroupDetails>('groups/workers', ({ lag }) => assert.equal(lag, 0));
+});
+
 test('topics, users and quotas are created, changed and deleted, subjects are shown, and a second cluster is its own', async () => {
   await using broker = await startBroker({ schemaRegistry: true });
   await using other = await startBroker({ topics: ['elsewhere'] });

@@ -317,6 +317,6 @@ test('with OAUTHBEARER, the broker gets the newest token of the user, the charts
   assert.deepEqual(await firstSample(), await firstSample());
   const { cookie } = visitor;
   const { location } = await visitor.call<Logout>('DELETE', '/api/session');
-  assert.ok(location!.startsWith(`${issuer.url}/logout?id_token_hint=ey`), location);
+  assert.ok(location!.startsWith(`${issuer.url}/logout?id_token_hint=ey`), location!);
   assert.match(await Object.assign(visitor, { cookie }).outcome('GET', 'topics'), /^401/);
 });
