@@ -53,6 +53,29 @@ async function tieredTopics(view: View): Promise<string[]> {
   return described.filter(({ configs }) => configs[0]?.value === 'true').map(({ name }) => name);
 }
 
+async function tiersOf(view: View, names: readonly string[]): Promise<TieredTopic[]> {
+  const topics = await view.describe(names);
+  const all = onlinePartitions(topics);
+  const [starts, locals, ends, sizes] = await Promise.all([
+    view.offsets(all, 'earliest'),
+    view.offsets(all, 'earliest-local'),
+    view.offsets(all, 'latest'),
+    view.sizes(),
+  ]);
+  const rowOf = (topic: (typeof topics)[number]): TieredTopic => {
+    const partitions = onlinePartitions([topic]).map(nameOf);
+    const between = (from: typeof starts, to: typeof starts): number =>
+      partitions.reduce((sum, name) => sum + (from.has(name) && to.has(name) ? to.get(name)! - from.get(name)! : 0), 0);
+    return {
+      name: topic.name,
+      remoteOffsets: between(starts, locals),
+      localOffsets: between(locals, ends),
+      localSize: sumOf(partitions.map((name) => sizes.get(name))),
+    };
+  };
+  return topics.map(rowOf);
+}
+
 export function brokerRoutes({ route }: Api): Route[] {
   return [
     route('GET /brokers', 'Describes the brokers and the quorum', { returns: typed<Brokers>() }, async ({ view }) => {
@@ -87,29 +110,7 @@ export function brokerRoutes({ route }: Api): Route[] {
       { query: PAGE_QUERY, returns: typed<Page<TieredTopic>>() },
       async ({ view }, { query }) => {
         const { total, rows } = pageOf(await view.recent('tiered', () => tieredTopics(view)), (name) => name, query);
-        const topics = await view.describe(rows);
-        const all = onlinePartitions(topics);
-        const [starts, locals, ends, sizes] = await Promise.all([
-          view.offsets(all, 'earliest'),
-          view.offsets(all, 'earliest-local'),
-          view.offsets(all, 'latest'),
-          view.sizes(),
-        ]);
-        const rowOf = (topic: (typeof topics)[number]): TieredTopic => {
-          const names = onlinePartitions([topic]).map(nameOf);
-          const between = (from: typeof starts, to: typeof starts): number =>
-            names.reduce(
-              (sum, name) => sum + (from.has(name) && to.has(name) ? to.get(name)! - from.get(name)! : 0),
-              0,
-            );
-          return {
-            name: topic.name,
-            remoteOffsets: between(starts, locals),
-            localOffsets: between(locals, ends),
-            localSize: sumOf(names.map((name) => sizes.get(name))),
-          };
-        };
-        return { total, rows: topics.map(rowOf) };
+        return { total, rows: await tiersOf(view, rows) };
       },
     ),
   ];

@@ -1,12 +1,11 @@
 /** Work that reads a log for a long time, and reports its progress as lines of JSON. */
-import { sleep } from '@skarab/base';
+import { type Clock, sleep } from '@skarab/base';
 import type { ConsumerOptions } from '@skarab/client';
-import { type HttpResponse, text } from '@skarab/http';
+import { type Caller, type HttpError, type HttpRequest, type HttpResponse, text } from '@skarab/http';
 import { hasPlace } from '@skarab/service/callers';
 import { failureOf, Refusal } from '../host/failure.ts';
 import type { View } from '../host/view.ts';
 import { LogScanner } from '../records/log-scanner.ts';
-import type { Api, Visit } from './api.ts';
 
 const REPORT_MS = 200;
 
@@ -14,6 +13,17 @@ export interface Job {
   readonly fetching: ConsumerOptions<never, never>;
   run(scanner: LogScanner): Promise<void>;
   progress(hasEnded: boolean): Promise<object> | object;
+}
+
+/** What jobs need of `Api`, and of its `Visit`. */
+interface Api {
+  readonly parts: { readonly settings: { readonly maxSearches: number }; readonly context: { readonly clock: Clock } };
+  callerOf(request: HttpRequest): Promise<Caller | undefined>;
+  explain(error: unknown): HttpError;
+}
+interface Visit {
+  readonly request: HttpRequest;
+  readonly view: View;
 }
 
 export class Jobs {
