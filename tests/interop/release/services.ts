@@ -4,6 +4,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { Kafka, text } from '@skarab/client';
+import { Visitor } from '@skarab/console/testing';
 import { ConnectClient } from '../../harness/connect/connect-client.ts';
 import { workerProperties } from '../../harness/connect/worker-process.ts';
 import { freePort } from '../../harness/kafka-jvm/jvm.ts';
@@ -113,6 +114,14 @@ async function testPipeline(t: TestContext, root: BareRoot, { process, rest }: W
   await checkStore(root, { url: `s3://${s3.bucket}/tier?region=us-east-1&endpoint=${s3.endpoint}` }, env);
 }
 
+async function testConsole(t: TestContext, root: BareRoot, address: string): Promise<void> {
+  const host = `127.0.0.1:${await freePort()}`;
+  const server = root.start(t, ['console', '--bootstrap-server', address, '--listen-addr', host]);
+  await server.until(async () => server.output.includes(host), 'the console has started', WITHIN_MS);
+  const { matched } = await new Visitor({ url: `http://${host}` }).search('words', { cel: 'value.matches("^fr")' });
+  assert.equal(matched, 1);
+}
+
 async function checkStore(root: BareRoot, settings: Readonly<Record<string, string>>, env = {}): Promise<void> {
   const lines = Object.entries(settings).map(([name, value]) => `rsm.config.${name}=${value}\n`);
   const node = readFileSync(join(root.path, 'server.properties'), 'utf8');
@@ -131,6 +140,7 @@ export async function testServices(t: TestContext, root: BareRoot, address: stri
     testPipeline(t, root, worker, address),
   );
   await worker.process.kill();
+  await t.test('filters records with CEL in a thread of the console', (t) => testConsole(t, root, address));
   await t.test('stores objects in Azure Blob Storage', async (t) => {
     const software = await requireForeign(t, 'azurite');
     if (software === undefined) return;
