@@ -13,5 +13,4 @@ export { httpPropertiesOf, workerOptionsOf } from './worker-properties.ts';
 /** @internal */
 export { knownToClients } from './core/client-properties.ts';
 /** @internal */
-/** @internal */
 export { scriptCode, serviceCode } from './worker-properties.ts';
