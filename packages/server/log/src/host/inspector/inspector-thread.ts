@@ -1,20 +1,33 @@
 /** The entry point of an inspector thread: validates copies of batches exactly as the main thread would. */
 import { realTimers, systemClock } from '@skarab/base';
-import { ExpansionAllowance, validateAtOnce } from '@skarab/records';
+import { ExpansionAllowance, type ValidatedBatch, type ValidationFailure, validateAtOnce } from '@skarab/records';
 import { mailboxOfThread } from '@skarab/threads';
 import type { InspectionRequest, InspectionResponse } from './messages.ts';
+
+/** A rebuilt batch waits in memory for its append, but the budget for requests counts only what has arrived. */
+const MAX_GROWTH = 4;
 
 const allowance = new ExpansionAllowance(systemClock.soon);
 let isFlushDue = false;
 
 const mailbox = mailboxOfThread<InspectionResponse, InspectionRequest>((rules, bytes) => {
-  const result = validateAtOnce(bytes, rules, allowance);
+  const result = validate(bytes, rules);
   if (result?.ok === true) {
     const { ok, maxTimestamp, sourceCompression, isRebuilt } = result;
     mailbox.post({ ok, maxTimestamp, sourceCompression, isRebuilt }, isRebuilt ? [result.bytes] : []);
   } else mailbox.post(result);
   flushAfterGroup();
 });
+
+/** Returns null to leave the batch to the main thread. There, an error fails only one request. */
+function validate(bytes: Uint8Array, rules: InspectionRequest): ValidatedBatch | ValidationFailure | null {
+  try {
+    const result = validateAtOnce(bytes, rules, allowance);
+    return result?.ok === true && result.bytes.length > MAX_GROWTH * bytes.length ? null : result;
+  } catch {
+    return null;
+  }
+}
 
 /** Batches that arrived together are reported together. The turn would last as long as further groups wait. */
 function flushAfterGroup(): void {

@@ -103,3 +103,19 @@ test('declines batches while its thread is far behind, and starts another one if
   };
   await Promise.all(Array.from({ length: 20 }, keepBusy));
 });
+
+test('leaves a batch to the main thread if it would grow much, because results wait in memory for their append', async () => {
+  const records = [{ timestamp: START_MS, key: randomBytes(5000), value: Buffer.alloc(100_000) }];
+  const log = logWith({ compressionType: 'uncompressed' });
+  assert.ok((await inspector.inspectAhead(log, buildBatch({ compression: 'zstd', records }))) === null);
+});
+
+test('does not copy a batch of many megabytes to a thread', () => {
+  assert.equal(inspector.inspectAhead(logWith({}), batchOf('lz4', 3_000_000)), undefined);
+});
+
+test('leaves a batch to the main thread if its validation throws, which then fails only its request', async () => {
+  const log = logWith({ compressionType: 'gzip', compressionLevel: 99 });
+  assert.equal(await inspector.inspectAhead(log, batchOf('lz4', 5000)), null);
+  assert.throws(() => log.appendAsLeader(batchOf('lz4', 5000), { leaderEpoch: 0 }), /gzip has no level 99/);
+});

@@ -14,7 +14,7 @@ import type { InspectionRequest, InspectionResponse } from './messages.ts';
 const KEPT_BYTES = 4 * 1024;
 /** A thread with so many pending bytes is busy for most of a millisecond. */
 const BUSY_BYTES = 256 * 1024;
-/** If all threads have so many pending bytes, the main thread helps. */
+/** If all threads have so many pending bytes, the main thread helps. It also keeps larger batches. */
 const MAX_PENDING_BYTES = 2 * 1024 * 1024;
 /** A single large request fills several threads for a moment, so their utilization over this time decides whether another one starts. */
 const OBSERVED_MS = 250;
@@ -56,7 +56,8 @@ export class InspectorThreads {
    * do that.
    */
   inspect(bytes: Uint8Array, rules: AppendOptions): Promise<Outcome> | undefined {
-    const target = this.#isStopped || this.#keeps(bytes.length) ? undefined : this.#choose();
+    if (this.#isStopped || bytes.length > MAX_PENDING_BYTES || this.#keeps(bytes.length)) return undefined;
+    const target = this.#choose();
     if (target === undefined) return undefined;
     target.pendingBytes += bytes.length + OVERHEAD_BYTES;
     target.thread.mailbox.post(rules, [bytes]);

@@ -4,5 +4,5 @@ import type { AppendOptions, InspectedBatch, ValidationFailure } from '@skarab/r
 /** Comes with the bytes of the batch. */
 export type InspectionRequest = AppendOptions;
 
-/** Comes with the new bytes if the batch was rebuilt. It is null if the batch is too expensive for one turn of an event loop. */
+/** Comes with the new bytes if the batch was rebuilt. It is null if the main thread has to validate the batch. */
 export type InspectionResponse = Omit<InspectedBatch, 'batch'> | ValidationFailure | null;
