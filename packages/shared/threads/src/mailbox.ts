@@ -111,7 +111,9 @@ export class Mailbox<Sent> {
 export function receiveLetters<Message>(port: Port, incoming: SharedArrayBuffer, receiver: Receiver<Message>): void {
   const ring = new SharedRing(incoming);
   const overwrites = process.env['SKARAB_OVERWRITE_RELEASED'] === '1';
-  port.on('message', (letters: Letter<Message>[]) => {
+  port.on('message', (letters: Letter<Message>[] | Error) => {
+    // An uncaught error of the other thread: see `mailboxOfThread`.
+    if (letters instanceof Error) throw letters;
     for (const letter of letters) {
       if (letter.length === 3) {
         const [message, start, end] = letter;

@@ -1,6 +1,6 @@
 /** A worker thread with a mailbox at both ends. */
 import type { Worker } from 'node:worker_threads';
-import { StateError, stackOf, startThread } from '@skarab/base';
+import { AssertionError, realTimers, StateError, stackOf, startThread } from '@skarab/base';
 import { SharedRing } from './core/shared-ring.ts';
 import { Mailbox, type Receiver, receiveLetters } from './mailbox.ts';
 
@@ -38,7 +38,14 @@ export class Thread<Sent, Received> implements ThreadLoad {
     this.name = name;
     this.#worker = startThread(entry, besideUrl, { name, workerData: rings });
     this.mailbox = new Mailbox(this.#worker, rings.toThread);
-    receiveLetters(this.#worker, rings.fromThread, onMessage);
+    receiveLetters<Received>(this.#worker, rings.fromThread, (message, bytes) => {
+      try {
+        onMessage(message, bytes);
+      } catch (error) {
+        // The messages that arrived with this one belong to other clients.
+        throwLater(error);
+      }
+    });
     let cause: unknown;
     this.#worker.on('error', (error) => {
       cause = error;
@@ -63,10 +70,29 @@ export class Thread<Sent, Received> implements ThreadLoad {
   }
 }
 
-/** For the entry point of a `Thread`: returns the mailbox to the main thread, whose messages go to `onMessage`. */
+/**
+ * For the entry point of a `Thread`: returns the mailbox to the main thread, whose messages go to `onMessage`.
+ *
+ * An error in `onMessage` or a broken invariant ends the thread. Any other uncaught error is thrown in the main thread, which survives it as it does its own.
+ */
 export function mailboxOfThread<Sent, Received>(onMessage: Receiver<Received>): Mailbox<Sent> {
   const { parentPort, workerData } = process.getBuiltinModule('node:worker_threads');
   const { toThread, fromThread } = workerData as Rings;
-  receiveLetters(parentPort!, toThread, onMessage);
+  let isBroken = false;
+  process.on('uncaughtException', (error) => {
+    if (isBroken || error instanceof AssertionError) throw error;
+    parentPort!.postMessage(error instanceof Error ? error : new Error(String(error)));
+  });
+  receiveLetters<Received>(parentPort!, toThread, (message, bytes) => {
+    isBroken = true;
+    onMessage(message, bytes);
+    isBroken = false;
+  });
   return new Mailbox(parentPort!, fromThread);
+}
+
+function throwLater(error: unknown): void {
+  realTimers.queueMicrotask(() => {
+    throw error;
+  });
 }

@@ -11,7 +11,10 @@ function startEcho(t: TestContext) {
   const failure = Promise.withResolvers<Error>();
   const thread = new Thread<string, string>('echo-thread', import.meta.url, {
     name: 'echo',
-    onMessage: (message, view) => received.push({ message, view, copy: Buffer.from(view) }),
+    onMessage: (message, view) => {
+      if (message === 'unwelcome') throw new Error('a fault in the receiver');
+      received.push({ message, view, copy: Buffer.from(view) });
+    },
     onFailed: failure.resolve,
   });
   t.after(() => thread.stop());
@@ -49,3 +52,21 @@ test('reports a thread that has ended, with its name and the cause', async (t) =
   mailbox.post('throw');
   assert.match((await failure).message, /^The thread echo has ended.*SKARAB_CORES=1.*a fault in the thread/s);
 });
+
+for (const [message, fault] of [
+  ['unwelcome', 'a fault in the receiver'],
+  ['stray', 'a stray fault'],
+] as const)
+  test(`after ${fault}, the main thread has an uncaught error, and no other message is lost`, async (t) => {
+    const uncaught = Promise.withResolvers<Error>();
+    process.setUncaughtExceptionCaptureCallback(uncaught.resolve);
+    t.after(() => process.setUncaughtExceptionCaptureCallback(null));
+    const { mailbox, until, failure } = startEcho(t);
+    mailbox.post(message);
+    mailbox.post('with it');
+    assert.equal((await Promise.race([uncaught.promise, failure])).message, fault);
+    mailbox.post('after it');
+    let messages: string[] = [];
+    while (messages.at(-1) !== 'after it') messages = (await until(messages.length + 1)).map((each) => each.message);
+    assert.deepEqual(messages.slice(-2), ['with it', 'after it']);
+  });
