@@ -6,9 +6,9 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
 import type { TLSSocket, TlsOptions } from 'node:tls';
-import { type ByteSource, seededRandom } from '@skarab/base';
+import { type ByteSource, type LogFields, seededRandom, silentLogger } from '@skarab/base';
 import { type FrameHandler, NetworkThreads, silentProbe } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
 import { bindListener, closed, openSecureSocket, openSocket } from './test-listener.ts';
@@ -26,14 +26,28 @@ async function serve(t: TestContext, handle: FrameHandler['handle'], options: Tl
   const failure = Promise.withResolvers<Error>();
   const threads = new NetworkThreads(failure.resolve);
   const counts = { threads: 2, bytesIn: 0 };
-  const settings = { options, principalRules: 'DEFAULT', handshakeTimeoutMs: 3_600_000 };
+  const handshake = Promise.withResolvers<string>();
+  const warning = Promise.withResolvers<unknown>();
+  const logger = { ...silentLogger, warn: ({ reason }: LogFields) => warning.resolve(reason) };
+  const settings = {
+    options,
+    principalRules: 'DEFAULT',
+    handshakeTimeoutMs: 3_600_000,
+    onHandshake: handshake.resolve,
+  };
   const acceptor = threads.acceptor('SSL', settings, () => counts.threads);
   const onBytesIn = (bytes: number): void => {
     counts.bytesIn += bytes;
   };
   const listener = await bindListener(
     { overlaps: () => false, handle, onClosed: () => {} },
-    { transport: acceptor.transport, maxRequestBytes: 8 << 20, maxIdleMs: -1, probe: { ...silentProbe, onBytesIn } },
+    {
+      transport: acceptor.transport,
+      maxRequestBytes: 8 << 20,
+      maxIdleMs: -1,
+      probe: { ...silentProbe, onBytesIn },
+      logger,
+    },
   );
   listener.open();
   t.after(async () => {
@@ -41,7 +55,16 @@ async function serve(t: TestContext, handle: FrameHandler['handle'], options: Tl
     await threads.stop();
   });
   const connect = (): Promise<TLSSocket> => openSecureSocket(listener, { ca: authority.cert });
-  return { threads, acceptor, listener, counts, connect, failure: failure.promise };
+  return {
+    threads,
+    acceptor,
+    listener,
+    counts,
+    connect,
+    failure: failure.promise,
+    handshake: handshake.promise,
+    warning: warning.promise,
+  };
 }
 
 async function readAll(socket: TLSSocket, length: number): Promise<Buffer> {
@@ -122,14 +145,26 @@ test('keeps a file open as long as the thread may read from it', async (t) => {
   while (!isReleased) await sleep(5);
 });
 
-test('closes the connection if a file is truncated before it has been sent', async (t) => {
+test('warns and closes the connection if a file is truncated before it has been sent', async (t) => {
   const released = Promise.withResolvers<void>();
   const file = fileOf(t, Buffer.alloc(1000), 2000, released.resolve);
-  const { connect } = await serve(t, (_connection, _frame, respond) => respond([file, Buffer.from('tail')]));
+  const { connect, warning } = await serve(t, (_connection, _frame, respond) => respond([file, Buffer.from('tail')]));
   const socket = await connect();
   socket.write(frameOf(Buffer.alloc(1)));
   assert.equal((await readAll(socket, 1)).length, 0);
   await released.promise;
+  assert.match(
+    String(await Promise.race([warning, 'no warning'])),
+    /^cannot read a response from its file: .*truncated/,
+  );
+});
+
+test('reports the address of a client that resets its connection while that is moving', async (t) => {
+  const { listener, handshake } = await serve(t, () => {});
+  const socket = await openSocket(listener);
+  while (listener.connectionCount === 0) await nextTurn();
+  socket.write(Buffer.of(0), () => socket.resetAndDestroy());
+  assert.equal(await handshake, '127.0.0.1');
 });
 
 test('starts threads as connections need them, up to a limit that can change', async (t) => {

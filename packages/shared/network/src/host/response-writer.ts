@@ -18,6 +18,8 @@ const SHORT_PIECE_BYTES = 4 * 1024;
 /** No further request of the connection starts while more bytes than this are queued. */
 const HIGH_WATER_BYTES = 512 * 1024;
 
+export const UNREADABLE_FILE = 'UNREADABLE_FILE';
+
 const nextTurn = (): Promise<void> => new Promise((resolve) => realTimers.setImmediate(resolve));
 
 export class ResponseWriter {
@@ -25,26 +27,18 @@ export class ResponseWriter {
   readonly #pool: FramePool;
   readonly #probe: NetworkProbe;
   readonly #onStreamed: () => void;
-  readonly #onFailed: (error: unknown) => void;
   readonly #queue: (Uint8Array | ByteSource)[] = [];
   #streaming = false;
 
   /**
-   * `pool` provides memory for the pieces of files. `onStreamed` is called when the last queued file has been sent, `onFailed` if a file cannot be read:
-   * the connection must then be closed.
+   * `pool` provides memory for the pieces of files. `onStreamed` is called when the last queued file has been sent. If a file cannot be read, the
+   * transport is closed with an error whose code is `UNREADABLE_FILE`.
    */
-  constructor(
-    transport: Transport,
-    pool: FramePool,
-    probe: NetworkProbe,
-    onStreamed: () => void,
-    onFailed: (error: unknown) => void,
-  ) {
+  constructor(transport: Transport, pool: FramePool, probe: NetworkProbe, onStreamed: () => void) {
     this.#transport = transport;
     this.#pool = pool;
     this.#probe = probe;
     this.#onStreamed = onStreamed;
-    this.#onFailed = onFailed;
   }
 
   /** True while a response with file bytes is being sent. */
@@ -102,7 +96,8 @@ export class ResponseWriter {
         else await this.#sendSource(chunk);
       }
     } catch (error) {
-      this.#onFailed(error);
+      const failure = new Error(`cannot read a response from its file: ${String(error)}`);
+      this.#transport.close(Object.assign(failure, { code: UNREADABLE_FILE }));
     } finally {
       this.#streaming = false;
     }

@@ -17,7 +17,7 @@ import type { RequestTurns } from '../core/request-turns.ts';
 import type { FrameHandler, NetworkProbe, PeerConnection, ResponseChunks } from '../ports.ts';
 import type { TlsSession, Transport } from '../transport.ts';
 import { Mute } from './mute.ts';
-import { ResponseWriter } from './response-writer.ts';
+import { ResponseWriter, UNREADABLE_FILE } from './response-writer.ts';
 
 const MAX_RUNNING_REQUESTS = 32;
 const MAX_WAITING_REQUESTS = 16;
@@ -95,13 +95,7 @@ export class ServerConnection implements PeerConnection {
     this.#openedAtMs = settings.clock.monotonicMs();
     this.lastActiveMs = this.#openedAtMs;
     this.#assembler = new FrameAssembler(settings.maxRequestBytes, settings.framePool, (frame) => this.#enqueue(frame));
-    this.#writer = new ResponseWriter(
-      transport,
-      settings.framePool,
-      settings.probe,
-      () => this.#pump(),
-      (error) => this.close(`cannot read a response from its file: ${String(error)}`),
-    );
+    this.#writer = new ResponseWriter(transport, settings.framePool, settings.probe, () => this.#pump());
     this.#mute = new Mute(settings.clock, () => this.#pump());
     transport.start({
       space: () => this.#assembler.space,
@@ -324,12 +318,14 @@ export class ServerConnection implements PeerConnection {
     this.#releaseReserved();
   }
 
-  #onClosed(error: Error | undefined): void {
+  #onClosed(error: NodeJS.ErrnoException | undefined): void {
     this.#closed = true;
     this.#mute.cancel();
     this.#writer.destroy();
     const { budget, turns, framePool, logger } = this.#settings;
-    if (error !== undefined) logger.debug({ connection: this.id, error: error.message }, 'connection failed');
+    if (error?.code === UNREADABLE_FILE)
+      logger.warn({ connection: this.id, reason: error.message }, 'closing connection');
+    else if (error !== undefined) logger.debug({ connection: this.id, error: error.message }, 'connection failed');
     turns.stopWaiting(this.#onTurn);
     budget.onStarted(this.#requests.waiting);
     const { waiting, finished } = this.#requests.drop();

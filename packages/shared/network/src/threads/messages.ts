@@ -31,7 +31,13 @@ export type ToConnection =
 export type ToThread =
   /** The configuration for the next connections of a listener. */
   | { readonly kind: 'configure'; readonly listener: string; readonly configuration: TlsConfiguration }
-  | { readonly kind: 'open'; readonly id: number; readonly listener: string; readonly socket: Socket }
+  | {
+      readonly kind: 'open';
+      readonly id: number;
+      readonly listener: string;
+      readonly address: string;
+      readonly socket: Socket;
+    }
   | ToConnection;
 
 export type FromConnection =

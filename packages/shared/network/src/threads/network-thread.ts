@@ -17,7 +17,9 @@ const mailbox = mailboxOfThread<FromThread, ToThread>((message, bytes) => {
   if (message.kind === 'configure')
     acceptors.set(message.listener, acceptorOf(message.listener, message.configuration));
   else if (message.kind === 'open') {
-    const { id, listener, socket } = message;
+    const { id, listener, address, socket } = message;
+    // The kernel has forgotten the address if the client has reset the connection meanwhile.
+    Object.defineProperty(socket, 'remoteAddress', { value: address });
     relays.set(id, new Relay(id, acceptors.get(listener)!.transport(socket), settings));
   } else relays.get(message.id)?.onMessage(message, bytes);
 });

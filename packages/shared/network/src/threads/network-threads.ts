@@ -97,7 +97,7 @@ export class NetworkThreads {
     const id = this.#nextId++;
     const transport = new ThreadTransport(id, socket, mailbox, this.#pool);
     target.transports.set(id, transport);
-    mailbox.move({ kind: 'open', id, listener, socket }, socket);
+    mailbox.move({ kind: 'open', id, listener, address: transport.remoteAddress, socket }, socket);
     return transport;
   }
 

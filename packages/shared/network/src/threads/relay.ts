@@ -46,8 +46,7 @@ export class Relay {
     this.#transport = transport;
     this.#settings = settings;
     this.#credit = new ReadCredit(settings.credit);
-    const onFailed = (error: unknown): void => transport.close(new Error(`cannot read a file: ${String(error)}`));
-    this.#writer = new ResponseWriter(transport, settings.pool, silentProbe, () => void this.#confirm(), onFailed);
+    this.#writer = new ResponseWriter(transport, settings.pool, silentProbe, () => void this.#confirm());
     transport.start({
       space: () => undefined,
       onFilled: () => {},
