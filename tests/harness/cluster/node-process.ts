@@ -20,6 +20,8 @@ export interface NodeIdentity {
   /** Directory of all files of the node. */
   readonly directory: string;
   readonly properties: Readonly<Record<string, string>>;
+  /** Additional environment variables. */
+  readonly env?: Readonly<Record<string, string>>;
 }
 
 const STARTED = '] Kafka Server started';
@@ -85,6 +87,7 @@ export class NodeProcess {
         KAFKA_HEAP_OPTS: '-Xmx384M -Xms128M',
         KAFKA_JVM_PERFORMANCE_OPTS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
         ...process.env,
+        ...this.#identity.env,
       },
     });
     this.#child = child;

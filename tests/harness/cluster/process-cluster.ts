@@ -8,7 +8,9 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type Distribution, freePort } from '../kafka-jvm/jvm.ts';
+import { securePorts } from '../raw-client/raw-client.ts';
 import { NodeProcess } from './node-process.ts';
+import { THREADS_ENV, tlsProperties } from './threads.ts';
 
 export interface NodePlan {
   readonly id: number;
@@ -20,6 +22,8 @@ export interface NodePlan {
 
 export interface ClusterPlan {
   readonly nodes: readonly NodePlan[];
+  /** Gives the nodes threads, and their brokers TLS. `RawClient` then uses TLS by itself. Default: false. */
+  readonly hasThreads?: boolean | undefined;
   readonly quorum?: 'static' | 'dynamic';
   /** Options of `kafka-storage format` for all nodes, such as --release-version. */
   readonly formatOptions?: readonly string[];
@@ -57,7 +61,7 @@ export class ProcessCluster {
 
   /** Formats all nodes without starting them. */
   static async prepare(plan: ClusterPlan): Promise<ProcessCluster> {
-    const { nodes: plans, quorum = 'static', formatOptions = [], properties = {} } = plan;
+    const { nodes: plans, hasThreads = false, quorum = 'static', formatOptions = [], properties = {} } = plan;
     const directory = await mkdtemp(join(tmpdir(), 'kafka-cluster-'));
     const placed: Placed[] = [];
     for (const node of plans) {
@@ -67,7 +71,12 @@ export class ProcessCluster {
         controllerPort: node.roles.includes('controller') ? await freePort() : undefined,
       });
     }
-    const common = { ...smallCluster(placed), ...quorumProperties(placed, quorum), ...properties };
+    const common = {
+      ...smallCluster(placed),
+      ...quorumProperties(placed, quorum),
+      ...(hasThreads && tlsProperties()),
+      ...properties,
+    };
     const nodes: NodeProcess[] = [];
     const first = placed.find(({ controllerPort }) => controllerPort !== undefined)!;
     try {
@@ -82,6 +91,7 @@ export class ProcessCluster {
           controllerPort,
           directory: nodeDirectory,
           properties: own,
+          ...(hasThreads && { env: THREADS_ENV }),
         });
         await node.format(['-t', CLUSTER_ID, ...quorumOptions(quorum, id === first.id, roles), ...formatOptions]);
         nodes.push(node);
@@ -90,6 +100,7 @@ export class ProcessCluster {
       await rm(directory, { recursive: true, force: true });
       throw error;
     }
+    for (const { port } of placed) if (hasThreads && port !== undefined) securePorts.add(port);
     return new ProcessCluster(nodes, directory);
   }
 
@@ -116,6 +127,7 @@ export class ProcessCluster {
   /** Kills all nodes and removes their files. */
   async end(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.kill()));
+    for (const { port } of this.brokers) securePorts.delete(port!);
     await rm(this.#directory, { recursive: true, force: true });
   }
 

@@ -7,6 +7,7 @@
  * Independent of `@skarab/connections` on purpose: it judges the broker, so it must not share a mistake with it.
  */
 import { connect, type Socket } from 'node:net';
+import { createSecureContext, type SecureContext, connect as tlsConnect } from 'node:tls';
 import { apiCodecs, decodeResponseFrame, encodeRequestFrame, type Reader } from '@skarab/protocol';
 
 /** The connection was closed before the response. */
@@ -33,6 +34,15 @@ interface Waiting {
 
 const LENGTH_BYTES = 4;
 const DEFAULT_TIMEOUT_MS = 15_000;
+
+/** The ports at which `RawClient` uses TLS, without checking the certificate. Whoever starts such a listener adds its port. */
+export const securePorts = new Set<number>();
+let secureContext: SecureContext | undefined;
+
+function connectSecurely(port: number, host: string): Socket {
+  secureContext ??= createSecureContext({ ca: [] });
+  return tlsConnect({ port, host, secureContext, rejectUnauthorized: false }).setNoDelay();
+}
 
 export class RawClient {
   /** Resolves once either side has closed the connection. */
@@ -70,7 +80,7 @@ export class RawClient {
   static connect(port: number, options: { host?: string; clientId?: string | null } = {}): Promise<RawClient> {
     const { host = '127.0.0.1', clientId = 'raw-client' } = options;
     return new Promise((resolve, reject) => {
-      const socket = connect({ port, host, noDelay: true });
+      const socket = securePorts.has(port) ? connectSecurely(port, host) : connect({ port, host, noDelay: true });
       socket.once('error', reject);
       socket.once('connect', () => {
         socket.off('error', reject);
