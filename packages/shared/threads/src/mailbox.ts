@@ -69,11 +69,10 @@ export class Mailbox<Sent> {
     });
   }
 
-  /** Sends a message at once, and moves `part` of it, such as a socket, to the other thread. */
+  /** Sends a message at once, and moves `part` of it, such as a socket, to the other thread. If that fails, Node silently drops the message, so it travels alone. */
   move(message: Sent, part: Transferable): void {
-    this.#letters.push([message]);
-    this.#transferred.push(part);
     this.flush();
+    this.#port.postMessage([[message]], [part]);
   }
 
   /** Sends the posted messages now. */

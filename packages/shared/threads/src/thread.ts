@@ -22,6 +22,8 @@ interface ThreadOptions<Received> {
   readonly name: string;
   readonly onMessage: Receiver<Received>;
   /** Called once if the thread cannot start, or ends before `stop`. Its sockets are closed then. */
+  readonly onEnded: () => void;
+  /** Follows `onEnded`, unless the process only lacked the descriptors to start the thread. Clients can cause that, and a later thread may succeed. */
   readonly onFailed: (error: StateError) => void;
 }
 
@@ -33,7 +35,7 @@ export class Thread<Sent, Received> implements ThreadLoad {
   #isStopping = false;
 
   /** `entry` and `besideUrl` are those of `startThread`. The entry point must call `mailboxOfThread`. */
-  constructor(entry: string, besideUrl: string, { name, onMessage, onFailed }: ThreadOptions<Received>) {
+  constructor(entry: string, besideUrl: string, { name, onMessage, onEnded, onFailed }: ThreadOptions<Received>) {
     const rings: Rings = { toThread: SharedRing.memory(RING_BYTES), fromThread: SharedRing.memory(RING_BYTES) };
     this.name = name;
     this.#worker = startThread(entry, besideUrl, { name, workerData: rings });
@@ -53,6 +55,8 @@ export class Thread<Sent, Received> implements ThreadLoad {
     this.#worker.on('exit', (code) => {
       if (this.#isStopping) return;
       const reason = cause === undefined ? `exit code ${code}` : stackOf(cause);
+      onEnded();
+      if (/\bE[MN]FILE\b/.test(reason)) return;
       const advice = 'Start the node again, with SKARAB_CORES=1 if this repeats, and please report it';
       onFailed(new StateError(`The thread ${name} has ended, so the node stops. ${advice}: ${reason}`));
     });

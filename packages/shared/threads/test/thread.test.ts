@@ -15,6 +15,7 @@ function startEcho(t: TestContext) {
       if (message === 'unwelcome') throw new Error('a fault in the receiver');
       received.push({ message, view, copy: Buffer.from(view) });
     },
+    onEnded: () => {},
     onFailed: failure.resolve,
   });
   t.after(() => thread.stop());

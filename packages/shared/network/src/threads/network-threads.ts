@@ -22,6 +22,12 @@ import { ThreadTransport } from './thread-transport.ts';
 const IDLE_POOL_BYTES = 4 * 1024 * 1024;
 const TICKET_KEY_BYTES = 48;
 
+/** The undocumented handle of a socket. */
+interface SocketHandle {
+  readonly fd: number;
+  close(onClosed: () => void): void;
+}
+
 interface NetworkThread {
   readonly thread: Thread<ToThread, FromThread>;
   readonly transports: Map<number, ThreadTransport>;
@@ -96,8 +102,11 @@ export class NetworkThreads {
     }
     const id = this.#nextId++;
     const transport = new ThreadTransport(id, socket, mailbox, this.#pool);
-    target.transports.set(id, transport);
+    const handle = (socket as unknown as { readonly _handle: SocketHandle })._handle;
     mailbox.move({ kind: 'open', id, listener, address: transport.remoteAddress, socket }, socket);
+    // A move duplicates the descriptor and closes the original. If the process has none left, the original stays open.
+    if (handle.fd < 0) target.transports.set(id, transport);
+    else handle.close(() => transport.onLost(new Error('the process has no descriptor left to move it to a thread')));
     return transport;
   }
 
@@ -113,14 +122,11 @@ export class NetworkThreads {
         transports.get(message.id)!.onMessage(message, bytes);
         if (message.kind === 'released') transports.delete(message.id);
       },
-      onFailed: (error) => {
+      onEnded: () => {
         this.#threads.splice(this.#threads.indexOf(started), 1);
-        for (const transport of transports.values()) {
-          transport.onClosed(error);
-          transport.onReleased();
-        }
-        this.#onFailed(error);
+        for (const transport of transports.values()) transport.onLost(new Error('its network thread has ended'));
       },
+      onFailed: this.#onFailed,
     });
     const started = { thread, transports, configurations: new Map<string, TlsConfiguration>() };
     this.#threads.push(started);

@@ -139,15 +139,20 @@ export class ThreadTransport implements Transport {
         this.#passBacklog();
         break;
       case 'closed':
-        this.onClosed(errorOf(message.failure));
+        this.#onClosed(errorOf(message.failure));
         break;
       case 'released':
-        this.onReleased();
+        this.#onReleased();
     }
   }
 
-  /** The thread has closed the socket, or has ended. */
-  onClosed(error: Error | undefined): void {
+  /** No thread has the socket any more, so no message will follow. */
+  onLost(error: Error): void {
+    this.#onClosed(error);
+    this.#onReleased();
+  }
+
+  #onClosed(error: Error | undefined): void {
     this.#closure ??= { error };
     this.isClosed = true;
     this.queuedBytes = 0;
@@ -157,7 +162,7 @@ export class ThreadTransport implements Transport {
   }
 
   /** The thread reads no file of this connection any more. */
-  onReleased(): void {
+  #onReleased(): void {
     for (const { files } of this.#writes.splice(0)) for (const file of files) file.release();
   }
 

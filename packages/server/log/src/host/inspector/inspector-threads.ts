@@ -111,10 +111,11 @@ export class InspectorThreads {
         if (response?.ok !== true) resolve(response);
         else resolve({ ...response, batch: new RecordBatch(response.isRebuilt ? Buffer.from(rebuilt) : bytes) });
       },
-      onFailed: (error) => {
-        void this.stop();
-        this.#onFailed(error);
+      onEnded: () => {
+        this.#threads.splice(this.#threads.indexOf(started), 1);
+        for (const { resolve } of started.pending) resolve(null);
       },
+      onFailed: this.#onFailed,
     });
     const started: InspectorThread = { thread, pending: [], pendingBytes: 0 };
     this.#threads.push(started);
