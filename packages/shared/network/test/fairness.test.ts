@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Worker } from 'node:worker_threads';
 import { systemClock } from '@skarab/base';
 import type { FrameHandler } from '@skarab/network';
-import { bindListener, openSocket } from './test-listener.ts';
+import { bindListener, openSocket, testOnBoth } from './test-listener.ts';
 
 const PINGS = 30;
 const FLOOD_BYTES = 65_536;
@@ -14,15 +14,15 @@ const BUSY_MS = 0.3;
 
 /** Floods one connection from another thread, and sends one small frame after the other over a second connection. */
 const clients = `
-const { connect } = require('node:net');
-const { port, size } = require('node:worker_threads').workerData;
+const { port, size, isSecure } = require('node:worker_threads').workerData;
+const connect = () => require(isSecure ? 'node:tls' : 'node:net').connect({ port, host: '127.0.0.1', rejectUnauthorized: false });
 const frame = Buffer.alloc(4 + size);
 frame.writeInt32BE(size, 0);
-const flooding = connect(port, '127.0.0.1').on('error', () => {});
+const flooding = connect().on('error', () => {});
 const flood = () => { while (flooding.write(frame)); };
 flooding.on('connect', flood).on('drain', flood);
 const ping = Buffer.from([0, 0, 0, 1, 7]);
-const small = connect(port, '127.0.0.1').on('error', () => {});
+const small = connect().on('error', () => {});
 small.on('connect', () => setTimeout(() => small.write(ping), 100)).on('data', () => small.write(ping));
 `;
 
@@ -36,6 +36,7 @@ const notingSizes = (seen: number[]): FrameHandler => ({
   onClosed: () => {},
 });
 
+// This test and the next one need all requests to arrive in the same turn, which no test can demand of another thread.
 test('starts a small request before the later ones of a connection with many large ones', async (t) => {
   const seen: number[] = [];
   const handler = notingSizes(seen);
@@ -73,61 +74,70 @@ test('starts the request of a small client before the later ones of many busy co
   assert.ok(seen.indexOf(1) <= 2, `sizes in the order of their start: ${seen}`);
 });
 
-test('serves a small client between the requests of one that sends as fast as it can', async (t) => {
-  let flooded = 0;
-  const floodedBetween: number[] = [];
-  const { promise: done, resolve } = Promise.withResolvers<void>();
-  const handler: FrameHandler = {
-    overlaps: () => false,
-    handle: (_connection, frame, respond) => {
-      if (frame.length === 1) {
-        floodedBetween.push(flooded);
-        flooded = 0;
-        if (floodedBetween.length === PINGS) resolve();
-        respond([Buffer.from([0, 0, 0, 1, 7])]);
-        return;
-      }
-      flooded++;
-      const endMs = performance.now() + BUSY_MS;
-      while (performance.now() < endMs);
-      respond(null);
-    },
-    onClosed: () => {},
-  };
-  const listener = await bindListener(handler);
-  listener.open();
-  const worker = new Worker(clients, { eval: true, workerData: { port: listener.port, size: FLOOD_BYTES } });
-  t.after(async () => {
-    await worker.terminate();
-    await listener.stop(0);
-  });
-  await done;
-  const median = floodedBetween.toSorted((a, b) => a - b)[PINGS / 2]!;
-  t.diagnostic(`${median} large requests between two small ones`);
-  assert.ok(median <= 16, `${median} large requests between two small ones`);
-});
+testOnBoth(
+  'serves a small client between the requests of one that sends as fast as it can',
+  async ({ bindListener, isSecure }, t) => {
+    let flooded = 0;
+    const floodedBetween: number[] = [];
+    const { promise: done, resolve } = Promise.withResolvers<void>();
+    const handler: FrameHandler = {
+      overlaps: () => false,
+      handle: (_connection, frame, respond) => {
+        if (frame.length === 1) {
+          floodedBetween.push(flooded);
+          flooded = 0;
+          if (floodedBetween.length === PINGS) resolve();
+          respond([Buffer.from([0, 0, 0, 1, 7])]);
+          return;
+        }
+        flooded++;
+        const endMs = performance.now() + BUSY_MS;
+        while (performance.now() < endMs);
+        respond(null);
+      },
+      onClosed: () => {},
+    };
+    const listener = await bindListener(handler);
+    listener.open();
+    const worker = new Worker(clients, {
+      eval: true,
+      workerData: { port: listener.port, size: FLOOD_BYTES, isSecure },
+    });
+    t.after(async () => {
+      await worker.terminate();
+      await listener.stop(0);
+    });
+    await done;
+    const median = floodedBetween.toSorted((a, b) => a - b)[PINGS / 2]!;
+    t.diagnostic(`${median} large requests between two small ones`);
+    assert.ok(median <= 16, `${median} large requests between two small ones`);
+  },
+);
 
-test('starts a request that waits for its turn although its client has closed, as with acks=0', async (t) => {
-  let started = 0;
-  let closed = 0;
-  const handler: FrameHandler = {
-    overlaps: () => true,
-    handle: (_connection, _frame, respond) => {
-      started++;
-      respond(null);
-    },
-    onClosed: () => closed++,
-  };
-  const listener = await bindListener(handler, { clock: { ...systemClock, monotonicMs: () => 0 } });
-  listener.open();
-  t.after(() => listener.stop(0));
-  const sockets = await Promise.all(Array.from({ length: BUSY_CONNECTIONS }, () => openSocket(listener)));
-  // Small requests make the turns short.
-  for (const socket of sockets) socket.write(Buffer.from([0, 0, 0, 1, 7]));
-  while (started < BUSY_CONNECTIONS) await new Promise(setImmediate);
-  const frame = Buffer.alloc(4 + LARGE_BYTES);
-  frame.writeInt32BE(LARGE_BYTES, 0);
-  for (const socket of sockets) socket.end(frame);
-  while (closed < BUSY_CONNECTIONS) await new Promise(setImmediate);
-  assert.equal(started, 2 * BUSY_CONNECTIONS);
-});
+testOnBoth(
+  'starts a request that waits for its turn although its client has closed, as with acks=0',
+  async ({ bindListener, openSocket }, t) => {
+    let started = 0;
+    let closed = 0;
+    const handler: FrameHandler = {
+      overlaps: () => true,
+      handle: (_connection, _frame, respond) => {
+        started++;
+        respond(null);
+      },
+      onClosed: () => closed++,
+    };
+    const listener = await bindListener(handler, { clock: { ...systemClock, monotonicMs: () => 0 } });
+    listener.open();
+    t.after(() => listener.stop(0));
+    const sockets = await Promise.all(Array.from({ length: BUSY_CONNECTIONS }, () => openSocket(listener)));
+    // Small requests make the turns short.
+    for (const socket of sockets) socket.write(Buffer.from([0, 0, 0, 1, 7]));
+    while (started < BUSY_CONNECTIONS) await new Promise(setImmediate);
+    const frame = Buffer.alloc(4 + LARGE_BYTES);
+    frame.writeInt32BE(LARGE_BYTES, 0);
+    for (const socket of sockets) socket.end(frame);
+    while (closed < BUSY_CONNECTIONS) await new Promise(setImmediate);
+    assert.equal(started, 2 * BUSY_CONNECTIONS);
+  },
+);

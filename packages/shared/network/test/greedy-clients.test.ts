@@ -1,9 +1,8 @@
 import assert from 'node:assert/strict';
-import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ManualClock } from '@skarab/base/testing';
 import { type FrameHandler, RequestBudget } from '@skarab/network';
-import { bindListener, closed, openSocket } from './test-listener.ts';
+import { closed, testOnBoth } from './test-listener.ts';
 
 /** Parks every request. */
 const parking: FrameHandler = { overlaps: () => false, handle: () => {}, onClosed: () => {} };
@@ -19,32 +18,35 @@ for (const [title, frames] of Object.entries({
   'a complete request behind a parked one': [frameOf(1), frameOf(2 << 20)],
   'a parked request': [frameOf(2 << 20)],
 }))
-  test(`closes a connection that keeps the memory of others with ${title}`, async (t) => {
-    const clock = new ManualClock(0);
-    const budget = new RequestBudget(500, 1 << 20);
-    const listener = await bindListener(parking, { budget, clock, maxRequestBytes: 10 << 20, maxIdleMs: -1 });
-    t.after(() => {
-      listener.closeAll();
-      return listener.stop(0);
-    });
-    listener.open();
-    const greedy = await openSocket(listener);
-    let isClosed = false;
-    void closed(greedy).then(() => (isClosed = true));
-    greedy.write(Buffer.concat(frames));
-    while (!budget.isUsedUp) await sleep(5);
-    clock.advance(60_000);
-    assert.equal(listener.connectionCount, 1, 'no other client needs the memory');
-    (await openSocket(listener)).write(frameOf(2 << 20));
-    while (!budget.isAwaited) await sleep(5);
-    while (!isClosed) {
-      greedy.write(Buffer.of(0));
-      clock.advance(5000);
-      await sleep(10);
-    }
-  });
+  testOnBoth(
+    `closes a connection that keeps the memory of others with ${title}`,
+    async ({ bindListener, openSocket }, t) => {
+      const clock = new ManualClock(0);
+      const budget = new RequestBudget(500, 1 << 20);
+      const listener = await bindListener(parking, { budget, clock, maxRequestBytes: 10 << 20, maxIdleMs: -1 });
+      t.after(() => {
+        listener.closeAll();
+        return listener.stop(0);
+      });
+      listener.open();
+      const greedy = await openSocket(listener);
+      let isClosed = false;
+      void closed(greedy).then(() => (isClosed = true));
+      greedy.write(Buffer.concat(frames));
+      while (!budget.isUsedUp) await sleep(5);
+      clock.advance(60_000);
+      assert.equal(listener.connectionCount, 1, 'no other client needs the memory');
+      (await openSocket(listener)).write(frameOf(2 << 20));
+      while (!budget.isAwaited) await sleep(5);
+      while (!isClosed) {
+        greedy.write(Buffer.of(0));
+        clock.advance(5000);
+        await sleep(10);
+      }
+    },
+  );
 
-test('a client of a dual-stack listener has its IPv4 address', async (t) => {
+testOnBoth('a client of a dual-stack listener has its IPv4 address', async ({ bindListener, openSocket }, t) => {
   const listener = await bindListener(parking, { host: '::ffff:127.0.0.1' }).catch(() => undefined);
   if (listener === undefined) return t.skip('this machine has no IPv6');
   t.after(() => listener.stop(0));

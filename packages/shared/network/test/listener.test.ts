@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type ByteSource, type LogFields, StorageError, silentLogger } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
@@ -15,7 +14,7 @@ import {
 } from '@skarab/network';
 import { SaslAuthenticator } from '@skarab/security';
 import { assertFasterThan } from '../../../../tests/harness/time-limits.ts';
-import { bindListener, closed, openSocket } from './test-listener.ts';
+import { closed, testOnBoth } from './test-listener.ts';
 
 type Respond = (response: ResponseChunks | null) => void;
 
@@ -52,30 +51,35 @@ class EchoHandler implements FrameHandler {
 async function read(socket: Socket, length: number): Promise<string> {
   let received = Buffer.alloc(0);
   while (received.length < length) {
-    const [chunk] = (await once(socket, 'data')) as [Buffer];
+    const [chunk] = (await once(socket.resume(), 'data')) as [Buffer];
     received = Buffer.concat([received, chunk]);
   }
-  return received.toString('latin1');
+  // A thread that was late sends several responses at once.
+  if (received.length > length) socket.pause().unshift(received.subarray(length));
+  return received.toString('latin1', 0, length);
 }
 
-test('sends responses in request order, even if a later one is ready first', async () => {
-  const handler = new EchoHandler();
-  const listener = await bindListener(handler);
-  listener.open();
-  const socket = await openSocket(listener);
-  socket.write(Buffer.concat(['slow overlap', 'overlap 2', 'silent', 'plain'].map(frameOf)));
-  while (handler.seen.length < 2) await new Promise((resolve) => setTimeout(resolve, 5));
-  assert.deepEqual(handler.seen, ['slow overlap', 'overlap 2']);
-  handler.held[0]!();
-  const expected = Buffer.concat(['slow overlap', 'overlap 2', 'plain'].map(frameOf));
-  assert.equal(await read(socket, expected.length), expected.toString('latin1'));
-  assert.deepEqual(handler.seen, ['slow overlap', 'overlap 2', 'silent', 'plain']);
-  socket.destroy();
-  await listener.stop(1000);
-  assert.equal(handler.closed, 1);
-});
+testOnBoth(
+  'sends responses in request order, even if a later one is ready first',
+  async ({ bindListener, openSocket }) => {
+    const handler = new EchoHandler();
+    const listener = await bindListener(handler);
+    listener.open();
+    const socket = await openSocket(listener);
+    socket.write(Buffer.concat(['slow overlap', 'overlap 2', 'silent', 'plain'].map(frameOf)));
+    while (handler.seen.length < 2) await new Promise((resolve) => setTimeout(resolve, 5));
+    assert.deepEqual(handler.seen, ['slow overlap', 'overlap 2']);
+    handler.held[0]!();
+    const expected = Buffer.concat(['slow overlap', 'overlap 2', 'plain'].map(frameOf));
+    assert.equal(await read(socket, expected.length), expected.toString('latin1'));
+    assert.deepEqual(handler.seen, ['slow overlap', 'overlap 2', 'silent', 'plain']);
+    socket.destroy();
+    await listener.stop(1000);
+    assert.equal(handler.closed, 1);
+  },
+);
 
-test('connections wait until the listener is opened', async () => {
+testOnBoth('connections wait until the listener is opened', async ({ bindListener, openSocket }) => {
   const handler = new EchoHandler();
   const listener = await bindListener(handler);
   const socket = await openSocket(listener);
@@ -87,43 +91,45 @@ test('connections wait until the listener is opened', async () => {
   await listener.stop(1000);
 });
 
-test('a frame above the limit closes its connection, but no other', async () => {
+testOnBoth('a frame above the limit closes its connection, but no other', async ({ bindListener, openSocket }) => {
   const handler = new EchoHandler();
   const listener = await bindListener(handler, { maxRequestBytes: 100 });
   listener.open();
   const [bad, good] = [await openSocket(listener), await openSocket(listener)];
   bad.write(Buffer.from([0x7f, 0, 0, 0]));
-  await once(bad, 'close');
+  await closed(bad);
   good.write(frameOf('fine'));
   assert.equal(await read(good, 8), frameOf('fine').toString('latin1'));
   good.destroy();
   await listener.stop(1000);
 });
 
-test('refuses connections above the limit of their address, on all listeners together', async () => {
-  const slots = new ConnectionSlots({
-    maxConnections: () => Number.POSITIVE_INFINITY,
-    maxConnectionsPerAddress: () => 2,
-  });
-  const listeners = [
-    await bindListener(new EchoHandler(), { slots }),
-    await bindListener(new EchoHandler(), { slots }),
-  ];
-  for (const listener of listeners) listener.open();
-  const kept = await Promise.all(listeners.map(openSocket));
-  while (listeners.some(({ connectionCount }) => connectionCount === 0)) await sleep(5);
-  const refused = await openSocket(listeners[0]!);
-  refused.resume();
-  await once(refused, 'close');
-  assert.deepEqual(
-    listeners.map(({ connectionCount }) => connectionCount),
-    [1, 1],
-  );
-  for (const socket of kept) socket.destroy();
-  await Promise.all(listeners.map((listener) => listener.stop(1000)));
-});
+testOnBoth(
+  'refuses connections above the limit of their address, on all listeners together',
+  async ({ bindListener, openSocket }) => {
+    const slots = new ConnectionSlots({
+      maxConnections: () => Number.POSITIVE_INFINITY,
+      maxConnectionsPerAddress: () => 2,
+    });
+    const listeners = [
+      await bindListener(new EchoHandler(), { slots }),
+      await bindListener(new EchoHandler(), { slots }),
+    ];
+    for (const listener of listeners) listener.open();
+    const kept = await Promise.all(listeners.map(openSocket));
+    while (listeners.some(({ connectionCount }) => connectionCount === 0)) await sleep(5);
+    const refused = await openSocket(listeners[0]!);
+    await closed(refused);
+    assert.deepEqual(
+      listeners.map(({ connectionCount }) => connectionCount),
+      [1, 1],
+    );
+    for (const socket of kept) socket.destroy();
+    await Promise.all(listeners.map((listener) => listener.stop(1000)));
+  },
+);
 
-test('connections above the common limit wait for a free slot', async () => {
+testOnBoth('connections above the common limit wait for a free slot', async ({ bindListener, openSocket }) => {
   const slots = new ConnectionSlots({
     maxConnections: () => 1,
     maxConnectionsPerAddress: () => Number.POSITIVE_INFINITY,
@@ -144,19 +150,18 @@ test('connections above the common limit wait for a free slot', async () => {
   await listener.stop(1000);
 });
 
-test('idle connections are closed', async () => {
+testOnBoth('idle connections are closed', async ({ bindListener, openSocket }) => {
   const handler = new EchoHandler();
   const listener = await bindListener(handler, { maxIdleMs: 200 });
   listener.open();
   const socket = await openSocket(listener);
-  socket.resume();
   const begun = performance.now();
-  await once(socket, 'close');
+  await closed(socket);
   assertFasterThan(2000, performance.now() - begun, 'closing an idle connection');
   await listener.stop(1000);
 });
 
-test('a client that sends bytes but does not log in is disconnected', async () => {
+testOnBoth('a client that sends bytes but does not log in is disconnected', async ({ bindListener, openSocket }) => {
   const sasl = () => new SaslAuthenticator({ mechanisms: new Map(), maxReceiveBytes: 1000, failureDelayMs: 0 });
   const listener = await bindListener(new EchoHandler(), { maxIdleMs: 400, maxLoginMs: 500, sasl });
   listener.open();
@@ -168,7 +173,7 @@ test('a client that sends bytes but does not log in is disconnected', async () =
   await listener.stop(1000);
 });
 
-test('a peer that does not read its responses does not delay others', async () => {
+testOnBoth('a peer that does not read its responses does not delay others', async ({ bindListener, openSocket }) => {
   const big = 'x'.repeat(500_000);
   const handler = new EchoHandler();
   const listener = await bindListener(handler);
@@ -194,96 +199,108 @@ test('a peer that does not read its responses does not delay others', async () =
   await listener.stop(1000);
 });
 
-test('delays connections above the connection rate, and serves them in order', async () => {
-  const clock = new ManualClock(0);
-  const delays = [0, 60, 60, 0];
-  const listener = await bindListener(new EchoHandler(), { clock, connectionDelayMs: () => delays.shift() ?? 0 });
-  listener.open();
-  const sockets = [];
-  for (let i = 0; i < 4; i++) {
+testOnBoth(
+  'delays connections above the connection rate, and serves them in order',
+  async ({ bindListener, openSocket }) => {
+    const clock = new ManualClock(0);
+    const delays = [0, 60, 60, 0];
+    const listener = await bindListener(new EchoHandler(), { clock, connectionDelayMs: () => delays.shift() ?? 0 });
+    listener.open();
+    const sockets = [];
+    for (let i = 0; i < 4; i++) {
+      const socket = await openSocket(listener);
+      socket.write(frameOf('a'));
+      sockets.push(socket);
+    }
+    for (const [served, remaining] of [
+      [1, 2],
+      [2, 1],
+      [4, 0],
+    ] as const) {
+      assert.equal(await read(sockets[served - 1]!, 5), frameOf('a').toString());
+      while (delays.length > remaining) await sleep(5);
+      assert.equal(listener.connectionCount, served);
+      clock.advance(59);
+      assert.equal(listener.connectionCount, served);
+      clock.advance(1);
+    }
+    for (const socket of sockets) socket.destroy();
+    await listener.stop(0);
+  },
+);
+
+testOnBoth(
+  'while the budget is used up, reads only from connections without queued requests',
+  async ({ bindListener, openSocket }) => {
+    const handler = new EchoHandler();
+    const budget = new RequestBudget(3, 1 << 20);
+    const listener = await bindListener(handler, { budget });
+    listener.open();
+    const busy = await openSocket(listener);
+    const other = await openSocket(listener);
+    busy.write(Buffer.concat(['slow', 'b', 'c', 'd'].map(frameOf)));
+    while (handler.seen.length < 1) await sleep(5);
+    assert.equal(budget.isUsedUp, true);
+    busy.write(frameOf('late'));
+    other.write(frameOf('x'));
+    assert.equal(await read(other, 5), frameOf('x').toString());
+    handler.held[0]!();
+    const expected = Buffer.concat(['slow', 'b', 'c', 'd', 'late'].map(frameOf)).toString();
+    assert.equal(await read(busy, expected.length), expected);
+    assert.equal(budget.isUsedUp, false);
+    for (const socket of [busy, other]) socket.destroy();
+    await listener.stop(0);
+  },
+);
+
+testOnBoth(
+  'the queued requests of a closed connection no longer count towards the budget',
+  async ({ bindListener, openSocket }) => {
+    const handler = new EchoHandler();
+    const budget = new RequestBudget(2, 1 << 20);
+    const listener = await bindListener(handler, { budget });
+    listener.open();
     const socket = await openSocket(listener);
-    socket.write(frameOf('a'));
-    sockets.push(socket);
-  }
-  for (const [served, remaining] of [
-    [1, 2],
-    [2, 1],
-    [4, 0],
-  ] as const) {
-    assert.equal(await read(sockets[served - 1]!, 5), frameOf('a').toString());
-    while (delays.length > remaining) await sleep(5);
-    assert.equal(listener.connectionCount, served);
-    clock.advance(59);
-    assert.equal(listener.connectionCount, served);
-    clock.advance(1);
-  }
-  for (const socket of sockets) socket.destroy();
-  await listener.stop(0);
-});
+    socket.write(Buffer.concat(['slow', 'b', 'c'].map(frameOf)));
+    while (!budget.isUsedUp) await sleep(5);
+    listener.closeAll();
+    while (handler.closed === 0) await sleep(5);
+    assert.equal(budget.isUsedUp, false);
+    await listener.stop(0);
+  },
+);
 
-test('while the budget is used up, reads only from connections without queued requests', async () => {
-  const handler = new EchoHandler();
-  const budget = new RequestBudget(3, 1 << 20);
-  const listener = await bindListener(handler, { budget });
-  listener.open();
-  const busy = await openSocket(listener);
-  const other = await openSocket(listener);
-  busy.write(Buffer.concat(['slow', 'b', 'c', 'd'].map(frameOf)));
-  while (handler.seen.length < 1) await sleep(5);
-  assert.equal(budget.isUsedUp, true);
-  busy.write(frameOf('late'));
-  other.write(frameOf('x'));
-  assert.equal(await read(other, 5), frameOf('x').toString());
-  handler.held[0]!();
-  const expected = Buffer.concat(['slow', 'b', 'c', 'd', 'late'].map(frameOf)).toString();
-  assert.equal(await read(busy, expected.length), expected);
-  assert.equal(budget.isUsedUp, false);
-  for (const socket of [busy, other]) socket.destroy();
-  await listener.stop(0);
-});
+testOnBoth(
+  'a muted connection gets pending responses, but starts no request until the mute ends',
+  async ({ bindListener, openSocket }) => {
+    const handler = new EchoHandler();
+    const mutes = [80, 20];
+    const muting: FrameHandler = {
+      overlaps: () => true,
+      onClosed: () => handler.onClosed(),
+      handle: (connection, frame, respond) => {
+        if (handler.seen.length < 2) connection.mute(mutes.shift() ?? 0);
+        handler.handle(connection, frame, respond);
+      },
+    };
+    const listener = await bindListener(muting);
+    listener.open();
+    const socket = await openSocket(listener);
+    const startMs = performance.now();
+    socket.write(Buffer.concat(['a', 'b', 'c'].map(frameOf)));
+    assert.equal(await read(socket, 5), frameOf('a').toString(), 'responds immediately');
+    assertFasterThan(70, performance.now() - startMs, 'the first response');
+    assert.ok(handler.seen.length === 1 || performance.now() - startMs >= 79, 'the next request waits');
+    assert.equal(await read(socket, 5), frameOf('b').toString());
+    assert.ok(performance.now() - startMs >= 79);
+    assert.equal(await read(socket, 5), frameOf('c').toString());
+    assert.ok(performance.now() - startMs >= 99);
+    socket.destroy();
+    await listener.stop(0);
+  },
+);
 
-test('the queued requests of a closed connection no longer count towards the budget', async () => {
-  const handler = new EchoHandler();
-  const budget = new RequestBudget(2, 1 << 20);
-  const listener = await bindListener(handler, { budget });
-  listener.open();
-  const socket = await openSocket(listener);
-  socket.write(Buffer.concat(['slow', 'b', 'c'].map(frameOf)));
-  while (!budget.isUsedUp) await sleep(5);
-  listener.closeAll();
-  while (handler.closed === 0) await sleep(5);
-  assert.equal(budget.isUsedUp, false);
-  await listener.stop(0);
-});
-
-test('a muted connection gets pending responses, but starts no request until the mute ends', async () => {
-  const handler = new EchoHandler();
-  const mutes = [80, 20];
-  const muting: FrameHandler = {
-    overlaps: () => true,
-    onClosed: () => handler.onClosed(),
-    handle: (connection, frame, respond) => {
-      if (handler.seen.length < 2) connection.mute(mutes.shift() ?? 0);
-      handler.handle(connection, frame, respond);
-    },
-  };
-  const listener = await bindListener(muting);
-  listener.open();
-  const socket = await openSocket(listener);
-  const startMs = performance.now();
-  socket.write(Buffer.concat(['a', 'b', 'c'].map(frameOf)));
-  assert.equal(await read(socket, 5), frameOf('a').toString(), 'responds immediately');
-  assertFasterThan(70, performance.now() - startMs, 'the first response');
-  assert.ok(handler.seen.length === 1 || performance.now() - startMs >= 79, 'the next request waits');
-  assert.equal(await read(socket, 5), frameOf('b').toString());
-  assert.ok(performance.now() - startMs >= 79);
-  assert.equal(await read(socket, 5), frameOf('c').toString());
-  assert.ok(performance.now() - startMs >= 99);
-  socket.destroy();
-  await listener.stop(0);
-});
-
-test('stops without waiting for muted connections', async () => {
+testOnBoth('stops without waiting for muted connections', async ({ bindListener, openSocket }) => {
   const listener = await bindListener({
     overlaps: () => false,
     onClosed: () => {},
@@ -299,23 +316,37 @@ test('stops without waiting for muted connections', async () => {
   await listener.stop(3_600_000);
 });
 
-test('never serves connections above the rate of their address, and closes them after a delay', async () => {
-  const handler = new EchoHandler();
-  const refusals = [0, 60];
-  const listener = await bindListener(handler, { connectionRefusalMs: () => refusals.shift() ?? 0 });
-  listener.open();
-  const served = await openSocket(listener);
-  const startMs = performance.now();
-  const refused = await openSocket(listener);
-  refused.write(frameOf('a'));
-  // The connection is reset, because its bytes were not read. `once` of node:events would reject on that error.
-  await new Promise((resolve) => refused.once('close', resolve));
-  assert.ok(performance.now() - startMs >= 55);
-  assert.deepEqual(handler.seen, []);
-  assert.equal(listener.connectionCount, 1);
-  served.destroy();
-  await listener.stop(0);
-});
+testOnBoth(
+  'never serves connections above the rate of their address, and closes them after a delay',
+  async ({ bindListener, openSocket }) => {
+    const handler = new EchoHandler();
+    const refusals = [0, 60];
+    const listener = await bindListener(handler, { connectionRefusalMs: () => refusals.shift() ?? 0 });
+    listener.open();
+    const served = await openSocket(listener);
+    const startMs = performance.now();
+    const refused = await openSocket(listener);
+    refused.write(frameOf('a'));
+    // The connection is reset, because its bytes were not read. `once` of node:events would reject on that error.
+    await new Promise((resolve) => refused.once('close', resolve));
+    assert.ok(performance.now() - startMs >= 55);
+    assert.deepEqual(handler.seen, []);
+    assert.equal(listener.connectionCount, 1);
+    served.destroy();
+    await listener.stop(0);
+  },
+);
+
+function countingProbe(): NetworkProbe & { readonly bytesIn: number } {
+  const probe = {
+    ...silentProbe,
+    bytesIn: 0,
+    onBytesIn: (bytes: number): void => {
+      probe.bytesIn += bytes;
+    },
+  };
+  return probe;
+}
 
 /** Returns the first `arrived` bytes of a frame of `length` bytes, after its length. */
 function beginningOf(length: number, arrived: number): Buffer {
@@ -324,37 +355,34 @@ function beginningOf(length: number, arrived: number): Buffer {
   return bytes;
 }
 
-test('large requests wait for memory while small ones are served, and all memory is released in the end', async () => {
-  const handler = new EchoHandler();
-  const budget = new RequestBudget(500, 5 << 20);
-  let bytesIn = 0;
-  const probe: NetworkProbe = {
-    ...silentProbe,
-    onBytesIn: (bytes) => {
-      bytesIn += bytes;
-    },
-  };
-  const listener = await bindListener(handler, { budget, probe, maxRequestBytes: 10 << 20 });
-  listener.open();
-  const sockets = await Promise.all(Array.from({ length: 4 }, () => openSocket(listener)));
-  for (const socket of sockets) socket.resume().write(beginningOf(8 << 20, 7 << 20));
-  while (bytesIn < 10 << 20) await sleep(5);
-  await sleep(100);
-  assert.ok(
-    bytesIn < 12 << 20,
-    `received ${bytesIn} bytes of four requests: more than one request and the beginnings of three`,
-  );
-  const other = await openSocket(listener);
-  other.write(frameOf('small'));
-  assert.equal(await read(other, 9), frameOf('small').toString());
-  sockets[3]!.destroy();
-  for (const socket of sockets) socket.write(Buffer.alloc(1 << 20));
-  while (handler.seen.length < 4) await sleep(5);
-  for (const socket of [...sockets, other]) socket.destroy();
-  while (handler.closed < 5) await sleep(5);
-  assert.deepEqual([budget.isAwaited, budget.isUsedUp], [false, false]);
-  await listener.stop(0);
-});
+testOnBoth(
+  'large requests wait for memory while small ones are served, and all memory is released in the end',
+  async ({ bindListener, openSocket }) => {
+    const handler = new EchoHandler();
+    const budget = new RequestBudget(500, 5 << 20);
+    const probe = countingProbe();
+    const listener = await bindListener(handler, { budget, probe, maxRequestBytes: 10 << 20 });
+    listener.open();
+    const sockets = await Promise.all(Array.from({ length: 4 }, () => openSocket(listener)));
+    for (const socket of sockets) socket.resume().write(beginningOf(8 << 20, 7 << 20));
+    while (probe.bytesIn < 10 << 20) await sleep(5);
+    await sleep(100);
+    assert.ok(
+      probe.bytesIn < 12 << 20,
+      `received ${probe.bytesIn} bytes of four requests: more than one request and the beginnings of three`,
+    );
+    const other = await openSocket(listener);
+    other.write(frameOf('small'));
+    assert.equal(await read(other, 9), frameOf('small').toString());
+    sockets[3]!.destroy();
+    for (const socket of sockets) socket.write(Buffer.alloc(1 << 20));
+    while (handler.seen.length < 4) await sleep(5);
+    for (const socket of [...sockets, other]) socket.destroy();
+    while (handler.closed < 5) await sleep(5);
+    assert.deepEqual([budget.isAwaited, budget.isUsedUp], [false, false]);
+    await listener.stop(0);
+  },
+);
 
 /** Callbacks of `soon` run after pending I/O, as with the system's clock. */
 class LoopClock extends ManualClock {
@@ -363,78 +391,89 @@ class LoopClock extends ManualClock {
   }
 }
 
-test('while others wait for memory, closes only connections whose client has stopped in the middle of a request', async () => {
-  const clock = new LoopClock(0);
-  const budget = new RequestBudget(500, 1 << 20);
-  const listener = await bindListener(new EchoHandler(), { budget, clock, maxRequestBytes: 10 << 20 });
-  listener.open();
-  const first = await openSocket(listener);
-  const send = (socket: Socket): boolean => socket.write(beginningOf(4 << 20, 2 << 20));
-  send(first);
-  while (!budget.isUsedUp) await sleep(5);
-  const second = await openSocket(listener);
-  send(second);
-  while (!budget.isAwaited) await sleep(5);
-  await sleep(20);
-  // The bytes so far count as progress for one interval.
-  clock.advance(10_000);
-  await sleep(20);
-  assert.equal(listener.connectionCount, 2);
-  // The client is throttled, so nothing is read from it.
-  for (const connection of listener.connections()) connection.mute(21_000);
-  first.write(Buffer.alloc(1000));
-  await sleep(20);
-  clock.advance(20_000);
-  await sleep(20);
-  assert.equal(listener.connectionCount, 2);
-  clock.advance(16_000);
-  await closed(first);
-  second.destroy();
-  await listener.stop(0);
-});
+testOnBoth(
+  'while others wait for memory, closes only connections whose client has stopped in the middle of a request',
+  async ({ bindListener, openSocket }) => {
+    const clock = new LoopClock(0);
+    const budget = new RequestBudget(500, 1 << 20);
+    const probe = countingProbe();
+    const listener = await bindListener(new EchoHandler(), { budget, clock, probe, maxRequestBytes: 10 << 20 });
+    listener.open();
+    const first = await openSocket(listener);
+    const send = (socket: Socket): boolean => socket.write(beginningOf(4 << 20, 2 << 20));
+    send(first);
+    while (probe.bytesIn < 4 + (2 << 20)) await sleep(5);
+    const second = await openSocket(listener);
+    send(second);
+    while (!budget.isAwaited) await sleep(5);
+    await sleep(20);
+    // The bytes so far count as progress for one interval.
+    clock.advance(10_000);
+    await sleep(20);
+    assert.equal(listener.connectionCount, 2);
+    // The client is throttled, so nothing is read from it.
+    for (const connection of listener.connections()) connection.mute(21_000);
+    const { bytesIn } = probe;
+    first.write(Buffer.alloc(1000));
+    while (probe.bytesIn === bytesIn) await sleep(5);
+    clock.advance(20_000);
+    await sleep(20);
+    assert.equal(listener.connectionCount, 2);
+    clock.advance(16_000);
+    await closed(first);
+    second.destroy();
+    await listener.stop(0);
+  },
+);
 
-test('warns when it closes a connection because a response cannot be read from its file', async () => {
-  const reasons: unknown[] = [];
-  const source: ByteSource = {
-    byteLength: 10,
-    readInto: () => Promise.reject(new StorageError('/data/t-0/0.log', 'EIO', 'input/output error')),
-    release: () => {},
-  };
-  const handler: FrameHandler = {
-    overlaps: () => true,
-    handle: (_connection, _frame, respond) => respond([source]),
-    onClosed: () => {},
-  };
-  const logger = { ...silentLogger, warn: ({ reason }: LogFields) => void reasons.push(reason) };
-  const listener = await bindListener(handler, { logger });
-  listener.open();
-  const socket = await openSocket(listener);
-  socket.write(frameOf('a'));
-  await closed(socket);
-  assert.deepEqual(reasons, ['cannot read a response from its file: StorageError: input/output error']);
-  await listener.stop(0);
-});
+testOnBoth(
+  'warns when it closes a connection because a response cannot be read from its file',
+  async ({ bindListener, openSocket }) => {
+    const reasons: unknown[] = [];
+    const source: ByteSource = {
+      byteLength: 10,
+      readInto: () => Promise.reject(new StorageError('/data/t-0/0.log', 'EIO', 'input/output error')),
+      release: () => {},
+    };
+    const handler: FrameHandler = {
+      overlaps: () => true,
+      handle: (_connection, _frame, respond) => respond([source]),
+      onClosed: () => {},
+    };
+    const logger = { ...silentLogger, warn: ({ reason }: LogFields) => void reasons.push(reason) };
+    const listener = await bindListener(handler, { logger });
+    listener.open();
+    const socket = await openSocket(listener);
+    socket.write(frameOf('a'));
+    await closed(socket);
+    assert.deepEqual(reasons, ['cannot read a response from its file: StorageError: input/output error']);
+    await listener.stop(0);
+  },
+);
 
-test('releases the files of a response whose connection is already closed', async () => {
-  const responds: Respond[] = [];
-  let closed = 0;
-  let released = 0;
-  const listener = await bindListener({
-    overlaps: () => true,
-    handle: (_connection, _frame, respond) => responds.push(respond),
-    onClosed: () => closed++,
-  });
-  listener.open();
-  const socket = await openSocket(listener);
-  socket.write(Buffer.concat(['a', 'b'].map(frameOf)));
-  while (responds.length < 2) await sleep(5);
-  const source = { byteLength: 10, readInto: () => assert.fail(), release: () => void released++ };
-  responds[1]!([source]);
-  assert.equal(released, 0, 'the first request has no response yet');
-  socket.destroy();
-  while (closed === 0) await sleep(5);
-  assert.equal(released, 1);
-  responds[0]!([source]);
-  assert.equal(released, 2);
-  await listener.stop(0);
-});
+testOnBoth(
+  'releases the files of a response whose connection is already closed',
+  async ({ bindListener, openSocket }) => {
+    const responds: Respond[] = [];
+    let closed = 0;
+    let released = 0;
+    const listener = await bindListener({
+      overlaps: () => true,
+      handle: (_connection, _frame, respond) => responds.push(respond),
+      onClosed: () => closed++,
+    });
+    listener.open();
+    const socket = await openSocket(listener);
+    socket.write(Buffer.concat(['a', 'b'].map(frameOf)));
+    while (responds.length < 2) await sleep(5);
+    const source = { byteLength: 10, readInto: () => assert.fail(), release: () => void released++ };
+    responds[1]!([source]);
+    assert.equal(released, 0, 'the first request has no response yet');
+    socket.destroy();
+    while (closed === 0) await sleep(5);
+    assert.equal(released, 1);
+    responds[0]!([source]);
+    assert.equal(released, 2);
+    await listener.stop(0);
+  },
+);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
-import { after } from 'node:test';
+import { after, type TestContext, test } from 'node:test';
 import { type ConnectionOptions, type TLSSocket, type TlsOptions, connect as tlsConnect } from 'node:tls';
 import { silentLogger, systemClock } from '@skarab/base';
 import {
@@ -14,6 +14,7 @@ import {
   TlsAcceptor,
   type TlsSettings,
 } from '@skarab/network';
+import { CertificateAuthority } from '@skarab/network/testing';
 
 /** Returns a listener that is bound but not open yet. The caller must stop it. */
 export async function bindListener(handler: FrameHandler, options: Partial<ListenerOptions> = {}): Promise<Listener> {
@@ -66,6 +67,42 @@ export async function openSecureSocket(listener: Listener, options: ConnectionOp
   socket.on('error', () => {});
   await once(socket, 'secureConnect');
   return socket;
+}
+
+/** How a test gets listeners and connections. */
+interface Sockets {
+  readonly isSecure: boolean;
+  readonly bindListener: typeof bindListener;
+  /** Does not wait for the handshake, because a listener may leave a connection waiting. */
+  readonly openSocket: typeof openSocket;
+}
+
+const identity = new CertificateAuthority('authority of the listeners').issue('broker');
+
+/** All connections share one thread, so that they compete for its credit. */
+const inThread: Sockets = {
+  isSecure: true,
+  bindListener(handler, options) {
+    const settings = { options: identity, principalRules: 'DEFAULT', handshakeTimeoutMs: 3_600_000 };
+    return bindListener(handler, {
+      ...options,
+      transport: threads.acceptor(`SSL${listeners++}`, settings, () => 1).transport,
+    });
+  },
+  async openSocket({ port }) {
+    const socket = tlsConnect({ port, host: '127.0.0.1', rejectUnauthorized: false }).on('error', () => {});
+    await once(socket, 'connect');
+    return socket;
+  },
+};
+
+/** Runs a test over plain TCP, and over TLS in a network thread. */
+export function testOnBoth(name: string, run: (sockets: Sockets, t: TestContext) => Promise<void>): void {
+  test(`${name}, over TCP`, (t) => run({ isSecure: false, bindListener, openSocket }, t));
+  test(`${name}, over TLS in threads`, async (t) => {
+    await run(inThread, t);
+    assert.ok(threads.running.length > 0, 'a thread has had the connections');
+  });
 }
 
 /** Resolves when the connection is closed or reset. */
