@@ -8,8 +8,10 @@ import { type BatchOptions, buildBatch, type CompressionType, crc32c } from '@sk
 const COMPRESSIONS: readonly CompressionType[] = ['none', 'gzip', 'snappy', 'lz4', 'zstd'];
 const SIZES = [0, 1, 10, 100, 5000];
 const BOMB_BYTES = 20 << 20;
+const NOISE_BYTES = 5000;
 const CRC = 17;
 const ATTRIBUTES = 21;
+const RECORDS = 61;
 /** Position and size, in bytes, of the header fields that may get invalid values. */
 const HEADER_FIELDS = [
   [0, 8],
@@ -46,6 +48,25 @@ function makeBatch(random: Random, isHostile: boolean): Buffer {
   const records = Array.from({ length: isBomb ? 1 : 1 + random.int(5) }, () => record);
   const batch = Buffer.from(buildBatch({ compression, records, ...producerOf(random) }));
   if (isHostile && random.int(2) === 0) spoil(batch, random);
+  return batch;
+}
+
+/** Returns a compressed batch that is large enough for an inspector thread. Most are damaged, in the header or in the compressed bytes. */
+export function makeLargeBatch(random: Random): Buffer {
+  const recordOf = (value: Buffer) => ({ key: random.int(9) === 0 ? null : Buffer.from('k'), value, timestamp: 0 });
+  const noise = Buffer.from(Uint8Array.from({ length: NOISE_BYTES }, () => random.int(256)));
+  const sizes = Array.from({ length: random.int(5) }, () => random.int(2 ** random.int(22)));
+  const records = [noise, ...sizes.map((size) => Buffer.alloc(size, 'value'))].map(recordOf);
+  const compression = COMPRESSIONS[1 + random.int(COMPRESSIONS.length - 1)]!;
+  const batch = Buffer.from(buildBatch({ compression, records, ...producerOf(random) }));
+  const damage = random.int(4);
+  if (damage === 1) spoil(batch, random);
+  if (damage > 1) {
+    // A codec has its lengths and flags before and behind the noise.
+    const distance = random.int(2 ** random.int(8));
+    batch[damage === 2 ? RECORDS + distance : batch.length - 1 - distance] = random.int(256);
+    batch.writeUInt32BE(crc32c(batch, ATTRIBUTES), CRC);
+  }
   return batch;
 }
 

@@ -5,6 +5,7 @@
  */
 import { seededRandom } from '@skarab/base';
 import { apiCodecs, apis } from '@skarab/protocol';
+import { kindsOfThreads } from '../../harness/cluster/threads.ts';
 import type { Distribution } from '../../harness/kafka-jvm/jvm.ts';
 import { isExcluded } from './exclusions.ts';
 import type { FuzzRequest } from './fuzz-request.ts';
@@ -18,6 +19,8 @@ import { INTERNAL_TOPICS, TOPICS } from './values.ts';
 export interface CampaignOptions {
   readonly distribution: Distribution;
   readonly nodes: number;
+  /** As in `ClusterPlan`. */
+  readonly hasThreads?: boolean;
   /** Time limit for each step of the application. */
   readonly maxWaitMs: number;
   readonly maxResidentMiB: number;
@@ -41,18 +44,26 @@ export interface CampaignReport {
   readonly longest: { readonly what: string; readonly tookMs: number };
   readonly residentMiB: readonly number[];
   readonly acknowledged: number;
+  /** The kinds of thread that have worked. */
+  readonly threads: readonly string[];
 }
 
 const ROUND_SIZE = 200;
+/** With threads, one of so many requests is a large batch. */
+const BATCH_INTERVAL = 4;
 const PROBE_TOPIC = 'the-probe';
 
 /** Generates rounds of requests from a seed, endlessly. */
-export function* generateRounds(seed: number, nodes: number): Generator<readonly FuzzRequest[], never> {
+export function* generateRounds(
+  seed: number,
+  nodes: number,
+  hasThreads = false,
+): Generator<readonly FuzzRequest[], never> {
   const maker = new RequestMaker(seededRandom(seed));
   for (;;) {
     const requests: FuzzRequest[] = [];
     while (requests.length < ROUND_SIZE) {
-      const request = maker.next(nodes);
+      const request = hasThreads && requests.length % BATCH_INTERVAL === 0 ? maker.nextBatch(nodes) : maker.next(nodes);
       if (!isExcluded(request)) requests.push(request);
     }
     yield requests;
@@ -65,7 +76,7 @@ export async function runCampaign(
   rounds: Iterable<readonly FuzzRequest[]>,
   endMs: number,
 ): Promise<CampaignReport> {
-  const target = await Target.start(options.distribution, options.nodes);
+  const target = await Target.start(options.distribution, options.nodes, options.hasThreads);
   const testBed = new TestBed(options, target);
   try {
     await testBed.prepare();
@@ -89,6 +100,7 @@ export async function runCampaign(
       longest: client.longest,
       residentMiB: target.residentMiB(),
       acknowledged,
+      threads: kindsOfThreads(target.cluster.nodes),
     };
   } finally {
     testBed.close();

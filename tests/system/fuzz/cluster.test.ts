@@ -1,5 +1,5 @@
 /**
- * A short run of `npm run fuzz -- --cluster` for CI: one minute against one node and one minute against three.
+ * A short run of `npm run fuzz -- --cluster` for CI: one minute against one node with threads and TLS, and one minute against three without.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -20,17 +20,26 @@ const ONCE_BLOCKING = [
   ApiKey.ALTER_USER_SCRAM_CREDENTIALS,
 ];
 
-for (const nodes of [1, 3]) {
-  test(`invalid requests do not affect other clients; nodes: ${nodes}`, async (t) => {
-    t.diagnostic(`SEED=${SEED}; npm run fuzz -- --cluster --nodes ${nodes} --seed ${SEED}`);
-    const options = { distribution: skarab, nodes, maxWaitMs: 10_000, maxResidentMiB: 1500, width: 4 };
+for (const [nodes, hasThreads] of [
+  [1, true],
+  [3, false],
+] as const) {
+  const flags = `--nodes ${nodes}${hasThreads ? ' --threads' : ''}`;
+  test(`invalid requests do not affect other clients; ${flags}`, async (t) => {
+    t.diagnostic(`SEED=${SEED}; npm run fuzz -- --cluster ${flags} --seed ${SEED}`);
+    const options = { distribution: skarab, nodes, hasThreads, maxWaitMs: 10_000, maxResidentMiB: 1500, width: 4 };
     const endMs = performance.now() + DURATION_MS;
-    const { findings, tally, acknowledged } = await runCampaign(options, generateRounds(SEED, nodes), endMs);
+    const rounds = generateRounds(SEED, nodes, hasThreads);
+    const { findings, tally, acknowledged, threads } = await runCampaign(options, rounds, endMs);
+    t.diagnostic(JSON.stringify({ ...tally, acknowledged }));
     assert.deepEqual(
       findings.map(({ what }) => what),
       [],
     );
-    assert(tally.responded > 1000 && acknowledged > 100, JSON.stringify({ ...tally, acknowledged }));
+    // Each round opens a connection for each API, which takes much longer with TLS.
+    const [responses, records] = hasThreads ? [300, 20] : [1000, 100];
+    assert(tally.responded > responses && acknowledged > records, JSON.stringify({ ...tally, acknowledged }));
+    if (hasThreads) assert.deepEqual(threads, ['inspector', 'network']);
   });
 }
 

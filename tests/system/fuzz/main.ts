@@ -45,15 +45,24 @@ async function reduce(
   const file = join(tmpdir(), `fuzz-${name}.json`);
   writeFileSync(file, formatRequests(small));
   console.log(`${small.length} of ${requests.length} requests are needed; to replay them:`);
-  console.log(`  npm run fuzz -- --cluster --nodes ${options.nodes}${isJvm ? ' --jvm' : ''} --replay ${file}`);
+  const flags = `${options.hasThreads ? ' --threads' : ''}${isJvm ? ' --jvm' : ''}`;
+  console.log(`  npm run fuzz -- --cluster --nodes ${options.nodes}${flags} --replay ${file}`);
 }
 
 /** Resolves to the number of findings. */
-async function fuzzCluster({ nodes, durationMs, seed, largest, replay, jvm }: FuzzArguments): Promise<number> {
+async function fuzzCluster({
+  nodes,
+  durationMs,
+  seed,
+  hasThreads,
+  largest,
+  replay,
+  jvm,
+}: FuzzArguments): Promise<number> {
   const distribution = jvm ? await requireKafkaJvm() : skarab;
   if (distribution === undefined)
     throw new Error('JVM Kafka is not installed; install it with tests/harness/kafka-jvm/kafka-jvm');
-  const options = { distribution, maxWaitMs: 5000, maxResidentMiB: 1500, width: 4 };
+  const options = { distribution, hasThreads, maxWaitMs: 5000, maxResidentMiB: 1500, width: 4 };
   if (replay !== undefined) {
     const requests = parseRequests(readFileSync(replay, 'utf8'));
     const report = await runCampaign({ ...options, nodes: nodes[0]!, width: 1 }, [requests], 0);
@@ -76,7 +85,7 @@ async function fuzzCluster({ nodes, durationMs, seed, largest, replay, jvm }: Fu
   for (let i = 0; performance.now() < endMs; i++) {
     const [count, its] = [nodes[i % nodes.length]!, seed + i];
     const lastMs = Math.min(endMs, performance.now() + CAMPAIGN_MS);
-    const report = await runCampaign({ ...options, nodes: count }, generateRounds(its, count), lastMs);
+    const report = await runCampaign({ ...options, nodes: count }, generateRounds(its, count, hasThreads), lastMs);
     printReport(its, count, report);
     for (const [n, finding] of report.findings.entries())
       await reduce({ ...options, nodes: count }, finding, `${its}-${n}`, jvm);

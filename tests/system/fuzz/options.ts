@@ -9,6 +9,7 @@ export interface FuzzArguments {
   readonly nodes: readonly number[];
   readonly durationMs: number;
   readonly seed: number;
+  readonly hasThreads: boolean;
   readonly largest: boolean;
   readonly replay: string | undefined;
   readonly jvm: boolean;
@@ -26,6 +27,7 @@ record. The requests that cause a finding are reduced and written to a file for 
   --nodes N,…     cluster sizes, one run each in turn; default 1,3
   --minutes N     duration, may be a fraction; default 1
   --seed N        seed of the requests; default: taken from the clock
+  --threads       give the nodes threads, connect with TLS, and send many large compressed batches
   --largest       send only requests with as many elements as a node accepts, in each of their arrays
   --replay FILE   send the requests of a finding
   --jvm           test JVM Kafka instead
@@ -43,6 +45,7 @@ export function parseOptions(args: readonly string[], nowMs: number): FuzzArgume
       nodes: { type: 'string', default: '1,3' },
       minutes: { type: 'string', default: '1' },
       seed: { type: 'string', default: String(nowMs % 1_000_000) },
+      threads: { type: 'boolean', default: false },
       largest: { type: 'boolean', default: false },
       replay: { type: 'string' },
       jvm: { type: 'boolean', default: false },
@@ -54,6 +57,7 @@ export function parseOptions(args: readonly string[], nowMs: number): FuzzArgume
     nodes: values.nodes.split(',').map((count) => parseInteger('--nodes', count, 1)),
     durationMs: parseMinutes('--minutes', values.minutes),
     seed: parseInteger('--seed', values.seed, 0),
+    hasThreads: values.threads,
     largest: values.largest,
     replay: values.replay,
     jvm: values.jvm,

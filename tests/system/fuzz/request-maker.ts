@@ -3,12 +3,12 @@
  */
 import { Buffer } from 'node:buffer';
 import { type Random, uuidFromBytes } from '@skarab/base';
-import { apis } from '@skarab/protocol';
-import { makeRecords } from './batches.ts';
+import { ApiKey, apis } from '@skarab/protocol';
+import { makeLargeBatch, makeRecords } from './batches.ts';
 import type { Damage, FuzzRequest, Listener } from './fuzz-request.ts';
 import { type FieldLayout, has, layoutOf, type RequestLayout } from './layout.ts';
 import { observedName, ValueReference } from './observed-values.ts';
-import { boundary, plausible } from './values.ts';
+import { boundary, plausible, TOPICS } from './values.ts';
 
 type Fields = Record<string, unknown>;
 
@@ -40,6 +40,20 @@ export class RequestMaker {
       message: this.message(api.key, version),
       isEnveloped,
       damage: random.int(20) === 0 ? this.#damage() : null,
+    };
+  }
+
+  /** Returns a valid Produce request to a topic that exists, so that its batch reaches an inspector thread. */
+  nextBatch(nodes: number): FuzzRequest {
+    const partitionData = [{ index: 0, records: makeLargeBatch(this.#random) }];
+    return {
+      node: this.#random.int(nodes),
+      listener: 'broker',
+      apiKey: ApiKey.PRODUCE,
+      version: 9,
+      message: { transactionalId: null, acks: 1, timeoutMs: 1000, topicData: [{ name: TOPICS[0], partitionData }] },
+      isEnveloped: false,
+      damage: null,
     };
   }
 

@@ -36,7 +36,7 @@ export class Target {
     this.ports = cluster.nodes.map(({ port, controllerPort }) => ({ broker: port!, controller: controllerPort! }));
   }
 
-  static async start(distribution: Distribution, nodes: number): Promise<Target> {
+  static async start(distribution: Distribution, nodes: number, hasThreads = false): Promise<Target> {
     const directory = await mkdtemp(join(tmpdir(), 'skarab-fuzz-'));
     const watched = wrapped(distribution, directory, `export NODE_OPTIONS='--import ${LOOP_WATCH}'`);
     const plans = Array.from({ length: nodes }, (_, i) => ({
@@ -45,7 +45,7 @@ export class Target {
       distribution: watched,
     }));
     try {
-      return new Target(await ProcessCluster.start({ nodes: plans }), directory);
+      return new Target(await ProcessCluster.start({ nodes: plans, hasThreads }), directory);
     } catch (error) {
       await rm(directory, { recursive: true });
       throw error;
