@@ -4,6 +4,7 @@
  * A single idempotent producer writes to each partition, so that a record's sequence number is its offset. The log must contain the records 0, 1, 2 …
  * once and in order. The last one must lie between the last acknowledged and the last sent record.
  */
+import { randomBytes, randomInt } from 'node:crypto';
 import { type BatchOptions, buildBatch, type CompressionType, type RecordBatch } from '@skarab/records';
 
 export interface SentBatch {
@@ -23,6 +24,7 @@ export class PartitionLedger {
   readonly topic: string;
   readonly partition: number;
   readonly #compression: CompressionType;
+  readonly #maxNoiseBytes: number;
   /** Unacknowledged batches, oldest first. */
   readonly pending: SentBatch[] = [];
   nextSequence = 0;
@@ -33,10 +35,12 @@ export class PartitionLedger {
   /** Number of batches that were in the log, but that the broker no longer recognized as duplicates. */
   forgotten = 0;
 
-  constructor(topic: string, partition: number, compression: CompressionType) {
+  /** With `maxNoiseBytes`, each record has a header of up to so many bytes that no codec can compress. */
+  constructor(topic: string, partition: number, compression: CompressionType, maxNoiseBytes = 0) {
     this.topic = topic;
     this.partition = partition;
     this.#compression = compression;
+    this.#maxNoiseBytes = maxNoiseBytes;
   }
 
   /** Creates the next batch and adds it to `pending`. */
@@ -50,6 +54,8 @@ export class PartitionLedger {
         timestamp: Date.now(),
         key: Buffer.from(String(baseSequence + i)),
         value: Buffer.from(recordValue(this.topic, this.partition, baseSequence + i)),
+        headers:
+          this.#maxNoiseBytes === 0 ? [] : [{ key: 'noise', value: randomBytes(randomInt(this.#maxNoiseBytes)) }],
       })),
     });
     const batch = { baseSequence, count, bytes };

@@ -21,6 +21,8 @@ import type { Client } from './writer.ts';
 export interface ChaosOptions {
   readonly distribution: Distribution;
   readonly nodes: number;
+  /** As in `ClusterPlan`. Only the clients of raw-client.ts can use TLS. */
+  readonly hasThreads?: boolean;
   readonly clients: readonly Client[];
   /** Number of partitions per client. */
   readonly partitions: number;
@@ -67,13 +69,17 @@ const CONFIGS = { 'min.insync.replicas': '2', 'segment.bytes': '1048576' };
 
 /** Errors: rejects if a node cannot be started. */
 export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
-  const { distribution, nodes, properties } = options;
+  const { distribution, nodes, hasThreads, properties } = options;
   const plans = Array.from({ length: nodes }, (_, i) => ({
     id: i + 1,
     roles: 'broker,controller' as const,
     distribution,
   }));
-  await using cluster = await ProcessCluster.start({ nodes: plans, ...(properties !== undefined && { properties }) });
+  await using cluster = await ProcessCluster.start({
+    nodes: plans,
+    hasThreads,
+    ...(properties !== undefined && { properties }),
+  });
   return await new ChaosRun(options, cluster).run();
 }
 
