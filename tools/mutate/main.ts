@@ -26,7 +26,7 @@ async function findFailure(
   const options = ['--import', loader, '--test-reporter=tap', `--test-timeout=${TEST_TIMEOUT_MS}`];
   const child = spawn(process.execPath, [...options, join(root, test)], {
     cwd: root,
-    env: { ...process.env, SKARAB_BROKEN_MODULE: JSON.stringify(broken) },
+    env: { ...process.env, SKARAB_OVERWRITE_RELEASED: '1', SKARAB_BROKEN_MODULE: JSON.stringify(broken) },
     stdio: ['ignore', 'pipe', 'pipe'],
     timeout: FILE_TIMEOUT_MS,
     killSignal: 'SIGKILL',
