@@ -28,6 +28,8 @@ export interface CampaignOptions {
   readonly width: number;
   /** Whether a finding that ends the run gets all requests, or else only those of its round. Default: true. */
   readonly keepsRequests?: boolean;
+  /** On a slow machine, the run continues after its time until it has had so many responses and acknowledged records. */
+  readonly atLeast?: { readonly responses: number; readonly records: number };
 }
 
 /** A violation and the requests that preceded it. */
@@ -89,7 +91,9 @@ export async function runCampaign(
       fatal = await testBed.sendRound(round);
       for (const what of testBed.faults())
         if (!findings.has(kindOf(what))) findings.set(kindOf(what), { what, requests: round });
-      if (fatal !== undefined || performance.now() > endMs) break;
+      const { responses = 0, records = 0 } = options.atLeast ?? {};
+      const isEnough = testBed.sender.tally.responded >= responses && testBed.load!.acknowledged >= records;
+      if (fatal !== undefined || (isEnough && performance.now() > endMs)) break;
     }
     const { sender, client } = testBed;
     if (fatal !== undefined) findings.set('', { what: fatal, requests: sent });

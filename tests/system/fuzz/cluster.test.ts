@@ -5,12 +5,15 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ApiKey } from '@skarab/protocol';
 import { skarab } from '../../harness/raw-client/brokers.ts';
+import { isLongRun } from '../../harness/time-limits.ts';
 import { generateRounds, runCampaign } from './campaign.ts';
 import { generateLargest, singly } from './largest-requests.ts';
 
 /** Fixed, so that a failure is due to a change in the code. `npm run fuzz` uses a new seed each time. */
 const SEED = Number(process.env['SEED'] ?? 1);
 const DURATION_MS = 50_000;
+/** On a shared machine, this only ends a step that hangs. The nodes themselves report work that blocks their event loop. */
+const maxWaitMs = isLongRun ? 10_000 : 120_000;
 /** APIs whose largest requests have blocked the event loop for a second or more. `--largest` tests all. */
 const ONCE_BLOCKING = [
   ApiKey.LIST_GROUPS,
@@ -27,7 +30,9 @@ for (const [nodes, hasThreads] of [
   const flags = `--nodes ${nodes}${hasThreads ? ' --threads' : ''}`;
   test(`invalid requests do not affect other clients; ${flags}`, async (t) => {
     t.diagnostic(`SEED=${SEED}; npm run fuzz -- --cluster ${flags} --seed ${SEED}`);
-    const options = { distribution: skarab, nodes, hasThreads, maxWaitMs: 10_000, maxResidentMiB: 1500, width: 4 };
+    // Each round opens a connection for each API, which takes much longer with TLS.
+    const atLeast = hasThreads ? { responses: 300, records: 20 } : { responses: 1000, records: 100 };
+    const options = { distribution: skarab, nodes, hasThreads, atLeast, maxWaitMs, maxResidentMiB: 1500, width: 4 };
     const endMs = performance.now() + DURATION_MS;
     const rounds = generateRounds(SEED, nodes, hasThreads);
     const { findings, tally, acknowledged, threads } = await runCampaign(options, rounds, endMs);
@@ -36,9 +41,7 @@ for (const [nodes, hasThreads] of [
       findings.map(({ what }) => what),
       [],
     );
-    // Each round opens a connection for each API, which takes much longer with TLS.
-    const [responses, records] = hasThreads ? [300, 20] : [1000, 100];
-    assert(tally.responded > responses && acknowledged > records, JSON.stringify({ ...tally, acknowledged }));
+    assert(tally.responded >= atLeast.responses && acknowledged >= atLeast.records);
     if (hasThreads) assert.deepEqual(threads, ['inspector', 'network']);
   });
 }
@@ -47,7 +50,8 @@ test('the largest requests do not block the event loop', async () => {
   const options = {
     distribution: skarab,
     nodes: 1,
-    maxWaitMs: 10_000,
+    maxWaitMs,
+    atLeast: { responses: ONCE_BLOCKING.length + 1, records: 0 },
     maxResidentMiB: 1500,
     width: 1,
     keepsRequests: false,

@@ -27,6 +27,10 @@ export class Load {
     });
   }
 
+  get acknowledged(): number {
+    return this.#offsets.length;
+  }
+
   async stop(): Promise<void> {
     this.#isStopping = true;
     await this.#stopped;

@@ -31,7 +31,8 @@ const TYPED = `
   export const port: Promise<number> = broker.then((started) => started.port);
   export const leader: Promise<number> = startCluster().then((cluster) => cluster.partitionState('orders', 0).leader);`;
 
-test('the published packages work in other projects', async (t) => {
+// Its dozens of subtests together can exceed the usual protection against a hang.
+test('the published packages work in other projects', { timeout: 1_800_000 }, async (t) => {
   const tarballs = await packPackages(t);
   const testing = select(tarballs, '@skarab/testing');
   const libraries = await createLibraryProject(t, tarballs);

@@ -25,19 +25,19 @@ for (const { scenario, seed, found: what } of found) {
   });
 }
 
-test('no scenario loses acknowledged records, and all recover', async (t) => {
-  const endMs = performance.now() + SECONDS * 1000;
-  const share = (SECONDS * 1000) / scenarios.length;
-  let runs = 0;
-  for (const [i, scenario] of scenarios.entries()) {
-    const scenarioEndMs = endMs - (scenarios.length - 1 - i) * share;
-    for (let seed = FIRST_SEED; seed === FIRST_SEED || performance.now() < scenarioEndMs; seed++) {
+let endMs: number | undefined;
+
+for (const [i, scenario] of scenarios.entries()) {
+  test(`${scenario.name} loses no acknowledged records, and recovers`, async (t) => {
+    endMs ??= performance.now() + SECONDS * 1000;
+    const scenarioEndMs = endMs - ((scenarios.length - 1 - i) * SECONDS * 1000) / scenarios.length;
+    let seed = FIRST_SEED;
+    for (; seed === FIRST_SEED || performance.now() < scenarioEndMs; seed++) {
       const result = await run(scenario, seed).catch((cause: unknown) => {
         throw new Error(`npm run sim -- --scenario ${scenario.name} --seed ${seed}: ${cause}`, { cause });
       });
       assert.ok(result.acknowledged > 0, `${scenario.name} ${seed} has written no records`);
-      runs++;
     }
-  }
-  t.diagnostic(`${runs} runs of ${scenarios.length} scenarios`);
-});
+    t.diagnostic(`${seed - FIRST_SEED} seeds`);
+  });
+}
