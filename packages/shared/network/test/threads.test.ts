@@ -129,6 +129,24 @@ test('a paused connection is read only a little further, and then completely alt
   assert.equal(handled, frames);
 });
 
+test('handles the requests that arrive during a pause before the end of the stream that follows them', async (t) => {
+  const first = Promise.withResolvers<() => void>();
+  let handled = 0;
+  const { connect, counts, listener } = await serve(t, (_connection, _frame, respond) => {
+    if (handled++ === 0) first.resolve(() => respond(null));
+    else respond(null);
+  });
+  const socket = await connect();
+  const frames = Buffer.concat(Array.from({ length: 50 }, () => frameOf(Buffer.of(1))));
+  socket.write(frames);
+  while (counts.bytesIn < frames.length) await sleep(5);
+  await once(socket.resume().end(frames), 'finish');
+  await sleep(100);
+  (await first.promise)();
+  while (listener.connectionCount > 0) await sleep(5);
+  assert.equal(handled, 100);
+});
+
 test('keeps a file open as long as the thread may read from it', async (t) => {
   let isReleased = false;
   const bytes = randomBytes(32 << 20);
