@@ -1,5 +1,5 @@
 /** The entry point of an inspector thread: validates copies of batches exactly as the main thread would. */
-import { realTimers, systemClock } from '@skarab/base';
+import { realTimers, stackOf, systemClock } from '@skarab/base';
 import { ExpansionAllowance, type ValidatedBatch, type ValidationFailure, validateAtOnce } from '@skarab/records';
 import { mailboxOfThread } from '@skarab/threads';
 import type { InspectionRequest, InspectionResponse } from './messages.ts';
@@ -24,7 +24,11 @@ function validate(bytes: Uint8Array, rules: InspectionRequest): ValidatedBatch |
   try {
     const result = validateAtOnce(bytes, rules, allowance);
     return result?.ok === true && result.bytes.length > MAX_GROWTH * bytes.length ? null : result;
-  } catch {
+  } catch (error) {
+    // The main thread logs this, because the error may occur only here.
+    realTimers.queueMicrotask(() => {
+      throw new Error(`cannot validate a batch in a thread: ${stackOf(error)}`);
+    });
     return null;
   }
 }
