@@ -5,9 +5,10 @@ import type { NodeProcess } from './node-process.ts';
 
 export const THREADS_ENV = { SKARAB_CORES: '8', SKARAB_OVERWRITE_RELEASED: '1' };
 
+export const authority = new CertificateAuthority('authority of the cluster');
+
 /** Returns the configuration that secures the listener named PLAINTEXT. */
 export function tlsProperties(): Record<string, string> {
-  const authority = new CertificateAuthority('authority of the cluster');
   const { key, cert } = authority.issue('node', ['127.0.0.1']);
   const inline = (pem: string): string => pem.replaceAll('\n', ' ');
   return {

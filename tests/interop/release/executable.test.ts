@@ -1,5 +1,6 @@
 /** The single executable as a file, on a machine without Node. Each test uses a part that the executable must load in its own way. */
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { globSync, readFileSync, renameSync, symlinkSync } from 'node:fs';
 import { createServer } from 'node:http';
@@ -7,6 +8,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Kafka, text } from '@skarab/client';
+import { authority, THREADS_ENV, tlsProperties } from '../../harness/cluster/threads.ts';
 import { freePorts } from '../../harness/kafka-jvm/jvm.ts';
 import { requireForeign } from '../harness.ts';
 import type { ProgramProcess } from '../program-process.ts';
@@ -14,7 +16,7 @@ import { BareRoot, canEnterRoot } from './bare-root.ts';
 import { testServices } from './services.ts';
 
 const WITHIN_MS = 240_000;
-const SLOW_PATH = /cannot (load the CRC addon|call the C library|start a cleaner thread)/;
+const SLOW_PATH = /cannot (load the CRC addon|call the C library|start a cleaner thread)|Uncaught error/;
 
 async function statusesOf(root: BareRoot, options: Parameters<BareRoot['run']>[1] = {}): Promise<object> {
   const { stdout } = await root.run(['doctor', '--installation', '--json'], options);
@@ -136,22 +138,42 @@ async function testBroker(t: TestContext, root: BareRoot, node: ProgramProcess, 
   });
 }
 
+async function testThreads(securePort: number, metricsPort: number): Promise<void> {
+  const kafka = new Kafka({ bootstrapServers: `127.0.0.1:${securePort}`, tls: { ca: authority.cert } });
+  for (const compression of ['gzip', 'snappy', 'lz4', 'zstd'] as const) {
+    const value = randomBytes(20_000).toString('hex');
+    await using producer = kafka.producer({ value: text, compression });
+    await producer.send({ topic: compression, value });
+    assert.equal(await firstValue(kafka, compression), value);
+  }
+  const metrics = await (await fetch(`http://127.0.0.1:${metricsPort}/metrics`)).text();
+  for (const name of ['network-0', 'inspector-0']) assert.ok(metrics.includes(`{thread="${name}"}`), name);
+}
+
 test('the executable on a machine without Node', { skip: process.platform !== 'linux' }, async (t) => {
   if ((await requireForeign(t, 'strace')) === undefined) return;
   const root = await BareRoot.create(t);
   await testFastPaths(t, root);
   await t.test('reads settings from Kubernetes and from variables', (t) => testKubernetesProvider(t, root));
 
-  const [port, controllerPort] = (await freePorts(2)) as [number, number];
-  const file = root.write('server.properties', nodeProperties(port, controllerPort));
+  const [port, controllerPort, securePort, metricsPort] = (await freePorts(4)) as [number, number, number, number];
+  const plain = nodeProperties(port, controllerPort);
+  const file = root.write('server.properties', {
+    ...plain,
+    ...tlsProperties(),
+    listeners: `${plain['listeners']},SSL://127.0.0.1:${securePort}`,
+    'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SSL:SSL',
+  });
+  const env = { ...THREADS_ENV, SKARAB_METRICS_ADDR: `127.0.0.1:${metricsPort}` };
   assert.equal((await root.run([...FORMAT, file])).code, 0);
   // With -D, the node stays the child of this process.
   const wrapper = ['strace', '-D', '-f', '--seccomp-bpf', '-e', 'trace=sendfile', '-o', join(root.path, 'calls')];
-  const node = root.start(t, ['broker', '--config', file, '--log-format', 'json'], { wrapper });
+  const node = root.start(t, ['broker', '--config', file, '--log-format', 'json'], { wrapper, env });
   const lines: string[] = [];
   node.onLine((line) => lines.push(line));
   await node.until(async () => node.output.includes('Kafka Server started'), 'the node has started', WITHIN_MS);
   await testBroker(t, root, node, `127.0.0.1:${port}`);
+  await t.test('runs TLS and all codecs in threads', () => testThreads(securePort, metricsPort));
   await testServices(t, root, `127.0.0.1:${port}`);
 
   await t.test('logs in JSON, has used no slow path, and stops cleanly', async () => {
