@@ -58,7 +58,7 @@ async function serve(node: RunningNode, options: DevRunOptions, context: Program
       stopDemo = await (await import('./demo-shop.ts')).startShop(bootstrapServers, registryUrl, logger);
     if (command !== undefined) return await runCommand({ ...context, command, bootstrapServers, services });
     const where = isTemporary ? 'deleted on exit' : `stored in ${config.logDirs.join(', ')}`;
-    context.stdout.write(welcome(bootstrapServers, where, services, programName(context.env)));
+    context.stdout.write(welcome(bootstrapServers, where, services, programName(context.env), options.hasDemo));
     await context.endRequested;
     return 0;
   } finally {

@@ -15,11 +15,15 @@ export function welcome(
   where: string,
   services: readonly DevService[],
   program: string,
+  hasDemo: boolean,
 ): string {
   const lines = services
     .toSorted((a, b) => Number(b.definition.isAlwaysInDev ?? false) - Number(a.definition.isAlwaysInDev ?? false))
     .map(({ definition, service }) => `The ${definition.title} is at ${service.url}.\n`);
   const topic = `--bootstrap-server ${bootstrapServers} --topic hello`;
+  const shop = hasDemo
+    ? 'A small shop is at work. Follow its topic orders, and see why its group invoicing is behind.'
+    : `To see a small shop at work: ${program} dev --all --demo`;
   return `
 Skarab is running at ${bootstrapServers}. Records are ${where}. Press Ctrl-C to stop.
 ${lines.join('')}
@@ -28,7 +32,7 @@ Write a record and read it, in another terminal:
   echo 'Hello, Kafka!' | ${program} produce ${topic}
   ${program} consume ${topic} --from-beginning --max-messages 1
 
-To see a small shop at work: ${program} dev --all --demo
+${shop}
 To run your tests with a broker of their own: ${program} dev -- npm test
 All Kafka clients and tools work as well, such as kafkajs, or kcat -C -b ${bootstrapServers} -t hello
 
