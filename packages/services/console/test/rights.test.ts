@@ -174,6 +174,15 @@ test('a logout ends the session and its live view, and guessing passwords is thr
   assert.deepEqual(guesses.map((one) => one.slice(0, 3)).sort(), [...Array(10).fill('401'), '429', '429']);
 });
 
+test('the cookie of a password has no path, so that it stays below the prefix of a proxy', async () => {
+  await using server = await startConsole(address, PASSWORDS);
+  const { headers } = await new Visitor(server).send('POST', '/api/session', {
+    username: 'alice',
+    password: 'alice-secret',
+  });
+  assert.match(headers.get('set-cookie')!, /^skarab-session=[\w-]+; Max-Age=\d+; HttpOnly; SameSite=Lax$/);
+});
+
 test('each change is in the audit log without its secrets, and none is made while that cannot be written', async () => {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'audit-'));
   const file = join(directory.path, 'audit.jsonl');
@@ -272,7 +281,7 @@ test('a user of OIDC gets the rights of the own ACLs, returns to the shared view
   await using server = await startConsole(address, { ...PASSWORDS, ...oidc });
   const visitor = new Visitor(server);
   const begun = await visitor.send('GET', `/login?return=${encodeURIComponent('#/kafka/topics')}`);
-  assert.match(begun.headers.get('set-cookie')!, /HttpOnly; SameSite=Lax; Secure$/);
+  assert.match(begun.headers.get('set-cookie')!, /; Path=\/kafka; .*HttpOnly; SameSite=Lax; Secure$/);
   const query = new URL(begun.headers.get('location')!).searchParams;
   issuer.challenge = query.get('code_challenge')!;
   const callback = `/login/callback?code=c&state=${query.get('state')}`;

@@ -20,16 +20,19 @@ export function cookieOf({ headers }: HttpRequest, name: string): string | undef
   return new RegExp(`(?:^|;) *${name}=([\\w.-]+)`).exec(headers.cookie ?? '')?.[1];
 }
 
+interface Settings {
+  readonly login: string;
+  readonly sessionMs: number;
+  readonly publicUrl: string | undefined;
+}
+
 export class Sessions {
-  readonly #settings: { readonly sessionMs: number; readonly publicUrl: string | undefined };
+  readonly #settings: Settings;
   readonly #context: ServiceContext;
   /** By their IDs, oldest first. */
   readonly #sessions = new Map<string, { readonly login: Login; readonly endMs: number }>();
 
-  constructor(
-    settings: { readonly sessionMs: number; readonly publicUrl: string | undefined },
-    context: ServiceContext,
-  ) {
+  constructor(settings: Settings, context: ServiceContext) {
     this.#settings = settings;
     this.#context = context;
   }
@@ -66,7 +69,10 @@ export class Sessions {
 
   /** `Lax` lets a shared link and the redirect of an issuer arrive with the cookie. Changes are protected by a header instead. */
   cookie(name: string, value: string, lifetimeMs: number): string {
-    const isSecure = this.#context.address().scheme === 'https' || /^https:/i.test(this.#settings.publicUrl ?? '');
-    return `${name}=${value}; Path=/; Max-Age=${Math.ceil(lifetimeMs / 1000)}; HttpOnly; SameSite=Lax${isSecure ? '; Secure' : ''}`;
+    const { login, publicUrl = '' } = this.#settings;
+    const isSecure = this.#context.address().scheme === 'https' || /^https:/i.test(publicUrl);
+    // Other applications behind the same proxy must not get the cookie. Without a path, it belongs to `api`, whatever prefix the browser sees.
+    const path = login === 'OIDC' ? `; Path=${new URL(publicUrl).pathname}` : '';
+    return `${name}=${value}${path}; Max-Age=${Math.ceil(lifetimeMs / 1000)}; HttpOnly; SameSite=Lax${isSecure ? '; Secure' : ''}`;
   }
 }
