@@ -183,6 +183,15 @@ test('the cookie of a password has no path, so that it stays below the prefix of
   assert.match(headers.get('set-cookie')!, /^skarab-session=[\w-]+; Max-Age=\d+; HttpOnly; SameSite=Lax$/);
 });
 
+test('a mechanism that the brokers do not offer is not reported as a wrong password', async () => {
+  const outcomeWith = async (mechanism: string) => {
+    await using server = await startConsole(address, { ...PASSWORDS, 'user.mechanism': mechanism });
+    return await new Visitor(server).outcome('POST', '/api/session', { username: 'alice', password: 'guess' });
+  };
+  assert.match(await outcomeWith('SCRAM-SHA-512'), /^502.*not enabled.*Check user\.mechanism/);
+  assert.match(await outcomeWith('SCRAM-SHA-256'), /^401.*password is wrong/);
+});
+
 test('each change is in the audit log without its secrets, and none is made while that cannot be written', async () => {
   using directory = mkdtempDisposableSync(join(tmpdir(), 'audit-'));
   const file = join(directory.path, 'audit.jsonl');

@@ -7,6 +7,10 @@ import type { ClusterOptions } from '../host/cluster.ts';
 import { Refusal } from '../host/failure.ts';
 import type { Login } from './sessions.ts';
 
+/** A mechanism that is not enabled, and a certificate that is not trusted, fail an authentication too. */
+const isWrongPassword = (error: unknown): boolean =>
+  error instanceof KafkaError && (error.code === 'SASL_AUTHENTICATION_FAILED' || isWrongPassword(error.cause));
+
 export class PasswordLogin {
   readonly #cluster: ClusterOptions;
   readonly #clock: Clock;
@@ -25,7 +29,7 @@ export class PasswordLogin {
     this.#clock = clock;
   }
 
-  /** Errors: Refusal 401, 429; KafkaError. */
+  /** Errors: Refusal 401, 429, 502; KafkaError. */
   async logIn(username: string, password: string, network: string): Promise<Login> {
     const nowMs = this.#clock.monotonicMs();
     const seconds = this.#attempts.waitSeconds(network, nowMs);
@@ -35,8 +39,9 @@ export class PasswordLogin {
     try {
       await this.#limit.run(() => this.#check(username, password));
     } catch (error) {
+      if (isWrongPassword(error)) throw new Refusal(401, 'The name or the password is wrong.');
       if (error instanceof KafkaError && error.code === 'AUTHENTICATION')
-        throw new Refusal(401, 'The name or the password is wrong.');
+        throw new Refusal(502, error.message, 'Check user.mechanism and client.ssl.* of the console.');
       forgive();
       throw error;
     }
