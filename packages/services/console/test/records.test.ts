@@ -292,3 +292,10 @@ test('a search passes the gaps of a compacted topic, and fills its page from fur
   }
   assert.deepEqual(values.slice(-3), ['2', '1', '0']);
 });
+
+test('a record of more than 1 MiB is sent again if its topic allows that', async () => {
+  await admin.createTopics({ name: 'large', partitions: 1, configs: { 'max.message.bytes': 4_000_000 } });
+  await using writer = kafka.producer({ maxRequestSize: 4_000_000 });
+  await writer.send({ topic: 'large', value: Buffer.alloc(2_000_000, 0xfe) });
+  assert.equal((await visitor.call<Produced>('POST', 'topics/large/records/0/0/resend')).offset, 1);
+});

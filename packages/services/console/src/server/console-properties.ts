@@ -11,8 +11,14 @@ type Properties = ReadonlyMap<string, string>;
 
 const CLIENT_PREFIX = 'client.';
 const FURTHER_CLUSTER = /^clusters\.([^.]+)\.(.+)$/;
-/** A person waits for each response, so the console gives up sooner than other clients. */
-const CLIENT_DEFAULTS = { 'client.id': 'console', 'default.api.timeout.ms': '10000', 'max.block.ms': '10000' };
+const CLIENT_DEFAULTS = {
+  'client.id': 'console',
+  // A person waits for each response, so the console gives up sooner than other clients.
+  'default.api.timeout.ms': '10000',
+  'max.block.ms': '10000',
+  // A record that a topic has accepted can be sent again.
+  'max.request.size': String(32 << 20),
+};
 
 const isOfCluster = (name: string): boolean =>
   name.startsWith(CLIENT_PREFIX) || Object.values(clusterSettings).some(({ kafkaName }) => kafkaName === name);
