@@ -251,6 +251,13 @@ test('dead letters go back to the topics that their headers name, without these 
   assert.match(JSON.stringify(await redrive()), /failure.*offset 2 of dead-0/);
 });
 
+test('two runs at once send each dead letter back only once', async () => {
+  await Promise.all([fill('dead-twice', ['a', 'b']), fill('revived', [])]);
+  const redrive = () => visitor.outcome('POST', 'topics/dead-twice/redrive', { to: 'revived' });
+  await Promise.all([redrive(), redrive()]);
+  assert.deepEqual(await valuesOf('revived'), ['b', 'a']);
+});
+
 test('a live view sends only the newest of a flood, counts the rest, and frees its place when the client leaves', async () => {
   await fill('flood', ['old'], 2);
   for (let round = 0; round < 6; round++) {

@@ -47,6 +47,16 @@ async function encoded(visit: Visit, part: 'key' | 'value', { format, text }: Ne
 const placeOf = ({ topic, partition, offset }: Produced): Produced => ({ topic, partition, offset });
 
 export function produceRoutes({ route, parts, jobs }: Api): Route[] {
+  /** The topics that are being sent back, each after the name of its cluster. A second run would send the same records. */
+  const redriven = new Set<string>();
+  const runAlone = async (visit: Visit, redrive: Redrive, scanner: LogScanner): Promise<void> => {
+    const ranges = await rangesOf(visit, 'earliest', true);
+    const name = `${visit.cluster.name} ${visit.param('topic')}`;
+    if (redriven.has(name))
+      throw new Refusal(409, 'These dead letters are already being sent back.', 'Wait until that has ended.');
+    redriven.add(name);
+    await redrive.run(scanner, ranges).finally(() => redriven.delete(name));
+  };
   return [
     route(
       'POST /topics/:topic/records',
@@ -80,8 +90,7 @@ export function produceRoutes({ route, parts, jobs }: Api): Route[] {
     route('POST /topics/:topic/redrive', 'Sends dead letters back', { body: TARGET }, async (visit, { body }) => {
       const { to } = await body();
       const redrive = new Redrive(visit.view, parts.masks, visit.param('topic'), to);
-      const run = (scanner: LogScanner) =>
-        visit.change({ to }, async () => redrive.run(scanner, await rangesOf(visit, 'earliest', true)));
+      const run = (scanner: LogScanner) => visit.change({ to }, () => runAlone(visit, redrive, scanner));
       return asIs(
         jobs.respond(visit, {
           fetching: fetching(true),
