@@ -160,6 +160,18 @@ test('a search ends at the marker of a transaction, and shows aborted records on
   assert.match(await visitor.outcome('GET', 'topics/payments/records/0/1'), /^404/);
 });
 
+test('a search says how many offsets an open transaction withholds', async () => {
+  await fill('withheld', ['before']);
+  await using writer = kafka.producer({ transactionalId: 'slow', transactionTimeoutMs: 600_000 });
+  const transaction = await writer.beginTransaction();
+  await transaction.send({ topic: 'withheld', value: 'open' });
+  await producer.send({ topic: 'withheld', value: 'after' });
+  const countsOf = ({ records, withheld }: SearchProgress) => [records!.length, withheld];
+  assert.deepEqual(countsOf(await visitor.search('withheld')), [1, 2]);
+  assert.deepEqual(countsOf(await visitor.search('withheld', { uncommitted: true })), [3, 0]);
+  await transaction.abort();
+});
+
 test('a filter is no code: it reaches nothing but the record, and reports where it fails', async () => {
   await fill('filtered', ['{"amount":5,"constructor":1,"tags":["a"]}', '{"amount":7.5}', 'plain']);
   const refused = async (cel: string) =>

@@ -74,7 +74,7 @@ function Progress({
   readonly search: Search;
   readonly isLive: boolean;
 }) {
-  const { scanned = 0, total, matched = 0, failed = 0, firstFailure } = progress ?? {};
+  const { scanned = 0, total, withheld = 0, matched = 0, failed = 0, firstFailure } = progress ?? {};
   const isRunning = phase === 'running';
   const text = isLive
     ? `${count(matched)} matched of ${count(scanned)} new${matched > records.length ? `, of which at most ${LIVE_LENGTH} are shown` : ''}`
@@ -94,6 +94,11 @@ function Progress({
         ))}
       {phase === 'stopped' && <Badge>Stopped</Badge>}
       {progress && <span class="quiet">{text}</span>}
+      {withheld > 0 && (
+        <span class="warning-text">
+          An open transaction hides {counted(withheld, 'newer offset')}. Choose “Uncommitted” to see more.
+        </span>
+      )}
       {failed > 0 && (
         <span class="warning-text">
           The filter failed for {counted(failed, 'record')}: {firstFailure}

@@ -54,6 +54,8 @@ export interface SearchProgress {
   /** The offsets that were passed, and those that the search may have to pass. A live view has no total. */
   readonly scanned: number;
   readonly total: number | undefined;
+  /** The offsets from the first open transaction of each partition on, which a search of committed records cannot read. */
+  readonly withheld?: number;
   /** It includes the matches that a page or a live view has no room for. */
   readonly matched: number;
   /** The records for which the expression has failed, such as for a missing field. They do not match. */

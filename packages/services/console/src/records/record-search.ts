@@ -13,6 +13,7 @@ export interface SearchPlan {
   readonly topic: string;
   readonly direction: 'backwards' | 'forwards' | 'live';
   readonly ranges: readonly Range[];
+  readonly withheld: number;
   readonly cursor: Cursor;
   readonly limit: number;
   readonly text: string | undefined;
@@ -55,7 +56,7 @@ export class RecordSearch {
 
   /** Walk: console-search 8 — merges the matches of the partitions into one page, which the browser gets five times a second. */
   async progress(hasEnded: boolean): Promise<SearchProgress> {
-    const { direction, ranges, cursor, limit } = this.#plan;
+    const { direction, ranges, withheld, cursor, limit } = this.#plan;
     const type = hasEnded ? 'end' : 'progress';
     if (direction === 'live') {
       const records = await Promise.all(
@@ -72,7 +73,14 @@ export class RecordSearch {
     const total = ranges.reduce((sum, { from, to }) => sum + Math.max(0, to - from), 0);
     const mayHaveMore =
       hasEnded && page.length === limit && (this.#counts.matched > limit || this.#counts.scanned < total);
-    return { type, records, total, ...this.#counts, cursor: mayHaveMore ? nextCursor(cursor, page) : undefined };
+    return {
+      type,
+      records,
+      total,
+      withheld,
+      ...this.#counts,
+      cursor: mayHaveMore ? nextCursor(cursor, page) : undefined,
+    };
   }
 
   async #follow(scanner: LogScanner, range: Range): Promise<void> {

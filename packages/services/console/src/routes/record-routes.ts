@@ -50,13 +50,13 @@ export async function describedFor(operation: 'READ' | 'WRITE', { view, param }:
   return chosen;
 }
 
-/** Resolves with the offsets from `start` to the end of each partition. A search must not leave one out in silence. */
+/** Resolves with the offsets from `start` to the end of each partition. A search must not leave one out in silence, nor what an open transaction withholds. */
 export async function rangesOf(
   visit: Visit,
   start: OffsetSpec,
   isCommitted: boolean,
   partition?: number,
-): Promise<Range[]> {
+): Promise<(Range & { readonly withheld: number })[]> {
   const topic = visit.param('topic');
   const chosen = await describedFor('READ', visit, partition);
   const offline = chosen.filter(({ leader }) => leader === null).map((one) => one.partition);
@@ -66,16 +66,19 @@ export async function rangesOf(
       `These partitions of ${topic} have no leader: ${offline.slice(0, 20).join(', ')}.`,
       'Choose another partition.',
     );
-  const listed = (at: OffsetSpec) =>
+  const listed = (at: OffsetSpec, isStable: boolean) =>
     visit.view.admin.listOffsets(
       chosen.map(({ partition }) => ({ topic, partition, at })),
-      { isolationLevel: fetching(isCommitted).isolationLevel },
+      { isolationLevel: fetching(isStable).isolationLevel },
     );
-  const [starts, ends] = await Promise.all([listed(start), listed('latest')]);
+  const [starts, highs] = await Promise.all([listed(start, isCommitted), listed('latest', false)]);
+  // In this order, a record that arrives meanwhile does not seem to be withheld.
+  const ends = isCommitted ? await listed('latest', true) : highs;
   return ends.map(({ partition, offset: to }, index) => ({
     partition,
     from: starts[index]!.offset < 0 ? to : starts[index]!.offset,
     to,
+    withheld: Math.max(0, highs[index]!.offset - to),
   }));
 }
 
@@ -94,7 +97,17 @@ async function planOf(visit: Visit, query: QueryOf<typeof SEARCH>, threads: Filt
     );
   });
   const cel = query.cel ? await CelFilter.compile(query.cel, threads, visit.request.signal) : undefined;
-  return { topic: visit.param('topic'), direction, ranges, cursor, limit, text: query.text || undefined, cel };
+  const withheld = whole.reduce((sum, range) => sum + range.withheld, 0);
+  return {
+    topic: visit.param('topic'),
+    direction,
+    ranges,
+    withheld,
+    cursor,
+    limit,
+    text: query.text || undefined,
+    cel,
+  };
 }
 
 /** Errors: Refusal 404. */
