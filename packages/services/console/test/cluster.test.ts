@@ -255,10 +255,11 @@ test('a page sends few requests to Kafka, however many topics and groups there a
 });
 
 test('an open transaction with old timestamps hangs only if its coordinator does not know it', async () => {
-  await using broker = await startBroker({ topics: ['orders'] });
+  await using broker = await startBroker({ topics: ['orders', 'payments'] });
   await using producer = (await broker.client()).producer({ transactionalId: 'replay', transactionTimeoutMs: 600_000 });
   const transaction = await producer.beginTransaction();
   await transaction.send({ topic: 'orders', value: 'x', timestamp: Date.now() - 3_600_000 });
+  await transaction.send({ topic: 'payments', value: 'x' });
   await using server = await startConsole(broker.bootstrapServers);
   const visitor = new Visitor(server);
   assert.deepEqual(await visitor.get('health/transactions'), { scope: '1 open transaction', problems: [] });

@@ -16,9 +16,10 @@ export async function openTransactions(view: View) {
     (one) => (stable.get(nameOf(one)) ?? Number.POSITIVE_INFINITY) < (ends.get(nameOf(one)) ?? 0),
   );
   const open = await transactionsIn(view, held);
+  const count = new Set(open.map(({ producerId }) => producerId)).size;
   // Kafka reports the timestamp of the last record, which is old if an application works through old input. So the coordinators decide.
   const old = open.filter(({ idleMs }) => idleMs > HANGING_MS);
-  if (old.length === 0) return { count: open.length, hanging: [] };
+  if (old.length === 0) return { count, hanging: [] };
   const listed = await view.admin.listTransactions({ producerIds: old.map(({ producerId }) => producerId) });
   const known = await partial(view.admin.describeTransactions(listed.map(({ transactionalId }) => transactionalId)));
   const isKnown = (one: (typeof old)[number]): boolean =>
@@ -32,7 +33,7 @@ export async function openTransactions(view: View) {
   const hanging = unknown.filter((one) =>
     still.some((now) => nameOf(now) === nameOf(one) && now.startOffset === one.startOffset),
   );
-  return { count: open.length, hanging };
+  return { count, hanging };
 }
 
 async function transactionsIn(view: View, places: readonly TopicPartition[]) {
