@@ -49,6 +49,7 @@ test('the first page names a broker that is down, and offline and under-replicat
     ),
   );
   assert.match(await visitor.outcome('GET', 'topics/single/records'), /^503/);
+  assert.match(await visitor.outcome('GET', `brokers/${lost}/configs`), /^503.*is down/);
   await visitor.until<Brokers>('brokers', ({ brokers }) =>
     assert.deepEqual(
       brokers.filter(({ disks }) => disks === undefined).map(({ id }) => id),

@@ -99,8 +99,9 @@ export function brokerRoutes({ route }: Api): Route[] {
       async ({ view, param }) => {
         const name = param('id');
         // The client would wait for such a broker until its timeout.
-        if (!(await brokersOf(view)).some(({ id }) => String(id) === name))
-          throw new Refusal(404, `There is no broker ${name}.`, 'Go back to the list.');
+        const broker = (await brokersOf(view)).find(({ id }) => String(id) === name);
+        if (broker === undefined) throw new Refusal(404, `There is no broker ${name}.`, 'Go back to the list.');
+        if (broker.isFenced) throw new Refusal(503, `Broker ${name} is down.`, 'Start it to see its configuration.');
         return { configs: configsOf((await view.admin.describeConfigs({ type: 'BROKER', name })).configs) };
       },
     ),
