@@ -67,6 +67,17 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.row('drafts').waitFor({ state: 'detached' });
   },
 
+  async 'a topic that is deleted while it is open is no longer shown as live'(user, { kafka, url }) {
+    await using admin = kafka.admin();
+    await admin.createTopics({ name: 'doomed', partitions: 1 });
+    await user.page.goto(`${url}/#/shop/topics/doomed?from=live`);
+    await user.sees('0 matched of 0 new');
+    await admin.deleteTopics('doomed');
+    await user.sees('There is no topic doomed.');
+    assert.deepEqual(await user.page.locator('main button').allTextContents(), ['Try again']);
+    await user.follow('Topics');
+  },
+
   async 'the keyboard alone leads to a topic, and through a dialog'(user) {
     const { keyboard } = user.page;
     const activate = async (text: string) => {

@@ -2,7 +2,7 @@ import { useEffect, useState } from 'preact/hooks';
 import { events, type Failed, failureOf, request } from './api.ts';
 
 export interface Loaded<Data> {
-  /** It stays while another URL loads, and when a repeated request fails. */
+  /** It stays while another URL loads, and when a repeated request fails, unless its subject is gone. */
   readonly data?: Data | undefined;
   readonly failure?: Failed | undefined;
   /** Whether the data belongs to an earlier URL. */
@@ -38,7 +38,12 @@ export function useLoaded<Data>(
         if (typeof pauseMs === 'function') delayMs = pauseMs(data);
       } catch (error) {
         if (signal.aborted) return;
-        setState((last) => ({ url, data: last.url === url ? last.data : undefined, failure: failureOf(error) }));
+        const failure = failureOf(error);
+        setState((last) => ({
+          url,
+          data: last.url === url && failure.status !== 404 ? last.data : undefined,
+          failure,
+        }));
       }
       if (delayMs !== ONCE) timer = setTimeout(repeat, delayMs);
     };

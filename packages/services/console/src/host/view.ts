@@ -94,6 +94,18 @@ export class View {
     });
   }
 
+  /** Describes a topic, with the user's rights on it. Errors: Refusal 404; KafkaError. */
+  topic(name: string): Promise<TopicDescription> {
+    return this.admin.describeTopics(name, { includeAuthorizedOperations: true }).catch((error: { code?: string }) => {
+      if (!error.code?.startsWith('UNKNOWN_TOPIC')) throw error;
+      throw new Refusal(
+        404,
+        `There is no topic ${name}.`,
+        'It may have been deleted. Look for it in the list of topics.',
+      );
+    });
+  }
+
   describe(topics: Iterable<string>): Promise<readonly TopicDescription[]> {
     return partial(this.admin.describeTopics([...new Set(topics)]));
   }

@@ -20,12 +20,12 @@ export class Copier {
     this.#from = from;
   }
 
-  /** A producer would create a missing topic. Errors: Refusal 403; KafkaError. */
+  /** A producer would create a missing topic. Errors: Refusal 403, 404; KafkaError. */
   async check(to: string): Promise<void> {
     if (this.#checked.has(to)) return;
     if (!this.#masks.allowsCopy(this.#from, to))
       throw new Refusal(403, `The topic ${to} would show fields that ${this.#from} masks.`, 'Add it to mask.fields.');
-    await this.#view.admin.describeTopics(to);
+    await this.#view.topic(to);
     this.#checked.add(to);
   }
 

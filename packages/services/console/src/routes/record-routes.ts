@@ -35,9 +35,7 @@ export const fetching = (isCommitted: boolean, fetchMaxWaitMs = 5) =>
 
 /** Errors: Refusal 403, 404; KafkaError. */
 export async function describedFor(operation: 'READ' | 'WRITE', { view, param }: Visit, partition: number | undefined) {
-  const { name, partitions, authorizedOperations } = await view.admin.describeTopics(param('topic'), {
-    includeAuthorizedOperations: true,
-  });
+  const { name, partitions, authorizedOperations } = await view.topic(param('topic'));
   if (!authorizedOperations?.includes(operation))
     throw new Refusal(
       403,

@@ -90,7 +90,7 @@ export function topicRoutes({ route, parts }: Api): Route[] {
     ),
     route('GET /topics/:topic', 'Describes a topic', { returns: typed<TopicDetails>() }, async ({ view, param }) => {
       const name = param('topic');
-      const topic = await view.admin.describeTopics(name, { includeAuthorizedOperations: true });
+      const topic = await view.topic(name);
       const configs = (await optional(view.admin.describeConfigs({ type: 'TOPIC', name })))?.configs;
       const partitions = (await measure(view, [topic], valueIn(configs, TIERING) === 'true'))(topic);
       return {
