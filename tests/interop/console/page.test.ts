@@ -1,12 +1,13 @@
 /** Clicks through every view of the console in Chromium, and makes each kind of change. Each step builds on the ones before. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Kafka } from '@skarab/client';
 import type { RebalanceProgress, RebalanceProposal, Session } from '@skarab/console';
 import { chromium } from 'playwright-core';
 import { buildPage } from '../../../tools/build/page.ts';
 import { requireForeign, scratchDirectory, testOnBoth } from '../harness.ts';
-import { HTML, LONGEST, openShop, SECURED } from './shop.ts';
+import { HTML, LARGE, LONGEST, openShop, SECURED } from './shop.ts';
 import { Visitor, WIDE } from './visitor.ts';
 
 interface Scene {
@@ -156,6 +157,15 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.inspect('exact');
     await user.page.keyboard.press('Escape');
     await part('Record').waitFor({ state: 'detached' });
+  },
+
+  async 'of a large value that is not UTF-8, the beginning can be read and the whole saved'(user) {
+    await user.follow('Topics', 'large', 'Offset 0 of partition 0');
+    await user.press('Text');
+    await user.sees('e aus K\ufffdln·');
+    assert.ok((await user.page.locator('pre').last().textContent())!.length < LARGE.length / 2);
+    const [download] = await Promise.all([user.page.waitForEvent('download'), user.press('Download all')]);
+    assert.ok(readFileSync(await download.path()).equals(LARGE));
   },
 
   async 'dead letters are sent back, and a record is produced with a schema'(user) {

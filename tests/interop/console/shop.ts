@@ -9,6 +9,7 @@ import { SchemaRegistryServer } from '@skarab/schema-registry';
 
 export const HTML = '<img src=x onerror=alert(1)>';
 export const LONGEST = '9223372036854775807';
+export const LARGE = Buffer.alloc(900_000, 'Grüße aus Köln\0\n', 'latin1');
 
 export const SECURED = {
   'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:SASL_PLAINTEXT',
@@ -25,7 +26,7 @@ async function fill(kafka: Kafka): Promise<void> {
   await using producer = kafka.producer();
   await admin.createTopics([
     { name: 'orders', partitions: 3 },
-    ...['exact', 'orders-dlq', 'payments'].map((name) => ({ name, partitions: 1 })),
+    ...['exact', 'large', 'orders-dlq', 'payments'].map((name) => ({ name, partitions: 1 })),
   ]);
   const order = (id: number) => ({
     id,
@@ -55,6 +56,7 @@ async function fill(kafka: Kafka): Promise<void> {
       ],
     }),
     producer.send({ topic: 'exact', key: '', value: Buffer.from([0xff, 0, 0xfe]) }),
+    producer.send({ topic: 'large', value: LARGE }),
     producer.send({ topic: 'orders-dlq', value: 'late', headers: [['__connect.errors.topic', 'payments']] }),
   ]);
   await admin.alterGroupOffsets(

@@ -17,10 +17,35 @@ const FORMATS: Record<Field['format'], string> = {
   hidden: 'Hidden',
 };
 
-const hexOf = (base64: string): string =>
-  Array.from(atob(base64), (byte) => byte.charCodeAt(0).toString(16).padStart(2, '0')).join(' ');
+/** The characters or bytes of a field that are shown. A browser needs seconds to lay out a million, and crashes with more. */
+const SHOWN_LENGTH = 200_000;
 
-/** A key or a value in full, in the form that the user chooses. */
+function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
+  const binary = atob(base64);
+  return new Uint8Array(binary.length).map((_, index) => binary.charCodeAt(index));
+}
+
+/** Bytes are often mostly text, such as Protobuf, or XML in another encoding. */
+const readable = (bytes: Uint8Array): string => new TextDecoder().decode(bytes).replace(/[^\P{Cc}\t\n\r]/gu, '·');
+
+/** Returns the beginning of a field in a form. */
+function textOf({ text, base64 = '' }: Field, form: string | undefined): string {
+  const beginning = base64.slice(0, 4 * Math.ceil(SHOWN_LENGTH / 3));
+  if (form === 'Base64') return beginning;
+  if (form === 'Hex') return Array.from(bytesOf(beginning), (byte) => byte.toString(16).padStart(2, '0')).join(' ');
+  return form === 'Text' ? readable(bytesOf(beginning)) : text.slice(0, SHOWN_LENGTH);
+}
+
+/** Saves the stored bytes, or else the text, which may be decoded or masked. */
+function download(name: string, { text, base64 }: Field, isStored: boolean): void {
+  const href = URL.createObjectURL(
+    new Blob([isStored ? bytesOf(base64!) : text], { type: 'application/octet-stream' }),
+  );
+  Object.assign(document.createElement('a'), { href, download: name }).click();
+  URL.revokeObjectURL(href);
+}
+
+/** A key or a value, in the form that the user chooses. */
 export function FieldView({ title, field }: { readonly title: string; readonly field: Field }) {
   const { format, base64, note } = field;
   const isJson = format === 'json' || format === 'schema';
@@ -28,10 +53,13 @@ export function FieldView({ title, field }: { readonly title: string; readonly f
     ...(isJson ? ['Formatted'] : []),
     ...(format === 'bytes' && base64 ? [] : ['Plain']),
     ...(base64 ? ['Hex', 'Base64'] : []),
+    ...(format === 'bytes' && base64 ? ['Text'] : []),
   ];
   const [chosen, choose] = useState('');
   const form = forms.includes(chosen) ? chosen : forms[0];
-  const text = form === 'Hex' ? hexOf(base64!) : form === 'Base64' ? base64! : field.text;
+  const isStored = form !== 'Formatted' && form !== 'Plain';
+  const text = textOf(field, form);
+  const isWhole = (isStored ? field.size : field.text.length) <= SHOWN_LENGTH;
   const copy = () =>
     navigator.clipboard.writeText(text).then(
       () => announce(`The ${title.toLowerCase()} was copied.`),
@@ -52,13 +80,21 @@ export function FieldView({ title, field }: { readonly title: string; readonly f
                 {one}
               </button>
             ))}
-          {isSecureContext && text !== '' && (
+          {isSecureContext && isWhole && text !== '' && (
             <button type="button" onClick={copy}>
               Copy
             </button>
           )}
         </div>
       </div>
+      {!isWhole && (
+        <div class="toolbar small">
+          <small>This is only the beginning.</small>
+          <button type="button" onClick={() => download(title.toLowerCase(), field, isStored)}>
+            Download all
+          </button>
+        </div>
+      )}
       <Code>{absenceOf(field) ?? (form === 'Formatted' ? <Json text={text} /> : text)}</Code>
       {note && <small>{note}</small>}
     </section>
