@@ -174,8 +174,8 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.follow('Topics', 'payments');
     await user.row('late').waitFor();
     await user.press('Produce');
+    await user.dialog.locator('[name=valueFormat] [value=schema]:checked').waitFor({ state: 'attached' });
     await user.enter({
-      'Format of the value': 'schema',
       Value: `{"id":${LONGEST},"currency":"CHF"}`,
       Headers: 'by=hand',
     });

@@ -4,6 +4,7 @@ import type { TopicDetails } from '../../src/api/topics.ts';
 import { request, urlOf } from '../parts/api.ts';
 import { Change } from '../parts/change.tsx';
 import { Field, numberOf, pairsOf, type Values } from '../parts/fields.tsx';
+import { ONCE, useLoaded } from '../parts/loaded.ts';
 import { useCluster } from '../parts/session.ts';
 
 export const sentText = ({ topic, partition, offset }: Produced): string =>
@@ -14,21 +15,28 @@ const fieldOf = (values: Values, name: string): NewField => ({
   text: values[name] ?? '',
 });
 
-function Contents() {
-  const [valueFormat, setValueFormat] = useState('text');
+/** Returns the format that the user has chosen, or else the schema if there is one, because its consumers could not read plain JSON. */
+function useFormat(subject: string) {
+  const [chosen, choose] = useState<string>();
+  const { data } = useLoaded(useCluster().hasRegistry ? urlOf(['subjects', subject]) : undefined, ONCE);
+  return { initial: chosen ?? (data === undefined ? 'text' : 'schema'), onInput: choose };
+}
+
+function Contents({ topic }: { readonly topic: string }) {
+  const [keyFormat, valueFormat] = [useFormat(`${topic}-key`), useFormat(`${topic}-value`)];
   const formats: Record<string, string> = { text: 'Text or JSON', base64: 'Bytes in Base64' };
   if (useCluster().hasRegistry) formats['schema'] = 'JSON, by the latest schema';
   return (
     <>
-      <Field label="Key" name="key" placeholder="Null, if it is an empty text" />
-      {valueFormat !== 'null' && <Field label="Value" name="value" type="lines" />}
+      <Field label="Key" name="key" placeholder="Null, if you leave it empty" />
+      {valueFormat.initial !== 'null' && <Field label="Value" name="value" type="lines" />}
       <div class="columns">
-        <Field label="Format of the key" name="keyFormat" options={formats} />
+        <Field label="Format of the key" name="keyFormat" options={formats} {...keyFormat} />
         <Field
           label="Format of the value"
           name="valueFormat"
           options={{ ...formats, null: 'Null, a tombstone' }}
-          onInput={setValueFormat}
+          {...valueFormat}
         />
       </div>
     </>
@@ -38,7 +46,7 @@ function Contents() {
 export function Produce({ topic: { name, operations } }: { readonly topic: TopicDetails }) {
   const run = async (values: Values): Promise<string> => {
     const record: NewRecord = {
-      key: values['keyFormat'] === 'text' && !values['key'] ? { format: 'null', text: '' } : fieldOf(values, 'key'),
+      key: values['keyFormat'] !== 'base64' && !values['key'] ? { format: 'null', text: '' } : fieldOf(values, 'key'),
       value: fieldOf(values, 'value'),
       headers: pairsOf(values['headers']).map(([name, value]) => ({ name, value })),
       partition: numberOf(values['partition']),
@@ -54,7 +62,7 @@ export function Produce({ topic: { name, operations } }: { readonly topic: Topic
       run={run}
       effect="The consumers of the topic will process it. It cannot be taken back."
     >
-      <Contents />
+      <Contents topic={name} />
       <Field
         label="Headers"
         name="headers"
