@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Kafka } from '@skarab/client';
 import type { RebalanceProgress, RebalanceProposal, Session } from '@skarab/console';
-import { chromium } from 'playwright-core';
+import { chromium, type Route } from 'playwright-core';
 import { buildPage } from '../../../tools/build/page.ts';
 import { requireForeign, scratchDirectory, testOnBoth } from '../harness.ts';
 import { HTML, LARGE, LONGEST, openShop, SECURED } from './shop.ts';
@@ -322,6 +322,19 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.inspect('quotas');
     await user.change('Delete', {}, user.row('eve'));
     await user.sees('There are no quotas.');
+  },
+
+  async 'a view says that it is loading, why it has failed, and recovers'(user) {
+    const held = Promise.withResolvers<Route>();
+    await user.page.route('**/groups?*', held.resolve, { times: 1 });
+    await user.follow('Groups');
+    await user.sees('Loading…');
+    await user.page.evaluate('document.querySelector(".loading small").getAnimations().forEach((one) => one.finish())');
+    await user.sees('slow to respond');
+    await (await held.promise).abort();
+    await user.sees('Check that it runs and that you reach it.');
+    await user.page.evaluate('document.querySelector(".alert button")?.click()');
+    await user.row('connect-cluster').waitFor();
   },
 
   async 'another cluster says which service it lacks'(user) {

@@ -4,6 +4,8 @@ import type { Failure } from '../../src/api/common.ts';
 import { Icon } from './icon.tsx';
 import type { Loaded } from './loaded.ts';
 
+const SLOW = 'The cluster or its service is slow to respond. Wait: if it stays silent, the reason appears here.';
+
 export const Empty = ({ title, children }: { readonly title: string; readonly children?: ComponentChildren }) => (
   <div class="empty">
     <strong>{title}</strong>
@@ -11,9 +13,10 @@ export const Empty = ({ title, children }: { readonly title: string; readonly ch
   </div>
 );
 
-export const Loading = ({ text = 'Loading…' }: { readonly text?: string }) => (
+export const Loading = ({ text, children }: { readonly text: string; readonly children?: ComponentChildren }) => (
   <p class="empty loading" role="status">
     <Icon name="pending" /> {text}
+    {children && <small>{children}</small>}
   </p>
 );
 
@@ -46,7 +49,7 @@ export function When<Data>({ loaded: { data, failure, retry }, children }: WhenP
   return (
     <>
       {failure && <Alert failure={{ message: failure.message, advice }} retry={retry} />}
-      {data === undefined ? !failure && <Loading /> : children(data)}
+      {data === undefined ? !failure && <Loading text="Loading…">{SLOW}</Loading> : children(data)}
     </>
   );
 }
