@@ -337,6 +337,18 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.row('connect-cluster').waitFor();
   },
 
+  async 'the first page says once that the cluster does not respond'(user) {
+    await user.page.route('**/health/*', (route) =>
+      route.fulfill({ status: 503, json: { message: `${route.request().url()} failed`, advice: 'Start it.' } }),
+    );
+    await user.follow('Overview');
+    await user.sees('The cluster does not respond');
+    await user.sees(
+      'The brokers, quorum, partitions, disks, groups, transactions, and connectors could not be checked.',
+    );
+    await user.page.unroute('**/health/*');
+  },
+
   async 'another cluster says which service it lacks'(user) {
     await user.enter({ Cluster: 'staging', Theme: 'dark' }, user.page);
     await user.page.waitForURL(/staging/);

@@ -33,7 +33,11 @@ function stateOf(check: Check): readonly [IconName, string] {
   return [worst ?? 'good', check.data.scope];
 }
 
+const isUnreachable = ({ failure }: Check): boolean => failure?.status === 503;
+
 function verdictOf(checks: readonly Check[]): readonly [IconName, string] {
+  if (checks.some((check) => check.name === 'brokers' && isUnreachable(check)))
+    return ['critical', 'The cluster does not respond'];
   const problems = checks.flatMap(problemsOf);
   const serious = problems.filter(({ severity }) => severity !== 'notice').length;
   const failed = checks.filter(({ failure }) => failure).length;
@@ -71,14 +75,15 @@ function ProblemRow({ problem: { severity, text, nextStep, link } }: { readonly 
 function failedRows(checks: readonly Check[]) {
   const byReason = Map.groupBy(
     checks.filter(({ failure }) => failure),
-    ({ failure }) => `${failure!.message} ${failure!.advice ?? ''}`,
+    (check) => (isUnreachable(check) && check.failure!.advice) || check.failure!.message,
   );
   return [...byReason].map(([reason, those]) => (
     <li key={reason}>
       <Icon name="unknown" />
       <div>
         <strong>The {new Intl.ListFormat('en').format(those.map(({ name }) => name))} could not be checked.</strong>
-        <p>{reason}</p>
+        <p>{those[0]!.failure!.message}</p>
+        <p>{those[0]!.failure!.advice}</p>
       </div>
     </li>
   ));
