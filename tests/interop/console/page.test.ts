@@ -354,6 +354,8 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.page.waitForURL(/staging/);
     await user.page.locator('html[data-theme=dark] a[href="#/staging/schemas"]').click();
     await user.sees('schema.registry.url');
+    await user.follow('Rebalance');
+    await user.sees('skarab dev --all --rebalancer');
     await user.enter({ Theme: 'system' }, user.page);
   },
 

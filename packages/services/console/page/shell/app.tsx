@@ -81,7 +81,7 @@ function Content({ section }: { readonly section: string }) {
       <>
         <Heading title={title} />
         <Empty title="The console does not know this service.">
-          Set its property <code>{needs[1]}</code>. To try it, run <code>skarab dev --all</code>.
+          Set its property <code>{needs[1]}</code>. To try it, run <code>skarab dev --all --rebalancer</code>.
         </Empty>
       </>
     );
