@@ -234,6 +234,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
   async 'a group shows its members and its lag, and is reset after a preview'(user) {
     await user.follow('Groups');
     await user.row('connect-archive').waitFor();
+    assert.ok((await user.page.getByRole('link', { name: 'xxx' }).boundingBox())!.width < WIDE.width / 2);
     await user.inspect('groups');
     await user.follow('connect-archive', 'Members');
     await user.row('orders-dlq 0').waitFor();

@@ -59,6 +59,7 @@ async function fill(kafka: Kafka): Promise<void> {
     producer.send({ topic: 'large', value: LARGE }),
     producer.send({ topic: 'orders-dlq', value: 'late', headers: [['__connect.errors.topic', 'payments']] }),
   ]);
+  await admin.alterGroupOffsets('x'.repeat(300), { topic: 'large', partition: 0, offset: 1 });
   await admin.alterGroupOffsets(
     'billing',
     [0, 1, 2].map((partition) => ({ topic: 'orders', partition, offset: 5 * partition })),
