@@ -398,6 +398,13 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     assert.ok(compressedBytes < 200_000, `${compressedBytes} bytes`);
     await user.page.unrouteAll({ behavior: 'ignoreErrors' });
   },
+
+  async 'a page whose files are not found, as below a prefix without its slash, is not blank'(user, { readOnlyUrl }) {
+    const other = await user.page.context().browser()!.newPage();
+    await other.route('**/assets/*', (route) => route.abort());
+    await other.goto(readOnlyUrl, { timeout: 0 });
+    assert.ok(await other.getByText('add a slash').isVisible());
+  },
 };
 
 testOnBoth('the console’s page works in a browser', async (t, start) => {
