@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Kafka } from '@skarab/client';
 import type { RebalanceProgress, RebalanceProposal, Session } from '@skarab/console';
-import { chromium, type Route } from 'playwright-core';
+import { chromium } from 'playwright-core';
 import { buildPage } from '../../../tools/build/page.ts';
 import { requireForeign, scratchDirectory, testOnBoth } from '../harness.ts';
 import { HTML, LARGE, LONGEST, openShop, SECURED } from './shop.ts';
@@ -255,6 +255,7 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
     await user.confirm();
     await user.page.locator('.facts', { hasText: 'Up to date' }).waitFor();
     await user.change('Delete');
+    await user.page.waitForURL(/groups$/);
   },
 
   async 'brokers, disks and the quorum are shown'(user) {
@@ -326,14 +327,16 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
   },
 
   async 'a view says that it is loading, why it has failed, and recovers'(user) {
-    const held = Promise.withResolvers<Route>();
-    await user.page.route('**/groups?*', held.resolve, { times: 1 });
+    const seen = Promise.withResolvers<void>();
+    await user.page.route('**/groups?*', (route) => seen.promise.then(() => route.abort()));
     await user.follow('Groups');
     await user.sees('Loading…');
     await user.page.evaluate('document.querySelector(".loading small").getAnimations().forEach((one) => one.finish())');
     await user.sees('slow to respond');
-    await (await held.promise).abort();
+    seen.resolve();
     await user.sees('Check that it runs and that you reach it.');
+    await user.page.unroute('**/groups?*');
+    // The view also retries by itself, so the button may be gone.
     await user.page.evaluate('document.querySelector(".alert button")?.click()');
     await user.row('connect-cluster').waitFor();
   },
