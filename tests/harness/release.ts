@@ -9,7 +9,7 @@ import { executableName, type Target, targetNamed } from '../../tools/release/ta
 const CACHE = join(root, '.cache', 'release');
 const EXECUTABLE_SOURCES = [
   'package-lock.json',
-  'packages/*/*/{package.json,src/**}',
+  'packages/*/*/{package.json,src/**,page/**}',
   'tools/build/*',
   'tools/release/{embedded,executable,mach-o,portable-executable,targets}.ts',
 ];
