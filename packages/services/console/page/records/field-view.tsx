@@ -88,7 +88,7 @@ export function FieldView({ title, field }: { readonly title: string; readonly f
         </div>
       </div>
       {!isWhole && (
-        <div class="toolbar small">
+        <div class="toolbar">
           <small>This is only the beginning.</small>
           <button type="button" onClick={() => download(title.toLowerCase(), field, isStored)}>
             Download all
