@@ -6,10 +6,10 @@
 import { Buffer } from 'node:buffer';
 import { assert } from '@skarab/base';
 import { type CompressionType, compressionLevels } from '../compression-type.ts';
-import { gunzip, gzip } from './gzip.ts';
+import { gunzip, gunzipToScratch, gzip } from './gzip.ts';
 import { lz4Compress, lz4DecompressToScratch } from './lz4.ts';
 import { snappyCompress, snappyDecompressToScratch } from './snappy.ts';
-import { zstdCompress, zstdDecompress } from './zstd.ts';
+import { zstdCompress, zstdDecompress, zstdDecompressToScratch } from './zstd.ts';
 
 /** The default maximum size of a decompressed batch. */
 export const DEFAULT_MAX_DECOMPRESSED_BYTES: number = 256 * 1024 * 1024;
@@ -43,12 +43,17 @@ export function levelOf(type: 'gzip' | 'lz4' | 'zstd', level: number | undefined
  *
  * Errors: `CorruptDataError` if the input is malformed, truncated, or larger than allowed.
  */
-export function decompress(type: CompressionType, bytes: Uint8Array, maxBytes?: number): Uint8Array {
-  const result = decompressToScratch(type, bytes, maxBytes);
-  return type === 'snappy' || type === 'lz4' ? Buffer.from(result) : result;
+export function decompress(
+  type: CompressionType,
+  bytes: Uint8Array,
+  maxBytes: number = DEFAULT_MAX_DECOMPRESSED_BYTES,
+): Uint8Array {
+  if (type === 'gzip') return gunzip(bytes, maxBytes);
+  if (type === 'zstd') return zstdDecompress(bytes, maxBytes);
+  return type === 'none' ? bytes : Buffer.from(decompressToScratch(type, bytes, maxBytes));
 }
 
-/** Like `decompress`, but snappy and lz4 allocate nothing: their result is valid only until the next codec call. */
+/** Like `decompress`, but usually allocates nothing: the result is valid only until the next codec call. */
 export function decompressToScratch(
   type: CompressionType,
   bytes: Uint8Array,
@@ -58,12 +63,12 @@ export function decompressToScratch(
     case 'none':
       return bytes;
     case 'gzip':
-      return gunzip(bytes, maxBytes);
+      return gunzipToScratch(bytes, maxBytes);
     case 'snappy':
       return snappyDecompressToScratch(bytes, maxBytes);
     case 'lz4':
       return lz4DecompressToScratch(bytes, maxBytes);
     case 'zstd':
-      return zstdDecompress(bytes, maxBytes);
+      return zstdDecompressToScratch(bytes, maxBytes);
   }
 }

@@ -19,13 +19,18 @@ export function decompressOptions(bytes: Uint8Array, maxBytes: number): { chunkS
   return { chunkSize: guess, maxOutputLength: Math.max(maxBytes, 1) };
 }
 
+/** Returns the error for a result of more than `maxBytes`. */
+export function tooLarge(codec: string, maxBytes: number): CorruptDataError {
+  return new CorruptDataError(`${codec}: decompressed size exceeds ${maxBytes} bytes`);
+}
+
 /** Runs a decompression with node:zlib and translates every error to `CorruptDataError`. */
 export function decompressOrThrow(codec: string, maxBytes: number, run: () => Uint8Array): Uint8Array {
   try {
     return run();
   } catch (error) {
     if (error instanceof RangeError && 'code' in error && error.code === 'ERR_BUFFER_TOO_LARGE') {
-      throw new CorruptDataError(`${codec}: decompressed size exceeds ${maxBytes} bytes`, { cause: error });
+      throw tooLarge(codec, maxBytes);
     }
     throw new CorruptDataError(`${codec}: malformed data`, { cause: error });
   }

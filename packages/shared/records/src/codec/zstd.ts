@@ -4,6 +4,9 @@
  * Source: RFC 8878; org.apache.kafka.common.compress.ZstdCompression.
  */
 import { decompressOptions, decompressOrThrow, zlib } from './node-zlib.ts';
+import { ReusedDecompressor } from './reused-decompressor.ts';
+
+const reused = new ReusedDecompressor('zstd', () => zlib().createZstdDecompress());
 
 /** The parameter value that node:zlib treats as "not set". */
 const NOT_SET = -1;
@@ -23,4 +26,9 @@ export function zstdDecompress(bytes: Uint8Array, maxBytes: number): Uint8Array 
   return decompressOrThrow('zstd', maxBytes, () =>
     zlib().zstdDecompressSync(bytes, decompressOptions(bytes, maxBytes)),
   );
+}
+
+/** Like `zstdDecompress`, but the result may be a view of scratch space. */
+export function zstdDecompressToScratch(bytes: Uint8Array, maxBytes: number): Uint8Array {
+  return reused.decompress(bytes, maxBytes) ?? zstdDecompress(bytes, maxBytes);
 }

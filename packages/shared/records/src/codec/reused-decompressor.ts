@@ -1,0 +1,56 @@
+/**
+ * One decompressor of node:zlib that serves all batches, and writes to scratch space.
+ *
+ * The synchronous functions of node:zlib create a stream, a context and an output buffer for each call. With zstd, that and the collection of this
+ * garbage take longer than the decompression. Node has no public way to avoid it, so this class calls the stream's handle as those functions do.
+ */
+import type { Transform } from 'node:stream';
+import type { ZlibReset } from 'node:zlib';
+import { tooLarge } from './node-zlib.ts';
+import { scratchOf } from './scratch.ts';
+
+/** Larger results are left to the caller. This also limits how much of its window the context ever fills. */
+const MAX_OUTPUT_BYTES = 2 * 1024 * 1024;
+
+type Range = [bytes: Uint8Array, position: number, size: number];
+
+/** A stream of node:zlib with its undocumented fields. */
+interface Stream extends Transform, ZlibReset {
+  readonly _handle?: { writeSync?(flush: number, ...inputAndOutput: [...Range, ...Range]): void };
+  /** The unused bytes of output and input after a write. */
+  readonly _writeState?: Uint32Array;
+  readonly _finishFlushFlag?: number;
+}
+
+export class ReusedDecompressor {
+  readonly #codec: string;
+  readonly #create: () => Stream;
+  #stream: Stream | undefined;
+
+  constructor(codec: string, create: () => Stream) {
+    this.#codec = codec;
+    this.#create = create;
+  }
+
+  /**
+   * Decompresses `bytes` to scratch space. Returns null if the caller must use the functions of node:zlib: for malformed input, trailing bytes, a large
+   * result, or a version of Node that works differently.
+   *
+   * Errors: `CorruptDataError` if the result exceeds `maxBytes`.
+   */
+  decompress(bytes: Uint8Array, maxBytes: number): Uint8Array | null {
+    // An error destroys the stream.
+    if (this.#stream === undefined || this.#stream.destroyed) this.#stream = this.#create().on('error', () => {});
+    const stream = this.#stream;
+    const { _handle: handle, _writeState: unused, _finishFlushFlag: finish } = stream;
+    if (handle?.writeSync === undefined || unused?.length !== 2 || finish === undefined) return null;
+    const room = Math.min(maxBytes, MAX_OUTPUT_BYTES) + 1;
+    const target = scratchOf(room).bytes;
+    stream.reset();
+    handle.writeSync(finish, bytes, 0, bytes.length, target, 0, room);
+    if (stream.destroyed) return null;
+    const size = room - unused[0]!;
+    if (size > maxBytes) throw tooLarge(this.#codec, maxBytes);
+    return size < room && unused[1] === 0 ? target.subarray(0, size) : null;
+  }
+}
