@@ -35,7 +35,7 @@ const SINGLE_BUFFER_BYTES = 1 << 20;
 const QUICK = new Set(['produce-100b', 'produce-1k', 'produce-1k-lz4', 'produce-100k']);
 
 export const produceScenarios: readonly LoadScenario[] = RECORD_SIZES.flatMap((size) =>
-  (['none', 'lz4'] as const).flatMap((codec) =>
+  (['none', 'lz4', 'zstd'] as const).flatMap((codec) =>
     (['all', '1'] as const).flatMap((acks) =>
       ([1, 4] as const).flatMap((clients) =>
         [true, false].map((isBatched) => produceScenario({ size, codec, acks, clients, isBatched })),
@@ -90,10 +90,11 @@ function nameOf({ size, codec, acks, clients, isBatched }: Variant): string {
 
 /**
  * The full run has the variants that differ in at most one property from one batching producer with acks=all and no compression. Without
- * batching, it also has 4 clients but no records of 100 KiB.
+ * batching, it also has 4 clients but no records of 100 KiB. It has zstd only with records of 1 KiB.
  */
 function setOf({ codec, acks, clients, isBatched, size }: Variant, name: string): LoadScenario['set'] {
   if (QUICK.has(name)) return 'quick';
+  if (codec === 'zstd' && size !== 1024) return 'extra';
   const distance = [codec !== 'none', acks !== 'all', clients !== 1, !isBatched].filter(Boolean).length;
   if (!isBatched) return size < 100 * 1024 && codec === 'none' && acks === 'all' ? 'full' : 'extra';
   return distance <= 1 ? 'full' : 'extra';

@@ -44,7 +44,7 @@ test('patterns select scenarios, and a pattern without a match is an error', () 
   const select = (...patterns: string[]): string[] =>
     selectScenarios(scenarios, patterns, true).map(({ name }) => name);
   assert.deepEqual(select('cold-start', 'produce-1k'), ['produce-1k', 'cold-start']);
-  assert.equal(select('produce-*').length, 48);
+  assert.equal(select('produce-*').length, 72);
   assert.equal(select('raw-*').length, 30);
   assert.deepEqual(select('sasl-*-*k'), ['sasl-produce-1k', 'sasl-consume-1k', 'sasl-open-loop-2k']);
   assert.throws(() => select('produce'), /no scenario matches 'produce'; see --list/);
