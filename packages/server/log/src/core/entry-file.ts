@@ -35,6 +35,8 @@ export class EntryFile {
   #persisted: number;
   #tail: Uint8Array;
   #tailStart: number;
+  /** True from `startOver` until the next write: the file still has its former content. */
+  #isFileStale = false;
 
   /** `isNew`: the file is known to be absent or empty. */
   constructor(file: StorageFile, entrySize: number, isNew: boolean) {
@@ -106,17 +108,25 @@ export class EntryFile {
 
   /** Removes all entries and anything else in the file. */
   reset(): void {
+    this.startOver();
+    this.writePending();
+  }
+
+  /**
+   * Like `reset`, but the file changes only with the next `writePending`, which overwrites it. So it keeps its blocks: freeing them can wait for the
+   * disk, and recovery would do that for every log.
+   */
+  startOver(): void {
     this.#invalidateBlock();
     this.#count = 0;
     this.#persisted = 0;
     this.#tailStart = 0;
-    this.file.truncate(0);
-    this.isDirty = true;
+    this.#isFileStale = true;
   }
 
-  /** True if some entries are only in memory. */
+  /** True if some changes are only in memory. */
   get hasPending(): boolean {
-    return this.#count > this.#persisted;
+    return this.#count > this.#persisted || this.#isFileStale;
   }
 
   /** Writes the entries that are only in memory. Errors: `StorageError`. */
@@ -124,7 +134,10 @@ export class EntryFile {
     if (!this.hasPending) return;
     const start = (this.#persisted - this.#tailStart) * this.entrySize;
     const end = (this.#count - this.#tailStart) * this.entrySize;
-    this.file.write([this.#tail.subarray(start, end)], this.#persisted * this.entrySize);
+    // First, so that no former entry ever follows the new ones.
+    if (this.#isFileStale) this.file.truncate(Math.min(end, this.file.size()));
+    this.#isFileStale = false;
+    if (end > start) this.file.write([this.#tail.subarray(start, end)], this.#persisted * this.entrySize);
     this.#persisted = this.#count;
     this.isDirty = true;
   }

@@ -31,6 +31,21 @@ test('an offset index stores its entries as big-endian pairs', () => {
   assert.equal(index.lastOffset, 1010);
 });
 
+test('an index that starts over keeps its file until the next write, which leaves no former entry', () => {
+  const index = newOffsetIndex();
+  index.append(1004, 4100);
+  index.append(1009, 8300);
+  index.entries.writePending();
+  index.entries.startOver();
+  index.append(1001, 16);
+  assert.equal(hexOf('/i').length, 32);
+  index.entries.writePending();
+  assert.equal(hexOf('/i'), '00000001' + '00000010');
+  index.entries.startOver();
+  index.entries.writePending();
+  assert.equal(hexOf('/i'), '');
+});
+
 test('an offset index finds the position at or before an offset, and an offset after a position', () => {
   const index = newOffsetIndex();
   assert.equal(index.lookup(1005), 0);

@@ -30,7 +30,7 @@ import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 import { rebuildProducers } from './producer-rebuild.ts';
 import { ProducerState } from './producer-state.ts';
-import { createSegment, deleteSnapshotsLater, removeSegments, segmentOf } from './rolling.ts';
+import { createSegment, deleteSnapshotLater, deleteSnapshotsLater, removeSegments, segmentOf } from './rolling.ts';
 import { type RecoveredSegment, recoverSegment } from './segment-recovery.ts';
 import type { Steps } from './steps.ts';
 import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
@@ -236,6 +236,7 @@ function* recoverOrEmpty(state: LogState, segment: LogSegment, options: SegmentO
     );
     const size = segment.size;
     segment.resetIndexes();
+    segment.writeIndexes();
     segment.truncateFile(0, clock.nowMs());
     return { removedBytes: size, isSparse: false };
   }
@@ -260,6 +261,9 @@ function* recoverOne(
   const { indexIntervalBytes } = state.config;
   let removedBytes = 0;
   let isSparse = false;
+  // `rebuildProducers` would delete them at once, which can wait for the disk.
+  for (const offset of snapshots.offsets.filter((offset) => offset > segment.baseOffset))
+    deleteSnapshotLater(state, offset);
   for (let isDone = false; !isDone; ) {
     const producers = new ProducerState(state.name);
     rebuildProducers(state, segment.baseOffset, { producers, logStartOffset, nowMs });

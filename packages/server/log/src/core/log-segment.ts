@@ -230,10 +230,10 @@ export class LogSegment {
     this.#firstTimestamp = undefined;
   }
 
-  /** Clears the indexes before they are rebuilt. */
+  /** Clears the indexes before they are rebuilt. `writeIndexes` must follow. */
   resetIndexes(): void {
-    this.offsetIndex.entries.reset();
-    this.timeIndex.reset();
+    this.offsetIndex.entries.startOver();
+    this.timeIndex.startOver();
     if (this.txnIndex.entries.count > 0) this.txnIndex.entries.reset();
     this.#maxTimestamp = { timestamp: -1, offset: this.baseOffset };
     this.#firstTimestamp = undefined;

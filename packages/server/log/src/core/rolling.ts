@@ -79,12 +79,15 @@ export function deleteFilesLater(state: LogState, segment: LogSegment): void {
 
 /** Schedules the deletion of the producer snapshots of segments. */
 export function deleteSnapshotsLater(state: LogState, segments: readonly LogSegment[]): void {
-  for (const { baseOffset } of segments) {
-    const path = state.snapshots.markDeleted(baseOffset);
-    if (path === null) continue;
-    state.environment.later(state.config.fileDeleteDelayMs, () => {
-      // The partition directory may have been renamed by then.
-      state.environment.remove([`${state.directory}${path.slice(path.lastIndexOf('/'))}`], state.logDir);
-    });
-  }
+  for (const { baseOffset } of segments) deleteSnapshotLater(state, baseOffset);
+}
+
+/** Schedules the deletion of the producer snapshot at `offset`, if there is one. */
+export function deleteSnapshotLater(state: LogState, offset: number): void {
+  const path = state.snapshots.markDeleted(offset);
+  if (path === null) return;
+  state.environment.later(state.config.fileDeleteDelayMs, () => {
+    // The partition directory may have been renamed by then.
+    state.environment.remove([`${state.directory}${path.slice(path.lastIndexOf('/'))}`], state.logDir);
+  });
 }

@@ -76,6 +76,12 @@ export class TimeIndex {
     this.#last = undefined;
   }
 
+  /** See `EntryFile.startOver`. */
+  startOver(): void {
+    this.entries.startOver();
+    this.#last = undefined;
+  }
+
   reset(): void {
     this.entries.reset();
     this.#last = undefined;

@@ -5,10 +5,10 @@
  * flusher starts the write early and waits for `settled`. Otherwise, writes are delayed a little: when a thousand partitions are created or
  * recovered, requests come first, and the changes by recovery and the following election are written together.
  */
-import { type Clock, ConcurrencyLimits, StorageError } from '@skarab/base';
-import type { Storage } from '@skarab/storage';
+import { ConcurrencyLimits, StorageError } from '@skarab/base';
 import { encodeEpochs } from '../core/checkpoint-text.ts';
 import { LEADER_EPOCH_CHECKPOINT } from '../core/file-names.ts';
+import type { LogEnvironment } from '../core/log-environment.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 
 /** Maximum number of concurrent writes in one log directory. */
@@ -16,18 +16,18 @@ const MAX_WRITES = 16;
 /** How long a write is delayed, to include later changes. */
 const DELAY_MS = 1000;
 
+type EpochCheckpointsOwner = Pick<LogEnvironment, 'storage' | 'later'>;
+
 export class EpochCheckpoints {
-  readonly #storage: Storage;
-  readonly #clock: Clock;
+  readonly #owner: EpochCheckpointsOwner;
   readonly #limits = new ConcurrencyLimits(MAX_WRITES);
   readonly #onError: (log: PartitionLog, error: StorageError) => void;
   readonly #dirty = new Set<PartitionLog>();
   readonly #writing = new Map<PartitionLog, Promise<void>>();
   #isScheduled = false;
 
-  constructor(storage: Storage, clock: Clock, onError: (log: PartitionLog, error: StorageError) => void) {
-    this.#storage = storage;
-    this.#clock = clock;
+  constructor(owner: EpochCheckpointsOwner, onError: (log: PartitionLog, error: StorageError) => void) {
+    this.#owner = owner;
     this.#onError = onError;
   }
 
@@ -36,7 +36,7 @@ export class EpochCheckpoints {
     this.#dirty.add(log);
     if (this.#isScheduled) return;
     this.#isScheduled = true;
-    this.#clock.after(DELAY_MS, () => {
+    this.#owner.later(DELAY_MS, () => {
       this.#isScheduled = false;
       for (const dirty of this.#dirty) this.#begin(dirty);
     });
@@ -62,7 +62,7 @@ export class EpochCheckpoints {
           const path = `${directory}/${LEADER_EPOCH_CHECKPOINT}`;
           await this.#limits.of(log.logDir).run(async () => {
             if (directory === state.directory)
-              await this.#storage.replaceFileDurably(path, encodeEpochs(state.epochs.entries));
+              await this.#owner.storage.replaceFileDurably(path, encodeEpochs(state.epochs.entries));
             else this.#dirty.add(log);
           });
         } catch (error) {

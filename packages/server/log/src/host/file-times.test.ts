@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { defaultLogConfig } from '@skarab/config';
+import { STALE_CHECKPOINTS_MARKER } from '../core/file-names.ts';
 import { batchOf, namesIn, readAll, START_MS } from '../testing/log-fixture.ts';
 import { at, IDS, ManagerFixture } from '../testing/manager-fixture.ts';
 import type { LogManager } from './log-manager.ts';
@@ -54,7 +55,7 @@ for (const [name, times] of Object.entries(TIMES)) {
     fixture.append(manager, 't', 0, 'new', 'newer', 'newest');
     setTimes(fixture, times);
     for (let kill = 0; kill < 2; kill++) assert.deepEqual(await afterKill(fixture), ['0:new', '1:newer', '2:newest']);
-    assert.ok(!namesIn(fixture.storage, '/a/t-0').some((file) => file.endsWith('.deleted')));
+    assert.ok(!namesIn(fixture.storage, '/a/t-0').includes(STALE_CHECKPOINTS_MARKER));
   });
 
   test(`a gap between segments ends the log only after a restart of the machine; ${name}`, async () => {

@@ -58,6 +58,8 @@ export class LogHost implements LogEnvironment {
   readonly #epochs: EpochCheckpoints;
   readonly #offline = new Map<string, StorageError>();
   readonly #failureListeners: ((logDir: string, error: StorageError) => void)[] = [];
+  /** The calls of `later` during `whileLoading`; null at other times. */
+  #postponed: (() => void)[] | null = null;
 
   constructor(options: LogHostOptions) {
     this.storage = options.storage;
@@ -71,9 +73,7 @@ export class LogHost implements LogEnvironment {
     this.expansion = new ExpansionAllowance((callback) => options.clock.soon(callback));
     if (options.onLogDirFailure !== undefined) this.#failureListeners.push(options.onLogDirFailure);
     this.writer = new LogWriter(this);
-    this.#epochs = new EpochCheckpoints(this.storage, this.clock, (log, error) =>
-      this.onStorageError(log.logDir, error),
-    );
+    this.#epochs = new EpochCheckpoints(this, (log, error) => this.onStorageError(log.logDir, error));
     this.#flusher = new LogFlusher(this, this.#epochs);
   }
 
@@ -123,7 +123,23 @@ export class LogHost implements LogEnvironment {
   }
 
   later(delayMs: number, action: () => void): void {
-    this.clock.after(delayMs, action);
+    if (this.#postponed === null) this.clock.after(delayMs, action);
+    else this.#postponed.push(() => this.later(delayMs, action));
+  }
+
+  /**
+   * Runs `load`, and starts the delays of `later` only after it. Recovery reads one log after the other, and each read would wait in the thread pool
+   * behind the syncs and deletions of the logs before.
+   */
+  async whileLoading(load: () => Promise<void>): Promise<void> {
+    const postponed: (() => void)[] = [];
+    this.#postponed = postponed;
+    try {
+      await load();
+    } finally {
+      this.#postponed = null;
+      for (const schedule of postponed) schedule();
+    }
   }
 
   onStorageError(logDir: string, error: StorageError): void {

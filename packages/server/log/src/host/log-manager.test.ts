@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { describe, test } from 'node:test';
 import { StateError, StorageError } from '@skarab/base';
+import { ManualClock } from '@skarab/base/testing';
 import { defaultLogConfig } from '@skarab/config';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { batchOf, namesIn, readAll, readValues } from '../testing/log-fixture.ts';
@@ -37,6 +38,30 @@ describe('LogManager', () => {
       ['t-1', 'u-0'],
     );
     await again.close();
+  });
+
+  test('deletes old snapshots and writes leader epochs only after all logs are recovered', async () => {
+    const fixture = new Fixture();
+    const first = await fixture.open();
+    for (const partition of [0, 1, 2]) fixture.append(first, 't', partition, 'a');
+    await first.close();
+    const second = await fixture.open();
+    const log = second.get(at('t'))!;
+    log.appendAsLeader(batchOf(['b']), { leaderEpoch: 1 });
+    fixture.clock.runSoon();
+    log.abandon();
+    for (const directory of second.directories.all) directory.release();
+    const look = () => [
+      namesIn(fixture.storage, '/a/t-0').filter((name) => name.endsWith('.snapshot.deleted')).length,
+      fixture.text('/a/t-0/leader-epoch-checkpoint'),
+    ];
+    const clock = new ManualClock(fixture.clock.nowMs());
+    await fixture.open({ clock, onProgress: () => clock.advance(fixture.config.fileDeleteDelayMs) });
+    await fixture.settle();
+    assert.deepEqual(look(), [1, '0\n1\n0 0\n']);
+    clock.advance(fixture.config.fileDeleteDelayMs);
+    await fixture.settle();
+    assert.deepEqual(look(), [0, '0\n2\n0 0\n1 1\n']);
   });
 
   test('recovers from the checkpointed recovery points after an unclean shutdown', async () => {

@@ -83,7 +83,7 @@ export class LogManager implements UpkeepOwner {
   static async open(options: LogManagerOptions): Promise<LogManager> {
     const manager = new LogManager(options);
     try {
-      await manager.#load();
+      await manager.host.whileLoading(() => manager.#load());
     } catch (error) {
       for (const directory of manager.directories.all) directory.release();
       throw error;
