@@ -26,9 +26,18 @@ test('remembers the longest stall for more than 100 times its length, and then f
   assert.equal(stalls.blockingWriteBytes(30_200), Number.POSITIVE_INFINITY);
 });
 
+test('forgets a short stall within seconds, but not a long one before it', () => {
+  const stalls = new WriteStalls();
+  stalls.onWritten(0, 10, false);
+  assert.equal(stalls.blockingWriteBytes(3010), Number.POSITIVE_INFINITY);
+  stalls.onWritten(4000, 4200, false);
+  stalls.onWritten(5000, 5010, false);
+  assert.ok(stalls.blockingWriteBytes(30_000) <= FULL_BATCH_BYTES);
+});
+
 test('a stall in the thread pool prolongs the memory', () => {
   const stalls = new WriteStalls();
   stalls.onWritten(0, 10, false);
-  stalls.onWritten(20_000, 20_025, true);
-  assert.ok(stalls.blockingWriteBytes(50_000) <= FULL_BATCH_BYTES);
+  stalls.onWritten(2000, 2025, true);
+  assert.ok(stalls.blockingWriteBytes(9000) <= FULL_BATCH_BYTES);
 });

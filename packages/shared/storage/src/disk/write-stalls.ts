@@ -11,8 +11,12 @@
 const STALL_MS = 10;
 /** Includes the time in the thread pool. */
 const ASYNC_STALL_MS = 25;
-/** How long a stall is remembered. The next one may block the event loop again, so stalls take less than 1% of its time. */
-const MEMORY_MS = 30_000;
+/**
+ * A stall is remembered for so many times its length. The next one may block the event loop again, so stalls take less than 1% of its time. Longer would
+ * be wasteful: background writes take a quarter more processor time, and most short stalls are only waits for a busy processor.
+ */
+const MEMORY_FACTOR = 300;
+const MAX_MEMORY_MS = 30_000;
 /** Half of a producer's default `batch.size`, so that a full batch is large. */
 const LARGE_WRITE_BYTES = 8 * 1024;
 
@@ -26,6 +30,8 @@ export class WriteStalls {
 
   /** Call after each write. */
   onWritten(startMs: number, nowMs: number, isAsync: boolean): void {
-    if (nowMs - startMs >= (isAsync ? ASYNC_STALL_MS : STALL_MS)) this.#endMs = nowMs + MEMORY_MS;
+    const durationMs = nowMs - startMs;
+    if (durationMs < (isAsync ? ASYNC_STALL_MS : STALL_MS)) return;
+    this.#endMs = Math.max(this.#endMs, nowMs + Math.min(durationMs * MEMORY_FACTOR, MAX_MEMORY_MS));
   }
 }
