@@ -95,6 +95,6 @@ for (const { codec, compressor, reference } of codecs) {
 }
 
 test('returns null if the streams of node:zlib lack the expected fields', () => {
-  const reused = new ReusedDecompressor('gzip', () => Object.assign(new PassThrough(), { reset() {} }));
+  const reused = new ReusedDecompressor('gzip', () => new PassThrough());
   assert.equal(reused.decompress(compress('gzip', new Uint8Array(10)), 10), null);
 });

@@ -5,7 +5,6 @@
  * garbage take longer than the decompression. Node has no public way to avoid it, so this class calls the stream's handle as those functions do.
  */
 import type { Transform } from 'node:stream';
-import type { ZlibReset } from 'node:zlib';
 import { tooLarge } from './node-zlib.ts';
 import { scratchOf } from './scratch.ts';
 
@@ -15,7 +14,8 @@ const MAX_OUTPUT_BYTES = 2 * 1024 * 1024;
 type Range = [bytes: Uint8Array, position: number, size: number];
 
 /** A stream of node:zlib with its undocumented fields. */
-interface Stream extends Transform, ZlibReset {
+interface Stream extends Transform {
+  reset?(): void;
   readonly _handle?: { writeSync?(flush: number, ...inputAndOutput: [...Range, ...Range]): void };
   /** The unused bytes of output and input after a write. */
   readonly _writeState?: Uint32Array;
@@ -44,6 +44,7 @@ export class ReusedDecompressor {
     const stream = this.#stream;
     const { _handle: handle, _writeState: unused, _finishFlushFlag: finish } = stream;
     if (handle?.writeSync === undefined || unused?.length !== 2 || finish === undefined) return null;
+    if (stream.reset === undefined) return null;
     const room = Math.min(maxBytes, MAX_OUTPUT_BYTES) + 1;
     const target = scratchOf(room).bytes;
     stream.reset();
