@@ -4,7 +4,6 @@
  * The synchronous functions of node:zlib create a stream, a context and an output buffer for each call. With zstd, that and the collection of this
  * garbage take longer than the decompression. Node has no public way to avoid it, so this class calls the stream's handle as those functions do.
  */
-import type { Transform } from 'node:stream';
 import { tooLarge } from './node-zlib.ts';
 import { scratchOf } from './scratch.ts';
 
@@ -14,7 +13,9 @@ const MAX_OUTPUT_BYTES = 2 * 1024 * 1024;
 type Range = [bytes: Uint8Array, position: number, size: number];
 
 /** A stream of node:zlib with its undocumented fields. */
-interface Stream extends Transform {
+interface Stream {
+  readonly destroyed: boolean;
+  on(event: 'error', listener: () => void): Stream;
   reset?(): void;
   readonly _handle?: { writeSync?(flush: number, ...inputAndOutput: [...Range, ...Range]): void };
   /** The unused bytes of output and input after a write. */
