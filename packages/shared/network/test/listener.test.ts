@@ -446,6 +446,7 @@ testOnBoth(
     const socket = await openSocket(listener);
     socket.write(frameOf('a'));
     await closed(socket);
+    while (reasons.length === 0) await sleep(5);
     assert.deepEqual(reasons, ['cannot read a response from its file: StorageError: input/output error']);
     await listener.stop(0);
   },

@@ -96,11 +96,23 @@ const inThread: Sockets = {
   },
 };
 
+/** A listener that a failed test leaves open would keep the process alive. */
+function stoppingAfter(t: TestContext, sockets: Sockets): Sockets {
+  return {
+    ...sockets,
+    async bindListener(handler, options) {
+      const listener = await sockets.bindListener(handler, options);
+      t.after(() => (t.passed ? undefined : listener.stop(0)));
+      return listener;
+    },
+  };
+}
+
 /** Runs a test over plain TCP, and over TLS in a network thread. */
 export function testOnBoth(name: string, run: (sockets: Sockets, t: TestContext) => Promise<void>): void {
-  test(`${name}, over TCP`, (t) => run({ isSecure: false, bindListener, openSocket }, t));
+  test(`${name}, over TCP`, (t) => run(stoppingAfter(t, { isSecure: false, bindListener, openSocket }), t));
   test(`${name}, over TLS in threads`, async (t) => {
-    await run(inThread, t);
+    await run(stoppingAfter(t, inThread), t);
     assert.ok(threads.running.length > 0, 'a thread has had the connections');
   });
 }
