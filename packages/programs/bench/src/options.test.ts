@@ -23,7 +23,10 @@ test('options override the defaults of both', () => {
 });
 
 test('throws an error that names the wrong option', () => {
-  assert.throws(() => parseOptions(['--systems', 'kafka'], at), /unknown system 'kafka'; choose from skarab, jvm/);
+  assert.throws(
+    () => parseOptions(['--systems', 'kafka'], at),
+    /unknown system 'kafka'; choose from skarab, skarab-threads, jvm/,
+  );
   assert.throws(() => parseOptions(['--rounds', '0'], at), /--rounds must be greater than 0, not '0'/);
   assert.throws(() => parseOptions(['--rounds', '1.5'], at), /--rounds must be an integer, not '1.5'/);
   assert.throws(() => parseOptions(['--seconds', 'x'], at), /--seconds must be greater than 0, not 'x'/);

@@ -143,7 +143,7 @@ test('numbers of threads are no dynamic configurations, because Kafka would refu
   }).configuration;
   assert.deepEqual(
     [dynamic, fixed['num.replica.fetchers'], fixed['num.io.threads']],
-    [{ 'log.retention.ms': '1' }, '8', undefined],
+    [{ 'log.retention.ms': '1' }, '8', '64'],
   );
 });
 

@@ -14,6 +14,8 @@ import { OffsetWaiters } from '../replica/offset-waiters.ts';
 import { Purgatory } from '../replica/purgatory.ts';
 import { type ProduceParts, produceHandler } from './00-produce.ts';
 
+const inspector = { hasThreads: false };
+
 test('responds REQUEST_TIMED_OUT and removes the waiter from the partition', async () => {
   const clock = new ManualClock(0);
   const replicated = new OffsetWaiters();
@@ -23,6 +25,7 @@ test('responds REQUEST_TIMED_OUT and removes the waiter from the partition', asy
       replicated.add(offset, waiter),
   };
   const handler = produceHandler({
+    inspector,
     metadata: { topic: () => ({ name: 't', partitions: [{}] }) },
     replicas: { get: () => partition },
     purgatory: new Purgatory(clock),
@@ -47,7 +50,12 @@ test('merges 20,000 topics that are each named twice, in linear time', () => {
   const count = 20_000;
   const metadata = { topic: () => undefined };
   const clock = new ManualClock(0);
-  const handler = produceHandler({ metadata, quotas: { isEnabled: false }, clock } as unknown as ProduceParts);
+  const handler = produceHandler({
+    inspector,
+    metadata,
+    quotas: { isEnabled: false },
+    clock,
+  } as unknown as ProduceParts);
   const context = { apiVersion: 9, clientId: 'test', isAuthorized: () => true } as unknown as RequestContext;
   const partitionData = [newPartitionProduceData({ index: 0 })];
   const names = Array.from({ length: count }, (_, i) => `topic-${i}`);
@@ -75,6 +83,7 @@ test('yields to the event loop between partitions, while later requests of the c
     whenAcknowledged: (_acks: number, _offset: number, waiter: (errorCode: ErrorCode) => void) => waiter(0),
   });
   const handler = produceHandler({
+    inspector,
     metadata: { topic: () => ({ name: 't', partitions: Array(9).fill({}) }) },
     replicas: { get: (_topic: string, index: number) => partitionOf(index) },
     purgatory: new Purgatory(clock),
@@ -111,6 +120,7 @@ test('returns UNKNOWN_TOPIC_ID for a delayed batch if its topic was deleted and 
   let topicId = first;
   const appended: string[] = [];
   const handler = produceHandler({
+    inspector,
     metadata: {
       topic: () => ({ name: 't', partitions: [{}, {}] }),
       topicById: () => ({ name: 't' }),

@@ -32,7 +32,7 @@ export const networkDocumentation = {
     'Maximum number of incremental fetch sessions, which save consumers and followers from resending their partitions.',
   'max.request.partition.size.limit': 'Maximum number of partitions in a DescribeTopicPartitions response.',
   'num.network.threads':
-    'The most threads that run TLS for the connections of a listener. Listeners share them, and a node with fewer than four cores has none.',
+    'The most threads that run TLS for the connections of a listener on a node with four cores or more, where listeners share them.',
   'producer.purgatory.purge.interval.requests':
     'Number of completed Produce requests in purgatory that triggers their removal.',
   'queued.max.request.bytes':

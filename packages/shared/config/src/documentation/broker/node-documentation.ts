@@ -27,7 +27,7 @@ export const nodeDocumentation = {
   'metrics.sample.window.ms': 'Milliseconds per time window of a metric.',
   'node.id': 'Number that identifies the node; it must be unique in the cluster.',
   'num.io.threads':
-    'The most threads that validate compressed batches. They start when the load needs them, and a node with fewer than four cores has none.',
+    'The most threads that validate compressed batches on a node with four cores or more, where they start when the load needs them.',
   'num.partitions': 'Number of partitions of a new topic if its creator does not set it.',
   'process.roles': 'Roles of the node: broker, controller, or both.',
   'server.max.startup.time.ms': 'Maximum milliseconds for startup; a node that takes longer fails to start.',
