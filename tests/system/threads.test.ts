@@ -57,10 +57,13 @@ test('serves its clients and stops cleanly although connections have used up its
   t.after(() => {
     for (const socket of sockets) socket.destroy();
   });
-  for (let i = 0; i < MAX_DESCRIPTORS; i++) open(node.controllerPort!);
-  while (descriptors() < MAX_DESCRIPTORS) await sleep(20);
+  // One after the other, because a burst would overflow the listener's backlog.
+  for (let count = descriptors(); count < MAX_DESCRIPTORS; count = descriptors()) {
+    open(node.controllerPort!);
+    for (let wait = 0; wait < 100 && descriptors() === count; wait++) await sleep(2);
+  }
   // With one descriptor, a connection can be accepted but not moved. With a few more, a thread begins to start.
-  for (let free = 0; free < 8; free++) {
+  for (let free = 0; free < 16; free++) {
     open(node.port!);
     await produce(client);
     sockets.shift()!.destroy();
