@@ -7,6 +7,7 @@ import { isLongRun } from '../../harness/time-limits.ts';
 
 const GATEWAY = 'http://skarab-gateway:8082';
 const REGISTRY = 'http://skarab-schema-registry:8081';
+const CONSOLE = 'http://skarab-console:9021';
 const MIRROR = {
   'connector.class': 'MirrorSourceConnector',
   'source.cluster.alias': 'copy',
@@ -58,6 +59,12 @@ test('the charts on Kubernetes', { timeout: 1_700_000 }, async (t) => {
     await kubernetes.shell(`
       for topic in orders posts; do kafka-topics.sh --bootstrap-server skarab:9092 --create --topic $topic; done
       ${post('http://skarab-connect:8083/connectors', `'${JSON.stringify({ name: 'copy', config: MIRROR })}'`)}`);
+  });
+
+  await t.test('the console serves its page, and lists the topics of the cluster', async () => {
+    assert.match(await kubernetes.shell(`wget -q -O- ${CONSOLE}/`), /<title>Skarab/);
+    const topics = () => kubernetes.shell(`wget -q -O- ${CONSOLE}/api/clusters/kafka/topics || true`);
+    await kubernetes.untilNo(async () => ((await topics()).includes('"orders"') ? undefined : 'no topic orders'));
   });
 
   await t.test('each pod has metrics where its annotations say', async () => {
