@@ -43,7 +43,7 @@ function Contents({ topic }: { readonly topic: string }) {
   );
 }
 
-export function Produce({ topic: { name, operations } }: { readonly topic: TopicDetails }) {
+export function Produce({ topic: { name, isInternal, operations } }: { readonly topic: TopicDetails }) {
   const run = async (values: Values): Promise<string> => {
     const record: NewRecord = {
       key: values['keyFormat'] !== 'base64' && !values['key'] ? { format: 'null', text: '' } : fieldOf(values, 'key'),
@@ -58,7 +58,7 @@ export function Produce({ topic: { name, operations } }: { readonly topic: Topic
       label="Produce"
       title={`Produce a record to ${name}`}
       look="primary"
-      isAllowed={operations.includes('WRITE')}
+      isAllowed={!isInternal && operations.includes('WRITE')}
       run={run}
       effect="The consumers of the topic will process it. It cannot be taken back."
     >

@@ -20,7 +20,7 @@ function retentionOf({ configs, cleanupPolicy }: TopicDetails): string | undefin
   return value === '-1' ? 'For ever' : duration(Number(value));
 }
 
-function DeleteTopic({ topic: { name, operations, partitionCount } }: { readonly topic: TopicDetails }) {
+function DeleteTopic({ topic: { name, isInternal, operations, partitionCount } }: { readonly topic: TopicDetails }) {
   const run = async ({ repeated }: Values): Promise<string> => {
     if (repeated !== name) throw new Error(`Type ${name} to delete this topic.`);
     await request('DELETE', urlOf(['topics', name]));
@@ -33,7 +33,7 @@ function DeleteTopic({ topic: { name, operations, partitionCount } }: { readonly
       confirm="Delete topic"
       title={`Delete ${name}?`}
       look="danger"
-      isAllowed={operations.includes('DELETE')}
+      isAllowed={!isInternal && operations.includes('DELETE')}
       effect={`This deletes all records in its ${counted(partitionCount, 'partition')}. It cannot be undone.`}
       run={run}
     >
