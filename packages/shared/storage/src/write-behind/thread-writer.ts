@@ -43,6 +43,7 @@ export class ThreadWriter implements ChangeWriter {
 
   /** Node closes the descriptors of a thread when it ends. */
   async close(): Promise<void> {
+    this.#failure ??= new Error('the node is stopping, and nothing is wrong with the disk');
     await this.#worker.terminate();
   }
 
