@@ -46,7 +46,7 @@ const SASL = securedServer('SASL_SSL');
 const LOADS = ['produce-1k', 'consume-1k', 'open-loop-2k'];
 
 export const tlsScenarios: readonly LoadScenario[] = [
-  ...LOADS.map((name) => variantOf(name, 'tls', TLS, 'Over TLS 1.3.')),
+  ...[...LOADS, 'closed-loop'].map((name) => variantOf(name, 'tls', TLS, 'Over TLS 1.3.')),
   connectionScenario(
     'handshakes',
     {},
