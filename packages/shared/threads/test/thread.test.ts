@@ -60,7 +60,7 @@ for (const [message, fault] of [
 ] as const)
   test(`after ${fault}, the main thread has an uncaught error, and no other message is lost`, async (t) => {
     const uncaught = Promise.withResolvers<Error>();
-    process.setUncaughtExceptionCaptureCallback(uncaught.resolve);
+    process.setUncaughtExceptionCaptureCallback((error) => uncaught.resolve(error as Error));
     t.after(() => process.setUncaughtExceptionCaptureCallback(null));
     const { mailbox, until, failure } = startEcho(t);
     mailbox.post(message);

@@ -116,7 +116,7 @@ test('does not copy a batch of many megabytes to a thread', () => {
 
 test('leaves a batch to the main thread if its validation throws, which then fails only its request', async (t) => {
   const uncaught = Promise.withResolvers<Error>();
-  process.setUncaughtExceptionCaptureCallback(uncaught.resolve);
+  process.setUncaughtExceptionCaptureCallback((error) => uncaught.resolve(error as Error));
   t.after(() => process.setUncaughtExceptionCaptureCallback(null));
   const log = logWith({ compressionType: 'gzip', compressionLevel: 99 });
   assert.equal(await inspector.inspectAhead(log, batchOf('lz4', 5000)), null);
