@@ -13,6 +13,7 @@ export {
 export { type ByteSource, type FileRegion, readBytes, releaseBytes, toBytes } from './byte-source.ts';
 export { type Clock, foregroundClock, systemClock, type Timer } from './clock.ts';
 export { ConcurrencyLimit, ConcurrencyLimits } from './concurrency-limit.ts';
+export { copyBytes } from './copy-bytes.ts';
 export { doubleToText } from './double-to-text.ts';
 export { type Duration, durationMs } from './duration.ts';
 export {

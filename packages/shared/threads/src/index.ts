@@ -1,2 +1,2 @@
-export type { Mailbox } from './mailbox.ts';
+export { keptBytes, type Mailbox } from './mailbox.ts';
 export { mailboxOfThread, Thread, type ThreadLoad } from './thread.ts';

@@ -6,7 +6,7 @@
  */
 import { Buffer } from 'node:buffer';
 import type { MessagePort, Transferable, Worker } from 'node:worker_threads';
-import { systemClock } from '@skarab/base';
+import { copyBytes, systemClock } from '@skarab/base';
 import { SharedRing } from './core/shared-ring.ts';
 
 /** So many bytes are sent without waiting for the end of the turn, so that both threads work at the same time. */
@@ -128,10 +128,17 @@ export function receiveLetters<Message>(port: Port, incoming: SharedArrayBuffer,
   });
 }
 
+/** Returns a copy of the bytes of a message that stays valid after the call of its receiver. */
+export function keptBytes(bytes: Buffer): Buffer {
+  const kept = Buffer.allocUnsafe(bytes.length);
+  copyBytes(bytes, kept, 0);
+  return kept;
+}
+
 function copy(chunks: readonly Uint8Array[], target: Uint8Array, start: number): void {
   let position = start;
   for (const chunk of chunks) {
-    target.set(chunk, position);
+    copyBytes(chunk, target, position);
     position += chunk.length;
   }
 }

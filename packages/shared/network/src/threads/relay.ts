@@ -1,9 +1,9 @@
 /**
  * One connection in a network thread: passes what its transport receives to the main thread, and sends what that writes. `ThreadTransport` is the other end.
  */
-import { Buffer } from 'node:buffer';
+import type { Buffer } from 'node:buffer';
 import { nextTurn, systemClock } from '@skarab/base';
-import type { Mailbox } from '@skarab/threads';
+import { keptBytes, type Mailbox } from '@skarab/threads';
 import type { FramePool } from '../core/frame-pool.ts';
 import { ReadCredit, type SharedCredit } from '../core/read-credit.ts';
 import { ResponseWriter } from '../host/response-writer.ts';
@@ -60,7 +60,7 @@ export class Relay {
   onMessage(message: ToConnection, bytes: Buffer): void {
     switch (message.kind) {
       case 'write':
-        this.#write(message.parts, Buffer.from(bytes));
+        this.#write(message.parts, keptBytes(bytes));
         break;
       case 'flush':
         this.#isAwaited = true;

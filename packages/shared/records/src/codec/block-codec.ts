@@ -5,7 +5,7 @@
  * module is dropped after a large block has grown its memory.
  */
 import { Buffer } from 'node:buffer';
-import { assert, CorruptDataError } from '@skarab/base';
+import { assert, CorruptDataError, copyBytes } from '@skarab/base';
 import { blockCodec } from './generated/block-codec.ts';
 import { snappyBlockBound } from './snappy-block.ts';
 
@@ -104,7 +104,7 @@ export function decodeBlock(
   const start = aligned(end - from);
   const module = codec(start + limit - to);
   const memory = new Uint8Array(module.memory.buffer);
-  memory.set(source.subarray(from, end));
+  copyBytes(source.subarray(from, end), memory, 0);
   const decode = format === 'lz4' ? module.decodeLz4 : module.decodeSnappy;
   const size = decode(0, end - from, start, start + limit - to);
   if (size < 0) throw new CorruptDataError(`${format}: ${faults[size]}`, { position: from });

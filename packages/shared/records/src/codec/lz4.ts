@@ -7,7 +7,7 @@
  * Source: the LZ4 frame format description; org.apache.kafka.common.compress.Lz4BlockOutputStream and Lz4BlockInputStream.
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError } from '@skarab/base';
+import { CorruptDataError, copyBytes } from '@skarab/base';
 import { decodeBlock, encodeBlock } from './block-codec.ts';
 import { encodeLz4Block, LZ4_MAX_EXPANSION, lz4BlockBound } from './lz4-block.ts';
 import { MAX_BLOCK_SIZE, MatchPlan, type Viewed, viewed } from './match-plan.ts';
@@ -112,7 +112,7 @@ class FrameReader {
     }
     if (!this.isStored) return decodeBlock('lz4', this.input.bytes, from, end, target.bytes, to, limit);
     if (blockSize > limit - to) throw corrupt('decompressed size exceeds its limit', from);
-    target.bytes.set(this.input.bytes.subarray(from, end), to);
+    copyBytes(this.input.bytes.subarray(from, end), target.bytes, to);
     return to + blockSize;
   }
 

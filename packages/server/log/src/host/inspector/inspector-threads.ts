@@ -4,10 +4,9 @@
  * They only save time: whatever they decline, the main thread validates as it does without them. It keeps the first few bytes of each turn of the event loop,
  * because they take less time than waking a thread. Another thread starts only when the running ones have been busy for a while.
  */
-import { Buffer } from 'node:buffer';
 import type { Clock, StateError } from '@skarab/base';
 import { type AppendOptions, type InspectedBatch, RecordBatch, type ValidationFailure } from '@skarab/records';
-import { Thread, type ThreadLoad } from '@skarab/threads';
+import { keptBytes, Thread, type ThreadLoad } from '@skarab/threads';
 import type { InspectionRequest, InspectionResponse } from './messages.ts';
 
 /** The main thread keeps batches of this total size in each turn. */
@@ -109,7 +108,7 @@ export class InspectorThreads {
         const { bytes, resolve } = started.pending.shift()!;
         started.pendingBytes -= bytes.length + OVERHEAD_BYTES;
         if (response?.ok !== true) resolve(response);
-        else resolve({ ...response, batch: new RecordBatch(response.isRebuilt ? Buffer.from(rebuilt) : bytes) });
+        else resolve({ ...response, batch: new RecordBatch(response.isRebuilt ? keptBytes(rebuilt) : bytes) });
       },
       onEnded: () => {
         this.#threads.splice(this.#threads.indexOf(started), 1);
