@@ -175,12 +175,13 @@ export class HttpPort {
       if (!isHttp2 && HTTP2_PREFACE.startsWith(start)) return;
       socket.unshift(received);
       this.#silent.delete(socket);
-      socket.off('readable', onReadable).off('error', onEnd).off('end', onEnd).off('timeout', onEnd).setTimeout(0);
+      socket.off('readable', onReadable).off('end', onEnd).off('timeout', onEnd).setTimeout(0);
       if (isHttp2) this.#serveHttp2(socket);
       else this.#serveHttp1.call(this.#server, socket);
     };
     socket
       .on('readable', onReadable)
+      // This listener stays. After an error of TLS, Node would go on reading, and keep all further bytes in memory.
       .on('error', onEnd)
       .on('end', onEnd)
       .on('timeout', onEnd)

@@ -3,8 +3,10 @@ import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect as connectHttp2 } from 'node:http2';
 import { request as httpsRequest, type RequestOptions } from 'node:https';
+import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { Duplex } from 'node:stream';
 import { after, type TestContext, test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
 import { pathToFileURL } from 'node:url';
@@ -115,6 +117,26 @@ test('checks signature, issuer, audience and scope of tokens', async (t) => {
   for (const claims of [{ iss: 'https://other' }, { aud: 'other' }]) assert.equal((await request(claims))[0], 401);
   assert.equal((await request({}, (await generateKeyPair('ES256')).privateKey))[0], 401);
   assert.equal((await statusAndBody(`${url}/whoami`, { authorization: 'Bearer x' }))[0], 401);
+});
+
+test('closes an HTTP/2 connection after a record that cannot be decrypted, instead of keeping what follows', async (t) => {
+  const { cert, key } = new CertificateAuthority('authority').issue('server');
+  const { server } = await startWith(t, {
+    listeners: 'https://127.0.0.1:8081',
+    'ssl.keystore.type': 'PEM',
+    'ssl.keystore.location': fileWith('forged.pem', `${key}${cert}`),
+  });
+  const raw = connect({ port: server.port, host: '127.0.0.1', allowHalfOpen: true }).on('error', () => {});
+  t.after(() => raw.destroy());
+  const socket = new Duplex({ read: () => {}, write: (chunk, _encoding, done) => raw.write(chunk, done) });
+  const secured = connectTls({ socket, rejectUnauthorized: false }).on('error', () => {});
+  raw.on('data', (chunk) => socket.push(chunk));
+  secured.write('PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n');
+  await once(secured, 'data');
+  raw.removeAllListeners('data').write(Buffer.concat([Buffer.of(23, 3, 3, 0, 40), Buffer.alloc(40)]));
+  const mebibyte = Buffer.alloc(1 << 20);
+  for (let i = 0; i < 64 && !raw.destroyed; i++) await new Promise((resolve) => raw.write(mebibyte, resolve));
+  assert.ok(raw.destroyed);
 });
 
 test('serves HTTPS to clients with certificates, and replaces its own', async (t) => {
