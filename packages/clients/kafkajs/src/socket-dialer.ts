@@ -37,6 +37,8 @@ export function socketDialer(
       socket.on('data', (chunk) => events.onBytes(chunk as Buffer, chunk.length));
       socket.on('error', (error) => {
         failure = error;
+        // Node leaves a socket open after a record that cannot be decrypted.
+        socket.destroy();
       });
       socket.on('end', () => socket.destroy());
       socket.on('close', () => events.onClosed(failure.message, failure.code === 'ECONNREFUSED'));

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { createSecureContext } from 'node:tls';
 import { silentLogger, systemClock } from '@skarab/base';
@@ -96,4 +98,25 @@ test('rejects a certificate of an unknown authority, even if hosts are not verif
 
 test('reports refused connections', async () => {
   await assert.rejects(exchange({ host: '127.0.0.1', port: 1 }, authority.cert), /refused: /);
+});
+
+test('closes the connection after a record that cannot be decrypted', async (t) => {
+  const port = await serve(t, ['127.0.0.1']);
+  const damaging = createServer((client) => {
+    const node = connect(port, '127.0.0.1');
+    let length = 0;
+    node.on('data', (chunk: Buffer) => {
+      length += chunk.length;
+      client.write(length > LARGE / 2 ? chunk.fill(0, chunk.length / 2) : chunk);
+    });
+    client.on('data', (chunk) => length > LARGE / 2 || node.write(chunk));
+    for (const socket of [client, node]) {
+      socket.on('error', () => {});
+      t.after(() => socket.destroy());
+    }
+  }).listen(0, '127.0.0.1');
+  t.after(() => damaging.close());
+  await once(damaging, 'listening');
+  const address = { host: '127.0.0.1', port: (damaging.address() as AddressInfo).port };
+  await assert.rejects(exchange(address, authority.cert), /closed: .*SSL routines/);
 });

@@ -47,7 +47,10 @@ export function socketConversation(
     const isHandshake = openEvent === 'secureConnect' && !isOpen && isReset(error);
     failure = isHandshake ? 'closed during the TLS handshake: the listener may not use TLS' : error.message;
     isRefused = isRefusal(error);
-    isUntrusted = openEvent === 'secureConnect' && isTlsFailure(error);
+    // With TLS 1.3, a server refuses a certificate after the handshake, but before its first response.
+    isUntrusted = openEvent === 'secureConnect' && isTlsFailure(error) && socket.bytesRead === 0;
+    // Node leaves a socket open after a record that cannot be decrypted.
+    socket.destroy();
   });
   socket.on('end', () => socket.destroy());
   socket.on('close', () => events.onClosed(failure, isRefused, isUntrusted));
