@@ -150,6 +150,21 @@ testOnBoth('connections above the common limit wait for a free slot', async ({ b
   await listener.stop(1000);
 });
 
+testOnBoth('each broker of a burst above the common limit displaces another client', async (sockets) => {
+  const slots = new ConnectionSlots({ maxConnections: () => 4, maxConnectionsPerAddress: () => 100 });
+  const clients = await sockets.bindListener(new EchoHandler(), { slots });
+  const brokers = await sockets.bindListener(new EchoHandler(), { slots, isProtected: true });
+  clients.open();
+  for (const listener of [clients, clients, clients, clients, brokers, brokers, brokers])
+    await sockets.openSocket(listener);
+  while (clients.connectionCount < 4) await sleep(5);
+  await sleep(50);
+  brokers.open();
+  while (clients.connectionCount > 1) await sleep(5);
+  assert.deepEqual([clients.connectionCount, brokers.connectionCount], [1, 3]);
+  await Promise.all([clients.stop(0), brokers.stop(0)]);
+});
+
 testOnBoth('idle connections are closed', async ({ bindListener, openSocket }) => {
   const handler = new EchoHandler();
   const listener = await bindListener(handler, { maxIdleMs: 200 });

@@ -257,8 +257,10 @@ export class Listener implements ServerListener {
 
   #closeLongestIdle(): boolean {
     let longest: ServerConnection | undefined;
-    for (const connection of this.#connections)
+    for (const connection of this.#connections) {
+      if (connection.isClosed) continue;
       if (longest === undefined || connection.lastActiveMs < longest.lastActiveMs) longest = connection;
+    }
     longest?.close('max.connections is reached and a broker needs the slot');
     return longest !== undefined;
   }

@@ -116,7 +116,7 @@ export class ServerConnection implements PeerConnection {
   }
 
   get isClosed(): boolean {
-    return this.#closed;
+    return this.#closed || this.#transport.isClosed;
   }
 
   /** True when no request is pending and nothing is left to send. */
