@@ -6,7 +6,7 @@
  */
 import type { Uuid } from '@skarab/base';
 import type { ConsumerRecord, RecordSource } from './consumer-record.ts';
-import type { FetchedRecords, Position } from './fetched-records.ts';
+import { FetchedRecords, type Position } from './fetched-records.ts';
 import { Lifetime } from './lifetime.ts';
 
 export type AnyRecord = ConsumerRecord<unknown, unknown>;
@@ -172,6 +172,7 @@ export class AssignedPartition {
   /** Hands out up to `max` records; undefined if there are none. Errors: CorruptDataError. */
   take(max: number): Delivery | undefined {
     while (this.#fetched.length > 0) {
+      FetchedRecords.joinFirst(this.#fetched);
       const fetched = this.#fetched[0]!;
       const firstOffset = this.#position.offset;
       let records: AnyRecord[] = [];

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { CorruptDataError } from '@skarab/base';
 import { buildBatch, buildEndTransactionMarkerBatch, ControlRecordType } from '@skarab/records';
 import { oldMessage, oldWrapper } from '@skarab/records/testing';
+import { AssignedPartition } from './assigned-partition.ts';
 import type { ConsumerRecord, RecordSource } from './consumer-record.ts';
 import { type AbortedProducer, FetchedRecords } from './fetched-records.ts';
 
@@ -95,4 +96,26 @@ test('reads messages of the formats v0 and v1, plain and compressed, beside batc
   const log = [message(0, 0), message(1, 1), wrapper, batch(4, 1)];
   assert.deepEqual(offsetsIn(log, 0), [0, 1, 2, 3, 4]);
   assert.deepEqual(offsetsIn(log.slice(2), 3), [3, 4]);
+});
+
+test('a batch has the records of several small responses, also after it was interrupted', () => {
+  const partition = new AssignedPartition(source);
+  partition.seek({ offset: 1, epoch: -1 });
+  const add = (parts: readonly Uint8Array[], aborted: readonly AbortedProducer[] = []): void =>
+    partition.add(new FetchedRecords(source, Buffer.concat(parts), partition.fetchPosition, aborted, true));
+  const aborted = [{ producerId: 1n, firstOffset: 3n }];
+  add([batch(0, 2), batch(2, 1).subarray(0, 30)]);
+  add([batch(2, 1), batch(3, 1, 1)], aborted);
+  add([batch(4, 1, 1), marker(5, 1, ControlRecordType.ABORT)], aborted);
+  add([batch(6, 1, 1)]);
+  add([batch(7, 1)]);
+  const delivery = partition.take(3)!;
+  const offsetsOf = (records: readonly { offset: number }[]): number[] => records.map(({ offset }) => offset);
+  assert.deepEqual(offsetsOf(delivery.records), [1, 2, 6]);
+  delivery.done = 1;
+  partition.finish(delivery);
+  add([batch(8, 1)]);
+  add([batch(9, 1)]);
+  assert.deepEqual(offsetsOf(partition.takeFinished(9)), [2, 6, 7]);
+  assert.deepEqual(offsetsOf(partition.takeFinished(9)), [8, 9]);
 });

@@ -4,6 +4,7 @@
  * Control records and, with read_committed, the records of aborted transactions are skipped.
  * Source: org.apache.kafka.clients.consumer.internals.CompletedFetch.
  */
+import { Buffer } from 'node:buffer';
 import {
   batchAt,
   ControlRecordType,
@@ -31,6 +32,9 @@ interface Checkpoint {
   readonly abortedCount: number;
   readonly abortedProducers: readonly number[];
 }
+
+/** Smaller responses are cheap to copy. */
+const JOINED_BELOW_BYTES = 64 * 1024;
 
 export class FetchedRecords {
   readonly sizeInBytes: number;
@@ -72,6 +76,21 @@ export class FetchedRecords {
     this.#aborted = aborted.toSorted((a, b) => Number(a.firstOffset - b.firstOffset));
     this.sizeInBytes = bytes.length;
     this.end = this.#findEnd();
+  }
+
+  /**
+   * Replaces the small, unread responses at the start of a partition's queue with one. A consumer at the end of a log gets few records in each response,
+   * so an application that has a fixed cost for each batch would otherwise fall further and further behind.
+   */
+  static joinFirst(queue: FetchedRecords[]): void {
+    const other = queue.findIndex((one) => one.sizeInBytes >= JOINED_BELOW_BYTES || one.#at > 0 || one.#seenAt > 0);
+    const count = other < 0 ? queue.length : other;
+    if (count < 2) return;
+    const parts = queue.splice(0, count);
+    const first = parts[0]!;
+    const bytes = Buffer.concat(parts.map((part) => part.#bytes.subarray(0, part.#endAt)));
+    const aborted = parts.flatMap((part) => part.#aborted);
+    queue.unshift(new FetchedRecords(first.#source, bytes, first.#next, aborted, first.#checksCrcs));
   }
 
   /** The position after the records that were taken. */
