@@ -48,6 +48,18 @@ export class LeaderEpochs {
   }
 
   /**
+   * Corrects the entries with a batch that recovery has read. The checkpoint may lack the epoch of the batch. It may also still have a later epoch
+   * that was truncated before the crash; a leader with that entry would make its followers truncate the same records again and again.
+   */
+  recover(epoch: number, baseOffset: number, lastOffset: number): void {
+    if (this.epochAt(lastOffset) === epoch) return;
+    const earlier = this.#entries.filter((entry) => entry.epoch <= epoch && entry.startOffset < baseOffset);
+    const own = earlier.at(-1)?.epoch === epoch ? [] : [{ epoch, startOffset: baseOffset }];
+    const later = this.#entries.filter((entry) => entry.epoch > epoch && entry.startOffset > lastOffset);
+    this.replaceWith([...earlier, ...own, ...later]);
+  }
+
+  /**
    * Returns the end offset of the greatest epoch up to the requested one: the start of the next epoch, or the log end for the latest.
    * Returns null if it is unknown.
    */

@@ -377,6 +377,31 @@ describe('after an unclean shutdown', () => {
     assert.deepEqual(fixture.open().epochEntries, log.epochEntries);
   });
 
+  // A replica starts an epoch as leader, truncates it as follower, and is killed before it has written the checkpoint again.
+  for (const [name, stale] of Object.entries({
+    'in the middle of an older one': ['0 0', '1 5', '2 8'],
+    'before an older one': ['0 0', '2 3'],
+    'after the start of a missing one': ['0 0', '2 8'],
+    'at the start of an older one': ['0 0', '2 5', '3 9'],
+  })) {
+    test(`forgets a truncated leader epoch that the checkpoint has ${name}`, async () => {
+      const { fixture, log } = await tenRecords();
+      const text = ['0', stale.length, ...stale, ''].join('\n');
+      fixture.storage.replaceFile(file('leader-epoch-checkpoint'), Buffer.from(text));
+      assert.deepEqual(fixture.open({ isClean: false }).epochEntries, log.epochEntries);
+    });
+  }
+
+  test('forgets a truncated leader epoch that the checkpoint has in the middle of a batch', async () => {
+    const fixture = new LogFixture();
+    const log = fixture.open();
+    log.appendAsLeader(batchOf(['a', 'b', 'c']), { leaderEpoch: 0 });
+    log.appendAsLeader(batchOf(['d']), { leaderEpoch: 2 });
+    await fixture.settle();
+    fixture.storage.replaceFile(file('leader-epoch-checkpoint'), Buffer.from('0\n2\n0 0\n1 2\n'));
+    assert.deepEqual(fixture.open({ isClean: false }).epochEntries, log.epochEntries);
+  });
+
   test('rejects a topic ID that differs from the one in the directory', () => {
     const fixture = new LogFixture();
     fixture.open({ topicId: '5L6g3nShT-eMCtK--X86sw' });

@@ -137,7 +137,7 @@ class OffsetOrder {
 function applyBatch(batch: RecordBatch, segment: LogSegment, { producers, epochs }: RecoveryTargets): boolean {
   if (!isIntact(() => applyReplicated(batch, producers, segment))) return false;
   const epoch = batch.partitionLeaderEpoch;
-  if (epoch >= 0 && epoch > (epochs.latestEpoch ?? -1)) epochs.assign(epoch, batch.baseOffset);
+  if (epoch >= 0) epochs.recover(epoch, batch.baseOffset, batch.lastOffset);
   return true;
 }
 
