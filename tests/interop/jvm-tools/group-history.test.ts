@@ -57,6 +57,16 @@ test('a killed member owns no partitions', () => {
   assert.equal(history.delivered, 22);
 });
 
+test('a member may revoke a partition again, but only when it is closed', () => {
+  assert.deepEqual(violationsOf([...valid, '200 revoked a 0 1', '201 left a']), []);
+  assert.deepEqual(violationsOf([...valid, '200 revoked a 0 1']), [
+    '200: a revokes partition 0, which it does not own',
+  ]);
+  assert.deepEqual(violationsOf([...valid, '200 revoked b 0 1', '201 left b']), [
+    '200: b revokes partition 1, which it does not own',
+  ]);
+});
+
 test('the ownership of a lost partition ends with its last use', () => {
   const lost = ['300 assigned b 1', '400 lost a 1'];
   assert.deepEqual(violationsOf([...valid, ...lost]), []);

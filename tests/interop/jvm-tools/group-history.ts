@@ -2,11 +2,12 @@
  * Reconstructs from events which member owned which partition, and checks the rules of a group.
  *
  * A member owns a partition from its assignment until it has revoked the partition or was killed. If it reports the partition as lost, its
- * ownership ended with its last use, because it could not know earlier that it had been removed from the group. Two cases are exempt from the
+ * ownership ended with its last use, because it could not know earlier that it had been removed from the group. Three cases are exempt from the
  * checks:
  * - After a stall, the Java consumer first continues with its old partitions before it learns that it was removed. It may even take up an
  *   assignment from before the stall, and deliver its records while it reports the new generation. Such an assignment counts from its first commit.
  * - A doomed member, whose group.instance.id was taken over by another one, may continue until it is fenced.
+ * - If the Java consumer is closed just after it has revoked partitions, it revokes them again.
  */
 import { type GroupEvent, offsetsOf } from './group-events.ts';
 
@@ -59,7 +60,11 @@ export class GroupHistory {
   /** `events` may contain other groups and be in any order. */
   constructor(group: string, events: readonly GroupEvent[]) {
     const own = events.filter((event) => event.group === group);
-    for (const event of own.sort(inOrder)) this.#take(event);
+    own.sort(inOrder);
+    for (const [i, event] of own.entries()) {
+      const isClosing = event.what === 'revoked' && isLastBeforeLeaving(own, i);
+      this.#take(isClosing ? this.#withoutRepetitions(event) : event);
+    }
     this.#findOverlaps();
   }
 
@@ -92,6 +97,16 @@ export class GroupHistory {
       }
     }
     return longest;
+  }
+
+  /** Leaves out the partitions that the member has owned and has given up already. */
+  #withoutRepetitions(revoked: GroupEvent): GroupEvent {
+    const earlier = this.#ownerships
+      .filter(({ member }) => member === revoked.member)
+      .map(({ partition }) => partition);
+    const owned = this.#ownedBy(revoked.member);
+    const words = revoked.words.filter((word) => owned.includes(Number(word)) || !earlier.includes(Number(word)));
+    return { ...revoked, words };
   }
 
   #take(event: GroupEvent): void {
@@ -261,6 +276,10 @@ export class GroupHistory {
   #violate(atMs: number, text: string): void {
     this.violations.push(`${atMs}: ${text}`);
   }
+}
+
+function isLastBeforeLeaving(events: readonly GroupEvent[], index: number): boolean {
+  return events.find(({ member }, i) => i > index && member === events[index]!.member)?.what === 'left';
 }
 
 /** Sorts by time. Events of the same millisecond keep their order, except that checks of committed offsets come before commits. */
