@@ -121,8 +121,9 @@ for (const [name, [needs, run]] of Object.entries(otherTools)) {
 test('kafka-dump-log prints the same for the log files of both brokers', (t) =>
   compareWithJvm(t, async (s) => {
     await s.tool('topics', '--create --topic t');
+    // The producer lingers until it is closed, so that the three records are one batch on a slow machine, too.
     for (const codec of ['none', 'gzip', 'lz4']) {
-      await s.tool('console-producer', `--topic t --compression-codec ${codec} --batch-size 100000 --timeout 200`, {
+      await s.tool('console-producer', `--topic t --compression-codec ${codec} --batch-size 100000 --timeout 60000`, {
         input: 'a\nb\nc\n',
       });
     }
