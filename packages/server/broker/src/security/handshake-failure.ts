@@ -23,7 +23,7 @@ const meanings: readonly (readonly [string, string])[] = [
   ['ALERT_UNKNOWN_CA', untrusted],
   ['ALERT_CERTIFICATE_UNKNOWN', untrusted],
   ['ALERT_BAD_CERTIFICATE', untrusted],
-  ['ECONNRESET', `the client has closed the connection; perhaps ${untrusted}`],
+  ['ECONNRESET', `the client has closed the connection, because it has stopped or timed out, or because ${untrusted}`],
 ];
 
 /** Returns an explanation, or the error's own text if there is none. */
