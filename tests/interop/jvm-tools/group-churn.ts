@@ -103,7 +103,7 @@ export class GroupChurn {
   }
 
   history(group: string): GroupHistory {
-    return new GroupHistory(group, this.#events);
+    return new GroupHistory(group, this.#events, this.#options.client);
   }
 
   /** Stops producing; resolves with the end offsets of the partitions. */

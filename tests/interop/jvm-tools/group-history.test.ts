@@ -6,12 +6,12 @@ import { GroupHistory } from './group-history.ts';
 const START_MS = 1_700_000_000_000;
 
 /** Parses events of the group `g`, such as `10 assigned a 0 1` at 10 ms. */
-function historyOf(lines: readonly string[]): GroupHistory {
+function historyOf(lines: readonly string[], client: 'java' | 'skarab' = 'java'): GroupHistory {
   const events = lines.map((line) => {
     const [ms, what, member, ...words] = line.split(' ');
     return parseGroupEvent([what, 'g', member, START_MS + Number(ms), ...words].join(' '))!;
   });
-  return new GroupHistory('g', events);
+  return new GroupHistory('g', events, client);
 }
 
 function violationsOf(lines: readonly string[]): string[] {
@@ -57,8 +57,9 @@ test('a killed member owns no partitions', () => {
   assert.equal(history.delivered, 22);
 });
 
-test('a member may revoke a partition again, but only when it is closed', () => {
+test('only the Java consumer may revoke a partition again, and only when it is closed', () => {
   assert.deepEqual(violationsOf([...valid, '200 revoked a 0 1', '201 left a']), []);
+  assert.equal(historyOf([...valid, '200 revoked a 0 1', '201 left a'], 'skarab').violations.length, 1);
   assert.deepEqual(violationsOf([...valid, '200 revoked a 0 1']), [
     '200: a revokes partition 0, which it does not own',
   ]);

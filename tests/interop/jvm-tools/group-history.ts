@@ -58,11 +58,11 @@ export class GroupHistory {
   readonly #acknowledged = new Map<number, number>();
 
   /** `events` may contain other groups and be in any order. */
-  constructor(group: string, events: readonly GroupEvent[]) {
+  constructor(group: string, events: readonly GroupEvent[], client: 'java' | 'skarab') {
     const own = events.filter((event) => event.group === group);
     own.sort(inOrder);
     for (const [i, event] of own.entries()) {
-      const isClosing = event.what === 'revoked' && isLastBeforeLeaving(own, i);
+      const isClosing = client === 'java' && event.what === 'revoked' && isLastBeforeLeaving(own, i);
       this.#take(isClosing ? this.#withoutRepetitions(event) : event);
     }
     this.#findOverlaps();
