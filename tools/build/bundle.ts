@@ -54,6 +54,8 @@ async function build(name: string, entry: string, directory: string): Promise<Bu
     format: 'esm',
     entryFileNames: '[name].mjs',
     chunkFileNames: ({ name }) => `${name.startsWith('shared~') ? 'shared' : '[name]'}-[hash].mjs`,
+    // V8 keeps each file's text in memory, with two bytes for every character if a single one needs them.
+    charset: 'ascii',
     minify: { compress: true, mangle: false },
     comments: false,
     // Hundreds of small chunks would take time to find, and make V8 optimize that search, which costs 5 MiB.

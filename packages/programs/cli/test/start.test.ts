@@ -2,11 +2,12 @@
 import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
-import { test } from 'node:test';
+import { after, before, test } from 'node:test';
 import { startBroker } from '@skarab/testing';
 import type { LoadedModules } from './loaded-modules.ts';
 
@@ -15,10 +16,25 @@ const root = join(import.meta.dirname, '../../../..');
 const SLOW = ['tls', 'crypto', 'http', 'https', 'zlib', 'readline'];
 const KIB = 1024;
 
+const directory = mkdtempSync(join(tmpdir(), 'skarab-start-'));
+before(() => {
+  execFileSync(process.execPath, [join(root, 'tools/build/main.ts'), join(directory, 'dist')]);
+  symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
+});
+after(() => rmSync(directory, { recursive: true }));
+
+/** Starts the bundle. `loaded` resolves when it has exited with code 0. */
+function start(words: readonly string[]) {
+  const preload = ['--disable-warning=ExperimentalWarning', '--import', join(import.meta.dirname, 'loaded-modules.ts')];
+  const child = spawn(process.execPath, [...preload, join(directory, 'dist/skarab.mjs'), ...words]);
+  const loaded = Promise.all([text(child.stderr), once(child, 'close')]).then(([stderr, [code]]): LoadedModules => {
+    assert.equal(code, 0, stderr);
+    return JSON.parse(stderr.trim().split('\n').at(-1)!);
+  });
+  return { child, loaded };
+}
+
 test('commands load neither unused parts of the program nor slow modules of Node', async (t) => {
-  const directory = mkdtempSync(join(tmpdir(), 'skarab-start-'));
-  t.after(() => rmSync(directory, { recursive: true }));
-  execFileSync(process.execPath, [join(root, 'tools/build/main.ts'), directory]);
   const broker = await startBroker();
   t.after(() => broker.close());
   await broker.createTopic({ topic: 'orders' });
@@ -29,20 +45,10 @@ test('commands load neither unused parts of the program nor slow modules of Node
     'consume --topic orders --from-beginning --max-messages 1': 760 * KIB,
   };
   for (const [command, limit] of Object.entries(limits)) {
-    const preload = join(import.meta.dirname, 'loaded-modules.ts');
-    const words = [...command.split(' '), '--bootstrap-server', broker.bootstrapServers];
-    const args = [
-      '--disable-warning=ExperimentalWarning',
-      '--import',
-      preload,
-      join(directory, 'skarab.mjs'),
-      ...words,
-    ];
-    const child = spawn(process.execPath, args, { stdio: ['pipe', 'ignore', 'pipe'] });
+    const { child, loaded } = start([...command.split(' '), '--bootstrap-server', broker.bootstrapServers]);
+    child.stdout.resume();
     child.stdin.end('hello\n');
-    const [stderr, [code]] = await Promise.all([text(child.stderr), once(child, 'close')]);
-    assert.equal(code, 0, stderr);
-    const { bytes, builtin }: LoadedModules = JSON.parse(stderr.trim().split('\n').at(-1)!);
+    const { bytes, builtin } = await loaded;
     assert.ok(bytes < limit, `${command} loads ${bytes} bytes`);
     assert.deepEqual(
       builtin.filter((name) => SLOW.includes(name)),
@@ -50,4 +56,15 @@ test('commands load neither unused parts of the program nor slow modules of Node
       command,
     );
   }
+});
+
+test('a plain node does not pay for the services in its bundle', async () => {
+  const storage = ['--log-dir', join(directory, 'data'), '--cluster-id', '5L6g3nShT-eMCtK--X86sw'];
+  const { child, loaded } = start(['broker', ...storage, '--listen-addr', '127.0.0.1:0']);
+  createInterface(child.stdout).on('line', (line) => line.includes('Kafka Server started') && child.kill());
+  const { bytes, wide, searches } = await loaded;
+  // Measured: about 2,770 KiB and 190 searches. Without the hook in load-on-demand.ts, there are 380.
+  assert.ok(bytes < 2950 * KIB, `the node loads ${bytes} bytes`);
+  assert.ok(searches < 260, `Node searches for ${searches} files`);
+  assert.deepEqual(wide, []);
 });

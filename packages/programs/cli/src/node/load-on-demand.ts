@@ -1,3 +1,23 @@
 /** Loads the server's packages once a command needs them, because that takes most of the start. */
+import { type ResolveHookSync, registerHooks } from 'node:module';
 import type { StartNode } from './running-node.ts';
-export const loadStartNode = async (): Promise<StartNode> => (await import('./start-node.ts')).startNode;
+
+const CHUNK_PREFIX = new URL('./', import.meta.url).href;
+
+/**
+ * The server shares code with every service, so it consists of about a hundred chunks of the bundle, which import each other by their file names.
+ * Node's own search for them takes 30 ms, and makes V8 start its optimizing compiler, which costs an idle node 5 MiB.
+ */
+const resolveChunk: ResolveHookSync = (specifier, context, next) =>
+  /^\.\/[^/]+\.mjs$/.test(specifier) && context.parentURL?.startsWith(CHUNK_PREFIX)
+    ? { url: new URL(specifier, context.parentURL).href, format: 'module', shortCircuit: true }
+    : next(specifier, context);
+
+export async function loadStartNode(): Promise<StartNode> {
+  const hooks = registerHooks({ resolve: resolveChunk });
+  try {
+    return (await import('./start-node.ts')).startNode;
+  } finally {
+    hooks.deregister();
+  }
+}
