@@ -4,7 +4,7 @@
  * Knows no API except ApiVersions: Kafka responds to its unknown versions in version 0. Source: kafka.network.Processor, RequestChannel.
  */
 
-import type { Buffer } from 'node:buffer';
+import { Buffer } from 'node:buffer';
 import type { Clock, Logger } from '@skarab/base';
 import type { FrameHandler, FramePool, PeerConnection, ResponseChunks } from '@skarab/network';
 import {
@@ -42,6 +42,8 @@ interface DispatcherOptions {
 export type RequestInterceptor = (handler: AnyApiHandler, context: RequestContext, request: object) => AnyApiHandler;
 
 const HEADER_BYTES = 8;
+/** A larger frame shares its memory with no other, and is rare unless it has records. */
+const MAX_COPIED_FRAME_BYTES = 64 * 1024;
 
 type Respond = (response: ResponseChunks | null) => void;
 
@@ -81,7 +83,7 @@ export class Dispatcher implements FrameHandler {
   }
 
   overlaps(frame: Buffer): boolean {
-    return frame.length >= HEADER_BYTES && this.#options.apis.get(frame.readInt16BE(0))?.handler.overlaps === true;
+    return this.#handlerOf(frame)?.overlaps === true;
   }
 
   /**
@@ -94,7 +96,7 @@ export class Dispatcher implements FrameHandler {
       return;
     }
     const startMs = this.#options.clock.monotonicMs();
-    const decoded = this.#decode(connection, frame, respond);
+    const decoded = this.#decode(connection, this.#frameForHandler(frame), respond);
     if (decoded === undefined) return;
     const { api, request, context } = decoded;
     const { quotas, clock, logger } = this.#options;
@@ -136,6 +138,21 @@ export class Dispatcher implements FrameHandler {
     const { api, request, context } = decoded;
     const message = api.handler.failure?.(request, errorCode, context, null) ?? null;
     return message === null ? null : this.#encode(api.handler, context, withoutEmptyReasons(api.handler.api, message));
+  }
+
+  #handlerOf(frame: Buffer): AnyApiHandler | undefined {
+    return frame.length < HEADER_BYTES ? undefined : this.#options.apis.get(frame.readInt16BE(0))?.handler;
+  }
+
+  /**
+   * Releases the frame and returns a copy if its handler may keep views of it. Otherwise each fetch or heartbeat would turn a whole slab of the pool into
+   * garbage, which only a full collection frees.
+   */
+  #frameForHandler(frame: Buffer): Buffer {
+    if (this.#handlerOf(frame)?.recyclesFrame === true || frame.length > MAX_COPIED_FRAME_BYTES) return frame;
+    const copy = Buffer.from(frame);
+    this.#options.framePool.release(frame);
+    return copy;
   }
 
   #decode(
