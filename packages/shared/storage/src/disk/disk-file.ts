@@ -62,6 +62,8 @@ export class DiskFile implements StorageFile, DescriptorOwner {
 
   write(chunks: readonly Uint8Array[], position: number): void {
     const fd = this.#descriptor(true);
+    this.#stalls.onWriting(realTimers.monotonicNow());
+    // Read again, because the thread may have lost the processor meanwhile.
     const startMs = realTimers.monotonicNow();
     try {
       if (chunks.length === 1) writeAll(fd, chunks[0]!, position);

@@ -1,0 +1,21 @@
+/** How long this thread was ready to run while others had the processors. Source: Documentation/scheduler/sched-stats.rst of Linux. */
+import { Buffer } from 'node:buffer';
+import { openSync, readSync } from 'node:fs';
+
+const line = Buffer.alloc(64);
+/** Stays open, because opening takes several times as long as reading. */
+let descriptor: number | undefined;
+let isAvailable = true;
+
+/** Returns the total since the thread has started; 0 if the operating system does not report it. */
+export function processorWaitMs(): number {
+  if (!isAvailable) return 0;
+  try {
+    descriptor ??= openSync('/proc/thread-self/schedstat', 'r');
+    const [, waitNs = 0] = line.toString('latin1', 0, readSync(descriptor, line, 0, line.length, 0)).split(' ');
+    return Number(waitNs) / 1e6;
+  } catch {
+    isAvailable = false;
+    return 0;
+  }
+}
