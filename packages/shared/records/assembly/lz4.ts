@@ -17,11 +17,27 @@ import {
 
 const MIN_MATCH: usize = 4;
 const EXTENDED: usize = 15;
+/** More than a sequence without extended lengths reads or writes, with what its copies take beyond their ends. */
+const SHORT_SEQUENCE_ROOM: usize = 48;
 
 /** Decodes the block `[from, end)` to `[first, limit)`. Returns the size of the output, or a fault. */
 export function decodeLz4(from: usize, end: usize, first: usize, limit: usize): i32 {
   let to = first;
   while (from < end) {
+    // Most sequences are short, and far from both ends. This loop has no calls, so its values stay in registers. It leaves all others to the code below.
+    while (end - from >= SHORT_SEQUENCE_ROOM && limit - to >= SHORT_SEQUENCE_ROOM) {
+      const token: usize = load<u8>(from);
+      const literals = token >>> 4;
+      const match = token & 15;
+      const offset: usize = load<u16>(from + 1 + literals);
+      if (literals === EXTENDED || match === EXTENDED || offset < 16 || offset > to + literals - first) break;
+      v128.store(to, v128.load(from + 1));
+      to += literals;
+      v128.store(to, v128.load(to - offset));
+      store<u16>(to + 16, load<u16>(to + 16 - offset));
+      to += match + MIN_MATCH;
+      from += 1 + literals + 2;
+    }
     const token: usize = load<u8>(from++);
     let length = token >>> 4;
     if (length === EXTENDED) {
