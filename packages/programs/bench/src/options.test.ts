@@ -25,7 +25,7 @@ test('options override the defaults of both', () => {
 test('throws an error that names the wrong option', () => {
   assert.throws(
     () => parseOptions(['--systems', 'kafka'], at),
-    /unknown system 'kafka'; choose from skarab, skarab-threads, jvm/,
+    /unknown system 'kafka'; choose from skarab, skarab-threads, skarab-4-nodes, jvm/,
   );
   assert.throws(() => parseOptions(['--rounds', '0'], at), /--rounds must be greater than 0, not '0'/);
   assert.throws(() => parseOptions(['--rounds', '1.5'], at), /--rounds must be an integer, not '1.5'/);

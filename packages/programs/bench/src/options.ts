@@ -53,7 +53,7 @@ export const usage = `Usage: npm run bench -- [options]
   --quick            run some of the scenarios, without cold runs; takes at most three minutes
   --keep-servers     use the same servers for consecutive scenarios; this saves most of the warm-up, but has no cold runs
   --scenario A,B     run only these scenarios; * matches any characters
-  --systems A,B      any of ${systemNames.join(', ')}; default: all but skarab-threads, with --quick: skarab,jvm
+  --systems A,B      any of ${systemNames.join(', ')}; default: all but skarab-*, with --quick: skarab,jvm
   --rounds N         measured runs per scenario and system; default 3, with --quick 2 (1 if the scenario starts servers itself)
   --seconds N        length of a measured run; default 5, with --quick 1.2
   --work DIR         parent of the servers' data directories; default: the system's temporary directory
@@ -65,6 +65,7 @@ const FULL: Effort = {
   seconds: 5,
   warmupSeconds: 5,
   maxWarmups: 36,
+  awaitsMinWarmup: true,
   rounds: 3,
   lifeRounds: 3,
   fillBytes: 1_000_000_000,
@@ -76,6 +77,7 @@ const QUICK: Effort = {
   seconds: 1.2,
   warmupSeconds: 0.5,
   maxWarmups: 2,
+  awaitsMinWarmup: false,
   rounds: 2,
   lifeRounds: 1,
   fillBytes: 200_000_000,
@@ -143,7 +145,7 @@ export function parseOptions(args: readonly string[], now: Date): BenchOptions {
 }
 
 const defaultSystems = (isQuick: boolean): readonly SystemName[] =>
-  isQuick ? ['skarab', 'jvm'] : systemNames.filter((name) => name !== 'skarab-threads');
+  isQuick ? ['skarab', 'jvm'] : systemNames.filter((name) => !name.startsWith('skarab-'));
 
 function parseSystems(text: string): SystemName[] {
   return text.split(',').map((name) => {

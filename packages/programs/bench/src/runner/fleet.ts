@@ -13,6 +13,10 @@ export class Fleet {
     this.#workDirectory = workDirectory;
   }
 
+  isRunning(system: SystemUnderTest, kind: ServerKind = ONE_NODE): boolean {
+    return this.#servers.get(system.name)?.kind === kind;
+  }
+
   /** Returns the system's server of this kind; starts it if it is not running. */
   async get(system: SystemUnderTest, kind: ServerKind = ONE_NODE): Promise<Server> {
     const running = this.#servers.get(system.name);

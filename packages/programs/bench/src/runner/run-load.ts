@@ -22,6 +22,9 @@ export interface LoadContext {
   readonly onWarm?: (system: SystemUnderTest, runs: number, hasSettled: boolean) => void;
 }
 
+/** The length of a new server's first runs. Longer ones would fill the disk. */
+const FIRST_WARMUP_SECONDS = 5;
+
 interface Step {
   readonly warmth: Warmth | 'warm-up';
   readonly round: number;
@@ -52,8 +55,15 @@ export async function runLoad(
   };
   // The null broker only shows the upper limit of the clients.
   for (const system of systems.filter(({ storesRecords }) => storesRecords)) {
+    const isNew = !fleet.isRunning(system, scenario.server);
     if (effort.freshServers) await take(system, { warmth: 'cold', round: 1, seconds });
     const runs: Measurement[] = [];
+    let dueSeconds = isNew && effort.awaitsMinWarmup ? (system.minWarmupSeconds ?? 0) : 0;
+    while (dueSeconds > 0) {
+      const run = await take(system, { warmth: 'warm-up', round: runs.length + 1, seconds: FIRST_WARMUP_SECONDS });
+      dueSeconds -= run.seconds || FIRST_WARMUP_SECONDS;
+      runs.push(run);
+    }
     while (!failed.has(system) && runs.length < effort.maxWarmups && isImproving(runs, scenario.metrics[0]!)) {
       runs.push(await take(system, { warmth: 'warm-up', round: runs.length + 1, seconds: effort.warmupSeconds }));
     }

@@ -24,6 +24,8 @@ export interface Effort {
   readonly warmupSeconds: number;
   /** The most warm-up runs of a system. They end earlier once its figures have stopped improving. */
   readonly maxWarmups: number;
+  /** Whether a new server first gets the `minWarmupSeconds` of its system. */
+  readonly awaitsMinWarmup: boolean;
   /** Number of measured runs of a load scenario. */
   readonly rounds: number;
   /** Number of measured runs of a lifecycle scenario. */

@@ -7,7 +7,7 @@ import type { NodeFiles } from './node-files.ts';
 import { nullBrokerProgram, skarabProgram, skarabScripts } from './repository.ts';
 import { CLUSTER_ID, type SystemUnderTest } from './system.ts';
 
-export const systemNames = ['skarab', 'skarab-threads', 'jvm', 'jvm-256m', 'null'] as const;
+export const systemNames = ['skarab', 'skarab-threads', 'skarab-4-nodes', 'jvm', 'jvm-256m', 'null'] as const;
 
 export type SystemName = (typeof systemNames)[number];
 
@@ -26,15 +26,19 @@ export const skarabSystem: SystemUnderTest = {
   storesRecords: true,
   formatCommand: (files) => ({ program: skarabScripts.storage, args: formatArgs(files) }),
   startCommand: ({ propertiesFile }) => ({ program: skarabScripts.serverStart, args: [propertiesFile] }),
-  onHost: (nodes) => ({
-    ...skarabSystem,
-    brokers: nodes,
-    startCommand: ({ propertiesFile }) => ({
-      program: skarabProgram,
-      args: ['broker', '--config', propertiesFile, '--nodes', String(nodes), '--log-format', 'kafka'],
-    }),
-  }),
+  onHost: (nodes) => skarabHost('skarab', nodes),
 };
+
+const skarabHost = (name: SystemName, nodes: number): SystemUnderTest => ({
+  name,
+  storesRecords: true,
+  brokers: nodes,
+  formatCommand: skarabSystem.formatCommand,
+  startCommand: ({ propertiesFile }) => ({
+    program: skarabProgram,
+    args: ['broker', '--config', propertiesFile, '--nodes', String(nodes), '--log-format', 'kafka'],
+  }),
+});
 
 /** Has the threads of a machine with eight cores, whatever this one has. */
 const threadedSystem: SystemUnderTest = {
@@ -57,6 +61,7 @@ function threadsForAllCores(): string[] {
 const jvm = (name: SystemName, heap: string, installation: JvmInstallation, args: string[] = []): SystemUnderTest => ({
   name,
   storesRecords: true,
+  minWarmupSeconds: 60,
   formatCommand: (files) => installation.tool('kafka.tools.StorageTool', formatArgs(files)),
   startCommand: ({ propertiesFile }) => installation.server('kafka.Kafka', heap, [propertiesFile, ...args]),
   onHost: () => jvm(name, heap, installation, threadsForAllCores()),
@@ -76,6 +81,8 @@ export function systemOf(name: SystemName, installation: JvmInstallation): Syste
       return skarabSystem;
     case 'skarab-threads':
       return threadedSystem;
+    case 'skarab-4-nodes':
+      return skarabHost(name, 4);
     case 'jvm':
       return jvm(name, '1g', installation);
     case 'jvm-256m':

@@ -9,6 +9,8 @@ export interface SystemUnderTest {
   readonly name: string;
   /** False for the null broker, which can't run scenarios that read their records back. */
   readonly storesRecords: boolean;
+  /** A server is not warm before it has had so much load, even if noise hides that its figures still improve. */
+  readonly minWarmupSeconds?: number;
   /** Returns the command that formats a new data directory; undefined if none is needed. */
   formatCommand(files: NodeFiles): Command | undefined;
   startCommand(files: NodeFiles): Command;
