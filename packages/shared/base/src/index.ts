@@ -42,6 +42,7 @@ export { type Random, seededRandom } from './random.ts';
 export { realTimers } from './real-timers.ts';
 export { holdMemory, ReusedMemory, releaseMemory } from './reused-memory.ts';
 export { logSlowPaths, reportSlowPath, slowPaths } from './slow-paths.ts';
+export { lacksSse42 } from './sse42.ts';
 export { startThread } from './start-thread.ts';
 export { finishInTurns, finishNow, type Steps } from './steps.ts';
 export { systemRandom } from './system-random.ts';

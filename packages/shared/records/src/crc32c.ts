@@ -6,7 +6,7 @@
  * Source: RFC 3720 appendix B.4; org.apache.kafka.common.utils.Crc32C.
  */
 import { createRequire } from 'node:module';
-import { reportSlowPath } from '@skarab/base';
+import { lacksSse42, reportSlowPath } from '@skarab/base';
 
 /** For fewer bytes, the tables are faster than a native call (measured by bench/main.ts). */
 const NATIVE_FROM_BYTES = 224;
@@ -38,9 +38,10 @@ let crcOfMany: NativeCrc = (bytes, seed) => {
   return crcOfMany(bytes, seed);
 };
 
-/** Returns null on platforms without the native binary. */
+/** Returns null on platforms without the native binary, and on processors that cannot run it. */
 export function loadNative(): NativeCrc | null {
   try {
+    if (lacksSse42()) throw new Error('the processor has no SSE 4.2');
     const require = createRequire(import.meta.url);
     const module: { crc32c: NativeCrc } = require('@node-rs/crc32');
     return module.crc32c;

@@ -2,7 +2,7 @@
 import { once } from 'node:events';
 import { getCompileCacheDir } from 'node:module';
 import { isSea } from 'node:sea';
-import { slowPaths, startThread } from '@skarab/base';
+import { lacksSse42, slowPaths, startThread } from '@skarab/base';
 import { canSendFile } from '@skarab/network/sendfile';
 import { loadNative } from '@skarab/records/crc32c';
 import manifest from '../../package.json' with { type: 'json' };
@@ -13,12 +13,9 @@ export async function* checkInstallation(): AsyncGenerator<Finding> {
   const node = `Node.js ${process.versions.node} for ${process.platform}-${process.arch}`;
   yield ok('Program', `Skarab ${manifest.version} as ${isSea() ? 'single executable' : files}, with ${node}`);
   const hasAddon = loadNative() !== null;
-  const advice = isSea()
-    ? 'It needs librt of glibc, and /proc or a temporary directory that allows programs.'
-    : 'Install the package @node-rs/crc32 with its optional dependencies.';
   yield hasAddon
     ? ok('CRC', "checksums use the processor's instruction")
-    : warning('CRC', reasonAbout('checksums'), advice);
+    : warning('CRC', reasonAbout('checksums'), adviceAboutAddon());
   yield canSendFile()
     ? ok('sendfile', 'the kernel sends records from files to sockets')
     : warning('sendfile', reasonAbout('sendfile'), 'It needs Linux with glibc, and Node.js 26 or later.');
@@ -27,6 +24,13 @@ export async function* checkInstallation(): AsyncGenerator<Finding> {
   yield cache === undefined
     ? warning('Code cache', 'every start compiles the program', 'Set NODE_COMPILE_CACHE to a writable directory.')
     : ok('Code cache', `compiled code is kept in ${cache}`);
+}
+
+function adviceAboutAddon(): string {
+  if (lacksSse42()) return 'Give a virtual machine the processor model of its host, or at least x86-64-v2.';
+  return isSea()
+    ? 'It needs librt of glibc, and /proc or a temporary directory that allows programs.'
+    : 'Install the package @node-rs/crc32 with its optional dependencies.';
 }
 
 function reasonAbout(word: string): string {

@@ -1,0 +1,29 @@
+/** Detects x64 processors without SSE 4.2, such as QEMU's default model. Native code that needs it would end the process with SIGILL. */
+import { Buffer } from 'node:buffer';
+
+declare const WebAssembly: { validate(bytes: Uint8Array): boolean };
+
+/** A module with the single type `(func (result v128))`, which V8 refuses on a processor without vector instructions. */
+const VECTOR_MODULE = '0061736d010000000105016000017b';
+/** Covers the first processor of /proc/cpuinfo. The whole file is slow to read on a large machine. */
+const CPU_INFO_BYTES = 4096;
+
+/** Only Linux lists the instructions. Elsewhere this misses processors that have the earlier vector instructions, such as the Core 2. */
+export function lacksSse42(): boolean {
+  if (process.arch !== 'x64') return false;
+  return !WebAssembly.validate(Buffer.from(VECTOR_MODULE, 'hex')) || /^flags\b(?!.* sse4_2\b)/m.test(cpuInfo());
+}
+
+function cpuInfo(): string {
+  let descriptor: number | undefined;
+  const { closeSync, openSync, readSync } = process.getBuiltinModule('node:fs');
+  try {
+    descriptor = openSync('/proc/cpuinfo', 'r');
+    const bytes = Buffer.alloc(CPU_INFO_BYTES);
+    return bytes.toString('latin1', 0, readSync(descriptor, bytes));
+  } catch {
+    return '';
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
+  }
+}
