@@ -1,7 +1,8 @@
 /** Detects x64 processors without SSE 4.2, such as QEMU's default model. Native code that needs it would end the process with SIGILL. */
 import { Buffer } from 'node:buffer';
 
-declare const WebAssembly: { validate(bytes: Uint8Array): boolean };
+/** Missing with `--jitless`. */
+declare const WebAssembly: { validate(bytes: Uint8Array): boolean } | undefined;
 
 /** A module with the single type `(func (result v128))`, which V8 refuses on a processor without vector instructions. */
 const VECTOR_MODULE = '0061736d010000000105016000017b';
@@ -11,7 +12,8 @@ const CPU_INFO_BYTES = 4096;
 /** Only Linux lists the instructions. Elsewhere this misses processors that have the earlier vector instructions, such as the Core 2. */
 export function lacksSse42(): boolean {
   if (process.arch !== 'x64') return false;
-  return !WebAssembly.validate(Buffer.from(VECTOR_MODULE, 'hex')) || /^flags\b(?!.* sse4_2\b)/m.test(cpuInfo());
+  if (typeof WebAssembly !== 'undefined' && !WebAssembly.validate(Buffer.from(VECTOR_MODULE, 'hex'))) return true;
+  return /^flags\b(?!.* sse4_2\b)/m.test(cpuInfo());
 }
 
 function cpuInfo(): string {
