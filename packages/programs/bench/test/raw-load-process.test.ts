@@ -18,6 +18,7 @@ const effort: Effort = {
   seconds: 0.2,
   warmupSeconds: 0.1,
   maxWarmups: 1,
+  awaitsMinWarmup: false,
   rounds: 2,
   lifeRounds: 2,
   fillBytes: 2_000_000,

@@ -29,7 +29,7 @@ test('reuses the memory of frames while their handler keeps the bytes of its req
     framePool,
     authorizer: {} as Authorizer,
     quotas: { isEnabled: false } as ClientQuotas,
-    clock: new ManualClock(),
+    clock: new ManualClock(0),
     logger: silentLogger,
     metrics: new MetricsRegistry(),
   });
