@@ -1,7 +1,9 @@
 /** Runs one scenario with kafkajs and with the adapter. */
 import assert from 'node:assert/strict';
 import { createRequire } from 'node:module';
+import { connect } from 'node:net';
 import * as adapter from '@skarab/kafkajs';
+import type { ISocketFactory } from 'kafkajs';
 
 process.env['KAFKAJS_NO_PARTITIONER_WARNING'] = '1';
 
@@ -11,8 +13,18 @@ export type Library = typeof import('kafkajs');
 export const kafkajs = createRequire(import.meta.url)('kafkajs') as Library;
 export const ours: Library = adapter as unknown as Library;
 
+/**
+ * Opens a socket that reports no end once kafkajs has closed it. After a quick restart, kafkajs would take that for the end of its new connection. If it is
+ * joining a group then, it leaves a member behind, and waits for that member's session to expire.
+ */
+const quietlyEndingSocket: ISocketFactory = ({ host, port, onConnect }) => {
+  const socket = connect({ host, port }, onConnect);
+  return socket.once('finish', () => socket.removeAllListeners('end'));
+};
+
 export function openLibrary({ Kafka, logLevel }: Library, { bootstrapServers }: { readonly bootstrapServers: string }) {
-  return new Kafka({ brokers: bootstrapServers.split(','), logLevel: logLevel.NOTHING });
+  const sockets = Kafka === kafkajs.Kafka ? { socketFactory: quietlyEndingSocket } : {};
+  return new Kafka({ brokers: bootstrapServers.split(','), logLevel: logLevel.NOTHING, ...sockets });
 }
 
 /** Expects the same result from both libraries. `name` tells their topics apart. */
