@@ -7,7 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeProcess } from '../harness/cluster/node-process.ts';
 import { ProcessCluster } from '../harness/cluster/process-cluster.ts';
-import { freePorts } from '../harness/kafka-jvm/jvm.ts';
+import { freePorts } from '../harness/ports.ts';
 import { scratchDirectory } from '../harness/raw-client/brokers.ts';
 import { assertNotBlocked, NodeMetrics } from '../system/durability/node-metrics.ts';
 import { WideTopics } from '../system/durability/wide-topics.ts';

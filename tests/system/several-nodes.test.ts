@@ -7,7 +7,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, text } from '@skarab/client';
-import { freePorts, runProgram, writeProperties } from '../harness/kafka-jvm/jvm.ts';
+import { runProgram, writeProperties } from '../harness/kafka-jvm/jvm.ts';
+import { freePorts } from '../harness/ports.ts';
 import { committedOutput } from '../harness/streams/committed-output.ts';
 import { scratchDirectory } from '../interop/harness.ts';
 

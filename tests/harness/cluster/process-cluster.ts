@@ -7,7 +7,8 @@
 import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Distribution, freePort } from '../kafka-jvm/jvm.ts';
+import type { Distribution } from '../kafka-jvm/jvm.ts';
+import { freePort } from '../ports.ts';
 import { securePorts } from '../raw-client/raw-client.ts';
 import { NodeProcess } from './node-process.ts';
 import { THREADS_ENV, tlsProperties } from './threads.ts';

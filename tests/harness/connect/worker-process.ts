@@ -6,7 +6,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Distribution, freePort, writeProperties } from '../kafka-jvm/jvm.ts';
+import { type Distribution, writeProperties } from '../kafka-jvm/jvm.ts';
+import { freePort } from '../ports.ts';
 import { ConnectClient } from './connect-client.ts';
 
 export interface WorkerProcess {

@@ -9,7 +9,8 @@ import { createWriteStream } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts, runProgram, writeProperties } from './program.ts';
+import { freePorts } from '../ports.ts';
+import { runProgram, writeProperties } from './program.ts';
 
 export interface StartBrokerOptions {
   /** Overrides the default configuration of a small single node. */

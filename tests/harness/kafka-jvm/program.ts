@@ -1,10 +1,8 @@
 /**
- * Runs external programs, writes their properties files and finds free ports.
+ * Runs external programs and writes their properties files.
  */
 import { spawn } from 'node:child_process';
-import { randomInt } from 'node:crypto';
 import { writeFile } from 'node:fs/promises';
-import { createServer, type Server } from 'node:net';
 import { basename } from 'node:path';
 
 export interface ToolResult {
@@ -60,45 +58,4 @@ export async function writeProperties(file: string, properties: Readonly<Record<
   const lines = Object.entries(properties).map(([key, value]) => `${key}=${value}\n`);
   await writeFile(file, lines.join(''));
   return file;
-}
-
-/** Returns a free port. */
-export async function freePort(): Promise<number> {
-  return (await freePorts(1))[0]!;
-}
-
-/** Returns distinct free ports. */
-export async function freePorts(count: number): Promise<number[]> {
-  const servers = await Promise.all(Array.from({ length: count }, listenSomewhere));
-  return Promise.all(
-    servers.map((server) => {
-      const { port } = server.address() as { port: number };
-      return new Promise<number>((resolve) => server.close(() => resolve(port)));
-    }),
-  );
-}
-
-/** Below the ephemeral range, because an outgoing connection could otherwise take the port while its node is down. */
-const [LOWEST_PORT, HIGHEST_PORT] = [10_240, 32_767];
-/** Ports that this process has already returned. */
-const used = new Set<number>();
-
-async function listenSomewhere(): Promise<Server> {
-  for (let attempts = 0; attempts < 200; attempts++) {
-    const port = randomInt(LOWEST_PORT, HIGHEST_PORT + 1);
-    if (used.has(port)) continue;
-    used.add(port);
-    const server = await listenOn(port);
-    if (server !== undefined) return server;
-  }
-  throw new Error(`no free port between ${LOWEST_PORT} and ${HIGHEST_PORT}`);
-}
-
-/** Resolves to undefined if the port cannot be bound. */
-function listenOn(port: number): Promise<Server | undefined> {
-  return new Promise((resolve) => {
-    const server = createServer();
-    server.on('error', () => resolve(undefined));
-    server.listen(port, '127.0.0.1', () => resolve(server));
-  });
 }

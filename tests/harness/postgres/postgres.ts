@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { requireForeign } from '../../interop/harness.ts';
-import { freePort } from '../kafka-jvm/jvm.ts';
+import { freePort } from '../ports.ts';
 
 /** Debian's version, and the newest of conda-forge. */
 export const POSTGRES_VERSIONS = ['15', 'newest'] as const;

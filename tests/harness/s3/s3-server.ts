@@ -12,7 +12,7 @@ import {
   PutObjectCommand,
   S3Client,
 } from '@aws-sdk/client-s3';
-import { freePorts } from '../kafka-jvm/jvm.ts';
+import { freePorts } from '../ports.ts';
 
 export interface S3Server {
   readonly endpoint: string;

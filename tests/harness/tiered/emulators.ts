@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { tmpdir } from 'node:os';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { BlobServiceClient, type ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
-import { freePort } from '../kafka-jvm/jvm.ts';
+import { freePort } from '../ports.ts';
 
 export interface Emulator {
   readonly endpoint: string;

@@ -10,7 +10,8 @@ import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startBroker } from '@skarab/testing';
 import { startWorkerProcess, type WorkerProcess, workerProperties } from '../../harness/connect/worker-process.ts';
-import { type Distribution, freePort, requireKafkaJvm, writeProperties } from '../../harness/kafka-jvm/jvm.ts';
+import { type Distribution, requireKafkaJvm, writeProperties } from '../../harness/kafka-jvm/jvm.ts';
+import { freePort } from '../../harness/ports.ts';
 
 const skarab: Distribution = { bin: (name) => join(import.meta.dirname, `../../../bin/${name}.sh`) };
 const LIMIT = { timeout: 400_000 };

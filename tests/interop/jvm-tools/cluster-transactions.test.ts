@@ -9,7 +9,8 @@ import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
-import { type Distribution, freePorts, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
+import { type Distribution, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
+import { freePorts } from '../../harness/ports.ts';
 import { type BrokerProcess, scratchDirectory, skarab } from '../harness.ts';
 
 const java = join(import.meta.dirname, 'java', 'ClusterTransactions.java');

@@ -7,7 +7,8 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
-import { freePort, type KafkaJvm, writeProperties } from '../../harness/kafka-jvm/jvm.ts';
+import { type KafkaJvm, writeProperties } from '../../harness/kafka-jvm/jvm.ts';
+import { freePort } from '../../harness/ports.ts';
 import { JavaProcess } from './java-process.ts';
 
 /** The internal topics of the worker group `connect`. */

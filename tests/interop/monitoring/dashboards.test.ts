@@ -7,7 +7,7 @@ import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin, Consumer, Producer, stringDeserializers, stringSerializers } from '@platformatic/kafka';
 import { startBrokerProcess } from '../../harness/kafka-jvm/broker.ts';
-import { freePort } from '../../harness/kafka-jvm/program.ts';
+import { freePort } from '../../harness/ports.ts';
 import { requireForeign, scratchDirectory, skarab } from '../harness.ts';
 import { Prometheus } from './prometheus.ts';
 

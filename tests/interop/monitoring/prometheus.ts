@@ -5,7 +5,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { freePort } from '../../harness/kafka-jvm/program.ts';
+import { freePort } from '../../harness/ports.ts';
 import { scratchDirectory } from '../harness.ts';
 
 /** One series of a result; the value is a number as text. */

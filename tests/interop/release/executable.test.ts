@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Kafka, text } from '@skarab/client';
 import { authority, THREADS_ENV, tlsProperties } from '../../harness/cluster/threads.ts';
-import { freePorts } from '../../harness/kafka-jvm/jvm.ts';
+import { freePorts } from '../../harness/ports.ts';
 import { requireForeign } from '../harness.ts';
 import type { ProgramProcess } from '../program-process.ts';
 import { BareRoot, canEnterRoot } from './bare-root.ts';

@@ -7,7 +7,7 @@ import { Kafka, text } from '@skarab/client';
 import { Visitor } from '@skarab/console/testing';
 import { ConnectClient } from '../../harness/connect/connect-client.ts';
 import { workerProperties } from '../../harness/connect/worker-process.ts';
-import { freePort } from '../../harness/kafka-jvm/jvm.ts';
+import { freePort } from '../../harness/ports.ts';
 import { startPostgres } from '../../harness/postgres/postgres.ts';
 import { startS3Server } from '../../harness/s3/s3-server.ts';
 import { startAzurite, startGcsEmulator } from '../../harness/tiered/emulators.ts';

@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { freePort } from '../../harness/kafka-jvm/jvm.ts';
+import { freePort } from '../../harness/ports.ts';
 import { requireForeign, scratchDirectory } from '../harness.ts';
 
 const REALM = 'TEST.LOCAL';

@@ -10,7 +10,8 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { type Distribution, freePort, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
+import { type Distribution, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
+import { freePort } from '../../harness/ports.ts';
 import { type ForeignSoftware, requireForeign, scratchDirectory, skarab, writeProperties } from '../harness.ts';
 import { type IdentityFiles, STORE_PASSWORD, StoreDirectory } from './stores.ts';
 

@@ -5,7 +5,8 @@ import { once } from 'node:events';
 import { copyFile, readFile } from 'node:fs/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type TLSSocket } from 'node:tls';
-import { freePorts, requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
+import { freePorts } from '../../harness/ports.ts';
 import { scratchDirectory, testOnBoth } from '../harness.ts';
 import { STORE_PASSWORD, StoreDirectory } from './stores.ts';
 

@@ -10,7 +10,8 @@ import type { TestContext } from 'node:test';
 import { connect } from 'node:tls';
 import { type Producer, Kafka as SkarabKafka } from '@skarab/client';
 import { Kafka, logLevel } from 'kafkajs';
-import { freePorts, requireKafkaJvm, writeProperties } from '../../harness/kafka-jvm/jvm.ts';
+import { requireKafkaJvm, writeProperties } from '../../harness/kafka-jvm/jvm.ts';
+import { freePorts } from '../../harness/ports.ts';
 import {
   requireForeign,
   runProgram,

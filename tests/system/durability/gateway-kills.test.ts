@@ -10,7 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@skarab/base';
 import { Kafka, text } from '@skarab/client';
-import { freePorts } from '../../harness/kafka-jvm/jvm.ts';
+import { freePorts } from '../../harness/ports.ts';
 import { startBroker } from '../../harness/raw-client/brokers.ts';
 import { ProgramProcess } from '../../interop/program-process.ts';
 import { brokerUnderTest } from './broker-under-test.ts';

@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ClassicMember, ConsumerMember, connect, connectWhenReady } from '@skarab/bench';
-import { freePort } from '../../harness/kafka-jvm/jvm.ts';
+import { freePort } from '../../harness/ports.ts';
 import { connectTo, scratchDirectory, startBroker } from '../../harness/raw-client/brokers.ts';
 import { assertNotBlocked, NodeMetrics } from './node-metrics.ts';
 import { createTopics, waitForCoordinator } from './topics.ts';

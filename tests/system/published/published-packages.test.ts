@@ -7,7 +7,7 @@ import { spawn } from 'node:child_process';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { freePort } from '../../harness/kafka-jvm/program.ts';
+import { freePort } from '../../harness/ports.ts';
 import { runProgram, scratchDirectory } from '../../interop/harness.ts';
 import { testClientPackage } from './client-package.ts';
 import { testCompiledCode } from './compiled-code.ts';

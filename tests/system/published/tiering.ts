@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { pathToFileURL } from 'node:url';
-import { freePort } from '../../harness/kafka-jvm/program.ts';
+import { freePort } from '../../harness/ports.ts';
 import { runProgram } from '../../interop/harness.ts';
 
 /** Fills three segments at `bootstrapServers`, waits until the first is only remote, and reads all. */

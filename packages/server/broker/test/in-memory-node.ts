@@ -5,7 +5,7 @@ import { BrokerConfig } from '@skarab/config';
 import { formatDirectories } from '@skarab/metadata';
 import { MemoryStorage } from '@skarab/storage';
 import type { MetricsRegistry } from '@skarab/telemetry';
-import { freePort } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { freePort } from '../../../../tests/harness/ports.ts';
 import type { Target } from './transcript/script.ts';
 
 const NODE_ID = 1;

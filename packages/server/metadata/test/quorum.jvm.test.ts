@@ -19,7 +19,8 @@ import {
 } from '@skarab/protocol';
 import { openRaftLog, type RaftLog } from '@skarab/raft';
 import { MemoryStorage } from '@skarab/storage';
-import { freePort, requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { freePort } from '../../../../tests/harness/ports.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { TcpController } from './tcp-controller.ts';
 import { access, CLUSTER_ID, format, joinBroker, startNode, type TestNode } from './test-node.ts';

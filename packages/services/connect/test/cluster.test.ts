@@ -11,7 +11,7 @@ import { CertificateAuthority } from '@skarab/network/testing';
 import { startBroker } from '@skarab/testing';
 import { ConnectClient } from '../../../../tests/harness/connect/connect-client.ts';
 import { workerProperties } from '../../../../tests/harness/connect/worker-process.ts';
-import { freePort } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { freePort } from '../../../../tests/harness/ports.ts';
 import { counted, countingSource, sinkOf, statesOf, until, Workers } from './workers.ts';
 
 const broker = await startBroker({ config: { 'group.min.session.timeout.ms': 100 } });

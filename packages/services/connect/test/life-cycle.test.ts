@@ -5,7 +5,7 @@ import { request } from 'node:http';
 import { after, test } from 'node:test';
 import { startBroker } from '@skarab/testing';
 import { ConnectClient } from '../../../../tests/harness/connect/connect-client.ts';
-import { freePort } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { freePort } from '../../../../tests/harness/ports.ts';
 import { numbered, scriptedSource, serversOf, sinkOf, statesOf, until, Workers } from './workers.ts';
 
 const broker = await startBroker({ config: { 'group.min.session.timeout.ms': 100 } });

@@ -30,7 +30,7 @@ import { exitOnSignals } from '../../../harness/cluster/exit-on-signals.ts';
 import { DEBIAN_PACKAGES } from '../../../harness/containers/image.ts';
 import { Podman } from '../../../harness/containers/podman.ts';
 import { requireKafkaJvm } from '../../../harness/kafka-jvm/jvm.ts';
-import { freePorts } from '../../../harness/kafka-jvm/program.ts';
+import { freePorts } from '../../../harness/ports.ts';
 import { builtExecutable, builtOnce } from '../../../harness/release.ts';
 import { requireForeign } from '../../harness.ts';
 import { IMAGE } from '../harness.ts';

@@ -8,7 +8,8 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { type Consumer, Kafka, text } from '@skarab/client';
-import { type BrokerProcess, freePorts, startBrokerProcess } from '../../../harness/kafka-jvm/jvm.ts';
+import { type BrokerProcess, startBrokerProcess } from '../../../harness/kafka-jvm/jvm.ts';
+import { freePorts } from '../../../harness/ports.ts';
 import { skarab } from '../../../harness/raw-client/brokers.ts';
 import { ReceivedRecords } from './received-records.ts';
 

@@ -105,7 +105,7 @@ function properties(
 /** Returns a free port below the range of outgoing connections, so that it is still free when the node restarts. */
 export async function freePort(): Promise<number> {
   for (;;) {
-    const port = randomInt(10_240, 32_768);
+    const port = randomInt(30_000, 32_768);
     if (await isFree(port)) return port;
   }
 }

@@ -8,7 +8,7 @@ import {
   newIncrementalAlterConfigsRequestAlterableConfig,
   newIncrementalAlterConfigsRequestAlterConfigsResource,
 } from '@skarab/protocol';
-import { freePort } from '../../../../../tests/harness/kafka-jvm/jvm.ts';
+import { freePort } from '../../../../../tests/harness/ports.ts';
 import { startInMemoryNode } from '../in-memory-node.ts';
 import { connect } from '../replication/test-producer.ts';
 
