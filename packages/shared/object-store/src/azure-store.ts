@@ -114,13 +114,13 @@ export class AzureStore implements ObjectStore {
   }
 
   read(key: string, options: ReadOptions): Promise<number | undefined> {
-    return this.#requests.find(`read ${key}`, options.signal, async (abortSignal) => {
+    return this.#requests.read(key, options, async (rest, abortSignal) => {
       try {
-        const response = await this.#blob(key).download(options.position, options.size, {
+        const response = await this.#blob(key).download(rest.position, rest.size, {
           abortSignal,
           maxRetryRequests: 0,
         });
-        return await receiveRange(response.readableStreamBody as Readable, options, abortSignal);
+        return await receiveRange(response.readableStreamBody as Readable, rest, abortSignal);
       } catch (error) {
         if ((error as SdkError).statusCode === 416) return 0;
         throw error;
@@ -135,9 +135,9 @@ export class AzureStore implements ObjectStore {
       if (isLast && ids.length === 0) return void (await this.put(key, [bytes], { signal }));
       const id = btoa(crypto().randomUUID());
       const transactionalContentMD5 = await md5Of([bytes], this.#options.clock);
-      await this.#requests.sendPart(what, signal, bytes.length, (abortSignal) =>
-        blob.stageBlock(id, bytes, bytes.length, { abortSignal, transactionalContentMD5 }),
-      );
+      const send = (abortSignal: AbortSignal) =>
+        blob.stageBlock(id, bytes, bytes.length, { abortSignal, transactionalContentMD5 });
+      await this.#requests.send(what, signal, send, bytes.length);
       ids.push(id);
     }
     await this.#requests.send(what, signal, (abortSignal) => blob.commitBlockList(ids, { abortSignal }));

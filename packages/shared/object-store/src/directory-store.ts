@@ -41,7 +41,8 @@ export class DirectoryStore implements ObjectStore {
 
   constructor(options: DirectoryStoreOptions) {
     this.#root = resolve(options.root);
-    this.#requests = new Requests(`the directory ${this.#root}`, failureOf, options);
+    // A file system has retried already, and a call that has missed its deadline still occupies a thread.
+    this.#requests = new Requests(`the directory ${this.#root}`, failureOf, { ...options, maxAttempts: 1 });
   }
 
   put(key: string, parts: readonly Uint8Array[], options: PutOptions): Promise<ObjectInfo> {

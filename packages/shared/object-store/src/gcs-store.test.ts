@@ -11,10 +11,10 @@ import { piecesOf } from './testing/index.ts';
 
 const { signal } = new AbortController();
 const PART = 256 << 10;
-/** Shortens only the back-off between the attempts of a part. */
+/** Shortens only the back-off between the attempts of a request. */
 const clock: Clock = {
   ...foregroundClock,
-  after: (ms, callback) => foregroundClock.after(ms > 1000 ? 600_000 : 0, callback),
+  after: (ms, callback) => foregroundClock.after(ms > 2000 ? 600_000 : 0, callback),
 };
 
 async function storeAt(

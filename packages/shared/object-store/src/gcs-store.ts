@@ -80,12 +80,12 @@ export class GcsStore implements ObjectStore {
   }
 
   read(key: string, options: ReadOptions): Promise<number | undefined> {
-    const { position, size, signal } = options;
-    const request = { headers: { range: `bytes=${position}-${position + size - 1}` }, accepts: 416 };
-    return this.#requests.find(`read ${key}`, signal, async (limited) => {
+    return this.#requests.read(key, options, async (rest, limited) => {
+      const { position, size } = rest;
+      const request = { headers: { range: `bytes=${position}-${position + size - 1}` }, accepts: 416 };
       const { status, data } = await this.#client.send({ ...request, signal: limited }, this.#get(key, 'media'));
       if (status === 416) return buffer(data).then(() => 0);
-      if (status === 206 || position === 0) return receiveRange(data, options, limited);
+      if (status === 206 || position === 0) return receiveRange(data, rest, limited);
       data.destroy();
       throw new Error('the server has ignored the range');
     });
@@ -101,9 +101,8 @@ export class GcsStore implements ObjectStore {
         session ??= await this.#begin(key, signal);
         await hashInTurns(hash, [bytes], this.#options.clock);
         const [url, start, md5] = [session, position, isLast ? hash.digest('base64') : undefined];
-        await this.#requests.sendPart(`store ${key}`, signal, bytes.length, (limited) =>
-          this.#sendPart(url, start, bytes, md5, limited),
-        );
+        const send = (limited: AbortSignal) => this.#sendPart(url, start, bytes, md5, limited);
+        await this.#requests.send(`store ${key}`, signal, send, bytes.length);
         position += bytes.length;
       }
     } catch (error) {

@@ -16,7 +16,7 @@ async function storeAt(t: TestContext, listener: RequestListener, clock: Clock =
   await once(server, 'listening');
   const endpoint = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
   const credentials = { accessKeyId: 'key', secretAccessKey: 'secret' };
-  const store = new S3Store({ bucket: 'data', endpoint, usesPathStyle: true, credentials, clock });
+  const store = new S3Store({ bucket: 'data', endpoint, usesPathStyle: true, credentials, clock, maxAttempts: 1 });
   t.after(() => {
     store.close();
     server.close().closeAllConnections();
@@ -50,7 +50,13 @@ test('the check names a wrong region, and an address where nothing listens', asy
   );
   await assert.rejects(checkStore(store, 'a', signal), { code: 'REFUSED', message: /in another region/ });
   const credentials = { accessKeyId: 'key', secretAccessKey: 'secret' };
-  const nowhere = new S3Store({ bucket: 'data', endpoint: 'http://127.0.0.1:1', credentials, clock: foregroundClock });
+  const nowhere = new S3Store({
+    bucket: 'data',
+    endpoint: 'http://127.0.0.1:1',
+    credentials,
+    clock: foregroundClock,
+    maxAttempts: 1,
+  });
   await assert.rejects(checkStore(nowhere, 'a', signal), {
     code: 'UNAVAILABLE',
     message: /nothing listens at the address/,

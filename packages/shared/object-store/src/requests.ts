@@ -1,11 +1,13 @@
-/** What the requests of all stores have in common: a deadline, and errors that say what to do. */
-import { type Clock, sleep } from '@skarab/base';
-import { ObjectStoreError, type ObjectStoreErrorCode } from './object-store.ts';
+/** What the requests of all stores have in common: a deadline, retries, and errors that say what to do. */
+import { type Clock, ExponentialBackoff, sleep, systemRandom } from '@skarab/base';
+import { ObjectStoreError, type ObjectStoreErrorCode, type ReadOptions } from './object-store.ts';
 
 export interface RequestOptions {
   readonly clock: Clock;
-  /** How long a request may take, besides one second for each 100 kB that it sends. Default: 30 s. */
+  /** How long an attempt may take, besides one second for each 100 kB that it sends. Default: 30 s. */
   readonly timeoutMs?: number | undefined;
+  /** How often a request is sent at most, if the store is unavailable. Default: 5. */
+  readonly maxAttempts?: number | undefined;
 }
 
 interface Reason {
@@ -20,7 +22,9 @@ export type Failure = Reason | 'missing';
 type Request<Result> = (signal: AbortSignal) => Promise<Result>;
 
 const SLOWEST_BYTES_PER_MS = 100;
-const PART_BACKOFFS_MS = [200, 1000];
+const BACKOFF = new ExponentialBackoff({ initialMs: 100, maxMs: 1000 }, systemRandom);
+/** No attempt begins after this multiple of its deadline. */
+const MAX_DEADLINES = 2;
 
 export class Requests {
   readonly #place: string;
@@ -34,15 +38,73 @@ export class Requests {
     this.#options = options;
   }
 
-  /** Returns undefined if the key does not exist. Ends at the deadline even if the request ignores its signal. */
-  async find<Result>(
+  /** Returns undefined if the key does not exist. `request` is called for each attempt, and must create its body each time. */
+  find<Result>(
     what: string,
     signal: AbortSignal,
     request: Request<Result>,
     sentBytes = 0,
   ): Promise<Result | undefined> {
-    const { clock, timeoutMs = 30_000 } = this.#options;
+    return this.#retried(signal, sentBytes, (limitMs) => this.#attempt(what, signal, request, limitMs));
+  }
+
+  /** Like `find`, for a request that needs its key or its upload to exist. */
+  send<Result>(what: string, signal: AbortSignal, request: Request<Result>, sentBytes = 0): Promise<Result> {
+    return this.#retried(signal, sentBytes, async (limitMs) => {
+      const found = await this.#attempt(what, signal, async (limited) => ({ result: await request(limited) }), limitMs);
+      if (found === undefined) throw this.#error(what, { code: 'CONFLICT', reason: 'another client has deleted it' });
+      return found.result;
+    });
+  }
+
+  /** Like `find`, for a range. A retry asks only for the bytes that the caller has not received yet. */
+  read(
+    key: string,
+    { position, size, signal, receive }: ReadOptions,
+    request: (rest: Omit<ReadOptions, 'signal'>, signal: AbortSignal) => Promise<unknown>,
+  ): Promise<number | undefined> {
+    let count = 0;
+    const counted = (piece: Uint8Array): void => {
+      count += piece.length;
+      receive(piece);
+    };
+    return this.find(`read ${key}`, signal, async (limited) => {
+      if (count < size) await request({ position: position + count, size: size - count, receive: counted }, limited);
+      return count;
+    });
+  }
+
+  async #retried<Result>(
+    signal: AbortSignal,
+    sentBytes: number,
+    attempt: (limitMs: number) => Promise<Result>,
+  ): Promise<Result> {
+    const { clock, timeoutMs = 30_000, maxAttempts = 5 } = this.#options;
     const limitMs = timeoutMs + Math.floor(sentBytes / SLOWEST_BYTES_PER_MS);
+    const endMs = clock.monotonicMs() + MAX_DEADLINES * limitMs;
+    let previous: unknown;
+    for (let failures = 0; ; failures++) {
+      try {
+        return await attempt(limitMs);
+      } catch (error) {
+        const { code, retriable } = error as ObjectStoreError;
+        // The conflict may be with the earlier attempt, if only its response was lost.
+        if (code === 'CONFLICT') throw previous ?? error;
+        if (!retriable || signal.aborted || failures + 1 >= maxAttempts || clock.monotonicMs() >= endMs) throw error;
+        previous = error;
+        await sleep(clock, BACKOFF.delayMs(failures), signal);
+      }
+    }
+  }
+
+  /** Ends at the deadline even if the request ignores its signal. */
+  async #attempt<Result>(
+    what: string,
+    signal: AbortSignal,
+    request: Request<Result>,
+    limitMs: number,
+  ): Promise<Result | undefined> {
+    const { clock } = this.#options;
     const controller = new AbortController();
     const ended = Promise.withResolvers<never>();
     const end = (reason: string): void => {
@@ -64,31 +126,6 @@ export class Requests {
       timer.cancel();
       signal.removeEventListener('abort', abort);
     }
-  }
-
-  /** Like `find`, for a request that needs its key or its upload to exist. */
-  async send<Result>(what: string, signal: AbortSignal, request: Request<Result>, sentBytes = 0): Promise<Result> {
-    const found = await this.find(what, signal, async (limited) => ({ result: await request(limited) }), sentBytes);
-    if (found === undefined) throw this.#error(what, { code: 'CONFLICT', reason: 'another client has deleted it' });
-    return found.result;
-  }
-
-  /** Like `send`, with two retries. Without them, one failure in a hundred parts would waste the whole upload. */
-  async sendPart<Result>(
-    what: string,
-    signal: AbortSignal,
-    sentBytes: number,
-    request: Request<Result>,
-  ): Promise<Result> {
-    for (const backoffMs of PART_BACKOFFS_MS) {
-      try {
-        return await this.send(what, signal, request, sentBytes);
-      } catch (error) {
-        if (!(error as ObjectStoreError).retriable) throw error;
-        await sleep(this.#options.clock, backoffMs, signal);
-      }
-    }
-    return this.send(what, signal, request, sentBytes);
   }
 
   #error(what: string, { code, reason }: Reason): ObjectStoreError {

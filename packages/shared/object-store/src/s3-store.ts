@@ -92,7 +92,7 @@ export class S3Store implements ObjectStore {
       region: region ?? process.env['AWS_REGION'] ?? 'us-east-1',
       followRegionRedirects: true,
       forcePathStyle: usesPathStyle,
-      // The SDK cannot repeat a stream, so the caller retries.
+      // The SDK cannot repeat a stream, so `Requests` retries.
       maxAttempts: 1,
       // Not every server takes the SDK's newer checksums. All of them check the MD5 that `put` sends.
       requestChecksumCalculation: 'WHEN_REQUIRED',
@@ -112,21 +112,16 @@ export class S3Store implements ObjectStore {
   }
 
   async put(key: string, parts: readonly Uint8Array[], { signal, replaces }: PutOptions): Promise<ObjectInfo> {
-    const body = await this.#bodyOf(parts);
-    const size = body.ContentLength;
-    const command = new PutObjectCommand({
+    const size = parts.reduce((sum, part) => sum + part.length, 0);
+    const input = {
       ...this.#address(key),
       ...this.#options.objects,
-      ...body,
       IfNoneMatch: replaces === null ? '*' : undefined,
       IfMatch: replaces ?? undefined,
-    });
-    const response = await this.#requests.send(
-      `store ${key}`,
-      signal,
-      (abortSignal) => this.#client.send(command, { abortSignal }),
-      size,
-    );
+    };
+    const send = async (abortSignal: AbortSignal) =>
+      this.#client.send(new PutObjectCommand({ ...input, ...(await this.#bodyOf(parts)) }), { abortSignal });
+    const response = await this.#requests.send(`store ${key}`, signal, send, size);
     return { size, version: response.ETag ?? '' };
   }
 
@@ -146,16 +141,19 @@ export class S3Store implements ObjectStore {
   }
 
   read(key: string, options: ReadOptions): Promise<number | undefined> {
-    const { position, size, signal } = options;
-    const command = new GetObjectCommand({ ...this.#address(key), Range: `bytes=${position}-${position + size - 1}` });
-    return this.#requests.find(`read ${key}`, signal, async (abortSignal) => {
+    return this.#requests.read(key, options, async (rest, abortSignal) => {
+      const { position, size } = rest;
+      const command = new GetObjectCommand({
+        ...this.#address(key),
+        Range: `bytes=${position}-${position + size - 1}`,
+      });
       try {
         const { Body, ContentRange } = await this.#client.send(command, { abortSignal });
         if (position > 0 && ContentRange === undefined) {
           (Body as Readable).destroy();
           throw new Error('the server has ignored the range');
         }
-        return await receiveRange(Body as Readable, options, abortSignal);
+        return await receiveRange(Body as Readable, rest, abortSignal);
       } catch (error) {
         if ((error as SdkError).$metadata?.httpStatusCode === 416) return 0;
         throw error;
@@ -176,9 +174,9 @@ export class S3Store implements ObjectStore {
         ));
       }
       const part = { ...address, UploadId, PartNumber: Parts.length + 1 };
-      const { ETag } = await this.#requests.sendPart(what, signal, bytes.length, async (abortSignal) =>
-        this.#client.send(new UploadPartCommand({ ...part, ...(await this.#bodyOf([bytes])) }), { abortSignal }),
-      );
+      const send = async (abortSignal: AbortSignal) =>
+        this.#client.send(new UploadPartCommand({ ...part, ...(await this.#bodyOf([bytes])) }), { abortSignal });
+      const { ETag } = await this.#requests.send(what, signal, send, bytes.length);
       Parts.push({ ETag, PartNumber: part.PartNumber });
     }
     const complete = new CompleteMultipartUploadCommand({ ...address, UploadId, MultipartUpload: { Parts } });

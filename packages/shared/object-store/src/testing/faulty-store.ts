@@ -59,7 +59,8 @@ export class FaultyObjectStore implements ObjectStore {
     this.#clock = options.clock;
     this.#random = options.random;
     this.memory = options.memory ?? new MemoryObjectStore(options.clock);
-    this.#requests = new Requests('the faulty store', unreachable, options);
+    // Its faults are those that remain after the retries of a real store.
+    this.#requests = new Requests('the faulty store', unreachable, { ...options, maxAttempts: 1 });
   }
 
   /** Flips a bit of a stored object for good. */
