@@ -15,6 +15,7 @@ export {
 } from './core/controller/delegation-token-control.ts';
 export { describeDelegationTokens } from './core/controller/delegation-token-descriptions.ts';
 export { ElectionType } from './core/controller/elections.ts';
+export { reasonToKeepRecords } from './core/controller/remote-metadata-guard.ts';
 export {
   type AlterConfigsAccess,
   type ControllerRequestContext,
@@ -42,12 +43,10 @@ export {
   metadataVersionName,
   parseMetadataVersion,
 } from './core/feature/metadata-version.ts';
-
 export type { FormatRequest, InitialController } from './core/format/format-request.ts';
 // Images
 export type { AclsImage, StandardAcl } from './core/image/acls-image.ts';
 export { type ClientQuotasImage, QuotaEntityType } from './core/image/client-quotas-image.ts';
-
 export type { DelegationToken } from './core/image/delegation-tokens-image.ts';
 export type { FeaturesImage } from './core/image/features-image.ts';
 export { EMPTY_IMAGE, type MetadataImage } from './core/image/metadata-image.ts';
@@ -59,7 +58,6 @@ export type { LoaderManifest, MetadataPublisher } from './core/publisher.ts';
 // Quotas and registrations
 export { ClientQuotaLimits, type QuotaClient } from './core/quota/client-quota-limits.ts';
 export type { MutationUsage } from './core/quota/mutation-quotas.ts';
-
 export { decodeMetadataRecord } from './core/record/serde.ts';
 export { type BrokerRegistration, hasOnlineDirectory } from './core/registration/broker-registration.ts';
 export type { ControllerRegistration } from './core/registration/controller-registration.ts';

@@ -56,6 +56,13 @@ export {
 } from './topic/describe-topic.ts';
 export { defaultLogConfig, type LogConfig, parseLogConfig } from './topic/log-config.ts';
 export { servedTopicConfigs } from './topic/served-topic-configs.ts';
+export { storedTopicValue } from './topic/stored-value.ts';
 export { resolveTopicConfig, type ThrottledReplicas, type TopicConfig } from './topic/topic-config.ts';
-export { checkTieredDefaults, REMOTE_LOG_METADATA_TOPIC } from './topic/validate-tiering.ts';
+export {
+  checkTieredDefaults,
+  isTieredTopic,
+  REMOTE_LOG_METADATA_TOPIC,
+  RESTORE_LEADER_EPOCH,
+  RESTORE_TOPIC_ID,
+} from './topic/validate-tiering.ts';
 export { validateTopicConfigs } from './topic/validate-topic.ts';

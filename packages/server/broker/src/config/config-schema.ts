@@ -21,6 +21,7 @@ import {
 } from '@skarab/config';
 import type { ConfigLayers, ConfigSchema } from '@skarab/metadata';
 import { ErrorCode } from '@skarab/protocol';
+import { reasonToRefuseConfigs } from '../tiering/metadata-topic-rules.ts';
 
 /** Returns the schema of a node with the configuration `broker`. */
 export function configSchemaOf(broker: DynamicBrokerConfig): ConfigSchema {
@@ -69,10 +70,8 @@ function problemOf(
         return { errorCode: ErrorCode.INVALID_REQUEST, message: 'Default topic resources are not allowed.' };
       const invalid = reasonInvalidTopicName(name);
       if (invalid !== null) return { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, message: invalid };
-      if (name === REMOTE_LOG_METADATA_TOPIC && isCompacted(configs) && !isCompacted(existing)) {
-        const message = `The topic ${name} must not be compacted, or brokers would no longer find their remote segments.`;
-        return { errorCode: ErrorCode.INVALID_CONFIG, message };
-      }
+      const message = name === REMOTE_LOG_METADATA_TOPIC ? reasonToRefuseConfigs(configs, existing) : null;
+      if (message !== null) return { errorCode: ErrorCode.INVALID_CONFIG, message };
       return validateTopicConfigs(configs, broker.current, existing);
     }
     case ConfigResourceType.BROKER:
@@ -84,8 +83,4 @@ function problemOf(
     default:
       return { errorCode: ErrorCode.INVALID_REQUEST, message: `Unknown resource type ${type}` };
   }
-}
-
-function isCompacted(configs: Configs): boolean {
-  return configs.get('cleanup.policy')?.includes('compact') === true;
 }

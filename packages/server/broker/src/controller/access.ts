@@ -42,6 +42,7 @@ export function createTopicsAccess(context: RequestContext, { topics }: CreateTo
   context.needDecisions('DESCRIBE_CONFIGS', 'TOPIC', names, 'if allowed');
   return {
     mayCreate: (topic) => mayCreateAll || context.isAuthorized('CREATE', 'TOPIC', topic),
+    mayRestore: mayCreateAll,
     mayDescribeConfigs: (topic) => context.isAuthorized('DESCRIBE_CONFIGS', 'TOPIC', topic, 'if allowed'),
   };
 }

@@ -5,6 +5,7 @@
  * which can happen in JVM Kafka for a minute.
  */
 import type { LogManager } from '@skarab/log';
+import { reasonToKeepRecords } from '@skarab/metadata';
 import {
   type DeleteRecordsPartition,
   type DeleteRecordsPartitionResult,
@@ -48,6 +49,8 @@ export function deleteRecordsHandler({
           if (metadata.topic(name)?.partitions[requested.partitionIndex] === undefined)
             return failed(requested, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
           if (isInternalTopic(name)) return failed(requested, ErrorCode.INVALID_TOPIC_EXCEPTION);
+          if (reasonToKeepRecords(metadata.newestImage, name) !== null)
+            return failed(requested, ErrorCode.POLICY_VIOLATION);
           return deleteBefore(requested, replicas.get(name, requested.partitionIndex), deletions);
         }),
       }));

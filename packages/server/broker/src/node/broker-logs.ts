@@ -2,7 +2,13 @@
  * The first stage of a broker's start: loads its logs according to the metadata committed at that time.
  */
 import { type Clock, ConfigError, type Random } from '@skarab/base';
-import { ConfigResourceType, resolveTopicConfig, type TopicConfig } from '@skarab/config';
+import {
+  ConfigResourceType,
+  isTieredTopic,
+  REMOTE_LOG_METADATA_TOPIC,
+  resolveTopicConfig,
+  type TopicConfig,
+} from '@skarab/config';
 import { cleanerSettingsOf, LogManager, type PartitionLog } from '@skarab/log';
 import type { MetadataImage, TopicsImage } from '@skarab/metadata';
 import type { Storage } from '@skarab/storage';
@@ -10,6 +16,7 @@ import { logSettingsOf, upkeepIntervalsOf } from '../config/log-settings.ts';
 import { applyBrokerConfigs } from '../metadata/dynamic-config-publisher.ts';
 import { canBeTiered } from '../metadata/internal-topics.ts';
 import { MetadataCache } from '../metadata/metadata-cache.ts';
+import { KEEP_ALL } from '../tiering/metadata-topic-rules.ts';
 import { type CurrentMetadataOptions, currentMetadata } from './current-metadata.ts';
 
 interface BrokerLogsOptions extends CurrentMetadataOptions {
@@ -46,8 +53,9 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
       hasWarned = true;
       logger.error({}, `${needsSettings(topic)}. Without them, its replicas of tiered topics stay on disk`);
     }
+    const kept = Object.entries(topic === REMOTE_LOG_METADATA_TOPIC ? KEEP_ALL : {});
     return resolveTopicConfig(
-      canBeTiered(topic) ? overrides : new Map([...overrides, [TIERED, 'false']]),
+      canBeTiered(topic) ? overrides : new Map([...overrides, ...kept, [TIERED, 'false']]),
       config.current,
     );
   };
@@ -82,7 +90,7 @@ function checkNoneIsTiered(image: MetadataImage, nodeId: number): void {
 }
 
 function isTiered({ configs }: MetadataImage, topic: string): boolean {
-  return configs.get(ConfigResourceType.TOPIC, topic).get(TIERED)?.toLowerCase() === 'true' && canBeTiered(topic);
+  return isTieredTopic(configs.get(ConfigResourceType.TOPIC, topic)) && canBeTiered(topic);
 }
 
 function needsSettings(topic: string): string {

@@ -3,12 +3,12 @@ import { type BrokerConfig, misspelledName } from '@skarab/config';
 import { integer, readSettings, type SettingsOf, withFullName } from '@skarab/config/settings';
 import { type CreatableTopic, newCreatableTopic } from '@skarab/protocol';
 import { REMOTE_LOG_METADATA_TOPIC } from '@skarab/tiered';
+import { KEEP_ALL, NO_UNCLEAN_ELECTION } from './metadata-topic-rules.ts';
 
 const table = {
   partitionCount: integer('remote.log.metadata.topic.num.partitions', 50, 1),
   replicationFactor: integer('remote.log.metadata.topic.replication.factor', undefined, 1, 0x7fff),
   minIsr: integer('remote.log.metadata.topic.min.isr', 2, 1, 0x7fff),
-  retentionMs: integer('remote.log.metadata.topic.retention.ms', -1, -1, Number.MAX_SAFE_INTEGER),
   appendTimeoutMs: integer('remote.log.metadata.consume.wait.ms', 120_000),
   retryIntervalMs: integer('remote.log.metadata.initialization.retry.interval.ms', 100),
 };
@@ -26,16 +26,14 @@ export interface MetadataTopicSettings {
 export function metadataTopicSettings(config: BrokerConfig): MetadataTopicSettings {
   const prefix = config.get('remote.log.metadata.manager.impl.prefix');
   const given = config.withPrefix(prefix);
-  const { partitionCount, replicationFactor, minIsr, retentionMs, ...rest } = read(given, prefix);
+  const { partitionCount, replicationFactor, minIsr, ...rest } = read(given, prefix);
   const configs = {
-    'cleanup.policy': 'delete',
+    ...KEEP_ALL,
     'remote.storage.enable': 'false',
-    'retention.ms': String(retentionMs),
-    'retention.bytes': '-1',
     'min.insync.replicas': String(minIsr),
     // Replicas delete their segments because of these records, so neither a power loss nor an election may take them back.
     'flush.messages': '1',
-    'unclean.leader.election.enable': 'false',
+    ...NO_UNCLEAN_ELECTION,
   };
   const topic = newCreatableTopic({
     name: REMOTE_LOG_METADATA_TOPIC,

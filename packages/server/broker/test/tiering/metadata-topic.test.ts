@@ -4,18 +4,20 @@ import { test } from 'node:test';
 import { ConfigResourceType, REMOTE_LOG_METADATA_TOPIC as METADATA } from '@skarab/config';
 import {
   createPartitionsApi,
+  deleteRecordsApi,
   deleteTopicsApi,
   ErrorCode,
   incrementalAlterConfigsApi,
   metadataApi,
   newCreatePartitionsRequest,
+  newDeleteRecordsRequest,
   newDeleteTopicState,
   newDeleteTopicsRequest,
   newIncrementalAlterConfigsRequest,
   newMetadataRequest,
   newMetadataRequestTopic,
 } from '@skarab/protocol';
-import { PER_SEGMENT, TieredCluster, valuesUpTo } from './tiered-cluster.ts';
+import { PER_SEGMENT, TieredCluster, TOPIC, valuesUpTo } from './tiered-cluster.ts';
 
 test('refuses to compact the metadata topic, and to add partitions to it', async (t) => {
   const tiered = await TieredCluster.start(t);
@@ -48,14 +50,71 @@ test('reports the copy lag while too few brokers run for the metadata topic, and
   );
 });
 
-test('says what is lost when the metadata topic is deleted, and goes on tiering with a new one', async (t) => {
+test('refuses to delete the metadata topic or its records until no tiered topic is left', async (t) => {
+  const tiered = await TieredCluster.start(t, { configs: { 'remote.storage.enable': 'TRUE ' } });
+  await tiered.produce(PER_SEGMENT);
+  await tiered.untilRemote(5);
+  const topicId = tiered.cluster.controller.image.topics.byName.get(METADATA)!.id;
+  const deleteTopic = async (topic: Parameters<typeof newDeleteTopicState>[0]) => {
+    const request = newDeleteTopicsRequest({ topics: [newDeleteTopicState(topic)], timeoutMs: 1000 });
+    return (await tiered.call(deleteTopicsApi, request, 1)).responses[0]!.errorCode;
+  };
+  const deleteRecords = async () => {
+    const topics = [{ name: METADATA, partitions: [{ partitionIndex: 0, offset: -1n }] }];
+    const response = await tiered.call(deleteRecordsApi, newDeleteRecordsRequest({ topics, timeoutMs: 1000 }), 1);
+    return response.topics[0]!.partitions[0]!.errorCode;
+  };
+  assert.deepEqual(
+    [await deleteTopic({ name: METADATA }), await deleteTopic({ name: null, topicId }), await deleteRecords()],
+    Array(3).fill(ErrorCode.POLICY_VIOLATION),
+  );
+  await deleteTopic({ name: TOPIC });
+  await tiered.until(() => tiered.stored.length === 0);
+  assert.deepEqual([await deleteRecords(), await deleteTopic({ name: METADATA })], [ErrorCode.NONE, ErrorCode.NONE]);
+});
+
+test('refuses configurations that would shorten the metadata topic, also by falling back to the defaults', async (t) => {
   const tiered = await TieredCluster.start(t);
   await tiered.produce(PER_SEGMENT);
   await tiered.untilRemote(5);
-  const topics = [newDeleteTopicState({ name: METADATA })];
-  await tiered.call(deleteTopicsApi, newDeleteTopicsRequest({ topics, timeoutMs: 1000 }));
+  const alter = async (name: string, value: string | null) => {
+    const configs = [{ name, value, configOperation: value === null ? 1 : 0 }];
+    const resources = [{ resourceType: ConfigResourceType.TOPIC, resourceName: METADATA, configs }];
+    const request = newIncrementalAlterConfigsRequest({ resources });
+    return (await tiered.call(incrementalAlterConfigsApi, request)).responses[0]!.errorCode;
+  };
+  const shortening = {
+    'retention.ms': '1',
+    'retention.bytes': '1',
+    'cleanup.policy': 'delete,compact',
+    'unclean.leader.election.enable': 'true',
+  };
+  for (const [name, value] of Object.entries(shortening))
+    assert.deepEqual(
+      [await alter(name, value), await alter(name, null)],
+      Array(2).fill(ErrorCode.INVALID_CONFIG),
+      name,
+    );
+  assert.deepEqual(
+    [await alter('retention.ms', ' -1'), await alter('segment.ms', '60000')],
+    [ErrorCode.NONE, ErrorCode.NONE],
+  );
+});
+
+test('applies neither the stored retention nor the defaults of brokers to a metadata topic that another program has created', async (t) => {
+  const properties = {
+    'rlmm.config.remote.log.metadata.topic.replication.factor': '3',
+    'log.retention.bytes': '100000',
+    'log.local.retention.bytes': '0',
+  };
+  const tiered = await TieredCluster.start(t, { properties });
+  await tiered.run(tiered.cluster.createTopic({ topic: METADATA, partitions: 2, configs: { 'retention.ms': '1' } }));
   await tiered.produce(PER_SEGMENT);
-  await tiered.untilRemote(10);
-  assert.match(tiered.warnings.join('\n'), /^__remote_log_metadata has been deleted, so its remote segments are lost/m);
-  assert.deepEqual(await tiered.consume(tiered.log().logStartOffset), valuesUpTo(10, 5));
+  await tiered.untilRemote(5);
+  await tiered.simulation.pass(500);
+  const logs = tiered.cluster
+    .broker(1)
+    .server.replicas.ofTopic(METADATA)
+    .map(({ log }) => [log.logStartOffset, log.config.retentionBytes]);
+  assert.deepEqual(logs, Array(2).fill([0, -1]));
 });

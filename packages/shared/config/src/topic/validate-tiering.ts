@@ -5,13 +5,26 @@ import { ruleError } from '../broker/requirement.ts';
 import type { ConfigValues } from '../config-values.ts';
 import type { TopicConfigValues } from '../generated/topic-configs.ts';
 import { SAME_AS_WHOLE_LOG } from './log-config.ts';
+import { storedTopicValue } from './stored-value.ts';
 import { topicValues } from './topic-config.ts';
 
 /** The topic in which brokers keep the list of remote segments. */
 export const REMOTE_LOG_METADATA_TOPIC = '__remote_log_metadata';
 
+/**
+ * Entries among the configurations of CreateTopics that are not stored. They give a topic that is rebuilt from remote
+ * storage its former ID, and a first leader epoch above those of its records.
+ */
+export const RESTORE_TOPIC_ID = 'skarab.restore.topic.id';
+export const RESTORE_LEADER_EPOCH = 'skarab.restore.leader.epoch';
+
 const ENABLE = 'remote.storage.enable';
 const UNITS = ['bytes', 'ms'] as const;
+
+/** Returns whether the stored configurations of a topic enable tiering. */
+export function isTieredTopic(configs: ReadonlyMap<string, string>): boolean {
+  return storedTopicValue(ENABLE, configs.get(ENABLE)) === true;
+}
 
 /** `existing` are the previous configurations of the topic. Errors: `ConfigError`. */
 export function checkTieredTopic(
@@ -20,7 +33,7 @@ export function checkTieredTopic(
   existing: ReadonlyMap<string, string>,
 ): void {
   if (!values.get(ENABLE)) {
-    if (existing.get(ENABLE)?.toLowerCase() !== 'true' || values.get('remote.log.delete.on.disable')) return;
+    if (!isTieredTopic(existing) || values.get('remote.log.delete.on.disable')) return;
     throw ruleError(
       ENABLE,
       'It is invalid to disable remote storage without deleting remote data. ' +

@@ -6,7 +6,7 @@
  * Source: org.apache.kafka.controller.ConfigurationControlManager; KIP-226, KIP-339, KIP-966, KIP-1066.
  */
 import { getOrInsert } from '@skarab/base';
-import { ConfigResourceType } from '@skarab/config';
+import { ConfigResourceType, storedTopicValue } from '@skarab/config';
 import { ErrorCode, newClearElrRecord } from '@skarab/protocol';
 import { isCordonedLogDirsSupported, metadataVersionName } from '../feature/metadata-version.ts';
 import { type ConfigResource, type ConfigurationsImage, configRecord } from '../image/configurations-image.ts';
@@ -106,12 +106,15 @@ export class ConfigurationControl {
   /** Returns min.insync.replicas of a topic, limited by its replication factor. */
   effectiveMinIsr(topicName: string): number {
     const replicationFactor = this.#state.image.topics.byName.get(topicName)?.partitions[0]?.replicas.length ?? 1;
-    return Math.min(Number(this.#topicConfig(topicName, MIN_INSYNC_REPLICAS).value), replicationFactor);
+    const { value } = this.#topicConfig(topicName, MIN_INSYNC_REPLICAS);
+    return Math.min(Number(storedTopicValue(MIN_INSYNC_REPLICAS, value) ?? replicationFactor), replicationFactor);
   }
 
   /** Returns unclean.leader.election.enable of a topic. */
   isUncleanElectionEnabled(topicName: string): boolean {
-    return this.#topicConfig(topicName, UNCLEAN_LEADER_ELECTION).value?.toLowerCase() === 'true';
+    return (
+      storedTopicValue(UNCLEAN_LEADER_ELECTION, this.#topicConfig(topicName, UNCLEAN_LEADER_ELECTION).value) === true
+    );
   }
 
   /** Returns all effective configurations of a topic that is created with `configs`. */

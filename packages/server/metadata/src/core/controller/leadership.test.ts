@@ -80,7 +80,7 @@ test('electUncleanly requires unclean.leader.election.enable', () => {
   const records = [broker(2, 6n), ...topic([1])];
   assert.deepEqual(leadersOf(decidersOver(...records).elections.electUncleanly()), []);
   const config = { resourceType: ConfigResourceType.TOPIC, resourceName: 't' };
-  const data = newConfigRecord({ ...config, name: 'unclean.leader.election.enable', value: 'true' });
+  const data = newConfigRecord({ ...config, name: 'unclean.leader.election.enable', value: 'True ' });
   const enabled = decidersOver(...records, { type: 'ConfigRecord', version: 0, data });
   assert.deepEqual(leadersOf(enabled.elections.electUncleanly()), [2]);
 });

@@ -35,6 +35,8 @@ export interface CreateTopicsAccess {
   readonly mayCreate: TopicPredicate;
   /** Topics whose configurations may be included in the response. */
   readonly mayDescribeConfigs: TopicPredicate;
+  /** Whether the client may choose the ID of a topic. */
+  readonly mayRestore?: boolean;
 }
 
 /** Permissions of the client of DeleteTopics. */

@@ -26,6 +26,7 @@ import type { ControllerState } from './controller-state.ts';
 import { type Decision, decideAtomically, type ErrorValue, failure, refuse } from './decision.ts';
 import type { PartitionPlanner, Planned } from './partition-planner.ts';
 import type { ControllerRequestContext, CreateTopicsAccess } from './request-context.ts';
+import { planRestoration } from './topic-restoration.ts';
 
 /** Maximum number of partitions per request. */
 const MAX_PARTITIONS_PER_REQUEST = 10_000;
@@ -79,7 +80,8 @@ export class TopicCreation {
     const records: MetadataRecord[] = [];
     const results: CreatableTopicResult[] = [];
     for (const topic of accepted) {
-      const created = this.#create(context, topic, access);
+      // Two restored topics of one request could have the same ID.
+      const created = this.#create(context, topic, accepted.length === 1 ? access : { ...access, mayRestore: false });
       if ('error' in created) results.push(failedResult(topic.name, created.error));
       else {
         for (const record of created.plan.records) records.push(record);
@@ -99,22 +101,27 @@ export class TopicCreation {
     return count;
   }
 
-  #create(context: ControllerRequestContext, topic: CreatableTopic, access: CreateTopicsAccess): Planned<NewTopic> {
-    const nameError = this.#reasonNameTaken(topic.name);
+  #create(context: ControllerRequestContext, requested: CreatableTopic, access: CreateTopicsAccess): Planned<NewTopic> {
+    const nameError = this.#reasonNameTaken(requested.name);
     if (nameError !== null) return { error: nameError };
+    const restoration = planRestoration(requested, access, this.#state.image.topics);
+    if ('error' in restoration) return restoration;
+    const { topic, leaderEpoch } = restoration.plan;
     const configs = this.#configRecords(topic);
     if ('error' in configs) return configs;
     const partitions = topic.assignments.length > 0 ? this.#assignAll(topic) : this.#placeAll(topic);
     if ('error' in partitions) return partitions;
     const throttleMs = context.chargePartitionMutations?.(partitions.plan.length) ?? null;
     if (throttleMs !== null) return { error: failure(ErrorCode.THROTTLING_QUOTA_EXCEEDED) };
-    const topicId = this.#newTopicId();
+    const topicId = restoration.plan.topicId ?? this.#newTopicId();
     const options = this.#state.writerOptions;
     const records = [
       topicRecord(topic.name, topicId),
       // Configurations precede partitions, so that a partition never exists without them.
       ...configs.plan,
-      ...partitions.plan.map((partition, index) => partitionToRecord(topicId, index, partition, options)),
+      ...partitions.plan.map((partition, index) =>
+        partitionToRecord(topicId, index, { ...partition, leaderEpoch }, options),
+      ),
     ];
     const showConfigs = access.mayDescribeConfigs(topic.name);
     return { plan: { records, result: this.#result(topic, topicId, partitions.plan, showConfigs) } };

@@ -19,6 +19,7 @@ import type { MetadataRecord } from '../record/metadata-record.ts';
 import { shuffle } from '../shuffle.ts';
 import type { ControllerState } from './controller-state.ts';
 import { type Decision, decideAtomically, type ErrorValue, failure, refuse, standardFailure } from './decision.ts';
+import { reasonToKeepRecords } from './remote-metadata-guard.ts';
 import type { ControllerRequestContext, DeleteTopicsAccess } from './request-context.ts';
 
 /** First version of DeleteTopics with the error TOPIC_DELETION_DISABLED. */
@@ -51,6 +52,11 @@ export class TopicDeletion {
     const results: DeletableTopicResult[] = [];
     const records: MetadataRecord[] = [];
     for (const topic of this.#resolve(request, access, results)) {
+      const reason = reasonToKeepRecords(this.#state.image, topic.name);
+      if (reason !== null) {
+        results.push(result(topic.name, topic.id, failure(ErrorCode.POLICY_VIOLATION, reason)));
+        continue;
+      }
       const throttleMs = context.chargePartitionMutations?.(topic.partitions.length) ?? null;
       const error = failure(throttleMs === null ? ErrorCode.NONE : ErrorCode.THROTTLING_QUOTA_EXCEEDED);
       if (throttleMs === null) {

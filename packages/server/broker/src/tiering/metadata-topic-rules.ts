@@ -1,0 +1,23 @@
+/** The configurations that keep `__remote_log_metadata` from losing records. This file is loaded without tiered storage too. */
+import { REMOTE_LOG_METADATA_TOPIC, storedTopicValue } from '@skarab/config';
+
+type Configs = ReadonlyMap<string, string>;
+
+/** Its logs have these, whatever is stored for the topic and whatever the defaults of brokers are. */
+export const KEEP_ALL = { 'cleanup.policy': 'delete', 'retention.ms': '-1', 'retention.bytes': '-1' } as const;
+export const NO_UNCLEAN_ELECTION = { 'unclean.leader.election.enable': 'false' } as const;
+
+/** Returns why the metadata topic must not get new configurations; null if it may. `existing` are the previous ones. */
+export function reasonToRefuseConfigs(configs: Configs, existing: Configs): string | null {
+  const required = { ...KEEP_ALL, ...NO_UNCLEAN_ELECTION };
+  for (const name of Object.keys(required) as (keyof typeof required)[]) {
+    const [before, after, safe] = [existing.get(name), configs.get(name), required[name]].map((text) =>
+      String(storedTopicValue(name, text)),
+    );
+    // JVM Kafka may create the topic with a retention. It has no effect here, but would keep those brokers from starting.
+    const isCreation = existing.size === 0 && name === 'retention.ms';
+    if (after !== before && after !== safe && !isCreation)
+      return `The topic ${REMOTE_LOG_METADATA_TOPIC} must have ${name}=${safe}, or brokers would no longer find their remote segments.`;
+  }
+  return null;
+}
