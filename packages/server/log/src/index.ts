@@ -13,7 +13,7 @@ export type { LogSettings } from './core/log-environment.ts';
 export type { ClosedSegment } from './core/log-tier.ts';
 export { decodeMetaProperties, encodeMetaProperties, type MetaProperties } from './core/meta-properties.ts';
 export { PartitionLog } from './core/partition-log.ts';
-export { decodeSnapshot } from './core/producer-snapshot.ts';
+export { decodeSnapshot, encodeSnapshot } from './core/producer-snapshot.ts';
 export type {
   AppendOptions,
   AppendResult,

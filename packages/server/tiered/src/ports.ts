@@ -1,7 +1,7 @@
 /** What tiered storage needs from the broker. */
 import type { Clock, Logger, Random, Uuid } from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
-import type { PartitionLog } from '@skarab/log';
+import type { LogHistory, PartitionLog } from '@skarab/log';
 import type { Api } from '@skarab/protocol';
 import type { TieringCounts } from './core/tiering-counts.ts';
 import type { SegmentStore } from './objects/segment-store.ts';
@@ -15,6 +15,10 @@ export interface TieredReplica {
   readonly log: PartitionLog;
   readonly isLeader: boolean;
   readonly leaderEpoch: number;
+  /** True for a leader whose empty log may be the result of a lost directory. It serves nothing until `resumeAfter`. */
+  readonly isAwaitingHistory: boolean;
+  /** Lets that log continue after its remote records, or at offset 0 if it has none. */
+  resumeAfter(history: LogHistory | null): Promise<void>;
   /** Raises the log start offset, if the high watermark and the disk allow it. */
   deleteRecordsBefore(offset: number): unknown;
 }
@@ -23,6 +27,8 @@ export interface TieredReplica {
 export interface TieringCluster {
   /** Returns the ID of the metadata topic and the leader of each of its partitions (-1 for none); undefined unless the topic exists. */
   metadataTopic(): { readonly id: Uuid; readonly leaders: readonly number[] } | undefined;
+  /** Returns the IDs of all topics. The result never changes, and is the same object until the topics do. */
+  topicIds(): { has(id: Uuid): boolean; keys(): Iterable<Uuid> };
   hasTopic(id: Uuid): boolean;
   /** Resolves once this broker knows all that the controller had committed at the time of the call. */
   catchUp(): Promise<void>;

@@ -58,6 +58,8 @@ function endOffsetOf(
   if (partition === undefined) return failed(requested.partition, ErrorCode.NOT_LEADER_OR_FOLLOWER);
   const errorCode = partition.checkLeaderEpoch(requested.currentLeaderEpoch);
   if (errorCode !== ErrorCode.NONE) return failed(requested.partition, errorCode);
+  if (requested.leaderEpoch >= 0 && !partition.log.tier.knowsEpoch(requested.leaderEpoch))
+    return failed(requested.partition, ErrorCode.KAFKA_STORAGE_ERROR);
   const end = partition.log.endOffsetForEpoch(requested.leaderEpoch);
   if (end === null) return failed(requested.partition, ErrorCode.NONE);
   return newOffsetForLeaderEpochResponseEpochEndOffset({

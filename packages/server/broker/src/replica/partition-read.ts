@@ -75,6 +75,8 @@ function planRead(replica: Replica, request: PartitionReadRequest): PartitionRea
     lastStableOffset: log.lastStableOffset,
     logStartOffset: log.logStartOffset,
   };
+  if (request.lastFetchedEpoch >= 0 && !log.tier.knowsEpoch(request.lastFetchedEpoch))
+    return failedRead(ErrorCode.KAFKA_STORAGE_ERROR);
   const diverging = divergence(log, request.lastFetchedEpoch, request.fetchOffset);
   if (diverging === 'out of range') return failedRead(ErrorCode.OFFSET_OUT_OF_RANGE);
   if (diverging !== undefined)

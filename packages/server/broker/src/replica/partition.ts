@@ -6,7 +6,14 @@
  */
 
 import { assert } from '@skarab/base';
-import type { AppendOptions, Inspection, PartitionLog, TimestampAndOffset, VerificationGuard } from '@skarab/log';
+import type {
+  AppendOptions,
+  Inspection,
+  LogHistory,
+  PartitionLog,
+  TimestampAndOffset,
+  VerificationGuard,
+} from '@skarab/log';
 import type { LocalReplica, PartitionRegistration } from '@skarab/metadata';
 import { ErrorCode } from '@skarab/protocol';
 import { DurableLogStart } from './durable-log-start.ts';
@@ -52,6 +59,8 @@ export class Partition {
   #leaderHighWatermark = 0;
   #durableLogStart: DurableLogStart;
   #isOffline = false;
+  /** Whether an empty log is known to be the whole partition. See `isAwaitingHistory`. */
+  #history: 'unknown' | 'restoring' | 'known' = 'unknown';
   /** Size of the log after the last append. */
   #lastSize: number;
   /** `min.insync.replicas` of the topic. */
@@ -104,6 +113,26 @@ export class Partition {
 
   get isOffline(): boolean {
     return this.#isOffline;
+  }
+
+  /**
+   * True for the leader of a tiered partition whose log is empty without a known reason. It may have lost its directory,
+   * so it serves nothing until tiered storage has called `resumeAfter`.
+   */
+  get isAwaitingHistory(): boolean {
+    if (this.#history === 'known' || this.#leadership === undefined || !this.log.config.isTiered) return false;
+    return this.#history === 'restoring' || (this.log.stagedEndOffset === 0 && this.remote !== undefined);
+  }
+
+  /** Lets the empty log continue after its remote records, or at offset 0 if it has none. Errors: `StorageError`. */
+  async resumeAfter(history: LogHistory | null): Promise<void> {
+    const { log } = this;
+    this.#history = 'restoring';
+    if (history !== null) log.startAfter(history);
+    log.startLeaderEpoch(this.leaderEpoch);
+    // Records must not follow before a crash would keep the epochs and the producers.
+    if (history !== null) await new Promise((resolve) => log.flush(resolve));
+    this.#history = 'known';
   }
 
   /** The latest metadata of the partition. */
@@ -161,9 +190,10 @@ export class Partition {
 
   /** Walk: produce 5 — checks leadership and the size of the ISR. */
   #append(bytes: Uint8Array, acks: number, options: Omit<AppendOptions, 'leaderEpoch'>): PartitionAppendResult | null {
-    const rejection = this.#isOffline
-      ? rejectedAppend(ErrorCode.KAFKA_STORAGE_ERROR, null)
-      : checkAppend(this.#leadership, acks, this.minInsyncReplicas, this.#name);
+    const rejection =
+      this.#isOffline || this.isAwaitingHistory
+        ? rejectedAppend(ErrorCode.KAFKA_STORAGE_ERROR, null)
+        : checkAppend(this.#leadership, acks, this.minInsyncReplicas, this.#name);
     const result = rejection ?? appendAsLeader(this.log, bytes, { leaderEpoch: this.leaderEpoch, ...options });
     if (result === null) return null;
     if ('errorMessage' in result) this.traffic.onRejectedProduce(result.errorCode);
@@ -201,6 +231,7 @@ export class Partition {
   restartAtZero(): void {
     this.log.truncateFullyAndStartAt(0);
     this.#lastSize = 0;
+    this.#history = 'known';
     // Waiting consumers get OFFSET_OUT_OF_RANGE, and not the end of an epoch, which some clients ignore.
     this.#leadership = undefined;
     this.#lead(false);
@@ -211,6 +242,7 @@ export class Partition {
   onLeaderOffsets(highWatermark: number, logStartOffset: number): void {
     const { log } = this;
     this.#leaderHighWatermark = highWatermark;
+    this.#history = highWatermark === 0 ? 'known' : 'unknown';
     const previous = log.highWatermark;
     if (log.updateHighWatermark(highWatermark) !== previous) this.watchers.onFollowerHighWatermark();
     log.maybeIncrementLogStartOffset(Math.min(logStartOffset, log.highWatermark));
@@ -281,6 +313,7 @@ export class Partition {
     if (this.#isOffline) return ErrorCode.KAFKA_STORAGE_ERROR;
     if (currentLeaderEpoch >= 0 && currentLeaderEpoch < this.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
     if (currentLeaderEpoch > this.leaderEpoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
+    if (this.isAwaitingHistory) return ErrorCode.KAFKA_STORAGE_ERROR;
     return this.isLeader || !fromLeaderOnly ? ErrorCode.NONE : ErrorCode.NOT_LEADER_OR_FOLLOWER;
   }
 
@@ -355,7 +388,10 @@ export class Partition {
   #lead(isElected: boolean): void {
     const isNewLeader = this.#leadership === undefined;
     this.#leadership ??= new Leadership(this.topicId, this.index, this.#environment);
-    const epochStartOffset = isElected ? this.log.startLeaderEpoch(this.leaderEpoch) : this.log.stagedEndOffset;
+    // The first leader has no predecessor, and a log with an epoch has kept its directory since that epoch began.
+    if (this.leaderEpoch === 0 || this.log.latestEpoch !== null || !this.isAwaitingHistory) this.#history = 'known';
+    const startsEpoch = isElected && !this.isAwaitingHistory;
+    const epochStartOffset = startsEpoch ? this.log.startLeaderEpoch(this.leaderEpoch) : this.log.stagedEndOffset;
     this.#leadership.apply(this.#registration, epochStartOffset, isNewLeader);
     if (isNewLeader) this.watchers.invalidate();
     this.#onReplicationChanged();
@@ -367,6 +403,10 @@ export class Partition {
     const proposal = leadership.proposeExpansion(follower, this.log);
     if (proposal !== undefined) this.#propose(proposal);
     if (hasProgressed) this.#onReplicationChanged();
+    // When tiering is disabled, each replica starts at its first local record. They must agree before the next election.
+    const { log } = this;
+    if (log.config.deletesRemote && fetch.logStartOffset > log.logStartOffset)
+      this.deleteRecordsBefore(Math.min(fetch.logStartOffset, log.tier.disabledRemoteEnd));
     this.lowWatermark.onFollowerFetch();
   }
 

@@ -3,10 +3,11 @@
  *
  * Source: kafka.server.BrokerServer.createRemoteLogManager.
  */
-import { backoffMs, sleep } from '@skarab/base';
+import { backoffMs, type KafkaError, sleep } from '@skarab/base';
 import { type BrokerConfig, checkTieredDefaults } from '@skarab/config';
 import type { NodeChannels } from '@skarab/connections';
 import { ApiError, ErrorCode, newCreateTopicsRequest } from '@skarab/protocol';
+import { DiskStorage } from '@skarab/storage';
 import {
   openSegmentStore,
   REMOTE_LOG_METADATA_TOPIC,
@@ -28,7 +29,10 @@ import { addTieringMetrics } from './tiering-metrics.ts';
 
 export interface BrokerTieringOptions
   extends Pick<BrokerLogs, 'metadata' | 'logs'>,
-    Pick<NodeEnvironment, 'config' | 'storage' | 'objectStore' | 'metrics' | 'clock' | 'random' | 'logger'> {
+    Pick<
+      NodeEnvironment,
+      'config' | 'clusterId' | 'storage' | 'objectStore' | 'metrics' | 'clock' | 'random' | 'logger'
+    > {
   readonly requests: BrokerRequests;
   readonly links: NodeLinks;
 }
@@ -41,6 +45,7 @@ interface RunningBroker {
 
 const MAX_IN_FLIGHT = 32;
 const RECONNECT = { initialMs: 50, maxMs: 1000 };
+const STORE_CHECK_RETRY = { initialMs: 100, maxMs: 60_000 };
 const MAX_CREATION_DELAY_MS = 5000;
 /** The other brokers of a new cluster may take this long to start. */
 const CREATION_WARNING_MS = 30_000;
@@ -65,11 +70,13 @@ export class BrokerTiering {
     checkTieredDefaults(current);
     const settings = metadataTopicSettings(current);
     if (settings.unused.length > 0) {
-      const reason = `brokers use ${REMOTE_LOG_METADATA_TOPIC} with their inter-broker listener and user, and never give up creating it`;
+      const reason = `brokers use ${REMOTE_LOG_METADATA_TOPIC} with their inter-broker listener and user, keep all its records, and never give up creating it`;
       logger.warn({ names: settings.unused }, `these configurations have no effect: ${reason}`);
     }
     const ofStore = storeSettingsOf(current.originals, current.get('remote.log.storage.manager.impl.prefix'));
-    const store = await openSegmentStore(withIndexRetention(ofStore, current), { ...options, logger });
+    // The cache on disk lies outside the log directories, and the storage of the node may know only those.
+    const storage = options.storage.isOnDisk === true ? new DiskStorage() : options.storage;
+    const store = await openSegmentStore(withIndexRetention(ofStore, current), { ...options, storage, logger });
     return new BrokerTiering({ ...options, logger }, settings, store);
   }
 
@@ -138,9 +145,25 @@ export class BrokerTiering {
   /** A node starts without its store, because it can serve its local records meanwhile. */
   async #checkStore(): Promise<void> {
     const { signal } = this.#stopping;
-    await this.store.check(signal).catch((error: Error) => {
-      if (!signal.aborted) this.#options.logger.error({}, `tiered storage does not work: ${error.message}`);
-    });
+    const { config, clock, logger } = this.#options;
+    const { nodeId } = config.current;
+    // Each start uses the same object, and so deletes the one that a crash has left.
+    const name = `${this.#options.clusterId}-${nodeId}`;
+    let hasReported = false;
+    for (let failures = 0; !signal.aborted; failures++) {
+      try {
+        await this.store.check(signal, name);
+        if (hasReported) logger.info({}, 'the store of tiered storage works again');
+        return;
+      } catch (error) {
+        const { retriable, message } = error as KafkaError;
+        if (!hasReported && !signal.aborted && (failures > 0 || !retriable)) {
+          hasReported = true;
+          logger.error({}, `tiered storage does not work: ${message}`);
+        }
+        await sleep(clock, backoffMs(STORE_CHECK_RETRY, failures), signal);
+      }
+    }
   }
 
   /** Creates the metadata topic whenever it is missing, because the disks would fill up without it. */
@@ -151,7 +174,7 @@ export class BrokerTiering {
     this.#partitionCount = count;
     if (count === before || count === numPartitions) return;
     if (count === 0) {
-      const loss = 'so its remote segments are lost, and tiered logs will start at their first local record';
+      const loss = 'so remote records cannot be read until skarab rebuild-tiered has listed their segments again';
       if (before !== undefined) logger.error({}, `${name} has been deleted, ${loss}; creating it again`);
       void this.#createTopic();
       return;
@@ -192,6 +215,7 @@ export class BrokerTiering {
         const topic = metadata.topic(REMOTE_LOG_METADATA_TOPIC);
         return topic && { id: topic.id, leaders: topic.partitions.map(({ leader }) => leader) };
       },
+      topicIds: () => metadata.newestImage.topics.byId,
       hasTopic: (id) => metadata.newestImage.topics.byId.has(id),
       catchUp: async () => this.#broker?.catchUp(),
       persistLogStart: ({ log }) => logs.persistLogStart(log.topicPartition),

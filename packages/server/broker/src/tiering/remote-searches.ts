@@ -50,7 +50,7 @@ export class RemoteSearches {
     if (remote === undefined) throw new KafkaError('UNSUPPORTED', 'Tiered storage is not enabled on this broker');
     if (timestamp !== MAX_TIMESTAMP) return remote.search(partition, timestamp, signal);
     // Kafka looks only at the local segments, and finds nothing in a log that has none.
-    const largest = await remote.maxTimestamp(partition);
+    const largest = await remote.maxTimestamp(partition, signal);
     return largest < 0 || largest < partition.log.tier.maxTimestamp ? null : remote.search(partition, largest, signal);
   }
 }

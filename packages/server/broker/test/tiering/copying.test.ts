@@ -178,6 +178,8 @@ test('stops copying with remote.log.copy.disable, and still serves the remote re
 
 test('says at the start that the bucket does not exist, and serves local records', async (t) => {
   const tiered = await TieredCluster.start(t);
+  // Without its checkpoint of epochs, an empty log needs the store to know that it has not lost its directory.
+  await tiered.simulation.pass(1100);
   tiered.store.hasVanished = true;
   await tiered.restart(1);
   await tiered.produce(3);

@@ -71,8 +71,9 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   const nextOffset = endOffset ?? segments.active.baseOffset;
   // Only a flush advances the recovery point, and a clean shutdown ends with one.
   state.recoveryPoint = options.isClean && endOffset !== null ? nextOffset : options.recoveryPoint;
-  if (options.hasLostEpochs) readEpochsFromBatches(state);
-  epochs.truncateFromEnd(nextOffset);
+  if (options.hasLostEpochs || lacksLocalEpochs(state, options)) readEpochsFromBatches(state);
+  // The epoch of an empty tiered log shows that it has never had records, and has not lost its directory.
+  epochs.truncateFromEnd(Math.max(nextOffset, state.config.isTiered ? 1 : 0));
   state.logStartOffset = Math.max(options.logStartOffset, state.config.isTiered ? 0 : segments.first!.baseOffset);
   epochs.truncateFromStart(options.logStartOffset);
   state.setEnd(nextOffset);
@@ -86,6 +87,12 @@ function hasLostProducers({ config, segments, snapshots }: LogState, { logStartO
   if (!config.isTiered || segments.isEmpty || segments.sizeInBytes > 0) return false;
   const { baseOffset } = segments.first!;
   return baseOffset > logStartOffset && snapshots.readIntact(baseOffset) === null;
+}
+
+/** True for a tiered log whose checkpoint of epochs is missing or incomplete. Its epochs decide which remote records are its own. */
+function lacksLocalEpochs({ config, segments, epochs }: LogState, { logStartOffset }: LoadOptions): boolean {
+  if (!config.isTiered || segments.sizeInBytes === 0) return false;
+  return epochs.epochAt(Math.max(logStartOffset, segments.first!.baseOffset)) === null;
 }
 
 /** Removes obsolete files and completes or undoes interrupted segment swaps; returns the names of the remaining files. */

@@ -64,8 +64,10 @@ export class LogState {
   config: LogConfig;
   topicId: Uuid | null;
   logStartOffset = 0;
-  /** The local records up to this offset are also in remote storage; -1 if there are none, or that is not known yet. */
-  highestRemoteOffset = -1;
+  /** The local records up to this offset are also in remote storage; -1 if none is. */
+  highestRemoteOffset: number | 'unknown' = 'unknown';
+  /** If tiering was disabled since the log was loaded: the offset after the remote records that this has deleted. */
+  disabledRemoteEnd = 0;
   /** The segment at this offset and its producer snapshot survive a power loss. The recovery point does not say that of a segment that begins there. */
   durableBaseOffset = 0;
   /** The visible end of the log and its position. */
@@ -113,6 +115,12 @@ export class LogState {
     return this.config.isTiered
       ? Math.max(this.logStartOffset, this.segments.first?.baseOffset ?? 0)
       : this.logStartOffset;
+  }
+
+  /** The first offset that is not known to be in remote storage. */
+  get pendingUploadOffset(): number {
+    const { highestRemoteOffset, logStartOffset } = this;
+    return highestRemoteOffset === 'unknown' ? logStartOffset : Math.max(highestRemoteOffset + 1, logStartOffset);
   }
 
   get isFuture(): boolean {

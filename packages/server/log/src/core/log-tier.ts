@@ -49,17 +49,22 @@ export class LogTier {
   }
 
   /** See `LogState`. Retention deletes no local segment above it. */
-  get highestRemoteOffset(): number {
+  get highestRemoteOffset(): number | 'unknown' {
     return this.#state.highestRemoteOffset;
   }
 
-  set highestRemoteOffset(offset: number) {
+  set highestRemoteOffset(offset: number | 'unknown') {
     this.#state.highestRemoteOffset = offset;
+  }
+
+  /** See `LogState`. */
+  get disabledRemoteEnd(): number {
+    return this.#state.disabledRemoteEnd;
   }
 
   /** The first offset that is not known to be in remote storage. */
   get pendingOffset(): number {
-    return Math.max(this.highestRemoteOffset + 1, this.#state.localStartOffset);
+    return Math.max(this.#state.pendingUploadOffset, this.#state.localStartOffset);
   }
 
   /** The closed segments that are not in remote storage yet. */
@@ -71,6 +76,33 @@ export class LogTier {
   /** The size of the segments that are only local, with the active one. */
   get onlyLocalBytes(): number {
     return this.copyLag.bytes + this.#state.segments.active.size;
+  }
+
+  /** Returns the size of the local records from `offset` on. A segment that begins earlier counts with its share of offsets. */
+  bytesFrom(offset: number): number {
+    const { segments, writtenEndOffset } = this.#state;
+    return segments.all().reduce((sum, { baseOffset, size }, index, all) => {
+      const nextOffset = all[index + 1]?.baseOffset ?? writtenEndOffset;
+      if (nextOffset <= Math.max(offset, baseOffset)) return sum;
+      return sum + Math.floor((size * (nextOffset - Math.max(offset, baseOffset))) / (nextOffset - baseOffset));
+    }, 0);
+  }
+
+  /**
+   * Returns whether the log can tell where an epoch ends. After the loss of its checkpoint, it knows only the epochs
+   * of its local records, until `restoreEpochs` has added the earlier ones.
+   */
+  knowsEpoch(epoch: number): boolean {
+    const { epochs, logStartOffset, localStartOffset } = this.#state;
+    const { earliest } = epochs;
+    if (localStartOffset === logStartOffset || earliest === null) return true;
+    return epoch >= earliest.epoch || earliest.startOffset <= logStartOffset;
+  }
+
+  /** Replaces the epochs by a list that begins earlier. */
+  restoreEpochs(entries: readonly EpochEntry[]): void {
+    this.#state.epochs.replaceWith(entries);
+    this.#state.epochs.truncateFromStart(this.#state.logStartOffset);
   }
 
   /** The largest timestamp of the local records; -1 if there is none. */

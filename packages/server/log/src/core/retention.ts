@@ -29,7 +29,8 @@ export function deleteOldSegments(state: LogState): number {
 /** Removes the remote records from a log whose tiering is being disabled. */
 export function endTiering(state: LogState): void {
   maybeIncrementLogStartOffset(state, state.localStartOffset);
-  state.highestRemoteOffset = -1;
+  state.disabledRemoteEnd = state.pendingUploadOffset;
+  state.highestRemoteOffset = 'unknown';
 }
 
 /**
@@ -96,7 +97,7 @@ function deleteWhile(
 function isSafeInRemote(state: LogState, endOffset: number, isActive: boolean): boolean {
   // Only closed segments are copied.
   if (isActive) roll(state);
-  if (isActive || endOffset > Math.max(state.highestRemoteOffset + 1, state.logStartOffset)) return false;
+  if (isActive || endOffset > state.pendingUploadOffset) return false;
   // Without durable epochs and producers after it, a power loss would leave a log that knows nothing of its remote records.
   if (endOffset > state.logStartOffset) snapshotAt(state, endOffset);
   if (state.snapshots.unsynced.has(endOffset)) state.durableBaseOffset = 0;

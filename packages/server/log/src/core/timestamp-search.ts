@@ -65,10 +65,10 @@ export function offsetForTimestamp(state: LogState, timestamp: number, fromOffse
     case LATEST_TIMESTAMP:
       return { timestamp: NO_TIMESTAMP, offset: logEnd.offset, leaderEpoch: epochs.latestEpoch };
     case LATEST_TIERED_TIMESTAMP:
-      return at(highestRemoteOffset);
+      return at(highestRemoteOffset === 'unknown' ? -1 : highestRemoteOffset);
     case EARLIEST_PENDING_UPLOAD_TIMESTAMP: {
-      const isUnknown = !state.config.isTiered || (highestRemoteOffset === -1 && localStartOffset > logStartOffset);
-      return at(isUnknown ? -1 : Math.max(highestRemoteOffset + 1, logStartOffset));
+      const isUnknown = !state.config.isTiered || state.pendingUploadOffset < localStartOffset;
+      return at(isUnknown ? -1 : state.pendingUploadOffset);
     }
     case MAX_TIMESTAMP:
       return findMaxTimestamp(

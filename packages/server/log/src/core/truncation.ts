@@ -89,7 +89,8 @@ export function startAfter(state: LogState, history: LogHistory): void {
 function finishTruncation(state: LogState, endOffset: number): void {
   state.tail.clear();
   state.truncationCount++;
-  state.highestRemoteOffset = Math.min(state.highestRemoteOffset, endOffset - 1);
+  if (state.highestRemoteOffset !== 'unknown')
+    state.highestRemoteOffset = Math.min(state.highestRemoteOffset, endOffset - 1);
   state.durableBaseOffset = 0;
   // Until the next flush, a power loss would undo the truncation.
   state.isDirectoryDirty = true;

@@ -21,6 +21,8 @@ import { type RemoteSegment, SegmentState, type TopicIdPartition } from './remot
 export { REMOTE_LOG_METADATA_TOPIC } from '@skarab/config';
 
 const FRAME_VERSION = 1;
+/** The broker ID in the records of rebuilt segments. */
+export const NO_BROKER = -1;
 const { REMOTE_LOG_SEGMENT_METADATA_RECORD: ADDED, REMOTE_LOG_SEGMENT_METADATA_UPDATE_RECORD: UPDATED } =
   StorageRecordType;
 
@@ -91,6 +93,7 @@ export function decodeSegmentEvent(value: Uint8Array): RemoteSegment | SegmentUp
       .sort((a, b) => a.epoch - b.epoch),
     size: record.segmentSizeInBytes,
     hasAborts: !record.txnIndexEmpty,
+    ...(record.brokerId === NO_BROKER && { isRebuilt: true }),
   };
 }
 

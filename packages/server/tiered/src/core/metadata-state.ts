@@ -1,7 +1,7 @@
 /**
  * The remote segments that one partition of `__remote_log_metadata` describes, up to an offset.
  *
- * Shape of a snapshot: CRC-32C of the rest, version, the metadata topic's ID, next offset, number of tables, and each `SegmentTable`.
+ * Shape of a snapshot: CRC-32C of the rest, version, the metadata topic's ID, next offset, last epoch, number of tables, and each `SegmentTable`.
  * Source: RemoteLogMetadataCache. Kafka has no snapshots, and reads the whole topic at each start.
  */
 import { getOrInsert, readUint32, type Uuid, writeInt32 } from '@skarab/base';
@@ -11,12 +11,14 @@ import { decodeSegmentEvent } from './metadata-records.ts';
 import { keyOf, SegmentState, type TopicIdPartition } from './remote-segment.ts';
 import { SegmentTable } from './segment-table.ts';
 
-const SNAPSHOT_VERSION = 0;
+const SNAPSHOT_VERSION = 1;
 const CRC_SIZE = 4;
 
 export class MetadataState {
   /** The offset of the next record to apply. */
   nextOffset = 0;
+  /** The leader epoch of the last applied record; -1 if there is none. It shows whether the topic still has that record. */
+  lastEpoch = -1;
   readonly #tables = new Map<string, SegmentTable>();
 
   /** Returns the state in a snapshot; undefined if it is damaged, or belongs to another topic or version. */
@@ -26,6 +28,7 @@ export class MetadataState {
     if (reader.int16() !== SNAPSHOT_VERSION || reader.uuid() !== topicId) return undefined;
     const state = new MetadataState();
     state.nextOffset = reader.float64();
+    state.lastEpoch = reader.int32();
     for (let left = reader.int32(); left > 0; left--) {
       const table = SegmentTable.readFrom(reader);
       state.#tables.set(keyOf(table.at), table);
@@ -40,6 +43,7 @@ export class MetadataState {
     writer.int16(SNAPSHOT_VERSION);
     writer.uuid(topicId);
     writer.float64(this.nextOffset);
+    writer.int32(this.lastEpoch);
     writer.int32(this.#tables.size);
     for (const table of this.#tables.values()) table.writeTo(writer);
     const bytes = writer.toBytes();
@@ -64,6 +68,8 @@ export class MetadataState {
     const key = keyOf(event);
     const table = getOrInsert(this.#tables, key, () => new SegmentTable(event));
     if (!('startOffset' in event)) table.update(event.id, event.state, event.customMetadata);
+    // All objects of a rebuilt segment exist already, so nothing may take it for an abandoned copy.
+    else if (event.isRebuilt === true) table.add({ ...event, state: SegmentState.COPY_FINISHED });
     else if (event.state === SegmentState.COPY_STARTED) table.add(event);
     if (table.count === 0) this.#tables.delete(key);
     return table.at;

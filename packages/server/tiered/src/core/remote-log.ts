@@ -44,9 +44,15 @@ export class RemoteLog {
     return this.#table();
   }
 
-  /** Returns the offset up to which the records of a segment are those of the log. It is the segment's start offset if none is. */
+  /** The first offset whose epoch the log knows. It is above the log start offset if the log has lost its checkpoint of epochs. */
+  get epochsKnownFrom(): number {
+    const { epochEntries, logStartOffset, logEndOffset } = this.#lineage;
+    return Math.max(logStartOffset, epochEntries[0]?.startOffset ?? logEndOffset);
+  }
+
+  /** Returns the offset up to which the records of a segment are known to be those of the log. It is the segment's start offset if none is. */
   validEnd({ epochs, startOffset, nextOffset }: RemoteSegment): number {
-    const { epochEntries: own, logEndOffset } = this.#lineage;
+    const { epochEntries: own, localStartOffset, logEndOffset } = this.#lineage;
     const earliest = own[0];
     for (let index = epochs.length - 1; index >= 0 && earliest !== undefined; index--) {
       const { epoch, startOffset: from } = epochs[index]!;
@@ -55,11 +61,22 @@ export class RemoteLog {
       const end = same < 0 ? from : Math.min(to, own[same + 1]?.startOffset ?? logEndOffset);
       // The log may begin the epoch later than the segment, if it has replicated records that compaction had thinned out.
       if (end > from) return end;
-      // The log knows no epochs before its start, nor before its local start if it has lost its checkpoint of epochs.
-      if (from < Math.min(to, earliest.startOffset) && epoch <= earliest.epoch)
+      // Records of the oldest formats have no epoch, and are copied as epoch 0. The log still has some of them on disk.
+      if (epoch === 0 && earliest.startOffset > Math.max(from, localStartOffset))
         return Math.min(to, earliest.startOffset);
     }
     return startOffset;
+  }
+
+  /** Returns whether the log is known to have none of the records of a segment. */
+  hasLost(segment: RemoteSegment): boolean {
+    const from = Math.max(segment.startOffset, this.#lineage.logStartOffset);
+    return from >= this.epochsKnownFrom && this.validEnd(segment) <= from;
+  }
+
+  /** Returns whether finished segments have all records of the log in [from, to). */
+  covers(from: number, to: number): boolean {
+    return from >= to || this.piecesFrom(from).some(({ nextOffset }) => nextOffset >= to);
   }
 
   /** Returns the piece that starts at `offset` and reaches furthest; undefined if no segment has that offset. */
@@ -77,12 +94,13 @@ export class RemoteLog {
     for (let piece = this.pieceAt(offset); piece !== undefined; piece = this.pieceAt(piece.nextOffset)) yield piece;
   }
 
-  /** The first offset from the log start offset on that the log has, in either tier. */
+  /** The first offset from the log start offset on that the log may have, in either tier. */
   get firstOffset(): number {
     const { logStartOffset, localStartOffset } = this.#lineage;
+    const mayHave = (offset: number): boolean =>
+      offset < this.epochsKnownFrom ? this.table.containing(offset).length > 0 : this.pieceAt(offset) !== undefined;
     let offset = logStartOffset;
-    while (offset < localStartOffset && this.pieceAt(offset) === undefined)
-      offset = this.table.startAbove(offset) ?? localStartOffset;
+    while (offset < localStartOffset && !mayHave(offset)) offset = this.table.startAbove(offset) ?? localStartOffset;
     return Math.min(offset, localStartOffset);
   }
 

@@ -17,6 +17,8 @@ export interface RemoteSegment extends TopicIdPartition, ClosedSegment {
   readonly id: Uuid;
   readonly state: SegmentState;
   readonly customMetadata: Uint8Array | null;
+  /** True if its metadata was rebuilt from the store. Another cluster may have written it. */
+  readonly isRebuilt?: boolean;
 }
 
 /** Records may be repeated or late, because their writers retry and change. Those that would move a segment backwards do not count. */

@@ -36,7 +36,13 @@ function remoteLog(segments: readonly RemoteSegment[], localStartOffset = 30, ep
 }
 
 const config = { delete: true, retentionBytes: -1, retentionMs: -1 };
-const LOG: RetainedLog = { config, logStartOffset: 0, highWatermark: 40, onlyLocalBytes: 50, nowMs: 2000 };
+const LOG: RetainedLog = {
+  config,
+  logStartOffset: 0,
+  highWatermark: 40,
+  localBytesFrom: (offset) => 5 * (40 - offset),
+  nowMs: 2000,
+};
 const LEADER: Leader = {
   leaderEpoch: 2,
   isNew: false,
@@ -71,16 +77,26 @@ test('counts local records as copied only up to a gap, and only in segments that
   assert.equal(remoteLog([{ ...first, state: SegmentState.COPY_STARTED }], 0).highestOffset, -1);
 });
 
-test('still reads its remote records after it has lost the epochs before its local start', () => {
-  const remote = remoteLog([first, segment({ 0: 10, 2: 15 }, 30)], 30, entries({ 2: 30 }));
-  assert.deepEqual([remote.firstOffset, [...remote.piecesFrom(0)].at(-1)?.nextOffset], [0, 30]);
+test('neither serves, skips nor deletes remote records while their epochs are unknown', () => {
+  const remote = remoteLog([first, partlyLost, lost, recopied], 30, entries({ 4: 30 }));
+  assert.deepEqual([remote.firstOffset, [0, 10, 20].flatMap((offset) => remote.pieceAt(offset) ?? [])], [0, []]);
+  assert.deepEqual(garbage(remote, { config: { ...config, retentionMs: 500 } }), []);
 });
 
-test('counts neither lost nor unfinished segments for retention.bytes, and never passes the high watermark', () => {
+test('reads the records of old formats, which have no epoch, while the local log still has such records', () => {
+  assert.equal(remoteLog([first], 10, entries({ 4: 30 })).pieceAt(0)?.nextOffset, 10);
+});
+
+test('keeps an unfinished copy whose records no finished segment has, although later ones are copied', () => {
+  assert.deepEqual(garbage(remoteLog([{ ...first, state: SegmentState.COPY_STARTED }, recopied])), []);
+});
+
+test('counts neither lost, unfinished nor overlapping records for retention.bytes, and never passes the high watermark', () => {
   const remote = remoteLog([first, partlyLost, lost, recopied, segment({ 2: 30 }, 35, { state: 0 })]);
   const from = (retentionBytes: number, highWatermark = 40): number =>
     finishNow(retainedFrom(remote, { ...LOG, highWatermark, config: { ...config, retentionBytes } }));
-  assert.deepEqual([from(251), from(250), from(0), from(0, 20)], [0, 10, 30, 15]);
+  // The pieces have 100, 50 and 83 bytes, and the local records after them 50.
+  assert.deepEqual([from(184), from(183), from(0), from(0, 20)], [0, 10, 30, 15]);
 });
 
 test('keeps the unfinished copy of another leader until finished segments have its records', () => {

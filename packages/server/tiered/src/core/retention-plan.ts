@@ -6,7 +6,7 @@
  */
 import type { Steps, Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
-import type { RemoteLog } from './remote-log.ts';
+import type { Piece, RemoteLog } from './remote-log.ts';
 import { type RemoteSegment, SegmentState } from './remote-segment.ts';
 
 /** The state of the leader's log. */
@@ -14,8 +14,8 @@ export interface RetainedLog {
   readonly config: Pick<LogConfig, 'delete' | 'retentionBytes' | 'retentionMs'>;
   readonly logStartOffset: number;
   readonly highWatermark: number;
-  /** The size of the local segments that have not been copied. */
-  readonly onlyLocalBytes: number;
+  /** Returns the size of the local records from an offset on. */
+  readonly localBytesFrom: (offset: number) => number;
   readonly nowMs: number;
 }
 
@@ -24,7 +24,7 @@ export interface Leader {
   readonly leaderEpoch: number;
   /** True while the store may still complete an upload of a former leader. A deletion would then leave the object behind. */
   readonly isNew: boolean;
-  /** Finished segments have all records of the log up to this offset. */
+  /** Finished segments have all local records of the log up to this offset. */
   readonly highestRemoteOffset: number;
   /** The copies of this leader that have failed for certain. */
   readonly failed: ReadonlySet<Uuid>;
@@ -45,27 +45,38 @@ const SEGMENTS_PER_STEP = 1000;
 /** More garbage waits for the next round. */
 const MAX_DELETIONS = 1000;
 
-/** Returns the log start offset that `retention.ms` and `retention.bytes` demand. Unfinished copies and lost records do not count for the size. */
+/**
+ * Returns the log start offset that `retention.ms` and `retention.bytes` demand.
+ *
+ * Each offset counts once for the size: with its remote piece if it has one, and else with its local segment.
+ */
 export function* retainedFrom(remote: RemoteLog, log: RetainedLog): Steps<number> {
   const { config, logStartOffset, highWatermark } = log;
   if (!config.delete) return logStartOffset;
   let visited = 0;
   let excess = Number.NEGATIVE_INFINITY;
   if (config.retentionBytes >= 0) {
-    excess = log.onlyLocalBytes - config.retentionBytes;
-    for (const { segment } of remote.piecesFrom(logStartOffset)) {
-      excess += segment.size;
+    let [size, countedOffset] = [0, logStartOffset];
+    for (const piece of remote.piecesFrom(logStartOffset)) {
+      size += sizeOf(piece);
+      countedOffset = piece.nextOffset;
       if (++visited % SEGMENTS_PER_STEP === 0) yield;
     }
+    excess = size + log.localBytesFrom(countedOffset) - config.retentionBytes;
   }
   let startOffset = logStartOffset;
-  for (const { segment, nextOffset } of remote.piecesFrom(logStartOffset)) {
-    if (nextOffset > highWatermark || !(isExpired(segment, log) || excess >= segment.size)) break;
-    excess -= segment.size;
-    startOffset = nextOffset;
+  for (const piece of remote.piecesFrom(logStartOffset)) {
+    if (piece.nextOffset > highWatermark || !(isExpired(piece.segment, log) || excess >= sizeOf(piece))) break;
+    excess -= sizeOf(piece);
+    startOffset = piece.nextOffset;
     if (++visited % SEGMENTS_PER_STEP === 0) yield;
   }
   return startOffset;
+}
+
+/** Segments overlap, and the metadata has only their whole sizes. So a piece counts with its share of offsets. */
+function sizeOf({ segment, startOffset, nextOffset }: Piece): number {
+  return Math.floor((segment.size * (nextOffset - startOffset)) / (segment.nextOffset - segment.startOffset));
 }
 
 /** Returns the segments that no replica needs. `log.logStartOffset` must be durable. */
@@ -91,10 +102,12 @@ function isGarbage(segment: RemoteSegment, remote: RemoteLog, log: RetainedLog, 
   if (state === SegmentState.COPY_STARTED && leader.isNew) return false;
   if (nextOffset <= log.logStartOffset) return true;
   // A former leader may still finish its copy, and followers would then rely on it. So it goes only when other segments have its records.
-  if (state === SegmentState.COPY_STARTED && nextOffset <= leader.highestRemoteOffset + 1) return true;
+  const isReplaced = (): boolean =>
+    nextOffset <= leader.highestRemoteOffset + 1 &&
+    remote.covers(Math.max(startOffset, log.logStartOffset), nextOffset);
+  if (state === SegmentState.COPY_STARTED && isReplaced()) return true;
   // Lost records stay until they expire, because another unclean election may bring back the replica that had them.
-  const isLost = (): boolean => remote.validEnd(segment) <= Math.max(startOffset, log.logStartOffset);
-  return log.config.delete && isExpired(segment, log) && isLost();
+  return log.config.delete && isExpired(segment, log) && remote.hasLost(segment);
 }
 
 function isExpired({ maxTimestamp }: RemoteSegment, { config, nowMs }: RetainedLog): boolean {

@@ -5,14 +5,15 @@
  * the buffer. The few segments with several epochs or with custom metadata keep those beside their rows.
  *
  * Shape of a row: start offset, next offset, largest timestamp (float64 each), ID (16 bytes), size (uint32), first epoch (int32), state (uint8),
- * whether it has aborted transactions (uint8).
+ * flags (uint8).
  */
 import { Buffer } from 'node:buffer';
 import type { Uuid } from '@skarab/base';
 import type { Reader, Writer } from '@skarab/protocol';
 import { isValidTransition, type RemoteSegment, SegmentState, type TopicIdPartition } from './remote-segment.ts';
 
-const [START, NEXT, TIMESTAMP, ID, SIZE, EPOCH, STATE, ABORTS, ROW] = [0, 8, 16, 24, 40, 44, 48, 49, 50];
+const [START, NEXT, TIMESTAMP, ID, SIZE, EPOCH, STATE, FLAGS, ROW] = [0, 8, 16, 24, 40, 44, 48, 49, 50];
+const [HAS_ABORTS, IS_REBUILT] = [1, 2];
 
 type Extras = Pick<RemoteSegment, 'epochs' | 'customMetadata'>;
 
@@ -93,9 +94,24 @@ export class SegmentTable {
   /** Returns the lowest start offset above `offset` of a finished segment. With `hasAborts`, only segments with aborted transactions count. */
   startAbove(offset: number, hasAborts = false): number | undefined {
     for (let index = this.#countUpTo(offset); index < this.#count; index++) {
-      if (this.#isFinished(index) && (!hasAborts || this.#rows[this.#position(index) + ABORTS] === 1))
-        return this.#start(index);
+      if (this.#isFinished(index) && (!hasAborts || this.#hasFlag(index, HAS_ABORTS))) return this.#start(index);
     }
+    return undefined;
+  }
+
+  /** Returns the first offset in [from, to) that no finished segment contains; undefined if there is none. */
+  firstGap(from: number, to: number): number | undefined {
+    let reached = from;
+    for (let index = this.#countUpTo(from - this.#maxSpan); index < this.#count && reached < to; index++) {
+      if (this.#start(index) > reached) break;
+      if (this.#isFinished(index)) reached = Math.max(reached, this.#rows.readDoubleBE(this.#position(index) + NEXT));
+    }
+    return reached < to ? reached : undefined;
+  }
+
+  /** The finished segment with the highest start offset. */
+  get lastFinished(): RemoteSegment | undefined {
+    for (let index = this.#count - 1; index >= 0; index--) if (this.#isFinished(index)) return this.#segmentAt(index);
     return undefined;
   }
 
@@ -115,7 +131,7 @@ export class SegmentTable {
     rows.writeUInt32BE(segment.size >>> 0, position + SIZE);
     rows.writeInt32BE(epochs[0]?.epoch ?? 0, position + EPOCH);
     rows[position + STATE] = segment.state;
-    rows[position + ABORTS] = Number(segment.hasAborts);
+    rows[position + FLAGS] = (segment.hasAborts ? HAS_ABORTS : 0) | (segment.isRebuilt === true ? IS_REBUILT : 0);
     this.#maxSpan = Math.max(this.#maxSpan, nextOffset - startOffset);
     this.#keepExtras(segment);
   }
@@ -194,10 +210,15 @@ export class SegmentTable {
       maxTimestamp: rows.readDoubleBE(position + TIMESTAMP),
       size: rows.readUInt32BE(position + SIZE),
       state: rows[position + STATE] as SegmentState,
-      hasAborts: rows[position + ABORTS] === 1,
+      hasAborts: this.#hasFlag(index, HAS_ABORTS),
+      ...(this.#hasFlag(index, IS_REBUILT) && { isRebuilt: true }),
       epochs: extras?.epochs ?? [{ epoch: rows.readInt32BE(position + EPOCH), startOffset }],
       customMetadata: extras?.customMetadata ?? null,
     };
+  }
+
+  #hasFlag(index: number, flag: number): boolean {
+    return (this.#rows[this.#position(index) + FLAGS]! & flag) !== 0;
   }
 
   #isFinished(index: number): boolean {

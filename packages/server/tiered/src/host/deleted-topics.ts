@@ -1,18 +1,21 @@
 /**
  * Deletes the remote segments of deleted topics.
  *
- * The last leader of a partition does that at once, as in Kafka. If it crashes, or the store is down for long, Kafka leaves the objects there for
- * ever. Here the leader of the metadata partition also looks for segments whose topic no longer exists.
+ * The last leader of a partition does that at once, as in Kafka. If it crashes, or the store is down for long, Kafka
+ * leaves the objects there for ever. Here every other broker that has seen the deletion and reads the metadata takes over.
+ * A topic that is merely unknown proves nothing, because the controller may have lost it. Its segments are reported.
  */
 import type { Uuid } from '@skarab/base';
-import { keyOf, type TopicIdPartition } from '../core/remote-segment.ts';
-import type { SegmentTable } from '../core/segment-table.ts';
-import type { TieringEnvironment } from '../ports.ts';
+import { keyOf, SegmentState, type TopicIdPartition } from '../core/remote-segment.ts';
+import type { TieringCluster, TieringEnvironment } from '../ports.ts';
 import type { MetadataTopic } from './metadata-topic.ts';
 import { repeat } from './repeated-task.ts';
 import type { SegmentTransfers } from './segment-transfers.ts';
 
 const SEGMENTS_PER_ROUND = 1000;
+const MAX_REMEMBERED_TOPICS = 10_000;
+/** The number of searches after which the segments of an unknown topic are reported, and again after as many. */
+const SEARCHES_PER_WARNING = 20;
 
 export class DeletedTopics {
   readonly #environment: TieringEnvironment;
@@ -20,8 +23,11 @@ export class DeletedTopics {
   readonly #transfers: SegmentTransfers;
   /** The keys of the partitions whose segments are being deleted. */
   readonly #running = new Set<string>();
-  /** The IDs of the topics that the last search has found to be unknown. */
-  #unknown = new Set<Uuid>();
+  /** The IDs of the topics whose deletion this broker has seen, the oldest first. */
+  readonly #deleted = new Set<Uuid>();
+  #topicIds: ReturnType<TieringCluster['topicIds']> | undefined;
+  /** By the key of a partition: the number of searches in a row that have found segments, but no topic. */
+  #sightings = new Map<string, number>();
 
   constructor(environment: TieringEnvironment, metadata: MetadataTopic, transfers: SegmentTransfers) {
     this.#environment = environment;
@@ -31,10 +37,23 @@ export class DeletedTopics {
 
   start(): void {
     const failure = 'cannot look for the remote segments of deleted topics';
-    void repeat(this.#environment, this.#environment.signal, { failure, fields: {}, run: () => this.#search() });
+    void repeat(this.#environment, this.#environment.signal, { failure, fields: {}, run: async () => this.#search() });
   }
 
-  /** Deletes all segments of a partition whose topic is known to be deleted. It retries until none is left. */
+  /** Must be called when the metadata of the cluster has changed. */
+  onClusterChanged(): void {
+    const [before, now] = [this.#topicIds, this.#environment.cluster.topicIds()];
+    this.#topicIds = now;
+    if (before === undefined || before === now) return;
+    for (const id of before.keys()) if (!now.has(id)) this.#deleted.add(id);
+    for (const id of this.#deleted)
+      if (now.has(id) || this.#deleted.size > MAX_REMEMBERED_TOPICS) this.#deleted.delete(id);
+  }
+
+  /**
+   * Deletes the segments of a partition whose topic is gone, and retries until that is done. Unless this broker has seen
+   * the deletion of the topic, it only finishes the deletions that others have begun.
+   */
   delete(at: TopicIdPartition): void {
     const key = keyOf(at);
     if (this.#running.has(key)) return;
@@ -42,8 +61,9 @@ export class DeletedTopics {
     const done = new AbortController();
     const signal = AbortSignal.any([this.#environment.signal, done.signal]);
     const run = async (): Promise<boolean> => {
-      const table = this.#metadata.partitionFor(at)?.state.tableOf(at);
-      const segments = [...(table?.all().take(SEGMENTS_PER_ROUND) ?? [])];
+      // A rebuild may have brought the topic back.
+      if (this.#deletable(at).length > 0) await this.#environment.cluster.catchUp();
+      const segments = this.#deletable(at);
       if (segments.length === 0) done.abort();
       else await this.#transfers.delete(segments, signal);
       return true;
@@ -56,17 +76,35 @@ export class DeletedTopics {
     });
   }
 
-  async #search(): Promise<boolean> {
-    const { cluster } = this.#environment;
-    const isUnknown = ({ at }: SegmentTable): boolean => !cluster.hasTopic(at.topicId);
-    const ready = this.#metadata.led.filter(({ isReady }) => isReady);
-    const suspects = ready.flatMap(({ state }) => state.tables().filter(isUnknown));
-    // A topic may be so new that this broker has read about its segments before it has heard of the topic.
-    if (suspects.length > 0) await cluster.catchUp();
-    // A controller that has just been replaced does not know the newest topics either, so one search proves nothing.
-    const unknown = suspects.filter(isUnknown).map(({ at }) => at);
-    for (const at of unknown) if (this.#unknown.has(at.topicId)) this.delete(at);
-    this.#unknown = new Set(unknown.map(({ topicId }) => topicId));
+  #deletable(at: TopicIdPartition) {
+    const source = this.#metadata.partitionFor(at);
+    if (source?.isReady !== true || this.#environment.cluster.hasTopic(at.topicId)) return [];
+    const isDeleted = this.#deleted.has(at.topicId);
+    const segments = source.state.tableOf(at).all();
+    return [
+      ...segments.filter(({ state }) => isDeleted || state === SegmentState.DELETE_STARTED).take(SEGMENTS_PER_ROUND),
+    ];
+  }
+
+  #search(): boolean {
+    const { cluster, logger } = this.#environment;
+    const [led, sightings] = [this.#metadata.led, new Map<string, number>()];
+    for (const source of this.#metadata.ready) {
+      for (const { at } of source.state.tables()) {
+        if (cluster.hasTopic(at.topicId)) continue;
+        const count = (this.#sightings.get(keyOf(at)) ?? 0) + 1;
+        sightings.set(keyOf(at), count);
+
+        // The last leader gets some time, and then the leader of the metadata, so that they rarely do the same work.
+        const [isLed, isDeleted] = [led.includes(source), this.#deleted.has(at.topicId)];
+        if (isLed ? count >= 2 : isDeleted && count >= 4) this.delete(at);
+        if (isLed && !isDeleted && count % SEARCHES_PER_WARNING === 0) {
+          const advice = 'skarab rebuild-tiered brings the topic back, and you can then keep or delete it';
+          logger.warn({ ...at }, `keeping the remote segments of an unknown topic; ${advice}`);
+        }
+      }
+    }
+    this.#sightings = sightings;
     return false;
   }
 }

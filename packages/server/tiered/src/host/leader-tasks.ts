@@ -45,14 +45,14 @@ export class LeaderTasks {
     this.#sinceMs = environment.clock.monotonicMs();
     const fields = { topic, partition: index };
     void repeat(environment, this.#stopping.signal, {
-      failure: 'cannot copy a segment to remote storage; it stays on disk',
-      fields,
-      run: () => transfers.copies.run(() => this.#copyNext()),
-    });
-    void repeat(environment, this.#stopping.signal, {
       failure: 'cannot delete segments from remote storage',
       fields,
       run: () => this.#expire(),
+    });
+    void repeat(environment, this.#stopping.signal, {
+      failure: 'cannot copy a segment to remote storage; it stays on disk',
+      fields,
+      run: () => this.#copyNext(),
     });
   }
 
@@ -107,20 +107,23 @@ export class LeaderTasks {
   /** Returns whether more segments wait for their deletion. */
   async #expire(): Promise<boolean> {
     const { replica, remote } = this.#partition;
-    if (remote === undefined || !this.#isCurrent) return false;
+    if (remote === undefined || !this.#isCurrent || replica.isAwaitingHistory) return false;
     const { cluster, clock, store } = this.#environment;
-    const { isTiered } = replica.log.config;
+    const { config } = replica.log;
+    const { isTiered } = config;
     const startMs = clock.monotonicMs();
     if (isTiered) {
       const startOffset = await finishInTurns(retainedFrom(remote, this.#retained()), clock);
-      if (this.#isCurrent) replica.deleteRecordsBefore(startOffset);
+      // The planning yields to the event loop, and an operator may have extended the retention meanwhile.
+      if (!this.#isCurrent || replica.log.config !== config) return false;
+      replica.deleteRecordsBefore(startOffset);
     }
     // Without tiering, no remote segment belongs to the log.
-    const log = { ...this.#retained(), ...(!isTiered && { logStartOffset: Number.POSITIVE_INFINITY }) };
+    const log = { ...this.#retained(), ...(config.deletesRemote && { logStartOffset: Number.POSITIVE_INFINITY }) };
     const leader = {
       leaderEpoch: this.leaderEpoch,
       isNew: startMs - this.#sinceMs < store.timeoutMs,
-      highestRemoteOffset: replica.log.tier.highestRemoteOffset,
+      highestRemoteOffset: remote.highestOffset,
       failed: new Set(this.#failed.keys()),
       isBeingCopied: (id: Uuid) => id === this.#copying,
     };
@@ -130,7 +133,7 @@ export class LeaderTasks {
     if (count === 0) return false;
     // A stale leader may also have a stale configuration, and would delete what its successor relies on.
     await Promise.all([cluster.catchUp(), cluster.persistLogStart(replica)]);
-    if (!this.#isCurrent || replica.log.config.isTiered !== isTiered) return false;
+    if (!this.#isCurrent || replica.log.config !== config) return false;
     this.isDeletingAll = !isTiered;
     await this.#transfers.delete(segments, this.#stopping.signal).finally(() => {
       this.isDeletingAll = false;
@@ -145,6 +148,6 @@ export class LeaderTasks {
   #retained(): RetainedLog {
     const { config, logStartOffset, highWatermark, tier } = this.#partition.replica.log;
     const nowMs = this.#environment.nowMs();
-    return { config, logStartOffset, highWatermark, onlyLocalBytes: tier.onlyLocalBytes, nowMs };
+    return { config, logStartOffset, highWatermark, localBytesFrom: (offset) => tier.bytesFrom(offset), nowMs };
   }
 }

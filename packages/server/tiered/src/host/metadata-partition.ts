@@ -9,7 +9,7 @@ export interface MetadataPartitionOptions {
   readonly storage: Storage;
   /** Where snapshots are kept. JVM Kafka ignores unknown files in a log directory. */
   readonly logDir: string;
-  /** Called when the segments of a partition have changed, or without one when all may have. Not called before the state is ready. */
+  /** Called when the segments of a partition have changed, or without one when all may have. Also called when the state is no longer ready. */
   readonly onChanged: (at?: TopicIdPartition) => void;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -17,6 +17,7 @@ export interface MetadataPartitionOptions {
 
 /** A start reads at most about this many records of a partition after its snapshot. */
 const RECORDS_PER_SNAPSHOT = 2000;
+const ADVICE = 'run skarab verify-storage to see whether segments are missing from it';
 
 export class MetadataPartition {
   readonly index: number;
@@ -58,16 +59,22 @@ export class MetadataPartition {
     this.#readyOffset = undefined;
   }
 
+  /** Called if the partition no longer has the last record that was applied, although it may have others at its offset. */
+  onDiverged(): void {
+    const fields = { partition: this.index, offset: this.#state.nextOffset };
+    this.#options.logger.error(fields, `the metadata of remote segments has lost records; ${ADVICE}`);
+    this.#startOver();
+  }
+
   /** Takes the log start offset and the high watermark of the partition. */
   onBounds(startOffset: number, endOffset: number): void {
     const fields = { partition: this.index, offset: this.#state.nextOffset, startOffset, endOffset };
     const { logger, onChanged } = this.#options;
-    if (this.#state.nextOffset > endOffset) {
-      logger.error(fields, 'the metadata of remote segments has lost records; reading it again');
-      this.#state = new MetadataState();
-      this.#snapshotOffset = -1;
-    } else if (this.#state.nextOffset < startOffset) {
-      logger.warn(fields, 'retention has deleted metadata of remote segments that this broker had not read');
+    if (this.#state.nextOffset > endOffset) this.onDiverged();
+    if (this.#state.nextOffset < startOffset) {
+      logger.warn(fields, `metadata of remote segments was deleted before this broker had read it; ${ADVICE}`);
+      // The unread records may have deleted any segment of the state.
+      this.#startOver();
     }
     this.#state.nextOffset = Math.max(this.#state.nextOffset, startOffset);
     this.#readyOffset = endOffset;
@@ -87,6 +94,7 @@ export class MetadataPartition {
         changed.add(this.#applyRecord(offset, value ?? new Uint8Array()));
         state.nextOffset = offset + 1;
       }
+      if (batch.nextOffset >= state.nextOffset) state.lastEpoch = batch.partitionLeaderEpoch;
       state.nextOffset = Math.max(state.nextOffset, batch.nextOffset);
       if (slice.isOver) await slice.renew();
     }
@@ -119,6 +127,13 @@ export class MetadataPartition {
       .then(() => storage.replaceFileDurably(this.#path, this.#state.toSnapshot(this.topicId)))
       .catch((error: Error) => logger.warn({ file: this.#path, error: error.message }, 'cannot write a snapshot'));
     return this.#saving;
+  }
+
+  #startOver(): void {
+    this.#state = new MetadataState();
+    this.#snapshotOffset = -1;
+    this.#readyOffset = undefined;
+    this.#options.onChanged();
   }
 
   /** Any client with the right may write to the topic. A record that is none of Kafka's must not stop tiering for good. */

@@ -60,6 +60,11 @@ export class MetadataTopic {
     return (this.#topic?.leaders ?? []).flatMap((leader, index) => (leader === nodeId ? this.#partition(index) : []));
   }
 
+  /** The partitions that this broker has read to their end. */
+  get ready(): MetadataPartition[] {
+    return [...this.#partitions.values()].filter(({ isReady }) => isReady);
+  }
+
   /** Must be called when the metadata of the cluster has changed. */
   onClusterChanged(): void {
     const { cluster, partitionCount } = this.#options;
@@ -197,6 +202,7 @@ export class MetadataTopic {
       newFetchRequestFetchPartition({
         partition: index,
         fetchOffset: BigInt(state.nextOffset),
+        lastFetchedEpoch: state.lastEpoch,
         partitionMaxBytes: FETCH_BYTES,
       }),
     );
@@ -204,10 +210,13 @@ export class MetadataTopic {
     const request = newFetchRequest({ maxWaitMs: FETCH_WAIT_MS, minBytes: 1, maxBytes: 4 * FETCH_BYTES, topics });
     const { responses } = checked(await this.#options.readers.send(brokerId, fetchApi, request));
     const errorCodes: ErrorCode[] = [];
-    for (const { partitionIndex, errorCode, records } of responses.flatMap((topic) => topic.partitions)) {
+    for (const { partitionIndex, errorCode, records, divergingEpoch } of responses.flatMap(
+      (topic) => topic.partitions,
+    )) {
       const partition = fetched.find(({ index }) => index === partitionIndex);
       if (errorCode === ErrorCode.OFFSET_OUT_OF_RANGE) partition?.onOutOfRange();
       if (errorCode !== ErrorCode.NONE) errorCodes.push(errorCode);
+      else if (divergingEpoch.endOffset >= 0n) partition?.onDiverged();
       else if (records !== null && records.byteLength > 0) await partition?.apply(toBytes(records));
     }
     return errorCodes;

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { setImmediate as settled } from 'node:timers/promises';
-import { type ByteSource, StateError, silentLogger } from '@skarab/base';
+import { type ByteSource, silentLogger } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
+import type { RemoteSegment } from '../core/remote-segment.ts';
 import { TieringCounts } from '../core/tiering-counts.ts';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
 import { PreparedReads } from './prepared-reads.ts';
@@ -18,6 +19,7 @@ async function withFullBudget() {
   const reads = new PreparedReads({
     config: () => ({ get: () => 100 }),
     quotas: { fetch: { record: () => {}, isExceeded: () => false } },
+    store: { read: async (_: unknown, position: number, target: Uint8Array) => void target.fill(position) },
     counts: new TieringCounts(),
     logger: silentLogger,
     signal: new AbortController().signal,
@@ -29,7 +31,7 @@ async function withFullBudget() {
     const records = Buffer.from(memory.buffer).fill(0, 0, 100);
     records.writeInt32BE(88, 8);
     loaded.push(records);
-    return { records, abortedTransactions: null };
+    return { records, abortedTransactions: null, origin: { segment: {} as RemoteSegment, position: 40 } };
   };
   const take = (startOffset: number) =>
     reads.take(replica, { startOffset, maxBytes: MAX_BYTES, minOneMessage: true, isCommitted: false }, load);
@@ -40,16 +42,27 @@ async function withFullBudget() {
   for (let offset = 0; offset <= FULL; offset++) take(offset);
   await settled();
   const sources = Array.from({ length: FULL }, (_, offset) => (take(offset) as { records: ByteSource }).records);
-  return { loaded, sources, pass };
+  return { loaded, sources, pass, take };
 }
 
-test('takes the memory of a client that has not received its records for ten seconds, if another read needs it', async () => {
+test('takes the memory of a slow client after a second if another read needs it, and sends it the rest from the store', async () => {
   const { loaded, sources, pass } = await withFullBudget();
-  await pass(9000);
+  await pass(900);
   assert.equal(loaded.length, FULL);
-  await pass(1100);
+  await pass(200);
   assert.equal(loaded.length, FULL + 1);
-  assert.throws(() => sources[0]!.readInto(0, new Uint8Array(1)), StateError);
+  const target = new Uint8Array(3);
+  assert.deepEqual([await sources[0]!.readInto(2, target), [...target]], [3, [42, 42, 42]]);
+  assert.equal(await sources[0]!.readInto(MAX_BYTES - 1, target), 1);
+  assert.equal(sources[1]!.readInto(0, new Uint8Array(1)), 1);
+});
+
+test('takes the memory of records that have been sent before that of a slow client', async () => {
+  const { loaded, sources, pass, take } = await withFullBudget();
+  await pass(1100);
+  sources[7]!.release();
+  take(FULL + 1);
+  assert.equal(loaded.length, FULL + 2);
   assert.equal(sources[1]!.readInto(0, new Uint8Array(1)), 1);
 });
 

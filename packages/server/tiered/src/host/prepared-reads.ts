@@ -4,11 +4,12 @@
  * A fetch never waits inside a read. It takes the records if they are ready, and else starts their read and is parked like any other fetch. So a
  * read outlives the fetch that started it, and is shared by all that ask for the same offset.
  *
- * The records of all reads share one budget of memory. If a new read needs room, records that have been sent go first. Records that nobody takes,
- * or that a client receives too slowly, lose their place after a while.
+ * The records of all reads share one budget of memory. If a new read needs room, records that have been sent go first.
+ * Records that nobody takes, or that a client receives slowly, lose their place after a second. That client then gets the
+ * rest from the store and its caches, piece by piece. So it keeps its connection, and others do not wait for it.
  */
 import { Buffer } from 'node:buffer';
-import { type ByteSource, KafkaError, StateError, sleep, stackOf, type Timer } from '@skarab/base';
+import { type ByteSource, KafkaError, sleep, stackOf, type Timer } from '@skarab/base';
 import { EMPTY_BYTES, ErrorCode, type RecordsPayload } from '@skarab/protocol';
 import { nextBatchSize } from '@skarab/records';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
@@ -28,7 +29,7 @@ export interface PendingRead {
 }
 
 /** The records must be released. */
-export interface ReadyRead extends Omit<RemoteRecords, 'records'> {
+export interface ReadyRead extends Omit<RemoteRecords, 'records' | 'origin'> {
   readonly records: RecordsPayload;
 }
 
@@ -50,7 +51,7 @@ const MIN_READ_BYTES = 64 << 10;
 const MAX_READ_BYTES = 4 << 20;
 /** How long ready records wait for a fetch, and for a client that receives them, when their memory is needed. */
 const UNTAKEN_MS = 1000;
-const SENDING_MS = 10_000;
+const SENDING_MS = 1000;
 /** Expired entries are removed this much later even if nothing needs their memory. */
 const IDLE_MS = 5000;
 const CHECK_MS = 50;
@@ -111,8 +112,9 @@ export class PreparedReads {
     const firstSize = Math.max(0, nextBatchSize(result.records, 0));
     const maxBytes = request.minOneMessage ? Math.max(request.maxBytes, firstSize) : request.maxBytes;
     const size = maxBytes < firstSize ? 0 : Math.min(maxBytes, result.records.length);
-    const records = size === 0 ? EMPTY_BYTES : this.#sourceOf(entry, result.records, size);
-    return { ...result, records };
+    const records = size === 0 ? EMPTY_BYTES : this.#sourceOf(entry, result, size);
+    const { origin: _, ...rest } = result;
+    return { ...rest, records };
   }
 
   stop(): void {
@@ -188,9 +190,11 @@ export class PreparedReads {
   /** Returns whether the budget has room for `size` more bytes. */
   #makeRoom(size: number): boolean {
     const nowMs = this.#environment.clock.monotonicMs();
-    for (const entry of this.#ended) {
-      if (this.#usedBytes + size <= BUDGET_BYTES) break;
-      if (entry.expiresMs <= nowMs) this.#remove(entry);
+    for (const isBeingSent of [false, true]) {
+      for (const entry of this.#ended) {
+        if (this.#usedBytes + size <= BUDGET_BYTES) return true;
+        if (entry.expiresMs <= nowMs && entry.senders > 0 === isBeingSent) this.#remove(entry);
+      }
     }
     return this.#usedBytes + size <= BUDGET_BYTES;
   }
@@ -227,18 +231,20 @@ export class PreparedReads {
     return Buffer.from(spare);
   }
 
-  #sourceOf(entry: Entry, records: Uint8Array, byteLength: number): ByteSource {
-    const { clock } = this.#environment;
+  #sourceOf(entry: Entry, { records, origin }: RemoteRecords, byteLength: number): ByteSource {
+    const { clock, store, quotas } = this.#environment;
     if (entry.senders++ === 0) entry.expiresMs = clock.monotonicMs() + SENDING_MS;
     return {
       byteLength,
       isRecent: true,
       readInto: (offset, target) => {
-        if (!this.#ended.has(entry))
-          throw new StateError('The client has received remote records too slowly while others needed their memory');
-        const part = records.subarray(offset, Math.min(byteLength, offset + target.length));
-        target.set(part);
-        return part.length;
+        const size = Math.min(byteLength - offset, target.length);
+        if (this.#ended.has(entry)) {
+          target.set(records.subarray(offset, offset + size));
+          return size;
+        }
+        quotas.fetch.record(size, clock.monotonicMs());
+        return store.read(origin!.segment, origin!.position + offset, target.subarray(0, size)).then(() => size);
       },
       release: () => {
         if (--entry.senders > 0) return;

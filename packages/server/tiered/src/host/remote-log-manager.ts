@@ -4,11 +4,12 @@
  * Source: org.apache.kafka.server.log.remote.storage.RemoteLogManager.
  */
 import { ConcurrencyLimit, mapSliced, StateError } from '@skarab/base';
-import { decodeEpochs, decodeSnapshot, type LogHistory, type TimestampAndOffset } from '@skarab/log';
+import type { LogHistory, TimestampAndOffset } from '@skarab/log';
 import type { ErrorCode } from '@skarab/protocol';
 import { keyOf, type RemoteSegment, type TopicIdPartition } from '../core/remote-segment.ts';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
 import { DeletedTopics } from './deleted-topics.ts';
+import { LogRepair } from './log-repair.ts';
 import { MetadataTopic, type MetadataTopicOptions } from './metadata-topic.ts';
 import { type PendingRead, PreparedReads, type ReadyRead, type RemoteReadRequest } from './prepared-reads.ts';
 import { type BothTiers, RemoteReader } from './remote-reader.ts';
@@ -25,6 +26,7 @@ export class RemoteLogManager {
   readonly #metadata: MetadataTopic;
   readonly #reader: RemoteReader;
   readonly #deletedTopics: DeletedTopics;
+  readonly #repair: LogRepair;
   readonly #partitions = new Map<string, TieredPartition>();
   readonly #searches = new ConcurrencyLimit(1);
 
@@ -33,6 +35,7 @@ export class RemoteLogManager {
     this.#metadata = new MetadataTopic({ ...environment, ...metadata, onChanged: (at) => this.#onSegmentsChanged(at) });
     this.#reader = new RemoteReader(environment.store, environment.clock);
     this.transfers = new SegmentTransfers(environment, this.#metadata);
+    this.#repair = new LogRepair(environment);
     this.reads = new PreparedReads(environment);
     this.#deletedTopics = new DeletedTopics(environment, this.#metadata, this.transfers);
     this.onConfigChanged();
@@ -58,8 +61,14 @@ export class RemoteLogManager {
 
   /** Must be called with all replicas of the broker when topics, leaders or configurations have changed. */
   setReplicas(replicas: Iterable<TieredReplica>): void {
-    const parts = { environment: this.#environment, metadata: this.#metadata, transfers: this.transfers };
+    const parts = {
+      environment: this.#environment,
+      metadata: this.#metadata,
+      transfers: this.transfers,
+      repair: this.#repair,
+    };
     this.#metadata.onClusterChanged();
+    this.#deletedTopics.onClusterChanged();
     const gone = new Set(this.#partitions.values());
     for (const replica of replicas) {
       if (!replica.log.config.isTiered && !replica.log.config.deletesRemote) continue;
@@ -96,9 +105,9 @@ export class RemoteLogManager {
       });
   }
 
-  /** Returns the largest timestamp of the records that are in remote storage only; -1 if there is none. Errors: `StateError`. */
-  async maxTimestamp(replica: TieredReplica): Promise<number> {
-    return this.#reader.maxTimestamp(this.#tiersOf(replica));
+  /** Returns the largest timestamp of the records that are in remote storage only; -1 if there is none. Errors: as `search`. */
+  async maxTimestamp(replica: TieredReplica, signal: AbortSignal): Promise<number> {
+    return this.#searches.run(async () => this.#reader.maxTimestamp(this.#tiersOf(replica), signal));
   }
 
   /**
@@ -112,21 +121,8 @@ export class RemoteLogManager {
   }
 
   /** Returns the epochs and the producers of a log as of the end of a segment. Errors: `KafkaError`. */
-  async historyAfter(segment: RemoteSegment, logStartOffset: number): Promise<LogHistory> {
-    const { store, counts } = this.#environment;
-    return this.#searches.run(async () => {
-      counts.add(segment.topic, 'restoreRequests');
-      try {
-        const epochs = decodeEpochs(await store.index(segment, 'leaderEpoch'), `the epochs of segment ${segment.id}`);
-        const producerSnapshot = await store.index(segment, 'producerSnapshot');
-        decodeSnapshot(producerSnapshot, `the producers of segment ${segment.id}`);
-        return { logStartOffset, endOffset: segment.nextOffset, epochs, producerSnapshot };
-      } catch (error) {
-        counts.add(segment.topic, 'restoreErrors');
-        store.forget(segment);
-        throw error;
-      }
-    });
+  historyAfter(segment: RemoteSegment, logStartOffset: number): Promise<LogHistory> {
+    return this.#searches.run(() => this.#repair.historyAfter(segment, logStartOffset));
   }
 
   /** Ends all tasks. The signal of the environment must have been aborted. */

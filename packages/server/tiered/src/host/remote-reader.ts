@@ -33,10 +33,14 @@ export interface RemoteRecords {
   readonly abortedTransactions: readonly AbortedTxn[] | null;
   /** Set if remote storage has no batch from the requested offset on. The next one is in the local log, at or after this offset. */
   readonly localOffset?: number;
+  /** Where the records can be read again. Set unless they are empty. */
+  readonly origin?: { readonly segment: RemoteSegment; readonly position: number };
 }
 
 interface Batches {
   readonly records: Uint8Array;
+  /** Of the records in their segment. */
+  readonly position: number;
   readonly nextOffset: number;
   readonly hasTransactions: boolean;
 }
@@ -67,8 +71,11 @@ export class RemoteReader {
       const piece = pieceAt(remote, offset);
       const found = await this.#batches(piece, boundOffset, memory, segmentsAfter(piece, tiers));
       if (found === undefined) offset = piece.nextOffset;
-      else if (!isCommitted) return { records: found.records, abortedTransactions: null };
-      else return { records: found.records, abortedTransactions: await this.#aborted(tiers, startOffset, found) };
+      else {
+        const abortedTransactions = isCommitted ? await this.#aborted(tiers, startOffset, found) : null;
+        const origin = { segment: piece.segment, position: found.position };
+        return { records: found.records, abortedTransactions, origin };
+      }
     }
     const isGap = offset > startOffset && offset < boundOffset;
     return {
@@ -96,14 +103,49 @@ export class RemoteReader {
     return null;
   }
 
-  /** Returns the largest timestamp of the segments below the local start offset; -1 if there is none. */
-  async maxTimestamp({ log, remote }: BothTiers): Promise<number> {
+  /** Returns the largest timestamp of the records below the local start offset; -1 if there is none. Errors: as `search`. */
+  async maxTimestamp({ log, remote }: BothTiers, signal: AbortSignal): Promise<number> {
     const slice = new TimeSlice(this.#clock);
+    const partial: Piece[] = [];
     let largest = -1;
-    for (const { segment, startOffset } of remote.piecesFrom(log.logStartOffset)) {
-      if (startOffset >= log.localStartOffset) break;
-      largest = Math.max(largest, segment.maxTimestamp);
+    for (let offset = log.logStartOffset; offset < log.localStartOffset; ) {
+      const piece = pieceAt(remote, offset);
+      const { segment, nextOffset } = piece;
+      // The largest timestamp of the segment may be that of a deleted or a lost record.
+      if (segment.startOffset < log.logStartOffset || nextOffset < segment.nextOffset) partial.push(piece);
+      else largest = Math.max(largest, segment.maxTimestamp);
       if (slice.isOver) await slice.renew();
+      offset = Math.max(nextOffset, log.logStartOffset);
+    }
+    for (const piece of partial) {
+      if (piece.segment.maxTimestamp <= largest) continue;
+      const isInPiece = (await this.#searchPiece(piece, piece.segment.maxTimestamp, slice)) !== null;
+      largest = Math.max(
+        largest,
+        isInPiece ? piece.segment.maxTimestamp : await this.#scanTimestamps(piece, slice, signal),
+      );
+    }
+    return largest;
+  }
+
+  /** Returns the largest timestamp in a piece by reading all of it. */
+  async #scanTimestamps(piece: Piece, slice: TimeSlice, signal: AbortSignal): Promise<number> {
+    const memory = Buffer.allocUnsafeSlow(SEARCH_BYTES);
+    const pause = () => (slice.isOver ? slice.renew() : undefined);
+    let largest = -1;
+    const visit = ({ offset, timestamp }: { readonly timestamp: number; readonly offset: number }): boolean => {
+      if (offset >= piece.startOffset) largest = Math.max(largest, timestamp);
+      return false;
+    };
+    for (let { startOffset } = piece; startOffset < piece.nextOffset; await pause()) {
+      signal.throwIfAborted();
+      const found = await this.#batches({ ...piece, startOffset }, piece.nextOffset, memory);
+      if (found === undefined) break;
+      for (const batch of iterateBatches(found.records)) {
+        if (batch.baseOffset >= piece.startOffset) largest = Math.max(largest, batch.maxTimestamp);
+        else await findRecord(batch.inCurrentFormat(), visit, pause);
+      }
+      startOffset = found.nextOffset;
     }
     return largest;
   }
@@ -148,7 +190,7 @@ export class RemoteReader {
         const { records, hasTransactions, next, nextSize, isAtBound } = scanWindow(bytes, cursor, wanted);
         if (records.length > 0) {
           this.#remember(segment, next);
-          return { records, hasTransactions, nextOffset: next.offset };
+          return { records, position: next.position - records.length, hasTransactions, nextOffset: next.offset };
         }
         if (isAtBound) break;
         if (next.position === cursor.position && (nextSize < 0 || nextSize > left))
@@ -189,16 +231,20 @@ export class RemoteReader {
     const found: AbortedTxn[] = [];
     const searched = new Set<Uuid>();
     let isComplete = false;
+    let searchedOffset = startOffset;
     while (!isComplete) {
       // While an index is loaded, local markers may move to a segment that begins earlier. So each lookup starts over.
       const segment = remote.withAbortsFrom(startOffset).find(({ id }) => !searched.has(id));
       if (segment === undefined || segment.startOffset >= log.localStartOffset) break;
       searched.add(segment.id);
+      searchedOffset = Math.max(searchedOffset, segment.startOffset);
       const index = await this.#store.index(segment, 'transaction');
       isComplete = collectAbortedIn(index, remote.validEnd(segment), range, found);
     }
-    // Segments are deleted in order. If the first one is still there, no marker has been missed.
-    pieceAt(remote, startOffset);
+    // A segment that has been deleted meanwhile, or that the metadata lacks, may have had a marker.
+    const gap = remote.table.firstGap(startOffset, isComplete ? searchedOffset + 1 : log.localStartOffset);
+    if (gap !== undefined)
+      throw new StateError(`No remote segment has the offset ${gap}, so aborted transactions are unknown`);
     if (!isComplete) found.push(...log.tier.collectAborted(...range));
     // Segments overlap.
     return [...new Map(found.map((txn) => [txn.lastOffset, txn])).values()];

@@ -9,12 +9,14 @@
  */
 import { ConcurrencyLimit, readBytes, StateError, sleep } from '@skarab/base';
 import type { PartitionLog } from '@skarab/log';
-import { type RemoteSegment, SegmentState } from '../core/remote-segment.ts';
+import { type RemoteSegment, SegmentState, type TopicIdPartition } from '../core/remote-segment.ts';
 import type { TieringEnvironment } from '../ports.ts';
 import type { MetadataTopic } from './metadata-topic.ts';
 import { repeat } from './repeated-task.ts';
 
 const QUOTA_CHECK_MS = 50;
+/** The number of other partitions whose segments may show that the store is the right one. */
+const WITNESSES = 3;
 /** So many deletions of a partition are pending at a time, and as many failures end a round. */
 const DELETIONS_PER_GROUP = 20;
 
@@ -49,15 +51,28 @@ export class SegmentTransfers {
     const { counts, config } = this.#environment;
     const { segment } = attempt;
     const { version } = log.tier;
-    const customMetadata = await this.#store(attempt, log, signal);
+    const requireUnchanged = (): void => {
+      signal.throwIfAborted();
+      if (log.tier.version !== version) throw new StateError('The log was truncated or moved during the copy');
+    };
+
+    // A copy has no slot while it waits for the metadata topic, or one partition of that topic would stop all copies.
+    await this.copies.run(() => this.#requireOwnStore(segment, signal));
+    requireUnchanged();
+    await this.#metadata.append([segment], signal);
+    attempt.phase = 'storing';
+    const customMetadata = await this.copies.run(async () => {
+      requireUnchanged();
+      return this.#store(segment, log, signal);
+    });
+
     const maxBytes = config().get('remote.log.metadata.custom.metadata.max.bytes');
     if (customMetadata !== null && customMetadata.length > maxBytes) {
       throw new StateError(
         `The custom metadata of a segment has ${customMetadata.length} bytes; raise remote.log.metadata.custom.metadata.max.bytes`,
       );
     }
-    signal.throwIfAborted();
-    if (log.tier.version !== version) throw new StateError('The log was truncated or moved during the copy');
+    requireUnchanged();
     attempt.segment = { ...segment, customMetadata };
     if (!(await this.#finish(attempt, signal)))
       throw new StateError('Another broker has deleted the segment during its copy');
@@ -130,10 +145,32 @@ export class SegmentTransfers {
     if (marked.length > 0) await this.#metadata.append(marked, signal);
   }
 
+  /**
+   * An empty mount point or a wrong prefix accepts objects too, and the local segment would then be deleted for a copy that
+   * is gone once the mistake is corrected. Errors: `StateError` if the store has none of the segments that it should have.
+   */
+  async #requireOwnStore(at: TopicIdPartition, signal: AbortSignal): Promise<void> {
+    const { store } = this.#environment;
+    const own = this.#metadata.partitionFor(at)?.state.tableOf(at);
+    const others = Iterator.from(this.#metadata.ready)
+      .flatMap(({ state }) => state.tables())
+      .map((table) => (table === own ? undefined : table.lastFinished))
+      .filter((segment) => segment !== undefined);
+    const witnesses = [own?.lastFinished, ...others.take(WITNESSES)];
+    const keys = witnesses.flatMap((segment) => (segment === undefined ? [] : store.keysOf(segment)[0]!));
+    for (const key of keys) if (await store.has(key, signal)) return;
+    if (keys.length === 0) return;
+    throw new StateError(
+      `The store lacks ${keys[0]} and other segments that were copied to it. Check its mount, bucket and prefix. ` +
+        'If the objects are lost, skip their records with kafka-delete-records.sh',
+    );
+  }
+
   /** Returns the custom metadata. */
-  async #store(attempt: CopyAttempt, log: PartitionLog, signal: AbortSignal): Promise<Uint8Array | null> {
-    const { segment } = attempt;
+  async #store(segment: RemoteSegment, log: PartitionLog, signal: AbortSignal): Promise<Uint8Array | null> {
     const { store, counts } = this.#environment;
+    if (!log.segmentBaseOffsets.includes(segment.startOffset))
+      throw new StateError('The segment was deleted before its copy');
     const files = log.tier.open(segment);
     try {
       const [offset, timestamp, transaction] = await Promise.all([
@@ -148,8 +185,6 @@ export class SegmentTransfers {
         leaderEpoch: files.leaderEpochs,
         transaction: segment.hasAborts ? transaction : null,
       };
-      await this.#metadata.append([segment], signal);
-      attempt.phase = 'storing';
       counts.add(segment.topic, 'copyRequests');
       const pace = (size: number): Promise<void> => this.#pace(segment.topic, size, signal);
       return await store.copy(segment, { log: files.log, indexes }, { signal, pace });

@@ -3,13 +3,16 @@ import { RemoteLog } from '../core/remote-log.ts';
 import type { TopicIdPartition } from '../core/remote-segment.ts';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
 import { INITIAL_STATUS, LeaderTasks } from './leader-tasks.ts';
+import type { LogRepair } from './log-repair.ts';
 import type { MetadataTopic } from './metadata-topic.ts';
+import { repeat } from './repeated-task.ts';
 import type { SegmentTransfers } from './segment-transfers.ts';
 
 interface TieredPartitionParts {
   readonly environment: TieringEnvironment;
   readonly metadata: MetadataTopic;
   readonly transfers: SegmentTransfers;
+  readonly repair: LogRepair;
 }
 
 export class TieredPartition {
@@ -17,6 +20,9 @@ export class TieredPartition {
   readonly at: TopicIdPartition;
   readonly #parts: TieredPartitionParts;
   #tasks: LeaderTasks | undefined;
+  #leaderEpoch: number | undefined;
+  /** Set while the log is being repaired. */
+  #repairing: AbortController | undefined;
 
   constructor(replica: TieredReplica, parts: TieredPartitionParts) {
     this.replica = replica;
@@ -38,33 +44,49 @@ export class TieredPartition {
   /** Starts or stops the tasks of a leader. */
   applyRole(): void {
     const { isLeader, leaderEpoch } = this.replica;
-    if (!isLeader || this.#tasks?.leaderEpoch !== leaderEpoch) this.stop();
+    if (leaderEpoch !== this.#leaderEpoch || (!isLeader && this.#tasks !== undefined)) this.stop();
+    this.#leaderEpoch = leaderEpoch;
     // Looking for the metadata also starts reading it, which a follower needs as well.
-    if (this.#tasks !== undefined || this.remote === undefined || !isLeader) return;
-    this.#tasks = new LeaderTasks(this.#parts.environment, this.#parts.transfers, this);
+    if (this.#tasks === undefined && this.remote !== undefined && isLeader)
+      this.#tasks = new LeaderTasks(this.#parts.environment, this.#parts.transfers, this);
     this.refresh();
   }
 
   stop(): void {
     this.#tasks?.stop();
     this.#tasks = undefined;
+    this.#repairing?.abort();
+    this.#repairing = undefined;
   }
 
-  /** Tells the log which of its records are in remote storage. A leader also learns of deletions by former leaders. */
+  /** Tells the log which of its records are in remote storage, and starts its repair if the two disagree. */
   refresh(): void {
-    const { remote, replica } = this;
-    const { log } = replica;
-    if (remote === undefined || !log.config.isTiered || this.#tasks?.isDeletingAll === true) return;
-    const { tier, logStartOffset } = log;
+    const { remote } = this;
+    const { tier, config, logStartOffset } = this.replica.log;
+    if (!config.isTiered || this.#tasks?.isDeletingAll === true) return;
+
     // Like Kafka, the log remembers its highest offset after retention has deleted all remote segments.
-    tier.highestRemoteOffset = Math.max(remote.highestOffset, Math.min(tier.highestRemoteOffset, logStartOffset - 1));
-    const firstOffset = replica.isLeader ? remote.firstOffset : logStartOffset;
-    if (firstOffset === logStartOffset) return;
-    replica.deleteRecordsBefore(firstOffset);
-    const fields = { topic: replica.topic, partition: replica.index, from: logStartOffset, to: firstOffset };
-    this.#parts.environment.logger.warn(
-      fields,
-      'raised the log start offset, because no remote segment has these offsets',
-    );
+    const known = tier.highestRemoteOffset;
+    const deleted = known === 'unknown' ? -1 : Math.min(known, logStartOffset - 1);
+    tier.highestRemoteOffset = remote === undefined ? 'unknown' : Math.max(remote.highestOffset, deleted);
+    if (this.#repairing === undefined && this.#parts.repair.isNeeded(this)) this.#startRepair();
+  }
+
+  #startRepair(): void {
+    const { environment, repair } = this.#parts;
+    const repairing = new AbortController();
+    this.#repairing = repairing;
+    const run = async (): Promise<boolean> => {
+      await repair.step(this, repairing.signal);
+      if (repairing.signal.aborted || repair.isNeeded(this)) return true;
+      repairing.abort();
+      this.#repairing = undefined;
+      this.refresh();
+      return true;
+    };
+    const fields = { topic: this.at.topic, partition: this.at.partition };
+    const failure =
+      'a log and its remote segments disagree; nothing is deleted, and the records in doubt are not served';
+    void repeat(environment, repairing.signal, { failure, fields, run });
   }
 }

@@ -5,10 +5,10 @@ import { ObjectStoreError } from '@skarab/object-store';
 import type { Bucket } from './bucket.ts';
 import { LoadingCache } from './cache/loading-cache.ts';
 import { decrypt, IV_SIZE, type KeyRing, TAG_SIZE } from './format/encryption.ts';
-import { decodeManifest, INDEX_KINDS, MAX_MANIFEST_SIZE, type Manifest } from './format/manifest.ts';
+import { decodeManifest, decodeSummary, INDEX_KINDS, MAX_MANIFEST_SIZE, type Manifest } from './format/manifest.ts';
 import { type ObjectKeys, objectKeysOf } from './format/object-keys.ts';
 import { checksumOf } from './format/pieces.ts';
-import type { IndexKind, StoredSegment, StoreStats } from './segment-store.ts';
+import type { IndexKind, NamedSegment, SegmentSummary, StoredSegment, StoreStats } from './segment-store.ts';
 import type { StoreSettings } from './settings/read-properties.ts';
 
 /** A segment whose manifest has been read. */
@@ -81,6 +81,13 @@ export class Catalogue {
     return this.#manifests.get(segment.id, () => this.#manifestLoads.run(() => this.#loadManifest(segment)));
   }
 
+  summaryOf(segment: NamedSegment): Promise<SegmentSummary> {
+    const keys = objectKeysOf({ ...segment, size: 0, customMetadata: null }, this.#prefix);
+    return this.#manifestLoads.run(() =>
+      this.#readManifest(keys, (bytes) => decodeSummary(bytes, segment.startOffset)),
+    );
+  }
+
   async index(segment: StoredSegment, kind: IndexKind): Promise<Uint8Array> {
     const open = await this.open(segment);
     if (!open.indexes[kind]?.size) return EMPTY;
@@ -115,14 +122,18 @@ export class Catalogue {
 
   async #loadManifest(segment: StoredSegment): Promise<OpenSegment> {
     const keys = objectKeysOf(segment, this.#prefix);
+    return this.#readManifest(keys, (bytes) => ({
+      id: segment.id,
+      keys,
+      ...decodeManifest(bytes, segment, (key) => this.#keyRing.unwrap(key)),
+    }));
+  }
+
+  async #readManifest<Result>(keys: ObjectKeys, decode: (bytes: Buffer) => Result): Promise<Result> {
     const pieces: Uint8Array[] = [];
     await this.#bucket.read(keys.manifest, 0, MAX_MANIFEST_SIZE, (piece) => pieces.push(new Uint8Array(piece)));
     try {
-      return {
-        id: segment.id,
-        keys,
-        ...decodeManifest(Buffer.concat(pieces), segment, (key) => this.#keyRing.unwrap(key)),
-      };
+      return decode(Buffer.concat(pieces));
     } catch (error) {
       if (error instanceof ObjectStoreError) throw error;
       throw this.#bucket.damaged(

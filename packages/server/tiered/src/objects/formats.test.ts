@@ -193,7 +193,7 @@ test('lists the objects below the prefix with their segments', async () => {
   await store.copy(segment, files, unpaced);
   await store.check(signal);
   for (const key of ['a/foreign', 'b/other']) await bucket.put(key, [], { signal });
-  const { size: _, customMetadata: __, ...named } = segment;
+  const named = { topic: segment.topic, topicId: segment.topicId, partition: 7, startOffset: 3000, id: segment.id };
   const listed = (await Array.fromAsync(store.list(signal))).map((object) => [object.key, object.segment]);
   assert.deepEqual(listed, [...store.keysOf(segment).map((key) => [key, named]), ['a/foreign', undefined]]);
   assert.deepEqual([await store.has('b/other', signal), await store.has('b/none', signal)], [true, false]);
@@ -219,4 +219,16 @@ test('decompression fails for a frame that is short or long, and ends if other b
     target.set(PLUGIN_SAMPLE.log),
   );
   assert.ok(target.equals(PLUGIN_SAMPLE.log));
+});
+
+test('reads the offsets, epochs and timestamp of a segment from its manifest alone, and from that of the plugin', async () => {
+  const { store, bucket } = await openTestStore({ 'key.prefix': 'plain/' });
+  const { segment, files } = PLUGIN_SAMPLE;
+  const { nextOffset, size, maxTimestamp, epochs, hasAborts } = segment;
+  await store.copy(segment, files, unpaced);
+  assert.deepEqual(await store.summaryOf(segment), { nextOffset, size, maxTimestamp, epochs, hasAborts });
+  const key = store.keysOf(segment)[2]!;
+  const recorded = JSON.parse(readFileSync(join(PLUGIN_DATA, 'objects.json'), 'utf8'))[key];
+  await bucket.put(key, [Buffer.from(recorded, 'base64')], { signal });
+  assert.deepEqual(await store.summaryOf(segment), { nextOffset, size, maxTimestamp, epochs, hasAborts });
 });

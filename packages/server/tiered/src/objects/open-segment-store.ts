@@ -6,7 +6,7 @@ import type { Storage } from '@skarab/storage';
 import { Bucket } from './bucket.ts';
 import { Catalogue } from './catalogue.ts';
 import { KeyRing } from './format/encryption.ts';
-import { objectKeysOf, segmentOfKey } from './format/object-keys.ts';
+import { directoryOf, MANIFEST_SUFFIX, objectKeysOf, segmentOfKey } from './format/object-keys.ts';
 import { openObjectStore } from './open-object-store.ts';
 import { SegmentReader } from './segment-reader.ts';
 import type { CacheStats, SegmentObject, SegmentStore, StoredSegment, StoreStats } from './segment-store.ts';
@@ -14,6 +14,8 @@ import { SegmentWriter } from './segment-writer.ts';
 import type { StoreSettings } from './settings/read-properties.ts';
 
 export { type StoreSettings, storeSettingsOf } from './settings/read-properties.ts';
+
+const PROBE = 'skarab-check-';
 
 export interface SegmentStoreContext {
   readonly clock: Clock;
@@ -63,16 +65,20 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
     copy: (segment, files, options) => masked(writer.copy(segment, files, options)),
     index: (segment, kind) => masked(catalogue.index(segment, kind)),
     read: (segment, position, target, following) => masked(reader.read(segment, position, target, following)),
-    check: (signal) => masked(checkStore(objects, `${prefix}skarab-check-${randomUuid(random.bytes)}`, signal)),
+    check: (signal, name = randomUuid(random.bytes)) => masked(checkStore(objects, prefix + PROBE + name, signal)),
+    summaryOf: (segment) => masked(catalogue.summaryOf(segment)),
     has: async (key, signal) => (await masked(objects.describe(key, signal))) !== undefined,
     async delete(segment, signal) {
       // Its pages are left to age, because retention may delete thousands of segments at once.
       catalogue.forget(segment);
       for (const key of keysOf(segment).reverse()) await masked(bucket.delete(key, signal));
     },
-    async *list(signal): AsyncGenerator<SegmentObject> {
-      for await (const object of objects.list(prefix, signal))
-        yield { ...object, segment: segmentOfKey(object.key, prefix) };
+    async *list(signal, partition): AsyncGenerator<SegmentObject> {
+      for await (const object of objects.list(prefix + (partition ? directoryOf(partition) : ''), signal)) {
+        const { key } = object;
+        if (key.startsWith(prefix + PROBE)) continue;
+        yield { ...object, segment: segmentOfKey(key, prefix), isManifest: key.endsWith(MANIFEST_SUFFIX) };
+      }
     },
     async close() {
       bucket.close();

@@ -1,5 +1,6 @@
 /** The port for whole segments in remote storage. Source: org.apache.kafka.server.log.remote.storage.RemoteStorageManager. */
 import { type ByteSource, KafkaError, type Uuid } from '@skarab/base';
+import type { ClosedSegment } from '@skarab/log';
 import type { ListedObject } from '@skarab/object-store';
 
 /** What identifies the objects of one copy of a segment. */
@@ -37,7 +38,12 @@ export type NamedSegment = Omit<StoredSegment, 'size' | 'customMetadata'>;
 export interface SegmentObject extends ListedObject {
   /** Undefined if the object belongs to no segment. */
   readonly segment: NamedSegment | undefined;
+  /** The manifest is stored last and deleted first, so it shows that the segment is complete. */
+  readonly isManifest: boolean;
 }
+
+/** What a manifest says about the records of its segment. */
+export type SegmentSummary = Omit<ClosedSegment, 'startOffset'>;
 
 export interface CacheStats {
   hits: number;
@@ -66,7 +72,7 @@ export interface SegmentStore {
   /** The setting `request.timeout.ms`. */
   readonly timeoutMs: number;
   /** Stores the objects of a segment, and returns its custom metadata. After a failure, the caller must `delete` the segment. */
-  copy(segment: StoredSegment, files: SegmentFiles, options: CopyOptions): Promise<Uint8Array | null>;
+  copy(segment: StoredSegment & SegmentSummary, files: SegmentFiles, options: CopyOptions): Promise<Uint8Array | null>;
   /** Deletes all that exists of a segment, also its unfinished uploads. */
   delete(segment: StoredSegment, signal: AbortSignal): Promise<void>;
   /** Returns the bytes of an index, which the caller must not change. A missing transaction index is empty. */
@@ -87,10 +93,18 @@ export interface SegmentStore {
   forget(segment: StoredSegment): void;
   /** Keeps the cache of indexes within `size` bytes from now on. The limit of the store's settings still applies. */
   limitIndexCache(size: number): void;
-  /** Writes, reads, lists and deletes a small object. Errors: `ObjectStoreError`, with one sentence that says what is wrong. */
-  check(signal: AbortSignal): Promise<void>;
-  /** Yields all objects below the prefix, in any order. */
-  list(signal: AbortSignal): AsyncIterable<SegmentObject>;
+  /**
+   * Writes, reads, lists and deletes a small object, whose key ends with `name` or else is random.
+   * Errors: `ObjectStoreError`, with one sentence that says what is wrong.
+   */
+  check(signal: AbortSignal, name?: string): Promise<void>;
+  /** Yields the objects of a partition, or else all below the prefix except those of `check`, in any order. */
+  list(
+    signal: AbortSignal,
+    partition?: Pick<NamedSegment, 'topic' | 'topicId' | 'partition'>,
+  ): AsyncIterable<SegmentObject>;
+  /** Reads the manifest of a segment without the help of its metadata. */
+  summaryOf(segment: NamedSegment): Promise<SegmentSummary>;
   /** Returns the keys of the objects that a finished copy has: log, indexes and manifest. Custom metadata can put them below another prefix. */
   keysOf(segment: StoredSegment): readonly string[];
   /** Returns whether an object exists. */

@@ -17,7 +17,7 @@ import {
 import { customMetadataOf, objectKeysOf } from './format/object-keys.ts';
 import { checksumOf, PAGE_SIZE } from './format/pieces.ts';
 import { compressed } from './format/zstd.ts';
-import type { CopyOptions, IndexKind, SegmentFiles, StoredSegment } from './segment-store.ts';
+import type { CopyOptions, IndexKind, SegmentFiles, SegmentSummary, StoredSegment } from './segment-store.ts';
 import type { StoreSettings } from './settings/read-properties.ts';
 
 interface Upload extends CopyOptions {
@@ -49,7 +49,11 @@ export class SegmentWriter {
   }
 
   /** See `SegmentStore.copy`. A copy that waits for a free slot ends as soon as its signal is aborted. */
-  copy(segment: StoredSegment, files: SegmentFiles, { signal: own, pace }: CopyOptions): Promise<Uint8Array | null> {
+  copy(
+    segment: StoredSegment & SegmentSummary,
+    files: SegmentFiles,
+    { signal: own, pace }: CopyOptions,
+  ): Promise<Uint8Array | null> {
     const signal = AbortSignal.any([own, this.#bucket.signal]);
     return new Promise((resolve, reject) => {
       const giveUp = (): void => reject(aborted());
@@ -64,7 +68,7 @@ export class SegmentWriter {
   }
 
   async #store(
-    segment: StoredSegment,
+    segment: StoredSegment & SegmentSummary,
     { log, indexes }: SegmentFiles,
     options: CopyOptions,
   ): Promise<Uint8Array | null> {

@@ -5,7 +5,7 @@
  * Source: io.aiven.kafka.tieredstorage.manifest.SegmentManifestV1.
  */
 import { Buffer } from 'node:buffer';
-import type { IndexKind, StoredSegment } from '../segment-store.ts';
+import type { IndexKind, SegmentSummary, StoredSegment } from '../segment-store.ts';
 import { decodeChunkSizes, encodeChunkSizes } from './chunk-sizes.ts';
 import { type DataKey, IV_SIZE, TAG_SIZE, type WrappedKey } from './encryption.ts';
 import { PAGE_SIZE } from './pieces.ts';
@@ -57,7 +57,7 @@ export interface Written {
 }
 
 export function encodeManifest(
-  segment: StoredSegment,
+  segment: StoredSegment & SegmentSummary,
   { chunkSize, blocks, isCompressed, encryption, indexes }: Written,
 ): Uint8Array {
   const { topic, topicId, partition, id, startOffset, size } = segment;
@@ -82,6 +82,9 @@ export function encodeManifest(
     remoteLogSegmentMetadata: {
       remoteLogSegmentId: { topicIdPartition: { topicId, topicPartition: { topic, partition } }, id },
       startOffset,
+      endOffset: segment.nextOffset - 1,
+      maxTimestampMs: Math.floor(segment.maxTimestamp),
+      segmentLeaderEpochs: Object.fromEntries(segment.epochs.map((entry) => [entry.epoch, entry.startOffset])),
       crc32c: { log: checksums.toString('base64'), ...byKind((kind) => indexes[kind]?.checksum ?? null) },
     },
   };
@@ -89,6 +92,31 @@ export function encodeManifest(
 }
 
 type Fields = Readonly<Record<string, unknown>>;
+
+/** Returns what a manifest says about the records of its segment. The plugin writes the same fields. Any error says what is wrong. */
+export function decodeSummary(bytes: Buffer, startOffset: number): SegmentSummary {
+  const { chunkIndex, segmentIndexes, remoteLogSegmentMetadata } = fieldsOf(JSON.parse(bytes.toString()));
+  const metadata = fieldsOf(remoteLogSegmentMetadata);
+  integerIn(metadata, 'startOffset', startOffset, startOffset);
+  const endOffset = integerIn(metadata, 'endOffset', startOffset, Number.MAX_SAFE_INTEGER);
+  const starts = fieldsOf(metadata['segmentLeaderEpochs']);
+  // Keys that are integers come in ascending order.
+  const epochs = Object.keys(starts).map((epoch) => ({
+    epoch: Number(epoch),
+    startOffset: integerIn(starts, epoch, startOffset, endOffset + 1),
+  }));
+  check(
+    epochs.length > 0 && epochs.every(({ epoch }) => Number.isInteger(epoch) && epoch >= 0),
+    'it has no leader epochs',
+  );
+  return {
+    nextOffset: endOffset + 1,
+    size: integerIn(fieldsOf(chunkIndex), 'originalFileSize', 0, 2 ** 31),
+    maxTimestamp: integerIn(metadata, 'maxTimestampMs', -1, 2 ** 63),
+    epochs,
+    hasAborts: Number(fieldsOf(fieldsOf(segmentIndexes)['transaction'])['size']) > 0,
+  };
+}
 
 /** Errors: those of `unwrap`; any other error says why the bytes are no manifest of this segment. */
 export function decodeManifest(bytes: Buffer, segment: StoredSegment, unwrap: (key: WrappedKey) => DataKey): Manifest {

@@ -12,15 +12,26 @@ export interface ObjectKeys {
 const [SIZE_TAG, PREFIX_TAG, KEY_TAG] = [0, 1, 2];
 const KEY = /^([\w.-]+)-([\w-]{22})\/(\d+)\/(\d{20})-([\w-]{22})\.(?:log|indexes|rsm-manifest)$/;
 
-function pathOf({ topic, topicId, partition, startOffset, id }: NamedSegment): string {
-  return `${topic}-${topicId}/${partition}/${String(startOffset).padStart(20, '0')}-${id}`;
+export const MANIFEST_SUFFIX = '.rsm-manifest';
+
+/** Returns what the keys of a partition begin with after the prefix. */
+export function directoryOf({
+  topic,
+  topicId,
+  partition,
+}: Pick<NamedSegment, 'topic' | 'topicId' | 'partition'>): string {
+  return `${topic}-${topicId}/${partition}/`;
+}
+
+function pathOf(segment: NamedSegment): string {
+  return `${directoryOf(segment)}${String(segment.startOffset).padStart(20, '0')}-${segment.id}`;
 }
 
 /** Errors: `DamagedSegmentError` if the custom metadata is not the plugin's. */
 export function objectKeysOf(segment: StoredSegment, prefix: string): ObjectKeys {
   const texts = customTextsOf(segment);
   const start = (texts.get(PREFIX_TAG) ?? prefix) + (texts.get(KEY_TAG) ?? pathOf(segment));
-  return { log: `${start}.log`, indexes: `${start}.indexes`, manifest: `${start}.rsm-manifest` };
+  return { log: `${start}.log`, indexes: `${start}.indexes`, manifest: start + MANIFEST_SUFFIX };
 }
 
 /** Returns undefined if the key is not that of a segment's object directly below the prefix. */

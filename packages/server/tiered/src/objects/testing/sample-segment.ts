@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { type ByteSource, seededRandom, type Uuid } from '@skarab/base';
 import { INDEX_KINDS } from '../format/manifest.ts';
-import type { CopyOptions, SegmentFiles, SegmentStore, StoredSegment } from '../segment-store.ts';
+import type { CopyOptions, SegmentFiles, SegmentStore, SegmentSummary, StoredSegment } from '../segment-store.ts';
 
 export interface Sample {
-  readonly segment: StoredSegment;
+  readonly segment: StoredSegment & SegmentSummary;
   readonly log: Buffer;
   readonly files: SegmentFiles;
 }
@@ -37,7 +37,14 @@ export function sampleSegment(size: number, number = 0, partition = 0): Sample {
   };
   const id = `s${String(number).padStart(20, '0')}A` as Uuid;
   const topicId = 'lZ6vvmajTWKDBUTV6SQAtQ' as Uuid;
-  const segment = { topic: 'my-topic', topicId, partition, id, startOffset: 1000 * number, size, customMetadata: null };
+  const startOffset = 1000 * number;
+  const summary = {
+    nextOffset: startOffset + 10,
+    maxTimestamp: 1,
+    epochs: [{ epoch: 0, startOffset }],
+    hasAborts: number % 2 === 1,
+  };
+  const segment = { topic: 'my-topic', topicId, partition, id, startOffset, size, customMetadata: null, ...summary };
   return { segment, log, files: { log: sourceOf(log), indexes } };
 }
 
