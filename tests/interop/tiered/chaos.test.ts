@@ -72,7 +72,7 @@ async function audit(cluster: ProcessCluster, server: S3Server) {
   const client = await RawClient.connect(watch.leaderPort(0)!);
   const store = await openSegmentStore(storeSettingsOf(new Map(Object.entries(storeProperties(server)))), context);
   let offset = 0;
-  const readMetadata = async (apply: (value: Uint8Array) => void): Promise<void> => {
+  const readMetadata = async (apply: (value: Uint8Array) => void): Promise<'whole'> => {
     for (let endOffset = offset + 1; offset < endOffset; ) {
       const { records, highWatermark } = await fetchPartition(client, REMOTE_LOG_METADATA_TOPIC, 0, offset);
       endOffset = highWatermark;
@@ -81,9 +81,16 @@ async function audit(cluster: ProcessCluster, server: S3Server) {
         offset = batch.nextOffset;
       }
     }
+    return 'whole';
+  };
+  const inspected = {
+    readMetadata,
+    topics: async () => [],
+    isTiered: async () => true,
+    offsets: async () => 'unknown' as const,
   };
   try {
-    return await auditStore({ store, readMetadata, onListed: () => {}, signal: new AbortController().signal });
+    return await auditStore({ store, cluster: inspected, onListed: () => {}, signal: new AbortController().signal });
   } finally {
     client.close();
     await store.close();
@@ -107,7 +114,11 @@ test('every acknowledged record is read from S3 after kills, and the bucket has 
       segmentCount = found.segmentCount;
       assert.deepEqual(found.missing, []);
       const unfinished = found.unfinishedCount > 0 ? [`${found.unfinishedCount} unfinished segments`] : [];
-      return [...unfinished, ...found.orphaned.map(({ key }) => key), ...(await server.uploads())];
+      return [
+        ...unfinished,
+        ...[...found.orphaned, ...found.unlisted].map(({ key }) => key),
+        ...(await server.uploads()),
+      ];
     });
     t.diagnostic(`${segmentCount} remote segments`);
     assert.ok(segmentCount > 2 * PARTITIONS, 'nothing was copied during the faults');

@@ -9,7 +9,7 @@ import { Kafka } from '@skarab/client';
 import { runProgram } from '@skarab/command-line/testing';
 import { startBroker } from '@skarab/testing';
 import { skarab } from '../src/skarab.ts';
-import { verifyStorageCommand } from '../src/verify-storage/verify-storage-command.ts';
+import { verifyStorageCommand } from '../src/tiered/verify-storage-command.ts';
 
 const program = skarab([verifyStorageCommand], '1.2.3');
 
@@ -59,7 +59,7 @@ test('lists missing, orphaned and foreign objects, and deletes only the orphans'
   );
   assert.match(
     (await verify('--delete-orphans')).stdout,
-    /^Objects: 1 missing, 1 orphaned, 1 of no topic of this cluster\.$/m,
+    /^Objects: 1 missing, 1 orphaned, 0 unlisted, 1 of no topic of this cluster\.$/m,
   );
   assert.deepEqual(
     [orphan, keys[0]!, 'notes.txt'].map((key) => existsSync(join(bucket, key))),

@@ -13,7 +13,8 @@ const OWN_COMMANDS: Readonly<Record<string, () => Promise<Command>>> = {
   rebalance: async () => (await import('../rebalance/rebalance-command.ts')).rebalanceCommand,
   operator: async () => (await import('../operator/operator-command.ts')).operatorCommand,
   doctor: async () => (await import('./doctor-command.ts')).doctorCommand,
-  'verify-storage': async () => (await import('../verify-storage/verify-storage-command.ts')).verifyStorageCommand,
+  'verify-storage': async () => (await import('../tiered/verify-storage-command.ts')).verifyStorageCommand,
+  'rebuild-tiered': async () => (await import('../tiered/rebuild-command.ts')).rebuildCommand,
   load: async () => (await import('../load/load-command.ts')).loadCommand,
   completion: async () => (await import('./completion-command.ts')).completionCommand(loadAllCommands),
 };

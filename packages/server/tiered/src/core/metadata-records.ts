@@ -27,6 +27,7 @@ const { REMOTE_LOG_SEGMENT_METADATA_RECORD: ADDED, REMOTE_LOG_SEGMENT_METADATA_U
   StorageRecordType;
 
 type SegmentUpdate = Pick<RemoteSegment, keyof TopicIdPartition | 'id' | 'state' | 'customMetadata'>;
+export type SegmentEvent = RemoteSegment | SegmentUpdate;
 
 /** Returns the partition of the metadata topic that has the records about a partition. */
 export function metadataPartitionOf(topicId: Uuid, partition: number, partitionCount: number): number {
@@ -76,7 +77,7 @@ export function encodeSegmentEvent(segment: RemoteSegment, brokerId: number, now
  *
  * Errors: `KafkaError` if the value cannot be decoded.
  */
-export function decodeSegmentEvent(value: Uint8Array): RemoteSegment | SegmentUpdate | undefined {
+export function decodeSegmentEvent(value: Uint8Array): SegmentEvent | undefined {
   const reader = new Reader(value);
   if (reader.unsignedVarint() !== FRAME_VERSION) throw new CorruptDataError('The record has an unknown frame version');
   const [type, version] = [reader.unsignedVarint(), reader.unsignedVarint()];

@@ -7,7 +7,7 @@
 import { getOrInsert, readUint32, type Uuid, writeInt32 } from '@skarab/base';
 import { Reader, Writer } from '@skarab/protocol';
 import { crc32c } from '@skarab/records';
-import { decodeSegmentEvent } from './metadata-records.ts';
+import { decodeSegmentEvent, type SegmentEvent } from './metadata-records.ts';
 import { keyOf, SegmentState, type TopicIdPartition } from './remote-segment.ts';
 import { SegmentTable } from './segment-table.ts';
 
@@ -64,7 +64,11 @@ export class MetadataState {
   /** Applies the value of a record, and returns the partition that it is about. Errors: `KafkaError` if the value cannot be decoded. */
   apply(value: Uint8Array): TopicIdPartition | undefined {
     const event = decodeSegmentEvent(value);
-    if (event === undefined) return undefined;
+    return event && this.applyEvent(event);
+  }
+
+  /** Like `apply`, for a record that has been decoded. */
+  applyEvent(event: SegmentEvent): TopicIdPartition {
     const key = keyOf(event);
     const table = getOrInsert(this.#tables, key, () => new SegmentTable(event));
     if (!('startOffset' in event)) table.update(event.id, event.state, event.customMetadata);

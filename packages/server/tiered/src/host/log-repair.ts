@@ -20,7 +20,7 @@ interface RepairedPartition {
 }
 
 const CONCURRENCY = 16;
-const REBUILD = 'run skarab rebuild-tiered to list its segments again';
+const REBUILD = 'run skarab rebuild-tiered, or see skarab verify-storage';
 
 export class LogRepair {
   readonly #environment: TieringEnvironment;
@@ -135,6 +135,9 @@ export class LogRepair {
       if (segment === undefined || !isManifest || segment.startOffset >= offset) continue;
       // The listing may be older than the deletion of the segment.
       if (partition.remote?.table.get(segment.id) !== undefined || !(await store.has(key, signal))) continue;
+      const { logStartOffset } = partition.replica.log;
+      if (segment.startOffset < logStartOffset && (await store.summaryOf(segment)).nextOffset <= logStartOffset)
+        continue;
       throw new StateError(`The store has the segment ${key}, which the metadata lacks; ${REBUILD}`);
     }
   }

@@ -12,6 +12,8 @@ export class MetadataReader {
   readonly #progress: Progress;
   /** By partition: the offset of the next record to read. */
   readonly #positions = new Map<number, number>();
+  /** True if a record has been deleted unread. */
+  isShortened = false;
 
   constructor(kafka: Kafka, progress: Progress) {
     this.#kafka = kafka;
@@ -26,13 +28,16 @@ export class MetadataReader {
       .catch(explainAbsence)
       .finally(() => admin.close());
     const all = partitions.map(({ partition }) => ({ topic: TOPIC, partition }));
-    const consumer = this.#kafka.consumer({ autoOffsetReset: 'earliest', allowAutoTopicCreation: false });
+    const consumer = this.#kafka.consumer({ autoOffsetReset: 'none', allowAutoTopicCreation: false });
     await this.#read(consumer, all, apply).finally(() => consumer.close({ timeoutMs: CLOSE_MS }));
   }
 
   async #read(consumer: Consumer, all: readonly TopicPartition[], apply: (value: Uint8Array) => void): Promise<void> {
-    for (const { partition, offset } of await consumer.offsetsAt('earliest', all))
-      this.#positions.set(partition, Math.max(offset, this.#positions.get(partition) ?? 0));
+    for (const { partition, offset } of await consumer.offsetsAt('earliest', all)) {
+      const position = this.#positions.get(partition) ?? 0;
+      this.isShortened ||= offset > position;
+      this.#positions.set(partition, Math.max(offset, position));
+    }
     const ends = await consumer.offsetsAt('latest', all);
     const left = (): number =>
       ends.reduce((sum, { partition, offset }) => sum + Math.max(0, offset - this.#positions.get(partition)!), 0);

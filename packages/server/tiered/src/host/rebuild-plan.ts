@@ -1,0 +1,154 @@
+/**
+ * Finds out what the store has of tiered topics, and what a cluster lacks of it. It changes nothing.
+ *
+ * A segment counts if it has a manifest, because that is stored last and deleted first. The manifest has all of its metadata.
+ */
+import { ConcurrencyLimit, getOrInsert, KafkaError, type Uuid } from '@skarab/base';
+import { ObjectStoreError } from '@skarab/object-store';
+import { lastEpochOf } from '../core/lost-history.ts';
+import { type RemoteSegment, SegmentState } from '../core/remote-segment.ts';
+import type { NamedSegment, SegmentStore } from '../objects/segment-store.ts';
+import { type InspectedCluster, type InspectedTopic, type LogOffsets, MetadataHistory } from './inspected-cluster.ts';
+import { outlookOf, type PartitionOutlook } from './partition-outlook.ts';
+import { OBJECTS_PER_SEGMENT } from './store-audit.ts';
+
+export interface RebuildOptions {
+  readonly store: SegmentStore;
+  readonly cluster: InspectedCluster;
+  /** Names or IDs of topics. If it is empty, all topics of the store count. */
+  readonly topics: readonly string[];
+  /** Whether topics that the cluster does not have are created. */
+  readonly createsTopics: boolean;
+  onProgress(what: string, done: number, total: number): void;
+  readonly signal: AbortSignal;
+}
+
+export interface PartitionPlan extends PartitionOutlook {
+  readonly partition: number;
+  /** The segments that must be written to the metadata topic. */
+  readonly added: readonly RemoteSegment[];
+}
+
+export interface TopicPlan extends InspectedTopic {
+  readonly action: 'create' | 'repair' | 'skip';
+  /** Why the topic is skipped; else null. */
+  readonly reason: string | null;
+  /** For a new topic: its least number of partitions, and a leader epoch above those of all its segments. */
+  readonly partitionCount: number;
+  readonly leaderEpoch: number;
+  readonly partitions: readonly PartitionPlan[];
+}
+
+/** A segment as the listing shows it. */
+interface Listed extends NamedSegment {
+  objectCount: number;
+  hasManifest: boolean;
+}
+
+interface StoredTopic extends InspectedTopic {
+  readonly segments: Map<Uuid, Listed>;
+}
+
+const CONCURRENCY = 32;
+
+/** Errors: `ObjectStoreError`, and those of `cluster`. */
+export async function planRebuild(options: RebuildOptions): Promise<TopicPlan[]> {
+  const { cluster, createsTopics } = options;
+  const stored = await listTopics(options);
+  // The first record of a copy precedes its objects, so the metadata is read after the listing.
+  const metadata = new MetadataHistory(cluster);
+  await metadata.update();
+  const existing = await cluster.topics();
+
+  const plans: TopicPlan[] = [];
+  const progress = { done: 0, total: stored.reduce((sum, { segments }) => sum + segments.size, 0) };
+  const onSegment = (): void => options.onProgress('Reading manifests', ++progress.done, progress.total);
+  for (const topic of stored) {
+    const { name, topicId } = topic;
+    const present = existing.find((one) => one.name === name);
+    const hasNamesake = stored.some((one) => one.name === name && one !== topic);
+    let reason: string | null = null;
+    if (present === undefined && !createsTopics) reason = 'the cluster does not have it; --create-topics creates it';
+    else if (present === undefined && hasNamesake)
+      reason = 'the store has several topics of this name; choose one with --topic ID';
+    else if (present !== undefined && present.topicId !== topicId)
+      reason = 'the cluster has another topic of this name';
+    else if (present !== undefined && !(await cluster.isTiered(name))) reason = 'its tiering is disabled';
+    if (reason !== null) {
+      progress.done += topic.segments.size;
+      plans.push({ name, topicId, action: 'skip', reason, partitionCount: 0, leaderEpoch: 0, partitions: [] });
+      continue;
+    }
+
+    const offsets = present === undefined ? 'unknown' : await cluster.offsets(name);
+    const partitions: PartitionPlan[] = [];
+    let leaderEpoch = 0;
+    for (const [partition, listed] of Map.groupBy(topic.segments.values(), (one) => one.partition)) {
+      const log = offsets === 'unknown' ? undefined : offsets[partition];
+      partitions.push(await planPartition(listed, log, metadata, { ...options, onSegment }));
+      for (const one of metadata.state.tableOf(listed[0]!).all()) leaderEpoch = Math.max(leaderEpoch, lastEpochOf(one));
+    }
+    partitions.sort((a, b) => a.partition - b.partition);
+    const partitionCount = partitions.at(-1)!.partition + 1;
+    const action = present === undefined ? 'create' : 'repair';
+    plans.push({ name, topicId, action, reason, partitionCount, leaderEpoch: leaderEpoch + 1, partitions });
+  }
+  return plans;
+}
+
+async function listTopics({ store, topics, onProgress, signal }: RebuildOptions): Promise<StoredTopic[]> {
+  const found = new Map<Uuid, StoredTopic>();
+  let count = 0;
+  for await (const { segment, isManifest } of store.list(signal)) {
+    onProgress('Listing the store', ++count, Number.POSITIVE_INFINITY);
+    if (segment === undefined) continue;
+    const { topic: name, topicId } = segment;
+    if (topics.length > 0 && !topics.includes(name) && !topics.includes(topicId)) continue;
+    const { segments } = getOrInsert(found, topicId, () => ({ name, topicId, segments: new Map() }));
+    const listed = getOrInsert(segments, segment.id, () => ({ ...segment, objectCount: 0, hasManifest: false }));
+    listed.objectCount++;
+    listed.hasManifest ||= isManifest;
+  }
+  return [...found.values()].sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** Adds the segments that the metadata lacks to its state. `log` is undefined if the offsets of the partition are unknown. */
+async function planPartition(
+  listed: readonly Listed[],
+  log: LogOffsets | undefined,
+  metadata: MetadataHistory,
+  { store, signal, onSegment }: RebuildOptions & { onSegment(): void },
+): Promise<PartitionPlan> {
+  const [added, problems] = [[] as RemoteSegment[], [] as string[]];
+  const counts = { unfinished: 0, passed: 0 };
+  const examine = async ({ objectCount, hasManifest, ...named }: Listed): Promise<void> => {
+    if (metadata.deleted.has(named.id) || metadata.state.tableOf(named).get(named.id) !== undefined) return;
+    if (!hasManifest) return void counts.unfinished++;
+    const [logKey, , manifestKey] = store.keysOf({ ...named, size: 0, customMetadata: null });
+    try {
+      const summary = await store.summaryOf(named);
+      // Retention would delete such a segment as soon as the metadata had it.
+      if (log !== undefined && summary.nextOffset <= log.startOffset) return void counts.passed++;
+      added.push({ ...named, ...summary, state: SegmentState.COPY_STARTED, customMetadata: null, isRebuilt: true });
+      if (objectCount < OBJECTS_PER_SEGMENT)
+        problems.push(`${logKey} or its indexes are missing, so consumers stop there`);
+    } catch (error) {
+      if (error instanceof ObjectStoreError || !(error instanceof KafkaError)) throw error;
+      if (await store.has(manifestKey!, signal))
+        problems.push(`${error.message}; restore it, or move it out of the store`);
+    }
+  };
+  const limit = new ConcurrencyLimit(CONCURRENCY);
+  await Promise.all(listed.map((one) => limit.run(() => examine(one).then(onSegment))));
+
+  added.sort((a, b) => a.startOffset - b.startOffset);
+  for (const segment of added) metadata.state.applyEvent(segment);
+  const outlook = await outlookOf(metadata.state.tableOf(listed[0]!), log, store);
+  const notes = [...outlook.notes];
+  if (counts.unfinished > 0) notes.push(`${counts.unfinished} unfinished copies have no manifest, and are left out`);
+  if (counts.passed > 0)
+    notes.push(
+      `${counts.passed} segments lie below the log start offset, and are left out; a new cluster can read them`,
+    );
+  return { ...outlook, partition: listed[0]!.partition, added, problems: [...problems, ...outlook.problems], notes };
+}

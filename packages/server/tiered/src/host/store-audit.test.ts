@@ -1,0 +1,68 @@
+/** The evidence that makes an object an orphan, which `skarab verify-storage --delete-orphans` deletes. */
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { encodeSegmentEvent } from '../core/metadata-records.ts';
+import { SegmentState } from '../core/remote-segment.ts';
+import { sampleSegment, unpaced } from '../objects/testing/sample-segment.ts';
+import { openTestStore } from '../objects/testing/test-store.ts';
+import type { InspectedCluster } from './inspected-cluster.ts';
+import { auditStore } from './store-audit.ts';
+
+const { COPY_STARTED, COPY_FINISHED, DELETE_STARTED, DELETE_FINISHED } = SegmentState;
+const { signal } = unpaced;
+
+interface Situation {
+  readonly isComplete?: boolean;
+  /** The records about the suspect. */
+  readonly states?: readonly SegmentState[];
+  readonly cluster?: Partial<InspectedCluster>;
+  readonly extent?: 'whole' | 'shortened';
+  readonly localStartOffset?: number;
+}
+
+/** The metadata has a segment with the offsets 0 to 9. The store has a second copy of it, whose class is returned. */
+async function classOf({
+  isComplete = false,
+  states = [],
+  extent = 'whole',
+  localStartOffset = 10,
+  ...rest
+}: Situation) {
+  const { store, bucket } = await openTestStore({});
+  const { segment, files } = sampleSegment(10);
+  const suspect = { ...segment, id: sampleSegment(10, 1).segment.id };
+  for (const one of [segment, suspect]) await store.copy(one, files, unpaced);
+  if (!isComplete) await bucket.delete(store.keysOf(suspect)[2]!, signal);
+  const events = [
+    ...[COPY_STARTED, COPY_FINISHED].map((state) => ({ ...segment, state })),
+    ...states.map((state) => ({ ...suspect, state })),
+  ];
+  const cluster: InspectedCluster = {
+    async readMetadata(apply) {
+      for (const event of events.splice(0)) apply(encodeSegmentEvent(event, 1, 0));
+      return extent;
+    },
+    topics: async () => [{ name: segment.topic, topicId: segment.topicId }],
+    isTiered: async () => true,
+    offsets: async () => [{ startOffset: 0, localStartOffset, endOffset: 30 }],
+    ...rest.cluster,
+  };
+  const audit = await auditStore({ store, cluster, onListed() {}, signal });
+  return (['orphaned', 'unlisted', 'foreign'] as const).filter((name) => audit[name].length > 0).join();
+}
+
+test('calls a complete segment orphaned only if the metadata has recorded its deletion', async () => {
+  assert.equal(await classOf({ isComplete: true }), 'unlisted');
+  assert.equal(
+    await classOf({ isComplete: true, states: [COPY_STARTED, DELETE_STARTED, DELETE_FINISHED] }),
+    'orphaned',
+  );
+});
+
+test('calls the remains of a copy orphaned only if the whole metadata has all remote records of a known log', async () => {
+  assert.equal(await classOf({}), 'orphaned');
+  assert.equal(await classOf({ extent: 'shortened' }), 'unlisted');
+  assert.equal(await classOf({ localStartOffset: 20 }), 'unlisted');
+  assert.equal(await classOf({ cluster: { offsets: async () => 'unknown' } }), 'unlisted');
+  assert.equal(await classOf({ cluster: { topics: async () => [] } }), 'unlisted');
+});
