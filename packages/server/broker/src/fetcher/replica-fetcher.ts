@@ -31,6 +31,8 @@ export interface ReplicaFetcherOptions {
   readonly quota: ReplicationQuota;
   /** Writes staged records, so that they become visible. */
   readonly flushStaged: () => void;
+  /** `follower.fetch.last.tiered.offset.enable`. */
+  readonly skipsTiered?: () => boolean;
   readonly logger: Logger;
 }
 
@@ -50,6 +52,8 @@ interface FollowedPartition {
   isPrepared: boolean;
   /** True while the host waits for remote storage. */
   isSuspended: boolean;
+  /** How often the empty log may still try to start after its leader's remote segments, instead of copying them. */
+  skipAttempts: number;
 }
 
 /** The next action of the host. */
@@ -84,6 +88,7 @@ const WRITE_CHECK_MS = 20;
 const WRITE_WAIT_MS = 5;
 /** The delay after the first error of a stale leader; it doubles with each consecutive one. */
 const FIRST_DELAY_MS = 10;
+const MAX_SKIP_ATTEMPTS = 5;
 const DENIAL_INTERVAL_MS = 10_000;
 const MISSING_RIGHT =
   'the leader refuses to replicate: the user of this node needs CLUSTER_ACTION on the cluster, for example as one of super.users';
@@ -122,6 +127,7 @@ export class ReplicaFetcher {
       lag: undefined,
       isPrepared: false,
       isSuspended: false,
+      skipAttempts: MAX_SKIP_ATTEMPTS,
     };
     this.#followed.delete(key);
     this.#followed.set(key, followed);
@@ -203,7 +209,10 @@ export class ReplicaFetcher {
         if (followed === undefined) continue;
         const { errorCode } = data;
         const isMoved = errorCode === ErrorCode.OFFSET_MOVED_TO_TIERED_STORAGE;
-        if (errorCode === ErrorCode.NONE) {
+        if (errorCode === ErrorCode.NONE && this.#triesToSkip(followed, data)) {
+          followed.skipAttempts--;
+          outOfRange.push({ partition: followed.partition, leaderEpoch: followed.leaderEpoch });
+        } else if (errorCode === ErrorCode.NONE) {
           followed.staleLeaderErrors = 0;
           this.#guarded(key, followed, () => {
             if (this.#apply(key, followed, data, nowMs)) appended.push({ key, followed, data });
@@ -225,6 +234,15 @@ export class ReplicaFetcher {
       });
     }
     return outOfRange;
+  }
+
+  /** A leader that still has its first record on disk sends no error that would make an empty follower look for segments. */
+  #triesToSkip(
+    { partition: { log }, fetchOffset, skipAttempts }: FollowedPartition,
+    data: FetchResponsePartitionData,
+  ): boolean {
+    if (skipAttempts === 0 || !log.config.isTiered || !log.isEmpty || data.highWatermark <= fetchOffset) return false;
+    return this.#options.skipsTiered?.() === true;
   }
 
   /** Leaves a partition out of the requests until the returned function is called. */
@@ -249,6 +267,7 @@ export class ReplicaFetcher {
     const { log } = partition;
     // The log has grown since, so the next response may be another one.
     if (log.isBeingWritten) return;
+    followed.skipAttempts = 0;
     this.#guarded(key, followed, () => {
       if (bounds.endOffset < log.stagedEndOffset) this.#truncate(followed, bounds.endOffset);
       else if (bounds.history !== undefined) log.startAfter(bounds.history);
