@@ -9,8 +9,8 @@ import { connect, newBucket, padded, TIERED, TOPIC } from './tiered-stage.ts';
 
 type Bucket = ReturnType<typeof newBucket>;
 
-async function newCluster(bucket: Bucket, brokers = 1) {
-  const cluster = await startCluster({ brokers, config: bucket.config });
+async function newCluster(bucket: Bucket, brokers = 1, config = {}) {
+  const cluster = await startCluster({ brokers, config: { ...bucket.config, ...config } });
   bucket.closers.push(() => cluster.close());
   const clients = await connect(bucket, cluster.bootstrapServers);
   return { ...clients, cluster, end: () => clients.close().then(() => cluster.close()) };
@@ -88,6 +88,20 @@ test('brings back records, offsets and aborts in a new cluster, which goes on an
   assert.deepEqual([await third.consume(8), await third.produce(['f'])], [after, [9]]);
 });
 
+test('keeps all records of a created topic, whatever the retention of the cluster is', async (t) => {
+  const fresh = await newCluster(await bucketWithFourRecords(t), 1, {
+    'log.retention.ms': 1,
+    'log.retention.bytes': 1,
+  });
+  await fresh.run('rebuild-tiered', '--create-topics');
+  const { configs } = await fresh.admin.describeConfigs({
+    type: 'TOPIC',
+    name: TOPIC,
+    configs: ['retention.ms', 'retention.bytes'],
+  });
+  assert.deepEqual([configs.map(({ value }) => value), await fresh.offset('earliest')], [['-1', '-1'], 0]);
+});
+
 test('says which offsets are missing, and deletes nothing before them', async (t) => {
   const bucket = await bucketWithFourRecords(t);
   for (const suffix of ['.log', '.indexes', '.rsm-manifest']) rmSync(bucket.paths(suffix)[1]!);
@@ -158,4 +172,15 @@ test('touches no topic of the same name with another ID, and lets the operator c
   assert.match((await third.run('rebuild-tiered', '--create-topics')).stdout, /choose one with --topic ID/);
   assert.equal((await third.run('rebuild-tiered', '--create-topics', `--topic=${topicId}`)).code, 0);
   assert.deepEqual(await third.consume(0), ['0 other']);
+});
+
+test('finds nothing to rebuild after the reset of a test cluster, which deletes tiered topics with their objects', async (t) => {
+  const bucket = newBucket(t);
+  const { admin, cluster, produce, untilRemote, run } = await newCluster(bucket);
+  await admin.createTopics({ name: TOPIC, configs: TIERED });
+  await produce(['a', 'local']);
+  await untilRemote(1);
+  await cluster.reset();
+  await eventually(() => bucket.paths('.log').length === 0, { ignoreErrors: true });
+  assert.match((await run('rebuild-tiered', '--create-topics')).stderr, /The store has no segment/);
 });

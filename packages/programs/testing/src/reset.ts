@@ -5,7 +5,7 @@
  */
 import { sleep, systemClock } from '@skarab/base';
 import type { LocalClient } from '@skarab/broker';
-import { ConfigResourceType } from '@skarab/config';
+import { ConfigResourceType, REMOTE_LOG_METADATA_TOPIC } from '@skarab/config';
 import type { MetadataImage, TopicImage } from '@skarab/metadata';
 import {
   ApiError,
@@ -87,7 +87,9 @@ async function idleGroups(brokers: LocalBrokers): Promise<ReadonlySet<string>> {
 async function deleteEverything({ image, servers }: LocalBrokers, initial: MetadataImage): Promise<void> {
   const current = image();
   const { localClient: client } = [...servers().values()][0]!;
-  const topics = [...current.topics.byId.values()].filter(({ name }) => name !== OFFSETS_TOPIC);
+  // Brokers need the metadata of remote segments to delete those of tiered topics.
+  const kept = [OFFSETS_TOPIC, REMOTE_LOG_METADATA_TOPIC];
+  const topics = [...current.topics.byId.values()].filter(({ name }) => !kept.includes(name));
   const emptied = topics.filter((topic) => canBeEmptied(topic, current, initial));
   const deleted = topics.filter((topic) => !emptied.includes(topic));
   await Promise.all([

@@ -8,7 +8,7 @@ export {
 } from './core/metadata-records.ts';
 export { type RemoteSegment, SegmentState } from './core/remote-segment.ts';
 export { type Counts, TieringCounts } from './core/tiering-counts.ts';
-export type { InspectedCluster, InspectedTopic, LogOffsets } from './host/inspected-cluster.ts';
+export type { InspectedCluster, LogOffsets } from './host/inspected-cluster.ts';
 export type { PendingRead } from './host/prepared-reads.ts';
 export { planRebuild, type TopicPlan } from './host/rebuild-plan.ts';
 export { RemoteLogManager } from './host/remote-log-manager.ts';

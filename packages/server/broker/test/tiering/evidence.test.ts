@@ -307,3 +307,15 @@ test('reports no failure of the store after one failed request at the start, and
   await tiered.simulation.pass(100);
   assert.deepEqual([tiered.store.memory.objects.size, hasWarned(tiered, 'does not work')], [0, false]);
 });
+
+test('keeps fresh remote records with remote.log.copy.disable although a later local segment has expired', async (t) => {
+  const tiered = await TieredCluster.start(t);
+  await tiered.produce(PER_SEGMENT);
+  await tiered.untilRemote(5);
+  await tiered.alter({ 'remote.log.copy.disable': 'true', 'local.retention.bytes': '-2', 'retention.ms': '60000' });
+  await tiered.produce(PER_SEGMENT + 1, { timestampOf: () => tiered.simulation.clock.nowMs() - 70_000 });
+  await tiered.simulation.pass(1000);
+  assert.deepEqual(await tiered.consume(), valuesUpTo(11));
+  await tiered.alter({ 'retention.ms': '1' });
+  await tiered.until(() => tiered.log().logStartOffset === 11 && tiered.stored.length === 0);
+});

@@ -78,6 +78,20 @@ test('starts an empty follower after the last tiered offset with follower.fetch.
   assert.deepEqual([tiered.log(2).logStartOffset, tiered.log(2).segmentBaseOffsets], [0, [25]]);
 });
 
+test('starts an empty follower after the last tiered offset although its leader has all records on disk', async (t) => {
+  const properties = { 'follower.fetch.last.tiered.offset.enable': 'true' };
+  const configs = { 'local.retention.bytes': '-2' };
+  const tiered = await TieredCluster.start(t, { brokers: 3, replicas: [[1]], properties, configs });
+  await tiered.produce(13);
+  await tiered.until(() => tiered.log().tier.highestRemoteOffset === 9);
+  await tiered.reassign([1, 2]);
+  assert.deepEqual([tiered.log(2).logStartOffset, tiered.log(2).segmentBaseOffsets], [0, [10]]);
+  // Without the store, a follower copies everything after a few attempts.
+  tiered.store.script = () => 'error';
+  await tiered.reassign([1, 2, 3]);
+  assert.equal(tiered.log(3).localStartOffset, 0);
+});
+
 test('replicates other partitions while a follower waits for a store that hangs', async (t) => {
   const tiered = await TieredCluster.start(t, { brokers: 2, replicas: [[1], [1]] });
   await tiered.produce(PER_SEGMENT);
@@ -112,6 +126,7 @@ test('reads each offset once and none of the lost branch after an unclean electi
   await tiered.produce(10);
   await tiered.untilRemote(17, 2);
   assert.deepEqual(await tiered.consume(), valuesUpTo(17));
+  assert.match(tiered.warnings.join('\n'), /^the store has records after the end of this log/m);
   // The former leader diverges below its local start offset.
   await tiered.restart(1);
   await tiered.restart(2);

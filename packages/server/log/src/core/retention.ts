@@ -23,7 +23,9 @@ export function deleteOldSegments(state: LogState): number {
   const [bytes, ms] = config.copiesToRemote
     ? [config.localRetentionBytes, config.localRetentionMs]
     : [config.retentionBytes, config.retentionMs];
-  return deleted + deleteBeyondSize(state, bytes) + deleteOlder(state, ms);
+  // Without copying, a deletion raises the log start offset. The age of a local segment says nothing about the remote ones.
+  const passesRemote = !config.copiesToRemote && state.localStartOffset > state.logStartOffset;
+  return deleted + deleteBeyondSize(state, bytes) + (passesRemote ? 0 : deleteOlder(state, ms));
 }
 
 /** Removes the remote records from a log whose tiering is being disabled. */

@@ -8,7 +8,7 @@ import { type RemoteSegment, SegmentState } from './remote-segment.ts';
 import type { SegmentTable } from './segment-table.ts';
 
 /** Returns the epoch of the record at `offset`. Records of the oldest formats count for the first epoch after them. */
-export function epochAt({ epochs }: RemoteSegment, offset: number): number {
+function epochAt({ epochs }: RemoteSegment, offset: number): number {
   return (epochs.findLast(({ startOffset }) => startOffset <= offset) ?? epochs[0])?.epoch ?? 0;
 }
 

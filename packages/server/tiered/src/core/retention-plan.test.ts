@@ -114,3 +114,9 @@ test('keeps lost segments until they expire or the log start offset passes them'
 test('deletes no segment of a later leader', () => {
   assert.deepEqual(garbage(remoteLog([first, segment({ 3: 0 }, 10)]), { logStartOffset: 20 }), [first.id]);
 });
+
+test('does not take a segment without a timestamp for expired', () => {
+  const log = { ...LOG, config: { ...config, retentionMs: 500 } };
+  const from = (maxTimestamp: number): number => finishNow(retainedFrom(remoteLog([{ ...first, maxTimestamp }]), log));
+  assert.deepEqual([from(0), from(-1)], [10, 0]);
+});

@@ -111,5 +111,5 @@ function isGarbage(segment: RemoteSegment, remote: RemoteLog, log: RetainedLog, 
 }
 
 function isExpired({ maxTimestamp }: RemoteSegment, { config, nowMs }: RetainedLog): boolean {
-  return config.retentionMs >= 0 && nowMs - maxTimestamp > config.retentionMs;
+  return config.retentionMs >= 0 && maxTimestamp >= 0 && nowMs - maxTimestamp > config.retentionMs;
 }

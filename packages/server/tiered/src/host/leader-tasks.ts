@@ -44,6 +44,7 @@ export class LeaderTasks {
     this.#partition = partition;
     this.#sinceMs = environment.clock.monotonicMs();
     const fields = { topic, partition: index };
+    this.#reportLostRecords();
     void repeat(environment, this.#stopping.signal, {
       failure: 'cannot delete segments from remote storage',
       fields,
@@ -65,6 +66,18 @@ export class LeaderTasks {
   get #isCurrent(): boolean {
     const { isLeader, leaderEpoch } = this.#partition.replica;
     return isLeader && leaderEpoch === this.leaderEpoch && !this.#stopping.signal.aborted;
+  }
+
+  /** An unclean election, or a disk with old data, leaves records in the store that the log does not have. */
+  #reportLostRecords(): void {
+    const { replica, remote } = this.#partition;
+    const last = remote?.table.lastFinished;
+    const logEndOffset = replica.log.epochEntries.at(-1)?.startOffset ?? 0;
+    if (last === undefined || last.nextOffset <= logEndOffset || replica.isAwaitingHistory) return;
+    this.#environment.logger.warn(
+      { topic: replica.topic, partition: replica.index, logEndOffset, remoteEndOffset: last.nextOffset },
+      'the store has records after the end of this log; they are not served, and their offsets are used again',
+    );
   }
 
   /** Returns whether there was a segment to copy. */
