@@ -22,11 +22,12 @@ export interface RunResult {
 const ledger: NonNullable<Scenario['workload']> = (...world) => new Ledger(...world);
 
 /** Errors: rejects with a violation. */
-export async function run(scenario: Scenario, seed: number, isVerbose = false): Promise<RunResult> {
+export async function run(template: Scenario, seed: number, isVerbose = false): Promise<RunResult> {
+  const scenario = { ...template, ...template.draw?.(seededRandom(seed * 7907)) };
   const { nodes = 3, voters = nodes, remoteNodes = 0, properties = {}, features = {}, hasLongTurns = false } = scenario;
   const setting = { seed, nodes, voters, remoteNodes, properties, features, hasLongTurns, isVerbose };
   using _ = compactBeforeLoads(seededRandom(seed));
-  const simulation = await Simulation.start(setting);
+  const simulation = await Simulation.start({ ...setting, racks: scenario.racks });
   const onUnhandled = (error: unknown): void => simulation.violation(error);
   process.on('unhandledRejection', onUnhandled);
   try {

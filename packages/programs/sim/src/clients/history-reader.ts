@@ -24,11 +24,12 @@ export class HistoryReader extends RunningClient {
   /** The number of responses with records that the replica had in remote storage only. */
   remoteReads = 0;
   readonly #topic: string;
+  readonly #partition: number;
 
-  /** The topic has one partition. */
-  constructor(simulation: Simulation, process: number, topic: string) {
+  constructor(simulation: Simulation, process: number, topic: string, partition = 0) {
     super(simulation, process);
     this.#topic = topic;
+    this.#partition = partition;
   }
 
   /** Returns the committed records of a replica from its log start offset on. */
@@ -64,14 +65,14 @@ export class HistoryReader extends RunningClient {
     if (log === undefined) return undefined;
     const [{ highWatermark, localStartOffset }, { version }] = [log, log.tier];
     const partitions = [
-      newFetchRequestFetchPartition({ partition: 0, fetchOffset: BigInt(offset), partitionMaxBytes }),
+      newFetchRequestFetchPartition({ partition: this.#partition, fetchOffset: BigInt(offset), partitionMaxBytes }),
     ];
     const topics = [{ topic: this.#topic, topicId: log.topicId!, partitions }];
     const request = newFetchRequest({ maxWaitMs: 100, minBytes: 1, isolationLevel: READ_COMMITTED, topics });
     const { cluster } = this.client;
     const response = await cluster.send(node.id, fetchApi, request).catch(() => undefined);
     const data = response?.responses[0]?.partitions[0];
-    if (data === undefined) void cluster.leaderOf(this.#topic, 0).catch(() => {});
+    if (data === undefined) void cluster.leaderOf(this.#topic, this.#partition).catch(() => {});
     if (data === undefined || this.#logOn(node) !== log || log.tier.version !== version) return undefined;
     const at = `offset ${offset} of ${this.#topic} on node ${node.id}`;
     if (data.errorCode === ErrorCode.OFFSET_OUT_OF_RANGE)
@@ -85,7 +86,7 @@ export class HistoryReader extends RunningClient {
   }
 
   #logOn({ kafka }: SimNode): PartitionLog | undefined {
-    const replica = kafka?.broker?.replicas.get(this.#topic, 0);
+    const replica = kafka?.broker?.replicas.get(this.#topic, this.#partition);
     return replica?.isOffline === false ? replica.log : undefined;
   }
 }

@@ -16,6 +16,8 @@ export interface Writer {
 export interface ProducerOptions {
   /** Longest pause between batches. */
   readonly maxPauseMs?: number;
+  /** Largest number of records in a batch. */
+  readonly maxBatch?: number;
   /** Largest number of bytes added to a record. */
   readonly maxPadding?: number;
   /** Some requests give the leader no time to wait for its followers. */
@@ -52,11 +54,11 @@ export class Producer extends RunningClient implements Writer {
 
   protected async run(): Promise<void> {
     const { random, clock } = this.simulation;
-    const { maxPauseMs = MAX_PAUSE_MS, isHasty = false } = this.#options;
+    const { maxPauseMs = MAX_PAUSE_MS, maxBatch = MAX_BATCH, isHasty = false } = this.#options;
     const acksTimeoutMs = isHasty ? () => (random.int(4) === 0 ? random.int(3) : undefined) : undefined;
     while (!this.isStopped) {
       const { sequence } = this.#producer;
-      const records = Array.from({ length: 1 + random.int(MAX_BATCH) }, (_, i) => this.#recordOf(sequence + i));
+      const records = Array.from({ length: 1 + random.int(maxBatch) }, (_, i) => this.#recordOf(sequence + i));
       const sentMs = clock.nowMs();
       const offset = await this.#producer.send(records, acksTimeoutMs).catch((error) => this.#startOver(error));
       if (offset === undefined) continue;

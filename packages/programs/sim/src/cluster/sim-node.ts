@@ -48,6 +48,8 @@ export class SimNode {
   hang: { readonly directory: string; readonly untilMs: number } | undefined;
   /** Difference between the machine's wall clock and the right time. */
   wallOffsetMs = 0;
+  /** Changes to the node's properties, which take effect at its next start. */
+  overrides: Readonly<Record<string, string>> = {};
   readonly #options: SimNodeOptions;
   readonly #diskRandom: Random;
   #process: { readonly clock: ProcessClock; kafka?: KafkaNode } | undefined;
@@ -77,21 +79,28 @@ export class SimNode {
     return !this.#isPaused && this.kafka !== undefined && this.kafka.broker?.reasonNotReady === undefined;
   }
 
-  /** Formats the log directories. */
+  /** The log directories that do not hold the metadata log. */
+  get dataDirectories(): string[] {
+    const { logDirs, metadataLogDir } = this.config;
+    return logDirs.filter((directory) => directory !== metadataLogDir);
+  }
+
+  /** Formats the log directories that are not formatted yet. */
   async format(): Promise<void> {
     const { id, clusterId, controllers, features, network, seed } = this.#options;
-    const config = this.#config();
-    const environment = { storage: this.storage, clock: network.clock, random: seededRandom(seed * 17 + id) };
+    const { config } = this;
+    const random = seededRandom(seed * 17 + id + this.#lives * 1_000_003);
+    const environment = { storage: this.storage, clock: network.clock, random };
     const isVoter = controllers.some((controller) => controller.id === id);
     const request = {
-      directories: config.logDirs,
+      directories: [config.metadataLogDir, ...config.logDirs],
       metadataLogDir: config.metadataLogDir,
       nodeId: id,
       clusterId,
       controllerListenerName: 'CONTROLLER',
       hasDynamicQuorum: true,
       ...(isVoter && { initialControllers: controllers }),
-      ignoreFormatted: false,
+      ignoreFormatted: true,
       featureLevels: new Map(Object.entries(features)),
       unstableFeatureVersionsEnabled: false,
     };
@@ -114,7 +123,7 @@ export class SimNode {
       onFailure(this, error);
     };
     KafkaNode.start({
-      config: this.#config(),
+      config: this.config,
       storage: this.#openStorage(clock),
       clock,
       random: seededRandom(seed * 1009 + id * 101 + this.#lives),
@@ -135,7 +144,8 @@ export class SimNode {
     const latencyMs = (): number => this.#diskRandom.next() * this.disk.maxLatencyMs;
     const isThrottling = (): boolean => this.disk.maxLatencyMs > MAX_NORMAL_LATENCY_MS;
     const disk = new SlowStorage(this.storage.openForProcess(), clock, latencyMs, isThrottling);
-    const directories = this.#config().logDirs;
+    const { logDirs, metadataLogDir } = this.config;
+    const directories = [...new Set([metadataLogDir, ...logDirs])];
     if (directories.length === 1) return disk;
     const newWriter = (directory: string): SlowWriter => {
       const hangMs = (): number =>
@@ -195,7 +205,7 @@ export class SimNode {
     logger.info({ node: id }, `-- ${what}`);
   }
 
-  #config(): BrokerConfig {
+  get config(): BrokerConfig {
     const { id, controllers, properties, network } = this.#options;
     const host = network.dns.hostOf(id);
     const listeners = `PLAINTEXT://${host}:${portOf(id, 0)},CONTROLLER://${host}:${portOf(id, 1)}`;
@@ -210,6 +220,7 @@ export class SimNode {
           'controller.quorum.bootstrap.servers': controllers.map(({ host, port }) => `${host}:${port}`).join(','),
           'log.dirs': '/data',
           ...properties,
+          ...this.overrides,
         }),
       ),
     );

@@ -21,6 +21,8 @@ export interface SimulationOptions {
   /** Number of nodes of a second cluster on the same network. Default: there is none. */
   readonly remoteNodes?: number;
   readonly properties?: Readonly<Record<string, string>>;
+  /** Number of racks, over which the nodes are spread. Default: the nodes have no rack. */
+  readonly racks?: number | undefined;
   /** Feature levels; default: the latest ones. */
   readonly features?: Readonly<Record<string, number>>;
   /** Simulates long turns of the event loop: sometimes, further events happen before the callbacks of `soon`. */
@@ -181,7 +183,7 @@ export class Simulation {
   }
 
   #cluster(options: SimulationOptions, firstId: number, size: number, voters: number): SimNode[] {
-    const { seed, properties = {}, features = {} } = options;
+    const { seed, racks = 0, properties = {}, features = {} } = options;
     const ids = seededRandom(seed + 1 + firstId);
     const clusterId = randomUuid(ids.bytes);
     const controllers = Array.from({ length: voters }, (_, i) => ({
@@ -197,7 +199,7 @@ export class Simulation {
           id: firstId + i,
           clusterId,
           controllers,
-          properties: { ...PROPERTIES, ...properties },
+          properties: { ...PROPERTIES, ...(racks > 0 && { 'broker.rack': `rack-${i % racks}` }), ...properties },
           features,
           network: this.network,
           bucket: this.bucket,

@@ -20,6 +20,11 @@ const damages: readonly Damage[] = [
   },
 ];
 
+/** JVM Kafka preallocates indexes, and can leave them padded with zeros (KAFKA-20979). */
+const pad: Damage = (storage, path) => storage.file(path).truncate((storage.status(path)?.size ?? 0) + 24 * 100);
+
+const indexDamages: readonly Damage[] = [...damages, pad, pad];
+
 /** Damages random files in a log directory. */
 export function damage({ storage }: SimNode, directory: string, random: Random): void {
   for (const { name, isDirectory } of storage.list(directory)) {
@@ -27,6 +32,24 @@ export function damage({ storage }: SimNode, directory: string, random: Random):
     if (isDirectory && !name.startsWith('__')) damageLog(storage, path, random);
     else if (CHECKPOINTS.includes(name) && random.int(2) === 0) storage.delete(path);
   }
+}
+
+/** Damages the files of a log directory that decide what retention deletes: time indexes and the checkpoint of log start offsets. */
+export function mislead({ storage }: SimNode, directory: string, random: Random): void {
+  for (const log of storage.list(directory)) {
+    if (!log.isDirectory || log.name.startsWith('__')) continue;
+    for (const { name } of storage.list(`${directory}/${log.name}`)) {
+      if (/\.(time)?index$/.test(name) && random.int(3) === 0)
+        indexDamages[random.int(indexDamages.length)]!(storage, `${directory}/${log.name}/${name}`, random);
+    }
+    if (random.int(6) === 0) storage.delete(`${directory}/${log.name}/leader-epoch-checkpoint`);
+  }
+
+  // A wrong digit leaves the checkpoint well-formed. Only after a clean shutdown can the node know better.
+  if (storage.status(`${directory}/.kafka_cleanshutdown`) === null || random.int(2) === 0) return;
+  const logs = storage.list(directory).filter(({ name }) => /^[a-z]+-\d+$/.test(name));
+  const lines = logs.map(({ name }) => `${name.replace('-', ' ')} ${1000 + random.int(1000)}\n`);
+  storage.replaceFile(`${directory}/log-start-offset-checkpoint`, Buffer.from(`0\n${lines.length}\n${lines.join('')}`));
 }
 
 function damageLog(storage: Storage, directory: string, random: Random): void {

@@ -18,6 +18,7 @@ import {
   rollingRestart,
 } from './killing.ts';
 import { oneWayPartition, partitionedController, partitionedLeader, poorNetwork } from './partitions.ts';
+import { production } from './production.ts';
 import { contestedElections, reassignment, votersChanged } from './quorum.ts';
 import { replicatorScenarios, replicatorSweeps } from './replicator.ts';
 import { connectionsReset } from './resets.ts';
@@ -71,6 +72,7 @@ export const scenarios: readonly Scenario[] = [
   ...replicatorScenarios,
   ...streamsScenarios,
   ...tieredScenarios,
+  production,
   chaos,
 ];
 

@@ -1,6 +1,7 @@
 /**
  * The definition of a scenario: a cluster, its workload, and the faults that happen.
  */
+import type { Random } from '@skarab/base';
 import type { Admin } from '../clients/admin.ts';
 import type { Simulation } from '../cluster/simulation.ts';
 import type { TopicConfigs, Workload } from '../workloads/workload.ts';
@@ -25,6 +26,8 @@ export interface Scenario<Load extends Workload = Workload> {
   /** Number of nodes of a second cluster. Default: there is none. */
   readonly remoteNodes?: number;
   readonly properties?: Readonly<Record<string, string>>;
+  /** Number of racks, over which the nodes are spread. Default: the nodes have no rack. */
+  readonly racks?: number;
   /** Feature levels; default: the latest ones. */
   readonly features?: Readonly<Record<string, number>>;
   /** Simulates long turns of the event loop; see `SimulationOptions`. */
@@ -32,6 +35,8 @@ export interface Scenario<Load extends Workload = Workload> {
   readonly topicConfigs?: TopicConfigs;
   /** Default: `Ledger`, with one producer and one consumer per partition. */
   readonly workload?: (simulation: Simulation, admin: Admin, topicConfigs: TopicConfigs) => Load;
+  /** Draws the configuration of a run from its seed. The result replaces the fields above. */
+  readonly draw?: (random: Random) => Omit<Scenario<Load>, 'name' | 'draw' | 'disrupt'>;
   /** Causes faults for a while. They are repaired after the returned promise has resolved. */
   disrupt(stage: ScenarioContext<Load>): Promise<void>;
 }
