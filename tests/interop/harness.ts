@@ -12,6 +12,7 @@ import { dirname, join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { THREADS_ENV } from '../harness/cluster/threads.ts';
 import {
   type BrokerProcess,
   type Distribution,
@@ -52,13 +53,21 @@ export function testOnBoth(name: string, body: (t: TestContext, start: StartBrok
   });
 }
 
+/** Like `testOnBoth`, and once more with TLS in network threads, as on every machine with four cores. */
+export function testWithThreads(name: string, body: Parameters<typeof testOnBoth>[1]): void {
+  testOnBoth(name, body);
+  test(`${name}, with network threads`, (t) =>
+    body(t, (properties) => startBroker(t, skarab, properties, THREADS_ENV)));
+}
+
 /** Starts a broker that stops when the test ends. */
 export async function startBroker(
   t: TestContext,
   distribution: Distribution,
   properties: Readonly<Record<string, string>> = {},
+  env: Readonly<Record<string, string>> = {},
 ): Promise<BrokerProcess> {
-  const broker = await startBrokerProcess(distribution, { properties });
+  const broker = await startBrokerProcess(distribution, { properties, env });
   t.after(() => broker.stop());
   return broker;
 }

@@ -7,7 +7,7 @@
  * Independent of `@skarab/connections` on purpose: it judges the broker, so it must not share a mistake with it.
  */
 import { connect, type Socket } from 'node:net';
-import { createSecureContext, type SecureContext, connect as tlsConnect } from 'node:tls';
+import { createSecureContext, type SecureContext, type SecureContextOptions, connect as tlsConnect } from 'node:tls';
 import { apiCodecs, decodeResponseFrame, encodeRequestFrame, type Reader } from '@skarab/protocol';
 
 /** The connection was closed before the response. */
@@ -37,10 +37,11 @@ const DEFAULT_TIMEOUT_MS = 15_000;
 
 /** The ports at which `RawClient` uses TLS, without checking the certificate. Whoever starts such a listener adds its port. */
 export const securePorts = new Set<number>();
-let secureContext: SecureContext | undefined;
+let sharedContext: SecureContext | undefined;
 
-function connectSecurely(port: number, host: string): Socket {
-  secureContext ??= createSecureContext({ ca: [] });
+function connectSecurely(port: number, host: string, tls: SecureContextOptions | undefined): Socket {
+  sharedContext ??= createSecureContext({ ca: [] });
+  const secureContext = tls === undefined ? sharedContext : createSecureContext(tls);
   return tlsConnect({ port, host, secureContext, rejectUnauthorized: false }).setNoDelay();
 }
 
@@ -77,10 +78,16 @@ export class RawClient {
   }
 
   /** Errors: rejects if the connection fails. */
-  static connect(port: number, options: { host?: string; clientId?: string | null } = {}): Promise<RawClient> {
-    const { host = '127.0.0.1', clientId = 'raw-client' } = options;
+  static connect(
+    port: number,
+    options: { host?: string; clientId?: string | null; tls?: SecureContextOptions } = {},
+  ): Promise<RawClient> {
+    const { host = '127.0.0.1', clientId = 'raw-client', tls } = options;
     return new Promise((resolve, reject) => {
-      const socket = securePorts.has(port) ? connectSecurely(port, host) : connect({ port, host, noDelay: true });
+      const socket =
+        tls !== undefined || securePorts.has(port)
+          ? connectSecurely(port, host, tls)
+          : connect({ port, host, noDelay: true });
       socket.once('error', reject);
       socket.once('connect', () => {
         socket.off('error', reject);

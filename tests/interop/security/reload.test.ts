@@ -7,7 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type TLSSocket } from 'node:tls';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { freePorts } from '../../harness/ports.ts';
-import { scratchDirectory, testOnBoth } from '../harness.ts';
+import { scratchDirectory, testWithThreads } from '../harness.ts';
 import { STORE_PASSWORD, StoreDirectory } from './stores.ts';
 
 const PROBE_TIMEOUT_MS = 2000;
@@ -46,7 +46,7 @@ async function serialAt(port: number): Promise<string> {
   return serial;
 }
 
-testOnBoth('replaces certificates and listeners while the broker runs', async (t, start) => {
+testWithThreads('replaces certificates and listeners while the broker runs', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const directory = await scratchDirectory(t);

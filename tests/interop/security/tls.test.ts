@@ -18,7 +18,7 @@ import {
   type StartBroker,
   scratchDirectory,
   type ToolResult,
-  testOnBoth,
+  testWithThreads,
 } from '../harness.ts';
 import { type IdentityFiles, STORE_PASSWORD, StoreDirectory } from './stores.ts';
 
@@ -98,7 +98,7 @@ async function prepare(
   return { directory, authority, alice, trustStore, addresses, internal: `127.0.0.1:${plain}` };
 }
 
-testOnBoth('Java clients use SSL listeners, with a certificate where it is required', async (t, start) => {
+testWithThreads('Java clients use SSL listeners, with a certificate where it is required', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   const broker = jvm && (await prepare(t, start));
   if (jvm === undefined || broker === undefined) return;
@@ -150,7 +150,7 @@ testOnBoth('Java clients use SSL listeners, with a certificate where it is requi
   );
 });
 
-testOnBoth('librdkafka uses SSL listeners', async (t, start) => {
+testWithThreads('librdkafka uses SSL listeners', async (t, start) => {
   const software = await requireForeign(t, 'kcat');
   const broker = software && (await prepare(t, start));
   if (software === undefined || broker === undefined) return;
@@ -173,7 +173,7 @@ testOnBoth('librdkafka uses SSL listeners', async (t, start) => {
   }
 });
 
-testOnBoth('kafkajs and @skarab/client use SSL listeners', async (t, start) => {
+testWithThreads('kafkajs and @skarab/client use SSL listeners', async (t, start) => {
   const broker = await prepare(t, start);
   if (broker === undefined) return;
   const ca = await readFile(broker.authority, 'utf8');
@@ -214,7 +214,7 @@ testOnBoth('kafkajs and @skarab/client use SSL listeners', async (t, start) => {
   await Promise.all([anonymous, distrustful, plain].map((producer) => producer.close()));
 });
 
-testOnBoth('each listener has its own TLS settings and users', async (t, start) => {
+testWithThreads('each listener has its own TLS settings and users', async (t, start) => {
   const broker = await prepare(t, start);
   if (broker === undefined) return;
   const { addresses, authority } = broker;
@@ -248,7 +248,7 @@ testOnBoth('each listener has its own TLS settings and users', async (t, start) 
   }
 });
 
-testOnBoth('franz-go uses SSL listeners', async (t, start) => {
+testWithThreads('franz-go uses SSL listeners', async (t, start) => {
   const software = await requireForeign(t, 'go');
   const broker = software && (await prepare(t, start));
   if (software === undefined || broker === undefined) return;
@@ -261,7 +261,7 @@ testOnBoth('franz-go uses SSL listeners', async (t, start) => {
   assert.match(stdout, /ok codecs\nok acks\nok groups\n/);
 });
 
-testOnBoth('ACLs apply to the names that mapping rules give to certificates', async (t, start) => {
+testWithThreads('ACLs apply to the names that mapping rules give to certificates', async (t, start) => {
   const jvm = await requireKafkaJvm(t);
   const secured =
     jvm &&
@@ -294,7 +294,7 @@ testOnBoth('ACLs apply to the names that mapping rules give to certificates', as
   assert.equal(created.code, 0, created.stdout + created.stderr);
 });
 
-testOnBoth('a broker does not start if it would not trust itself', async (t, start) => {
+testWithThreads('a broker does not start if it would not trust itself', async (t, start) => {
   const directory = await scratchDirectory(t);
   const broker = await new StoreDirectory(directory).identity('broker');
   await mkdir(join(directory, 'other'));

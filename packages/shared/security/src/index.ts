@@ -42,7 +42,7 @@ export { plainClient } from './host/plain-client.ts';
 export { ReloadedFile } from './host/reloaded-file.ts';
 export { saltPassword } from './host/salt-password.ts';
 export { scramClient } from './host/scram-client.ts';
-export { ANONYMOUS, formatPrincipal, type Principal, parsePrincipal, USER_TYPE } from './principal.ts';
+export { ANONYMOUS, formatPrincipal, isAnonymous, type Principal, parsePrincipal, USER_TYPE } from './principal.ts';
 export { decodePrincipal, encodePrincipal } from './principal-data.ts';
 export type { SaslClient, SaslClientExchange } from './sasl-client.ts';
 export type { SaslExchange, SaslMechanism } from './sasl-mechanism.ts';

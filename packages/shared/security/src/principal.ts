@@ -16,6 +16,11 @@ export const USER_TYPE = 'User';
 /** The principal of unauthenticated clients. */
 export const ANONYMOUS: Principal = { type: USER_TYPE, name: 'ANONYMOUS' };
 
+/** Compares by value, because a principal may be a copy: from another thread, an envelope or the metadata. */
+export function isAnonymous({ type, name }: Principal): boolean {
+  return type === ANONYMOUS.type && name === ANONYMOUS.name;
+}
+
 /** Returns the form `User:alice`. */
 export function formatPrincipal(principal: Principal): string {
   return `${principal.type}:${principal.name}`;

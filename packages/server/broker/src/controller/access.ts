@@ -10,7 +10,7 @@ import type {
   RequestOrigin,
 } from '@skarab/metadata';
 import { type CreateTopicsRequest, type DeleteTopicsRequest, ErrorCode } from '@skarab/protocol';
-import { ANONYMOUS, CLUSTER_NAME } from '@skarab/security';
+import { CLUSTER_NAME, isAnonymous } from '@skarab/security';
 import type { RequestContext } from '../dispatch/request-context.ts';
 
 /** Configurations of other resources need a permission on the cluster. */
@@ -31,7 +31,7 @@ export function originOf({ principal, host, clientId }: RequestContext): Request
  */
 export function mayRequestTokens({ isForwarded, connection, principal }: RequestContext): boolean {
   const { sasl, tls } = connection;
-  const hasCertificate = tls !== undefined && tls.principal !== ANONYMOUS;
+  const hasCertificate = tls !== undefined && !isAnonymous(tls.principal);
   return (isForwarded || sasl !== undefined || hasCertificate) && principal.isTokenAuthenticated !== true;
 }
 
