@@ -46,7 +46,7 @@ export interface TransportEvents {
   onFilled(length: number): void;
   /** `chunk[0, length)` has arrived. The chunk is only valid during the call. */
   onBytes(chunk: Buffer, length: number): void;
-  /** The write queue is empty again, after it had exceeded the socket's high-water mark. */
+  /** The peer has read on, after the write queue had exceeded the socket's high-water mark. */
   onDrained(): void;
   /** The peer will send nothing more. The connection stays open until `close`. */
   onEnded(): void;

@@ -8,8 +8,10 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { ByteSource } from '@skarab/base';
-import type { FrameHandler, Listener } from '@skarab/network';
+import { ManualClock } from '@skarab/base/testing';
+import type { FrameHandler, Listener, ListenerOptions } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import { acceptorOf, bindListener, openSecureSocket, openSocket, SECURED, type Secured } from './test-listener.ts';
 
 const FILE_BYTES = 1_000_000;
@@ -69,9 +71,14 @@ class FileHandler implements FrameHandler {
 
 const authority = new CertificateAuthority('test');
 
-async function start(t: TestContext, handler: FrameHandler, protocol: Secured | 'TCP'): Promise<Listener> {
+async function start(
+  t: TestContext,
+  handler: FrameHandler,
+  protocol: Secured | 'TCP',
+  more: Partial<ListenerOptions> = {},
+): Promise<Listener> {
   const options = protocol === 'TCP' ? {} : { transport: acceptorOf(protocol, authority.issue('broker')).transport };
-  const listener = await bindListener(handler, options);
+  const listener = await bindListener(handler, { ...options, ...more });
   listener.open();
   t.after(() => listener.stop(1000));
   return listener;
@@ -161,5 +168,21 @@ for (const protocol of ['TCP', ...SECURED] as const) {
     socket.destroy();
     while (released === 0) await sleep(5);
     assert.ok(reads <= readBefore + 2, `${reads - readBefore} more pieces`);
+  });
+}
+
+for (const protocol of ['TCP', ...SECURED] as const) {
+  test(`closes a connection that does not read its responses after connections.max.idle.ms, over ${protocol}`, async (t) => {
+    const [clock, handler] = [new ManualClock(0), new FileHandler(t, true)];
+    const listener = await start(t, handler, protocol, { clock });
+    const socket = await open(t, listener, protocol);
+    socket.pause().write(Buffer.concat(Array(100).fill(REQUEST)));
+    await eventually(() => handler.taken > 0);
+
+    await eventually(() => {
+      clock.advance(20_000);
+      return listener.connectionCount === 0 && handler.released === handler.taken;
+    });
+    assert.ok(clock.monotonicMs() > 60_000, `closed after ${clock.monotonicMs()} ms`);
   });
 }

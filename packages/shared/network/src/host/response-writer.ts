@@ -22,10 +22,12 @@ export const UNREADABLE_FILE = 'UNREADABLE_FILE';
 
 const nextTurn = (): Promise<void> => new Promise((resolve) => realTimers.setImmediate(resolve));
 
+type SendProbe = Pick<NetworkProbe, 'onBytesOut'>;
+
 export class ResponseWriter {
   readonly #transport: Transport;
   readonly #pool: FramePool;
-  readonly #probe: NetworkProbe;
+  readonly #probe: SendProbe;
   readonly #onStreamed: () => void;
   readonly #queue: (Uint8Array | ByteSource)[] = [];
   #streaming = false;
@@ -34,7 +36,7 @@ export class ResponseWriter {
    * `pool` provides memory for the pieces of files. `onStreamed` is called when the last queued file has been sent. If a file cannot be read, the
    * transport is closed with an error whose code is `UNREADABLE_FILE`.
    */
-  constructor(transport: Transport, pool: FramePool, probe: NetworkProbe, onStreamed: () => void) {
+  constructor(transport: Transport, pool: FramePool, probe: SendProbe, onStreamed: () => void) {
     this.#transport = transport;
     this.#pool = pool;
     this.#probe = probe;

@@ -95,13 +95,20 @@ export class ServerConnection implements PeerConnection {
     this.#openedAtMs = settings.clock.monotonicMs();
     this.lastActiveMs = this.#openedAtMs;
     this.#assembler = new FrameAssembler(settings.maxRequestBytes, settings.framePool, (frame) => this.#enqueue(frame));
-    this.#writer = new ResponseWriter(transport, settings.framePool, settings.probe, () => this.#pump());
+    const onBytesOut = (length: number): void => {
+      this.lastActiveMs = settings.clock.monotonicMs();
+      settings.probe.onBytesOut(length);
+    };
+    this.#writer = new ResponseWriter(transport, settings.framePool, { onBytesOut }, () => this.#pump());
     this.#mute = new Mute(settings.clock, () => this.#pump());
     transport.start({
       space: () => this.#assembler.space,
       onFilled: (length) => this.#onReceived(length),
       onBytes: (chunk, length) => this.#onReceived(length, chunk),
-      onDrained: () => this.#pump(),
+      onDrained: () => {
+        this.lastActiveMs = settings.clock.monotonicMs();
+        this.#pump();
+      },
       onEnded: () => this.#onEnded(),
       onClosed: (error) => this.#onClosed(error),
     });
@@ -128,9 +135,12 @@ export class ServerConnection implements PeerConnection {
     return this.#requests.running > 0 || this.#requests.waiting > 0;
   }
 
-  /** Whether nothing has happened since this time, and no client waits for a response. */
+  /**
+   * Whether nothing has happened since this time, and not because the client waits for a response. A client that does not
+   * read its responses counts as idle: they keep memory, and the files of deleted logs.
+   */
   isUnusedSince(monotonicMs: number): boolean {
-    return this.lastActiveMs < monotonicMs && (this.#isIdle || this.#hasEnded);
+    return this.lastActiveMs < monotonicMs && (!this.#hasRequests || !this.#writer.isIdle || this.#hasEnded);
   }
 
   /** Call this every `intervalMs`. Returns whether the connection keeps much request memory without making progress. */

@@ -44,7 +44,7 @@ export type FromConnection =
   | { readonly kind: 'secured'; readonly id: number; readonly session: TlsSession }
   /** Comes with the received bytes. */
   | { readonly kind: 'received'; readonly id: number }
-  /** The operating system has accepted the oldest `writes` writes. */
+  /** The operating system has accepted the oldest `writes` writes; with 0, a part of the oldest one. */
   | { readonly kind: 'written'; readonly id: number; readonly writes: number }
   | { readonly kind: 'ended'; readonly id: number }
   | { readonly kind: 'closed'; readonly id: number; readonly failure: Failure | undefined }

@@ -7,13 +7,15 @@ import { keptBytes, type Mailbox } from '@skarab/threads';
 import type { FramePool } from '../core/frame-pool.ts';
 import { ReadCredit, type SharedCredit } from '../core/read-credit.ts';
 import { ResponseWriter } from '../host/response-writer.ts';
-import { silentProbe } from '../ports.ts';
 import type { Transport } from '../transport.ts';
 import { filePartSource } from './file-part-source.ts';
 import { type FromConnection, failureOf, type ToConnection, type WritePart } from './messages.ts';
 
 /** Smaller writes are confirmed without waking the main thread. It starts no further request only at a multiple of this size. */
 const URGENT_BYTES = 128 * 1024;
+
+/** How often the main thread learns that a long response advances, so that it does not take the connection for idle. */
+const PROGRESS_MS = 100;
 
 /** What all connections of a thread share. */
 export interface RelaySettings {
@@ -38,6 +40,7 @@ export class Relay {
   #quietBytes = 0;
   #isAwaited = false;
   #isConfirming = false;
+  #nextProgressMs = 0;
   #openFiles = 0;
   #isClosed = false;
 
@@ -46,7 +49,12 @@ export class Relay {
     this.#transport = transport;
     this.#settings = settings;
     this.#credit = new ReadCredit(settings.credit);
-    this.#writer = new ResponseWriter(transport, settings.pool, silentProbe, () => void this.#confirm());
+    this.#writer = new ResponseWriter(
+      transport,
+      settings.pool,
+      { onBytesOut: () => this.#onSent() },
+      () => void this.#confirm(),
+    );
     transport.start({
       space: () => undefined,
       onFilled: () => {},
@@ -108,6 +116,13 @@ export class Relay {
     this.#unconfirmedWrites++;
     this.#writer.write(chunks);
     void this.#confirm();
+  }
+
+  #onSent(): void {
+    const nowMs = systemClock.monotonicMs();
+    if (!this.#writer.isStreaming || nowMs < this.#nextProgressMs) return;
+    this.#nextProgressMs = nowMs + PROGRESS_MS;
+    this.#settings.mailbox.post({ kind: 'written', id: this.#id, writes: 0 });
   }
 
   /** Confirms the writes once the operating system has accepted them. While a file is being sent, the writer calls this again. */
