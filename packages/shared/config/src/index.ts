@@ -10,7 +10,7 @@ export { isBrokerConfig, otherBrokerConfigs } from './broker/parsed-broker-confi
 export { refusedReason } from './broker/refused-broker-configs.ts';
 // Brokers
 export { checkRestrictions } from './broker/restricting-configs.ts';
-export { FURTHER_NODES_DIRECTORY, isOnOneHost, NODE_ID_STEP, sharedHosts } from './broker/shared-hosts.ts';
+export { FURTHER_NODES_DIRECTORY, NODE_ID_STEP, sharedHosts, sharesHost } from './broker/shared-hosts.ts';
 export { validateBrokerResource } from './broker/validate-broker-resource.ts';
 // Groups and client metrics
 export {

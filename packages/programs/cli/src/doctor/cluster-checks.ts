@@ -2,7 +2,7 @@
  * The cluster behind a connection: its brokers and their advertised addresses, its topics, clocks, and configurations that risk data.
  */
 import { isIP } from 'node:net';
-import { formatProperties, isOnOneHost, sharedHosts } from '@skarab/config';
+import { formatProperties, sharedHosts, sharesHost } from '@skarab/config';
 import type { Address, ClientConnection } from '@skarab/connections';
 import {
   describeConfigsApi,
@@ -71,7 +71,7 @@ export function topicFindings({ topics, brokers }: Pick<MetadataResponse, 'topic
     .filter((topic) => brokers.length > 1 && topic.partitions.some(({ replicaNodes }) => replicaNodes.length === 1))
     .map(({ name }) => name ?? '');
   const hosts = sharedHosts(brokers.map(({ nodeId, rack, host }) => ({ id: nodeId, rack, host })));
-  const onOneHost = partitions.filter(({ replicaNodes }) => isOnOneHost(replicaNodes, hosts)).map(nameOf);
+  const onOneHost = partitions.filter(({ replicaNodes }) => sharesHost(replicaNodes, hosts)).map(nameOf);
   const findings: Finding[] = [];
   if (offline.length > 0) {
     const advice = 'They can be neither written nor read: start the brokers that have their replicas.';
@@ -88,7 +88,7 @@ export function topicFindings({ topics, brokers }: Pick<MetadataResponse, 'topic
   if (onOneHost.length > 0) {
     const advice =
       'They fail together with that host: move a replica to another one with kafka-reassign-partitions.sh.';
-    findings.push(warning('Topics', `all replicas on one host: ${listed(onOneHost)}`, advice));
+    findings.push(warning('Topics', `several replicas on one host: ${listed(onOneHost)}`, advice));
   }
   if (findings.length > 0) return findings;
   return [

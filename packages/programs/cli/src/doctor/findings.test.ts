@@ -66,7 +66,7 @@ test('compares the clock with that of the leader of the quorum', () => {
   assert.equal(denied.text, 'cannot be compared (CLUSTER_AUTHORIZATION_FAILED)');
 });
 
-test('finds partitions whose replicas are all on one host, but not those that are only in one rack', () => {
+test('finds partitions with several replicas on one host, but not those that are only in one rack', () => {
   const brokers = [1, 10_001, 2].map((nodeId) => newMetadataResponseBroker({ nodeId, rack: 'r' }));
   const partitions = [
     [1, 2],
@@ -77,6 +77,6 @@ test('finds partitions whose replicas are all on one host, but not those that ar
   const findings = topicFindings({ brokers, topics: [newMetadataResponseTopic({ name: 'a', partitions })] });
   assert.deepEqual(
     findings.map(({ status, text }) => `${status} ${text}`),
-    ['warning all replicas on one host: a-1'],
+    ['warning several replicas on one host: a-1'],
   );
 });

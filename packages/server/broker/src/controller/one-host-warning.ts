@@ -1,4 +1,4 @@
-/** Warns, on the active controller, of partitions whose replicas are all on one host: when it becomes active, and when there are new ones. */
+/** Warns, on the active controller, of partitions with several replicas on one host: when it becomes active, and when there are new ones. */
 import { type Clock, type Logger, listed, type Timer } from '@skarab/base';
 import {
   hostsOf,
@@ -55,7 +55,7 @@ export class OneHostWarning implements MetadataPublisher {
     if (partitions.some((name) => !this.#reported.has(name))) {
       logger.warn(
         { count: partitions.length, partitions: listed(partitions) },
-        'all replicas of these partitions are on one host, and fail with it: move one to another host with kafka-reassign-partitions.sh',
+        'these partitions have several replicas on one host, which fail together: move one to another host with kafka-reassign-partitions.sh',
       );
     }
     this.#reported = new Set(partitions);

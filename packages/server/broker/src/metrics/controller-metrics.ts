@@ -55,7 +55,7 @@ export class ControllerMetrics implements MetadataPublisher {
     );
     metrics.gauge(
       'skarab_partitions_on_one_host',
-      'Partitions whose replicas are all on the nodes of one host (`--nodes`).',
+      'Partitions with several replicas on the nodes of one host (`--nodes`).',
       () => partitions().onOneHost,
     );
     gauge(

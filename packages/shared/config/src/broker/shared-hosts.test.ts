@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isOnOneHost, sharedHosts } from './shared-hosts.ts';
+import { sharedHosts, sharesHost } from './shared-hosts.ts';
 
 const broker = (id: number, rack: string | null, host: string) => ({ id, rack, host });
 
@@ -11,11 +11,11 @@ test('brokers share a host only if their racks, their host names and the ends of
   assert.equal(sharedHosts([broker(1, null, 'a'), broker(10_001, null, 'a')]).size, 0);
 });
 
-test('a partition is on one host if it has several replicas and no other host has one', () => {
+test('a partition shares a host if two of its replicas are on it', () => {
   const hosts = sharedHosts([1, 10_001, 2, 10_002, 3].map((id) => broker(id, 'r', 'a')));
   const layouts = [[10_001, 1], [1], [1, 10_001, 2], [1, 10_002], [3, 4]];
   assert.deepEqual(
-    layouts.map((replicas) => isOnOneHost(replicas, hosts)),
-    [true, false, false, false, false],
+    layouts.map((replicas) => sharesHost(replicas, hosts)),
+    [true, false, true, false, false],
   );
 });

@@ -25,8 +25,7 @@ export function sharedHosts(brokers: Iterable<BrokerPlace>): Map<number, number>
   return new Map(shared.flatMap((nodes) => nodes.map(({ id }) => [id, nodes[0]!.id])));
 }
 
-/** True if there are several replicas, and one host has them all. `hosts` is the result of `sharedHosts`. */
-export function isOnOneHost(replicas: readonly number[], hosts: ReadonlyMap<number, number>): boolean {
-  const host = replicas.length > 1 ? hosts.get(replicas[0]!) : undefined;
-  return host !== undefined && replicas.every((id) => hosts.get(id) === host);
+/** True if one host has several of the replicas. `hosts` is the result of `sharedHosts`. */
+export function sharesHost(replicas: readonly number[], hosts: ReadonlyMap<number, number>): boolean {
+  return hosts.size > 0 && new Set(replicas.map((id) => hosts.get(id) ?? id)).size < replicas.length;
 }

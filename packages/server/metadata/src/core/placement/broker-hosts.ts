@@ -1,5 +1,5 @@
-/** Finds the registered brokers that share a host, and the partitions that depend on a single such host. */
-import { isOnOneHost, sharedHosts } from '@skarab/config';
+/** Finds the registered brokers that share a host, and the partitions that have several replicas on such a host. */
+import { sharedHosts, sharesHost } from '@skarab/config';
 import type { MetadataImage } from '../image/metadata-image.ts';
 
 /** See `sharedHosts`. */
@@ -12,14 +12,13 @@ export function hostsOf({ cluster }: MetadataImage): ReadonlyMap<number, number>
   );
 }
 
-/** Returns the names of the partitions whose replicas are all on one host. Without shared hosts, it reads no partition. */
+/** Returns the names of the partitions that have several replicas on one host. Without shared hosts, it reads no partition. */
 export function partitionsOnOneHost(image: MetadataImage): string[] {
   const hosts = hostsOf(image);
   const names: string[] = [];
   if (hosts.size === 0) return names;
   for (const { name, partitions } of image.topics.byName.values()) {
-    for (const [id, { replicas }] of partitions.entries())
-      if (isOnOneHost(replicas, hosts)) names.push(`${name}-${id}`);
+    for (const [id, { replicas }] of partitions.entries()) if (sharesHost(replicas, hosts)) names.push(`${name}-${id}`);
   }
   return names;
 }

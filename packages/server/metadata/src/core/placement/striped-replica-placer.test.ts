@@ -71,3 +71,29 @@ test('puts the replicas of a partition on different hosts, whether each host has
     assert.equal(new Set(placement.assignments.map(([leader]) => leader)).size, 9);
   }
 });
+
+test('uses as many hosts and racks as possible for each partition, in any layout', () => {
+  const random = seededRandom(2);
+  for (let layout = 0; layout < 200; layout++) {
+    const [rackCount, hostCount] = [1 + random.int(3), 1 + random.int(6)];
+    const brokers = Array.from({ length: hostCount }, (_, host) => {
+      const rack = `rack-${random.int(rackCount)}`;
+      return Array.from({ length: 1 + random.int(4) }, (_, node) => ({ ...broker(host + node * 10_000, rack), host }));
+    }).flat();
+    const replicationFactor = 1 + random.int(Math.min(4, brokers.length));
+    const placement = placeReplicas(random, { partitionCount: 24, replicationFactor }, brokers);
+    assert.ok(placement.ok);
+
+    const distinct = (key: 'host' | 'rack', ids: readonly number[]): number =>
+      new Set(brokers.filter(({ id }) => ids.includes(id)).map((each) => each[key])).size;
+    const all = brokers.map(({ id }) => id);
+    for (const replicas of placement.assignments) {
+      for (const key of ['host', 'rack'] as const)
+        assert.equal(
+          distinct(key, replicas),
+          Math.min(replicationFactor, distinct(key, all)),
+          `${key}s of ${replicas}`,
+        );
+    }
+  }
+});

@@ -31,7 +31,8 @@ type Placement =
 
 /** Assigns the replicas of `spec.partitionCount` partitions to `brokers`. */
 export function placeReplicas(random: Random, spec: PlacementSpec, brokers: Iterable<UsableBroker>): Placement {
-  const racks = new RackList(random, withHostsAsRacks([...brokers]));
+  const usable = [...brokers];
+  const racks = new RackList(random, withHostsAsRacks(usable));
   const { replicationFactor } = spec;
   if (replicationFactor <= 0) {
     return refuse(`Invalid replication factor ${replicationFactor}: the replication factor must be positive.`);
@@ -46,14 +47,42 @@ export function placeReplicas(random: Random, spec: PlacementSpec, brokers: Iter
     );
   }
   const assignments = Array.from({ length: spec.partitionCount }, () => racks.place(replicationFactor));
+  spreadOverHosts(assignments, usable);
   return { ok: true, assignments };
 }
 
-/** With two racks or more, every partition is in two of them, and so on two hosts. Within a single rack, the hosts take the place of racks. */
+/** Within a single rack, the hosts take the place of racks. */
 function withHostsAsRacks(brokers: readonly UsableBroker[]): readonly UsableBroker[] {
   const isOneRack = brokers.every(({ rack }) => rack === brokers[0]!.rack);
   if (!isOneRack || brokers.every(({ host }) => host === undefined)) return brokers;
   return brokers.map((broker) => ({ ...broker, rack: String(broker.host ?? broker.id) }));
+}
+
+/**
+ * Moves a replica that shares its host with an earlier one to a host without a replica, if there is one. This happens
+ * when a partition has more replicas than there are racks. It prefers unfenced brokers, then the same rack, then the
+ * broker with the fewest of these replicas.
+ */
+function spreadOverHosts(assignments: readonly number[][], brokers: readonly UsableBroker[]): void {
+  if (brokers.every(({ host }) => host === undefined)) return;
+  const byId = new Map(brokers.map((broker) => [broker.id, { ...broker, host: broker.host ?? broker.id, load: 0 }]));
+  for (const id of assignments.flat()) byId.get(id)!.load++;
+
+  for (const replicas of assignments) {
+    for (const [index, id] of replicas.entries()) {
+      const [current, hosts] = [byId.get(id)!, replicas.map((replica) => byId.get(replica)!.host)];
+      if (hosts.indexOf(current.host) === index) continue;
+
+      const isElsewhere = ({ rack }: UsableBroker): number => Number(rack !== current.rack);
+      const [best] = [...byId.values()]
+        .filter(({ host }) => !hosts.includes(host))
+        .sort((a, b) => Number(a.fenced) - Number(b.fenced) || isElsewhere(a) - isElsewhere(b) || a.load - b.load);
+      if (best === undefined) break;
+      current.load--;
+      best.load++;
+      replicas[index] = best.id;
+    }
+  }
 }
 
 const refuse = (reason: string): Placement => ({ ok: false, reason });
