@@ -120,6 +120,7 @@ export class ReplicaLog implements LogView {
     const { lastEpoch, endOffset } = this.#log;
     if (latest === null || (latest.epoch <= lastEpoch && latest.offset <= endOffset)) return;
     if (latest.offset === 0) return;
+    this.#snapshots.check(latest);
     this.#log.truncateFullyAndStartAt(latest.offset);
     this.#snapshots.keepOnly(latest);
   }

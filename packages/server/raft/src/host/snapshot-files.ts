@@ -49,11 +49,12 @@ export class SnapshotFiles {
   /** Lists the finished snapshots; deletes unfinished ones and those before the log. Errors: `CorruptDataError` if one is missing. */
   recover(logStartOffset: number): void {
     this.#ids = [];
+    const obsolete: string[] = [];
     for (const { name } of this.#storage.list(this.#directory)) {
       const parsed = parseSnapshotFileName(name);
       if (parsed === null) continue;
       if (parsed.state === 'finished' && parsed.id.offset >= logStartOffset) this.#ids.push(parsed.id);
-      else this.#storage.delete(`${this.#directory}/${name}`);
+      else obsolete.push(name);
     }
     this.#ids.sort(compareOffsetAndEpoch);
     if (logStartOffset > 0 && this.#ids.length === 0) {
@@ -64,6 +65,7 @@ export class SnapshotFiles {
         },
       );
     }
+    for (const name of obsolete) this.#storage.delete(`${this.#directory}/${name}`);
   }
 
   /** The oldest snapshot; it covers everything before the log's start. */
