@@ -275,6 +275,8 @@ class RandomMoves extends Host {
   #checkpointedStart = 0;
   /** Records below this offset have been acknowledged. */
   #acknowledgedEnd = 0;
+  /** Only a power loss may leave records of which the next start cannot tell that they are redundant. */
+  #quarantined: string[] = [];
 
   constructor(seed: number) {
     super(seed);
@@ -388,6 +390,7 @@ class RandomMoves extends Host {
     const durableEnd = this.config.flushMessages === 1 ? this.#acknowledgedEnd : syncedEnd;
     this.storage.crash();
     await this.open();
+    this.#quarantined = this.manager.quarantined();
     assert.ok(
       this.log.logEndOffset >= durableEnd,
       `${durableEnd} records were synced, ${this.log.logEndOffset} are left`,
@@ -418,7 +421,7 @@ class RandomMoves extends Host {
     if (future !== undefined) this.#checkRecords(future);
     assert.deepEqual(
       this.directories().sort(),
-      [log, ...(future === undefined ? [] : [future])].map(({ directory }) => directory).sort(),
+      [log.directory, ...(future === undefined ? [] : [future.directory]), ...this.#quarantined].sort(),
     );
   }
 

@@ -4,6 +4,8 @@
  * A partition directory `<topic>-<partition>` contains `<20 digits>.log`, `.index`, `.timeindex`, `.txnindex` and `.snapshot`. A second
  * suffix marks a file in transition. Source: org.apache.kafka.storage.internals.log.LogFileUtils, LocalLog.
  */
+import { Buffer } from 'node:buffer';
+import type { Random } from '@skarab/base';
 
 export const LOG_SUFFIX = '.log';
 export const INDEX_SUFFIX = '.index';
@@ -35,7 +37,7 @@ export interface TopicPartition {
 }
 
 /** The state of a partition directory, from the suffix of its name. */
-type DirectoryState = 'current' | 'future' | 'delete' | 'stray';
+export type DirectoryState = 'current' | 'future' | 'delete' | 'stray';
 
 /** Returns the name of the file of kind `suffix` that starts at `offset`; `transition` is '', `.deleted`, `.cleaned` or `.swap`. */
 export function segmentFileName(offset: number, suffix: string, transition = ''): string {
@@ -57,12 +59,13 @@ export function logDirectoryName({ topic, partition }: TopicPartition): string {
 
 const MAX_NAME_LENGTH = 255;
 
-/** Returns the directory name of a partition in a state other than `current`; `uniqueId` has 32 hexadecimal digits. */
+/** Returns a unique directory name for a partition in a state other than `current`: `<topic>-<partition>.<unique>-<state>`. */
 export function transientDirectoryName(
   { topic, partition }: TopicPartition,
   state: Exclude<DirectoryState, 'current'>,
-  uniqueId: string,
+  random: Pick<Random, 'bytes'>,
 ): string {
+  const uniqueId = Buffer.from(random.bytes(16)).toString('hex');
   const end = `-${partition}.${uniqueId}-${state}`;
   // A future directory must keep the whole topic name, since its log becomes the current one.
   const kept = state === 'future' ? topic : topic.slice(0, MAX_NAME_LENGTH - end.length);
@@ -71,7 +74,10 @@ export function transientDirectoryName(
 
 /** False if the topic name is too long for the name of a future directory, so the log cannot be moved to another log directory. */
 export function canHaveFuture(topicPartition: TopicPartition): boolean {
-  return transientDirectoryName(topicPartition, 'future', '0'.repeat(32)).length <= MAX_NAME_LENGTH;
+  return (
+    transientDirectoryName(topicPartition, 'future', { bytes: (length) => new Uint8Array(length) }).length <=
+    MAX_NAME_LENGTH
+  );
 }
 
 /** Parses the name of a partition directory; returns null for other names. */

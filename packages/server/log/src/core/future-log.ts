@@ -40,6 +40,17 @@ export function isAhead({ state, isEmpty }: PartitionLog, { state: other }: Part
   return state.writtenEndOffset > other.writtenEndOffset && !(isEmpty && epoch === null);
 }
 
+/**
+ * True if `log` has every record of `other`, or has deleted it: `other` is empty, or its last record has the same leader
+ * epoch in both. Unknown epochs prove nothing.
+ */
+export function includes({ state }: PartitionLog, { state: other }: PartitionLog): boolean {
+  const endOffset = other.writtenEndOffset;
+  if (other.segments.sizeInBytes === 0 || other.logStartOffset >= endOffset) return true;
+  const epoch = other.epochs.epochAt(endOffset - 1);
+  return endOffset <= state.writtenEndOffset && epoch !== null && state.epochs.epochAt(endOffset - 1) === epoch;
+}
+
 /** Raises the log start offset and high watermark of a log to those of the older log that it replaces. */
 export function keepBounds(log: PartitionLog, replaced: PartitionLog): void {
   log.updateHighWatermark(Math.max(log.highWatermark, replaced.highWatermark));

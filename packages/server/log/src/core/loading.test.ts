@@ -4,7 +4,7 @@ import { describe, test } from 'node:test';
 import { CorruptDataError, seededRandom } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
 import { FaultyStorage } from '@skarab/storage/testing';
-import { openPartitionLog } from '../host/open-log.ts';
+import { closePartitionLog, openPartitionLog } from '../host/open-log.ts';
 import {
   appendValues,
   batchOf,
@@ -168,11 +168,13 @@ describe('after a clean shutdown', () => {
 
   test('restores the log start offset, and starts over if the log ends before it', async () => {
     const { fixture, log } = await tenRecords();
-    log.complete();
+    log.updateHighWatermark(10);
+    log.maybeIncrementLogStartOffset(5);
+    await closePartitionLog(fixture.host, log);
     const reopened = fixture.open({ logStartOffset: 5 });
     assert.deepEqual([reopened.logStartOffset, reopened.highWatermark], [5, 5]);
     assert.deepEqual(reopened.epochEntries, [{ epoch: 1, startOffset: 5 }]);
-    const emptied = fixture.open({ logStartOffset: 50 });
+    const emptied = fixture.open({ logStartOffset: 50, isClean: false });
     assert.deepEqual([emptied.logStartOffset, emptied.logEndOffset, emptied.segmentBaseOffsets], [50, 50, [50]]);
   });
 });

@@ -11,7 +11,7 @@
 
 import { CorruptDataError } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
-import { BatchScan } from './batch-scan.ts';
+import { areEpochsConfirmed, confirmedStartOffset, readEpochsFromBatches } from './checkpoint-checks.ts';
 import {
   CHECKPOINT_DELETED_SUFFIX,
   CLEANED_SUFFIX,
@@ -30,8 +30,9 @@ import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 import { rebuildProducers } from './producer-rebuild.ts';
 import { ProducerState } from './producer-state.ts';
+import { Quarantine } from './quarantine.ts';
 import { createSegment, deleteSnapshotLater, deleteSnapshotsLater, removeSegments, segmentOf } from './rolling.ts';
-import { type RecoveredSegment, recoverSegment } from './segment-recovery.ts';
+import { isTornWrite, type RecoveredSegment, recoverSegment } from './segment-recovery.ts';
 import type { Steps } from './steps.ts';
 import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 
@@ -61,21 +62,25 @@ interface LoadOptions {
  */
 export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   const { segments, epochs } = state;
-  yield* openSegments(state, finishSwaps(state, options.fileNames), options);
+  const firstEpochOffset = epochs.earliest?.startOffset;
+  const damaged = new Quarantine(state, 'recovery found a damaged or missing batch before them');
+  yield* openSegments(state, finishSwaps(state, options.fileNames), options, damaged);
   if (options.mayHaveLostPower && hasLostProducers(state, options)) epochs.clear();
-  if (options.isClean) yield* truncateIncompleteTail(state, options);
-  else yield* recover(state, options);
-  const endOffset = endOffsetAfter(state, options);
+  if (options.isClean) yield* truncateIncompleteTail(state, options, damaged);
+  else yield* recover(state, options, damaged);
+
+  const { logStartOffset, endOffset } = findBounds(state, options, firstEpochOffset);
   if (segments.isEmpty)
-    segments.add(createSegment(state, options.logStartOffset, { isDirectoryNew: options.fileNames.length === 0 }));
+    segments.add(createSegment(state, logStartOffset, { isDirectoryNew: options.fileNames.length === 0 }));
   const nextOffset = endOffset ?? segments.active.baseOffset;
   // Only a flush advances the recovery point, and a clean shutdown ends with one.
   state.recoveryPoint = options.isClean && endOffset !== null ? nextOffset : options.recoveryPoint;
-  if (options.hasLostEpochs || lacksLocalEpochs(state, options)) readEpochsFromBatches(state);
+
+  if (options.hasLostEpochs || !areEpochsConfirmed(state, logStartOffset)) readEpochsFromBatches(state);
   // The epoch of an empty tiered log shows that it has never had records, and has not lost its directory.
   epochs.truncateFromEnd(Math.max(nextOffset, state.config.isTiered ? 1 : 0));
-  state.logStartOffset = Math.max(options.logStartOffset, state.config.isTiered ? 0 : segments.first!.baseOffset);
-  epochs.truncateFromStart(options.logStartOffset);
+  state.logStartOffset = Math.max(logStartOffset, state.config.isTiered ? 0 : segments.first!.baseOffset);
+  epochs.truncateFromStart(logStartOffset);
   state.setEnd(nextOffset);
   state.snapshots.deleteStray(segments.all().map((segment) => segment.baseOffset));
   rebuildProducers(state, nextOffset, { isCleanReload: options.isClean, removesExpired: !options.isClean });
@@ -87,12 +92,6 @@ function hasLostProducers({ config, segments, snapshots }: LogState, { logStartO
   if (!config.isTiered || segments.isEmpty || segments.sizeInBytes > 0) return false;
   const { baseOffset } = segments.first!;
   return baseOffset > logStartOffset && snapshots.readIntact(baseOffset) === null;
-}
-
-/** True for a tiered log whose checkpoint of epochs is missing or incomplete. Its epochs decide which remote records are its own. */
-function lacksLocalEpochs({ config, segments, epochs }: LogState, { logStartOffset }: LoadOptions): boolean {
-  if (!config.isTiered || segments.sizeInBytes === 0) return false;
-  return epochs.epochAt(Math.max(logStartOffset, segments.first!.baseOffset)) === null;
 }
 
 /** Removes obsolete files and completes or undoes interrupted segment swaps; returns the names of the remaining files. */
@@ -147,7 +146,12 @@ function nextOffsetOf(segment: LogSegment): number {
 }
 
 /** Opens all segments. Recovers those whose offset index is missing or whose transaction index is damaged. */
-function* openSegments(state: LogState, fileNames: readonly string[], options: LoadOptions): Steps<void> {
+function* openSegments(
+  state: LogState,
+  fileNames: readonly string[],
+  options: LoadOptions,
+  damaged: Quarantine,
+): Steps<void> {
   const { storage, logger } = state.environment;
   const names = new Set(fileNames);
   for (const name of names) {
@@ -165,7 +169,7 @@ function* openSegments(state: LogState, fileNames: readonly string[], options: L
     // The remaining segments will be recovered anyway.
     if (isDamaged && (options.isClean || offset < options.recoveryPoint)) {
       logger.warn({ log: state.name, baseOffset: offset }, 'rebuilding missing or damaged segment indexes');
-      yield* recoverOne(state, segment, { logStartOffset: options.logStartOffset, isLast: false });
+      yield* recoverOne(state, segment, { logStartOffset: options.logStartOffset, isLast: false, damaged });
     }
     state.segments.add(segment);
   }
@@ -177,8 +181,8 @@ function openSegment(state: LogState, baseOffset: number, hasTxnIndex: boolean, 
   return segmentOf(state, baseOffset, { transition, existingSize, hasTxnIndex });
 }
 
-/** Recovers the segments that may not be durable. Removes everything after the first damaged or missing batch. */
-function* recover(state: LogState, options: LoadOptions): Steps<void> {
+/** Recovers the segments that may not be durable. Quarantines everything after the first damaged or missing batch. */
+function* recover(state: LogState, options: LoadOptions, damaged: Quarantine): Steps<void> {
   const { recoveryPoint, logStartOffset, onProgress } = options;
   const { segments, environment } = state;
   let wasCompacted = options.wasCompacted || state.config.compact;
@@ -189,6 +193,7 @@ function* recover(state: LogState, options: LoadOptions): Steps<void> {
     const { removedBytes, isSparse } = yield* recoverOrEmpty(state, segment, {
       logStartOffset,
       isLast: later.length === 0,
+      damaged,
     });
     wasCompacted ||= isSparse;
     if (removedBytes === 0 && (wasCompacted || !options.mayHaveLostPower || !isFollowedByGap(segment, later[0])))
@@ -197,6 +202,7 @@ function* recover(state: LogState, options: LoadOptions): Steps<void> {
       { log: state.name, baseOffset: segment.baseOffset, removedBytes, laterSegments: later.length },
       'truncated log at its first incomplete, damaged or missing batch',
     );
+    damaged.take(later);
     deleteSnapshotsLater(state, later);
     removeSegments(state, later.toReversed());
     return;
@@ -209,12 +215,12 @@ function* recover(state: LogState, options: LoadOptions): Steps<void> {
  *
  * Errors: `CorruptDataError` if the tail is unreadable.
  */
-function* truncateIncompleteTail(state: LogState, { logStartOffset }: LoadOptions): Steps<void> {
+function* truncateIncompleteTail(state: LogState, { logStartOffset }: LoadOptions, damaged: Quarantine): Steps<void> {
   const { segments, environment } = state;
   if (segments.isEmpty) return;
   const { active } = segments;
   if (active.readTail().end === active.size) return;
-  const { removedBytes } = yield* recoverOne(state, active, { logStartOffset, isLast: true });
+  const { removedBytes } = yield* recoverOne(state, active, { logStartOffset, isLast: true, damaged });
   environment.logger.warn(
     { log: state.name, baseOffset: active.baseOffset, removedBytes },
     'truncated incomplete batch at the end of a cleanly closed log',
@@ -242,6 +248,7 @@ function* recoverOrEmpty(state: LogState, segment: LogSegment, options: SegmentO
       'emptying unrecoverable segment',
     );
     const size = segment.size;
+    yield* options.damaged.copyTail(segment, 0);
     segment.resetIndexes();
     segment.writeIndexes();
     segment.truncateFile(0, clock.nowMs());
@@ -255,26 +262,33 @@ interface SegmentOptions {
   readonly logStartOffset: number;
   /** True if no segment follows. */
   readonly isLast: boolean;
+  /** Receives what recovery removes. */
+  readonly damaged: Quarantine;
 }
 
 /** Recovers one segment, starting with the producer state at its base offset. */
 function* recoverOne(
   state: LogState,
   segment: LogSegment,
-  { logStartOffset, isLast }: SegmentOptions,
+  { logStartOffset, isLast, damaged }: SegmentOptions,
 ): Steps<Recovered> {
   const { snapshots, epochs, environment } = state;
   const nowMs = environment.clock.nowMs();
   const { indexIntervalBytes } = state.config;
   let removedBytes = 0;
   let isSparse = false;
+  function* beforeTruncation(position: number): Steps<void> {
+    if (!isTornWrite(segment, position, state.config.maxMessageBytes)) yield* damaged.copyTail(segment, position);
+  }
+
   // `rebuildProducers` would delete them at once, which can wait for the disk.
   for (const offset of snapshots.offsets.filter((offset) => offset > segment.baseOffset))
     deleteSnapshotLater(state, offset);
+  const targets = { logStartOffset, epochs, indexIntervalBytes, nowMs, beforeTruncation };
   for (let isDone = false; !isDone; ) {
     const producers = new ProducerState(state.name);
     rebuildProducers(state, segment.baseOffset, { producers, logStartOffset, nowMs });
-    const recovered = yield* recoverSegment(segment, { logStartOffset, producers, epochs, indexIntervalBytes, nowMs });
+    const recovered = yield* recoverSegment(segment, { ...targets, producers });
     removedBytes += recovered.removedBytes;
     isSparse = recovered.isSparse;
     isDone = !recovered.mustRepeat;
@@ -286,33 +300,33 @@ function* recoverOne(
   return { removedBytes, isSparse };
 }
 
-function readEpochsFromBatches({ segments, epochs }: LogState): void {
-  epochs.clear();
-  for (const segment of segments.all()) {
-    const scan = new BatchScan(segment.log, 0, segment.size);
-    while (scan.next()) {
-      const epoch = scan.header?.partitionLeaderEpoch ?? -1;
-      if (epoch > (epochs.latestEpoch ?? -1)) epochs.assign(epoch, scan.baseOffset);
-    }
-  }
-}
-
-/** Returns the log end offset, or null without segments. If the log ends before its start offset, all segments are deleted. */
-function endOffsetAfter(state: LogState, { logStartOffset }: LoadOptions): number | null {
+/**
+ * Returns the log start offset, as far as it is checkpointed, and the log end offset, which is null without segments.
+ *
+ * A power loss can take the end of a log after its start has advanced. The log then continues, empty, at its start.
+ */
+function findBounds(
+  state: LogState,
+  options: LoadOptions,
+  firstEpochOffset: number | undefined,
+): { logStartOffset: number; endOffset: number | null } {
   const { segments, environment } = state;
-  if (segments.isEmpty) return null;
+  if (segments.isEmpty) return { logStartOffset: options.logStartOffset, endOffset: null };
+
   const { active } = segments;
   const endOffset = active.size === 0 ? active.baseOffset : active.readNextOffset();
-  if (endOffset >= logStartOffset) return endOffset;
-  environment.logger.warn(
-    { log: state.name, endOffset, logStartOffset },
-    'deleting all segments: log ends before its start',
-  );
+  const logStartOffset = options.isClean
+    ? confirmedStartOffset(state, { checkpointed: options.logStartOffset, firstEpochOffset, endOffset })
+    : options.logStartOffset;
+  if (endOffset >= logStartOffset) return { logStartOffset, endOffset };
+
+  environment.logger.warn({ log: state.name, endOffset, logStartOffset }, 'emptying a log that ends before its start');
+  new Quarantine(state, 'the log ends before its checkpointed start offset').take(segments.all());
   deleteSnapshotsLater(state, segments.all());
   removeSegments(state, segments.all());
   state.epochs.clear();
   state.snapshots.deleteAll();
-  return null;
+  return { logStartOffset, endOffset: null };
 }
 
 /** Returns the names of the files in a directory. */

@@ -5,6 +5,7 @@ import type { Clock, Logger, Random, StorageError } from '@skarab/base';
 import type { ExpansionAllowance } from '@skarab/records';
 import type { Storage } from '@skarab/storage';
 import type { RecentWrites } from './recent-writes.ts';
+import type { Steps } from './steps.ts';
 import type { TailCache } from './tail-cache.ts';
 
 /** Kafka's broker settings that apply to all logs. */
@@ -38,6 +39,10 @@ export interface LogEnvironment {
   remove(paths: readonly string[], logDir: string): void;
   /** Runs `action` after `delayMs`, unless the process ends first. */
   later(delayMs: number, action: () => void): void;
+  /** Runs steps without blocking the event loop, then calls back with their error or null. */
+  run(steps: Steps<void>, onDone: (error: unknown) => void): void;
+  /** Called when records of the log with this name have been set aside in `directory` instead of being deleted. */
+  onQuarantined(log: string, directory: string, reason: string): void;
   /** Called when storage fails in a log directory. The directory is offline from then on. */
   onStorageError(logDir: string, error: StorageError): void;
   /** False once a log directory is offline. */

@@ -4,12 +4,13 @@
  * The log's writer appends to the file and then calls `onBatchWritten` for each batch. New index entries stay in memory until `writeIndexes`,
  * which must precede every sync. Source: org.apache.kafka.storage.internals.log.LogSegment.
  */
-import { CorruptDataError } from '@skarab/base';
+import { CorruptDataError, StorageError } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
 import type { Storage, StorageFile } from '@skarab/storage';
 import { type BatchPlace, BatchScan, SCAN_BLOCK_SIZE } from './batch-scan.ts';
 import { INDEX_SUFFIX, LOG_SUFFIX, segmentFileName, TIME_INDEX_SUFFIX, TXN_INDEX_SUFFIX } from './file-names.ts';
 import { indexBatches } from './index-rebuild.ts';
+import { MaxTimestamp } from './max-timestamp.ts';
 import { OffsetIndex } from './offset-index.ts';
 import { TimeIndex, type TimestampOffset } from './time-index.ts';
 import { TransactionIndex } from './transaction-index.ts';
@@ -52,6 +53,7 @@ export class LogSegment {
   readonly offsetIndex: OffsetIndex;
   readonly timeIndex: TimeIndex;
   readonly txnIndex: TransactionIndex;
+  readonly timestamps = new MaxTimestamp(this);
   readonly rollJitterMs: number;
   /** Total size of the batches in bytes; a preallocated file is longer. */
   size: number;
@@ -63,8 +65,6 @@ export class LogSegment {
   #createdMs: number;
   /** Timestamp of the first batch; undefined until read, -1 if it has none. */
   #firstTimestamp: number | undefined;
-  /** Largest timestamp with the last offset of its batch; null until read. */
-  #maxTimestamp: TimestampOffset | null = null;
   #bytesSinceIndexEntry = 0;
   #hasChanged = false;
   #isLogDirty = false;
@@ -87,7 +87,9 @@ export class LogSegment {
     this.#indexIntervalBytes = config.indexIntervalBytes;
     this.#isPreallocated = isNew && config.preallocate;
     this.#createdMs = options.nowMs;
-    if (isNew) this.#createFiles(config);
+    if (!isNew) return;
+    this.timestamps.reset();
+    this.#createFiles(config);
   }
 
   /** True if the append needs a new segment. */
@@ -110,8 +112,7 @@ export class LogSegment {
   /** Updates size and indexes after a batch was written at position `size`. */
   onBatchWritten(lastOffset: number, maxTimestamp: number, sizeInBytes: number): void {
     const position = this.size;
-    if (maxTimestamp > this.maxTimestamp.timestamp)
-      this.#maxTimestamp = { timestamp: maxTimestamp, offset: lastOffset };
+    if (maxTimestamp > this.maxTimestamp.timestamp) this.maxTimestamp = { timestamp: maxTimestamp, offset: lastOffset };
     if (this.#bytesSinceIndexEntry > this.#indexIntervalBytes) {
       this.appendIndexEntry(lastOffset, position);
       this.#bytesSinceIndexEntry = 0;
@@ -130,22 +131,27 @@ export class LogSegment {
 
   /** The largest timestamp with the last offset of its batch; (-1, base offset) if there is none. */
   get maxTimestamp(): TimestampOffset {
-    this.#maxTimestamp ??= this.timeIndex.lastEntry;
-    return this.#maxTimestamp;
+    return this.timestamps.value;
   }
 
   set maxTimestamp(found: TimestampOffset) {
-    this.#maxTimestamp = found;
+    this.timestamps.value = found;
   }
 
-  /** The timestamp for retention by time: the largest one of the records, or the modification time of the file if they have none. */
+  /**
+   * The timestamp for retention by time: the largest one of the records. The modification time of the file stands in
+   * for records without a timestamp, and for those that damage has made unreadable.
+   */
   get largestTimestamp(): number {
     const { timestamp } = this.maxTimestamp;
-    return timestamp >= 0 ? timestamp : this.modifiedMs;
+    return timestamp >= 0 && !this.timestamps.isLowerBound ? timestamp : Math.max(timestamp, this.modifiedMs);
   }
 
+  /** @throws StorageError if the file is gone, for example with its disk. */
   get modifiedMs(): number {
-    return this.#storage.status(this.log.path)?.modifiedMs ?? 0;
+    const status = this.#storage.status(this.log.path);
+    if (status === null) throw new StorageError(this.log.path, 'ENOENT', `${this.log.path} has disappeared`);
+    return status.modifiedMs;
   }
 
   /** The start of the compaction lag: the first batch's timestamp, or Infinity if there is none. */
@@ -185,7 +191,7 @@ export class LogSegment {
   scanFrom(offset: number, buffer?: Uint8Array): BatchScan {
     const scan = new BatchScan(this.log, this.offsetIndex.lookup(offset), this.size, buffer);
     if (scan.beginsAtOrBefore(offset, this.baseOffset)) return scan;
-    this.#rebuildIndexes();
+    this.rebuildIndexes();
     return new BatchScan(this.log, this.offsetIndex.lookup(offset), this.size, buffer);
   }
 
@@ -195,19 +201,24 @@ export class LogSegment {
   }
 
   /**
-   * Returns the offset and the position after the last complete batch, reading from the last index entry on.
+   * Returns the offset and the position after the last complete batch, and its leader epoch (-1 if it has none). Reads
+   * from the last index entry on.
    *
    * Errors: `CorruptDataError` for invalid data, `StorageError`.
    */
-  readTail(): { nextOffset: number; end: number } {
+  readTail(): { nextOffset: number; end: number; epoch: number } {
     const scan = this.scanFrom(this.offsetIndex.lastOffset);
-    let tail = { nextOffset: this.baseOffset, end: scan.end };
-    while (scan.next()) tail = { nextOffset: scan.lastOffset + 1, end: scan.position + scan.size };
+    let tail = { nextOffset: this.baseOffset, end: scan.end, epoch: -1 };
+    while (scan.next()) {
+      const epoch = scan.header?.partitionLeaderEpoch ?? -1;
+      tail = { nextOffset: scan.lastOffset + 1, end: scan.position + scan.size, epoch };
+    }
     return tail;
   }
 
   /** Removes all batches from the one that contains `offset` on; returns the number of bytes removed. */
   truncateTo(offset: number, nowMs: number): number {
+    const hasTimestamps = this.maxTimestamp.timestamp >= 0;
     const place = this.findBatch(offset);
     this.offsetIndex.truncateTo(offset);
     this.timeIndex.truncateTo(offset);
@@ -215,7 +226,7 @@ export class LogSegment {
     const removed = place === null ? 0 : this.size - place.position;
     if (place !== null) this.truncateFile(place.position, nowMs);
     this.#bytesSinceIndexEntry = 0;
-    if (this.maxTimestamp.timestamp >= 0) this.#maxTimestamp = this.#readMaxTimestamp();
+    if (hasTimestamps) this.timestamps.reload();
     return removed;
   }
 
@@ -235,7 +246,7 @@ export class LogSegment {
     this.offsetIndex.entries.startOver();
     this.timeIndex.startOver();
     if (this.txnIndex.entries.count > 0) this.txnIndex.entries.reset();
-    this.#maxTimestamp = { timestamp: -1, offset: this.baseOffset };
+    this.timestamps.reset();
     this.#firstTimestamp = undefined;
     this.#bytesSinceIndexEntry = 0;
   }
@@ -320,10 +331,10 @@ export class LogSegment {
   }
 
   /** Rebuilds wrong indexes from the batch headers. */
-  #rebuildIndexes(): void {
+  rebuildIndexes(): void {
     this.offsetIndex.entries.reset();
     this.timeIndex.reset();
-    this.#maxTimestamp = { timestamp: -1, offset: this.baseOffset };
+    this.timestamps.reset();
     indexBatches(this, this.#indexIntervalBytes);
     this.writeIndexes();
   }
@@ -353,16 +364,6 @@ export class LogSegment {
       if (scan.next()) this.#firstTimestamp = scan.maxTimestamp;
     }
     return this.#firstTimestamp;
-  }
-
-  #readMaxTimestamp(): TimestampOffset {
-    let found = this.timeIndex.lastEntry;
-    const scan = this.scanFrom(found.offset);
-    while (scan.next()) {
-      const timestamp = scan.maxTimestamp;
-      if (timestamp > found.timestamp) found = { timestamp, offset: scan.lastOffset };
-    }
-    return found;
   }
 }
 

@@ -38,6 +38,16 @@ interface LogParts {
   readonly onTruncated: () => void;
 }
 
+/** See committed-truncation.ts. */
+export interface PreparedTruncation {
+  readonly offset: number;
+  /** The state of the log when the copy began. It must still be the same at the truncation. */
+  readonly endOffset: number;
+  readonly truncationCount: number;
+  readonly quarantine: { take(segments: readonly LogSegment[]): void };
+  isCopied: boolean;
+}
+
 export class LogState {
   readonly topicPartition: TopicPartition;
   /** `<topic>-<partition>`. */
@@ -86,6 +96,8 @@ export class LogState {
   knownBounds: readonly LogOffsetMetadata[] = [];
   /** Number of truncations. An operation that started before a truncation must not be completed after it. */
   truncationCount = 0;
+  /** The last call of `prepareTruncation` that had committed records to quarantine. */
+  preparedTruncation: PreparedTruncation | undefined;
   #reportedDamage = '';
 
   constructor(parts: LogParts, environment: LogEnvironment) {

@@ -12,6 +12,7 @@ import type { LogState } from './log-state.ts';
 import { snapshotAt } from './producer-rebuild.ts';
 import { collectAborted } from './reading.ts';
 import type { AbortedTxn } from './transaction-index.ts';
+import { hasVerifiedTimestamps } from './verified-timestamps.ts';
 
 /** A segment that receives no more appends. */
 export interface ClosedSegment {
@@ -117,6 +118,8 @@ export class LogTier {
     const startOffset = segment.baseOffset;
     const nextOffset = segments.higher(startOffset)?.baseOffset;
     if (nextOffset === undefined || nextOffset > lastStableOffset) return undefined;
+    // The largest timestamp decides when remote retention deletes the copy.
+    if (!this.#state.onStorage(() => hasVerifiedTimestamps(this.#state, segment))) return undefined;
     const later = epochs.entries.filter((entry) => entry.startOffset > startOffset && entry.startOffset < nextOffset);
     // Records of the oldest formats have no epoch, and deleted ones no longer have an entry.
     const firstEpoch = epochs.epochAt(startOffset) ?? (later.length === 0 ? 0 : null);

@@ -33,6 +33,12 @@ export class OffsetIndex {
     return count === 0 ? this.#baseOffset : this.#offsetAt(count - 1);
   }
 
+  /** True if the file ends with zeros instead of an entry. The first batch, at position 0, never has one. */
+  get isPadded(): boolean {
+    const { count } = this.entries;
+    return count > 0 && this.entries.int32(count - 1, 4) === 0;
+  }
+
   get sizeInBytes(): number {
     return this.entries.count * ENTRY_SIZE;
   }

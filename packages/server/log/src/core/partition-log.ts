@@ -9,6 +9,7 @@ import type { LogConfig } from '@skarab/config';
 import { ErrorCode } from '@skarab/protocol';
 import { baseName } from '@skarab/storage';
 import { encodePartitionMetadata } from './checkpoint-text.ts';
+import { prepareTruncation } from './committed-truncation.ts';
 import { PARTITION_METADATA, type TopicPartition } from './file-names.ts';
 import type { EpochEndOffset, EpochEntry } from './leader-epochs.ts';
 import type { LogSegment } from './log-segment.ts';
@@ -226,6 +227,11 @@ export class PartitionLog {
     if (localStartOffset > this.stagedEndOffset) this.startAfter(historyOf(log.state));
     this.updateHighWatermark(highWatermark);
     this.maybeIncrementLogStartOffset(Math.min(logStartOffset, this.highWatermark));
+  }
+
+  /** Returns true if `truncateTo` can follow; until then, committed records are being quarantined. Errors: `StorageError`. */
+  prepareTruncation(offset: number): boolean {
+    return this.state.onStorage(() => prepareTruncation(this.state, offset));
   }
 
   /** Removes everything from `offset` on; returns whether any records were removed. Errors: `StorageError`. */

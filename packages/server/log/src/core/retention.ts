@@ -10,6 +10,7 @@ import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 import { snapshotAt } from './producer-rebuild.ts';
 import { deleteSnapshotsLater, removeSegments, roll } from './rolling.ts';
+import { hasVerifiedTimestamps } from './verified-timestamps.ts';
 
 /** The reason for a deletion, as logged. */
 type Reason = 'log start offset' | 'retention size' | 'retention time';
@@ -73,7 +74,11 @@ function deleteOlder(state: LogState, retentionMs: number): number {
   // One timestamp in the future would keep all later segments on disk, although they are in remote storage (KAFKA-20609).
   const timeOf = (segment: LogSegment): number =>
     state.config.copiesToRemote && segment.largestTimestamp > nowMs ? segment.modifiedMs : segment.largestTimestamp;
-  return deleteWhile(state, 'retention time', (segment) => nowMs - timeOf(segment) > retentionMs);
+  const isExpired = (segment: LogSegment): boolean => nowMs - timeOf(segment) > retentionMs;
+  // The verification may find a later timestamp.
+  const isDeletable = (segment: LogSegment): boolean =>
+    isExpired(segment) && hasVerifiedTimestamps(state, segment) && isExpired(segment);
+  return deleteWhile(state, 'retention time', isDeletable);
 }
 
 function deleteWhile(

@@ -4,8 +4,9 @@
  * Source: org.apache.kafka.storage.internals.log.LogSegment (recover).
  */
 
+import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
-import { batchAt, type RecordBatch } from '@skarab/records';
+import { batchAt, LOG_OVERHEAD, RECORD_BATCH_OVERHEAD, type RecordBatch } from '@skarab/records';
 import { IndexBuilder } from './index-rebuild.ts';
 import type { LeaderEpochs } from './leader-epochs.ts';
 import type { LogSegment } from './log-segment.ts';
@@ -16,6 +17,9 @@ import type { Steps } from './steps.ts';
 import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 import { eachWholeBatch } from './whole-batches.ts';
 
+const LENGTH_POSITION = 8;
+const LAST_OFFSET_DELTA_POSITION = 23;
+
 /** The state that recovery updates in addition to the segment. */
 interface RecoveryTargets {
   /** The log start offset, as far as it is known. */
@@ -25,6 +29,8 @@ interface RecoveryTargets {
   readonly epochs: LeaderEpochs;
   readonly indexIntervalBytes: number;
   readonly nowMs: number;
+  /** Called with the position at which the segment is about to be truncated. */
+  readonly beforeTruncation: (position: number) => Steps<void>;
 }
 
 export interface RecoveredSegment {
@@ -74,11 +80,32 @@ export function* recoverSegment(segment: LogSegment, targets: RecoveryTargets): 
   const cut = misplaced as { readonly position: number; readonly offset: number } | null;
   if (cut === null && overflow !== null) throw overflow;
   if (cut !== null) targets.epochs.truncateFromEnd(cut.offset);
-  segment.truncateFile(cut?.position ?? validSize, targets.nowMs);
+  const size = cut?.position ?? validSize;
+  if (size < fileSize) yield* targets.beforeTruncation(size);
+  segment.truncateFile(size, targets.nowMs);
   index.complete();
   segment.writeIndexes();
   for (const { entries } of [segment.offsetIndex, segment.timeIndex, segment.txnIndex]) entries.releaseMemory();
   return { removedBytes: fileSize - segment.size, mustRepeat: cut !== null, isSparse: order.isSparse };
+}
+
+/**
+ * True if a segment ends with the beginning of one batch at `position`. A crash during a write leaves that, and it holds no
+ * record that anybody could read. A damaged length looks the same, but the batches after it give it away.
+ */
+export function isTornWrite({ log, size }: LogSegment, position: number, maxBatchBytes: number): boolean {
+  const left = size - position;
+  if (left < RECORD_BATCH_OVERHEAD) return true;
+  if (left > maxBatchBytes) return false;
+
+  const bytes = Buffer.alloc(left);
+  log.read(bytes, position);
+  if (LOG_OVERHEAD + bytes.readInt32BE(LENGTH_POSITION) <= left) return false;
+  const nextOffset = Buffer.alloc(8);
+  nextOffset.writeBigInt64BE(
+    BigInt.asIntN(64, bytes.readBigInt64BE(0) + BigInt(bytes.readInt32BE(LAST_OFFSET_DELTA_POSITION)) + 1n),
+  );
+  return !bytes.includes(nextOffset, RECORD_BATCH_OVERHEAD);
 }
 
 function isValidBatch(batch: RecordBatch, size: number): boolean {

@@ -12,15 +12,20 @@ interface ReadStep {
   readonly position: number;
 }
 
+/** A sync that the generator waits for. `runStepsNow` cannot wait, and skips it. */
+interface SyncStep {
+  readonly sync: StorageFile;
+}
+
 /** A generator that returns a `Result`. */
-export type Steps<Result> = Generator<ReadStep, Result, number>;
+export type Steps<Result> = Generator<ReadStep | SyncStep, Result, number>;
 
 /** Runs to completion synchronously, blocking the event loop during reads. */
 export function runStepsNow<Result>(steps: Steps<Result>): Result {
   let step = steps.next(0);
   while (!step.done) {
-    const { file, target, position } = step.value;
-    step = steps.next(file.read(target, position));
+    const { value } = step;
+    step = steps.next('sync' in value ? 0 : value.file.read(value.target, value.position));
   }
   return step.value;
 }

@@ -41,11 +41,12 @@ test('the name of a partition directory contains the partition and its state', (
 test('the name of a renamed partition directory does not exceed the limit of file systems', () => {
   const id = '0123456789abcdef0123456789abcdef';
   const long = { topic: 't'.repeat(249), partition: 123 };
-  assert.equal(transientDirectoryName({ topic: 'a', partition: 1 }, 'delete', id), `a-1.${id}-delete`);
-  const name = transientDirectoryName(long, 'delete', id);
+  const random = { bytes: () => Buffer.from(id, 'hex') };
+  assert.equal(transientDirectoryName({ topic: 'a', partition: 1 }, 'delete', random), `a-1.${id}-delete`);
+  const name = transientDirectoryName(long, 'delete', random);
   assert.equal(name.length, 255);
   assert.deepEqual(parseLogDirectoryName(name), { topic: 't'.repeat(211), partition: 123, state: 'delete' });
-  assert.ok(transientDirectoryName(long, 'future', id).startsWith(long.topic));
+  assert.ok(transientDirectoryName(long, 'future', random).startsWith(long.topic));
 });
 
 test('encodes and decodes offset checkpoints', () => {

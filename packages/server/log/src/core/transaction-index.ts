@@ -68,8 +68,8 @@ export class TransactionIndex {
   /** Errors: `CorruptDataError` if an entry cannot belong to a segment with this base offset. */
   check(baseOffset: number): void {
     for (let slot = 0; slot < this.entries.count; slot++) {
-      if (this.#lastOffset(slot) >= baseOffset) continue;
-      throw new CorruptDataError(`Aborted transaction ends before the segment's base offset ${baseOffset}`, {
+      if (this.#lastOffset(slot) >= (slot === 0 ? baseOffset : this.#lastOffset(slot - 1) + 1)) continue;
+      throw new CorruptDataError(`Aborted transaction is out of order in the segment at ${baseOffset}`, {
         file: this.entries.file.path,
         position: slot * ENTRY_SIZE,
       });

@@ -5,6 +5,7 @@
  */
 import { assert } from '@skarab/base';
 import { encodeEpochs } from './checkpoint-text.ts';
+import { preparedFor } from './committed-truncation.ts';
 import { LEADER_EPOCH_CHECKPOINT } from './file-names.ts';
 import type { EpochEntry } from './leader-epochs.ts';
 import type { LogState } from './log-state.ts';
@@ -20,6 +21,8 @@ export function truncateTo(state: LogState, targetOffset: number): boolean {
     state.epochs.truncateFromEnd(state.writtenEndOffset);
     return false;
   }
+  const removed = state.segments.all().filter((segment) => segment.baseOffset > targetOffset);
+  preparedFor(state, targetOffset)?.quarantine.take(removed);
   if (state.segments.first!.baseOffset > targetOffset) {
     // A tiered log cannot tell its producers at the target. It starts over, and gets them from remote storage.
     startAfter(state, noHistory(Math.min(targetOffset, state.logStartOffset)));
@@ -27,7 +30,6 @@ export function truncateTo(state: LogState, targetOffset: number): boolean {
   }
   assert(state.unfinishedWrites === 0, `cannot truncate ${state.name} before a background write has ended`);
   const { segments, environment } = state;
-  const removed = segments.all().filter((segment) => segment.baseOffset > targetOffset);
   // From the last to the first, so that a crash in between leaves no gap.
   removeSegments(state, removed.toReversed());
   deleteSnapshotsLater(state, removed);

@@ -6,7 +6,7 @@
  */
 import { finishInTurns, getOrInsert, mapSliced } from '@skarab/base';
 import { FURTHER_NODES_DIRECTORY, type LogConfig } from '@skarab/config';
-import { parseLogDirectoryName, type TopicPartition } from '../core/file-names.ts';
+import { type DirectoryState, parseLogDirectoryName, type TopicPartition } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { SegmentOverflow } from '../core/segment-split.ts';
 import { type CheckpointedOffsets, type LogDirectory, NOT_CHECKPOINTED } from './log-directory.ts';
@@ -24,6 +24,7 @@ interface LoadedDirectory {
   readonly logs: readonly PartitionLog[];
   /** Directories of deleted logs, which are yet to be removed. */
   readonly deleted: readonly string[];
+  readonly quarantined: readonly string[];
 }
 
 /** The topic of KRaft's metadata log, which is loaded separately. */
@@ -34,7 +35,7 @@ const JVM_INDEX_CACHE = 'remote-log-index-cache';
 
 interface PartitionDirectory extends TopicPartition {
   readonly path: string;
-  readonly isDeleted: boolean;
+  readonly state: DirectoryState;
 }
 
 /** Loads the logs of a directory. Errors: rejects with `StorageError`, `CorruptDataError`. */
@@ -44,7 +45,7 @@ export async function loadDirectory(
   options: LoadDirectoryOptions,
 ): Promise<LoadedDirectory> {
   const directories = partitionDirectoriesIn(host, directory);
-  const toLoad = directories.filter(({ isDeleted }) => !isDeleted);
+  const toLoad = directories.filter(({ state }) => state === 'current' || state === 'future');
   const offsetsOf = await finishInTurns(directory.readCheckpoints(), host.clock);
   directory.unmarkClean();
   const logs: PartitionLog[] = [];
@@ -89,10 +90,14 @@ export async function loadDirectory(
   options.onProgress?.({ logDir: directory.path, logsLoaded: logs.length, logCount: toLoad.length, segmentsLeft: 0 });
   await directory.markOpened(host.clock.nowMs());
   directory.isLoaded = true;
-  return { logs, deleted: directories.filter(({ isDeleted }) => isDeleted).map(({ path }) => path) };
+  return { logs, deleted: pathsIn(directories, 'delete'), quarantined: pathsIn(directories, 'stray') };
 }
 
-/** Returns the partition directories, without stray ones and the metadata log. */
+function pathsIn(directories: readonly PartitionDirectory[], wanted: DirectoryState): string[] {
+  return directories.filter(({ state }) => state === wanted).map(({ path }) => path);
+}
+
+/** Returns the partition directories, without the metadata log. */
 function partitionDirectoriesIn(host: LogHost, directory: LogDirectory): PartitionDirectory[] {
   const directories: PartitionDirectory[] = [];
   for (const { name, isDirectory } of host.storage.list(directory.path)) {
@@ -103,9 +108,8 @@ function partitionDirectoriesIn(host: LogHost, directory: LogDirectory): Partiti
         { directory: `${directory.path}/${name}` },
         'ignoring directory that is not in the form of topic-partition',
       );
-    } else if (parsed.topic !== METADATA_TOPIC && parsed.state !== 'stray') {
-      const { topic, partition, state } = parsed;
-      directories.push({ path: `${directory.path}/${name}`, topic, partition, isDeleted: state === 'delete' });
+    } else if (parsed.topic !== METADATA_TOPIC || parsed.state === 'stray') {
+      directories.push({ path: `${directory.path}/${name}`, ...parsed });
     }
   }
   return directories;

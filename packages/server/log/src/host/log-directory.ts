@@ -3,7 +3,7 @@
  *
  * Source: kafka.log.LogManager (the parts about directories).
  */
-import { CorruptDataError, type Logger, StateError, type Steps, type Uuid } from '@skarab/base';
+import { CorruptDataError, type Logger, StateError, type Steps, StorageError, type Uuid } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import { decodeCleanShutdown, encodeCleanShutdown, type PartitionOffset } from '../core/checkpoint-text.ts';
 import {
@@ -97,6 +97,21 @@ export class LogDirectory {
     this.previousBrokerEpoch = marker === null ? null : decodeCleanShutdown(marker);
     const opened = this.#storage.readFile(`${this.path}/${OPENED_FILE}`);
     this.mayHaveLostPower = opened !== null && Number(new TextDecoder().decode(opened)) <= this.#storage.upSinceMs();
+  }
+
+  /**
+   * Checks that a formatted directory is still there. A new log in the empty mount point of its disk would be hidden, and
+   * so lost, when the disk is mounted again.
+   *
+   * @throws StorageError
+   */
+  checkMounted(): void {
+    if (this.id === null || this.#storage.status(`${this.path}/${META_PROPERTIES}`) !== null) return;
+    throw new StorageError(
+      this.path,
+      'ENOENT',
+      `${this.path} has lost its ${META_PROPERTIES}: is its disk still mounted?`,
+    );
   }
 
   /** Records that the logs are complete as of now, for `mayHaveLostPower` of the next start. Errors: rejects with `StorageError`. */

@@ -7,6 +7,7 @@
  */
 
 import { ConcurrencyLimits, StorageError } from '@skarab/base';
+import type { StorageFile } from '@skarab/storage';
 import type { LogEnvironment } from '../core/log-environment.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { completeAppend, completeFlush, type FlushPlan, planFlush } from '../core/writing.ts';
@@ -87,9 +88,14 @@ export class LogFlusher {
 
   async #sync(log: PartitionLog, { files, smallFiles, directory }: FlushPlan): Promise<void> {
     const limit = this.#limits.of(log.logDir);
+    const sync = (file: StorageFile, isSmall: boolean): Promise<void> =>
+      file.sync().finally(() => {
+        // The sync opens the file again if the log was closed while it waited.
+        if (isSmall || log.state.isClosed) file.close();
+      });
     await Promise.all([
-      ...files.map((file) => limit.run(() => file.sync())),
-      ...smallFiles.map((file) => limit.run(() => file.sync().finally(() => file.close()))),
+      ...files.map((file) => limit.run(() => sync(file, false))),
+      ...smallFiles.map((file) => limit.run(() => sync(file, true))),
     ]);
     if (directory === null) return;
     await limit.run(() => this.#owner.storage.syncDirectory(directory));

@@ -17,12 +17,14 @@ import type { Storage } from '@skarab/storage';
 import { defaultLogSettings, type LogEnvironment, type LogSettings } from '../core/log-environment.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { RECENT_WRITES_BYTES, RecentWrites } from '../core/recent-writes.ts';
+import type { Steps } from '../core/steps.ts';
 import { DEFAULT_TAIL_CACHE_BYTES, TailCache } from '../core/tail-cache.ts';
 import { mustSyncFirst } from '../core/writing.ts';
 import { EpochCheckpoints } from './epoch-checkpoints.ts';
 import { LogFlusher } from './log-flusher.ts';
 import type { LogListener } from './log-listener.ts';
 import { LogWriter } from './log-writer.ts';
+import { runSteps } from './run-steps.ts';
 
 export interface LogHostOptions {
   readonly storage: Storage;
@@ -54,6 +56,8 @@ export class LogHost implements LogEnvironment {
   listener: LogListener;
   /** Called after a truncation: checkpointed offsets may now be too high. */
   onTruncated: (log: PartitionLog) => void = () => {};
+  /** The directories with quarantined records. An operator may have deleted some since. */
+  readonly quarantined = new Set<string>();
   readonly #flusher: LogFlusher;
   readonly #epochs: EpochCheckpoints;
   readonly #offline = new Map<string, StorageError>();
@@ -120,6 +124,18 @@ export class LogHost implements LogEnvironment {
       if (!(error instanceof StorageError)) throw error;
       this.onStorageError(logDir, error);
     });
+  }
+
+  run(steps: Steps<void>, onDone: (error: unknown) => void): void {
+    runSteps(steps).then(() => onDone(null), onDone);
+  }
+
+  onQuarantined(log: string, directory: string, reason: string): void {
+    this.quarantined.add(directory);
+    this.logger.warn(
+      { log, directory },
+      `quarantined records because ${reason}; inspect the directory, then delete it`,
+    );
   }
 
   later(delayMs: number, action: () => void): void {

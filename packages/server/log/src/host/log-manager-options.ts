@@ -1,7 +1,7 @@
 /**
  * The options of `LogManager` and its progress reports.
  */
-import type { Uuid } from '@skarab/base';
+import type { StorageError, Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
 import type { CleanerSettings } from '../core/cleaner/cleaner-settings.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
@@ -11,10 +11,14 @@ import type { UpkeepIntervals } from './log-upkeep.ts';
 export interface LogManagerOptions extends LogHostOptions {
   /** `log.dirs`. */
   readonly logDirs: readonly string[];
+  /** Those of `logDirs` that are offline from the start, with their errors. */
+  readonly failedLogDirs?: ReadonlyMap<string, StorageError>;
   /** Returns the configuration of a topic's logs. */
   readonly configFor: (topic: string) => LogConfig;
   /** Returns true if a loaded log does not belong on this broker. It is then set aside. */
   readonly isStray?: (log: PartitionLog) => boolean;
+  /** Returns false if the metadata has the replica of a loaded log in another log directory. */
+  readonly isAssigned?: (log: PartitionLog, directoryId: Uuid | null) => boolean;
   readonly intervals?: Partial<UpkeepIntervals>;
   /** `log.cleaner.…`. */
   readonly cleaner?: CleanerSettings;

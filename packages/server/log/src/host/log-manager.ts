@@ -10,7 +10,7 @@
  */
 import { CorruptDataError, mapSliced, StorageError, type Uuid } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
-import type { Storage } from '@skarab/storage';
+import { parentOf, type Storage } from '@skarab/storage';
 import { defaultCleanerSettings } from '../core/cleaner/cleaner-settings.ts';
 import { logDirectoryName, type TopicPartition } from '../core/file-names.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
@@ -187,10 +187,14 @@ export class LogManager implements UpkeepOwner {
     if (this.getFuture(log.topicPartition) === log) this.moves.forget(log);
     if (this.get(log.topicPartition) === log) this.#current.delete(log.name);
     if (!log.isFuture) this.#cleaner?.onRemoved(log.topicPartition, log.logDir);
-    this.#partitionDirectories.rename(log, this.#partitionDirectories.transientName(log.topicPartition, 'stray'));
-    log.abandon();
-    this.#partitionDirectories.forget(log);
-    this.logger.warn({ log: log.name, directory: log.directory }, 'stray log renamed and taken out of service');
+    this.#partitionDirectories.quarantine(log, 'the metadata has no such replica on this broker');
+  }
+
+  /** Returns the directories with quarantined records in the online log directories. Errors: `StorageError`. */
+  quarantined(): string[] {
+    return [...this.host.quarantined].filter(
+      (path) => this.isOnline(parentOf(path)) && this.storage.status(path) !== null,
+    );
   }
 
   onlineDirectories(): string[] {
@@ -246,7 +250,8 @@ export class LogManager implements UpkeepOwner {
   }
 
   async #load(): Promise<void> {
-    for (const directory of this.directories.all)
+    for (const [path, error] of this.#options.failedLogDirs ?? []) this.onStorageError(path, error);
+    for (const directory of this.onlineLogDirectories())
       this.#partitionDirectories.onDirectory(directory, () => directory.open());
     const duplicates: PartitionLog[] = [];
     const loads = this.onlineLogDirectories().map(async (directory) => {
@@ -260,7 +265,7 @@ export class LogManager implements UpkeepOwner {
       }
     });
     await Promise.all(loads);
-    await this.moves.resolveLoaded(duplicates);
+    await this.moves.resolveLoaded(duplicates, this.#options.isAssigned ?? (() => true));
     // Recovery points on disk may be too high for logs that were truncated shortly before a crash. New records would then count as durable.
     const unclean = this.onlineLogDirectories().filter(({ wasClean }) => !wasClean);
     await Promise.all(unclean.map(({ path }) => this.#partitionDirectories.renewCheckpoints(path, this.logsIn(path))));
@@ -284,6 +289,14 @@ export class LogManager implements UpkeepOwner {
     }
     // Setting a log aside writes the checkpoints of all known logs, so the others must be known first.
     for (const log of strays) this.setAsideStray(log);
+    for (const path of found.quarantined) this.host.quarantined.add(path);
+    if (found.quarantined.length > 0) {
+      const fields = { logDir: directory.path, count: found.quarantined.length };
+      this.logger.warn(
+        fields,
+        'a log directory has quarantined records; inspect its *-stray directories, then delete them',
+      );
+    }
     for (const path of found.deleted) this.#partitionDirectories.removeLater(path, directory.path);
     return duplicates;
   }

@@ -13,6 +13,7 @@ import {
   alignFuture,
   areOfSameTopic,
   checkSameTopic,
+  includes,
   isAhead,
   isComplete,
   keepBounds,
@@ -24,6 +25,7 @@ import type { LogCleaner } from './cleaner/log-cleaner.ts';
 import { copyNext, copyRemaining, type LogCopy } from './copy-log.ts';
 import type { LogDirectories } from './log-directories.ts';
 import type { LogHost } from './log-host.ts';
+import type { LogManagerOptions } from './log-manager-options.ts';
 import type { LogTable } from './log-table.ts';
 import type { PartitionDirectories } from './partition-directories.ts';
 
@@ -42,6 +44,8 @@ interface LogMovesParts {
   /** Returns null if compaction is disabled. */
   readonly cleaner: () => LogCleaner | null;
 }
+
+type IsAssigned = NonNullable<LogManagerOptions['isAssigned']>;
 
 export class LogMoves {
   readonly #parts: LogMovesParts;
@@ -132,7 +136,7 @@ export class LogMoves {
       return null;
     }
     takeOver(future, log);
-    this.#replace(log, future);
+    this.#replace(log, future, true);
     // Records that the log had written but not published become visible, and are acknowledged, once they are safe in the copy.
     host.clock.soon(() => host.writer.publish(future));
     return future;
@@ -162,12 +166,12 @@ export class LogMoves {
   }
 
   /** Resolves interrupted moves after loading; `duplicates` are logs whose partition also has one in another log directory. Errors: `StateError`. */
-  async resolveLoaded(duplicates: readonly PartitionLog[]): Promise<void> {
+  async resolveLoaded(duplicates: readonly PartitionLog[], isAssigned: IsAssigned): Promise<void> {
     for (const log of duplicates) await this.#resolveDuplicate(log);
-    for (const future of [...this.#parts.future.values()]) await this.#resolveFuture(future);
+    for (const future of [...this.#parts.future.values()]) await this.#resolveFuture(future, isAssigned);
   }
 
-  /** Keeps the more recent of two logs that a crash or a failed log directory has left at the end of a move, and deletes the other. */
+  /** Keeps the more recent of two logs of a partition. An interrupted move can leave them, and so can a disk that returns. */
   async #resolveDuplicate(log: PartitionLog): Promise<void> {
     const { host, current, future } = this.#parts;
     if (!host.isOnline(log.logDir)) return;
@@ -175,33 +179,39 @@ export class LogMoves {
     const other = logs.get(log.name);
     if (other !== undefined) checkSameTopic(log, other);
     const [kept, replaced] = other === undefined || isAhead(log, other) ? [log, other] : [other, log];
-    if (replaced !== undefined) keepBounds(kept, replaced);
+    const isRedundant = replaced !== undefined && includes(kept, replaced);
+    if (isRedundant) keepBounds(kept, replaced);
     // The kept log must be at least as durable as the deleted one was.
     if (!(await this.#isFlushed(kept))) return;
     logs.set(log.name, kept);
     if (replaced === undefined) return;
-    host.logger.warn(
-      { log: log.name, kept: kept.directory, deleted: replaced.directory },
-      'found two copies of a log after an interrupted move, deleting the older one',
-    );
-    this.#retire(replaced);
+    host.logger.warn({ log: log.name, kept: kept.directory, older: replaced.directory }, 'found two copies of a log');
+    this.#retire(replaced, isRedundant);
   }
 
   /**
-   * Resolves an interrupted move. A crash may have undone the renames, so the records decide: if the copy is more recent than the log, or there is no
-   * log, the copy had already replaced it. Otherwise the move can continue from the records that both have in common.
+   * Resolves an interrupted move. A crash may have undone the renames, so the records decide: if the copy is more recent
+   * than the log, it had already replaced it. Otherwise the move can continue from the records that both have in common.
+   *
+   * A copy without a log is complete only if the metadata has the replica in its directory. Else the disk of the log is gone.
    */
-  async #resolveFuture(future: PartitionLog): Promise<void> {
+  async #resolveFuture(future: PartitionLog, isAssigned: IsAssigned): Promise<void> {
     const { directories, partitionDirectories, current } = this.#parts;
     const log = current.get(future.name);
     if (log === undefined && directories.firstOffline() !== undefined) return;
     if (log !== undefined && !areOfSameTopic(log, future)) return;
-    const isReplacement = log === undefined || isAhead(future, log);
+
+    const directory = directories.get(future.logDir)!;
+    const isReplacement = log === undefined ? isAssigned(future, directory.id) : isAhead(future, log);
     if (isReplacement && !(await this.#isFlushed(future))) return;
-    partitionDirectories.onDirectory(directories.get(future.logDir)!, () => {
+    partitionDirectories.onDirectory(directory, () => {
       if (isReplacement) {
-        if (log !== undefined) keepBounds(future, log);
-        this.#replace(log, future);
+        const isRedundant = log !== undefined && includes(future, log);
+        if (isRedundant) keepBounds(future, log);
+        this.#replace(log, future, isRedundant);
+      } else if (log === undefined) {
+        this.forget(future);
+        partitionDirectories.quarantine(future, 'the disk from which they were being copied is gone');
       } else {
         alignFuture(future, log);
         log.future = future;
@@ -237,20 +247,22 @@ export class LogMoves {
   }
 
   /** Makes a copy the partition's log. Errors: `StorageError` of its log directory. A failure of the old one only takes that offline. */
-  #replace(log: PartitionLog | undefined, future: PartitionLog): void {
+  #replace(log: PartitionLog | undefined, future: PartitionLog, isRedundant: boolean): void {
     const { partitionDirectories, current, cleaner } = this.#parts;
     const { name, topicPartition } = future;
     partitionDirectories.rename(future, name);
     if (log !== undefined) cleaner()?.onMoved(topicPartition, log.logDir, future.logDir);
     this.forget(future);
     current.set(name, future);
-    if (log !== undefined) this.#retire(log);
+    if (log !== undefined) this.#retire(log, isRedundant);
   }
 
-  /** Deletes a log that was replaced. If its log directory fails, the log stays there until the next start. */
-  #retire(log: PartitionLog): void {
+  /** Deletes or quarantines a log that was replaced. If its log directory fails, the log stays there until the next start. */
+  #retire(log: PartitionLog, isRedundant: boolean): void {
+    const { partitionDirectories } = this.#parts;
     try {
-      this.#parts.partitionDirectories.delete(log);
+      if (isRedundant) partitionDirectories.delete(log);
+      else partitionDirectories.quarantine(log, 'a more recent log of the partition does not provably contain them');
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       log.abandon();

@@ -76,6 +76,28 @@ test('closes the descriptor of a deleted file after its last reader, and those o
   await closePartitionLog(host, log);
 });
 
+test('keeps no descriptor of a log that is closed while its sync waits', async () => {
+  const storage = new DiskStorage();
+  const host = new LogHost({ storage, clock: systemClock, tailCacheBytes: 0 });
+  const log = await openPartitionLog(host, `${directory}/t-0`);
+  log.appendAsLeader(batchOf(['a']), { leaderEpoch: 0 });
+  const flushed = host.flushed(log);
+  log.abandon();
+  await flushed;
+  assert.equal(storage.openFileCount, 0);
+});
+
+test('closes whatever is still open in a directory that is removed', async () => {
+  const storage = new DiskStorage();
+  for (const name of ['t-0', 't-01']) {
+    storage.makeDirectory(`${directory}/${name}`);
+    storage.file(`${directory}/${name}/0.log`).write([Buffer.from('a')], 0);
+  }
+  await storage.remove(`${directory}/t-0`);
+  assert.equal(storage.openFileCount, 1);
+  storage.close();
+});
+
 /** Returns the target of a descriptor. The one used for listing no longer exists. */
 function readlinkIfThere(path: string): string {
   try {

@@ -3,7 +3,6 @@
  *
  * Source: kafka.log.LogManager (getOrCreateLog, asyncDelete).
  */
-import { Buffer } from 'node:buffer';
 import { assert, StorageError } from '@skarab/base';
 import { baseName } from '@skarab/storage';
 import { type TopicPartition, transientDirectoryName } from '../core/file-names.ts';
@@ -50,6 +49,7 @@ export class PartitionDirectories {
     const assigned = options.directory ? directories.find(options.directory) : undefined;
     const directory = directories.takePreferred(name) ?? assigned ?? directories.emptiest(countIn);
     return this.onDirectory(directory, () => {
+      directory.checkMounted();
       const log = openPartitionLogNow(host, `${directory.path}/${name}`, {
         config: settings.configFor(topicPartition.topic),
         topicId: options.topicId ?? null,
@@ -62,8 +62,7 @@ export class PartitionDirectories {
 
   /** Returns a unique directory name: `<topic>-<partition>.<unique>-<kind>`. */
   transientName(topicPartition: TopicPartition, kind: 'future' | 'stray' | 'delete'): string {
-    const unique = Buffer.from(this.#parts.host.random.bytes(16)).toString('hex');
-    return transientDirectoryName(topicPartition, kind, unique);
+    return transientDirectoryName(topicPartition, kind, this.#parts.host.random);
   }
 
   /** Renames a partition directory within its log directory. Errors: `StorageError`. */
@@ -88,6 +87,14 @@ export class PartitionDirectories {
     log.abandon();
     this.forget(log);
     this.removeLater(log.directory, log.logDir);
+  }
+
+  /** Closes a log and renames its directory, so that it is neither served nor deleted. Errors: `StorageError`. */
+  quarantine(log: PartitionLog, reason: string): void {
+    this.rename(log, this.transientName(log.topicPartition, 'stray'));
+    log.abandon();
+    this.forget(log);
+    this.#parts.host.onQuarantined(log.name, log.directory, reason);
   }
 
   /** Removes a log from the checkpoints. It must no longer be among the logs of its log directory. */

@@ -7,8 +7,12 @@ import type { Steps } from '../core/steps.ts';
 export async function runSteps<Result>(steps: Steps<Result>): Promise<Result> {
   let step = steps.next(0);
   while (!step.done) {
-    const { file, target, position } = step.value;
-    step = steps.next(await file.readAsync(target, position));
+    const { value } = step;
+    const work = 'sync' in value ? value.sync.sync() : value.file.readAsync(value.target, value.position);
+    step = await work.then(
+      (length) => steps.next(length ?? 0),
+      (error: unknown) => steps.throw(error),
+    );
   }
   return step.value;
 }

@@ -37,6 +37,8 @@ export interface LogConfig {
   /** The limits for the local segments of a log that copies to remote storage. -1: unlimited. */
   readonly localRetentionBytes: number;
   readonly localRetentionMs: number;
+  /** True if the topic prefers availability to its committed records. */
+  readonly uncleanLeaderElectionEnable: boolean;
   readonly maxMessageBytes: number;
   readonly indexIntervalBytes: number;
   readonly deleteRetentionMs: number;
@@ -80,6 +82,7 @@ export function logConfigOf(values: ConfigValues<TopicConfigValues>): LogConfig 
     deletesRemote: !isTiered && values.get('remote.log.delete.on.disable'),
     localRetentionBytes: localRetention('bytes'),
     localRetentionMs: orNever(localRetention('ms')),
+    uncleanLeaderElectionEnable: values.get('unclean.leader.election.enable'),
     maxMessageBytes: values.get('max.message.bytes'),
     indexIntervalBytes: values.get('index.interval.bytes'),
     deleteRetentionMs: values.get('delete.retention.ms'),

@@ -12,7 +12,6 @@ import { type LogConfig, logConfigOf } from './log-config.ts';
 import { topicDefaults } from './topic-defaults.ts';
 
 export interface TopicConfig extends LogConfig {
-  readonly uncleanLeaderElectionEnable: boolean;
   readonly minInsyncReplicas: number;
   /** Replicas that are throttled by their leaders, and those that throttle themselves as followers. */
   readonly leaderThrottledReplicas: ThrottledReplicas;
@@ -31,7 +30,6 @@ export function resolveTopicConfig(overrides: ReadonlyMap<string, string>, broke
   const values = topicValues(overrides, broker);
   return {
     ...logConfigOf(values),
-    uncleanLeaderElectionEnable: values.get('unclean.leader.election.enable'),
     minInsyncReplicas: values.get('min.insync.replicas'),
     leaderThrottledReplicas: parseThrottledReplicas(values.get('leader.replication.throttled.replicas')) ?? [],
     followerThrottledReplicas: parseThrottledReplicas(values.get('follower.replication.throttled.replicas')) ?? [],

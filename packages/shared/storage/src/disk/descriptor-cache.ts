@@ -3,11 +3,15 @@
  *
  * Closes the least recently used descriptors first and skips retained ones, so files that are being sent can exceed the limit.
  */
+import { isWithin } from '../paths.ts';
 
 export interface DescriptorOwner {
   /** True if the descriptor must stay open. */
   readonly isRetained: boolean;
+  readonly path: string;
   closeDescriptor(): void;
+  /** Closes the descriptor as soon as it is no longer retained. */
+  close(): void;
 }
 
 export class DescriptorCache {
@@ -83,6 +87,11 @@ export class DescriptorCache {
     for (const owner of [...this.#owners]) {
       if (!owner.isRetained) owner.closeDescriptor();
     }
+  }
+
+  /** Closes the descriptors of a removed file, or of the files in a removed directory, so that the disk gets their space back. */
+  closeWithin(path: string): void {
+    for (const owner of this.#owners) if (isWithin(owner.path, path)) owner.close();
   }
 
   #evict(newest: DescriptorOwner): void {

@@ -98,6 +98,7 @@ export class DiskStorage implements Storage {
     } catch (cause) {
       throw toStorageError('delete', path, cause);
     }
+    this.#descriptors.closeWithin(path);
   }
 
   readFile(path: string): Uint8Array | null {

@@ -4,7 +4,8 @@
  */
 import { chmodSync } from 'node:fs';
 
-const WITH_CREDENTIALS = /(?:^|[/\\])(?:__cluster_metadata-0(?:[/\\][^/\\]*)?|bootstrap\.checkpoint(?:\.tmp)?)$/;
+const WITH_CREDENTIALS =
+  /(?:^|[/\\])(?:__cluster_metadata-0(?:\.\w+-stray)?(?:[/\\][^/\\]*)?|bootstrap\.checkpoint(?:\.tmp)?)$/;
 
 export function fileModeOf(path: string): number {
   return WITH_CREDENTIALS.test(path) ? 0o600 : 0o644;

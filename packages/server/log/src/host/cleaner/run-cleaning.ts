@@ -3,7 +3,7 @@
  *
  * Used on the event loop, to which it yields every few milliseconds, and in worker threads.
  */
-import { type Clock, nextTurn, sleep } from '@skarab/base';
+import { assert, type Clock, nextTurn, sleep } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
 import type { CleanedSegmentWriter } from '../../core/cleaner/cleaned-segment-writer.ts';
 import { ioBytesOf } from '../../core/cleaner/cleaner-stats.ts';
@@ -114,6 +114,7 @@ class CleaningRun {
       let step = steps.next(0);
       while (!step.done) {
         await this.#pause();
+        assert(!('sync' in step.value), 'compaction syncs its segments only when they are complete');
         const { file, target, position } = step.value;
         const { readsSynchronously } = this.#environment;
         step = steps.next(readsSynchronously ? file.read(target, position) : await file.readAsync(target, position));

@@ -1,0 +1,72 @@
+/**
+ * Compares the checkpoints of a log with its segments while it is loaded.
+ *
+ * The checkpoints are text files without a checksum, and they can be restored or copied separately from the segments.
+ * Yet a log start offset deletes the records before it, and leader epochs decide what followers truncate.
+ */
+import { BatchScan } from './batch-scan.ts';
+import type { LogState } from './log-state.ts';
+import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
+
+interface FoundOffsets {
+  /** From `log-start-offset-checkpoint`. */
+  readonly checkpointed: number;
+  /** From `leader-epoch-checkpoint`, before recovery has added entries; undefined if it has none. */
+  readonly firstEpochOffset: number | undefined;
+  readonly endOffset: number;
+}
+
+/**
+ * Returns the start offset of a log that was closed cleanly: the checkpointed one, unless other files contradict it.
+ *
+ * A clean shutdown leaves the start offset at or before the log end, and in the first entry of the leader epochs.
+ */
+export function confirmedStartOffset(state: LogState, found: FoundOffsets): number {
+  const { segments, environment, name } = state;
+  const { checkpointed, firstEpochOffset, endOffset } = found;
+  if (segments.sizeInBytes === 0 || checkpointed <= segments.first!.baseOffset) return checkpointed;
+
+  const confirmed = firstEpochOffset ?? (checkpointed > endOffset ? 0 : checkpointed);
+  if (confirmed >= checkpointed) return checkpointed;
+  environment.logger.warn(
+    { log: name, checkpointed, confirmed, endOffset },
+    'ignoring a checkpointed log start offset that the other files of the log contradict',
+  );
+  return confirmed;
+}
+
+/** True if the leader epochs agree with the first and the last batch. A missing or outdated checkpoint does not. */
+export function areEpochsConfirmed({ segments, epochs }: LogState, logStartOffset: number): boolean {
+  const last = segments.all().findLast(({ size }) => size > 0);
+  if (last === undefined) return true;
+
+  return unlessCorrupt(() => {
+    const { nextOffset, epoch } = last.readTail();
+    if (epoch < 0 || nextOffset <= logStartOffset) return true;
+    if (epochs.epochAt(nextOffset - 1) !== epoch) return false;
+
+    // Compaction removes the first batches of a segment, and those of the oldest formats have no epoch.
+    const first = segments.first!;
+    if (epochs.epochAt(Math.max(logStartOffset, first.baseOffset)) !== null) return true;
+    const scan = new BatchScan(first.log, 0, first.size);
+    return (
+      !scan.next() ||
+      (scan.header?.partitionLeaderEpoch ?? -1) < 0 ||
+      epochs.epochAt(Math.max(logStartOffset, scan.baseOffset)) !== null
+    );
+  }, true);
+}
+
+/** Replaces the leader epochs by those of the batches. Damage hides the rest of its segment. */
+export function readEpochsFromBatches({ segments, epochs }: LogState): void {
+  epochs.clear();
+  for (const segment of segments.all()) {
+    const scan = new BatchScan(segment.log, 0, segment.size);
+    isIntact(() => {
+      while (scan.next()) {
+        const epoch = scan.header?.partitionLeaderEpoch ?? -1;
+        if (epoch > (epochs.latestEpoch ?? -1)) epochs.assign(epoch, scan.baseOffset);
+      }
+    });
+  }
+}

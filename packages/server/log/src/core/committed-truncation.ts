@@ -1,0 +1,53 @@
+/**
+ * Prepares a truncation below the high watermark.
+ *
+ * The records above the high watermark were never committed, so the leader's word is enough to remove them. Those below
+ * it were. A leader that lacks them has lost data or was elected uncleanly, and this replica may have the last copy.
+ */
+import { StorageError } from '@skarab/base';
+import type { LogSegment } from './log-segment.ts';
+import type { LogState, PreparedTruncation } from './log-state.ts';
+import { Quarantine } from './quarantine.ts';
+import type { Steps } from './steps.ts';
+
+const REASON = 'they were committed, but the leader does not have them';
+
+/** Returns true if the log can be truncated without losing committed records. Otherwise it starts to quarantine them. */
+export function prepareTruncation(state: LogState, offset: number): boolean {
+  if (Math.max(offset, state.localStartOffset) >= state.highWatermark) return true;
+  const known = preparedFor(state, offset);
+  if (known !== undefined) return known.isCopied;
+
+  const { stagedEndOffset: endOffset, truncationCount } = state;
+  const quarantine = new Quarantine(state, REASON);
+  const prepared = { offset, endOffset, truncationCount, quarantine, isCopied: false };
+  state.preparedTruncation = prepared;
+
+  const segment = state.segments.floor(offset);
+  state.environment.run(copyFrom(quarantine, segment, offset), (error) => {
+    if (error === null) prepared.isCopied = true;
+    else if (state.preparedTruncation === prepared) state.preparedTruncation = undefined;
+    // The files of a log that has been deleted meanwhile may be gone.
+    if (error instanceof StorageError && !state.isClosed) state.environment.onStorageError(state.logDir, error);
+  });
+  return false;
+}
+
+/** Returns the preparation for a truncation at `offset`, if the log has not changed since it began. */
+export function preparedFor(state: LogState, offset: number): PreparedTruncation | undefined {
+  const prepared = state.preparedTruncation;
+  const isCurrent = prepared?.endOffset === state.stagedEndOffset && prepared.truncationCount === state.truncationCount;
+  return isCurrent && prepared.offset === offset ? prepared : undefined;
+}
+
+function* copyFrom(quarantine: Quarantine, segment: LogSegment | undefined, offset: number): Steps<void> {
+  const position = segment?.findBatch(offset)?.position;
+  if (segment === undefined || position === undefined) return;
+
+  segment.log.retain();
+  try {
+    yield* quarantine.copyTail(segment, position);
+  } finally {
+    segment.log.release();
+  }
+}

@@ -1,0 +1,31 @@
+/** Verifies the largest timestamp of a segment in slices, before it decides a deletion. */
+import { StorageError } from '@skarab/base';
+import type { LogSegment } from './log-segment.ts';
+import type { LogState } from './log-state.ts';
+
+/** The segments whose next slice is scheduled. */
+const scheduled = new WeakSet<LogSegment>();
+
+/**
+ * Returns true if the batches confirm the largest timestamp of a segment. If that takes more than a few reads, it returns
+ * false and continues in the background, so that a later call returns true.
+ *
+ * @throws StorageError
+ */
+export function hasVerifiedTimestamps(state: LogState, segment: LogSegment): boolean {
+  if (scheduled.has(segment)) return false;
+  if (segment.timestamps.verify()) return true;
+
+  scheduled.add(segment);
+  state.environment.later(0, () => {
+    scheduled.delete(segment);
+    if (state.isClosed || state.segments.get(segment.baseOffset) !== segment) return;
+    try {
+      state.onStorage(() => hasVerifiedTimestamps(state, segment));
+    } catch (error) {
+      // The log directory is offline now.
+      if (!(error instanceof StorageError)) throw error;
+    }
+  });
+  return false;
+}
