@@ -48,8 +48,8 @@ export class RetainedRecords {
         const replica = kafka?.broker?.replicas.get(topic, partition);
         if (replica === undefined || replica.isOffline) continue;
 
-        const { logStartOffset, logEndOffset } = replica.log;
-        watched.endOffset = Math.max(watched.endOffset, logEndOffset);
+        const { logStartOffset, logEndOffset, stagedEndOffset } = replica.log;
+        watched.endOffset = Math.max(watched.endOffset, stagedEndOffset);
         watched.leaderEpoch = Math.max(watched.leaderEpoch, replica.leaderEpoch);
         if (logStartOffset > watched.startOffset) this.#checkDeletion(watched, logStartOffset, id);
 

@@ -6,7 +6,7 @@
 import { type Logger, type Random, seededRandom } from '@skarab/base';
 import { KafkaNode } from '@skarab/broker';
 import { ProcessClock } from '@skarab/broker/testing';
-import { BrokerConfig } from '@skarab/config';
+import { BrokerConfig, type ConfigProviderFactory } from '@skarab/config';
 import { formatDirectories, type InitialController } from '@skarab/metadata';
 import { type Storage, WriteBehindStorage } from '@skarab/storage';
 import { FaultyStorage } from '@skarab/storage/testing';
@@ -50,6 +50,8 @@ export class SimNode {
   wallOffsetMs = 0;
   /** Changes to the node's properties, which take effect at its next start. */
   overrides: Readonly<Record<string, string>> = {};
+  /** Resolves the variables in dynamic configurations. */
+  configProviders: ConfigProviderFactory = () => undefined;
   readonly #options: SimNodeOptions;
   readonly #diskRandom: Random;
   #process: { readonly clock: ProcessClock; kafka?: KafkaNode } | undefined;
@@ -124,6 +126,7 @@ export class SimNode {
     };
     KafkaNode.start({
       config: this.config,
+      configProviders: (...provider) => this.configProviders(...provider),
       storage: this.#openStorage(clock),
       clock,
       random: seededRandom(seed * 1009 + id * 101 + this.#lives),

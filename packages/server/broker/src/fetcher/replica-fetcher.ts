@@ -269,6 +269,7 @@ export class ReplicaFetcher {
     if (log.isBeingWritten) return;
     followed.skipAttempts = 0;
     this.#guarded(key, followed, () => {
+      if (!this.#mayTruncate(followed, bounds.endOffset, nowMs)) return;
       if (bounds.endOffset < log.stagedEndOffset) this.#truncate(followed, bounds.endOffset);
       else if (bounds.history !== undefined) log.startAfter(bounds.history);
       else if (bounds.startOffset > log.stagedEndOffset) log.truncateFullyAndStartAt(bounds.startOffset);
@@ -311,6 +312,7 @@ export class ReplicaFetcher {
     const { epoch, endOffset } = data.divergingEpoch;
     if (endOffset >= 0n) {
       const point = truncationPoint(partition.log, { epoch, endOffset: Number(endOffset) });
+      if (!this.#mayTruncate(followed, point, nowMs)) return false;
       this.#truncate(followed, point);
       followed.lastFetchedEpoch = partition.log.latestEpoch ?? -1;
       return false;
@@ -330,6 +332,17 @@ export class ReplicaFetcher {
     this.#followed.delete(key);
     this.#followed.set(key, followed);
     return true;
+  }
+
+  /**
+   * Committed records are quarantined before they are truncated, unless the topic accepts their loss. The partition waits
+   * meanwhile, and then gets the same response again.
+   */
+  #mayTruncate(followed: FollowedPartition, offset: number, nowMs: number): boolean {
+    const { log } = followed.partition;
+    if (log.config.uncleanLeaderElectionEnable || log.prepareTruncation(offset)) return true;
+    this.#delay(followed, nowMs, WRITE_CHECK_MS);
+    return false;
   }
 
   #truncate(followed: FollowedPartition, offset: number): void {

@@ -21,10 +21,12 @@ interface BrokerIdentity {
   /** The advertised listeners, with the ports actually bound. */
   readonly listeners: readonly RegisteredEndpoint[];
   readonly logs: Pick<LogManager, 'directories'>;
+  /** True if logs have disappeared since the last shutdown. The controller must then not rely on this broker's replicas. */
+  readonly hasLostLogs: boolean;
 }
 
 export function brokerRegistration(identity: BrokerIdentity): BrokerRegistrationRequest {
-  const { config, clusterId, incarnationId, listeners, logs } = identity;
+  const { config, clusterId, incarnationId, listeners, logs, hasLostLogs } = identity;
   return newBrokerRegistrationRequest({
     brokerId: config.nodeId,
     clusterId,
@@ -35,6 +37,6 @@ export function brokerRegistration(identity: BrokerIdentity): BrokerRegistration
     ),
     rack: config.get('broker.rack'),
     logDirs: logs.directories.ids('online'),
-    previousBrokerEpoch: BigInt(logs.directories.previousBrokerEpoch ?? -1),
+    previousBrokerEpoch: BigInt(hasLostLogs ? -1 : (logs.directories.previousBrokerEpoch ?? -1)),
   });
 }

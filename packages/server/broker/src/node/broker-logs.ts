@@ -16,10 +16,12 @@ import { logSettingsOf, upkeepIntervalsOf } from '../config/log-settings.ts';
 import { applyBrokerConfigs } from '../metadata/dynamic-config-publisher.ts';
 import { canBeTiered } from '../metadata/internal-topics.ts';
 import { MetadataCache } from '../metadata/metadata-cache.ts';
+import { assignedDirectory, lacksCommittedLog } from '../replica/missing-logs.ts';
 import { KEEP_ALL } from '../tiering/metadata-topic-rules.ts';
 import { type CurrentMetadataOptions, currentMetadata } from './current-metadata.ts';
+import type { NodeIdentity } from './node-identity.ts';
 
-interface BrokerLogsOptions extends CurrentMetadataOptions {
+interface BrokerLogsOptions extends CurrentMetadataOptions, Pick<NodeIdentity, 'failedDirectories'> {
   readonly storage: Storage;
   readonly dataClock?: Clock;
   readonly random: Random;
@@ -33,6 +35,8 @@ export interface BrokerLogs {
   readonly logs: LogManager;
   /** Returns the configuration in force for a topic. */
   readonly topicConfig: (topic: string) => TopicConfig;
+  /** True if a log is missing that the controller counts on. The last shutdown then does not count as clean. */
+  readonly hasLostLogs: boolean;
 }
 
 const TIERED = 'remote.storage.enable';
@@ -54,19 +58,23 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
       logger.error({}, `${needsSettings(topic)}. Without them, its replicas of tiered topics stay on disk`);
     }
     const kept = Object.entries(topic === REMOTE_LOG_METADATA_TOPIC ? KEEP_ALL : {});
-    return resolveTopicConfig(
+    const resolved = resolveTopicConfig(
       canBeTiered(topic) ? overrides : new Map([...overrides, ...kept, [TIERED, 'false']]),
       config.current,
     );
+    return config.isRetentionKnown ? resolved : { ...resolved, delete: false, compact: false };
   };
+  const registrationOf = (log: PartitionLog) => findRegistration(metadata.newestImage.topics, log);
   const logs = await LogManager.open({
     storage,
     logDirs,
+    failedLogDirs: options.failedDirectories,
     clock: dataClock,
     random,
     logger: logger.child({ component: 'log' }),
     configFor: topicConfig,
-    isStray: (log) => !isReplicaOf(metadata.newestImage.topics, log, nodeId),
+    isStray: (log) => registrationOf(log)?.replicas.includes(nodeId) !== true,
+    isAssigned: (log, id) => [id, undefined].includes(assignedDirectory(registrationOf(log)!, nodeId)),
     settings: logSettingsOf(config.current),
     intervals: upkeepIntervalsOf(config.current),
     cleaner: cleanerSettingsOf((name) => config.current.get(name)),
@@ -75,7 +83,7 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
       if (directory === metadataLogDir) onFatal(error);
     },
   });
-  return { metadata, logs, topicConfig };
+  return { metadata, logs, topicConfig, hasLostLogs: lacksCommittedLog(metadata.newestImage.topics, logs, nodeId) };
 }
 
 /** Without tiered storage, the remote records of a topic would seem lost. Errors: `ConfigError`. */
@@ -97,12 +105,8 @@ function needsSettings(topic: string): string {
   return `The topic ${topic} is tiered, so this broker needs the settings of tiered storage, such as rsm.config.url`;
 }
 
-/** Whether the log belongs to a replica that the metadata assigns to this broker. */
-function isReplicaOf(
-  { byId, byName }: TopicsImage,
-  { topicId, topicPartition }: PartitionLog,
-  nodeId: number,
-): boolean {
+/** Returns the metadata of the partition that a log belongs to. */
+function findRegistration({ byId, byName }: TopicsImage, { topicId, topicPartition }: PartitionLog) {
   const topic = topicId === null ? byName.get(topicPartition.topic) : byId.get(topicId);
-  return topic?.partitions[topicPartition.partition]?.replicas.includes(nodeId) === true;
+  return topic?.partitions[topicPartition.partition];
 }

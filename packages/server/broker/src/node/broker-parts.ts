@@ -52,6 +52,7 @@ async function withReplicas(options: BrokerOptions, loaded: BrokerLogs): Promise
   const tiering = await openTiering({ ...options, ...loaded, requests, links });
   const replication = new BrokerReplication({
     ...loaded,
+    isNewNode: options.isNewNode,
     config,
     controller,
     requests,

@@ -27,6 +27,8 @@ interface BrokerReplicationOptions {
   readonly metadata: MetadataCache;
   readonly logs: LogManager;
   readonly topicConfig: (topic: string) => TopicConfig;
+  /** See `NodeIdentity`. */
+  readonly isNewNode: boolean;
   readonly controller: ControllerApi;
   readonly requests: BrokerRequests;
   readonly lifecycle: BrokerLifecycle;
@@ -92,6 +94,7 @@ export class BrokerReplication implements LogListener {
     });
     this.manager = new ReplicaManager({
       nodeId,
+      isReplacement: options.isNewNode,
       environment: this.#environment(),
       fetchers: this.#fetchers,
       isShuttingDown: () => lifecycle.state === 'shuttingDown',

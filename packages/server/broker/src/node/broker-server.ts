@@ -103,6 +103,7 @@ export class BrokerServer {
       incarnationId: randomUuid(random.bytes),
       listeners: this.listeners.advertised(),
       logs: this.logs,
+      hasLostLogs: this.#parts.hasLostLogs,
     });
     // The metadata must include this registration: replicas depend on the new broker epoch.
     await this.#parts.lifecycle.register(registration);

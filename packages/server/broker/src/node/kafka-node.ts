@@ -102,6 +102,7 @@ export class KafkaNode {
     checkRestrictions(config);
     const lifetime = new NodeLifetime(clock, logger);
     const storage = options.storage ?? openStorage(config, lifetime);
+    const identity = await identifyDirectories({ storage, clock, random }, config);
     const dynamicConfig = new DynamicBrokerConfig(config, options.configProviders);
     const metrics = new MetricsRegistry();
     const onFailed = (error: unknown): void => lifetime.fail(error);
@@ -111,7 +112,7 @@ export class KafkaNode {
         : new NodeThreads({ cores, config: dynamicConfig, onFailed, metrics, clock, logger });
     const tls = new NodeTls({ config: dynamicConfig, threads, dialer, clock, logger });
     const environment: NodeEnvironment = {
-      ...identifyDirectories(storage, config),
+      ...identity,
       config: dynamicConfig,
       logins: new LoginContexts(options.systemProperties),
       storage,

@@ -10,12 +10,10 @@ import type { Storage } from '@skarab/storage';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import type { LoginContexts } from '../security/login-contexts.ts';
 import type { NodeTls } from '../security/node-tls.ts';
+import type { NodeIdentity } from './node-identity.ts';
 import type { NodeThreads } from './node-threads.ts';
 
-export interface NodeEnvironment {
-  readonly clusterId: string;
-  /** By the path of the log directory. */
-  readonly directoryIds: ReadonlyMap<string, string>;
+export interface NodeEnvironment extends NodeIdentity {
   readonly config: DynamicBrokerConfig;
   readonly logins: LoginContexts;
   readonly storage: Storage;

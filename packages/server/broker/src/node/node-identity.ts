@@ -1,47 +1,151 @@
 /**
  * Reads `meta.properties` of all log directories, and checks that they belong to this node and to the same cluster.
  *
- * Source: org.apache.kafka.metadata.properties.MetaPropertiesEnsemble.verify.
+ * A directory without that file stops the start: it is usually the mount point of a disk that is not mounted, and must not
+ * be taken for an empty disk. A directory that cannot be read has failed. The node runs without it (KIP-112), unless it
+ * holds the metadata log. Source: org.apache.kafka.metadata.properties.MetaPropertiesEnsemble, kafka.server.KafkaRaftServer.
  */
-import { StateError, type Uuid } from '@skarab/base';
+import {
+  type Clock,
+  CorruptDataError,
+  type Random,
+  randomUuid,
+  StateError,
+  StorageError,
+  type Uuid,
+} from '@skarab/base';
 import type { BrokerConfig } from '@skarab/config';
-import { decodeMetaProperties, META_PROPERTIES } from '@skarab/log';
+import {
+  decodeMetaProperties,
+  encodeMetaProperties,
+  META_PROPERTIES,
+  type MetaProperties,
+  RECOVERY_POINT_CHECKPOINT,
+} from '@skarab/log';
+import { isReservedDirectory } from '@skarab/metadata';
+import { raftLogDirectory } from '@skarab/raft';
 import type { Storage } from '@skarab/storage';
 
-interface NodeIdentity {
+export interface NodeIdentity {
   readonly clusterId: string;
   /** Directory IDs by path. */
   readonly directoryIds: ReadonlyMap<string, Uuid>;
+  /** The log directories that cannot be read, by path. */
+  readonly failedDirectories: ReadonlyMap<string, StorageError>;
+  /** True if no process has run on any of the directories since they were formatted. */
+  readonly isNewNode: boolean;
 }
 
-/** Errors: StateError if the directories don't match, CorruptDataError for an unreadable file. */
-export function identifyDirectories(storage: Storage, config: BrokerConfig): NodeIdentity {
-  const directories = [...new Set([config.metadataLogDir, ...config.logDirs])];
-  const directoryIds = new Map<string, Uuid>();
-  let clusterId: string | undefined;
-  for (const directory of directories) {
-    const file = `${directory}/${META_PROPERTIES}`;
-    const bytes = storage.readFile(file);
-    if (bytes === null) {
-      if (directory !== config.metadataLogDir) continue;
-      throw new StateError(
-        `No \`${META_PROPERTIES}\` found in ${directory} (have you run \`kafka-storage.sh\` to format the directory?)`,
+interface IdentityEnvironment {
+  readonly storage: Storage;
+  readonly clock: Clock;
+  readonly random: Random;
+}
+
+/**
+ * Identifies the directories, and gives an ID to those that were formatted without one.
+ *
+ * @throws StateError if a directory is not formatted or does not match.
+ * @throws StorageError or CorruptDataError if the metadata log directory cannot be read.
+ */
+export async function identifyDirectories(
+  environment: IdentityEnvironment,
+  config: BrokerConfig,
+): Promise<NodeIdentity> {
+  const { storage } = environment;
+  const found = new Map<string, MetaProperties>();
+  const failedDirectories = new Map<string, StorageError>();
+  let isNewNode = true;
+
+  for (const directory of new Set([config.metadataLogDir, ...config.logDirs])) {
+    try {
+      const properties = readProperties(storage, directory);
+      checkDirectory(storage, directory, properties, config);
+      checkAgainst(found, directory, properties);
+      if (hasBeenUsed(storage, directory)) isNewNode = false;
+      found.set(directory, properties);
+    } catch (error) {
+      const isFailure = error instanceof StorageError || error instanceof CorruptDataError;
+      if (!isFailure || directory === config.metadataLogDir) throw error;
+      failedDirectories.set(
+        directory,
+        new StorageError(directory, error instanceof StorageError ? error.errno : 'CORRUPT', error.message, error),
       );
     }
-    const properties = decodeMetaProperties(bytes, file);
-    if (properties.nodeId !== null && properties.nodeId !== config.nodeId) {
-      throw new StateError(
-        `Stored node id ${properties.nodeId} doesn't match previous node id ${config.nodeId} in ${file}. If you moved your data, make ` +
-          'sure your configured node id matches. If you intend to create a new node, you should remove all data in your data directories.',
-      );
-    }
-    if (clusterId !== undefined && properties.clusterId !== null && properties.clusterId !== clusterId) {
-      throw new StateError(`Invalid cluster.id in: ${file}. Expected ${clusterId}, but read ${properties.clusterId}`);
-    }
-    clusterId ??= properties.clusterId ?? undefined;
-    if (properties.directoryId !== null) directoryIds.set(directory, properties.directoryId);
   }
-  if (clusterId === undefined)
+
+  const clusterId = found.values().find((properties) => properties.clusterId !== null)?.clusterId;
+  if (!clusterId)
     throw new StateError(`no cluster ID in ${config.metadataLogDir}/${META_PROPERTIES}: format the directory`);
-  return { clusterId, directoryIds };
+
+  const directoryIds = new Map<string, Uuid>();
+  for (const [directory, properties] of found)
+    directoryIds.set(directory, properties.directoryId ?? (await assignId(environment, directory, properties)));
+  return { clusterId, directoryIds, failedDirectories, isNewNode: isNewNode && failedDirectories.size === 0 };
+}
+
+function readProperties(storage: Storage, directory: string): MetaProperties {
+  const file = `${directory}/${META_PROPERTIES}`;
+  const bytes = storage.readFile(file);
+  if (bytes !== null) return decodeMetaProperties(bytes, file);
+  throw new StateError(
+    `No \`${META_PROPERTIES}\` found in ${directory} (have you run \`kafka-storage.sh\` to format the directory?) ` +
+      'If this node has used the directory before, do not format it: mount its disk.',
+  );
+}
+
+function checkDirectory(storage: Storage, directory: string, properties: MetaProperties, config: BrokerConfig): void {
+  const { nodeId, directoryId } = properties;
+  if (nodeId !== null && nodeId !== config.nodeId) {
+    throw new StateError(
+      `Stored node id ${nodeId} doesn't match previous node id ${config.nodeId} in ${directory}/${META_PROPERTIES}. If you moved your data, make ` +
+        'sure your configured node id matches. If you intend to create a new node, you should remove all data in your data directories.',
+    );
+  }
+  if (directoryId !== null && isReservedDirectory(directoryId))
+    throw new StateError(`Invalid reserved directory ID ${directoryId} found in ${directory}`);
+
+  // After a change in the order of log.dirs, the node would start with an empty metadata log.
+  const metadataLog = raftLogDirectory(directory);
+  if (directory !== config.metadataLogDir && storage.status(metadataLog) !== null) {
+    throw new StateError(
+      `Found unexpected metadata location in data directory \`${metadataLog}\` (the configured metadata directory is ${config.metadataLogDir}).`,
+    );
+  }
+}
+
+function checkAgainst(
+  earlier: ReadonlyMap<string, MetaProperties>,
+  directory: string,
+  { clusterId, directoryId }: MetaProperties,
+): void {
+  for (const [path, other] of earlier) {
+    if (clusterId !== null && other.clusterId !== null && clusterId !== other.clusterId)
+      throw new StateError(
+        `Invalid cluster.id in: ${directory}/${META_PROPERTIES}. Expected ${other.clusterId}, but read ${clusterId}`,
+      );
+    // Two paths of one disk would make every log look like its own duplicate.
+    if (directoryId !== null && directoryId === other.directoryId)
+      throw new StateError(
+        `Duplicate directory ID Optional[${directoryId}] found. It was the ID of ${path}, but also of ${directory}`,
+      );
+  }
+}
+
+function hasBeenUsed(storage: Storage, directory: string): boolean {
+  if (storage.status(`${directory}/${RECOVERY_POINT_CHECKPOINT}`) !== null) return true;
+  const metadataLog = raftLogDirectory(directory);
+  return storage.status(metadataLog) !== null && storage.list(metadataLog).some(({ name }) => name.endsWith('.log'));
+}
+
+/** Versions before KIP-858 format without an ID. The failure of such a directory could not be reported to the controller. */
+async function assignId(
+  { storage, clock, random }: IdentityEnvironment,
+  directory: string,
+  properties: MetaProperties,
+): Promise<Uuid> {
+  const directoryId = randomUuid(random.bytes);
+  const bytes = encodeMetaProperties({ ...properties, directoryId }, new Date(clock.nowMs()).toUTCString());
+  await storage.replaceFileDurably(`${directory}/${META_PROPERTIES}`, bytes);
+  return directoryId;
 }

@@ -29,7 +29,7 @@ test('creates a log as new only if the replica cannot be in an offline directory
       logs: {
         get: () => undefined,
         getFuture: () => (hasCopy ? {} : undefined),
-        directories: { ids: () => [online] },
+        directories: { ids: () => [online], find: () => undefined, firstOffline: () => ({}) },
         getOrCreate: (_at: unknown, requested: CreateLogOptions) => {
           options = requested;
           throw new StorageError('/b', 'OFFLINE', 'ends the test');

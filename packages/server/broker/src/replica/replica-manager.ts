@@ -4,7 +4,7 @@
  * Large changes, such as a topic with a thousand partitions, are applied in slices that yield to the event loop.
  * Source: kafka.server.ReplicaManager.applyDelta.
  */
-import { type Clock, type Logger, StorageError, type Timer } from '@skarab/base';
+import { type Clock, getOrInsert, type Logger, StorageError, type Timer } from '@skarab/base';
 import type { TopicConfig } from '@skarab/config';
 import type { LogManager, PartitionLog } from '@skarab/log';
 import {
@@ -16,6 +16,7 @@ import {
   NO_LEADER,
   UNASSIGNED_DIRECTORY,
 } from '@skarab/metadata';
+import { isLastCopyOnMissingDisk } from './missing-logs.ts';
 import { Partition } from './partition.ts';
 import type { ReplicaSet } from './replica-set.ts';
 import type { ReplicationEnvironment } from './replication-environment.ts';
@@ -40,6 +41,8 @@ export interface FollowerFetchers {
 
 export interface ReplicaManagerOptions {
   readonly nodeId: number;
+  /** True if all directories of the node were formatted for this start, so that it cannot get any earlier log back. */
+  readonly isReplacement: boolean;
   readonly environment: ReplicationEnvironment;
   readonly fetchers: FollowerFetchers;
   readonly quotas: ReplicationQuotas;
@@ -58,11 +61,16 @@ export interface ReplicaManagerOptions {
 
 /** Longest time that one slice of changes may block the event loop. */
 const SLICE_MS = 4;
+const MISSING_DISK =
+  'a partition stays offline because its last copy is on a disk that this node no longer has. Mount that disk and ' +
+  'restart the node; or set unclean.leader.election.enable=true for the topic to give up its records';
 
 export class ReplicaManager {
   readonly #options: ReplicaManagerOptions;
   /** By topic. Only the coordinators' internal topics have listeners. */
   readonly #listeners = new Map<string, PartitionListener>();
+  /** The replicas that stay offline because their disk is missing, by topic and partition. */
+  readonly #missing = new Map<string, Map<number, LocalReplica>>();
   #isrTimer: Timer | undefined;
 
   constructor(options: ReplicaManagerOptions) {
@@ -150,6 +158,8 @@ export class ReplicaManager {
       logs.updateConfig(partition.log.topicPartition, config);
       partition.minInsyncReplicas = config.minInsyncReplicas;
     }
+    if (!config.uncleanLeaderElectionEnable) return;
+    for (const replica of [...(this.#missing.get(topic)?.values() ?? [])]) this.#apply(replica);
   }
 
   /** Walk: metadata-record 9 — creates, leads, follows or removes the partition. */
@@ -198,6 +208,7 @@ export class ReplicaManager {
     const found = logs.get({ topic, partition: index });
     // The topic was deleted and recreated while this broker was down.
     if (found !== undefined && found.topicId !== null && found.topicId !== topicId) logs.setAsideStray(found);
+    if (this.#waitsForDisk(replica)) return;
     const isNew = this.#isCertainlyNew(replica, assigned);
     const log = logs.getOrCreate({ topic, partition: index }, { topicId, directory, isNew });
     log.assignTopicId(topicId);
@@ -217,6 +228,32 @@ export class ReplicaManager {
     this.#fetch(partition, true);
   }
 
+  /** Returns true if a replica must stay offline, because an empty log would replace the last copy of its records. */
+  #waitsForDisk(replica: LocalReplica): boolean {
+    const { logs, nodeId, isReplacement, configFor, logger } = this.#options;
+    const { topic, partition } = replica;
+    const wasWaiting = this.#forgetMissing(replica);
+    if (!isLastCopyOnMissingDisk(replica, logs, nodeId)) return false;
+
+    if (isReplacement || configFor(topic).uncleanLeaderElectionEnable) {
+      logger.warn(
+        { topic, partition },
+        'the last copy of a partition is lost with its disk, starting with an empty log',
+      );
+      return false;
+    }
+    getOrInsert(this.#missing, topic, () => new Map()).set(partition, replica);
+    if (!wasWaiting) logger.error({ topic, partition }, MISSING_DISK);
+    return true;
+  }
+
+  #forgetMissing({ topic, partition }: LocalPartition): boolean {
+    const partitions = this.#missing.get(topic);
+    const wasMissing = partitions?.delete(partition) === true;
+    if (partitions?.size === 0) this.#missing.delete(topic);
+    return wasMissing;
+  }
+
   /**
    * Returns whether the replica certainly has no log in an offline directory, so that an empty log may be created. The metadata may not have the
    * directory of a recently created log yet.
@@ -228,8 +265,10 @@ export class ReplicaManager {
     return registration.leaderEpoch === 0 || !registration.isr.includes(nodeId);
   }
 
-  #remove({ topic, partition: index }: LocalPartition): void {
+  #remove(removed: LocalPartition): void {
     const { replicas, logs, logger } = this.#options;
+    const { topic, partition: index } = removed;
+    this.#forgetMissing(removed);
     const partition = replicas.get(topic, index);
     if (partition === undefined) return;
     replicas.remove(partition);

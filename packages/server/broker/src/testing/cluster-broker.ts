@@ -96,6 +96,8 @@ export class ClusterBroker {
     const dialer = network.dialerOf(this.id);
     const server = await BrokerServer.create({
       clusterId,
+      failedDirectories: new Map(),
+      isNewNode: false,
       config,
       storage: storage.openForProcess(),
       objectStore: this.#options.objectStore(clock),

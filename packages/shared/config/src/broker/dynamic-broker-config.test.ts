@@ -72,12 +72,16 @@ test('a layer that makes the configuration invalid does not change the current o
   const config = layered();
   const before = config.current;
   assert.deepEqual(config.updateBroker(mapOf({ 'log.retention.ms': '0' })), {
-    changed: new Set(),
+    changed: new Set(['log.retention.ms']),
     warnings: [
-      'Dynamic configs could not be applied: requirement failed: log.retention.ms must be unlimited (-1) or, greater than or equal to 1',
+      'Dynamic configs could not be applied: requirement failed: log.retention.ms must be unlimited (-1) or, greater than or equal to 1. ' +
+        'Retention and compaction are suspended until that is fixed',
     ],
   });
   assert.equal(config.current, before);
+  assert.equal(config.isRetentionKnown, false);
+  config.updateBroker(new Map());
+  assert.equal(config.isRetentionKnown, true);
 });
 
 test('a stored layer takes effect once another layer makes it valid', () => {

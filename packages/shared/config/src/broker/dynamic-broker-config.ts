@@ -19,6 +19,9 @@ import { reconfigurationFault, reconfigurationMessage } from './validate-reconfi
 
 type Configs = ReadonlyMap<string, string>;
 
+/** The defaults that decide which records are deleted. */
+const RETENTION = /^log\.(retention\.|cleanup\.policy|cleaner\.(delete\.retention|min\.compaction\.lag))/;
+
 /** A change from one configuration to another. */
 export interface BrokerConfigChange {
   readonly previous: BrokerConfig;
@@ -40,6 +43,8 @@ export class DynamicBrokerConfig {
   #clusterConfigs: Configs = new Map();
   #brokerConfigs: Configs = new Map();
   #current: BrokerConfig;
+  /** The defaults of retention that are not in force: of a layer that could not be read, by `perBroker`, and of invalid results. */
+  readonly #unapplied = new Map<boolean | 'merged', readonly string[]>();
   readonly #providerFor: ConfigProviderFactory;
   /** Tiered storage reads its settings only at the start. A client could otherwise prevent the next one, or send records to a store of its own. */
   readonly #fixedPrefixes: readonly string[];
@@ -57,6 +62,18 @@ export class DynamicBrokerConfig {
   /** The current configuration. */
   get current(): BrokerConfig {
     return this.#current;
+  }
+
+  /**
+   * False while a layer that changes retention cannot be applied, for example because a config provider fails. The current
+   * configuration may then delete records that the operator wants to keep.
+   */
+  get isRetentionKnown(): boolean {
+    return this.#unappliedNames.length === 0;
+  }
+
+  get #unappliedNames(): string[] {
+    return [...this.#unapplied.values()].flat();
   }
 
   /** The applied dynamic defaults of the cluster. */
@@ -110,7 +127,9 @@ export class DynamicBrokerConfig {
   /** A readable layer is kept even if the resulting configuration is invalid, because a change of the other layer may make it valid. */
   #replace(configs: Configs, perBroker: boolean): LayerUpdate {
     const replaced = perBroker ? this.#brokerConfigs : this.#clusterConfigs;
-    if (replaced.size === 0 && configs.size === 0) return { changed: new Set(), warnings: [] };
+    const wasUnapplied = this.#unappliedNames;
+    if (replaced.size === 0 && configs.size === 0 && wasUnapplied.length === 0)
+      return { changed: new Set(), warnings: [] };
     const warnings: string[] = [];
     const previous = this.#current;
     const apply = (resolved: Configs): void => {
@@ -119,18 +138,25 @@ export class DynamicBrokerConfig {
       warnings.push(...dropStaleCordons(applied, previous.logDirs));
       if (perBroker) this.#brokerConfigs = applied;
       else this.#clusterConfigs = applied;
+      this.#unapplied.delete(perBroker);
+      this.#unapplied.set('merged', retentionIn(this.#clusterConfigs, this.#brokerConfigs));
       const merged = this.#merge([this.#clusterConfigs, this.#brokerConfigs]);
       warnings.push(...clampDynamicConfigs(merged));
       // Dynamic values can also refer to the providers of the file.
       this.#current = withResolvedVariables(merged, this.#providerFor, BrokerConfig.fromProperties);
+      this.#unapplied.delete('merged');
     };
+
+    this.#unapplied.set(perBroker, retentionIn(replaced, configs));
     try {
       withResolvedVariables(configs, this.#providerFor, apply);
     } catch (error) {
       if (!(error instanceof ConfigError)) throw error;
-      return { changed: new Set(), warnings: [...warnings, `Dynamic configs could not be applied: ${error.message}`] };
+      const effect = this.isRetentionKnown ? '' : '. Retention and compaction are suspended until that is fixed';
+      warnings.push(`Dynamic configs could not be applied: ${error.message}${effect}`);
     }
-    const changed = changedNames(previous, this.#current);
+
+    const changed = changedNames(previous, this.#current).union(new Set([...wasUnapplied, ...this.#unappliedNames]));
     if (changed.size > 0) this.#notify({ previous, current: this.#current, changed });
     return { changed, warnings };
   }
@@ -148,6 +174,10 @@ export class DynamicBrokerConfig {
   #notify(change: BrokerConfigChange): void {
     for (const listener of this.#listeners) listener(change);
   }
+}
+
+function retentionIn(...layers: readonly Configs[]): string[] {
+  return layers.flatMap((layer) => [...layer.keys()]).filter((name) => RETENTION.test(name));
 }
 
 function changedNames(previous: BrokerConfig, current: BrokerConfig): Set<string> {

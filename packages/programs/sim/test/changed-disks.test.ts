@@ -1,0 +1,193 @@
+/** Nodes that restart while a disk is missing, dead, or not the one that they had. */
+import assert from 'node:assert/strict';
+import { type TestContext, test } from 'node:test';
+import { Admin } from '../src/clients/admin.ts';
+import { Producer } from '../src/clients/producer.ts';
+import type { SimNode } from '../src/cluster/sim-node.ts';
+import { Simulation } from '../src/cluster/simulation.ts';
+import { registrations } from '../src/scenarios/victims.ts';
+import { FIRST_CLIENT, RECOVERY_MS } from '../src/workloads/workload.ts';
+
+const TOPIC = 'orders';
+
+/** Starts a cluster whose nodes have the records of one partition in `/more`, and their metadata log in `/data`. */
+async function filledCluster(t: TestContext, nodes: number, properties: Record<string, string> = {}, voters = nodes) {
+  const simulation = await Simulation.start({
+    seed: 1,
+    nodes,
+    voters,
+    properties: { 'log.dirs': '/data,/more', ...properties },
+  });
+  t.after(() => simulation.close());
+  for (const { kafka } of simulation.nodes)
+    kafka!.broker!.logs.directories.prefer({ topic: TOPIC, partition: 0 }, '/more');
+
+  const admin = new Admin(simulation, FIRST_CLIENT);
+  const run = <Result>(work: Promise<Result>) => simulation.run('a step of the test', work, 2 * RECOVERY_MS);
+  await run(admin.createTopic(TOPIC, { partitions: 1, replicationFactor: nodes }, {}));
+  const producer = new Producer(simulation, FIRST_CLIENT + 1, TOPIC, 0);
+  producer.start();
+  await simulation.pass(1000);
+  await run(producer.stop());
+  await simulation.pass(2000);
+
+  const restart = async (node: SimNode, meanwhile: () => unknown): Promise<void> => {
+    await run(node.stop());
+    await meanwhile();
+    const failures = simulation.failures.length;
+    node.start();
+    await simulation.until(
+      'the start ends',
+      () => node.isServing || simulation.failures.length > failures,
+      RECOVERY_MS,
+    );
+    await simulation.pass(2000);
+  };
+  return { simulation, admin, run, restart, node: simulation.node(1), records: producer.acknowledged.length };
+}
+
+const endOn = ({ kafka }: SimNode): number | undefined => kafka?.broker?.replicas.get(TOPIC, 0)?.log.logEndOffset;
+
+function unmount({ storage }: SimNode): void {
+  storage.rename('/more', '/unmounted');
+  storage.makeDirectory('/more');
+}
+
+function mount(node: SimNode): void {
+  node.overrides = {};
+  node.storage.delete('/more');
+  node.storage.rename('/unmounted', '/more');
+}
+
+const editId = ({ storage }: SimNode, line: string): void => {
+  const text = Buffer.from(storage.readFile('/more/meta.properties')!).toString();
+  storage.replaceFile('/more/meta.properties', Buffer.from(text.replace(/^directory.id=.*$/m, line)));
+};
+
+const refusals: readonly (readonly [string, RegExp, (node: SimNode) => void])[] = [
+  ['is not mounted', /No `meta.properties` found in \/more .* mount its disk/, unmount],
+  [
+    'is mounted twice',
+    /Duplicate directory ID/,
+    ({ storage }) => storage.replaceFile('/more/meta.properties', storage.readFile('/data/meta.properties')!),
+  ],
+  [
+    'has changed places with the one that holds the metadata log',
+    /Found unexpected metadata location in data directory `\/data\/__cluster_metadata-0`/,
+    (node) => {
+      node.overrides = { 'log.dirs': '/more,/data' };
+    },
+  ],
+];
+
+for (const [what, message, change] of refusals) {
+  test(`does not start if a disk ${what}`, async (t) => {
+    const { simulation, node, restart } = await filledCluster(t, 1);
+    simulation.mayFail = true;
+    await restart(node, () => change(node));
+    assert.match(String(simulation.failures[0]?.error), message);
+  });
+}
+
+const failures: Readonly<Record<string, (node: SimNode) => void>> = {
+  'cannot be read': ({ storage }) => storage.fail({ operation: 'read', path: '/more', errno: 'EIO' }),
+  'has a damaged meta.properties': (node) => editId(node, 'directory.id=?'),
+};
+
+for (const [what, change] of Object.entries(failures)) {
+  test(`starts without a disk that ${what}, and keeps its partitions offline`, async (t) => {
+    const { node, restart } = await filledCluster(t, 1);
+    await restart(node, () => change(node));
+    assert.deepEqual([node.kafka!.broker!.logs.onlineDirectories(), endOn(node)], [['/data'], undefined]);
+  });
+}
+
+test('gives an ID to a directory that was formatted without one', async (t) => {
+  const { node, restart, records } = await filledCluster(t, 1);
+  await restart(node, () => editId(node, ''));
+  assert.deepEqual([node.kafka!.broker!.logs.directories.ids('online').length, endOn(node)], [2, records]);
+});
+
+const remedies: Readonly<Record<string, (node: SimNode) => unknown>> = {
+  'a start script formats the mount point': (node) => node.format(),
+  'the disk is removed from log.dirs': (node) => {
+    node.overrides = { 'log.dirs': '/data' };
+  },
+};
+
+for (const [what, remedy] of Object.entries(remedies)) {
+  const withoutDisk = (node: SimNode) => () => {
+    unmount(node);
+    return remedy(node);
+  };
+
+  test(`keeps the last copy offline until its disk is back if ${what}`, async (t) => {
+    const { simulation, node, restart, records } = await filledCluster(t, 1);
+    await restart(node, withoutDisk(node));
+    await restart(node, () => {});
+    assert.deepEqual([node.isServing, endOn(node), registrations(simulation, TOPIC)[0]!.leader], [true, undefined, -1]);
+
+    await restart(node, () => mount(node));
+    assert.deepEqual([endOn(node), registrations(simulation, TOPIC)[0]!.leader], [records, 1]);
+  });
+
+  test(`starts the last copy empty once the topic accepts the loss if ${what}`, async (t) => {
+    const { simulation, admin, run, node, restart } = await filledCluster(t, 1);
+    await restart(node, withoutDisk(node));
+    await run(admin.configureTopic(TOPIC, { 'unclean.leader.election.enable': 'true' }));
+    await simulation.until('a leader', () => registrations(simulation, TOPIC)[0]!.leader === 1, 600_000);
+    assert.equal(endOn(node), 0);
+  });
+
+  test(`copies the records from another replica if ${what}`, async (t) => {
+    const { node, restart, records } = await filledCluster(t, 3);
+    await restart(node, withoutDisk(node));
+    assert.equal(endOn(node), records);
+  });
+}
+
+/** Stops all nodes cleanly, node 1 last, and starts it first and without its log. It is the only voter. */
+async function restartAllWithoutOneLog({ simulation, run }: Awaited<ReturnType<typeof filledCluster>>): Promise<void> {
+  for (const node of simulation.nodes.toReversed()) await run(node.stop());
+  simulation.node(1).storage.delete(`/more/${TOPIC}-0`);
+  for (const node of simulation.nodes) {
+    node.start();
+    await simulation.pass(5000);
+  }
+}
+
+test('does not elect a replica whose log was removed after a clean shutdown', async (t) => {
+  const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '2' }, 1);
+  await restartAllWithoutOneLog(cluster);
+  assert.deepEqual(cluster.simulation.nodes.map(endOn), Array(3).fill(cluster.records));
+});
+
+test('quarantines committed records if the only eligible leader has lost them', async (t) => {
+  const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);
+  await restartAllWithoutOneLog(cluster);
+  const { nodes } = cluster.simulation;
+  assert.deepEqual(nodes.map(endOn), [0, 0, 0]);
+  assert.deepEqual(
+    nodes.map(({ kafka }) => kafka!.broker!.logs.quarantined().length),
+    [0, 1, 1],
+  );
+});
+
+test('suspends retention while its dynamic default cannot be applied', async (t) => {
+  const properties = { 'log.retention.ms': '20000', 'log.retention.check.interval.ms': '100' };
+  const { simulation, admin, run, node, restart } = await filledCluster(t, 1, properties);
+  const startOffset = (): number => node.kafka!.broker!.replicas.get(TOPIC, 0)!.log.logStartOffset;
+  const variables = { 'config.providers': 'p', 'config.providers.p.class': 'P', 'max.connections': `$\{p:key}` };
+  node.configProviders = () => ({ get: () => '1000' });
+  await run(admin.configureBrokers({ ...variables, 'log.retention.ms': '-1' }));
+
+  await restart(node, () => {
+    node.configProviders = () => undefined;
+  });
+  await simulation.pass(30_000);
+  assert.equal(startOffset(), 0);
+
+  node.configProviders = () => ({ get: () => '1000' });
+  await run(admin.configureBrokers({ 'log.retention.ms': '20000' }));
+  await simulation.until('retention resumes', () => startOffset() > 0, RECOVERY_MS);
+});
