@@ -4,9 +4,10 @@
  * A restarted node keeps its ports, its directory and its log file. The exit of the parent process kills it.
  */
 import { type ChildProcess, spawn } from 'node:child_process';
-import { createWriteStream } from 'node:fs';
+import { createWriteStream, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
+import { NODE_ID_STEP } from '@skarab/config';
 import { type Distribution, runProgram, writeProperties } from '../kafka-jvm/jvm.ts';
 
 /** The properties of a node that restarts don't change. */
@@ -17,6 +18,8 @@ export interface NodeIdentity {
   readonly port: number | undefined;
   /** Port of the controller's listener; undefined without this role. */
   readonly controllerPort: number | undefined;
+  /** Makes the process a host with two nodes (`--nodes 2`), the second of which listens on this higher port. */
+  readonly secondPort?: number | undefined;
   /** Directory of all files of the node. */
   readonly directory: string;
   readonly properties: Readonly<Record<string, string>>;
@@ -25,6 +28,7 @@ export interface NodeIdentity {
 }
 
 const STARTED = '] Kafka Server started';
+const HOST_STARTED = 'nodes of this host have started';
 /** A node with thousands of partitions needs minutes on a busy machine. */
 const START_TIMEOUT_MS = 180_000;
 const STOP_TIMEOUT_MS = 30_000;
@@ -50,6 +54,12 @@ export class NodeProcess {
     this.dataDir = join(identity.directory, 'data');
     this.logFile = join(identity.directory, 'server.log');
     this.propertiesFile = join(identity.directory, 'server.properties');
+  }
+
+  /** The ports of the brokers in this process, by ID. */
+  get brokerPorts(): [number, number][] {
+    const ports = [this.port, this.#identity.secondPort].filter((port) => port !== undefined);
+    return ports.map((port, index) => [this.id + index * NODE_ID_STEP, port]);
   }
 
   /** Undefined if the node is not running. */
@@ -81,6 +91,8 @@ export class NodeProcess {
   /** Starts the process without waiting. `started` resolves to false if the node exits or times out before it accepts requests. */
   launch(): { readonly started: Promise<boolean> } {
     if (this.#child !== undefined) throw new Error(`node ${this.id} is already running`);
+    const { secondPort } = this.#identity;
+    const startedText = secondPort === undefined ? STARTED : HOST_STARTED;
     const child = spawn(this.#distribution.bin('kafka-server-start'), [this.propertiesFile], {
       stdio: ['ignore', 'pipe', 'pipe'],
       env: {
@@ -88,6 +100,7 @@ export class NodeProcess {
         KAFKA_JVM_PERFORMANCE_OPTS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
         ...process.env,
         ...this.#identity.env,
+        ...(secondPort !== undefined && { SKARAB_NODES: '2', SKARAB_PORT_STEP: String(secondPort - this.port!) }),
       },
     });
     this.#child = child;
@@ -101,9 +114,9 @@ export class NodeProcess {
     let seen = '';
     const onData = (chunk: Buffer): void => {
       log.write(chunk);
-      if (seen.includes(STARTED)) return;
+      if (seen.includes(startedText)) return;
       seen = (seen + chunk.toString()).slice(-8192);
-      if (seen.includes(STARTED)) resolve(true);
+      if (seen.includes(startedText)) resolve(true);
     };
     child.stdout.on('data', onData);
     child.stderr.on('data', onData);
@@ -147,10 +160,19 @@ export class NodeProcess {
 
   /** Suspends the process until `resume`; its connections stay open. */
   pause(): void {
-    this.#child?.kill('SIGSTOP');
+    this.#signalAll('SIGSTOP');
   }
 
   resume(): void {
-    this.#child?.kill('SIGCONT');
+    this.#signalAll('SIGCONT');
+  }
+
+  /** A host has a process for each node. Only Linux lists them. */
+  #signalAll(signal: NodeJS.Signals): void {
+    const { pid } = this;
+    this.#child?.kill(signal);
+    if (pid === undefined || this.#identity.secondPort === undefined) return;
+    for (const child of readFileSync(`/proc/${pid}/task/${pid}/children`, 'utf8').match(/\d+/g) ?? [])
+      process.kill(Number(child), signal);
   }
 }

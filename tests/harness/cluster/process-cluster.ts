@@ -8,7 +8,7 @@ import { mkdir, mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Distribution } from '../kafka-jvm/jvm.ts';
-import { freePort } from '../ports.ts';
+import { freePort, freePorts } from '../ports.ts';
 import { securePorts } from '../raw-client/raw-client.ts';
 import { NodeProcess } from './node-process.ts';
 import { THREADS_ENV, tlsProperties } from './threads.ts';
@@ -17,6 +17,8 @@ export interface NodePlan {
   readonly id: number;
   readonly roles: 'broker' | 'controller' | 'broker,controller';
   readonly distribution: Distribution;
+  /** Runs a second broker on the host of this node (`--nodes 2`). */
+  readonly hasSecondNode?: boolean;
   /** Configuration of this node alone. */
   readonly properties?: Readonly<Record<string, string>>;
 }
@@ -36,6 +38,7 @@ const CLUSTER_ID = '5L6g3nShT-eMCtK--X86sw';
 
 interface Placed extends NodePlan {
   readonly port: number | undefined;
+  readonly secondPort: number | undefined;
   readonly controllerPort: number | undefined;
 }
 
@@ -66,9 +69,12 @@ export class ProcessCluster {
     const directory = await mkdtemp(join(tmpdir(), 'kafka-cluster-'));
     const placed: Placed[] = [];
     for (const node of plans) {
+      const brokers = node.roles.includes('broker') ? (node.hasSecondNode === true ? 2 : 1) : 0;
+      const [port, secondPort] = (await freePorts(brokers)).sort((a, b) => a - b);
       placed.push({
         ...node,
-        port: node.roles.includes('broker') ? await freePort() : undefined,
+        port,
+        secondPort,
         controllerPort: node.roles.includes('controller') ? await freePort() : undefined,
       });
     }
@@ -81,7 +87,7 @@ export class ProcessCluster {
     const nodes: NodeProcess[] = [];
     const first = placed.find(({ controllerPort }) => controllerPort !== undefined)!;
     try {
-      for (const { id, distribution, port, controllerPort, roles, properties: ofNode } of placed) {
+      for (const { id, distribution, port, secondPort, controllerPort, roles, properties: ofNode } of placed) {
         const nodeDirectory = join(directory, `node-${id}`);
         await mkdir(nodeDirectory);
         const own = { ...common, ...nodeProperties(id, roles, port, controllerPort), ...ofNode };
@@ -89,6 +95,7 @@ export class ProcessCluster {
           id,
           distribution,
           port,
+          secondPort,
           controllerPort,
           directory: nodeDirectory,
           properties: own,
@@ -101,8 +108,9 @@ export class ProcessCluster {
       await rm(directory, { recursive: true, force: true });
       throw error;
     }
-    for (const { port } of placed) if (hasThreads && port !== undefined) securePorts.add(port);
-    return new ProcessCluster(nodes, directory);
+    const cluster = new ProcessCluster(nodes, directory);
+    if (hasThreads) for (const port of cluster.brokerPorts.values()) securePorts.add(port);
+    return cluster;
   }
 
   get brokers(): readonly NodeProcess[] {
@@ -113,14 +121,19 @@ export class ProcessCluster {
     return this.nodes.filter(({ controllerPort }) => controllerPort !== undefined);
   }
 
+  /** The ports of all brokers by ID, with the second nodes of hosts. */
+  get brokerPorts(): Map<number, number> {
+    return new Map(this.nodes.flatMap(({ brokerPorts }) => brokerPorts));
+  }
+
   /** The addresses of all brokers, running or not. */
   get bootstrapServers(): string {
     return this.brokers.map(({ port }) => `127.0.0.1:${port}`).join(',');
   }
 
-  /** Errors: throws for an unknown ID. */
+  /** Returns the process of a node, or of its host. Errors: throws for an unknown ID. */
   node(id: number): NodeProcess {
-    const found = this.nodes.find((node) => node.id === id);
+    const found = this.nodes.find((node) => node.id === id || node.brokerPorts.some(([broker]) => broker === id));
     if (found === undefined) throw new Error(`unknown node ${id}`);
     return found;
   }
@@ -128,7 +141,7 @@ export class ProcessCluster {
   /** Kills all nodes and removes their files. */
   async end(): Promise<void> {
     await Promise.all(this.nodes.map((node) => node.kill()));
-    for (const { port } of this.brokers) securePorts.delete(port!);
+    for (const port of this.brokerPorts.values()) securePorts.delete(port);
     await rm(this.#directory, { recursive: true, force: true });
   }
 

@@ -1,7 +1,6 @@
 /** `skarab container`: runs one node that is configured like the Docker image of Apache Kafka. */
 
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { StateError } from '@skarab/base';
 import { type Command, type Environment, type OptionValues, parseOptions } from '@skarab/command-line';
 import { configProviders } from '@skarab/command-line/config-providers';
@@ -17,7 +16,7 @@ import { jvmSettings } from '../kafka-server-start/jvm-settings.ts';
 import { logFileOption, loggingOptions, logOutput, openLogger } from '../logging/logging-options.ts';
 import type { StartNode } from '../node/running-node.ts';
 import { hostOptions, nodeOptions, observabilityOptions, withSettings } from './node-options.ts';
-import { formatAlone, isFormatted } from './prepare-directory.ts';
+import { formatAlone, hasUnformattedDirectory, isFormatted } from './prepare-directory.ts';
 import { serveNode } from './serve-node.ts';
 
 const options = {
@@ -126,8 +125,7 @@ function formatArguments(
     checkQuorum(config);
     return release;
   }
-  if (isFormatted(config) && config.logDirs.every((directory) => existsSync(join(directory, 'meta.properties'))))
-    return undefined;
+  if (isFormatted(config) && !hasUnformattedDirectory(config)) return undefined;
   const joins = initialControllers === 'none';
   return { ...release, standalone: false, noInitialControllers: joins, ...(!joins && { initialControllers }) };
 }

@@ -4,7 +4,7 @@
  * Shared by `format`, `broker` and `dev`. The storage tool has Kafka's options instead.
  */
 
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { randomUuid, StateError, systemRandom } from '@skarab/base';
 import { type BrokerConfig, parseProperties } from '@skarab/config';
@@ -16,6 +16,18 @@ const newId = (): string => randomUuid(systemRandom.bytes);
 /** True if the node's metadata log directory is formatted. */
 export function isFormatted(config: BrokerConfig): boolean {
   return existsSync(join(config.metadataLogDir, 'meta.properties'));
+}
+
+/** True if one of the node's directories has no `meta.properties`. One that cannot be read has failed, and does not count. */
+export function hasUnformattedDirectory({ metadataLogDir, logDirs }: BrokerConfig): boolean {
+  return [metadataLogDir, ...logDirs].some((directory) => {
+    try {
+      statSync(join(directory, 'meta.properties'));
+      return false;
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code === 'ENOENT';
+    }
+  });
 }
 
 /** Returns the ID of the cluster that the metadata log directory was formatted for; undefined if it is not formatted. */

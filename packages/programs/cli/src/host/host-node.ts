@@ -42,7 +42,7 @@ export const hostNode: Program = async ({ stdout, stderr, endRequested, onHangup
     if (formatFor !== undefined)
       await formatAlone(config, formatFor, await loadFormatter(), (line) => logger.info({}, line));
   } catch (error) {
-    logger.error({ error }, 'cannot format the log directories of this new node');
+    logger.error({ error }, 'cannot format the log directories of this node');
     return 1;
   }
   return runNode({

@@ -1,5 +1,5 @@
 /** Finds the further nodes that have run on this host, but are not among those that start now. */
-import { existsSync, readdirSync } from 'node:fs';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Logger, StateError } from '@skarab/base';
 import { type BrokerConfig, FURTHER_NODES_DIRECTORY, NODE_ID_STEP } from '@skarab/config';
@@ -7,7 +7,14 @@ import { type BrokerConfig, FURTHER_NODES_DIRECTORY, NODE_ID_STEP } from '@skara
 /** Without the metadata log, and without the directories of deleted and stray partitions. */
 const PARTITION = /^(?!__cluster_metadata-).+-\d+(\.\w+-future)?$/;
 
-const namesIn = (directory: string): string[] => (existsSync(directory) ? readdirSync(directory) : []);
+/** A failed disk must not stop the host: its nodes take it offline. */
+function namesIn(directory: string): string[] {
+  try {
+    return readdirSync(directory);
+  } catch {
+    return [];
+  }
+}
 
 /** Warns of such a node if it is empty. Errors: StateError if it has partitions, which the cluster would silently lack. */
 export function checkLeftOutNodes(first: BrokerConfig, nodes: number, logger: Logger): void {

@@ -4,7 +4,7 @@ import { StateError, systemClock } from '@skarab/base';
 import type { ProgramContext } from '@skarab/command-line';
 import type { BrokerConfig } from '@skarab/config';
 import { type HostShape, observabilityAddresses } from '../commands/node-options.ts';
-import { formattedClusterId, isFormatted } from '../commands/prepare-directory.ts';
+import { formattedClusterId, hasUnformattedDirectory, isFormatted } from '../commands/prepare-directory.ts';
 import type { ServedNode } from '../commands/served-node.ts';
 import { serviceChannel } from '../systemd/service-manager.ts';
 import { nodeEnvironment, type PlannedNode, planHost } from './host-plan.ts';
@@ -27,9 +27,11 @@ export function runHost(
   const service = serviceChannel(env);
   const memberOf = ({ config, observability }: PlannedNode, index: number): Member => {
     const isNew = index > 0 && !isFormatted(config);
+    // The directory of the first node shows that a disk is mounted, and that the operator has given it to the host.
+    const mayFormat = (): boolean => hasUnformattedDirectory(config) && !hasUnformattedDirectory(first);
     const setup = (): NodeSetup => ({
       properties: [...config.originals],
-      formatFor: isNew ? formattedClusterId(first) : undefined,
+      formatFor: mayFormat() ? formattedClusterId(first) : undefined,
       observability,
       clientMetricsUrl: clientMetricsUrl?.href,
       watchdogMs: service?.watchdogMs,
