@@ -39,9 +39,15 @@ export class PartitionAccount {
     } else this.#runs.push({ number, count, offset });
   }
 
-  /** Starts a comparison with the partition's log, from offset 0 on. */
-  audit(): Audit {
-    const runs = [...this.#runs].sort((a, b) => a.number - b.number);
+  /** Starts a comparison with the partition's log, from `startOffset` on. */
+  audit(startOffset = 0): Audit {
+    const runs = this.#runs
+      .map(({ number, offset, count }) => {
+        const deleted = Math.max(0, startOffset - offset);
+        return { number: number + deleted, offset: offset + deleted, count: count - deleted };
+      })
+      .filter(({ count }) => count > 0)
+      .sort((a, b) => a.number - b.number);
     return new Audit(this.topic, this.partition, runs);
   }
 }

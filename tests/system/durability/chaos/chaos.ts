@@ -11,11 +11,13 @@ import { ProcessCluster } from '../../../harness/cluster/process-cluster.ts';
 import { differingReplicas } from '../../../harness/cluster/replicas.ts';
 import type { Distribution } from '../../../harness/raw-client/brokers.ts';
 import { RawClient } from '../../../harness/raw-client/raw-client.ts';
-import { readPartition } from '../verify.ts';
 import type { PartitionAccount } from './account.ts';
 import { ClientLoad, type LoadReport } from './client-load.ts';
 import { drawFault, type FaultKind, type FaultScene, inflict, victimsOf } from './faults.ts';
+import { auditRetained } from './retained.ts';
+import type { Shape } from './shape.ts';
 import { Violation } from './violation.ts';
+import { isWorldFault } from './world-faults.ts';
 import type { Client } from './writer.ts';
 
 export interface ChaosOptions {
@@ -23,6 +25,8 @@ export interface ChaosOptions {
   readonly nodes: number;
   /** As in `ClusterPlan`. Only the clients of raw-client.ts can use TLS. */
   readonly hasThreads?: boolean;
+  /** A configuration from `drawShape`. It replaces `hasThreads` and `partitions`, and adds the faults of world-faults.ts. */
+  readonly shape?: Shape | undefined;
   readonly clients: readonly Client[];
   /** Number of partitions per client. */
   readonly partitions: number;
@@ -68,18 +72,16 @@ const RECOVERY_MS = 90_000;
 const CONFIGS = { 'min.insync.replicas': '2', 'segment.bytes': '1048576' };
 
 /** Errors: rejects if a node cannot be started. */
-export async function runChaos(options: ChaosOptions): Promise<ChaosReport> {
-  const { distribution, nodes, hasThreads, properties } = options;
+export async function runChaos(given: ChaosOptions): Promise<ChaosReport> {
+  const { distribution, nodes, shape, properties = {} } = given;
+  const options = { ...given, ...(shape && { hasThreads: shape.hasThreads, partitions: shape.partitions }) };
   const plans = Array.from({ length: nodes }, (_, i) => ({
     id: i + 1,
     roles: 'broker,controller' as const,
     distribution,
+    ...(shape && { hasSecondNode: shape.hasSecondNodes, properties: shape.propertiesOf(i + 1) }),
   }));
-  await using cluster = await ProcessCluster.start({
-    nodes: plans,
-    hasThreads,
-    ...(properties !== undefined && { properties }),
-  });
+  await using cluster = await ProcessCluster.start({ nodes: plans, hasThreads: options.hasThreads, properties });
   return await new ChaosRun(options, cluster).run();
 }
 
@@ -99,7 +101,7 @@ class ChaosRun {
   constructor(options: ChaosOptions, cluster: ProcessCluster) {
     this.#options = options;
     this.#cluster = cluster;
-    this.#watch = new ClusterWatch(TOPIC, new Map(cluster.brokers.map(({ id, port }) => [id, port!])));
+    this.#watch = new ClusterWatch(TOPIC, cluster.brokerPorts);
     this.#loads = options.clients.map((client, i) => {
       const first = i * options.partitions;
       return new ClientLoad(
@@ -109,12 +111,12 @@ class ChaosRun {
       );
     });
     const random = seededRandom(options.seed);
-    this.#scene = { cluster, watch: this.#watch, random, maxPauseMs: options.maxPauseMs };
+    this.#scene = { cluster, watch: this.#watch, shape: options.shape, random, maxPauseMs: options.maxPauseMs };
   }
 
   async run(): Promise<ChaosReport> {
-    const { nodes, durationMs, rolling } = this.#options;
-    await this.#watch.createTopic(this.#partitions, Math.min(3, nodes), { ...CONFIGS, ...this.#options.configs });
+    const { nodes, durationMs, rolling, shape, configs } = this.#options;
+    await this.#watch.createTopic(this.#partitions, Math.min(3, nodes), { ...CONFIGS, ...shape?.configs, ...configs });
     await this.#untilInSync();
     const writing = this.#loads.map((load) => this.#write(load));
     await this.#until('every client to produce', async () => this.#loads.every(({ hasStarted }) => hasStarted));
@@ -161,8 +163,10 @@ class ChaosRun {
 
   async #oneFault(wanted?: FaultKind): Promise<void> {
     const { random } = this.#scene;
+    const kind = wanted ?? drawFault(this.#scene);
+    // A disk may take records with it, so all other replicas must have them.
+    if (isWorldFault(kind)) await this.#untilInSync();
     const isSole = await this.#watch.isInSync();
-    const kind = wanted ?? drawFault(random);
     const victims = await victimsOf(kind, this.#scene);
     if (victims.length === 0) return;
     await this.#measured(
@@ -228,7 +232,10 @@ class ChaosRun {
     const { aroundAudit = (_, audit) => audit() } = this.#options;
     await aroundAudit(this.#cluster, () => this.#auditAll()).catch((error: unknown) => this.#violate(error));
     await Promise.all(this.#cluster.nodes.map((node) => node.stop()));
-    const dataDirs = this.#cluster.brokers.map(({ dataDir }) => dataDir);
+    const { shape } = this.#options;
+    // Each replica deletes its own segments.
+    if (shape?.deletesSegments === true) return;
+    const dataDirs = this.#cluster.brokers.flatMap(({ id, dataDir }) => shape?.logDirsOf(id) ?? dataDir);
     this.#violations.push(...differingReplicas(dataDirs, TOPIC, this.#partitions));
   }
 
@@ -241,13 +248,10 @@ class ChaosRun {
   }
 
   async #audit(name: string, account: PartitionAccount): Promise<void> {
-    const { topic, partition } = account;
-    const audit = account.audit();
     let client: RawClient | undefined;
     try {
-      client = await RawClient.connect(this.#watch.leaderPort(partition) ?? 0);
-      await readPartition(client, topic, partition, (batch, offset) => audit.check(batch, offset));
-      audit.end();
+      client = await RawClient.connect(this.#watch.leaderPort(account.partition) ?? 0);
+      await auditRetained(client, account, this.#options.shape?.retentionBytes);
     } catch (error) {
       this.#violate(new Violation(`${name}: ${(error as Error).message}`));
     } finally {

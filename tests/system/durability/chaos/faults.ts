@@ -6,6 +6,8 @@ import type { Random } from '@skarab/base';
 import type { ClusterWatch } from '../../../harness/cluster/cluster-watch.ts';
 import type { NodeProcess } from '../../../harness/cluster/node-process.ts';
 import type { ProcessCluster } from '../../../harness/cluster/process-cluster.ts';
+import type { Shape } from './shape.ts';
+import { changeWorld, isWorldFault, type WorldFault, worldFaultsOf } from './world-faults.ts';
 
 export type FaultKind =
   | 'kill leader'
@@ -15,7 +17,8 @@ export type FaultKind =
   | 'pause active controller'
   | 'restart'
   | 'restart all'
-  | 'kill while starting';
+  | 'kill while starting'
+  | WorldFault;
 
 /** Relative frequency of each kind. */
 const WEIGHTS: Readonly<Record<FaultKind, number>> = {
@@ -27,14 +30,20 @@ const WEIGHTS: Readonly<Record<FaultKind, number>> = {
   restart: 3,
   'restart all': 1,
   'kill while starting': 2,
+  'late metadata': 1,
+  'padded indexes': 1,
+  'missing disk': 1,
+  'dead disk': 1,
+  'restored disk': 1,
 };
 
 /** If all nodes stop at once, the last ones wait for a controller that is gone. They are killed after this time. */
 const STOP_TIMEOUT_MS = 4000;
 
-/** Chooses a random kind. */
-export function drawFault(random: Random): FaultKind {
-  const kinds = Object.entries(WEIGHTS) as [FaultKind, number][];
+/** Chooses a random kind among those that are possible. */
+export function drawFault({ random, shape }: FaultScene): FaultKind {
+  const all = Object.entries(WEIGHTS) as [FaultKind, number][];
+  const kinds = all.filter(([kind]) => !isWorldFault(kind) || worldFaultsOf(shape).includes(kind));
   let rest = random.int(kinds.reduce((sum, [, weight]) => sum + weight, 0));
   for (const [kind, weight] of kinds) {
     if (rest < weight) return kind;
@@ -46,6 +55,8 @@ export function drawFault(random: Random): FaultKind {
 export interface FaultScene {
   readonly cluster: ProcessCluster;
   readonly watch: ClusterWatch;
+  /** Undefined if the cluster has the default configuration. */
+  readonly shape: Shape | undefined;
   readonly random: Random;
   readonly maxPauseMs: number;
 }
@@ -53,7 +64,8 @@ export interface FaultScene {
 /** Chooses the nodes for a fault. */
 export async function victimsOf(kind: FaultKind, { cluster, watch, random }: FaultScene): Promise<NodeProcess[]> {
   if (kind.endsWith(' all')) return [...cluster.nodes];
-  if (kind === 'restart' || kind === 'kill while starting') return [cluster.nodes[random.int(cluster.nodes.length)]!];
+  if (kind === 'restart' || kind === 'kill while starting' || isWorldFault(kind))
+    return [cluster.nodes[random.int(cluster.nodes.length)]!];
   if (kind.endsWith('controller')) {
     const active = await watch.activeController();
     return active === undefined ? [] : [cluster.node(active)];
@@ -66,6 +78,7 @@ export async function victimsOf(kind: FaultKind, { cluster, watch, random }: Fau
 /** Causes a fault, and resolves once the nodes are running again. Errors: rejects if a node does not start. */
 export async function inflict(kind: FaultKind, victims: readonly NodeProcess[], scene: FaultScene): Promise<void> {
   const { random, maxPauseMs } = scene;
+  if (isWorldFault(kind)) return changeWorld(kind, victims[0]!, { ...scene, shape: scene.shape! });
   if (kind.startsWith('pause')) {
     for (const node of victims) node.pause();
     await sleep(300 + random.int(maxPauseMs));

@@ -8,6 +8,7 @@ import { type ChaosReport, type FaultReport, runChaos } from './chaos.ts';
 import type { LoadReport } from './client-load.ts';
 import { findClients } from './clients.ts';
 import { type ChaosArguments, parseOptions, usage } from './options.ts';
+import { drawShape } from './shape.ts';
 
 function gapTable(faults: readonly FaultReport[], clients: readonly string[]): string[] {
   const kinds = Map.groupBy(faults, ({ kind, isSole }) => (isSole ? kind : 'before recovery from the last'));
@@ -42,7 +43,7 @@ function summary(report: ChaosReport): string {
   ].join('\n');
 }
 
-async function main({ jvm, json, help, clients: wanted, ...options }: ChaosArguments): Promise<void> {
+async function main({ production, jvm, json, help, clients: wanted, ...options }: ChaosArguments): Promise<void> {
   if (help) {
     console.log(usage);
     return;
@@ -51,9 +52,11 @@ async function main({ jvm, json, help, clients: wanted, ...options }: ChaosArgum
   if (distribution === undefined)
     throw new Error('JVM Kafka is not installed; install it with tests/harness/kafka-jvm/kafka-jvm');
   const say = (line: string): void => console.error(line);
-  const clients = await findClients(wanted, say);
+  const clients = await findClients(production ? ['raw'] : wanted, say);
   if (clients.length === 0) throw new Error('none of the requested clients is available on this machine');
-  const report = await runChaos({ ...options, clients, distribution, say });
+  using shape = production ? drawShape(options.seed) : undefined;
+  if (shape !== undefined) say(shape.description);
+  const report = await runChaos({ ...options, shape, clients, distribution, say });
   console.log(json ? JSON.stringify(report, null, 2) : summary(report));
   const isSuccess = report.violations.length === 0 && report.loads.every(({ givenUp }) => givenUp === 0);
   process.exitCode = isSuccess ? 0 : 1;

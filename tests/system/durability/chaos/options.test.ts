@@ -7,6 +7,7 @@ test('by default, tests three nodes for a minute with a seed from the clock', ()
     nodes: 3,
     clients: ['raw', 'java', 'franz-go'],
     partitions: 4,
+    production: false,
     durationMs: 60_000,
     seed: 123,
     maxPauseMs: 3000,

@@ -6,9 +6,12 @@ import { parseInteger, parseMinutes, parseNames } from '../../../../tools/option
 import type { ChaosOptions } from './chaos.ts';
 import { CLIENT_NAMES, type ClientName } from './clients.ts';
 
-export interface ChaosArguments extends Omit<ChaosOptions, 'distribution' | 'clients' | 'properties' | 'say'> {
+export interface ChaosArguments
+  extends Omit<ChaosOptions, 'distribution' | 'clients' | 'properties' | 'shape' | 'say'> {
   /** Without duplicates. */
   readonly clients: readonly ClientName[];
+  /** Draws the configuration from the seed. */
+  readonly production: boolean;
   /** Tests JVM Kafka instead of Skarab. */
   readonly jvm: boolean;
   readonly json: boolean;
@@ -28,6 +31,8 @@ lost, duplicated or reordered, or if replicas differ.
   --seed N          seed of the faults; default: taken from the clock
   --max-pause-ms N  longest pause of a node; default 3000
   --no-rolling      skip the clean restart of each node at the end
+  --production      draw disks, TLS, threads, tiering, retention, racks and hosts from the seed, and add faults of disks;
+                    only the raw client takes part
   --jvm             test JVM Kafka instead
   --json            print the report as JSON; progress always goes to standard error
   -h, --help        print this text
@@ -47,6 +52,7 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosArgum
       seed: { type: 'string', default: String(nowMs % 1_000_000) },
       'max-pause-ms': { type: 'string', default: '3000' },
       'no-rolling': { type: 'boolean', default: false },
+      production: { type: 'boolean', default: false },
       jvm: { type: 'boolean', default: false },
       json: { type: 'boolean', default: false },
       help: { type: 'boolean', short: 'h', default: false },
@@ -60,6 +66,7 @@ export function parseOptions(args: readonly string[], nowMs: number): ChaosArgum
     seed: parseInteger('--seed', values.seed, 0),
     maxPauseMs: parseInteger('--max-pause-ms', values['max-pause-ms'], 0),
     rolling: !values['no-rolling'],
+    production: values.production,
     jvm: values.jvm,
     json: values.json,
     help: values.help,
