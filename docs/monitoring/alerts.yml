@@ -86,8 +86,16 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value }} partitions have all their replicas on one host"
+          summary: "{{ $value }} partitions have several replicas on one host"
           runbook: docs/monitoring/README.md#kafkareplicasononehost
+      - alert: KafkaRecordsQuarantined
+        expr: skarab_log_quarantined_directories > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has {{ $value }} directories with quarantined records"
+          runbook: docs/monitoring/README.md#kafkarecordsquarantined
       - alert: KafkaNodeOverloaded
         expr: kafka_network_socketserver_networkprocessoravgidle_percent < 0.1
         for: 10m
