@@ -70,7 +70,8 @@ test('brings back records, offsets and aborts in a new cluster, which goes on an
     [0, 'create', true, { start: 0, end: 1 }],
   );
   assert.deepEqual([await fresh.consume(5), await fresh.consume(0, 1)], [before, ['0 x']]);
-  // The new producer has the ID of the old one.
+  // A new producer may get the ID of an old one.
+  assert.deepEqual((await fresh.admin.describeProducers({ topic: TOPIC, partition: 1 })).producers, []);
   assert.deepEqual([await fresh.produce(['y', 'z'], 1), await fresh.produce(['first'], 2)], [[1, 2], [0]]);
   assert.deepEqual(await fresh.produce(['d', 'e', 'local']), [6, 7, 8]);
   await fresh.admin.alterConfigs({ type: 'TOPIC', name: TOPIC, set: TIERED });
@@ -183,4 +184,8 @@ test('finds nothing to rebuild after the reset of a test cluster, which deletes 
   await cluster.reset();
   await eventually(() => bucket.paths('.log').length === 0, { ignoreErrors: true });
   assert.match((await run('rebuild-tiered', '--create-topics')).stderr, /The store has no segment/);
+  await admin.deleteRecords(
+    [0, 1].map((partition) => ({ topic: '__remote_log_metadata', partition, before: 'latest' as const })),
+  );
+  assert.match((await run('verify-storage')).stdout, /The metadata topic does not start at offset 0/);
 });

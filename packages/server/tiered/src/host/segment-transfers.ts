@@ -151,19 +151,27 @@ export class SegmentTransfers {
    */
   async #requireOwnStore(at: TopicIdPartition, signal: AbortSignal): Promise<void> {
     const { store } = this.#environment;
-    const own = this.#metadata.partitionFor(at)?.state.tableOf(at);
-    const others = Iterator.from(this.#metadata.ready)
-      .flatMap(({ state }) => state.tables())
-      .map((table) => (table === own ? undefined : table.lastFinished))
-      .filter((segment) => segment !== undefined);
-    const witnesses = [own?.lastFinished, ...others.take(WITNESSES)];
-    const keys = witnesses.flatMap((segment) => (segment === undefined ? [] : store.keysOf(segment)[0]!));
-    for (const key of keys) if (await store.has(key, signal)) return;
+    const keys: string[] = [];
+    for (const segment of this.#witnesses(at)) {
+      keys.push(store.keysOf(segment)[0]!);
+      if (await store.has(keys.at(-1)!, signal)) return;
+    }
     if (keys.length === 0) return;
     throw new StateError(
       `The store lacks ${keys[0]} and other segments that were copied to it. Check its mount, bucket and prefix. ` +
         'If the objects are lost, skip their records with kafka-delete-records.sh',
     );
+  }
+
+  /** Yields the last segment of a partition, and then the newest ones of other partitions. */
+  *#witnesses(at: TopicIdPartition): Generator<RemoteSegment> {
+    const own = this.#metadata.partitionFor(at)?.state.tableOf(at).lastFinished;
+    if (own !== undefined) yield own;
+    yield* this.#metadata.ready
+      .flatMap(({ state }) => state.tables().flatMap(({ lastFinished }) => lastFinished ?? []))
+      .filter(({ id, topicId }) => id !== own?.id && this.#environment.cluster.hasTopic(topicId))
+      .sort((a, b) => b.maxTimestamp - a.maxTimestamp)
+      .slice(0, WITNESSES);
   }
 
   /** Returns the custom metadata. */
