@@ -15,8 +15,8 @@ const TIMEOUT_MS = 120_000;
 const MAX_INTERVAL_MS = 250;
 
 /**
- * Repeats `check` until it neither returns `false` nor fails an assertion, and resolves with its result. The interval is
- * a tenth of the time that has passed, so short waits end promptly and long ones cost little.
+ * Repeats `check` until it neither returns `false` nor fails an assertion, and resolves with its result. The interval
+ * grows with the wait and with the cost of the check, so a cheap check sees a state that lasts only milliseconds.
  *
  * The types reject a check that returns undefined only sometimes, because undefined passes. Write `find() ?? false`.
  *
@@ -50,6 +50,7 @@ export async function eventually(check: () => unknown, options: string | Eventua
       const message = `Timed out after ${timeoutMs} ms waiting for: ${typeof what === 'string' ? what : what()}`;
       throw cause === undefined ? new Error(message) : new Error(`${message}\n${cause}`, { cause });
     }
-    await sleep(Math.min(Math.ceil(elapsedMs / 10), MAX_INTERVAL_MS));
+    const attemptMs = performance.now() - startMs - elapsedMs;
+    await sleep(Math.min(elapsedMs / 10, attemptMs * 50, MAX_INTERVAL_MS));
   }
 }

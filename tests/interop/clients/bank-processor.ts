@@ -4,13 +4,16 @@
  * It writes the same entries and prints the same steps as ../jvm-tools/java/BankProcessor.java, with the loop that docs/client/transactions.md recommends.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { seededRandom } from '@skarab/base';
 import { ClientError, type ConsumerBatch, Kafka, type Producer, text } from '@skarab/client';
+import { SEED } from '../../harness/seeds.ts';
 
 const BATCH = 30;
 /** One in this number of attempts is aborted on purpose. */
 const ABORT = 6;
 /** The longest pause between the steps of an attempt. */
 const PAUSE_MS = 60;
+const random = seededRandom(SEED);
 
 const [bootstrap, bank, slot, life, ...settings] = process.argv.slice(2) as [string, string, string, string];
 const transactionalId = `${bank}-${slot}`;
@@ -46,10 +49,10 @@ async function execute(batch: ConsumerBatch<Buffer, string>, producer: Producer,
           transaction.write({ topic, partition: account % partitions, value: entry });
         }
       }
-      await sleep(Math.random() * PAUSE_MS);
+      await sleep(random.next() * PAUSE_MS);
       await transaction.consumed(batch);
       tell('sent', attempt);
-      await sleep(Math.random() * PAUSE_MS);
+      await sleep(random.next() * PAUSE_MS);
       if (attempts % ABORT === 0) throw new Error('aborted on purpose');
       tell('committing', attempt);
     });

@@ -4,10 +4,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { skarab } from '../../harness/raw-client/brokers.ts';
+import { SEED } from '../../harness/seeds.ts';
 import { runChaos } from '../../system/durability/chaos/chaos.ts';
 import { CLIENT_NAMES, findClients } from '../../system/durability/chaos/clients.ts';
-
-const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 
 test('no acknowledged record is lost when nodes are killed, paused and restarted', async (t) => {
   t.diagnostic(`SEED=${SEED}`);

@@ -5,20 +5,20 @@
  *
  * BankAudit checks that a consumer of committed data always sees a constant sum of all accounts, complete transfers, and each order executed
  * once, and that committed offsets match the entries. By default, each kind of node is killed once. For a longer run, set
- * SKARAB_BANK_SECONDS=180; SKARAB_BANK_SEED repeats the random choices of a run.
+ * SKARAB_BANK_SECONDS=180; SEED repeats the random choices of a run.
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '@skarab/base';
 import { partitionForGroup } from '@skarab/coordinator';
+import { SEED } from '../../harness/seeds.ts';
 import { requireTools, startCluster } from '../cluster/harness.ts';
 import type { Step } from './bank-events.ts';
 import { type Bank, type BanksOptions, JavaBanks, PARTITIONS, SLOTS } from './java-banks.ts';
 import { LeaderKills, type TopicPartition } from './leader-kills.ts';
 
 const DURATION_MS = Number(process.env['SKARAB_BANK_SECONDS'] ?? 0) * 1000;
-const SEED = Number(process.env['SKARAB_BANK_SEED'] ?? Date.now() % 1_000_000);
 const SESSION_TIMEOUT_MS = 3000;
 /** Longer than the broker session, so that nodes return both before and after they are fenced. */
 const MAX_DOWN_MS = 5000;

@@ -4,13 +4,14 @@
  * a time, committed offsets must never decrease, and rebalances must end.
  *
  * After each round of changes, the groups must become stable. By default, there is one round. For a longer run, set SKARAB_CHURN_SECONDS=120, and for
- * other groups SKARAB_CHURN_GROUPS=cooperative,consumer and SKARAB_CHURN_MEMBERS=50; SKARAB_CHURN_SEED repeats the random choices of a run.
+ * other groups SKARAB_CHURN_GROUPS=cooperative,consumer and SKARAB_CHURN_MEMBERS=50; SEED repeats the random choices of a run.
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
+import { SEED } from '../../harness/seeds.ts';
 import { until } from '../cluster/harness.ts';
 import { startBrokerUnderTest } from '../harness.ts';
 import { GroupChurn, type Groups } from './group-churn.ts';
@@ -18,7 +19,6 @@ import type { GroupHistory } from './group-history.ts';
 import type { Settings } from './group-roster.ts';
 
 const DURATION_MS = Number(process.env['SKARAB_CHURN_SECONDS'] ?? 0) * 1000;
-const SEED = Number(process.env['SKARAB_CHURN_SEED'] ?? Date.now() % 1_000_000);
 const MAX_MEMBERS = Number(process.env['SKARAB_CHURN_MEMBERS'] ?? 4);
 const PARTITIONS = Math.max(6, MAX_MEMBERS);
 const SESSION_TIMEOUT_MS = 6000;

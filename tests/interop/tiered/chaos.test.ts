@@ -13,12 +13,12 @@ import { replicaDigest } from '../../harness/cluster/replicas.ts';
 import { skarab } from '../../harness/raw-client/brokers.ts';
 import { RawClient } from '../../harness/raw-client/raw-client.ts';
 import { type S3Server, startS3Server } from '../../harness/s3/s3-server.ts';
+import { SEED } from '../../harness/seeds.ts';
 import { runChaos, TOPIC } from '../../system/durability/chaos/chaos.ts';
 import { rawClient } from '../../system/durability/chaos/raw-client.ts';
 import { fetchPartition } from '../../system/durability/verify.ts';
 import { requireForeign } from '../harness.ts';
 
-const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 const PARTITIONS = 2;
 const PREFIX = 'tier/';
 const PATIENCE_MS = 120_000;

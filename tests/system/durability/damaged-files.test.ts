@@ -11,12 +11,12 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import { connectTo, scratchDirectory, startBroker } from '../../harness/raw-client/brokers.ts';
+import { SEED } from '../../harness/seeds.ts';
 import { brokerUnderTest } from './broker-under-test.ts';
 import { damages } from './damage.ts';
 import { appendAt, BATCH_RECORDS, fill, RECORDS, type Remains, readRemains, smallSegmentTopic } from './filled-log.ts';
 import { createTopics } from './topics.ts';
 
-const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 const TOPIC = 'damaged';
 
 /**

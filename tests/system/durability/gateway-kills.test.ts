@@ -12,11 +12,11 @@ import { seededRandom } from '@skarab/base';
 import { Kafka, text } from '@skarab/client';
 import { freePorts } from '../../harness/ports.ts';
 import { startBroker } from '../../harness/raw-client/brokers.ts';
+import { SEED } from '../../harness/seeds.ts';
 import { ProgramProcess } from '../../interop/program-process.ts';
 import { brokerUnderTest } from './broker-under-test.ts';
 
 const KILLS = Number(process.env['KILLS'] ?? 4);
-const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 const TOPIC = 'payments';
 const PARTITIONS = [0, 1, 2];
 const PAUSE_MS = 50;

@@ -1,7 +1,7 @@
 /**
  * Kills a broker repeatedly under load. No acknowledged record may be lost, duplicated or moved.
  *
- * The environment variables KILLS (default 20) and SEED are optional. On a slow machine, the test ends early after MAX_LOOP_MS.
+ * The environment variables KILLS (default 20) and SEED are optional.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
@@ -9,6 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
 import { startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
 import { connectTo, type Distribution, scratchDirectory, startBroker } from '../../harness/raw-client/brokers.ts';
+import { SEED } from '../../harness/seeds.ts';
 import { assertFasterThan } from '../../harness/time-limits.ts';
 import { AcknowledgedChanges } from './acknowledged-changes.ts';
 import { brokerUnderTest } from './broker-under-test.ts';
@@ -19,8 +20,6 @@ import { createTopics, type TopicPlan, waitForCoordinator } from './topics.ts';
 import { verifyPartition } from './verify.ts';
 
 const KILLS = Number(process.env['KILLS'] ?? 20);
-const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
-const MAX_LOOP_MS = 70_000;
 const MAX_RESTART_MS = 15_000;
 const GROUPS = ['group-a', 'group-b', 'group-c'];
 
@@ -66,10 +65,9 @@ test(`no acknowledged record is lost after ${KILLS} kills under load`, async (t)
   const changes = new AcknowledgedChanges('plain', GROUPS);
   const restartsMs: number[] = [];
 
-  const loopStartedAt = performance.now();
   for (let round = 0, isLast = false; !isLast; round++) {
     if (round > 0 && round % 4 === 0) await killDuringStart(distribution, dataDir, scripts, 150 + random.int(600));
-    isLast = round === KILLS || performance.now() - loopStartedAt > MAX_LOOP_MS;
+    isLast = round === KILLS;
     const startedAt = performance.now();
     const broker = await startBroker(t, distribution, { dataDir, format: round === 0 });
     const client = await connectTo(t, broker.port);
@@ -103,7 +101,6 @@ test(`no acknowledged record is lost after ${KILLS} kills under load`, async (t)
   t.diagnostic(
     `${records} records acknowledged, ${changes.topicCount} topics, ${forgotten} forgotten duplicates; slowest restart ${slowest} ms`,
   );
-  assert(restartsMs.length >= Math.min(KILLS, 3), 'too few kills within the time limit');
   assert(records > restartsMs.length * 100, 'too few records');
   assertFasterThan(MAX_RESTART_MS, slowest, 'a restart');
 });

@@ -1,20 +1,19 @@
 /**
  * Kills a broker repeatedly during transactions. After each restart, every transaction must be either complete or invisible.
  *
- * The environment variables KILLS (default 12) and SEED are optional. On a slow machine, the test ends early after MAX_LOOP_MS.
+ * The environment variables KILLS (default 12) and SEED are optional.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
 import { connectTo, scratchDirectory, startBroker } from '../../harness/raw-client/brokers.ts';
+import { SEED } from '../../harness/seeds.ts';
 import { Bank } from './bank.ts';
 import { brokerUnderTest } from './broker-under-test.ts';
 import type { LoadControl } from './load.ts';
 
 const KILLS = Number(process.env['KILLS'] ?? 12);
-const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
-const MAX_LOOP_MS = 60_000;
 
 const properties = { 'broker.session.timeout.ms': '3000', 'broker.heartbeat.interval.ms': '500' };
 
@@ -24,11 +23,10 @@ test(`transactions stay atomic after ${KILLS} kills`, async (t) => {
   const distribution = await brokerUnderTest();
   const dataDir = await scratchDirectory(t);
   const bank = new Bank(SEED);
-  const startedAt = performance.now();
   let kills = 0;
   let booked = 0;
   for (let isLast = false; !isLast; kills++) {
-    isLast = kills === KILLS || performance.now() - startedAt > MAX_LOOP_MS;
+    isLast = kills === KILLS;
     const broker = await startBroker(t, distribution, { dataDir, format: kills === 0, properties });
     const client = await connectTo(t, broker.port);
     if (kills === 0) await bank.open(client);
@@ -52,6 +50,5 @@ test(`transactions stay atomic after ${KILLS} kills`, async (t) => {
   const count = (wanted: string): number => outcomes.filter((outcome) => outcome === wanted).length;
   t.diagnostic(`${booked} transfers committed, ${count('aborted')} aborted, ${count('open')} interrupted by a kill`);
   assert.equal(booked, count('committed'));
-  assert(kills >= Math.min(KILLS, 3), 'too few kills within the time limit');
   assert(booked > 20 && count('aborted') > 5 && count('open') > 0, 'too few transactions');
 });

@@ -5,12 +5,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ApiKey } from '@skarab/protocol';
 import { skarab } from '../../harness/raw-client/brokers.ts';
+import { SEED } from '../../harness/seeds.ts';
 import { isLongRun } from '../../harness/time-limits.ts';
 import { generateRounds, runCampaign } from './campaign.ts';
 import { generateLargest, singly } from './largest-requests.ts';
 
-/** Fixed, so that a failure is due to a change in the code. `npm run fuzz` uses a new seed each time. */
-const SEED = Number(process.env['SEED'] ?? 1);
 const DURATION_MS = 50_000;
 /** On a shared machine, this only ends a step that hangs. The nodes themselves report work that blocks their event loop. */
 const maxWaitMs = isLongRun ? 10_000 : 120_000;

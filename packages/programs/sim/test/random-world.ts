@@ -1,12 +1,11 @@
-/** The cluster for tests that call methods in random order. SIM_SEED sets the first seed, and SIM_SEEDS their number. */
+/** The cluster for tests that call methods in random order. */
 import { test } from 'node:test';
 import { type Kafka, text } from '@skarab/client';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { RandomCalls } from '../src/clients/random-calls.ts';
 import { SimClient } from '../src/clients/sim-client.ts';
 import { Simulation } from '../src/cluster/simulation.ts';
 
-const FIRST_SEED = Number(process.env['SIM_SEED'] ?? 1);
-const SEEDS = Number(process.env['SIM_SEEDS'] ?? 4);
 export const CALLS = 150;
 export const RECORDS = 200;
 export const LIMIT_MS = 120_000;
@@ -37,7 +36,7 @@ export interface World {
 
 export function testSeeds(name: string, scenario: (world: World) => Promise<void>): void {
   test(name, async () => {
-    for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+    for (const seed of seeds(4)) {
       const simulation = await Simulation.start({ seed, nodes: 1, properties: ONE_NODE });
       const client = new SimClient(simulation, 100);
       const kafka = client.kafka();
@@ -47,7 +46,7 @@ export function testSeeds(name: string, scenario: (world: World) => Promise<void
         await wait(kafka.admin().createTopics({ name: topic, partitions: 2 }));
         await scenario({ kafka, client, calls: new RandomCalls(simulation), chance, wait });
       } catch (cause) {
-        throw new Error(`SIM_SEED=${seed}: ${cause}`, { cause });
+        throw new Error(`SEED=${seed}: ${cause}`, { cause });
       } finally {
         client.kill();
         simulation.close();

@@ -1,9 +1,10 @@
 /**
- * Runs every scenario with some seeds, and all seeds that once found a bug. SIM_SECONDS sets the duration and SIM_SEED the first seed.
+ * Runs every scenario with some seeds, and all seeds that once found a bug.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { run, scenarioNamed, scenarios } from '../src/index.ts';
 
 interface FoundSeed {
@@ -12,8 +13,7 @@ interface FoundSeed {
   readonly found: string;
 }
 
-const SECONDS = Number(process.env['SIM_SECONDS'] ?? 30);
-const FIRST_SEED = Number(process.env['SIM_SEED'] ?? 1);
+const SEEDS = seeds(2);
 
 const found = JSON.parse(
   readFileSync(new URL('../regress/seeds.json', import.meta.url), 'utf8'),
@@ -25,19 +25,13 @@ for (const { scenario, seed, found: what } of found) {
   });
 }
 
-let endMs: number | undefined;
-
-for (const [i, scenario] of scenarios.entries()) {
-  test(`${scenario.name} loses no acknowledged records, and recovers`, async (t) => {
-    endMs ??= performance.now() + SECONDS * 1000;
-    const scenarioEndMs = endMs - ((scenarios.length - 1 - i) * SECONDS * 1000) / scenarios.length;
-    let seed = FIRST_SEED;
-    for (; seed === FIRST_SEED || performance.now() < scenarioEndMs; seed++) {
+for (const scenario of scenarios) {
+  test(`${scenario.name} loses no acknowledged records, and recovers`, async () => {
+    for (const seed of SEEDS) {
       const result = await run(scenario, seed).catch((cause: unknown) => {
         throw new Error(`npm run sim -- --scenario ${scenario.name} --seed ${seed}: ${cause}`, { cause });
       });
       assert.ok(result.acknowledged > 0, `${scenario.name} ${seed} has written no records`);
     }
-    t.diagnostic(`${seed - FIRST_SEED} seeds`);
   });
 }

@@ -1,10 +1,9 @@
-/** Defines the tests of all sweeps. SIM_SEED sets the seed. */
+/** Defines the tests of all sweeps. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { SEED } from '../../../../tests/harness/seeds.ts';
 import { run, sweeps } from '../src/index.ts';
 import { countSteps, SWEEP_FAULTS, sweepAt } from '../src/scenarios/sweep.ts';
-
-const SEED = Number(process.env['SIM_SEED'] ?? 1);
 
 /** `choose` returns the steps to try. `share` is between 0 and 1, and differs between the faults and the sweeps. */
 export function testSweeps(choose: (steps: number, share: number) => number[]): void {

@@ -1,10 +1,9 @@
-/** Defines the tests of the sweeps of tiered storage. SIM_SEED sets the seed. */
+/** Defines the tests of the sweeps of tiered storage. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { SEED } from '../../../../tests/harness/seeds.ts';
 import { run } from '../src/index.ts';
 import { countTieredSteps, TIERED_FAULTS, tieredSweepAt } from '../src/scenarios/tiered-sweep.ts';
-
-const SEED = Number(process.env['SIM_SEED'] ?? 1);
 
 /** `choose` returns the steps to try. */
 export function testTieredSweeps(choose: (steps: number) => number[]): void {

@@ -22,10 +22,10 @@ import { buildBatch } from '@skarab/records';
 import { type BrokerProcess, startBrokerProcess } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { skarab, waitForTopics } from '../../../../tests/harness/raw-client/brokers.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
+import { SEED } from '../../../../tests/harness/seeds.ts';
 import { assertFasterThan } from '../../../../tests/harness/time-limits.ts';
 import { fetch, produce } from './scripts/messages.ts';
 
-const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 const MAX_REQUEST_BYTES = 200_000;
 const MEGABYTE = 1 << 20;
 

@@ -1,6 +1,7 @@
 /** Small batches that decompress to 100 MB are appended as by JVM Kafka, without blocking other clients or changing the order of a connection. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { seededRandom } from '@skarab/base';
 import {
   ApiKey,
   type CreateTopicsResponse,
@@ -148,7 +149,11 @@ test('appends large and small batches of one request', async (t) => {
 test('recompresses a large batch for its topic, and rejects it if the result is too large', async (t) => {
   const client = await connectTo(t, node.port);
   assert.deepEqual(outcomes(await produce(client, [[0, large]], 'packed')), [[0, 0n]]);
-  const random = Buffer.from(Array.from({ length: 3_000_000 }, () => 'abcdefgh'.charCodeAt(Math.random() * 8)));
+  const random = Buffer.from(
+    seededRandom(1)
+      .bytes(3_000_000)
+      .map((byte) => 'abcdefgh'.charCodeAt(byte % 8)),
+  );
   const [rejected] = await produce(client, [[0, batchOf(random.subarray(0, 2_600_000), 'zstd')]], 'packed');
   assert.equal(rejected?.errorCode, 10);
 });

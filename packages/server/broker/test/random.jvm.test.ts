@@ -3,12 +3,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { scratchDirectory, skarab, startBroker } from '../../../../tests/harness/raw-client/brokers.ts';
+import { SEED } from '../../../../tests/harness/seeds.ts';
 import { groupsReady } from './scripts/messages.ts';
 import { randomScript } from './scripts/random.ts';
 import { describeDifferences } from './transcript/compare.ts';
 import { transcribe } from './transcript/script.ts';
 
-const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 const STEPS = Number(process.env['STEPS'] ?? 200);
 const SCRIPTS = 3;
 

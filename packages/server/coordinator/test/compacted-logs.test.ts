@@ -7,13 +7,13 @@ import {
   newListGroupsRequest,
   newStreamsGroupDescribeRequest,
 } from '@skarab/protocol';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { compactAtRandom } from '../src/testing/index.ts';
 import { countingRandom, GroupHost } from './group-host.ts';
 import type { TestLog } from './memory-host.ts';
 import { ConsumerWorld } from './random-consumers.ts';
 import { StreamsWorld } from './random-streams.ts';
 
-const SEEDS = Number(process.env['SEEDS'] ?? 12);
 const groupIds = ['g', 'h'];
 
 /** Loads a log, and returns its groups as clients see them. */
@@ -38,7 +38,7 @@ const worlds = {
 
 for (const [name, newWorld] of Object.entries(worlds)) {
   test(`loads the same ${name} from every compacted log`, () => {
-    for (let seed = 1; seed <= SEEDS; seed++) {
+    for (const seed of seeds(12)) {
       const world = newWorld(seed);
       const random = seededRandom(seed);
       for (let step = 1; step <= 200; step++) {

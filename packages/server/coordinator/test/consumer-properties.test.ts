@@ -5,6 +5,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { newConsumerGroupDescribeRequest } from '@skarab/protocol';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { countingRandom, GroupHost } from './group-host.ts';
 import { ConsumerWorld } from './random-consumers.ts';
 
@@ -39,9 +40,9 @@ function checkLog(world: ConsumerWorld, groups: ReturnType<typeof describe>, con
 }
 
 test('a reloaded coordinator has the same state, and each partition has one owner', () => {
-  const seeds = Number(process.env['SEEDS'] ?? 30);
+  const runs = seeds(30);
   let assignedCount = 0;
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of runs) {
     const world = new ConsumerWorld(seed, { random: countingRandom(), hasMigrations: seed % 2 === 0 });
     for (let step = 0; step < 200; step++) {
       world.step();
@@ -54,5 +55,5 @@ test('a reloaded coordinator has the same state, and each partition has one owne
     const unanswered = world.tokens.filter((token) => !world.host.responses.has(token));
     assert.deepEqual(unanswered, [], `seed ${seed}`);
   }
-  assert.ok(assignedCount > seeds * 20, `partitions were assigned only ${assignedCount} times`);
+  assert.ok(assignedCount > runs.length * 20, `partitions were assigned only ${assignedCount} times`);
 });

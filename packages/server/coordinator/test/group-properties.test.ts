@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import { newDescribeGroupsRequest, newListGroupsRequest, newOffsetFetchRequestGroup } from '@skarab/protocol';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { GroupHost } from './group-host.ts';
 import { groupIds, World } from './random-clients.ts';
 
@@ -42,9 +43,9 @@ function check(world: World, context: string): void {
 }
 
 test('a reloaded coordinator has the same state, and every request gets one response', () => {
-  const seeds = Number(process.env['SEEDS'] ?? 40);
+  const runs = seeds(40);
   let stableCount = 0;
-  for (let seed = 1; seed <= seeds; seed++) {
+  for (const seed of runs) {
     const random = seededRandom(seed + 1_000_000);
     const world = new World(seed, { partitionCount, appendLingerMs: -1, random, isHarsh: true });
     for (let step = 0; step < 200; step++) {
@@ -60,5 +61,5 @@ test('a reloaded coordinator has the same state, and every request gets one resp
     assert.deepEqual(unanswered, [], `seed ${seed}`);
   }
   // Despite the random requests, groups must regularly become stable.
-  assert.ok(stableCount > seeds * 20, `groups were stable only ${stableCount} times`);
+  assert.ok(stableCount > runs.length * 20, `groups were stable only ${stableCount} times`);
 });

@@ -8,6 +8,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { countingRandom } from './group-host.ts';
 import { GroupScript } from './group-script.ts';
 import { compareWithJvm, type NamedHost } from './oracle/compare.ts';
@@ -37,7 +38,7 @@ test('random clients match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
   const hosts: NamedHost[] = [];
-  for (let seed = 1; seed <= Number(process.env['SEEDS'] ?? 30); seed++) {
+  for (const seed of seeds(30)) {
     const world = new World(seed, {
       partitionCount: 1,
       appendLingerMs: 0,
@@ -57,9 +58,8 @@ test('random consumers of both protocols match the JVM', async (t) => {
   if (jvm === undefined) return;
   const hosts: NamedHost[] = [];
   let assignedCount = 0;
-  const seeds = Number(process.env['SEEDS'] ?? 40);
-  const first = Number(process.env['FIRST_SEED'] ?? 1);
-  for (let seed = first; seed < first + seeds; seed++) {
+  const runs = seeds(40);
+  for (const seed of runs) {
     const hasMigrations = seed % 2 === 0;
     const assignors = seed % 3 === 0 ? ['range', 'uniform'] : ['uniform', 'range'];
     const world = new ConsumerWorld(seed, { random: countingRandom(), hasMigrations, assignors });
@@ -69,7 +69,7 @@ test('random consumers of both protocols match the JVM', async (t) => {
     hosts.push({ name: `seed ${seed}`, host: world.host });
   }
   // Despite the random requests, partitions must regularly be assigned.
-  assert.ok(assignedCount > seeds * 20, `partitions were assigned only ${assignedCount} times`);
+  assert.ok(assignedCount > runs.length * 20, `partitions were assigned only ${assignedCount} times`);
   assert.ok((await compareWithJvm(jvm, hosts)) > 1000);
 });
 
@@ -78,15 +78,14 @@ test('random streams members match the JVM', async (t) => {
   if (jvm === undefined) return;
   const hosts: NamedHost[] = [];
   let assignedCount = 0;
-  const seeds = Number(process.env['SEEDS'] ?? 40);
-  const first = Number(process.env['FIRST_SEED'] ?? 1);
-  for (let seed = first; seed < first + seeds; seed++) {
+  const runs = seeds(40);
+  for (const seed of runs) {
     const world = new StreamsWorld(seed, countingRandom());
     for (let step = 0; step < 200; step++) world.step();
     world.host.shutdown();
     assignedCount += world.assignedCount;
     hosts.push({ name: `seed ${seed}`, host: world.host });
   }
-  assert.ok(assignedCount > seeds * 4, `tasks were assigned only ${assignedCount} times`);
+  assert.ok(assignedCount > runs.length * 4, `tasks were assigned only ${assignedCount} times`);
   assert.ok((await compareWithJvm(jvm, hosts)) > 1000);
 });

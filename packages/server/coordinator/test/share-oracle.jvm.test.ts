@@ -8,6 +8,7 @@ import { test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';
 import { ApiKey, apiCodecs, apiInfo, Writer } from '@skarab/protocol';
 import { type KafkaJvm, requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { parseSharePartitionKey, type ShareStateRequest, type ShareStateRequestKind } from '../src/index.ts';
 import { partitionForSharePartition } from '../src/share/share-partition-key.ts';
 import { runOracle } from './oracle/run-oracle.ts';
@@ -130,8 +131,8 @@ async function compare(jvm: KafkaJvm, steps: readonly Step[]): Promise<void> {
 test('random requests match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
-  const seeds = Array.from({ length: Number(process.env['SEEDS'] ?? 40) }, (_, index) => index + 1);
-  await compare(jvm, [...seeds.flatMap(world), ...seeds.flatMap(coldWorld)]);
+  const runs = seeds(40);
+  await compare(jvm, [...runs.flatMap(world), ...runs.flatMap(coldWorld)]);
 });
 
 test('share partition keys map to the same partitions as on the JVM', async (t) => {

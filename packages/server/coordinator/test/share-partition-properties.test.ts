@@ -6,6 +6,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { buildBatch } from '@skarab/records';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { AcknowledgeType, type AcquiredRecords, SharePartition, type WriteStateEffect } from '../src/index.ts';
 import { combineStateBatches } from '../src/share/state/combine-state-batches.ts';
 import type { StateBatch } from '../src/share/state/state-batch.ts';
@@ -79,7 +80,7 @@ const everything = { movesLogStart: false, failsWrites: true, hasHoles: true };
 
 test('records have one owner and exact delivery counts, completed ones are not redelivered, and a reload restores the state', () => {
   let deliveryCount = 0;
-  for (let seed = 1; seed <= Number(process.env['SEEDS'] ?? 300); seed++) {
+  for (const seed of seeds(300)) {
     const watcher = new Watcher();
     const isOrderly = seed % 2 === 0;
     const world = new SharePartitionWorld(seed, watcher, isOrderly ? orderly : everything);

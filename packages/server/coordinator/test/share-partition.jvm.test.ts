@@ -7,14 +7,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { runOracle } from './oracle/run-oracle.ts';
 import { SharePartitionWorld } from './share-partition-world.ts';
 
 test('random members match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
-  const worlds = Array.from({ length: Number(process.env['SEEDS'] ?? 60) }, (_, index) => {
-    const world = new SharePartitionWorld(index + 1);
+  const worlds = seeds(60).map((seed) => {
+    const world = new SharePartitionWorld(seed);
     for (let step = 0; step < 200; step++) world.step();
     return world;
   });

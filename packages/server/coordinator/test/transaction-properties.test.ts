@@ -6,6 +6,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';
 import { ErrorCode } from '@skarab/protocol';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import type { ProducerIdAndEpoch, TransactionRequest, TransactionRequestKind } from '../src/index.ts';
 import type { ProducerResult } from '../src/transaction/transaction-requests.ts';
 import { TransactionHost } from './transaction-host.ts';
@@ -148,9 +149,9 @@ function describe(host: TransactionHost, version: number) {
 
 for (const version of [2, 1]) {
   test(`a reloaded coordinator has the same state at transaction version ${version}`, () => {
-    const seeds = Number(process.env['SEEDS'] ?? 60);
+    const runs = seeds(60);
     let committed = 0;
-    for (let seed = 1; seed <= seeds; seed++) {
+    for (const seed of runs) {
       const world = new World(seed, version);
       const { host } = world;
       for (let step = 0; step < 250; step++) {
@@ -169,7 +170,7 @@ for (const version of [2, 1]) {
       const unanswered = world.tokens.filter((token) => !host.responses.has(token));
       assert.deepEqual(unanswered, [], `seed ${seed}`);
     }
-    assert(version < 2 || committed > seeds, `only ${committed} commits`);
+    assert(version < 2 || committed > runs.length, `only ${committed} commits`);
   });
 }
 

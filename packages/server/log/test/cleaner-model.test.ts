@@ -5,6 +5,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { type CleanerSettings, defaultCleanerSettings } from '../src/core/cleaner/cleaner-settings.ts';
 import { LogCleaner } from '../src/host/cleaner/log-cleaner.ts';
 import { LoopRunner } from '../src/host/cleaner/loop-runner.ts';
@@ -12,9 +13,6 @@ import type { PartitionLog } from '../src/index.ts';
 import { LOG_DIR, LogFixture } from '../src/testing/log-fixture.ts';
 import { RandomLog, type WrittenRecord } from './cleaner-random-log.ts';
 import { batchesOf, readCommitted, recordsOf, type SeenRecord, stateOf } from './cleaner-view.ts';
-
-const SEED = Number(process.env['SEED'] ?? 1);
-const RUNS = Number(process.env['RUNS'] ?? 40);
 
 function randomConfig(random: Random): Partial<LogConfig> {
   return {
@@ -171,7 +169,7 @@ function checkReload(fixture: LogFixture, log: PartitionLog): void {
 }
 
 test('compaction retains exactly the records that the model requires', async () => {
-  for (let seed = SEED; seed < SEED + RUNS; seed++) {
+  for (const seed of seeds(40)) {
     try {
       await runOne(seed);
     } catch (error) {

@@ -23,13 +23,13 @@ import { parseLogConfig } from '@skarab/config';
 import { type CompressionType, iterateBatches } from '@skarab/records';
 import { DiskStorage } from '@skarab/storage';
 import { type KafkaJvm, requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { SEED } from '../../../../tests/harness/seeds.ts';
 import { defaultCleanerSettings } from '../src/core/cleaner/cleaner-settings.ts';
 import { LogCleaner } from '../src/host/cleaner/log-cleaner.ts';
 import { closePartitionLog, LogHost, openPartitionLog } from '../src/index.ts';
 import { gzipWrapper, legacyMessage } from './cleaner-legacy.ts';
 import { RandomLog } from './cleaner-random-log.ts';
 
-const SEED = Number(process.env['SEED'] ?? 1);
 const CHECKPOINT = 'cleaner-offset-checkpoint';
 /** Size of a dedupe buffer that has room for all keys. */
 const ENOUGH_BYTES = 100_000;

@@ -4,7 +4,7 @@
  * a random part of the rest.
  *
  * The log must match the model after every step. After a crash, it must contain a prefix of the model that includes the recovery point.
- * The name and the message of a failed test contain its seed; MODEL_SEED=… runs only that one.
+ * The name and the message of a failed test contain its seed; SEED=… SEEDS=1 repeats it.
  */
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
@@ -15,12 +15,11 @@ import { defaultLogConfig } from '@skarab/config';
 import { ErrorCode } from '@skarab/protocol';
 import { buildEndTransactionMarkerBatch } from '@skarab/records';
 import { FaultyStorage } from '@skarab/storage/testing';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { closePartitionLog, openPartitionLog, type PartitionLog } from '../src/index.ts';
 import { batchOf, LOG_DIR, LogFixture, START_MS, valuesOf } from '../src/testing/log-fixture.ts';
 
 const STEPS = 150;
-const SEEDS = process.env['MODEL_SEED'] === undefined ? 40 : 1;
-const FIRST_SEED = Number(process.env['MODEL_SEED'] ?? Math.floor(Math.random() * 1_000_000));
 
 /** An expected record. */
 interface Entry {
@@ -330,8 +329,7 @@ class RandomRun {
 /** Seeds that have failed before. 88544: after a truncation within deleted records, a gap left by a power loss was attributed to compaction. */
 const KNOWN_SEEDS = [88544];
 
-for (let i = -KNOWN_SEEDS.length; i < SEEDS; i++) {
-  const seed = i < 0 ? KNOWN_SEEDS.at(i)! : FIRST_SEED + i;
+for (const seed of seeds(40, KNOWN_SEEDS)) {
   test(`matches the model with seed ${seed}`, async () => {
     const run = new RandomRun(seed);
     await run.start(true);
@@ -340,7 +338,7 @@ for (let i = -KNOWN_SEEDS.length; i < SEEDS; i++) {
         await run.step();
         await run.check();
       } catch (error) {
-        throw new Error(`MODEL_SEED=${seed}, step ${step}: ${(error as Error).message}`, { cause: error });
+        throw new Error(`SEED=${seed}, step ${step}: ${(error as Error).message}`, { cause: error });
       }
     }
   });

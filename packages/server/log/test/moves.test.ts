@@ -2,7 +2,7 @@
  * Moves logs to another log directory: changes to a log during the copy also apply to the copy, and a crash at any point loses nothing.
  *
  * Runs random operations on one log in two directories and compares it with a list of its expected records. The name of a failed test contains its
- * seed; MOVES_SEED=… runs only that one.
+ * seed; SEED=… SEEDS=1 repeats it.
  */
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
@@ -12,14 +12,13 @@ import { defaultLogConfig, type LogConfig } from '@skarab/config';
 import { ErrorCode } from '@skarab/protocol';
 import { RecordBatch } from '@skarab/records';
 import { FaultyStorage } from '@skarab/storage/testing';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { LogManager, type PartitionLog } from '../src/index.ts';
 import { batchOf, namesIn, readAll, START_MS } from '../src/testing/log-fixture.ts';
 
 const AT = { topic: 't', partition: 0 };
 const TOPIC_ID = '5L6g3nShT-eMCtK--X86sw';
 const STEPS = 120;
-const SEEDS = process.env['MOVES_SEED'] === undefined ? 40 : 1;
-const FIRST_SEED = Number(process.env['MOVES_SEED'] ?? Math.floor(Math.random() * 1_000_000));
 
 /** A process with the log `t-0` in `/a` or `/b`. */
 class Host {
@@ -436,6 +435,6 @@ class RandomMoves extends Host {
   }
 }
 
-for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
-  test(`matches the model with MOVES_SEED=${seed}`, () => new RandomMoves(seed).run());
+for (const seed of seeds(40)) {
+  test(`matches the model with SEED=${seed}`, () => new RandomMoves(seed).run());
 }

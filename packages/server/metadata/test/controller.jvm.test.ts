@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { SEED } from '../../../../tests/harness/seeds.ts';
 import { Cluster } from './controllers/cluster.ts';
 import { ComparedControllers, type ReferenceController } from './controllers/compared-controllers.ts';
 import { runFuzzer } from './controllers/fuzzer.ts';
@@ -28,7 +29,7 @@ test('handles the scripted scenarios like the JVM', async (t) => {
 
 for (const release of (process.env['RELEASES'] ?? '4.3,3.5').split(',')) {
   test(`handles random requests at ${release} like the JVM`, async (t) => {
-    const seed = Number(process.env['SEED'] ?? 1);
+    const seed = SEED;
     const steps = Number(process.env['STEPS'] ?? 150);
     t.diagnostic(`SEED=${seed} STEPS=${steps}`);
     const controllers = await compared(t, release, `random-${release}.txt`);

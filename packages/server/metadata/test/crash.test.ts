@@ -6,10 +6,10 @@ import { test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';
 import { newCreatableTopic, newCreateTopicsRequest, newDeleteTopicsRequest } from '@skarab/protocol';
 import { FaultyStorage } from '@skarab/storage/testing';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { access, format, joinBroker, startNode, type TestNode } from './test-node.ts';
 
 const NO_ID = 'AAAAAAAAAAAAAAAAAAAAAA';
-const firstSeed = Number(process.env['SEED'] ?? 1);
 
 /** Creates and deletes topics until the power loss, and remembers the acknowledged changes. */
 class Client {
@@ -45,7 +45,7 @@ class Client {
   }
 }
 
-for (let seed = firstSeed; seed < firstSeed + 10; seed++) {
+for (const seed of seeds(10)) {
   test(`acknowledged changes survive power losses, seed ${seed}`, async () => {
     const random = seededRandom(seed);
     const storage = new FaultyStorage(random);

@@ -1,17 +1,17 @@
 /**
- * Simulated quorums with random faults. `SEED=7` runs one seed, `SEEDS=10000` the first 10,000 seeds; `TRACE=1` prints the events.
+ * Simulated quorums with random faults. `SEED=7 SEEDS=1` runs one seed, `SEEDS=10000` the first 10,000 seeds; `TRACE=1` prints the events.
  *
  * To show that the simulation detects errors, the last test plants classic mistakes and expects violations.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { Connections } from '../src/core/connections.ts';
 import { Quorum } from '../src/core/quorum.ts';
 import { LeaderRole } from '../src/core/roles/leader.ts';
 import { type SimulationResult, simulate } from '../src/testing/simulation/raft-simulation.ts';
 
-const SEED = process.env['SEED'];
-const SEED_COUNT = Number(process.env['SEEDS'] ?? 400);
+const SEEDS = seeds(400);
 /** Number of seeds within which each planted mistake must be detected. */
 const MUTATION_SEED_COUNT = 400;
 
@@ -21,25 +21,24 @@ async function run(seed: number): Promise<SimulationResult> {
   try {
     return await simulate({ seed, onTrace });
   } catch (cause) {
-    throw new Error(`seed ${seed} (repeat with SEED=${seed}): ${cause}`, { cause });
+    throw new Error(`seed ${seed} (repeat with SEED=${seed} SEEDS=1): ${cause}`, { cause });
   }
 }
 
 test('keeps the invariants during random faults and catches up afterwards', async (t) => {
-  const seeds = SEED === undefined ? Array.from({ length: SEED_COUNT }, (_, index) => index + 1) : [Number(SEED)];
   const total = { events: 0, epochs: 0, snapshotsLoaded: 0, voterChanges: 0 };
-  for (const seed of seeds) {
+  for (const seed of SEEDS) {
     const result = await run(seed);
     total.events += result.eventCount;
     total.epochs += result.epochs;
     total.snapshotsLoaded += result.snapshotsLoaded;
     total.voterChanges += result.voterChanges;
   }
-  t.diagnostic(`${seeds.length} seeds: ${JSON.stringify(total)}`);
-  if (seeds.length < 100) return;
-  assert.ok(total.epochs > 2 * seeds.length, 'there were elections');
-  assert.ok(total.snapshotsLoaded > seeds.length, 'snapshots were fetched');
-  assert.ok(total.voterChanges > seeds.length / 2, 'voters came and went');
+  t.diagnostic(`${SEEDS.length} seeds: ${JSON.stringify(total)}`);
+  if (SEEDS.length < 100) return;
+  assert.ok(total.epochs > 2 * SEEDS.length, 'there were elections');
+  assert.ok(total.snapshotsLoaded > SEEDS.length, 'snapshots were fetched');
+  assert.ok(total.voterChanges > SEEDS.length / 2, 'voters came and went');
 });
 
 test('runs with the same seed are identical', async () => {

@@ -2,11 +2,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { RebalanceError } from '../src/core/rebalance-error.ts';
 import { proposeNow } from '../src/testing/random-cluster.ts';
 import { smallCluster } from '../src/testing/small-cluster.ts';
 
-const SEEDS = Number(process.env['SKARAB_SEEDS'] ?? 100);
 const GOALS = ['ReplicaDistributionGoal', 'DiskUsageDistributionGoal', 'LeaderReplicaDistributionGoal'];
 
 type Pair = readonly [number, number];
@@ -100,7 +100,7 @@ function searched(model: Tiny): number[] | undefined {
 
 test('on tiny clusters, the search mostly meets the goals as well as the true optimum, with few more bytes', (t) => {
   const totals = { possible: 0, solved: 0, asEven: 0, copied: 0, least: 0 };
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of seeds(99, [0])) {
     const [best, found] = [optimumOf(tiny(seed)), searched(tiny(seed))];
     if (best !== undefined) totals.possible++;
     if (found === undefined) continue;

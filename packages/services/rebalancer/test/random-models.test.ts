@@ -2,13 +2,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';
+import { seeds } from '../../../../tests/harness/seeds.ts';
 import { type ClusterSnapshot, roomOn } from '../src/core/cluster/snapshot.ts';
 import type { Proposal } from '../src/core/proposal/proposal.ts';
 import type { Operation } from '../src/core/proposal/request.ts';
 import { RebalanceError } from '../src/core/rebalance-error.ts';
 import { afterMoves, proposeNow, randomCluster } from '../src/testing/random-cluster.ts';
 
-const SEEDS = Number(process.env['SKARAB_SEEDS'] ?? 150);
+const SEEDS = seeds(149, [0]);
 
 function scenario(random: Random) {
   const brokers = 4 + random.int(random.int(8) === 0 ? 40 : 6);
@@ -72,7 +73,7 @@ function checkEveryStep({ brokers }: ClusterSnapshot, { moves }: Proposal): void
 
 test('on random clusters, hard goals hold, every step fits on its disk, and a second run proposes nothing', (t) => {
   let refused = 0;
-  for (let seed = 0; seed < SEEDS; seed++) {
+  for (const seed of SEEDS) {
     const { snapshot, operation, settings } = scenario(seededRandom(seed));
     try {
       const proposal = proposeNow(snapshot, operation, settings);
@@ -91,8 +92,8 @@ test('on random clusters, hard goals hold, every step fits on its disk, and a se
       refused++;
     }
   }
-  t.diagnostic(`${refused} of ${SEEDS} requests were refused`);
-  assert.ok(refused < SEEDS / 4, `${refused} requests were refused`);
+  t.diagnostic(`${refused} of ${SEEDS.length} requests were refused`);
+  assert.ok(refused < SEEDS.length / 4, `${refused} requests were refused`);
 });
 
 test('adding and removing brokers copies at most 1.2 times the bytes that it must', () => {

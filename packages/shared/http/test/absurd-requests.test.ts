@@ -1,18 +1,20 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
 import { connect } from 'node:net';
 import { test } from 'node:test';
+import { seededRandom } from '@skarab/base';
 import { json } from '@skarab/http';
+import { SEED } from '../../../../tests/harness/seeds.ts';
 import { start } from './test-server.ts';
 
 const PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
+const random = seededRandom(SEED);
 const get = (path: string, headers = '') => `GET ${path} HTTP/1.1\r\nhost: a\r\n${headers}\r\n`;
 const upgrade = 'connection: upgrade\r\nupgrade: websocket\r\n';
 
 const absurd: Readonly<Record<string, string | Buffer>> = {
-  noise: randomBytes(100_000),
+  noise: Buffer.from(random.bytes(100_000)),
   'a TLS handshake': Buffer.from('1603010200010001fc0303', 'hex'),
-  'HTTP/2 with noise': Buffer.concat([Buffer.from(PREFACE), randomBytes(10_000)]),
+  'HTTP/2 with noise': Buffer.concat([Buffer.from(PREFACE), Buffer.from(random.bytes(10_000))]),
   'HTTP/2 with a frame that is too large': Buffer.concat([Buffer.from(PREFACE), Buffer.alloc(9, 0xff)]),
   'a tunnel': 'CONNECT a:80 HTTP/1.1\r\nhost: a\r\n\r\n',
   'an unknown method': 'BREW / HTTP/1.1\r\nhost: a\r\n\r\n',
@@ -30,7 +32,7 @@ const absurd: Readonly<Record<string, string | Buffer>> = {
     Buffer.from(
       get('/socket', `${upgrade}sec-websocket-version: 13\r\nsec-websocket-key: dGhlIHNhbXBsZSBub25jZQ==\r\n`),
     ),
-    randomBytes(1000),
+    Buffer.from(random.bytes(1000)),
   ]),
   'malformed credentials': get('/a', `authorization: Basic ${'='.repeat(5000)}\r\nconnection: close\r\n`),
 };

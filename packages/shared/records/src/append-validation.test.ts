@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { seededRandom, writeInt16, writeInt32, writeInt64 } from '@skarab/base';
+import { SEED } from '../../../../tests/harness/seeds.ts';
 import { type AppendOptions, validateAndAssignOffsets } from './append-validation.ts';
 import { type BatchOptions, buildBatch } from './batch-builder.ts';
 import * as layout from './batch-layout.ts';
@@ -291,9 +292,7 @@ test('detects every flipped bit, except in fields that the leader overwrites', (
 });
 
 test('corrupt records with a valid CRC never cause an exception or an unreadable batch', () => {
-  const seed = Number(process.env['SEED'] ?? Date.now() % 1e9);
-  console.log(`# seed ${seed}`);
-  const random = seededRandom(seed);
+  const random = seededRandom(SEED);
   const headers = [{ key: 'h', value: null }];
   const some = records.map((record) => ({ ...record, headers }));
   const sources = compressionTypes.map((compression) => buildBatch({ records: some, compression }));

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { CorruptDataError, type Random, seededRandom } from '@skarab/base';
+import { SEED } from '../../../../tests/harness/seeds.ts';
 import { buildBatch } from './batch-builder.ts';
 import type { SimpleRecord } from './record.ts';
 import { RecordBatch } from './record-batch.ts';
@@ -57,9 +58,7 @@ function scan(batch: RecordBatch): number | null {
 }
 
 test('the scan accepts no record that the check rejects', () => {
-  const seed = Number(process.env['SEED'] ?? Date.now() % 1e9);
-  console.log(`# seed ${seed}`);
-  const random = seededRandom(seed);
+  const random = seededRandom(SEED);
   for (let round = 0; round < 1500; round++) {
     const records = Array.from({ length: 1 + random.int(80) }, () => randomRecord(random));
     const batch = new RecordBatch(buildBatch({ records }));

@@ -6,6 +6,7 @@ import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { type Random, seededRandom } from '@skarab/base';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { SEED } from '../../../../tests/harness/seeds.ts';
 import {
   type AppendOptions,
   buildBatch,
@@ -32,10 +33,6 @@ const levels: Record<CompressionType, readonly (number | undefined)[]> = {
   lz4: [undefined, ...Array.from({ length: 17 }, (_, i) => i + 1)],
   zstd: [undefined, -131072, -5, 1, 7, 19, 22],
 };
-
-function newSeed(): number {
-  return Number(process.env['SEED'] ?? Date.now() % 1_000_000);
-}
 
 function randomBatch(
   random: Random,
@@ -151,13 +148,11 @@ function answers(lines: readonly string[]): string[][] {
 test('records match the JVM', async (t) => {
   const jvm = await requireKafkaJvm(t);
   if (jvm === undefined) return;
-  const seed = newSeed();
-  t.diagnostic(`seed ${seed}`);
   const oracle = await RecordsOracle.open(jvm);
   t.after(() => oracle.close());
 
   await t.test('Kafka reads our batches of every codec and level', async () => {
-    const random = seededRandom(seed);
+    const random = seededRandom(SEED);
     const pieces = compressionTypes.flatMap((type) =>
       levels[type].flatMap((level) => [1, 7, 60, 1200].map((count) => randomBatch(random, type, level, count))),
     );
@@ -165,13 +160,13 @@ test('records match the JVM', async (t) => {
   });
 
   await t.test('we read Kafka’s batches of every codec and level', async () => {
-    const { pieces, dump } = await oracle.pieces('write', seed);
+    const { pieces, dump } = await oracle.pieces('write', SEED);
     assert.equal(pieces.length, 148);
     assert.deepEqual(dumpBatches(pieces), dump);
   });
 
   await t.test('we read Kafka’s message sets v0 and v1', async () => {
-    const { pieces, dump } = await oracle.pieces('legacy', seed);
+    const { pieces, dump } = await oracle.pieces('legacy', SEED);
     assert.equal(pieces.length, 30);
     assert.deepEqual(dumpMessageSets(pieces), dump);
   });
@@ -197,7 +192,7 @@ test('records match the JVM', async (t) => {
   });
 
   await t.test('appends are validated and stamped like by LogValidator', async () => {
-    const random = seededRandom(seed + 1);
+    const random = seededRandom(SEED + 1);
     const appends = Array.from({ length: 1500 }, () => randomAppend(random));
     const cases = appends.map(({ bytes, options }) => ({ ...options, bytes: Buffer.from(bytes).toString('base64') }));
     const expected = answers(await oracle.validate(cases));

@@ -10,6 +10,7 @@ import {
   type PostgresOptions,
   startPostgres,
 } from '../../../harness/postgres/postgres.ts';
+import { SEED } from '../../../harness/seeds.ts';
 import { isLongRun } from '../../../harness/time-limits.ts';
 import { eventsOf, sourceConfig, startWorker, until } from './pipeline.ts';
 import { replay, sorted } from './source-runs.ts';
@@ -61,7 +62,7 @@ async function survives(
   await postgres.query(CREATE);
   await worker.rest.run('crash', sourceConfig(postgres, 'crash', { 'retriable.restart.connector.wait.ms': '200' }));
   await until('the snapshot has been written', async () => (await countOf(broker)) >= 300);
-  const random = seededRandom(Number(process.env['SKARAB_SEED'] ?? options.version!.length));
+  const random = seededRandom(SEED - 1 + options.version!.length);
   for (let done = 0; done < STATEMENTS; done += CRASH_EVERY) {
     // Each failure hits a task that is at work.
     const seen = await countOf(broker);

@@ -3,10 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { kindsOfThreads } from '../../../harness/cluster/threads.ts';
 import { skarab } from '../../../harness/raw-client/brokers.ts';
+import { SEED } from '../../../harness/seeds.ts';
 import { runChaos } from './chaos.ts';
 import { compressingClient } from './raw-client.ts';
-
-const SEED = Number(process.env['SEED'] ?? Date.now() % 1_000_000);
 
 test('no acknowledged record is lost when nodes with threads are killed and restarted', async (t) => {
   t.diagnostic(`SEED=${SEED}`);

@@ -3,9 +3,9 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { SEED } from '../../../harness/seeds.ts';
 import { describeFailure, sweep } from './sweep.ts';
 
-const SEED = Number(process.env['SEED'] ?? 1);
 const MAX_MS = 50_000;
 
 test('a node recovers from crashes, errors and short writes at any file-system call', async (t) => {

@@ -1,6 +1,7 @@
 /** The effects of broker configurations on the topics that brokers create, and on their records. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { seededRandom } from '@skarab/base';
 import { ConfigResourceType } from '@skarab/config';
 import {
   deleteTopicsApi,
@@ -96,7 +97,8 @@ test('the defaults of the broker apply to the records of its topics', async (t) 
     const { errorCode } = await produce(connection, { topicId, partition: 0, values });
     assert.equal(errorCode, ErrorCode.NONE);
     sizes.push([...logsOf(cluster, name, 0).values()][0]!.size);
-    const incompressible = Array.from({ length: 60_000 }, () => Math.floor(Math.random() * 1e6).toString(36));
+    const random = seededRandom(1);
+    const incompressible = Array.from({ length: 60_000 }, () => random.int(1e6).toString(36));
     const large = await produce(connection, { topicId, partition: 0, values: incompressible });
     assert.equal(large.errorCode, ErrorCode.MESSAGE_TOO_LARGE);
   }

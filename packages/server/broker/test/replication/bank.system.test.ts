@@ -8,13 +8,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { TransactionAbortableError } from '@skarab/sim/clients';
+import { seeds } from '../../../../../tests/harness/seeds.ts';
 import { BROKERS, type Fault, PARTITIONS, PROTOCOLS, TOPIC, TransactionCluster } from './transaction-cluster.ts';
 
 const ROUNDS = Number(process.env['ROUNDS'] ?? 8);
-const SEEDS =
-  process.env['SEED'] === undefined
-    ? [19, 23, 1 + (Date.now() % 1_000_000)]
-    : process.env['SEED'].split(',').map(Number);
+const SEEDS = seeds(1, [19, 23]);
 
 /** Clients that transfer money, each with a consumer group, and the outcomes of their transfers. */
 class Bank {

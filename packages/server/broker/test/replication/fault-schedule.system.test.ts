@@ -8,6 +8,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { newAlterPartitionReassignmentsRequest, newReassignableTopic } from '@skarab/protocol';
 import { iterateBatches } from '@skarab/records';
+import { seeds } from '../../../../../tests/harness/seeds.ts';
 import { CommittedReads } from './committed-reads.ts';
 import { Invariants } from './invariants.ts';
 import { LedgerProducer } from './ledger-producer.ts';
@@ -32,10 +33,7 @@ const TRACED_FIELDS = [
   'removingReplicas',
 ];
 const ROUNDS = Number(process.env['ROUNDS'] ?? 12);
-const SEEDS =
-  process.env['SEED'] === undefined
-    ? [1, 2, 3, 1 + (Date.now() % 1_000_000)]
-    : process.env['SEED'].split(',').map(Number);
+const SEEDS = seeds(4);
 
 class Run {
   readonly simulation: Simulation;

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { AssertionError, CorruptDataError, seededRandom } from '@skarab/base';
+import { SEED } from '../../../../../tests/harness/seeds.ts';
 import { type CompressionType, compressionTypes } from '../compression-type.ts';
 import { compress, decompress, decompressToScratch } from './codec.ts';
 import { xxhash32 } from './xxhash32.ts';
@@ -114,9 +115,7 @@ test('truncated input is corrupt at every length', () => {
 });
 
 test('damaged input is corrupt, or its output is within the limit', () => {
-  const seed = Number(process.env['SEED'] ?? Date.now() % 1e9);
-  console.log(`# seed ${seed}`);
-  const random = seededRandom(seed);
+  const random = seededRandom(SEED);
   for (const codec of codecs) {
     const packed = Buffer.from(compress(codec, text(2000, 8)));
     for (let round = 0; round < 3000; round++) {

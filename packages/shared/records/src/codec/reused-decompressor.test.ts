@@ -5,11 +5,9 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import zlib from 'node:zlib';
 import { CorruptDataError, seededRandom } from '@skarab/base';
+import { SEED } from '../../../../../tests/harness/seeds.ts';
 import { compress, decompressToScratch } from './codec.ts';
 import { ReusedDecompressor } from './reused-decompressor.ts';
-
-const seed = Number(process.env['SEED'] ?? Date.now() % 1e9);
-console.log(`# seed ${seed}`);
 
 const codecs = [
   { codec: 'gzip', compressor: zlib.createGzip, reference: zlib.gunzipSync },
@@ -42,7 +40,7 @@ for (const { codec, compressor, reference } of codecs) {
   };
 
   test(`${codec} has the result of node:zlib for any input, whatever input came before`, async () => {
-    const random = seededRandom(seed);
+    const random = seededRandom(SEED);
     const plain = [0, 1, 40, 700, 5000, 140_000].map((size) =>
       Buffer.alloc(size, random.bytes(1 + (size >> 4)).join()),
     );

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
+import { SEED } from '../../../../../tests/harness/seeds.ts';
 import { type AppendOptions, assignOffsets, validateAndAssignOffsets, validateAtOnce } from '../append-validation.ts';
 import { buildBatch } from '../batch-builder.ts';
 import * as layout from '../batch-layout.ts';
@@ -69,9 +70,7 @@ test('has the same result as validateAndAssignOffsets for all source and target 
 });
 
 test('has the same result as validateAndAssignOffsets for damaged records', async () => {
-  const seed = Number(process.env['SEED'] ?? Date.now() % 1e9);
-  console.log(`# seed ${seed}`);
-  const random = seededRandom(seed);
+  const random = seededRandom(SEED);
   const sources = compressionTypes.map((compression) => buildBatch({ records: someRecords(20, seed), compression }));
   for (let round = 0; round < 1500; round++) {
     const damaged = Buffer.from(sources[random.int(sources.length)]!);

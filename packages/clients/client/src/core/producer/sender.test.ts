@@ -12,6 +12,7 @@ import {
   newMetadataResponseTopic,
 } from '@skarab/protocol';
 import { RecordBatch } from '@skarab/records';
+import { seeds } from '../../../../../../tests/harness/seeds.ts';
 import { ScriptedPartitions } from '../../testing/scripted-partitions.ts';
 import type { PartitionQueue } from './partition-queue.ts';
 import { ProducerBatch } from './producer-batch.ts';
@@ -442,9 +443,7 @@ test('asks for another step only if it has left batches behind', () => {
 });
 
 test('random losses, refusals and moves: acknowledged records exactly once and in order', () => {
-  const seeds =
-    process.env['SEED'] === undefined ? Array.from({ length: 60 }, (_, i) => i) : [Number(process.env['SEED'])];
-  for (const seed of seeds) runRandom(seed);
+  for (const seed of seeds(60, [0])) runRandom(seed);
 });
 
 function runRandom(seed: number): void {
