@@ -8,7 +8,7 @@ import { createWriteStream, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { NODE_ID_STEP } from '@skarab/config';
-import { type Distribution, runProgram, writeProperties } from '../kafka-jvm/jvm.ts';
+import { type Distribution, KafkaJvm, runProgram, writeProperties } from '../kafka-jvm/jvm.ts';
 
 /** The properties of a node that restarts don't change. */
 export interface NodeIdentity {
@@ -31,7 +31,10 @@ const STARTED = '] Kafka Server started';
 const HOST_STARTED = 'nodes of this host have started';
 /** A node with thousands of partitions needs minutes on a busy machine. */
 const START_TIMEOUT_MS = 180_000;
-const STOP_TIMEOUT_MS = 30_000;
+/** Twice the default of `request.timeout.ms`, which limits a controlled shutdown. */
+const STOP_TIMEOUT_MS = 60_000;
+/** JVM Kafka waits five minutes for a quorum that is gone. */
+const JVM_STOP_TIMEOUT_MS = 30_000;
 
 export class NodeProcess {
   readonly id: number;
@@ -44,6 +47,8 @@ export class NodeProcess {
   #distribution: Distribution;
   #child: ChildProcess | undefined;
   #ended: Promise<void> = Promise.resolve();
+  /** True from the end of the start until a `kill`. Only then must the node shut down cleanly. */
+  #isServing = false;
 
   constructor(identity: NodeIdentity) {
     this.#identity = identity;
@@ -104,6 +109,7 @@ export class NodeProcess {
       },
     });
     this.#child = child;
+    this.#isServing = false;
     const killNow = (): void => {
       child.kill('SIGKILL');
     };
@@ -116,7 +122,9 @@ export class NodeProcess {
       log.write(chunk);
       if (seen.includes(startedText)) return;
       seen = (seen + chunk.toString()).slice(-8192);
-      if (seen.includes(startedText)) resolve(true);
+      if (!seen.includes(startedText)) return;
+      this.#isServing = true;
+      resolve(true);
     };
     child.stdout.on('data', onData);
     child.stderr.on('data', onData);
@@ -138,17 +146,30 @@ export class NodeProcess {
 
   /** Kills the process with SIGKILL; resolves once it has exited. */
   kill(): Promise<void> {
+    this.#isServing = false;
     this.#child?.kill('SIGKILL');
     return this.#ended;
   }
 
-  /** Shuts the node down cleanly, but kills it after 30 s; resolves once the process has exited. */
+  /**
+   * Shuts the node down cleanly, and resolves once the process has exited. A process that hangs is killed.
+   *
+   * @throws If a node of Skarab that had started does not exit with code 0.
+   */
   async stop(): Promise<void> {
     const child = this.#child;
-    child?.kill('SIGTERM');
-    const timer = setTimeout(() => child?.kill('SIGKILL'), STOP_TIMEOUT_MS);
+    if (child === undefined) return this.#ended;
+    const isJvm = this.#distribution instanceof KafkaJvm;
+    const wasServing = this.#isServing;
+
+    child.kill('SIGTERM');
+    const timer = setTimeout(() => child.kill('SIGKILL'), isJvm ? JVM_STOP_TIMEOUT_MS : STOP_TIMEOUT_MS);
     await this.#ended;
     clearTimeout(timer);
+
+    if (isJvm || !wasServing || !this.#isServing || child.exitCode === 0) return;
+    const log = await readFile(this.logFile, 'utf8');
+    throw new Error(`node ${this.id} did not shut down cleanly:\n${log.slice(-4000)}`);
   }
 
   /** Shuts the node down cleanly and starts another distribution with the same configuration and files. Errors: as `start`. */

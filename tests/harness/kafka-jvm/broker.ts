@@ -50,7 +50,7 @@ export interface BrokerProcess {
 
 const STARTED = '] Kafka Server started';
 const START_TIMEOUT_MS = 60_000;
-const STOP_TIMEOUT_MS = 30_000;
+const STOP_TIMEOUT_MS = 120_000;
 
 /** Starts a broker and resolves once it accepts requests. Errors: rejects with the end of its log if the start fails. */
 export async function startBrokerProcess(
@@ -188,10 +188,15 @@ function handle(child: ChildProcess, files: BrokerFiles): BrokerProcess {
   process.once('exit', killNow);
   const end = async (signal: NodeJS.Signals): Promise<void> => {
     child.kill(signal);
-    const timer = setTimeout(killNow, STOP_TIMEOUT_MS);
+    let hasHung = false;
+    const timer = setTimeout(() => {
+      hasHung = true;
+      killNow();
+    }, STOP_TIMEOUT_MS);
     await ended;
     clearTimeout(timer);
     process.off('exit', killNow);
+    if (hasHung) throw new Error(`the broker did not stop in ${STOP_TIMEOUT_MS} ms; its log is ${files.logFile}`);
     await rm(workDir, { recursive: true, force: true });
   };
   return {

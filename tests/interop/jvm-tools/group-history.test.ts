@@ -85,12 +85,13 @@ test('a removed member may deliver fetched records after a stall, but not commit
   assert.deepEqual(committed, ['200: b is assigned partition 1, which a owns until 252']);
 });
 
-test('a removed member may receive an outdated assignment after a stall', () => {
+test('only a removed Java consumer may use an outdated assignment after a stall', () => {
   const lines = [...valid, '200 revoked a 1', '210 assigned b 1', '250 awoke a', '251 assigned a 1'];
   assert.deepEqual(historyOf([...lines, '252 revoked a 1', '253 generation a 4']).violations, []);
   assert.deepEqual(historyOf([...lines, '252 generation a 4', '255 revoked a 1']).violations, []);
   const delivered = [...lines, '252 generation a 4', '253 delivered a 1 5 6', '255 revoked a 1'];
   assert.deepEqual(violationsOf(delivered), []);
+  assert.match(historyOf(delivered, 'skarab').violations.join(), /a is assigned partition 1, which b owns/);
   const committed = [...delivered, '254 committed a 1 6'];
   assert.deepEqual(violationsOf(committed), ['254: a is assigned partition 1, which b owns until Infinity']);
   assert.deepEqual(historyOf([...lines, '252 lost a 0', '253 generation a 4', '254 left a']).violations, []);

@@ -2,10 +2,11 @@
  * Reconstructs from events which member owned which partition, and checks the rules of a group.
  *
  * A member owns a partition from its assignment until it has revoked the partition or was killed. If it reports the partition as lost, its
- * ownership ended with its last use, because it could not know earlier that it had been removed from the group. Three cases are exempt from the
+ * ownership ended with its last use, because it could not know earlier that it had been removed from the group. Four cases are exempt from the
  * checks:
- * - After a stall, the Java consumer first continues with its old partitions before it learns that it was removed. It may even take up an
- *   assignment from before the stall, and deliver its records while it reports the new generation. Such an assignment counts from its first commit.
+ * - After a stall, a consumer may finish the records that it had before it learns that it was removed.
+ * - Only the Java consumer may then take up an assignment from before the stall, and deliver its records while it
+ *   reports the new generation. Such an assignment counts from its first commit.
  * - A doomed member, whose group.instance.id was taken over by another one, may continue until it is fenced.
  * - If the Java consumer is closed just after it has revoked partitions, it revokes them again.
  */
@@ -16,7 +17,7 @@ interface Ownership {
   readonly member: string;
   readonly partition: number;
   fromMs: number;
-  /** True if the assignment arrived just after a stall and has no commit yet: it may be outdated. */
+  /** True if the Java consumer's assignment arrived just after a stall and has no commit yet: it may be outdated. */
   isDoubtful: boolean;
   /** Infinity while it lasts. */
   untilMs: number;
@@ -46,6 +47,7 @@ export class GroupHistory {
   lost = 0;
   /** Number of checks of the committed offsets. */
   looks = 0;
+  readonly #isJava: boolean;
   readonly #ownerships: Ownership[] = [];
   /** Current ownerships by member and partition. */
   readonly #owned = new Map<string, Ownership>();
@@ -59,10 +61,11 @@ export class GroupHistory {
 
   /** `events` may contain other groups and be in any order. */
   constructor(group: string, events: readonly GroupEvent[], client: 'java' | 'skarab') {
+    this.#isJava = client === 'java';
     const own = events.filter((event) => event.group === group);
     own.sort(inOrder);
     for (const [i, event] of own.entries()) {
-      const isClosing = client === 'java' && event.what === 'revoked' && isLastBeforeLeaving(own, i);
+      const isClosing = this.#isJava && event.what === 'revoked' && isLastBeforeLeaving(own, i);
       this.#take(isClosing ? this.#withoutRepetitions(event) : event);
     }
     this.#findOverlaps();
@@ -158,7 +161,7 @@ export class GroupHistory {
     const key = keyOf(member, partition);
     if (this.#owned.has(key))
       this.#violate(atMs, `${member} is assigned partition ${partition}, which it already owns`);
-    const isDoubtful = this.#outdated.has(member);
+    const isDoubtful = this.#isJava && this.#outdated.has(member);
     const untilMs = Number.POSITIVE_INFINITY;
     const ownership = { member, partition, fromMs: atMs, isDoubtful, untilMs, lastMs: atMs };
     this.#ownerships.push(ownership);
