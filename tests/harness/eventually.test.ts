@@ -1,34 +1,32 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventually } from './eventually.ts';
+import { eventually, until } from './eventually.ts';
 
-test('repeats a check that returns false or fails an assertion, and resolves with its result', async () => {
+test('eventually repeats a check that throws or returns false, and resolves with its result', async () => {
   let attempts = 0;
   const result = await eventually(async () => {
-    assert.ok(++attempts > 2);
+    if (++attempts < 3) throw new Error('refused');
     return attempts > 4 && { attempts };
   });
   assert.deepEqual(result, { attempts: 5 });
 });
 
-test('rejects with any other error at once, unless errors are ignored', async () => {
-  let attempts = 0;
-  const check = (): void => {
-    if (++attempts < 3) throw new Error('refused');
-  };
-  await assert.rejects(eventually(check), /^Error: refused$/);
-  assert.equal(attempts, 1);
-  await eventually(check, { ignoreErrors: true });
-  assert.equal(attempts, 3);
+test('until repeats a condition whose result is falsy, and rejects with its first error', async () => {
+  const results = [false, undefined, 0, 'found'];
+  assert.equal(await until(() => results.shift()), 'found');
+  await assert.rejects(
+    until(() => assert.fail('broken')),
+    { message: 'broken' },
+  );
 });
 
-test('names the check and its last failure after the timeout', async () => {
+test('the error after the timeout names the check and its last failure', async () => {
   await assert.rejects(
-    eventually(() => Math.abs(1) === 2, { timeoutMs: 0 }),
+    until(() => Math.abs(1) === 2, { timeoutMs: 0 }),
     /waiting for: \(\) => Math.abs\(1\) === 2$/,
   );
   await assert.rejects(
-    eventually((): void => assert.fail('no leader'), { what: () => 'an election', timeoutMs: 0 }),
+    eventually(() => assert.fail('no leader'), { what: () => 'an election', timeoutMs: 0 }),
     /waiting for: an election\n.*no leader/,
   );
 });

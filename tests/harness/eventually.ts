@@ -1,55 +1,80 @@
-/** The one way in which a test waits for a state that has no event to wait for. */
-import { AssertionError } from 'node:assert';
+/**
+ * The one polling loop of all tests, for a state that has no event to wait for. `eventually` takes an assertion and
+ * `until` a condition; they differ only in whether an error means "not yet".
+ */
 import { setTimeout as sleep } from 'node:timers/promises';
 
-export interface EventuallyOptions {
+export interface WaitOptions {
   /** What the test waits for; it is a part of the error. A function can describe the state at the end. */
   readonly what?: string | (() => string);
-  /** Only ends a wait that would never end, so it must be far above what an overloaded machine needs. Default: 2 minutes. */
+  /** Only ends a wait that would never end, so keep it far above what an overloaded machine needs. Default: 2 minutes. */
   readonly timeoutMs?: number;
-  /** Retries after any error, such as a refused connection. Otherwise only failed assertions are retried. */
-  readonly ignoreErrors?: boolean;
 }
+
+type Attempt<Result> = { readonly result: Result } | { readonly error?: unknown };
 
 const TIMEOUT_MS = 120_000;
 const MAX_INTERVAL_MS = 250;
 
 /**
- * Repeats `check` until it neither returns `false` nor fails an assertion, and resolves with its result. The interval
- * grows with the wait and with the cost of the check, so a cheap check sees a state that lasts only milliseconds.
+ * Repeats `check` until it neither throws nor returns `false`, and resolves with its result.
  *
- * The types reject a check that returns undefined only sometimes, because undefined passes. Write `find() ?? false`.
- *
- * @example
- * await eventually(() => listener.connectionCount === 0);
- * await eventually(async () => assert.deepEqual(await admin.listTopics(), []), 'the deletion');
- * @throws An error with the last failure as its cause after the timeout. Any other error of `check` at once.
+ * @example await eventually(async () => assert.deepEqual(await admin.listTopics(), []), 'the deletion');
+ * @throws After the timeout, an error whose cause is the last error of `check`.
  */
-export function eventually<Result extends {}>(
+export function eventually<Result>(
   check: () => Result | Promise<Result>,
-  options?: string | EventuallyOptions,
-): Promise<Exclude<Result, false>>;
-export function eventually(check: () => void | Promise<void>, options?: string | EventuallyOptions): Promise<void>;
-export async function eventually(check: () => unknown, options: string | EventuallyOptions = {}): Promise<unknown> {
-  const settings: EventuallyOptions = typeof options === 'string' ? { what: options } : options;
-  const { what = String(check), timeoutMs = TIMEOUT_MS, ignoreErrors = false } = settings;
+  options: string | WaitOptions = {},
+): Promise<Exclude<Result, false>> {
+  return poll(check, options, async () => {
+    try {
+      const result = await check();
+      return result === false ? {} : { result: result as Exclude<Result, false> };
+    } catch (error) {
+      return { error };
+    }
+  });
+}
+
+/**
+ * Repeats `condition` until its result is truthy, and resolves with that result.
+ *
+ * @example await until(() => listener.connectionCount === 0);
+ * @throws An error of `condition` at once, or one that names the condition after the timeout.
+ */
+export function until<Result>(
+  condition: () => Result | Promise<Result>,
+  options: string | WaitOptions = {},
+): Promise<Exclude<Result, false | null | undefined>> {
+  type Found = Exclude<Result, false | null | undefined>;
+  return poll(condition, options, async (): Promise<Attempt<Found>> => {
+    const result = await condition();
+    return result ? { result: result as Found } : {};
+  });
+}
+
+async function poll<Result>(
+  check: () => unknown,
+  options: string | WaitOptions,
+  attempt: () => Promise<Attempt<Result>>,
+): Promise<Result> {
+  const settings: WaitOptions = typeof options === 'string' ? { what: options } : options;
+  const { what = String(check), timeoutMs = TIMEOUT_MS } = settings;
 
   for (const startMs = performance.now(); ; ) {
     // The last attempt starts after the timeout, so that a process that was suspended sees the current state.
     const elapsedMs = performance.now() - startMs;
-    let cause: unknown;
-    try {
-      const result = await check();
-      if (result !== false) return result;
-    } catch (error) {
-      if (!ignoreErrors && !(error instanceof AssertionError)) throw error;
-      cause = error;
-    }
+    const outcome = await attempt();
+    if ('result' in outcome) return outcome.result;
 
     if (elapsedMs > timeoutMs) {
       const message = `Timed out after ${timeoutMs} ms waiting for: ${typeof what === 'string' ? what : what()}`;
-      throw cause === undefined ? new Error(message) : new Error(`${message}\n${cause}`, { cause });
+      throw 'error' in outcome
+        ? new Error(`${message}\n${outcome.error}`, { cause: outcome.error })
+        : new Error(message);
     }
+
+    // The interval grows with the wait and with the cost of an attempt, so a cheap check sees even a brief state.
     const attemptMs = performance.now() - startMs - elapsedMs;
     await sleep(Math.min(elapsedMs / 10, attemptMs * 50, MAX_INTERVAL_MS));
   }

@@ -2,11 +2,12 @@
 import { createHash } from 'node:crypto';
 import { existsSync, globSync, linkSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { sleep, systemClock } from '@skarab/base';
 import { root } from '../../tools/pack/workspaces.ts';
 import { executableName, type Target, targetNamed } from '../../tools/release/targets.ts';
+import { until } from './eventually.ts';
 
 const CACHE = join(root, '.cache', 'release');
+const BUILD_TIMEOUT_MS = 1_800_000;
 const EXECUTABLE_SOURCES = [
   'package-lock.json',
   'packages/*/*/{package.json,src/**,page/**}',
@@ -58,7 +59,7 @@ export async function builtOnce(
   const lock = `${home}.lock`;
   if (existsSync(directory)) return directory;
   mkdirSync(CACHE, { recursive: true });
-  while (!tryLock(lock)) await sleep(systemClock, 200);
+  await until(() => tryLock(lock), { what: `another process to build ${name}`, timeoutMs: BUILD_TIMEOUT_MS });
   try {
     if (existsSync(directory)) return directory;
     rmSync(home, { recursive: true, force: true });

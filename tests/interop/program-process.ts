@@ -5,7 +5,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
-import { until } from './cluster/harness.ts';
+import { pollUntil } from './cluster/harness.ts';
 
 const STOP_TIMEOUT_MS = 30_000;
 const KEPT_OUTPUT = 20_000;
@@ -62,7 +62,7 @@ export class ProgramProcess {
       return holds();
     };
     try {
-      await until(poll, (isMet) => isMet, what, withinMs);
+      await pollUntil(poll, (isMet) => isMet, what, withinMs);
     } catch (error) {
       throw new Error(`timeout waiting until ${what}\n${this.#output}`, { cause: error });
     }

@@ -1,7 +1,7 @@
 /** Measures the operator on one machine, and prints the figures. They mean something only if that machine is quiet. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { simulateDelay } from '../harness/delays.ts';
 import type { Kubernetes } from '../harness/kubernetes/kubernetes.ts';
 import { OperatedCluster } from '../harness/kubernetes/operated-cluster.ts';
 import { assertFasterThan } from '../harness/time-limits.ts';
@@ -67,7 +67,7 @@ test('the figures of the operator', { timeout: 3_000_000 }, async (t) => {
   const after = await usageOf(cluster);
   t.diagnostic(`Until ${TOPICS} KafkaTopics are Ready: ${(topicsMs / 1000).toFixed(1)} s (goal: 30)`);
   t.diagnostic(`The operator's processor time for them: ${(after.seconds - before.seconds).toFixed(1)} s`);
-  await sleep(20_000);
+  await simulateDelay(20_000);
   t.diagnostic(`The operator 20 s later, with three clusters: ${(await usageOf(cluster)).memory} (goal: 100)`);
   assert.equal((await cluster.kubernetes.kubectl('get', 'kafkas')).match(/True/g)?.length, 3);
   assertFasterThan(20_000, readyMs, 'the cluster');

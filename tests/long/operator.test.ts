@@ -1,7 +1,7 @@
 /** The long lives of a cluster under the operator, on three machines, with the rights of the chart, and under load. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { simulateDelay } from '../harness/delays.ts';
 import { KAFKA_SPEC, OperatedCluster } from '../harness/kubernetes/operated-cluster.ts';
 import { assertFasterThan } from '../harness/time-limits.ts';
 
@@ -162,7 +162,7 @@ async function restartApiServer(cluster: OperatedCluster): Promise<void> {
   for (const [index, outageMs] of [0, 20_000].entries()) {
     await kubernetes.untilNo(async () => ((await countOld()) < 3 - index ? undefined : 'the roll does not go on'));
     await kubernetes.local!('stop-api');
-    await sleep(outageMs);
+    await simulateDelay(outageMs);
     await kubernetes.local!('start-api');
   }
   await cluster.untilReady(async () => (await countOld()) === 0);
@@ -220,9 +220,9 @@ test('the long lives of the operator', { timeout: 3_400_000 }, async (t) => {
 
   await t.test('an idle operator writes nothing but its lease, although every resource gets a pass', async (idle) => {
     await applyMember(cluster, 'KafkaUser', 'billing', { authentication: { type: 'tls' } });
-    await sleep(5000);
+    await simulateDelay(5000);
     const { length } = await requestsOf(cluster);
-    await sleep(RESYNC_MS);
+    await simulateDelay(RESYNC_MS);
     const requests = (await requestsOf(cluster)).slice(length);
     idle.diagnostic(`${requests.length} requests in ${RESYNC_MS} ms`);
     assert.ok(requests.includes('watch pods'));

@@ -6,10 +6,10 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { buildBundle } from '../../tools/build/bundle.ts';
 import { root } from '../../tools/pack/workspaces.ts';
 import { NODE_FLAGS } from '../../tools/release/executable.ts';
+import { simulateDelay } from '../harness/delays.ts';
 import { builtExecutable } from '../harness/release.ts';
 import { requireForeign, scratchDirectory } from '../interop/harness.ts';
 
@@ -35,7 +35,7 @@ async function costOf([program, ...args]: readonly string[], env: NodeJS.Process
       child.once('exit', () => reject(new Error('the node has exited')));
     });
     const times = readdirSync(`/proc/${child.pid}/task`).map((id) => Number.parseInt(read(`task/${id}/schedstat`), 10));
-    await sleep(2000);
+    await simulateDelay(2000);
     const residentMiB = Number(/VmRSS:\s+(\d+)/.exec(read('status'))![1]) / 1024;
     return { startMs: times.reduce((sum, ns) => sum + ns) / 1e6, residentMiB };
   } finally {

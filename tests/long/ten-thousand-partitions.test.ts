@@ -4,9 +4,9 @@
  */
 import { readdirSync } from 'node:fs';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { NodeProcess } from '../harness/cluster/node-process.ts';
 import { ProcessCluster } from '../harness/cluster/process-cluster.ts';
+import { simulateDelay } from '../harness/delays.ts';
 import { freePorts } from '../harness/ports.ts';
 import { scratchDirectory } from '../harness/raw-client/brokers.ts';
 import { assertNotBlocked, NodeMetrics } from '../system/durability/node-metrics.ts';
@@ -70,7 +70,7 @@ test('ten thousand partitions do not block the event loop of any node', { timeou
     await topics.create(cluster.node(1).port!, IDS.length);
     await write();
   });
-  await watched.stage('idle', () => sleep(2000));
+  await watched.stage('idle', () => simulateDelay(2000));
   const pids = cluster.nodes.map(({ pid }) => pid!);
   t.diagnostic(`descriptors: ${pids.map((pid) => readdirSync(`/proc/${pid}/fd`).length).join(', ')}`);
 

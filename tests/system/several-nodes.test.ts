@@ -5,8 +5,8 @@ import { once } from 'node:events';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, text } from '@skarab/client';
+import { eventually, until } from '../harness/eventually.ts';
 import { runProgram, writeProperties } from '../harness/kafka-jvm/jvm.ts';
 import { freePorts } from '../harness/ports.ts';
 import { committedOutput } from '../harness/streams/committed-output.ts';
@@ -14,10 +14,6 @@ import { scratchDirectory } from '../interop/harness.ts';
 
 const SKARAB = join(import.meta.dirname, '../../bin/skarab');
 const PARTITIONS = 6;
-
-async function until(condition: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await condition())) await sleep(50);
-}
 
 /** The first process of a container may never collect a dead orphan. */
 function isRunning(pid: number): boolean {
@@ -91,12 +87,7 @@ test('killing a whole host loses no acknowledged record, and the nodes of a host
     await using producer = kafka.producer();
     await admin.createTopics({ name: 'numbers', partitions: PARTITIONS, replicationFactor: 3 });
     /** A broker may not know the topic yet. */
-    const partitions = async () => {
-      for (;;) {
-        const topic = await admin.describeTopics('numbers').catch(() => sleep(50, undefined, { signal: t.signal }));
-        if (topic !== undefined) return topic.partitions;
-      }
-    };
+    const partitions = () => eventually(async () => (await admin.describeTopics('numbers')).partitions);
     for (const { replicas } of await partitions())
       assert.deepEqual(replicas.map((id) => id % 10_000).sort(), [1, 2, 3]);
 

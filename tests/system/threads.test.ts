@@ -5,7 +5,6 @@ import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   ApiKey,
   ErrorCode,
@@ -19,6 +18,8 @@ import { ClusterWatch } from '../harness/cluster/cluster-watch.ts';
 import type { NodeProcess } from '../harness/cluster/node-process.ts';
 import { ProcessCluster } from '../harness/cluster/process-cluster.ts';
 import { kindsOfThreads } from '../harness/cluster/threads.ts';
+import { simulateDelay } from '../harness/delays.ts';
+import { until } from '../harness/eventually.ts';
 import { connectTo, scratchDirectory, skarab, waitForTopics } from '../harness/raw-client/brokers.ts';
 import type { RawClient } from '../harness/raw-client/raw-client.ts';
 import { wrapped } from './durability/limits.ts';
@@ -60,7 +61,7 @@ test('serves its clients and stops cleanly although connections have used up its
   // One after the other, because a burst would overflow the listener's backlog.
   for (let count = descriptors(); count < MAX_DESCRIPTORS; count = descriptors()) {
     open(node.controllerPort!);
-    for (let wait = 0; wait < 100 && descriptors() === count; wait++) await sleep(2);
+    for (let wait = 0; wait < 100 && descriptors() === count; wait++) await simulateDelay(2);
   }
   // With one descriptor, a connection can be accepted but not moved. With a few more, a thread begins to start.
   for (let free = 0; free < 16; free++) {
@@ -70,7 +71,7 @@ test('serves its clients and stops cleanly although connections have used up its
     await produce(client, 1);
   }
   for (const socket of sockets) socket.destroy();
-  while (descriptors() > MAX_DESCRIPTORS / 2) await sleep(20);
+  await until(() => descriptors() <= MAX_DESCRIPTORS / 2);
   await produce(await connectTo(t, node.port!));
   assert.deepEqual(kindsOfThreads([node]), ['inspector', 'network']);
   await node.stop();
@@ -83,7 +84,7 @@ test('stops with a message and an exit code when a thread ends', onLinux, async 
   writeFileSync(preload, `const { threadName, parentPort } = require('node:worker_threads');\n${ending}`);
   const node = await startNode(t, `export NODE_OPTIONS='--require ${preload}'`);
   await connectTo(t, node.port!);
-  while (!readFileSync(node.logFile, 'utf8').includes('process ended')) await sleep(50);
+  await until(() => readFileSync(node.logFile, 'utf8').includes('process ended'));
   const log = readFileSync(node.logFile, 'utf8');
   assert.match(log, /The thread network-0 has ended, so the node stops.*exit code 9/);
   assert.match(log, /process ended: exit code 1]\n$/);

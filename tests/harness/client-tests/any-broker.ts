@@ -1,5 +1,4 @@
 /** What a test may do with a broker that can be Skarab or JVM Kafka, and the configuration of both. */
-import { setTimeout as sleep } from 'node:timers/promises';
 import { FAST_GROUPS } from '@skarab/client/testing';
 import { CertificateAuthority } from '@skarab/network/testing';
 import type { StoredMessage, TestTopic } from '@skarab/testing';
@@ -71,17 +70,4 @@ export function newBrokerConfig(): { config: Record<string, string>; ca: string 
     'ssl.keystore.key': key.replaceAll('\n', ' '),
   };
   return { config, ca: authority.cert };
-}
-
-/** Repeats a check until it passes, since JVM Kafka applies changes after it has confirmed them. Errors: the last one, after 30 s. */
-export async function eventually<Result>(check: () => Promise<Result>): Promise<Result> {
-  const deadlineMs = performance.now() + 30_000;
-  for (;;) {
-    try {
-      return await check();
-    } catch (error) {
-      if (performance.now() > deadlineMs) throw error;
-      await sleep(20);
-    }
-  }
 }

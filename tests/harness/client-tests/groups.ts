@@ -1,7 +1,8 @@
 /** Configures groups. JVM Kafka describes a change just before it applies it: create the group's topic afterwards. */
 import assert from 'node:assert/strict';
 import { Kafka } from '@skarab/client';
-import { type AnyBroker, eventually } from './any-broker.ts';
+import { eventually } from '../eventually.ts';
+import type { AnyBroker } from './any-broker.ts';
 
 export async function configureGroup(
   { bootstrapServers }: AnyBroker,

@@ -2,7 +2,8 @@
 import assert from 'node:assert/strict';
 import { Kafka, text } from '@skarab/client';
 import type { ClusterTestTopic } from '@skarab/testing';
-import { type AnyKafka, eventually, type Message, type Values } from './any-broker.ts';
+import { eventually } from '../eventually.ts';
+import type { AnyKafka, Message, Values } from './any-broker.ts';
 
 export abstract class JvmKafka implements AnyKafka {
   abstract readonly bootstrapServers: string;

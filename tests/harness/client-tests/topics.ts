@@ -1,7 +1,8 @@
 /** Changes of topics that have reached the broker when they resolve. */
 import assert from 'node:assert/strict';
 import { Kafka } from '@skarab/client';
-import { type AnyBroker, eventually } from './any-broker.ts';
+import { eventually } from '../eventually.ts';
+import type { AnyBroker } from './any-broker.ts';
 
 export async function hasTopic({ bootstrapServers }: AnyBroker, topic: string): Promise<boolean> {
   await using admin = new Kafka({ bootstrapServers }).admin();

@@ -9,28 +9,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { json } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { eventually } from '../eventually.ts';
 import { type RunOptions, runProgram, type ToolResult } from '../kafka-jvm/program.ts';
 
 /** These only end a test that hangs. */
 const TIMEOUT_MS = 300_000;
-const POLL_MS = 250;
 const HEALTH_INTERVAL_MS = 1000;
 
 /** Returns the standard output of a program. Errors: AssertionError with all its output if it has failed. */
 export function outputOf({ code, stdout, stderr }: ToolResult): string {
   assert.equal(code, 0, `exit code ${code}\n${stdout}${stderr}`);
   return stdout.trim();
-}
-
-/** Repeats a check that starts a program until it passes. Errors: the last one, after five minutes. */
-export async function untilPasses<Result>(check: () => Promise<Result>): Promise<Result> {
-  for (const deadlineMs = performance.now() + TIMEOUT_MS; ; await sleep(POLL_MS)) {
-    try {
-      return await check();
-    } catch (error) {
-      if (performance.now() > deadlineMs) throw error;
-    }
-  }
 }
 
 export class Podman implements AsyncDisposable {
@@ -54,7 +43,7 @@ export class Podman implements AsyncDisposable {
     podman.#service.stderr?.on('data', (chunk: Buffer) => {
       errors = `${errors}${chunk}`.slice(-4000);
     });
-    await untilPasses(async () => podman.#service.exitCode ?? podman.#get('/version'));
+    await eventually(async () => podman.#service.exitCode ?? podman.#get('/version'));
     assert.equal(podman.#service.exitCode, null, `podman has not started: ${errors}`);
     for (const archive of archives) await podman.run('load', '--quiet', '--input', archive);
     void podman.#runHealthChecks();
@@ -90,7 +79,7 @@ export class Podman implements AsyncDisposable {
 
   /** Resolves with a container's log once it matches. Errors: AssertionError with the log if the container ends first. */
   async untilLogged(container: string, pattern: RegExp): Promise<string> {
-    const log = await untilPasses(async () => {
+    const log = await eventually(async () => {
       const { State } = (await this.#get(`/containers/${container}/json`)) as { State: { Running: boolean } };
       const { stdout, stderr } = await this.attempt('logs', container);
       if (State.Running) assert.match(stdout + stderr, pattern);

@@ -10,6 +10,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { requireForeign } from '../../interop/harness.ts';
+import { until } from '../eventually.ts';
 import { freePort } from '../ports.ts';
 
 /** Debian's version, and the newest of conda-forge. */
@@ -124,7 +125,7 @@ export class Postgres implements AsyncDisposable {
     const { stdout } = await promisify(execFile)('pgrep', ['-P', String(child.pid)]);
     const pids = stdout.trim().split('\n');
     for (const pid of pids) process.kill(Number(pid), 'SIGKILL');
-    while (await isAnyAlive(pids)) await sleep(10);
+    await until(async () => !(await isAnyAlive(pids)));
     child.kill('SIGKILL');
     await this.#ended;
   }

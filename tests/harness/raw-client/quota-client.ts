@@ -9,6 +9,7 @@ import {
   type CreatePartitionsResponse,
   type CreateTopicsResponse,
   type DeleteTopicsResponse,
+  type DescribeClientQuotasResponse,
   type FetchResponse,
   type MetadataResponse,
   newAlterClientQuotasRequest,
@@ -29,6 +30,7 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
+import { until } from '../eventually.ts';
 import { RawClient } from './raw-client.ts';
 
 const TIMEOUT_MS = 20_000;
@@ -47,6 +49,7 @@ export interface TimedResponse {
 
 export class QuotaClient {
   readonly #client: RawClient;
+  #markers = 0;
 
   private constructor(client: RawClient) {
     this.#client = client;
@@ -61,11 +64,32 @@ export class QuotaClient {
 
   /** Sets a quota; null removes it. */
   async setQuota(entity: Readonly<Record<string, string | null>>, key: string, value: number | null): Promise<void> {
+    await this.#alterQuota(entity, key, value);
+    // A broker may describe a change just before it enforces it, but it applies changes one after the other.
+    await this.#alterQuota({ 'client-id': 'marker' }, 'producer_byte_rate', ++this.#markers);
+  }
+
+  /** Resolves once the broker describes the new value. */
+  async #alterQuota(entity: Readonly<Record<string, string | null>>, key: string, value: number | null): Promise<void> {
     const parts = Object.entries(entity).map(([entityType, entityName]) => ({ entityType, entityName }));
     const ops = [{ key, value: value ?? 0, remove: value === null }];
     const request = newAlterClientQuotasRequest({ entries: [{ entity: parts, ops }] });
     const { entries } = await this.#client.call<AlterClientQuotasResponse>(ApiKey.ALTER_CLIENT_QUOTAS, 1, request);
     assert.equal(entries[0]?.errorCode, 0, entries[0]?.errorMessage ?? '');
+
+    // Match type 0 is an exact name, and 1 the default.
+    const components = parts.map(({ entityType, entityName: match }) => ({
+      entityType,
+      matchType: match === null ? 1 : 0,
+      match,
+    }));
+    await until(async () => {
+      const described = await this.#client.call<DescribeClientQuotasResponse>(ApiKey.DESCRIBE_CLIENT_QUOTAS, 1, {
+        components,
+        strict: true,
+      });
+      return (described.entries?.[0]?.values.find((one) => one.key === key)?.value ?? null) === value;
+    });
   }
 
   /** From version 6 on, the controller rejects mutations above the quota. */

@@ -1,4 +1,5 @@
 import { type Deserializer, type Kafka, text } from '@skarab/client';
+import { until } from '../eventually.ts';
 
 /** Returns the committed records of a topic, in their order within each partition. It waits for transactions that are open. */
 export async function committedOutput<Value>(
@@ -20,8 +21,7 @@ export async function committedOutput<Value>(
   consumer.assign(ends.map(({ partition }) => ({ topic, partition })));
   const reading = consumer.forEach((record) => void records.push([record.key!, record.value]));
   for (const { partition, offset } of ends)
-    while ((consumer.positions().find((one) => one.partition === partition)?.offset ?? 0) < offset)
-      await new Promise((resolve) => setTimeout(resolve, 10));
+    await until(() => (consumer.positions().find((one) => one.partition === partition)?.offset ?? 0) >= offset);
   await consumer.close();
   await reading;
   return records;

@@ -3,9 +3,9 @@
  * run, and `stop` once the application is closed.
  */
 import { createInterface } from 'node:readline';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@skarab/client';
 import { type Streams, type StreamsOptions, startStreams } from '@skarab/streams';
+import { until } from '../eventually.ts';
 import { topologyNamed } from './topologies.ts';
 
 async function start(words: readonly string[]): Promise<Streams> {
@@ -14,7 +14,7 @@ async function start(words: readonly string[]): Promise<Streams> {
   const { topology, input, output, bootstrapServers, ...options } = Object.fromEntries(values);
   const kafka = new Kafka({ bootstrapServers });
   const streams = await startStreams(kafka, topologyNamed(topology, input, output), options as StreamsOptions);
-  while (streams.tasks().length === 0 || streams.tasks().some(({ phase }) => phase !== 'running')) await sleep(10);
+  await until(() => streams.tasks().length > 0 && !streams.tasks().some(({ phase }) => phase !== 'running'));
   return streams;
 }
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { Kafka, text } from '@skarab/client';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
-import { until } from '../cluster/harness.ts';
+import { pollUntil } from '../cluster/harness.ts';
 import { requireForeign, testOnBoth } from '../harness.ts';
 import { JavaProcess } from '../jvm-tools/java-process.ts';
 import { ProgramProcess } from '../program-process.ts';
@@ -72,10 +72,10 @@ async function sharesRecords(kafka: Kafka): Promise<void> {
       await producer.send({ topic: 'jobs', partition, value: `start ${partition}` });
     return counts.size === PARTITIONS;
   };
-  await until(hasStarted, (isTrue) => isTrue, 'the share group reads all partitions');
+  await pollUntil(hasStarted, (isTrue) => isTrue, 'the share group reads all partitions');
   const values = Array.from({ length: 300 }, (_, i) => String(i));
   await Promise.all(values.map((value) => producer.send({ topic: 'jobs', key: value, value })));
-  await until(
+  await pollUntil(
     async () => counts.size,
     (size) => size === PARTITIONS + values.length,
     'everything is processed',

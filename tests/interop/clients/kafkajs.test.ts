@@ -1,8 +1,9 @@
 /** Tests kafkajs: its codecs, groups with a rebalance, idempotence, transactions and administration, and the examples, also with our adapter. */
 import assert from 'node:assert/strict';
-import { setTimeout as delay } from 'node:timers/promises';
 import * as adapter from '@skarab/kafkajs';
 import { CompressionTypes, type Consumer, Kafka, logLevel } from 'kafkajs';
+import { quietPeriod } from '../../harness/delays.ts';
+import { eventually, until } from '../../harness/eventually.ts';
 import { testOnBoth } from '../harness.ts';
 import { testExamples } from './kafkajs-examples.ts';
 
@@ -57,19 +58,13 @@ testOnBoth('kafkajs', async (t, start) => {
     });
     return consumer;
   };
-  const until = async (what: string, holds: () => boolean): Promise<void> => {
-    for (let i = 0; !holds(); i++) {
-      assert.ok(i < 300, `timeout: ${what}`);
-      await delay(100);
-    }
-  };
   const first = await member();
-  await until('reading everything', () => seen.size === 240);
+  await until(() => seen.size === 240, 'reading everything');
   const second = await member();
   const owned = (...members: Consumer[]): number => members.reduce((sum, one) => sum + (assignments.get(one) ?? 0), 0);
-  await until('sharing', () => owned(first, second) === 4 && (assignments.get(second) ?? 0) > 0);
+  await until(() => owned(first, second) === 4 && (assignments.get(second) ?? 0) > 0, 'sharing');
   await first.disconnect();
-  await until('taking over', () => owned(second) === 4);
+  await until(() => owned(second) === 4, 'taking over');
   const [description] = (await admin.describeGroups(['g'])).groups;
   assert.deepEqual([description?.state, description?.members.length], ['Stable', 1]);
   await second.disconnect();
@@ -86,8 +81,9 @@ testOnBoth('kafkajs', async (t, start) => {
   assert.equal(topics[0]?.partitions.length, 2);
   await admin.deleteGroups(['g']);
   await admin.deleteTopics({ topics: ['a', 'b'] });
-  await until('deletion', () => true);
-  assert.deepEqual((await admin.listTopics()).filter((name) => !name.startsWith('__')).sort(), ['in', 'out']);
+  await eventually(async () =>
+    assert.deepEqual((await admin.listTopics()).filter((name) => !name.startsWith('__')).sort(), ['in', 'out']),
+  );
   await testTransactions(kafka);
   await testExamples(broker.bootstrapServers);
 });
@@ -118,8 +114,8 @@ async function testTransactions(kafka: Kafka): Promise<void> {
   await consumer.connect();
   await consumer.subscribe({ topics: ['out'], fromBeginning: true });
   await consumer.run({ eachMessage: async ({ message }) => void seen.push(String(message.value)) });
-  for (let i = 0; seen.length < 4 && i < 200; i++) await delay(50);
-  await delay(300);
+  await until(() => seen.length >= 4);
+  await quietPeriod(300);
   assert.deepEqual(seen.sort(), ['0', '0', '2', '2']);
   const [offsets] = await admin.fetchOffsets({ groupId: 'kafkajs', topics: ['in'] });
   assert.equal(offsets?.partitions[0]?.offset, '12');

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { type Consumer, type ConsumerOptions, type Kafka, text } from '@skarab/client';
-import { until } from '../cluster/harness.ts';
+import { pollUntil } from '../cluster/harness.ts';
 import { parseGroupEvent } from '../jvm-tools/group-events.ts';
 import type { ProgramProcess } from '../program-process.ts';
 
@@ -74,7 +74,7 @@ export async function testMixedGroups(t: TestContext, kafka: Kafka, topic: strin
     const shares = `ours ${PARTITIONS - count}, others ${count}`;
     const isShared = (group: string): boolean =>
       state(group) === `${group}: received ${PARTITIONS * written}, ${shares}`;
-    return until(
+    return pollUntil(
       async () => [...groups.keys()].filter((group) => !isShared(group)).map(state),
       (open) => open.length === 0,
       `${what}\n${program.output}`,
@@ -82,7 +82,7 @@ export async function testMixedGroups(t: TestContext, kafka: Kafka, topic: strin
   };
 
   for (const [group, { startsAlone }] of groups) if (startsAlone) addOurs(group);
-  await until(
+  await pollUntil(
     async () => consumers.get(`${name}-cooperative`)!.assignment.length,
     (count) => count === PARTITIONS,
     'ours leads',

@@ -1,6 +1,5 @@
 /** @skarab/client: what its clients do on any broker; codecs, acks and transactions, read by Kafka's console consumer. */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ConsumerOptions, Kafka, text } from '@skarab/client';
 import {
   consumerCases,
@@ -11,6 +10,7 @@ import {
   shareCases,
   transactionCases,
 } from '@skarab/client/testing';
+import { simulateDelay } from '../../harness/delays.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { testOnBoth } from '../harness.ts';
 
@@ -78,7 +78,7 @@ async function noticesLostRecords(kafka: Kafka): Promise<void> {
   await assert.rejects(read('none'), { code: 'LOG_TRUNCATION', message: /from offset 2 to 9/ });
   const next = read('earliest');
   // The consumer continues at the end of the log as it is at that time.
-  while ((await Promise.race([next, sleep(100)])) === undefined)
+  while ((await Promise.race([next, simulateDelay(100)])) === undefined)
     await producer.send({ topic: 'truncated', value: 'c' });
   assert.equal(await next, 'c');
 }

@@ -8,7 +8,7 @@ import type { NodeProcess } from '../../harness/cluster/node-process.ts';
 import type { ClusterPlan, ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import type { Distribution } from '../../harness/kafka-jvm/jvm.ts';
 import { assertLikeJvm, type CallOptions, type Entry, Session } from '../jvm-tools/transcript.ts';
-import { requireTools, startCluster, type Tools, until } from './harness.ts';
+import { pollUntil, requireTools, startCluster, type Tools } from './harness.ts';
 
 /** Replaces text that differs between any two clusters. */
 export type Mask = readonly (readonly [RegExp, string])[];
@@ -54,7 +54,7 @@ export class ClusterSession {
       inARow = condition(output) ? inARow + 1 : 0;
       return inARow === 3;
     };
-    await until(poll, isSettled, `${name} ${command}`, 60_000);
+    await pollUntil(poll, isSettled, `${name} ${command}`, 60_000);
   }
 
   /** Repeats a call until its output meets the condition, and records only this call. Another one might reach a node that lags behind. */
@@ -66,7 +66,7 @@ export class ClusterSession {
     options: CallOptions = {},
   ): Promise<void> {
     const poll = () => this.#call(id, name, command, options);
-    const { entries } = await until(poll, ({ stdout }) => condition(stdout), `${name} ${command}`, 60_000);
+    const { entries } = await pollUntil(poll, ({ stdout }) => condition(stdout), `${name} ${command}`, 60_000);
     this.entries.push(...entries);
   }
 }

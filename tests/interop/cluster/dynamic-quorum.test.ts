@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { leaderOf, mustRun, requireTools, startCluster, tryRun, until, votersOf } from './harness.ts';
+import { leaderOf, mustRun, pollUntil, requireTools, startCluster, tryRun, votersOf } from './harness.ts';
 
 test('controllers are added and removed, through controllers and through brokers', async (t) => {
   const tools = await requireTools(t);
@@ -56,7 +56,7 @@ test('controllers are added and removed, through controllers and through brokers
     const leader = await leaderOf(tools, broker);
     const { code, stdout, stderr } = await remove(broker, leader);
     assert.equal(code, 0, stdout + stderr);
-    await until(
+    await pollUntil(
       () => leaderOf(tools, broker),
       (id) => id > 0 && id !== leader,
       'another controller to lead',
@@ -68,7 +68,7 @@ test('controllers are added and removed, through controllers and through brokers
     // The removed controller is an observer now; the broker of this node works as before.
     const former = `--bootstrap-server 127.0.0.1:${cluster.node(leader).port}`;
     await mustRun(tools, 'topics', `${former} --create --topic after --replication-factor 3`);
-    await until(
+    await pollUntil(
       () => mustRun(tools, 'topics', `${former} --describe --topic after`),
       (text) => /Isr: \d,\d,\d/.test(text),
       'all replicas to be in sync',

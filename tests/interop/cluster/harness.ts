@@ -5,8 +5,8 @@
  */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ClusterPlan, ProcessCluster } from '../../harness/cluster/process-cluster.ts';
+import { until } from '../../harness/eventually.ts';
 import { type Distribution, type KafkaJvm, requireKafkaJvm, type ToolServer } from '../../harness/kafka-jvm/jvm.ts';
 import { skarab, type ToolResult } from '../harness.ts';
 
@@ -44,20 +44,24 @@ export function tryRun({ server }: Tools, name: string, command: string): Promis
   return server.tool(name, command.split(' '));
 }
 
-/** Repeats `poll` until its result meets the condition. `what` completes the error "timeout waiting for …". Errors: rejects after `withinMs`. */
-export async function until<T>(
+/** Polls until the result meets the condition, which may be a falsy result. The error shows the last result. */
+export async function pollUntil<T>(
   poll: () => Promise<T>,
   condition: (result: T) => boolean,
   what: string,
-  withinMs = 30_000,
+  minTimeoutMs = 0,
 ): Promise<T> {
-  const deadlineMs = Date.now() + withinMs;
-  for (;;) {
-    const result = await poll();
-    if (condition(result)) return result;
-    if (Date.now() > deadlineMs) throw new Error(`timeout waiting for ${what}:\n${String(result)}`);
-    await sleep(200);
-  }
+  let result: T;
+  const isMet = async (): Promise<boolean> => {
+    result = await poll();
+    return condition(result);
+  };
+  await until(isMet, {
+    what: () => `${what}
+${String(result)}`,
+    timeoutMs: Math.max(minTimeoutMs, 120_000),
+  });
+  return result!;
 }
 
 /** Returns the IDs of the voters from kafka-metadata-quorum. */

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { differingReplicas, replicaDigest } from '../../harness/cluster/replicas.ts';
-import { mustRun, requireTools, startCluster, until } from './harness.ts';
+import { mustRun, pollUntil, requireTools, startCluster } from './harness.ts';
 import { compareThrottles } from './replication-throttles.ts';
 
 for (const whose of ['ours', 'theirs'] as const) {
@@ -29,7 +29,7 @@ for (const whose of ['ours', 'theirs'] as const) {
         Array.from({ length: count }, (_, i) => `${compression}-${i}\n`).join(''),
       );
     const inSync = (server: string) =>
-      until(
+      pollUntil(
         () => mustRun(tools, 'topics', `${server} --describe --topic t --under-replicated-partitions`),
         (text) => !text.includes('Topic: t'),
         'all replicas to be in sync',
@@ -42,7 +42,7 @@ for (const whose of ['ours', 'theirs'] as const) {
       await t.test(`both replicate again after node ${victim} was killed and restarted`, async () => {
         await cluster.node(victim).kill();
         const rest = `--bootstrap-server 127.0.0.1:${cluster.node(3 - victim).port}`;
-        await until(
+        await pollUntil(
           () => mustRun(tools, 'topics', `${rest} --describe --topic t --under-replicated-partitions`),
           (text) => text.match(new RegExp(`Leader: ${3 - victim}\\b`, 'g'))?.length === 2,
           'the other node to be the only leader and replica in sync',

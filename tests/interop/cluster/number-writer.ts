@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
-import { until } from './harness.ts';
+import { pollUntil } from './harness.ts';
 
 /** Counts of numbers. */
 export interface Findings {
@@ -39,7 +39,7 @@ export class NumberWriter {
       assert(this.#child.exitCode === null, this.#last);
       return this.#acknowledged;
     };
-    await until(poll, (acknowledged) => acknowledged >= goal, `${goal} acknowledgements`, 60_000);
+    await pollUntil(poll, (acknowledged) => acknowledged >= goal, `${goal} acknowledgements`, 60_000);
   }
 
   /** Stops writing, reads everything and compares. */

@@ -8,7 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import type { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
-import { mustRun, type Tools, until } from './harness.ts';
+import { mustRun, pollUntil, type Tools } from './harness.ts';
 
 const RECORDS = 12;
 const RECORD_BYTES = 900_000;
@@ -51,7 +51,7 @@ export async function compareThrottles(t: TestContext, tools: Tools, cluster: Pr
   const startMs = performance.now();
   await mustRun(tools, 'reassign-partitions', `${server} --reassignment-json-file ${file} --execute`);
   const tookMs = new Map<string, number>();
-  await until(
+  await pollUntil(
     async () => {
       const described = await mustRun(tools, 'topics', `${server} --describe --topic throttled-.*`);
       for (const [, name] of described.matchAll(/Topic: (\S+)\t.*Isr: \d,\d/g))

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assertFasterThan } from '../../harness/time-limits.ts';
-import { leaderOf, mustRun, requireTools, startCluster, until } from './harness.ts';
+import { leaderOf, mustRun, pollUntil, requireTools, startCluster } from './harness.ts';
 
 test('brokers and controllers work as separate processes', async (t) => {
   const tools = await requireTools(t);
@@ -33,7 +33,7 @@ test('brokers and controllers work as separate processes', async (t) => {
     const described = () => mustRun(tools, 'configs', `${server} --describe ${topic}`);
     const isChanged = (text: string): boolean =>
       /retention\.ms=77000 .*DYNAMIC_TOPIC_CONFIG:retention\.ms=77000/.test(text);
-    await until(described, isChanged, 'the configuration to change');
+    await pollUntil(described, isChanged, 'the configuration to change');
     const own = await mustRun(
       tools,
       'configs',
@@ -53,9 +53,9 @@ test('brokers and controllers work as separate processes', async (t) => {
     await cluster.node(2).kill();
     const one = `--bootstrap-server 127.0.0.1:${cluster.node(1).port}`;
     const lacking = () => mustRun(tools, 'topics', `${one} --describe --topic t --under-replicated-partitions`);
-    await until(lacking, (text) => text.match(/Topic: t/g)?.length === 2, 'the broker to leave the ISR');
+    await pollUntil(lacking, (text) => text.match(/Topic: t/g)?.length === 2, 'the broker to leave the ISR');
     await cluster.node(2).start();
-    await until(lacking, (text) => !text.includes('Topic: t'), 'the broker to join the ISR');
+    await pollUntil(lacking, (text) => !text.includes('Topic: t'), 'the broker to join the ISR');
   });
 });
 
@@ -65,14 +65,16 @@ test('a new controller soon fences a broker that died together with the old one'
   const distribution = tools.ours;
   const controllers = [100, 101, 102].map((id) => ({ id, roles: 'controller' as const, distribution }));
   const brokers = [1, 2].map((id) => ({ id, roles: 'broker' as const, distribution }));
-  const cluster = await startCluster(t, { nodes: [...controllers, ...brokers] });
+  // The session cannot expire during the test, so only the detection of the dead process fences the broker.
+  const properties = { 'broker.session.timeout.ms': '3600000' };
+  const cluster = await startCluster(t, { nodes: [...controllers, ...brokers], properties });
   const server = `--bootstrap-server 127.0.0.1:${cluster.node(1).port}`;
   await mustRun(tools, 'topics', `${server} --create --topic t --replica-assignment 2:1`);
   const active = await leaderOf(tools, server);
   const killedAt = performance.now();
   await Promise.all([cluster.node(active).kill(), cluster.node(2).kill()]);
   const described = () => mustRun(tools, 'topics', `${server} --describe --topic t`);
-  await until(described, (text) => text.includes('Leader: 1'), 'the other broker to lead');
+  await pollUntil(described, (text) => text.includes('Leader: 1'), 'the other broker to lead');
   const tookMs = performance.now() - killedAt;
-  assertFasterThan(7000, tookMs, 'the change of leader, with a session timeout of 9000 ms,');
+  assertFasterThan(7000, tookMs, 'the change of leader');
 });

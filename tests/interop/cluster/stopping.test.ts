@@ -3,10 +3,12 @@ import { ClusterWatch } from '../../harness/cluster/cluster-watch.ts';
 import type { NodeProcess } from '../../harness/cluster/node-process.ts';
 import { assertFasterThan } from '../../harness/time-limits.ts';
 import { skarab } from '../harness.ts';
-import { startCluster, until } from './harness.ts';
+import { pollUntil, startCluster } from './harness.ts';
 
 const MAX_STOP_MS = 4000;
 const VOTERS = [1, 2, 3];
+/** A shutdown that waited for this timeout would hang, and `stop` rejects then. */
+const properties = { 'request.timeout.ms': '3600000' };
 
 async function stopMs(node: NodeProcess): Promise<number> {
   const startMs = performance.now();
@@ -16,7 +18,10 @@ async function stopMs(node: NodeProcess): Promise<number> {
 
 test('the last voter and a broker stop within seconds after the other voters', async (t) => {
   const voters = VOTERS.map((id) => ({ id, roles: 'broker,controller' as const, distribution: skarab }));
-  const cluster = await startCluster(t, { nodes: [...voters, { id: 4, roles: 'broker', distribution: skarab }] });
+  const cluster = await startCluster(t, {
+    properties,
+    nodes: [...voters, { id: 4, roles: 'broker', distribution: skarab }],
+  });
   const watch = new ClusterWatch('stopped', new Map(cluster.brokers.map(({ id, port }) => [id, port!])));
   await watch.createTopic(6, VOTERS.length, {});
   await stopMs(cluster.node(1));
@@ -29,11 +34,11 @@ test('the last voter and a broker stop within seconds after the other voters', a
 
 test('an active controller stops within seconds after the other voters were killed', async (t) => {
   const nodes = VOTERS.map((id) => ({ id, roles: 'broker,controller' as const, distribution: skarab }));
-  const cluster = await startCluster(t, { nodes });
+  const cluster = await startCluster(t, { nodes, properties });
   const watch = new ClusterWatch('killed', new Map(cluster.brokers.map(({ id, port }) => [id, port!])));
   await watch.createTopic(6, VOTERS.length, {});
   const poll = (): Promise<number | undefined> => watch.activeController();
-  const active = (await until(poll, (found) => found !== undefined, 'an active controller'))!;
+  const active = (await pollUntil(poll, (found) => found !== undefined, 'an active controller'))!;
   await Promise.all(cluster.nodes.filter(({ id }) => id !== active).map((node) => node.kill()));
   const tookMs = await stopMs(cluster.node(active));
   assertFasterThan(MAX_STOP_MS, tookMs, 'stopping');

@@ -5,13 +5,13 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterWatch } from '../../harness/cluster/cluster-watch.ts';
 import type { NodeProcess } from '../../harness/cluster/node-process.ts';
 import type { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
+import { simulateDelay } from '../../harness/delays.ts';
 import { type Distribution, requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { requireForeign, skarab } from '../harness.ts';
-import { startCluster, until } from './harness.ts';
+import { pollUntil, startCluster } from './harness.ts';
 import { type Findings, NumberWriter } from './number-writer.ts';
 
 const TOPIC = 'survivors';
@@ -66,19 +66,19 @@ async function survive(
 /** Kills a node and restarts it. */
 async function crash(node: NodeProcess): Promise<void> {
   await node.kill();
-  await sleep(500);
+  await simulateDelay(500);
   await node.start();
 }
 
 /** Suspends a node for longer than its broker session. */
 async function suspend(node: NodeProcess): Promise<void> {
   node.pause();
-  await sleep(PAUSE_MS);
+  await simulateDelay(PAUSE_MS);
   node.resume();
 }
 
 async function controllerOf(cluster: ProcessCluster, watch: ClusterWatch): Promise<NodeProcess> {
-  const id = await until(
+  const id = await pollUntil(
     () => watch.activeController(),
     (found) => found !== undefined,
     'an active controller',
@@ -87,7 +87,7 @@ async function controllerOf(cluster: ProcessCluster, watch: ClusterWatch): Promi
 }
 
 async function untilInSync(watch: ClusterWatch): Promise<void> {
-  await until(
+  await pollUntil(
     () => watch.isInSync(),
     (isInSync) => isInSync,
     'all replicas to be in sync',

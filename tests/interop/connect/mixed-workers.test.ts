@@ -7,9 +7,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { startBroker } from '@skarab/testing';
 import { startWorkerProcess, type WorkerProcess, workerProperties } from '../../harness/connect/worker-process.ts';
+import { until } from '../../harness/eventually.ts';
 import { type Distribution, requireKafkaJvm, writeProperties } from '../../harness/kafka-jvm/jvm.ts';
 import { freePort } from '../../harness/ports.ts';
 
@@ -22,10 +22,6 @@ async function temporaryDirectory(t: TestContext): Promise<string> {
   return directory;
 }
 
-async function until(t: TestContext, holds: () => boolean | Promise<boolean>): Promise<void> {
-  while (!(await holds())) await sleep(100, undefined, { signal: t.signal });
-}
-
 const linesOf = (file: string): string[] =>
   existsSync(file) ? readFileSync(file, 'utf8').split('\n').slice(0, -1) : [];
 
@@ -33,11 +29,9 @@ const linesOf = (file: string): string[] =>
 class Copies {
   readonly names = ['a', 'b'];
   readonly lines: string[] = [];
-  readonly #t: TestContext;
   readonly #directory: string;
 
-  constructor(t: TestContext, directory: string) {
-    this.#t = t;
+  constructor(directory: string) {
     this.#directory = directory;
   }
 
@@ -58,7 +52,6 @@ class Copies {
     }
     for (const name of this.names)
       await until(
-        this.#t,
         async () =>
           (await rest.call('GET', `/connectors/${name}-in/tasks`))[0]?.config['batch.size'] === String(batchSize),
       );
@@ -72,7 +65,7 @@ class Copies {
   /** Waits until exactly these workers run the tasks, and a new line has arrived. */
   async runOn(...workers: WorkerProcess[]): Promise<void> {
     const wanted = workers.map(({ rest }) => new URL(rest.url).host).sort();
-    await until(this.#t, async () => {
+    await until(async () => {
       const all: { status: { tasks: { state: string; worker_id: string }[] } }[] = Object.values(
         await workers[0]!.rest.call('GET', '/connectors?expand=status'),
       );
@@ -87,7 +80,7 @@ class Copies {
   async arrive(): Promise<void> {
     this.append();
     const last = this.lines.at(-1)!;
-    await until(this.#t, () => this.names.every((name) => this.copyOf(name).includes(last)));
+    await until(() => this.names.every((name) => this.copyOf(name).includes(last)));
   }
 
   copyOf(name: string): string[] {
@@ -123,7 +116,7 @@ test(
       });
       return worker;
     };
-    const copies = new Copies(t, await temporaryDirectory(t));
+    const copies = new Copies(await temporaryDirectory(t));
     copies.append();
     const writer = setInterval(() => copies.append(), 200);
     t.after(() => clearInterval(writer));
@@ -154,7 +147,6 @@ test(
     });
     await ours.stop();
     await until(
-      t,
       async () => (await second.rest.request('GET', '/connectors/only-ours/status')).body.connector?.state === 'FAILED',
     );
     await second.rest.call('DELETE', '/connectors/only-ours');
@@ -204,7 +196,7 @@ test("standalone workers take over each other's offsets file", LIMIT, async (t) 
       signal: t.signal,
     });
     child.on('error', () => {});
-    await until(t, () => existsSync(offsets) && readFileSync(offsets).includes(`{"position":${2 * (i + 1)}}`));
+    await until(() => existsSync(offsets) && readFileSync(offsets).includes(`{"position":${2 * (i + 1)}}`));
     child.kill();
     await once(child, 'close');
   }

@@ -5,7 +5,8 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { PROGRAM } from '../../../tools/pack/published.ts';
 import { manifestOf, root } from '../../../tools/pack/workspaces.ts';
-import { outputOf, type Podman, untilPasses } from '../../harness/containers/podman.ts';
+import { outputOf, type Podman } from '../../harness/containers/podman.ts';
+import { eventually } from '../../harness/eventually.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { requireForeign } from '../harness.ts';
 import { HostClient, IMAGE, openProject, startPodman } from './harness.ts';
@@ -46,7 +47,7 @@ async function runOurFile(t: TestContext, podman: Podman): Promise<void> {
     topics: 'orders',
   };
   await post('http://127.0.0.1:8083/connectors', 'application/json', { name: 'copy', config });
-  await untilPasses(async () => assert.match(await client.metadata(), /"copy\.orders"/));
+  await eventually(async () => assert.match(await client.metadata(), /"copy\.orders"/));
 }
 
 async function runTestcontainers(t: TestContext, podman: Podman): Promise<void> {

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { chmodSync, cpSync } from 'node:fs';
 import type { TestContext } from 'node:test';
 import { builtImage, IMAGE_NAMES } from '../../harness/containers/image.ts';
-import { outputOf, Podman, untilPasses } from '../../harness/containers/podman.ts';
+import { outputOf, Podman } from '../../harness/containers/podman.ts';
+import { eventually } from '../../harness/eventually.ts';
 import { requireForeign, scratchDirectory } from '../harness.ts';
 
 export const IMAGE = IMAGE_NAMES.default;
@@ -44,7 +45,7 @@ export class HostClient {
   }
 
   async untilBrokers(count: number): Promise<void> {
-    await untilPasses(async () => assert.match(await this.metadata(), new RegExp(` ${count} brokers:`)));
+    await eventually(async () => assert.match(await this.metadata(), new RegExp(` ${count} brokers:`)));
   }
 
   async produce(topic: string, value: string): Promise<void> {

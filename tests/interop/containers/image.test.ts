@@ -4,7 +4,8 @@ import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { builtImage, IMAGE_NAMES } from '../../harness/containers/image.ts';
-import { outputOf, type Podman, untilPasses } from '../../harness/containers/podman.ts';
+import { outputOf, type Podman } from '../../harness/containers/podman.ts';
+import { eventually } from '../../harness/eventually.ts';
 import { HostClient, IMAGE, STARTED, startPodman } from './harness.ts';
 import { runStrimziTests } from './strimzi.ts';
 
@@ -38,7 +39,7 @@ async function runsRestricted(t: TestContext, podman: Podman, image: string): Pr
   assert.equal(await podman.stop(id), 0);
   assert.match(await podman.run('logs', id), /Kafka Server stopped/);
   await podman.run('start', id);
-  assert.equal(await untilPasses(() => client.first('greetings')), 'hello');
+  assert.equal(await eventually(() => client.first('greetings')), 'hello');
 }
 
 async function hasScripts(t: TestContext, podman: Podman): Promise<void> {
@@ -70,7 +71,7 @@ async function compactManyKeys(podman: Podman, id: string): Promise<void> {
     'kafka-configs.sh',
     '--alter --topic keys --add-config cleanup.policy=compact,segment.ms=1,min.cleanable.dirty.ratio=0',
   );
-  await untilPasses(async () => {
+  await eventually(async () => {
     // A new record closes the segment.
     await produce('0:again\n');
     const checkpoint = await podman.run('exec', id, 'cat', '/tmp/kraft-combined-logs/cleaner-offset-checkpoint');
@@ -120,7 +121,7 @@ async function runsTwoNodes(t: TestContext, podman: Podman): Promise<void> {
   assert.ok((await heapLimitMiB(podman, id)) < 120);
   assert.equal(await podman.stop(id), 0);
   await podman.run('start', id);
-  assert.equal(await untilPasses(() => client.first('greetings')), 'hello');
+  assert.equal(await eventually(() => client.first('greetings')), 'hello');
 }
 
 test('the images', async (t) => {

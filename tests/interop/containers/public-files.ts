@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { type Podman, untilPasses } from '../../harness/containers/podman.ts';
+import type { Podman } from '../../harness/containers/podman.ts';
+import { eventually } from '../../harness/eventually.ts';
 import { STORE_PASSWORD, StoreDirectory } from '../security/stores.ts';
 import { type ComposeProject, HostClient, IMAGE, openProject } from './harness.ts';
 
@@ -92,11 +93,11 @@ const CHECKS = {
   // Debian's kcat is too old for the SCRAM of Kafka 4.
   'scram-entrypoint': async (project) => {
     await project.compose('up', '--wait');
-    await untilPasses(() => assertLoads(project, 'kafka', 9092, '/admin.properties'));
+    await eventually(() => assertLoads(project, 'kafka', 9092, '/admin.properties'));
   },
   'connect-worker': async (project, podman) => {
     const client = await up(project, new HostClient(podman, 'localhost:29092'));
-    await untilPasses(async () => assert.match(await client.first('lines'), /"payload":"a line"/));
+    await eventually(async () => assert.match(await client.first('lines'), /"payload":"a line"/));
   },
 } satisfies Record<string, Check>;
 

@@ -3,7 +3,8 @@ import assert from 'node:assert/strict';
 import { chmodSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { type Podman, untilPasses } from '../../harness/containers/podman.ts';
+import type { Podman } from '../../harness/containers/podman.ts';
+import { eventually } from '../../harness/eventually.ts';
 import { STORE_PASSWORD, StoreDirectory } from '../security/stores.ts';
 import { HostClient, IMAGE, STARTED, sharedDirectory } from './harness.ts';
 import {
@@ -37,7 +38,7 @@ class Pods {
     await this.#podman.run('network', 'create', 'pods');
     const options = `--detach --name api --network pods --volume ${this.#directory}/api:/api`.split(' ');
     await this.#podman.run('run', ...options, IMAGE, 'busybox', 'httpd', '-f', '-p', '8000', '-h', '/api');
-    await untilPasses(() => this.#podman.run('exec', 'api', 'nc', '-z', 'localhost', '8000'));
+    await eventually(() => this.#podman.run('exec', 'api', 'nc', '-z', 'localhost', '8000'));
   }
 
   /** Replaces the pod. Its volumes stay; as with Strimzi's `fsGroup`, the group root may write to them. */
@@ -66,7 +67,7 @@ class Pods {
 
   async untilReady(pod: string): Promise<void> {
     await this.#podman.untilLogged(pod, STARTED);
-    await untilPasses(async () => assert.ok(await this.passes(pod, 'readiness')));
+    await eventually(async () => assert.ok(await this.passes(pod, 'readiness')));
   }
 
   /** Runs one of Kafka's tools in the broker's pod. */
@@ -116,7 +117,7 @@ export async function runStrimziTests(t: TestContext, podman: Podman): Promise<v
     // Only a controller that still knows the topic can extend it. An attempt whose response was lost may have
     // succeeded, so each one asks for more partitions than the last.
     let partitions = 2;
-    await untilPasses(() => pods.tool('topics', `--alter --topic orders --partitions ${++partitions}`));
+    await eventually(() => pods.tool('topics', `--alter --topic orders --partitions ${++partitions}`));
     assert.equal(await client.first('orders'), 'hello');
   });
   await podman.run('rm', '--force', '--time', '0', '--volumes', 'api', BROKER, CONTROLLER);

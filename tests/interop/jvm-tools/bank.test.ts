@@ -9,9 +9,9 @@
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '@skarab/base';
 import { partitionForGroup } from '@skarab/coordinator';
+import { simulateDelay } from '../../harness/delays.ts';
 import { SEED } from '../../harness/seeds.ts';
 import { requireTools, startCluster } from '../cluster/harness.ts';
 import type { Step } from './bank-events.ts';
@@ -106,7 +106,7 @@ async function executeOrders(t: TestContext, client: BanksOptions['client']): Pr
     const random = seededRandom(SEED);
     do {
       for (const target of shuffled(Object.values(targets), random)) {
-        await sleep(500 + random.int(1000));
+        await simulateDelay(500 + random.int(1000));
         await leaders.kill(target(names[kills % names.length]!, random), random.int(MAX_DOWN_MS));
         kills++;
       }
@@ -117,14 +117,14 @@ async function executeOrders(t: TestContext, client: BanksOptions['client']): Pr
   const strikeProcessors = async ({ slots }: Bank, seed: number): Promise<void> => {
     const random = seededRandom(seed);
     for (let i = 0; !isOver || i < 2 || slots.every(({ cuts }) => cuts === 0); i++) {
-      await sleep(random.int(4000));
+      await simulateDelay(random.int(4000));
       const slot = slots[random.int(slots.length)]!;
       const { kind, step } = processorFaults[i < 2 ? i : random.int(processorFaults.length)]!;
       if (step !== undefined) await slot.untilStep(step);
       if (kind === 'stall') await slot.stall(VACANT_MS);
       else {
         await slot.kill();
-        if (random.int(3) === 0) await sleep(VACANT_MS);
+        if (random.int(3) === 0) await simulateDelay(VACANT_MS);
         await slot.start();
       }
     }

@@ -8,7 +8,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as pause } from 'node:timers/promises';
+import { simulateDelay } from '../../harness/delays.ts';
 import { type Distribution, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
 import { freePorts } from '../../harness/ports.ts';
 import { type BrokerProcess, scratchDirectory, skarab } from '../harness.ts';
@@ -96,10 +96,10 @@ test('the Java client processes records exactly once while nodes are killed', as
   });
   over.catch(() => {});
   for (const id of IDS) {
-    await pause(5_000);
+    await simulateDelay(5_000);
     if (isOver) break;
     await nodes.kill(id);
-    await pause(2_500);
+    await simulateDelay(2_500);
     await nodes.start(id);
   }
   const { code, stdout, stderr } = await over;

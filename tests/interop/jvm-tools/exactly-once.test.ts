@@ -7,7 +7,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../harness/eventually.ts';
 import { scratchDirectory } from '../harness.ts';
 import { compareWithJvm, type Session } from './transcript.ts';
 import { WordCount } from './word-count.ts';
@@ -101,7 +101,7 @@ for (const [protocol, kills] of [
       const groups = protocol === 'classic' ? 'consumer-groups' : 'streams-groups';
       // A classic Kafka Streams member does not leave its group: its session must expire.
       const state = () => s.tool(groups, '--describe --group words --state', { unrecorded: true });
-      while (!(await state()).stdout.includes('Empty')) await sleep(200, undefined, { signal: t.signal });
+      await until(async () => (await state()).stdout.includes('Empty'));
       await s.tool(groups, '--describe --group words --offsets', { mask, sorted: true });
     };
     return compareWithJvm(t, script, { properties });

@@ -8,11 +8,11 @@
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
+import { quietPeriod } from '../../harness/delays.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { SEED } from '../../harness/seeds.ts';
-import { until } from '../cluster/harness.ts';
+import { pollUntil } from '../cluster/harness.ts';
 import { startBrokerUnderTest } from '../harness.ts';
 import { GroupChurn, type Groups } from './group-churn.ts';
 import type { GroupHistory } from './group-history.ts';
@@ -123,7 +123,7 @@ async function churnGroups(t: TestContext, client: 'java' | 'skarab'): Promise<v
   await untilEach(churn, 'to consume and commit everything', (history) => history.isDone(ends));
   await untilEach(churn, 'to be stable again', isSettled);
   const before = churn.groups.map((group) => churn.history(group).generations);
-  await sleep(QUIET_MS);
+  await quietPeriod(QUIET_MS);
   for (const [index, group] of churn.groups.entries()) {
     const { generations, memberEvents } = churn.history(group);
     assert.deepEqual(
@@ -163,7 +163,7 @@ async function untilEach(churn: GroupChurn, what: string, condition: Condition):
   const deadlineMs = Date.now() + SETTLE_MS;
   for (const group of churn.groups) {
     const poll = async () => condition(churn.history(group), churn.membersOf(group));
-    await until(poll, (isMet) => isMet, `${group} ${what}`, deadlineMs - Date.now());
+    await pollUntil(poll, (isMet) => isMet, `${group} ${what}`, deadlineMs - Date.now());
   }
 }
 

@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { ClusterWatch } from '../../harness/cluster/cluster-watch.ts';
 import type { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
-import { until } from '../cluster/harness.ts';
+import { pollUntil } from '../cluster/harness.ts';
 
 const SYNC_TIMEOUT_MS = 60_000;
 
@@ -33,7 +33,7 @@ export class LeaderKills {
 
   async #untilInSync(): Promise<void> {
     for (const watch of this.#watches.values())
-      await until(
+      await pollUntil(
         () => watch.isInSync(),
         (isSo) => isSo,
         `${watch.topic} to be in sync`,

@@ -5,7 +5,7 @@
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { simulateDelay } from '../../harness/delays.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { QuotaClient, type TimedResponse } from '../../harness/raw-client/quota-client.ts';
 import { assertFasterThan } from '../../harness/time-limits.ts';
@@ -95,14 +95,11 @@ test('throttles producers above producer_byte_rate as JVM Kafka does', async (t)
     const admin = await QuotaClient.connect(t, broker, 'admin');
     await admin.createTopic('t');
     await admin.setQuota({ 'client-id': 'p' }, 'producer_byte_rate', QUOTA);
-    // The broker applies the quota shortly after the controller has committed it.
-    await sleep(500);
     const client = await QuotaClient.connect(t, broker, 'p');
     const responses = await hammer(8000, () => client.produce('t', BYTES));
     const free = await hammer(500, () => admin.produce('t', BYTES));
     assert.ok(free.every(({ throttleMs }) => throttleMs === 0));
     await admin.setQuota({ 'client-id': 'p' }, 'producer_byte_rate', null);
-    await sleep(1000);
     assert.equal((await client.produce('t', 10 * BYTES)).throttleMs, 0);
     return responses;
   });
@@ -117,7 +114,6 @@ test('throttles consumers above consumer_byte_rate as JVM Kafka does', async (t)
     for (let i = 0; i < 20; i++) await admin.produce('t', BYTES);
     // The default quota for users; all their clients share it.
     await admin.setQuota({ user: null }, 'consumer_byte_rate', QUOTA);
-    await sleep(500);
     const client = await QuotaClient.connect(t, broker, 'c');
     const responses = await hammer(8000, (i) => client.fetch('t', i % 20));
     for (const { throttleMs, bytes } of responses) if (throttleMs > 0) assert.equal(bytes, 0);
@@ -132,7 +128,6 @@ test('throttles clients above request_percentage for at most one window', async 
   const found = await onBoth(t, async (broker) => {
     const admin = await QuotaClient.connect(t, broker, 'admin');
     await admin.setQuota({ 'client-id': 'r' }, 'request_percentage', 0.01);
-    await sleep(500);
     const client = await QuotaClient.connect(t, broker, 'r');
     return hammer(4000, () => client.metadata());
   });
@@ -148,7 +143,6 @@ test('rejects or throttles mutations above controller_mutation_rate as JVM Kafka
   const found = await onBoth(t, async (broker) => {
     const admin = await QuotaClient.connect(t, broker, 'admin');
     await admin.setQuota({ 'client-id': 'm' }, 'controller_mutation_rate', 2);
-    await sleep(500);
     // Each request has its own connection, because throttled connections are muted.
     const client = (): Promise<QuotaClient> => QuotaClient.connect(t, broker, 'm');
     const clients = await Promise.all(Array.from({ length: 9 }, client));
@@ -161,7 +155,7 @@ test('rejects or throttles mutations above controller_mutation_rate as JVM Kafka
       await clients[4]!.deleteTopic('a'),
       await clients[8]!.describeTopic('automatic', { create: true }),
     ];
-    await sleep(2500);
+    await simulateDelay(2500);
     steps.push(await admin.describeTopic('automatic', { create: false }));
     steps.push(await clients[5]!.createPartitions('a', 11));
     // Old request versions are throttled instead of rejected.
@@ -206,9 +200,9 @@ test('closes connections above connection_creation_rate as JVM Kafka does', asyn
   const found = await onBoth(t, async (broker) => {
     const admin = await QuotaClient.connect(t, broker, 'admin');
     await admin.setQuota({ ip: '127.0.0.1' }, 'connection_creation_rate', 3);
-    await sleep(WINDOWS * WINDOW_MS + 500);
+    await simulateDelay(WINDOWS * WINDOW_MS + 500);
     const attempts = await Promise.allSettled(Array.from({ length: 20 }, () => servedApiKeys(broker.port)));
-    await sleep(WINDOWS * WINDOW_MS + 500);
+    await simulateDelay(WINDOWS * WINDOW_MS + 500);
     await servedApiKeys(broker.port);
     return attempts.filter(({ status }) => status === 'fulfilled').length;
   });

@@ -6,6 +6,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startCluster } from '@skarab/testing';
+import { until } from '../../harness/eventually.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { scratchDirectory } from '../harness.ts';
 
@@ -27,10 +28,10 @@ test('no acknowledged record of the Java producer is lost when a broker dies', a
     [...common, '--max-messages', `${MESSAGES}`, '--throughput', '500', '--acks', '-1', '--command-config', config],
     { timeoutMs: 90_000 },
   );
-  await new Promise((resolve) => setTimeout(resolve, 4000));
+  await until(async () => (await cluster.messages('orders')).length >= MESSAGES / 3);
   const victim = cluster.partitionState('orders', 0).leader;
   await cluster.kill(victim);
-  await new Promise((resolve) => setTimeout(resolve, 2500));
+  await until(() => [0, 1, 2].every((partition) => !cluster.partitionState('orders', partition).isr.includes(victim)));
   const described = await jvm.run('topics', [
     '--bootstrap-server',
     bootstrapServers,
@@ -85,7 +86,7 @@ test('kafka-reassign-partitions moves partitions with a throttle and reports the
       const state = cluster.partitionState('orders', partition);
       return String(state.replicas) === String(replicas) && state.isr.length === 2;
     });
-  for (let i = 0; i < 400 && !isDone(); i++) await new Promise((resolve) => setTimeout(resolve, 50));
+  await until(isDone);
   const verified = await reassign('--verify');
   assert.match(verified.stdout, /Reassignment of partition orders-0 is completed/, verified.stdout + verified.stderr);
   assert.match(verified.stdout, /Clearing topic-level throttles on topic orders/, verified.stdout);

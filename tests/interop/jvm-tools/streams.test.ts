@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { eventually } from '../../harness/eventually.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { scratchDirectory, testOnBoth } from '../harness.ts';
 import { compareWithJvm, type Session } from './transcript.ts';
@@ -95,7 +96,10 @@ test('kafka-streams-groups.sh works as with JVM Kafka', (t) => {
     await s.tool('console-producer', '--topic lines', { input: 'a b a\n' });
     const read = '--topic counts --from-beginning --max-messages 3 --timeout-ms 20000';
     await s.tool('console-consumer', read, { sorted: true });
-    await new Promise((resolve) => setTimeout(resolve, 1500));
+    await eventually(async () => {
+      const { stdout } = await s.tool('streams-groups', '--describe --group words --offsets', { unrecorded: true });
+      assert.match(stdout, /lines +0 +0\s.*lines +1 +0\s/s);
+    }, 'the commit');
     await groups('--list');
     await groups('--list --state');
     await groups('--list --state stable');

@@ -24,6 +24,7 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
+import { until } from '../../harness/eventually.ts';
 import { requireKafkaJvm, type ToolResult } from '../../harness/kafka-jvm/jvm.ts';
 import { RawClient } from '../../harness/raw-client/raw-client.ts';
 import { testOnBoth } from '../harness.ts';
@@ -136,13 +137,6 @@ async function end(client: RawClient, of: TransactionalWrite, version: number, c
     );
     return transactionStates[0]?.transactionState.startsWith('Complete') === true;
   });
-}
-
-async function until(holds: () => Promise<boolean>): Promise<void> {
-  for (const endMs = Date.now() + 15_000; !(await holds()); ) {
-    assert(Date.now() < endMs, 'timeout waiting for the markers');
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
 }
 
 const mask: [RegExp, string][] = [

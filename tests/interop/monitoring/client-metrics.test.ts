@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { Kafka } from '@skarab/client';
 import { startBrokerProcess } from '../../harness/kafka-jvm/broker.ts';
 import { type KafkaJvm, requireKafkaJvm, runProgram, type ToolResult } from '../../harness/kafka-jvm/jvm.ts';
-import { until } from '../cluster/harness.ts';
+import { pollUntil } from '../cluster/harness.ts';
 import { requireForeign, skarab } from '../harness.ts';
 
 const printer = fileURLToPath(new URL('java/PrintMetrics.java', import.meta.url));
@@ -59,7 +59,7 @@ class Scene {
   /** Waits for the metric, and has Java decode all that has arrived. Returns a text for each resource of the client. */
   async received({ clientId, software, metric }: Expected): Promise<string[]> {
     const hasArrived = (): boolean => this.#bodies.some((body) => body.includes(clientId) && body.includes(metric));
-    await until(
+    await pollUntil(
       async () => hasArrived(),
       (isMet) => isMet,
       `${metric} of ${clientId} has arrived`,

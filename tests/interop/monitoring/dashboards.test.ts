@@ -4,8 +4,8 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Admin, Consumer, Producer, stringDeserializers, stringSerializers } from '@platformatic/kafka';
+import { simulateDelay } from '../../harness/delays.ts';
 import { startBrokerProcess } from '../../harness/kafka-jvm/broker.ts';
 import { freePort } from '../../harness/ports.ts';
 import { requireForeign, scratchDirectory, skarab } from '../harness.ts';
@@ -47,7 +47,7 @@ async function load(t: TestContext, bootstrapServers: string, signal: AbortSigna
   while (!signal.aborted) {
     await producer.send({ messages: [{ topic: 'orders', key: 'k', value: 'v'.repeat(100) }] });
     await admin.metadata({ topics: ['missing'], autocreateTopics: false }).catch(() => {});
-    await sleep(100);
+    await simulateDelay(100);
   }
 }
 
@@ -77,7 +77,7 @@ test('expressions of public dashboards, of alert rules and of our dashboard have
   let missing = await expressions();
   const deadline = Date.now() + PATIENCE_MS;
   while (missing.length > 0 && Date.now() < deadline) {
-    await Promise.race([sleep(1000), loaded]);
+    await Promise.race([simulateDelay(1000), loaded]);
     const results = await Promise.all(missing.map((expression) => prometheus.query(expression)));
     missing = missing.filter((_, i) => results[i]!.length === 0);
   }

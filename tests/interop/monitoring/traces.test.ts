@@ -3,9 +3,9 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Kafka } from '@skarab/client';
+import { until } from '../../harness/eventually.ts';
 import { type KafkaJvm, requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { skarab, startBroker } from '../../harness/raw-client/brokers.ts';
 import { ProgramProcess } from '../program-process.ts';
@@ -31,16 +31,15 @@ async function startCollector(t: TestContext, jvm: KafkaJvm) {
   const env = { OTEL_EXPORTER_OTLP_ENDPOINT: `http://127.0.0.1:${port}`, OTEL_EXPORTER_OTLP_HEADERS: 'x-team=a' };
   const spansWith = async (...names: string[]): Promise<string[]> => {
     const classes = await jvm.compile(fileURLToPath(decoder));
-    for (;;) {
-      await sleep(200);
-      if (bodies.length === 0) continue;
+    return await until(async () => {
+      if (bodies.length === 0) return false;
       const { stdout, stderr } = await jvm.runClass('OtlpText', [Buffer.concat(bodies).toString('hex'), ''], {
         classes,
       });
       assert.equal(stderr, '');
       const text = stdout.replaceAll(/\s+/g, ' ');
-      if (names.every((name) => text.includes(name))) return text.split(' spans { ').slice(1);
-    }
+      return names.every((name) => text.includes(name)) && text.split(' spans { ').slice(1);
+    });
   };
   return { env, spansWith };
 }

@@ -4,7 +4,7 @@ import { test } from 'node:test';
 import type { Kafka } from '@skarab/client';
 import { RebalancerServer } from '@skarab/rebalancer';
 import { startCluster } from '@skarab/testing';
-import { until } from '../cluster/harness.ts';
+import { pollUntil } from '../cluster/harness.ts';
 import { requireForeign, runProgram } from '../harness.ts';
 
 test("Cruise Control's client reads the state, waits for proposals, and removes a broker", async (t) => {
@@ -37,7 +37,7 @@ test("Cruise Control's client reads the state, waits for proposals, and removes 
   assert.match(await cccli('remove_broker 3'), /EvacuationGoal/);
   const holders = async () =>
     [0, 1, 2, 3, 4, 5].flatMap((partition) => cluster.partitionState('orders', partition).replicas);
-  await until(holders, (ids) => !ids.includes(3), 'broker 3 to be empty');
+  await pollUntil(holders, (ids) => !ids.includes(3), 'broker 3 to be empty');
   assert.match(await cccli('user_tasks'), /remove_broker/);
   await cccli('stop');
 });

@@ -4,7 +4,7 @@ import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Kafka } from '@skarab/client';
-import { startCluster, until } from '../cluster/harness.ts';
+import { pollUntil, startCluster } from '../cluster/harness.ts';
 import { scratchDirectory, skarab } from '../harness.ts';
 import { ProgramProcess } from '../program-process.ts';
 
@@ -52,15 +52,15 @@ test('Ctrl+C after a typed yes takes a throttled move between disks back, and a 
   assert.match(terminal.output, /hard.goal has no effect; did you mean hard.goals/);
   terminal.send('yes');
   await terminal.until(async () => /Running: .* left/.test(terminal.output), 'the time left', 60_000);
-  await until(rates, (configs) => configs.some(({ name }) => name.includes('alter.log.dirs')), 'the throttle');
+  await pollUntil(rates, (configs) => configs.some(({ name }) => name.includes('alter.log.dirs')), 'the throttle');
   const second = new ProgramProcess(t, PROGRAM, args);
   assert.equal(await second.finish(), 1);
   assert.doesNotMatch(second.output, /Type yes/);
   terminal.send('\x03');
-  await until(async () => terminal.hasEnded, Boolean, 'the end', 60_000);
+  await pollUntil(async () => terminal.hasEnded, Boolean, 'the end', 60_000);
   await terminal.finish();
   assert.match(terminal.output, /The execution has stopped/);
-  await until(rates, (configs) => configs.length === 0, 'the throttles to be gone');
+  await pollUntil(rates, (configs) => configs.length === 0, 'the throttles to be gone');
   const left = (await logDirs())[emptied]!.replicas.map(({ topic }) => topic);
   assert.deepEqual(left, ['orders']);
 

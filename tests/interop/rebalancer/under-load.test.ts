@@ -2,10 +2,10 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Admin, Kafka, text } from '@skarab/client';
+import { simulateDelay } from '../../harness/delays.ts';
 import { type Distribution, requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
-import { startCluster, until } from '../cluster/harness.ts';
+import { pollUntil, startCluster } from '../cluster/harness.ts';
 import { scratchDirectory, skarab } from '../harness.ts';
 import { ProgramProcess } from '../program-process.ts';
 
@@ -108,7 +108,7 @@ async function reshape(t: TestContext, distribution: Distribution, expectedLoad:
   });
   await admin.alterConfigs({ type: 'BROKER', name: '1', set: { 'leader.replication.throttled.rate': 77_000_000 } });
   await fill(kafka);
-  const before = await until(
+  const before = await pollUntil(
     () => throttles(admin),
     (lines) => lines.includes('=77000000'),
     'the throttle of broker 1',
@@ -137,7 +137,7 @@ async function reshape(t: TestContext, distribution: Distribution, expectedLoad:
   assert.equal(proposal.load, expectedLoad);
   assert.ok(proposal.brokers[0].before.leaderBytesIn > 0);
   load.phase = 'at rest';
-  await sleep(3000);
+  await simulateDelay(3000);
   load.phase = 'adding a broker';
   await run('add 3 --yes --throttle 8M');
   assert.deepEqual(await replicasOn(3), [4, 4]);
@@ -148,7 +148,7 @@ async function reshape(t: TestContext, distribution: Distribution, expectedLoad:
   await killed.kill();
   assert.notEqual(await throttles(admin), before);
   assert.match(await run('resume'), /has succeeded/);
-  await until(
+  await pollUntil(
     () => replicasOn(2),
     ([count]) => count === 0,
     'broker 2 to be empty',
@@ -159,7 +159,7 @@ async function reshape(t: TestContext, distribution: Distribution, expectedLoad:
   assert.deepEqual((await replicasOn(3)).sort(), [0, PARTITIONS]);
   await load.stop();
   assert.deepEqual([load.errors, await missingKeys(kafka, admin, load.acknowledged)], [[], []]);
-  await until(
+  await pollUntil(
     () => throttles(admin),
     (lines) => lines === before,
     'the throttles to be as they were',

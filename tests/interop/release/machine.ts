@@ -5,7 +5,7 @@ import { copyFileSync, globSync, mkdtempSync, readFileSync, rmdirSync } from 'no
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { until } from '../cluster/harness.ts';
+import { pollUntil } from '../cluster/harness.ts';
 import { runProgram } from '../harness.ts';
 import { ProgramProcess } from '../program-process.ts';
 
@@ -34,7 +34,7 @@ export async function bootMachine(t: TestContext): Promise<Machine | undefined> 
   const boot = new ProgramProcess(t, join(import.meta.dirname, 'boot-machine'), [scratch, cgroup]);
   t.after(async () => {
     const events = async (): Promise<string> => readFileSync(join(cgroup, 'cgroup.events'), 'utf8');
-    await until(events, (text) => text.includes('populated 0'), 'the machine has stopped', WITHIN_MS);
+    await pollUntil(events, (text) => text.includes('populated 0'), 'the machine has stopped', WITHIN_MS);
     for (const file of globSync('**/cgroup.procs', { cwd: cgroup }).sort((a, b) => b.length - a.length))
       rmdirSync(join(cgroup, file, '..'));
     rmdirSync(scratch);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { writeProperties } from '../../harness/kafka-jvm/jvm.ts';
-import { leaderOf, mustRun, requireTools, startCluster, until } from '../cluster/harness.ts';
+import { leaderOf, mustRun, pollUntil, requireTools, startCluster } from '../cluster/harness.ts';
 import { scratchDirectory } from '../harness.ts';
 import { STORE_PASSWORD, StoreDirectory } from './stores.ts';
 
@@ -63,7 +63,7 @@ for (const protocol of ['SSL', 'SASL_SSL'] as const) {
         Array.from({ length: count }, (_, i) => `${i}\n`).join(''),
       );
     const inSync = (): Promise<string> =>
-      until(
+      pollUntil(
         () => mustRun(tools, 'topics', `${servers} --describe --topic t --under-replicated-partitions`),
         (text) => !text.includes('Topic: t'),
         'all replicas to be in sync',

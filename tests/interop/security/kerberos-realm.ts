@@ -10,8 +10,8 @@ import { writeFile } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
+import { until } from '../../harness/eventually.ts';
 import { freePort } from '../../harness/ports.ts';
 import { requireForeign, scratchDirectory } from '../harness.ts';
 
@@ -43,7 +43,7 @@ export class KerberosRealm {
       stdio: 'ignore',
     });
     t.after(() => centre.kill('SIGKILL'));
-    for (let i = 0; i < 100 && !(await accepts(port)); i++) await sleep(50);
+    await until(() => accepts(port));
     return realm;
   }
 

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { leaderOf, mustRun, requireTools, startCluster, until } from '../cluster/harness.ts';
+import { leaderOf, mustRun, pollUntil, requireTools, startCluster } from '../cluster/harness.ts';
 import { NumberWriter } from '../cluster/number-writer.ts';
 import { requireForeign, scratchDirectory, writeProperties } from '../harness.ts';
 import { STORE_PASSWORD, StoreDirectory } from './stores.ts';
@@ -95,7 +95,7 @@ test('a cluster moves to JVM Kafka and back to Skarab while a client writes', as
   ] as const) {
     for (const id of moved) {
       await cluster.node(id).replaceWith(distribution);
-      await until(
+      await pollUntil(
         () => mustRun(tools, 'topics', `${admin} --describe --under-replicated-partitions`),
         (text) => !text.includes('Topic:'),
         `all replicas to be in sync after node ${id} has become ${name}`,

@@ -9,7 +9,7 @@ import { writeFile } from 'node:fs/promises';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../harness/eventually.ts';
 import { type Distribution, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
 import { freePort } from '../../harness/ports.ts';
 import { type ForeignSoftware, requireForeign, scratchDirectory, skarab, writeProperties } from '../harness.ts';
@@ -39,7 +39,7 @@ async function startAgent(
   const args = ['run', '--server', '--disable-telemetry', '--addr', `127.0.0.1:${port}`, ...tls];
   const agent = spawn(opa, [...args, join(directory, 'policy.rego')], { stdio: 'ignore' });
   t.after(() => agent.kill('SIGKILL'));
-  for (let i = 0; i < 200 && !(await responds(port)); i++) await sleep(50);
+  await until(() => responds(port));
   return agent;
 }
 

@@ -3,8 +3,8 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { copyFile, readFile } from 'node:fs/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { connect, type TLSSocket } from 'node:tls';
+import { eventually, until } from '../../harness/eventually.ts';
 import { requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { freePorts } from '../../harness/ports.ts';
 import { scratchDirectory, testWithThreads } from '../harness.ts';
@@ -17,13 +17,6 @@ async function open(port: number): Promise<TLSSocket> {
   socket.on('error', () => {});
   await once(socket, 'secureConnect');
   return socket;
-}
-
-async function until(isReached: () => Promise<boolean>): Promise<void> {
-  for (let attempt = 0; !(await isReached()); attempt++) {
-    assert.ok(attempt < 100, 'the listeners have not changed');
-    await sleep(100);
-  }
 }
 
 /**
@@ -87,13 +80,10 @@ testWithThreads('replaces certificates and listeners while the broker runs', asy
   const useStore = (path: string): Promise<string> =>
     alter(`--add-config listener.name.secured.ssl.keystore.location=${path}`);
   /** Waits until connections in a row get the certificate, since Kafka updates one network thread after the other. */
-  const untilServed = async (serial: string | undefined): Promise<void> => {
-    for (let attempt = 0, served = 0; served < 6; attempt++) {
-      assert.ok(attempt < 100, 'the certificate has not been replaced');
-      served = (await serialAt(secured)) === serial ? served + 1 : 0;
-      if (served === 0) await sleep(100);
-    }
-  };
+  const untilServed = (serial: string | undefined): Promise<void> =>
+    eventually(async () => {
+      for (let i = 0; i < 6; i++) assert.equal(await serialAt(secured), serial);
+    }, 'the new certificate');
 
   const established = await open(secured);
   assert.match(await useStore(second), /Completed updating config for broker 1/);

@@ -5,8 +5,8 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
-import { mustRun, requireTools, startCluster, until } from '../cluster/harness.ts';
+import { simulateDelay } from '../../harness/delays.ts';
+import { mustRun, pollUntil, requireTools, startCluster } from '../cluster/harness.ts';
 import { scratchDirectory, writeProperties } from '../harness.ts';
 import { AUDIENCE, IdentityProvider, SECRET } from './identity-provider.ts';
 import { KerberosRealm } from './kerberos-realm.ts';
@@ -121,7 +121,7 @@ for (const [mechanism, loginFor] of Object.entries(logins)) {
 
     await t.test('replicate records over several sessions', async () => {
       await produce('a');
-      await sleep(2.5 * SESSION_MS);
+      await simulateDelay(2.5 * SESSION_MS);
       await produce('b');
       await expectRecords(600);
     });
@@ -133,7 +133,7 @@ for (const [mechanism, loginFor] of Object.entries(logins)) {
       await t.test(`replicate again after node ${victim} was replaced`, async () => {
         await cluster.node(victim).stop();
         await cluster.node(victim).start();
-        await until(
+        await pollUntil(
           () => mustRun(tools, 'topics', `${server} --describe --topic t --under-replicated-partitions`),
           (text) => !text.includes('Topic: t'),
           'all replicas to be in sync',

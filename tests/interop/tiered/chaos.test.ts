@@ -1,7 +1,6 @@
 /** Kills, pauses and restarts real nodes that tier to a real S3 server. The environment variable SEED is optional. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { foregroundClock as clock, silentLogger, systemRandom } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { iterateBatches } from '@skarab/records';
@@ -10,6 +9,7 @@ import { auditStore, openSegmentStore, REMOTE_LOG_METADATA_TOPIC, storeSettingsO
 import { ClusterWatch } from '../../harness/cluster/cluster-watch.ts';
 import type { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
 import { replicaDigest } from '../../harness/cluster/replicas.ts';
+import { eventually } from '../../harness/eventually.ts';
 import { skarab } from '../../harness/raw-client/brokers.ts';
 import { RawClient } from '../../harness/raw-client/raw-client.ts';
 import { type S3Server, startS3Server } from '../../harness/s3/s3-server.ts';
@@ -42,11 +42,10 @@ const storeProperties = ({ endpoint, bucket, credentials }: S3Server): Record<st
 
 /** Waits until there are no problems. */
 async function untilNone(what: string, problemsOf: () => Promise<readonly string[]>): Promise<void> {
-  const endMs = performance.now() + PATIENCE_MS;
-  for (let problems = await problemsOf(); problems.length > 0; problems = await problemsOf()) {
-    assert.ok(performance.now() < endMs, `${what}: ${problems.slice(0, 5).join(', ')}`);
-    await sleep(200);
-  }
+  await eventually(async () => assert.deepEqual((await problemsOf()).slice(0, 5), []), {
+    what,
+    timeoutMs: PATIENCE_MS,
+  });
 }
 
 async function localRecords({ brokers }: ProcessCluster): Promise<string[]> {

@@ -1,12 +1,12 @@
 /** Kafka's Java consumer, librdkafka and ours read a tiered topic. After OFFSET_OUT_OF_RANGE, each would skip to the end. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@skarab/client';
+import { simulateDelay } from '../../harness/delays.ts';
 import { startDistantLink } from '../../harness/distant-link.ts';
 import { type KafkaJvm, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
 import { DistantStore } from '../../harness/tiered/distant-store.ts';
-import { until } from '../cluster/harness.ts';
+import { pollUntil } from '../cluster/harness.ts';
 import { requireForeign, skarab } from '../harness.ts';
 import { JavaProcess } from '../jvm-tools/java-process.ts';
 import { ProgramProcess } from '../program-process.ts';
@@ -78,9 +78,9 @@ test('consumers miss nothing while records leave the disk and while the store is
     // The border moves until each consumer has passed the end that the topic has now.
     const [count, deadlineMs] = [committed().length, Date.now() + PATIENCE_MS];
     while (lists.some(([, read]) => read.length < count) && Date.now() < deadlineMs)
-      await topic.append(1).then(() => sleep(100));
+      await topic.append(1).then(() => simulateDelay(100));
     const isAtEnd = async () => lists.every(([, read]) => read.at(-1) === committed().at(-1));
-    await until(isAtEnd, (holds) => holds, 'the consumers to reach the end', PATIENCE_MS);
+    await pollUntil(isAtEnd, (holds) => holds, 'the consumers to reach the end', PATIENCE_MS);
     for (const [name, read] of lists) assert.deepEqual(read, committed(), name);
   };
   await catchUp();
@@ -91,7 +91,7 @@ test('consumers miss nothing while records leave the disk and while the store is
   store.isDown = true;
   const [before, startMs] = [link.writeCount(), performance.now()];
   for (const consumer of consumers.all) consumer.resume();
-  await sleep(OUTAGE_MS);
+  await simulateDelay(OUTAGE_MS);
   const rate = (1000 * (link.writeCount() - before)) / (performance.now() - startMs);
   t.diagnostic(`${rate.toFixed(1)} requests a second during the outage`);
   assert.ok(rate < MAX_REQUESTS_PER_SECOND);

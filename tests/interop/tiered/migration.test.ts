@@ -8,7 +8,7 @@ import { type RemoteSegment, SegmentState } from '@skarab/tiered';
 import { pluginFormats } from '@skarab/tiered/objects/testing';
 import { aivenBrokerProperties } from '../../harness/tiered/aiven-plugin.ts';
 import { isLongRun } from '../../harness/time-limits.ts';
-import { requireTools, startCluster, until } from '../cluster/harness.ts';
+import { pollUntil, requireTools, startCluster } from '../cluster/harness.ts';
 import { requireForeign, scratchDirectory } from '../harness.ts';
 import { assertDumpAgrees, segmentsOf } from './remote-metadata.ts';
 import { PATIENCE_MS, SEGMENT_BYTES, TieredTopic } from './tiered-topic.ts';
@@ -48,7 +48,7 @@ async function migrate(t: TestContext, format: Record<string, string>, kinds: re
     const isDeleted = ({ id, state }: RemoteSegment) =>
       state === SegmentState.DELETE_FINISHED || inherited.every((segment) => segment.id !== id);
     const poll = () => segmentsOf(node.dataDir, 'expiring');
-    await until(poll, (segments) => segments.every(isDeleted), `${kind} to delete by retention`, PATIENCE_MS);
+    await pollUntil(poll, (segments) => segments.every(isDeleted), `${kind} to delete by retention`, PATIENCE_MS);
     assert.deepEqual(inherited.filter(isStored), []);
   }
   await node.stop();

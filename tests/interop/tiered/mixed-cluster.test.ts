@@ -7,7 +7,7 @@ import { type Admin, Kafka, type TopicPartition } from '@skarab/client';
 import { REMOTE_LOG_METADATA_TOPIC } from '@skarab/tiered';
 import type { NodeProcess } from '../../harness/cluster/node-process.ts';
 import { aivenBrokerProperties } from '../../harness/tiered/aiven-plugin.ts';
-import { requireTools, startCluster, until } from '../cluster/harness.ts';
+import { pollUntil, requireTools, startCluster } from '../cluster/harness.ts';
 import { requireForeign, scratchDirectory } from '../harness.ts';
 import { assertDumpAgrees } from './remote-metadata.ts';
 import { PATIENCE_MS, TieredTopic } from './tiered-topic.ts';
@@ -38,7 +38,7 @@ async function assign(admin: Admin, at: TopicPartition, nodes: readonly NodeProc
     const { leader, inSyncReplicas } = (await admin.describeTopics(at.topic)).partitions[at.partition]!;
     return leader === replicas[0] && inSyncReplicas.length === replicas.length;
   };
-  await until(poll, (isDone) => isDone, `${at.topic} to move to ${replicas}`, PATIENCE_MS);
+  await pollUntil(poll, (isDone) => isDone, `${at.topic} to move to ${replicas}`, PATIENCE_MS);
 }
 
 async function firstSegmentOf(node: NodeProcess, { at }: TieredTopic): Promise<number> {
@@ -91,7 +91,7 @@ test('followers of each kind start from the remote segments of the other, and le
   await using admin = kafka.admin();
   const orders = [[...cluster.nodes], cluster.nodes.toReversed()];
   const topic = REMOTE_LOG_METADATA_TOPIC;
-  await until(
+  await pollUntil(
     () => admin.listTopics(),
     (topics) => topics.some(({ name }) => name === topic),
     topic,

@@ -1,7 +1,7 @@
 /** A tiered topic with one partition, which remembers its records and checks what brokers return. */
 import assert from 'node:assert/strict';
 import { type Admin, type Kafka, type OffsetSpec, text } from '@skarab/client';
-import { until } from '../cluster/harness.ts';
+import { pollUntil } from '../cluster/harness.ts';
 
 interface Appended {
   readonly offset: number;
@@ -69,7 +69,7 @@ export class TieredTopic {
   }
 
   async untilOffset(at: OffsetSpec, isReached: (offset: number) => boolean): Promise<number> {
-    return until(() => this.offset(at), isReached, `the offset ${at} of ${this.at.topic}`, PATIENCE_MS);
+    return pollUntil(() => this.offset(at), isReached, `the offset ${at} of ${this.at.topic}`, PATIENCE_MS);
   }
 
   /** Waits until all but the last few records are in remote storage, and the record with this index is only there. */

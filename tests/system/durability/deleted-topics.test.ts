@@ -4,7 +4,6 @@
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   ApiKey,
   type DeleteTopicsResponse,
@@ -14,6 +13,8 @@ import {
   newDeleteTopicsRequest,
   newMetadataRequest,
 } from '@skarab/protocol';
+import { simulateDelay } from '../../harness/delays.ts';
+import { until } from '../../harness/eventually.ts';
 import { connectTo, scratchDirectory, skarab, startBroker } from '../../harness/raw-client/brokers.ts';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
 import { appendAt, BATCH_RECORDS, readRemains } from './filled-log.ts';
@@ -62,7 +63,7 @@ for (const waitMs of [0, 5, 50, 500]) {
     await createTopics(client, [{ name: 'recreated', partitions: PARTITIONS }]);
     await appendAt(client, 'recreated', offsets(0), Date.now());
     await appendAt(client, 'recreated', offsets(BATCH_RECORDS), Date.now());
-    await sleep(waitMs);
+    await simulateDelay(waitMs);
     await first.kill();
 
     const second = await startBroker(t, skarab, { dataDir, format: false, properties });
@@ -76,7 +77,7 @@ for (const waitMs of [0, 5, 50, 500]) {
     await expectRecords(again, 'deleted', BATCH_RECORDS);
 
     const leftovers = (): string[] => readdirSync(dataDir).filter((name) => /-delete$|-stray$/.test(name));
-    for (let tries = 0; tries < 100 && leftovers().some((name) => name.endsWith('-delete')); tries++) await sleep(50);
+    await until(() => !leftovers().some((name) => name.endsWith('-delete')));
     assert.deepEqual(
       leftovers().filter((name) => name.endsWith('-delete')),
       [],

@@ -8,7 +8,6 @@ import assert from 'node:assert/strict';
 import { chmodSync, mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   ApiKey,
   type DescribeLogDirsResponse,
@@ -26,6 +25,7 @@ import {
   newTopicProduceData,
   type ProduceResponse,
 } from '@skarab/protocol';
+import { until } from '../../harness/eventually.ts';
 import { connectTo, type Distribution, scratchDirectory, startBroker } from '../../harness/raw-client/brokers.ts';
 import { ConnectionClosed, type RawClient } from '../../harness/raw-client/raw-client.ts';
 import { brokerUnderTest } from './broker-under-test.ts';
@@ -86,23 +86,19 @@ async function moveTo(client: RawClient, topic: string, path: string): Promise<v
     2,
     newAlterReplicaLogDirsRequest({ dirs: [newAlterReplicaLogDir({ path, topics })] }),
   );
-  for (let tries = 0; tries < 200; tries++) {
+  await until(async () => {
     const holders = (await logDirs(client)).filter((dir) => dir.topics.some(({ name }) => name === topic));
-    if (holders.length === 1 && holders[0]?.logDir === path) return;
-    await sleep(50);
-  }
-  throw new Error(`${topic} never moved to ${path}`);
+    return holders.length === 1 && holders[0]?.logDir === path;
+  }, `${topic} to move to ${path}`);
 }
 
 /** Waits until the metadata shows this leader for partition 0. */
 async function waitForLeader(client: RawClient, topic: string, leaderId: number): Promise<void> {
-  for (let tries = 0; tries < 200; tries++) {
+  await until(async () => {
     const request = newMetadataRequest({ topics: [newMetadataRequestTopic({ name: topic })] });
     const { topics } = await client.call<MetadataResponse>(ApiKey.METADATA, 12, request);
-    if (topics[0]?.partitions[0]?.leaderId === leaderId) return;
-    await sleep(50);
-  }
-  throw new Error(`the leader of ${topic} never became ${leaderId}`);
+    return topics[0]?.partitions[0]?.leaderId === leaderId;
+  }, `the leader of ${topic} to become ${leaderId}`);
 }
 
 async function oneDirectoryOfTwo(
@@ -194,8 +190,7 @@ test('exits when its only disk is full', async (t) => {
   const ledger = new PartitionLedger('full', 0, 'none');
   const failure = await fillUp(client, ledger);
   assert(failure === 'closed' || failure === ErrorCode.KAFKA_STORAGE_ERROR, String(failure));
-  for (let tries = 0; tries < 200 && isAlive(broker.pid); tries++) await sleep(50);
-  assert(!isAlive(broker.pid), 'a broker without a log directory keeps running');
+  await until(() => !isAlive(broker.pid), 'a broker without a log directory to exit');
   assert.match(
     readFileSync(broker.logFile, 'utf8'),
     new RegExp(dataDir),

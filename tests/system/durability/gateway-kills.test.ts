@@ -6,10 +6,10 @@
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@skarab/base';
 import { Kafka, text } from '@skarab/client';
+import { simulateDelay } from '../../harness/delays.ts';
 import { freePorts } from '../../harness/ports.ts';
 import { startBroker } from '../../harness/raw-client/brokers.ts';
 import { SEED } from '../../harness/seeds.ts';
@@ -61,7 +61,7 @@ class Client {
       const url = `http://${gateway}/v1/topics/${TOPIC}/batch`;
       const places = await fetch(url, { ...request, signal }).then(placesIn, () => undefined);
       if (places !== undefined) return places;
-      await sleep(PAUSE_MS);
+      await simulateDelay(PAUSE_MS);
     }
   }
 }
@@ -112,9 +112,9 @@ test(`requests with idempotency keys are written once while gateways are killed 
   const count = (): number => clients.reduce((sum, { written }) => sum + written.size, 0);
   for (let kills = 0; ; kills++) {
     const before = count();
-    while (count() < before + PROGRESS) await Promise.race([sleep(PAUSE_MS), load]);
+    while (count() < before + PROGRESS) await Promise.race([simulateDelay(PAUSE_MS), load]);
     if (kills === KILLS) break;
-    await sleep(random.int(200));
+    await simulateDelay(random.int(200));
     const victim = random.int(gateways.length);
     await gateways[victim]!.kill();
     gateways[victim] = startGateway(t, bootstrapServers, addresses[victim]!);

@@ -5,8 +5,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
+import { simulateDelay } from '../../harness/delays.ts';
 import { startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
 import { connectTo, type Distribution, scratchDirectory, startBroker } from '../../harness/raw-client/brokers.ts';
 import { SEED } from '../../harness/seeds.ts';
@@ -41,7 +41,7 @@ async function killDuringStart(
   const broker = await startBrokerProcess(limited, { dataDir, format: false }).catch(() => undefined);
   if (broker === undefined) return;
   // The start took less time. Killing the wrapper script would leave the broker running, so waits for the script's timeout.
-  await sleep(delayMs);
+  await simulateDelay(delayMs);
   await broker.kill();
 }
 
@@ -90,7 +90,7 @@ test(`no acknowledged record is lost after ${KILLS} kills under load`, async (t)
       ...producers.map((producer) => producer.run(broker.port, control)),
       changes.run(broker.port, control),
     ]);
-    await Promise.race([sleep(250 + random.int(700)), load]);
+    await Promise.race([simulateDelay(250 + random.int(700)), load]);
     await broker.kill();
     control.stopped = true;
     await load;

@@ -6,9 +6,10 @@ import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 import { compressionTypes } from '@skarab/records';
+import { simulateDelay } from '../../harness/delays.ts';
+import { until } from '../../harness/eventually.ts';
 import { type KafkaJvm, requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import {
   connectTo,
@@ -123,7 +124,7 @@ test('no acknowledged record is lost when both are killed alternately under load
     for (const ledger of ledgers) await verifyPartition(client, ledger);
     const control = { stopped: false };
     const load = producer.run(broker.port, control);
-    await Promise.race([sleep(1_500), load]);
+    await Promise.race([simulateDelay(1_500), load]);
     await broker.kill();
     control.stopped = true;
     await load;
@@ -150,12 +151,10 @@ test('JVM Kafka reads a topic that Skarab has compacted', async (t) => {
     };
     return (topic.partitions?.[0]?.batches[0]?.offsets[0] ?? 0) > 0;
   };
-  let left = await viewCluster(first);
-  for (let tries = 0; tries < 100 && !isCompacted(left); tries++) {
-    await sleep(200);
-    left = await viewCluster(first);
-  }
-  assert(isCompacted(left), 'nothing was compacted');
+  const left = await until(async () => {
+    const view = await viewCluster(first);
+    return isCompacted(view) && view;
+  }, 'a compaction');
   await ours.stop();
   const theirs = await startBroker(t, jvm, { dataDir, format: false, properties });
   const second = await connectTo(t, theirs.port);

@@ -2,12 +2,11 @@
  * Reads a Skarab node's readiness and the time for which its event loop was blocked.
  */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../harness/eventually.ts';
 import { type Distribution, skarab } from '../../harness/raw-client/brokers.ts';
 import { assertFasterThan } from '../../harness/time-limits.ts';
 import { wrapped } from './limits.ts';
 
-const POLL_MS = 100;
 const MAX_BLOCKED_MS = 50;
 
 export class NodeMetrics {
@@ -24,7 +23,7 @@ export class NodeMetrics {
   }
 
   async untilReady(): Promise<void> {
-    while ((await this.#get('readyz')).status !== 200) await sleep(POLL_MS);
+    await until(async () => (await this.#get('readyz')).status === 200);
   }
 
   /** Returns the longest time for which the event loop was blocked since the last call. */

@@ -8,7 +8,6 @@ import assert from 'node:assert/strict';
 import { globSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   ApiKey,
   type DescribeShareGroupOffsetsResponse,
@@ -26,6 +25,7 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
+import { until } from '../../harness/eventually.ts';
 import { type KafkaJvm, requireKafkaJvm, runProgram } from '../../harness/kafka-jvm/jvm.ts';
 import { connectTo, scratchDirectory, skarab, startBroker, waitForTopics } from '../../harness/raw-client/brokers.ts';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
@@ -92,17 +92,16 @@ async function produce(client: RawClient): Promise<void> {
 async function offsets(client: RawClient): Promise<{ startOffset: number; lag: number }> {
   const topics = [newDescribeShareGroupOffsetsRequestTopic({ topicName: TOPIC, partitions: [0] })];
   const groups = [newDescribeShareGroupOffsetsRequestGroup({ groupId: GROUP, topics })];
-  for (;;) {
+  return await until(async () => {
     const { groups: described } = await client.call<DescribeShareGroupOffsetsResponse>(
       ApiKey.DESCRIBE_SHARE_GROUP_OFFSETS,
       1,
       newDescribeShareGroupOffsetsRequest({ groups }),
     );
     const partition = described[0]?.topics[0]?.partitions[0];
-    if (described[0]?.errorCode === ErrorCode.NONE && partition?.errorCode === ErrorCode.NONE)
-      return { startOffset: Number(partition.startOffset), lag: Number(partition.lag) };
-    await sleep(100);
-  }
+    const isKnown = described[0]?.errorCode === ErrorCode.NONE && partition?.errorCode === ErrorCode.NONE;
+    return isKnown && { startOffset: Number(partition.startOffset), lag: Number(partition.lag) };
+  });
 }
 
 /** Runs the servers in turn. With each, a consumer acquires all records, accepts two, releases one, rejects one and keeps the others. */

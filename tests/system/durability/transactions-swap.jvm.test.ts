@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { simulateDelay } from '../../harness/delays.ts';
 import { type KafkaJvm, requireKafkaJvm } from '../../harness/kafka-jvm/jvm.ts';
 import { connectTo, scratchDirectory, skarab, startBroker } from '../../harness/raw-client/brokers.ts';
 import { Bank } from './bank.ts';
@@ -40,7 +40,7 @@ async function handOver(
     }
     const control: LoadControl = { stopped: false };
     const load = bank.run(broker.port, control);
-    await sleep(800);
+    await simulateDelay(800);
     for (const clerk of longRunning) await clerk.transfer(client);
     client.close();
     if (end === 'stop') {

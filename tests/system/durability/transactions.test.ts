@@ -5,8 +5,8 @@
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
+import { simulateDelay } from '../../harness/delays.ts';
 import { connectTo, scratchDirectory, startBroker } from '../../harness/raw-client/brokers.ts';
 import { SEED } from '../../harness/seeds.ts';
 import { Bank } from './bank.ts';
@@ -41,7 +41,7 @@ test(`transactions stay atomic after ${KILLS} kills`, async (t) => {
     }
     const control: LoadControl = { stopped: false };
     const load = bank.run(broker.port, control);
-    await Promise.race([sleep(300 + random.int(700)), load]);
+    await Promise.race([simulateDelay(300 + random.int(700)), load]);
     await broker.kill();
     control.stopped = true;
     await load;

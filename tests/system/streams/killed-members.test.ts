@@ -1,11 +1,12 @@
 /** Real members with SQLite count on three real nodes, while members and nodes are killed and paused. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { LineProcess } from '@skarab/bench';
 import { Kafka } from '@skarab/client';
 import { long } from '@skarab/streams';
 import { ProcessCluster } from '../../harness/cluster/process-cluster.ts';
+import { quietPeriod, simulateDelay } from '../../harness/delays.ts';
+import { until } from '../../harness/eventually.ts';
 import { committedOutput } from '../../harness/streams/committed-output.ts';
 import { untilDrained } from '../../harness/streams/group-progress.ts';
 import { QUICK_GROUPS, startOurMember } from '../../harness/streams/member-process.ts';
@@ -59,7 +60,7 @@ test('counts stay exact while members and nodes are killed and paused, and a res
   let [first] = await start();
   await drained();
   // The member may learn of its last commit later than this process, so one look is not enough.
-  for (let times = 0; times < 3; await sleep(50)) {
+  for (let times = 0; times < 3; await quietPeriod(50)) {
     const metrics = await first.run('metrics', {}, TIMEOUT_MS);
     times = metrics['org.apache.kafka.stream.state.unwritten.bytes'] === 0 ? times + 1 : 0;
   }
@@ -71,7 +72,7 @@ test('counts stay exact while members and nodes are killed and paused, and a res
 
   const stop = new AbortController();
   const writing = (async () => {
-    for (; !stop.signal.aborted; await sleep(200)) await write();
+    for (; !stop.signal.aborted; await simulateDelay(200)) await write();
   })();
   for (let node = 1; node <= (isLongRun ? 3 : 1); node++) {
     const [second] = await start();
@@ -79,8 +80,9 @@ test('counts stay exact while members and nodes are killed and paused, and a res
     await kill(first);
     [first] = await start();
     process.kill(second.pid, 'SIGSTOP');
-    while ((await first.run('metrics', {}, TIMEOUT_MS))['org.apache.kafka.stream.thread.active.tasks']! < 4)
-      await sleep(100);
+    await until(
+      async () => (await first.run('metrics', {}, TIMEOUT_MS))['org.apache.kafka.stream.thread.active.tasks']! >= 4,
+    );
     process.kill(second.pid, 'SIGCONT');
     await cluster.node(node).start();
     await second.run('stop', {}, TIMEOUT_MS);

@@ -1,10 +1,10 @@
 /** Members in this process restore large stores from a broker in another, so that the event loop is theirs alone. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, text } from '@skarab/client';
 import { type Streams, type StreamsOptions, startStreams, Topology, topic } from '@skarab/streams';
-import { eventually } from '../../harness/client-tests/any-broker.ts';
+import { simulateDelay } from '../../harness/delays.ts';
+import { eventually } from '../../harness/eventually.ts';
 import { QUICK_GROUPS } from '../../harness/streams/member-process.ts';
 import { scratchDirectory, skarab, startBroker } from '../../interop/harness.ts';
 
@@ -86,7 +86,7 @@ test('no turn of the event loop takes 50 ms of processor time while 64 large tas
   observer.observe({ entryTypes: ['gc'] });
   await untilRunning(streams, 64);
   await streams.close();
-  await sleep(10);
+  await simulateDelay(10);
   // On a busy machine, V8 leaves the work of its helper threads to this one.
   for (const { startTime, duration } of collections) {
     const turn = turns.find(({ endMs }) => endMs > startTime);

@@ -4,8 +4,8 @@
  */
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Admin, AdminError, ClientError, Kafka, text } from '@skarab/client';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 export const TRANSCRIPT_FILE: string = new URL('admin-transcript.txt', import.meta.url).pathname;
 export const recordedTranscript = (): string[] => readFileSync(TRANSCRIPT_FILE, 'utf8').trimEnd().split('\n');
@@ -24,7 +24,7 @@ type Calls = Readonly<Record<string, (admin: Admin) => Promise<unknown>>>;
 const orders = (partition: number) => ({ topic: 'orders', partition });
 
 async function untilFound(find: () => Promise<readonly unknown[]>): Promise<void> {
-  while ((await find()).length === 0) await sleep(5);
+  await until(async () => (await find()).length > 0);
 }
 
 /** JVM Kafka responds to a change before its broker has applied it. The broker applies changes in order, and ACLs last, so a new ACL marks the end. */

@@ -1,12 +1,13 @@
 /** The consumer against a real broker in this process. */
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, type Stall, text } from '@skarab/client';
 import { consumerCases, FAST_GROUPS, handoverCases, Scene, take } from '@skarab/client/testing';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { limitMs, testOnBoth, testWithFaults } from '../../../../tests/harness/client-tests/both-brokers.ts';
 import { configureGroup } from '../../../../tests/harness/client-tests/groups.ts';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 let broker: TestBroker;
 let scene: Scene;
@@ -46,7 +47,7 @@ testWithFaults('says that heartbeats and fetches get no response', async (broker
   assert.deepEqual(await take(consumer, 1), ['0']);
   const rest = take(consumer, 2);
   using silence = broker.network.silence({ clientId: 'silent' });
-  while (stalls.size < 2) await sleep(10);
+  await until(() => stalls.size >= 2);
   assert.deepEqual(stalls, new Set(['heartbeat', 'fetch']));
   silence.heal();
   await consumer.close();
@@ -68,7 +69,7 @@ testOnBoth('ends a handler that took too long by its signal, and joins its group
   const watchdog = setTimeout(() => stop.abort(), limitMs(5000));
   await consumer.forEach(async ({ value, signal }) => {
     seen.push(value);
-    if (seen.length === 1) await sleep(60_000, undefined, { signal });
+    if (seen.length === 1) await simulateDelay(60_000, signal);
     else if (value === '1') stop.abort();
   });
   clearTimeout(watchdog);
@@ -134,7 +135,7 @@ testWithFaults('a consumer that closes while it joins does not keep its partitio
   broker.faults.delay('ConsumerGroupHeartbeat', 30, { clientId: 'hasty' });
   const hasty = new Kafka({ bootstrapServers: broker.bootstrapServers, clientId: 'hasty' }).consumer(options);
   const loop = take(hasty, 1);
-  while (broker.faults.pending.length > 0) await sleep(1);
+  await until(() => broker.faults.pending.length === 0);
   await hasty.close();
   assert.deepEqual(await loop, []);
   // A session lasts 45 s.
@@ -156,13 +157,12 @@ testWithFaults('a classic group does not wait for a consumer that was closed whi
   broker.faults.delay('JoinGroup', 50, { clientId: 'brief' });
   const brief = kafka.consumer({ ...options, clientId: 'brief' });
   void take(brief, 1);
-  while (broker.faults.pending.length > 0) await sleep(1);
+  await until(() => broker.faults.pending.length === 0);
   await brief.close();
   await using second = kafka.consumer(options);
   void take(second, 2);
   // A session lasts 45 s.
-  const signal = AbortSignal.timeout(20_000);
-  while (second.assignment.length === 0) await sleep(10, undefined, { signal });
+  await until(() => second.assignment.length > 0, { timeoutMs: 20_000 });
 });
 
 testWithFaults('joins with the classic protocol at once when the broker lacks the new one', async (broker) => {

@@ -1,10 +1,10 @@
 /** Metadata requests of clients after a topic was deleted, with a broker that creates the topics they name. */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Clock, systemClock } from '@skarab/base';
 import { Kafka, text } from '@skarab/client';
 import { limitMs, testOnBoth } from '../../../../tests/harness/client-tests/both-brokers.ts';
 import { deleteTopic, hasTopic } from '../../../../tests/harness/client-tests/topics.ts';
+import { quietPeriod, watchdog } from '../../../../tests/harness/delays.ts';
 
 testOnBoth('a producer does not create a topic again that it has not used for metadataMaxIdleMs', async (broker) => {
   let aheadMs = 0;
@@ -45,13 +45,10 @@ testOnBoth('a consumer does not create a topic again that matches its regular ex
   const records = consumer[Symbol.asyncIterator]();
   await records.next();
   await deleteTopic(broker, 'log-a');
-  await sleep(300);
+  await quietPeriod(300);
   assert.equal(await hasTopic(broker, 'log-a'), false);
   // Its last automatic commit does not wait for the topic.
-  assert.equal(
-    await Promise.race([consumer.close(), sleep(limitMs(5000), 'still committing', { ref: false })]),
-    undefined,
-  );
+  assert.equal(await Promise.race([consumer.close(), watchdog(limitMs(5000), 'still committing')]), undefined);
 });
 
 testOnBoth('a consumer reads a topic that was created again from the start', async (broker) => {

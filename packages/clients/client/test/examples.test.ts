@@ -2,10 +2,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@skarab/client';
-import { eventually } from '../../../../tests/harness/client-tests/any-broker.ts';
 import { testOnBoth } from '../../../../tests/harness/client-tests/both-brokers.ts';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 
 const run = (name: string): Promise<unknown> => import(`../../../../examples/client/${name}.ts`);
 
@@ -32,7 +32,7 @@ testOnBoth('the examples of the documentation work', async (broker, t) => {
     // A new share group starts at the end of its topic.
     while (!printed.has(line)) {
       await broker.produce('mails', 'a@b.example');
-      await sleep(50);
+      await simulateDelay(50);
     }
   }
   process.emit('SIGTERM');

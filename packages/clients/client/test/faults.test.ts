@@ -1,8 +1,8 @@
 /** The producer while brokers stop, restart and lose connections. */
 import assert from 'node:assert/strict';
-import { setTimeout } from 'node:timers/promises';
 import { Kafka, type RecordMetadata } from '@skarab/client';
 import { testOnClusters } from '../../../../tests/harness/client-tests/both-clusters.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 testOnClusters('acknowledged records are written exactly once and in order while leaders move', async (cluster) => {
   await cluster.createTopic({ topic: 'crashes', partitions: 3 });
@@ -23,7 +23,7 @@ testOnClusters('acknowledged records are written exactly once and in order while
     await cluster.start(broker);
     await cluster.untilInSync(['crashes']);
     const before = written;
-    while (written < before + 60) await setTimeout(5);
+    await until(() => written >= before + 60);
   }
   isRunning = false;
   await Promise.all(writers);

@@ -2,8 +2,8 @@
 import assert from 'node:assert/strict';
 import { Kafka, type SaslOptions, text } from '@skarab/client';
 import { take } from '@skarab/client/testing';
-import { eventually } from '../../../../tests/harness/client-tests/any-broker.ts';
 import { testOnBoth, testWithFaults } from '../../../../tests/harness/client-tests/both-brokers.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 
 testOnBoth('logs in with a delegation token, as its owner', async (broker) => {
   await broker.createTopic({ topic: 'delegated' });

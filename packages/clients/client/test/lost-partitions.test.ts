@@ -1,9 +1,10 @@
 /** Commits during rebalances, and of a consumer whose partitions have been with another member meanwhile: they must not move the group back. */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ConsumerOptions, Kafka } from '@skarab/client';
 import { Scene, take } from '@skarab/client/testing';
 import { limitMs, testOnBoth, testWithFaults } from '../../../../tests/harness/client-tests/both-brokers.ts';
+import { watchdog } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 testOnBoth('a record cannot be committed after the consumer has stalled and lost its partition', async (broker) => {
   const kafka = new Kafka({ bootstrapServers: broker.bootstrapServers });
@@ -25,7 +26,7 @@ testWithFaults(
     broker.faults.delay('OffsetFetch', limitMs(300));
     await using consumer = kafka.consumer(options);
     const records = take(consumer, 1);
-    while (broker.faults.pending.length > 0) await sleep(1);
+    await until(() => broker.faults.pending.length === 0);
     await using admin = kafka.admin();
     await admin.removeGroupMembers('removed');
     assert.deepEqual(await records, ['0']);
@@ -49,16 +50,16 @@ testWithFaults('a commit is not repeated for a partition that was with another m
   const refused = assert.rejects(first.commit([{ topic: 'regained', partition: 0, offset: 1 }]), {
     code: 'PARTITION_LOST',
   });
-  while (broker.faults.pending.length > 0) await sleep(1);
+  await until(() => broker.faults.pending.length === 0);
   first.subscribe('regained-other');
   batch!.markDone(0);
   void batches.next();
-  while (first.assignment.length > 0) await sleep(5);
+  await until(() => first.assignment.length === 0);
   const other = kafka.consumer(options);
   assert.equal((await take(other, 6)).length, 6);
   await other.close();
   first.subscribe('regained');
-  while (first.assignment.length === 0) await sleep(5);
+  await until(() => first.assignment.length > 0);
   await refused;
   assert.equal((await first.committed([{ topic: 'regained', partition: 0 }]))[0]?.offset, 5);
 });
@@ -76,12 +77,12 @@ testWithFaults('a consumer commits while its group waits for a member that has c
   await using crashed = kafka.consumer({ ...options, clientId: 'crashed' });
   await using added = kafka.consumer(options);
   for (const member of [survivor, crashed]) void take(member, 4);
-  while (survivor.assignment.length * crashed.assignment.length !== 2) await sleep(10);
+  await until(() => survivor.assignment.length * crashed.assignment.length === 2);
   const outage = broker.network.cut({ clientId: 'crashed' });
   broker.faults.delay('JoinGroup', 0, { clientId: 'survivor' });
   void take(added, 4);
   // The others have joined, and wait until the session of the third member ends.
-  while (broker.faults.pending.length > 0) await sleep(1);
+  await until(() => broker.faults.pending.length === 0);
   await survivor.commit([{ ...survivor.assignment[0]!, offset: 1 }], { timeoutMs: limitMs(1000) });
   // The coordinator may begin the next generation while a commit is on its way, and the response to JoinGroup may arrive later than the error.
   broker.faults.fail('OffsetCommit', 'ILLEGAL_GENERATION');
@@ -105,9 +106,9 @@ testWithFaults(
     broker.faults.delay('Metadata', 300, { clientId: 'leader' });
     await using next = kafka.consumer(options);
     const rest = take(next, 1);
-    while (broker.faults.pending.length > 0) await sleep(1);
+    await until(() => broker.faults.pending.length === 0);
     const closed = leader.close().then(() => 'closed');
-    assert.equal(await Promise.race([closed, sleep(limitMs(5000), 'still closing', { ref: false })]), 'closed');
+    assert.equal(await Promise.race([closed, watchdog(limitMs(5000), 'still closing')]), 'closed');
     assert.deepEqual(await rest, ['2']);
   },
 );

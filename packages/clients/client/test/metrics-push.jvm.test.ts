@@ -7,11 +7,10 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { Kafka } from '@skarab/client';
 import { ApiKey, type GetTelemetrySubscriptionsResponse, newGetTelemetrySubscriptionsRequest } from '@skarab/protocol';
-import { eventually } from '../../../../tests/harness/client-tests/any-broker.ts';
+import { eventually, until } from '../../../../tests/harness/eventually.ts';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import {
   type BrokerProcess,
@@ -82,9 +81,9 @@ test('JVM Kafka accepts the metrics of a producer', async (t) => {
   });
   const pushed = (): Promise<string> => readFile(file, 'utf8').catch(() => '');
   await produce(broker, async () => {
-    while (!(await pushed()).includes('terminating: false')) await sleep(50);
+    await until(async () => (await pushed()).includes('terminating: false'));
   });
-  while (!(await pushed()).includes('terminating: true')) await sleep(50);
+  await until(async () => (await pushed()).includes('terminating: true'));
   const text = inOneLine(await pushed());
   assert.match(text, /resource \{ attributes \{ key: "transactional_id" value \{ string_value: "bank" \} \} \}/);
   checkMetrics(text);
@@ -105,7 +104,7 @@ test('Skarab passes the metrics of a producer on to its collector', async (t) =>
   const broker = await startBroker(t, skarab, { env: { SKARAB_CLIENT_METRICS_URL: url } });
   await produce(broker, async () => {
     const wanted = exported.length + 2;
-    while (exported.length < wanted) await sleep(50);
+    await until(() => exported.length >= wanted);
   });
   // An export does not say whether it is the last one.
   await eventually(async () => {

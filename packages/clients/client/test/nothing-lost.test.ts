@@ -2,7 +2,6 @@
 import assert from 'node:assert/strict';
 import { Readable, Writable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { type ConsumerRecord, json, Kafka, type Transaction, text } from '@skarab/client';
 import { Scene, take } from '@skarab/client/testing';
@@ -10,6 +9,8 @@ import type { AnyBroker } from '../../../../tests/harness/client-tests/any-broke
 import { limitMs, testOnBoth } from '../../../../tests/harness/client-tests/both-brokers.ts';
 import { testOnClusters } from '../../../../tests/harness/client-tests/both-clusters.ts';
 import { configureGroup } from '../../../../tests/harness/client-tests/groups.ts';
+import { quietPeriod, simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 const sceneOf = ({ bootstrapServers }: Pick<AnyBroker, 'bootstrapServers'>): Scene =>
   new Scene(new Kafka({ bootstrapServers }));
@@ -56,7 +57,7 @@ testOnBoth('records that a signal has dropped come out of all waiting calls of c
   const producer = sceneOf(broker).kafka.producer({ signal: stop.signal });
   producer.write({ topic: 'dropped', value: 'v' });
   stop.abort();
-  await sleep(1);
+  await simulateDelay(1);
   await Promise.all(
     [producer.close(), producer.close()].map((closed) => assert.rejects(closed, /1 record was not written/)),
   );
@@ -157,7 +158,7 @@ testOnBoth('an iterator that is ended while it waits leaves the next records to 
   await using shared = kafka.shareConsumer({ groupId: 'given-up-shared', topics: topic, value: text });
   for (const iterator of [consumer[Symbol.asyncIterator](), consumer.batches(), shared[Symbol.asyncIterator]()]) {
     const waiting = iterator.next();
-    await sleep(20);
+    await simulateDelay(20);
     await iterator.return!();
     assert.equal((await waiting).done, true);
   }
@@ -179,7 +180,7 @@ testOnBoth('every call of close waits for the record in hand, which is then done
     const begun = Promise.withResolvers<void>();
     const handle = async (): Promise<void> => {
       begun.resolve();
-      await sleep(300);
+      await simulateDelay(300);
       events.push('handled');
     };
     const loop = async (): Promise<void> => {
@@ -203,7 +204,7 @@ testOnBoth('a loop, a handler or a listener that closes its consumer does not wa
   assert.equal(await committedOffset(scene, 'self'), 1);
   const handling = scene.kafka.consumer(options);
   await handling.forEach(async () => {
-    await sleep(1);
+    await simulateDelay(1);
     await handling.close(limits);
   });
   await configureGroup(broker, 'self-shared', { 'share.auto.offset.reset': 'earliest' });
@@ -217,8 +218,8 @@ testOnBoth('a pause before the first loop applies to the partitions that come', 
   await using consumer = scene.kafka.consumer(await scene.filled('paused-early', 1, 1));
   consumer.pause();
   const first = take(consumer, 1);
-  while (consumer.positions().length === 0) await sleep(5);
-  assert.equal(await Promise.race([first, sleep(100, 'paused')]), 'paused');
+  await until(() => consumer.positions().length > 0);
+  assert.equal(await Promise.race([first, quietPeriod(100).then(() => 'paused')]), 'paused');
   consumer.resume();
   assert.deepEqual(await first, ['0']);
 });
@@ -232,7 +233,7 @@ testOnBoth('a new group commits the end at which it starts at once', async (brok
     autoCommitIntervalMs: 3_600_000,
   });
   void take(consumer, 1);
-  while ((await committedOffset(scene, 'from-the-end')) !== 2) await sleep(10);
+  await until(async () => (await committedOffset(scene, 'from-the-end')) === 2);
 });
 
 testOnBoth('a fetch may wait for longer than requestTimeoutMs', async (broker) => {
@@ -249,7 +250,7 @@ testOnClusters('old and new clients go on when the bootstrap server has left', a
   await using admin = kafka.admin();
   await admin.createTopics({ name: 'outlives', partitions: 1, replicationFactor: 3 });
   await cluster.stop(1);
-  while (!(await admin.listTopics()).some(({ name }) => name === 'outlives')) await sleep(10);
+  await until(async () => (await admin.listTopics()).some(({ name }) => name === 'outlives'));
   await using producer = kafka.producer();
   await producer.send({ topic: 'outlives', value: 'v' });
   assert.deepEqual(await new Scene(kafka).read('outlives', 1), ['v']);

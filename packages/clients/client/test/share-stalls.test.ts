@@ -1,12 +1,13 @@
 /** A share consumer that stops working says so. */
 import assert from 'node:assert/strict';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Clock, systemClock } from '@skarab/base';
 import { type ClientEvents, Kafka, type ShareConsumer, type Stall } from '@skarab/client';
 import type { AnyBroker } from '../../../../tests/harness/client-tests/any-broker.ts';
 import { testOnBoth, testWithFaults } from '../../../../tests/harness/client-tests/both-brokers.ts';
 import { configureGroup } from '../../../../tests/harness/client-tests/groups.ts';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 /** Creates a topic with two records, and returns the options of a share group that reads them. */
 async function queue(broker: AnyBroker, name: string) {
@@ -36,11 +37,11 @@ testOnBoth('says that the application works on a record for too long, or leaves 
     onStalled: ({ what }) => void stalls.push(what),
   });
   for await (const _ of consumer) {
-    while (stalls.length < 1) await sleep(10, undefined, { signal: t.signal });
+    await until(() => stalls.length >= 1);
     assert.deepEqual([stalls, events, stallCount(consumer, 'handler')], [['handler'], ['slow handler'], 1]);
     break;
   }
-  while (stalls.length < 2) await sleep(10, undefined, { signal: t.signal });
+  await until(() => stalls.length >= 2);
   assert.deepEqual(stalls, ['handler', 'handler']);
 });
 
@@ -53,11 +54,11 @@ testWithFaults('says that heartbeats and fetches get no response', async (broker
   const consumer = kafka.shareConsumer({ ...(await queue(broker, 'silent-queue')), fetchMaxWaitMs: 20, onStalled });
   let count = 0;
   const reading = consumer.forEach(() => void count++);
-  while (count < 2) await sleep(10, undefined, { signal: t.signal });
+  await until(() => count >= 2);
   for (let expected = 3; expected < 10; expected++) {
     aheadMs += 10_000;
     await broker.produce('silent-queue', 'c');
-    while (count < expected) await sleep(10, undefined, { signal: t.signal });
+    await until(() => count >= expected);
   }
   assert.ok(!stalls.has('fetch'), 'fetches had responses');
   using silence = broker.network.silence({ clientId: 'silent' });
@@ -65,7 +66,7 @@ testWithFaults('says that heartbeats and fetches get no response', async (broker
     aheadMs += 10_000;
     // Without a timer that is due, only a call makes the consumer look at the clock.
     void consumer.forEach(() => {}, { concurrency: 1 });
-    await sleep(10, undefined, { signal: t.signal });
+    await simulateDelay(10, t.signal);
   }
   assert.deepEqual(stalls, new Set(['heartbeat', 'fetch']));
   assert.ok(consumer.stalls().some(({ what }) => what === 'fetch'));

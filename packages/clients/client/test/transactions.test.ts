@@ -2,14 +2,14 @@
 import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { Kafka, text } from '@skarab/client';
 import { Scene, take, transactionCases } from '@skarab/client/testing';
 import { startBroker } from '@skarab/testing';
-import { eventually } from '../../../../tests/harness/client-tests/any-broker.ts';
 import { lasting } from '../../../../tests/harness/client-tests/any-faults.ts';
 import { limitMs, testAlone, testWithFaults } from '../../../../tests/harness/client-tests/both-brokers.ts';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { eventually, until } from '../../../../tests/harness/eventually.ts';
 
 async function useVersion(kafka: Kafka, level: number): Promise<void> {
   await using admin = kafka.admin();
@@ -120,12 +120,12 @@ testAlone('requests that are repeated after a lost connection do not reach the n
         transaction.write({ topic: 'repeated', value: 'lost' });
         const offsets = [{ topic: 'repeated', partition: 0, offset: 1 }];
         transaction.sendOffsets(offsets, { groupId: 'repeated' }).catch(() => {});
-        while (broker.faults.pending.length > 1) await sleep(1);
+        await until(() => broker.faults.pending.length <= 1);
         throw new Error('no funds');
       });
       await assert.rejects(failed, /no funds/);
       await producer.transaction(async (transaction) => {
-        await sleep(1000);
+        await simulateDelay(1000);
         await transaction.send({ topic: 'repeated', value: 'paid' });
       });
     });

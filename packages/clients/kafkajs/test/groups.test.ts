@@ -1,10 +1,12 @@
 /** Groups with members of both libraries, and with assigners of the application. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka, logLevel, PartitionAssigners } from '@skarab/kafkajs';
+import { startBroker } from '@skarab/testing';
 import type { PartitionAssigner } from 'kafkajs';
 import { limitMs, testOnBoth } from '../../../../tests/harness/client-tests/both-brokers.ts';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { assertFasterThan } from '../../../../tests/harness/time-limits.ts';
 import { compare, kafkajs, type Library, openLibrary, ours } from './libraries.ts';
 
@@ -144,7 +146,7 @@ testOnBoth('a partition continues at once after a seek', async (broker) => {
   const startMs = performance.now();
   for (let i = 0; i < 3; i++) {
     // A request for the next message is in flight by now.
-    await sleep(50);
+    await simulateDelay(50);
     const again = next();
     consumer.seek({ topic, partition: 0, offset: '0' });
     await again;
@@ -152,6 +154,19 @@ testOnBoth('a partition continues at once after a seek', async (broker) => {
   assert.equal(received, 4);
   assertFasterThan(limitMs(1300), performance.now() - startMs, 'three seeks');
   await consumer.disconnect();
+});
+
+test('a seek waits for the fetch in flight, so a fetch waits 500 ms by default instead of 5 s', async () => {
+  await using broker = await startBroker({ topics: ['idle'] });
+  const waitsMs: number[] = [];
+  broker.faults.delay('Fetch', 0, { when: ({ maxWaitMs }) => waitsMs.push(maxWaitMs) > 0 });
+  const kafka = new Kafka({ brokers: [broker.bootstrapServers], logLevel: logLevel.NOTHING });
+  const consumer = kafka.consumer({ groupId: 'idle' });
+  await consumer.subscribe({ topic: 'idle' });
+  await consumer.run({ eachMessage: async () => {} });
+  await until(() => waitsMs.length > 0);
+  await consumer.disconnect();
+  assert.equal(waitsMs[0], 500);
 });
 
 /** As NestJS does it: version 1 without the fields of that version, and data of the application. */

@@ -1,11 +1,12 @@
 /** Runs, pauses, transactions and connections at their beginnings and ends, and what must not be lost there. */
 import assert from 'node:assert/strict';
 import { connect } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Consumer, ConsumerConfig, EachBatchPayload, ISocketFactory } from 'kafkajs';
 import type { AnyBroker } from '../../../../tests/harness/client-tests/any-broker.ts';
 import { testOnBoth } from '../../../../tests/harness/client-tests/both-brokers.ts';
 import { testOnClusters } from '../../../../tests/harness/client-tests/both-clusters.ts';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { openLibrary, ours } from './libraries.ts';
 
 const QUICK = { retries: 1, initialRetryTime: 10 };
@@ -22,10 +23,6 @@ async function consumerOf(
   const consumer = openLibrary(ours, broker).consumer({ groupId: topic, maxWaitTimeInMs: 20, ...config });
   await consumer.subscribe({ topic, fromBeginning });
   return consumer;
-}
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await sleep(5);
 }
 
 const valuesOf = async (broker: AnyBroker, topic: string): Promise<string> =>
@@ -141,7 +138,7 @@ testOnBoth('a handler can stop its consumer, and other calls of stop wait for th
     eachMessage: async () => {
       await consumer.disconnect();
       events.push('stopping');
-      await sleep(100);
+      await simulateDelay(100);
       events.push('handled');
     },
   });
@@ -307,7 +304,7 @@ testOnBoth(
           return;
         }
         events.push('begun');
-        await sleep(100);
+        await simulateDelay(100);
         events.push('handled');
       },
     });
@@ -321,7 +318,7 @@ testOnBoth('disconnect ends the retries of connect', async (broker) => {
   const brokers = () => [address];
   const producer = new ours.Kafka({ brokers, logLevel: ours.logLevel.NOTHING }).producer();
   const connecting = assert.rejects(producer.connect());
-  await sleep(20);
+  await simulateDelay(20);
   await producer.disconnect();
   address = broker.bootstrapServers;
   await connecting;

@@ -1,14 +1,15 @@
 /** Producing and consuming with the adapter and with kafkajs itself. */
 import assert from 'node:assert/strict';
 import { type AddressInfo, connect } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { connect as connectSecurely, createServer } from 'node:tls';
 import { Kafka as Client } from '@skarab/client';
 import { CompressionTypes, Kafka, logLevel } from '@skarab/kafkajs';
 import { CertificateAuthority } from '@skarab/network/testing';
-import { type AnyBroker, eventually } from '../../../../tests/harness/client-tests/any-broker.ts';
+import type { AnyBroker } from '../../../../tests/harness/client-tests/any-broker.ts';
 import { limitMs, testOnBoth, testWithFaults } from '../../../../tests/harness/client-tests/both-brokers.ts';
 import { deleteTopic, untilPartitions } from '../../../../tests/harness/client-tests/topics.ts';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import { compare, openLibrary, ours } from './libraries.ts';
 
 const timestamp = String(Date.now());
@@ -228,7 +229,7 @@ testOnBoth('only the first messages wait for partitions that a topic has lost', 
   await admin.createTopics({ topics: [{ topic, numPartitions: 1 }] });
   await untilPartitions(broker, topic, 1);
   const first = producer.send({ topic, messages });
-  const isLate = sleep(2000).then(() => producer.send({ topic, messages }));
+  const isLate = simulateDelay(2000).then(() => producer.send({ topic, messages }));
   assert.deepEqual(
     (await isLate).map(({ partition }) => partition),
     [0],
@@ -245,9 +246,9 @@ testWithFaults('messages wait for the end of an outage', async (broker) => {
   await producer.send({ topic, messages: [{ value: 'before' }] });
   const outage = broker.network.cut();
   const sends = [producer.send({ topic, messages: [{ value: 'early' }] })];
-  await sleep(1500);
+  await simulateDelay(1500);
   sends.push(producer.send({ topic, messages: [{ value: 'late' }] }));
-  await sleep(500);
+  await simulateDelay(500);
   outage.heal();
   await Promise.all(sends);
   await producer.disconnect();

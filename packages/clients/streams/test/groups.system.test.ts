@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type AclBinding, Kafka } from '@skarab/client';
 import { NotOwnerError, Topology } from '@skarab/streams';
-import { eventually, lines, sceneOf, textTopic, wordCount } from './running-scene.ts';
+import { quietPeriod } from '../../../../tests/harness/delays.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
+import { lines, sceneOf, textTopic, wordCount } from './running-scene.ts';
 
 test('responds to queries for its own keys, and names the owner of the others', async (t) => {
   const { broker, start, untilLatest } = await sceneOf(t, { in: 2, out: 1 });
@@ -167,7 +168,7 @@ test('closes an idle window by the clock, but not while the broker is silent', a
   await broker.produce('in', { key: 'a', value: '' });
   await start(app);
   await silenced.promise;
-  await sleep(4000);
+  await quietPeriod(4000);
   assert.deepEqual(await broker.messages('out'), []);
   broker.network.heal();
   broker.dropConnections();

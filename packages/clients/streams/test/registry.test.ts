@@ -6,7 +6,8 @@ import { avro, SchemaRegistry } from '@skarab/serde';
 import { RegistryStub } from '@skarab/serde/testing';
 import { Topology, topic } from '@skarab/streams';
 import { TestDriver } from '@skarab/streams/testing';
-import { eventually, sceneOf, textTopic } from './running-scene.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
+import { sceneOf, textTopic } from './running-scene.ts';
 
 interface Sum {
   total: number;

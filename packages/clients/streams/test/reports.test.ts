@@ -4,7 +4,8 @@ import { test } from 'node:test';
 import { json, text } from '@skarab/client';
 import { long, Topology, topic, windowed } from '@skarab/streams';
 import { TestDriver } from '@skarab/streams/testing';
-import { eventually, lines, sceneOf, textTopic } from './running-scene.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
+import { lines, sceneOf, textTopic } from './running-scene.ts';
 
 const prices = topic('prices', { key: text, value: json<number>() });
 const PRICES = [

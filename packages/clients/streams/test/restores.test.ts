@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { text } from '@skarab/client';
 import { Topology } from '@skarab/streams';
-import { eventually, lines, type RunningMember, sceneOf, textTopic, wordCount } from './running-scene.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
+import { lines, type RunningMember, sceneOf, textTopic, wordCount } from './running-scene.ts';
 
 const CHANGELOG = 'app-values-changelog';
 

@@ -7,9 +7,7 @@ import type { TestContext } from 'node:test';
 import { type Admin, Kafka, text } from '@skarab/client';
 import { type Streams, type StreamsEvent, type StreamsOptions, startStreams, Topology, topic } from '@skarab/streams';
 import { startBroker, type TestBroker } from '@skarab/testing';
-import { eventually } from '../../../../tests/harness/client-tests/any-broker.ts';
-
-export { eventually };
+import { eventually } from '../../../../tests/harness/eventually.ts';
 
 export const textTopic = (name: string) => topic(name, { key: text, value: text });
 

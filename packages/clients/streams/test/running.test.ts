@@ -8,7 +8,8 @@ import { InMemorySpanExporter, SimpleSpanProcessor, TracerProvider } from '@open
 import type { Serde } from '@skarab/client';
 import { json, Kafka, openTelemetry, text } from '@skarab/client';
 import { Topology, topic } from '@skarab/streams';
-import { eventually, lines, type Scene, sceneOf, textTopic, wordCount } from './running-scene.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
+import { lines, type Scene, sceneOf, textTopic, wordCount } from './running-scene.ts';
 
 function untilNoLag({ admin }: Scene, name: string): Promise<void> {
   return eventually(async () => {

@@ -4,7 +4,8 @@ import { test } from 'node:test';
 import { text } from '@skarab/client';
 import { long, Topology, topic, windowed } from '@skarab/streams';
 import { TestDriver } from '@skarab/streams/testing';
-import { eventually, sceneOf, textTopic } from './running-scene.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
+import { sceneOf, textTopic } from './running-scene.ts';
 
 const [a, b, c, out] = [textTopic('a'), textTopic('b'), textTopic('c'), textTopic('out')];
 

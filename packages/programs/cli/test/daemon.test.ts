@@ -9,9 +9,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 const bin = join(dirname(fileURLToPath(import.meta.url)), '../../../..', 'bin');
 const run = promisify(execFile);
@@ -22,10 +22,6 @@ import socket, sys
 s = socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM)
 s.bind(sys.argv[1])
 while True: print(s.recv(4096).decode().split('\\n')[0], flush=True)`;
-
-async function until(condition: () => boolean): Promise<void> {
-  while (!condition()) await sleep(50);
-}
 
 test('a daemon logs to server.log, opens it again on SIGHUP, notifies systemd, and stops by its ID', {
   skip: process.platform !== 'linux',

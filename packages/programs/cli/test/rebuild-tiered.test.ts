@@ -48,7 +48,7 @@ test('brings back records, offsets and aborts in a new cluster, which goes on an
   await Promise.all([old.untilRemote(6), old.untilRemote(1, 1)]);
   const before = await old.consume(5);
   assert.deepEqual(before, ['1 a', '4 b', '5 c']);
-  await eventually(() => bucket.paths('.log').length === 5, { ignoreErrors: true });
+  await eventually(() => bucket.paths('.log').length === 5);
   await old.end();
 
   const fresh = await newCluster(bucket, 3);
@@ -182,7 +182,7 @@ test('finds nothing to rebuild after the reset of a test cluster, which deletes 
   await produce(['a', 'local']);
   await untilRemote(1);
   await cluster.reset();
-  await eventually(() => bucket.paths('.log').length === 0, { ignoreErrors: true });
+  await eventually(() => bucket.paths('.log').length === 0);
   assert.match((await run('rebuild-tiered', '--create-topics')).stderr, /The store has no segment/);
   await admin.deleteRecords(
     [0, 1].map((partition) => ({ topic: '__remote_log_metadata', partition, before: 'latest' as const })),

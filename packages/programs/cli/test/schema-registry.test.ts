@@ -3,9 +3,9 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { runProgram } from '@skarab/command-line/testing';
 import { startBroker } from '@skarab/testing';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { serviceCommand } from '../src/service/service-command.ts';
 import { SERVICES } from '../src/service/services.ts';
 import { skarab } from '../src/skarab.ts';
@@ -22,7 +22,7 @@ test('options override variables, which override the file', async (t) => {
   await using admin = (await broker.client()).admin();
   // The node takes part in the election once it has started.
   const elected = async (): Promise<string> => {
-    while (!t.signal.aborted && (await admin.listGroupOffsets('schema-registry')).offsets.length === 0) await delay(20);
+    await until(async () => (await admin.listGroupOffsets('schema-registry')).offsets.length > 0);
     return 'SIGTERM';
   };
   const env = {

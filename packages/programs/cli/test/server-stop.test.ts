@@ -1,12 +1,12 @@
 /** Which of several nodes kafka-server-stop.sh stops. Sleeping processes stand in for them, and a script for `ps`, so that other nodes are safe. */
 import assert from 'node:assert/strict';
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 const script = join(import.meta.dirname, '../../../..', 'bin', 'kafka-server-stop.sh');
 
@@ -38,20 +38,20 @@ function startNodes(t: TestContext) {
   const env = { ...process.env, PATH: `${directory}:${process.env['PATH']}` };
   return async (...args: string[]): Promise<{ stdout: string; stopped: number[] }> => {
     const { stdout } = await promisify(execFile)(script, args, { env }).catch((error) => error as { stdout: string });
-    // The signal has been sent, but the process may still exist.
+    // The signal has been sent, but the process may still exist. It ends by the first fatal signal that it received.
     const ended = Array.from(nodes, async ([id, node]) => {
-      const exit = node.exitCode !== null || node.signalCode !== null || once(node, 'exit').then(() => true);
-      return (await Promise.race([exit, new Promise((resolve) => setTimeout(resolve, 300, false))])) ? [id] : [];
+      node.kill('SIGVTALRM');
+      await until(() => node.signalCode);
+      return node.signalCode === 'SIGTERM' ? [id] : [];
     });
     return { stdout, stopped: (await Promise.all(ended)).flat() };
   };
 }
 
 test('kafka-server-stop.sh stops nodes by ID, by role, or all', { skip: process.platform !== 'linux' }, async (t) => {
-  const stop = startNodes(t);
+  const stop = (...args: string[]) => startNodes(t)(...args);
   assert.deepEqual(await stop('--node-id=7'), { stdout: 'No kafka server to stop\n', stopped: [] });
   assert.deepEqual((await stop('--process-role=controller', '--node-id=1')).stopped, [1]);
-  const others = startNodes(t);
-  assert.deepEqual((await others('--process-role=controller')).stopped, [2, 3]);
-  assert.deepEqual((await others()).stopped, [1, 2, 3]);
+  assert.deepEqual((await stop('--process-role=controller')).stopped, [2, 3]);
+  assert.deepEqual((await stop()).stopped, [1, 2, 3]);
 });

@@ -54,7 +54,7 @@ export async function connect({ file, closers }: ReturnType<typeof newBucket>, b
   const [admin, producer] = [kafka.admin(), kafka.producer()];
   const close = () => Promise.all([admin.close(), producer.close()]);
   closers.push(close);
-  await eventually(() => admin.describeTopics('__remote_log_metadata'), { ignoreErrors: true });
+  await eventually(() => admin.describeTopics('__remote_log_metadata'));
   const offset = async (at: 'earliest' | 'earliest-local' | 'latest', partition = 0): Promise<number> =>
     (await admin.listOffsets({ topic: TOPIC, partition, at })).offset;
   return {

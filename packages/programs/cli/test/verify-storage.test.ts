@@ -3,11 +3,11 @@ import { copyFileSync, existsSync, mkdtempSync, readdirSync, rmSync, writeFileSy
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { Kafka } from '@skarab/client';
 import { runProgram } from '@skarab/command-line/testing';
 import { startBroker } from '@skarab/testing';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { skarab } from '../src/skarab.ts';
 import { verifyStorageCommand } from '../src/tiered/verify-storage-command.ts';
 
@@ -35,7 +35,7 @@ test('lists missing, orphaned and foreign objects, and deletes only the orphans'
   const verify = (...args: string[]) =>
     runProgram(program, ['verify-storage', file, '--bootstrap-server', broker.bootstrapServers, ...args]);
   const isCopied = async () => (await verify()).stdout.startsWith('Segments: 2 finished');
-  for (let left = 1000; !(await isCopied()); await sleep(50)) assert.ok(left-- > 0);
+  await until(isCopied);
   assert.equal((await verify()).code, 0);
 
   const keys = readdirSync(bucket, { recursive: true, encoding: 'utf8' })

@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { Consumer as PlatformaticConsumer } from '@platformatic/kafka';
 import { startBroker, startCluster, type TestBroker, type TestCluster } from '@skarab/testing';
 import { CompressionTypes, type Consumer, Kafka, logLevel } from 'kafkajs';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { processorTimer } from '../../../../tests/harness/time-limits.ts';
 
 const YEAR_MS = 365 * 24 * 3_600_000;
@@ -58,7 +59,8 @@ test('stamps records with the time of the broker', async () => {
   await broker.produce('orders', 'late');
   const [message] = await broker.messages('orders');
   assert.ok(message!.timestamp.getTime() >= Date.now() + 7_190_000);
-  assert.ok(Math.abs(broker.clock.now() - Date.now() - 7_200_000) < 1000);
+  const [beforeMs, nowMs, afterMs] = [Date.now(), broker.clock.now(), Date.now()];
+  assert.ok(nowMs - 7_200_000 > beforeMs - 1000 && nowMs - 7_200_000 < afterMs + 1000);
 });
 
 test('removes a lost member from its group and keeps the connected one', async (t) => {
@@ -90,8 +92,7 @@ test('removes a lost member of the consumer protocol (KIP-848) and keeps the con
   };
   const alive = await start('alive');
   const untilAssigned = async (partitions: number): Promise<void> => {
-    while (alive.assignments?.[0]?.partitions.length !== partitions)
-      await new Promise((resolve) => setTimeout(resolve, 10));
+    await until(() => alive.assignments?.[0]?.partitions.length === partitions);
   };
   await start('lost');
   await untilAssigned(1);

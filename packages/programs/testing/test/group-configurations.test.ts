@@ -17,6 +17,7 @@ import {
   newStreamsGroupHeartbeatRequestTopology,
 } from '@skarab/protocol';
 import { startBroker, type TestBroker } from '@skarab/testing';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 
 interface Response {
@@ -37,13 +38,11 @@ async function connect(t: TestContext, { port }: TestBroker) {
   t.after(() => client.close());
   await client.call(ApiKey.FIND_COORDINATOR, 6, newFindCoordinatorRequest({ coordinatorKeys: ['shared'] }));
   /** Repeats a request until the coordinator has started. */
-  const call = async <R extends Response>(apiKey: number, version: number, request: object): Promise<R> => {
-    for (;;) {
+  const call = <R extends Response>(apiKey: number, version: number, request: object): Promise<R> =>
+    until(async () => {
       const response = await client.call<R>(apiKey, version, request);
-      if (!TRANSIENT.has(response.errorCode)) return response;
-      await new Promise((resolve) => setTimeout(resolve, 10));
-    }
-  };
+      return !TRANSIENT.has(response.errorCode) && response;
+    });
   return { client, call };
 }
 

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { Consumer, stringDeserializers } from '@platformatic/kafka';
 import { startBroker, startCluster } from '@skarab/testing';
 import { type ConsumerConfig, Kafka, logLevel } from 'kafkajs';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
 import { ShareConsumer } from './share-consumer.ts';
 
 const topics = [{ topic: 'orders', partitions: 2 }];
@@ -45,7 +46,7 @@ test('untilConsumed resolves once the offsets are committed', async () => {
   await using broker = await startBroker({ topics });
   const received: string[] = [];
   await using _consumer = await consume(broker, async (value) => {
-    await new Promise((resolve) => setTimeout(resolve, 20));
+    await simulateDelay(20);
     received.push(value);
   });
   await broker.untilGroupStable('billing');

@@ -4,6 +4,7 @@ import { test } from 'node:test';
 import { Producer as PlatformaticProducer, stringSerializers } from '@platformatic/kafka';
 import { startBroker, startCluster, type TestBroker, type TestCluster } from '@skarab/testing';
 import { Kafka, logLevel, type Producer } from 'kafkajs';
+import { quietPeriod } from '../../../../tests/harness/delays.ts';
 
 async function producerOf({ bootstrapServers }: TestBroker | TestCluster, clientId: string): Promise<Producer> {
   const kafka = new Kafka({
@@ -53,7 +54,7 @@ test('delivers the bytes of a silent connection after the fault', async () => {
   await sendOne();
   const silence = broker.network.silence({ clientId: 'billing' });
   const sent = sendOne();
-  const outcome = await Promise.race([sent, new Promise((resolve) => setTimeout(resolve, 100, 'nothing'))]);
+  const outcome = await Promise.race([sent, quietPeriod(100).then(() => 'nothing')]);
   assert.equal(outcome, 'nothing');
   silence.heal();
   assert.equal((await sent).offsets?.[0]?.offset, 1n);
@@ -72,7 +73,10 @@ test('delays and slows down connections while a fault is in scope', async () => 
     using _limit = broker.network.limit(100_000, { clientId: 'billing' });
     assert.ok((await elapsedMs(() => send(producer, 'x'.repeat(10_000)))) >= 99);
   }
-  assert.ok((await elapsedMs(() => send(producer))) < 199);
+  {
+    using _endless = broker.network.delay(3_600_000);
+  }
+  await send(producer);
   await producer.disconnect();
 });
 
@@ -92,7 +96,7 @@ test('cuts clients from one broker of a cluster, which still replicates', async 
   const { leader } = cluster.partitionState('orders', 0);
   cluster.network.cut({ brokerId: leader });
   await assert.rejects(send(producer));
-  await new Promise((resolve) => setTimeout(resolve, 2000));
+  await quietPeriod(2000);
   assert.equal(cluster.partitionState('orders', 0).isr.length, 2);
   cluster.heal();
   await producer.connect();

@@ -17,7 +17,14 @@ async function valuesOf(broker: TestBroker): Promise<unknown[]> {
 
 /** Consumes until `count` messages have been received and committed; returns them. The consumer is still connected. */
 async function consume(broker: TestBroker, count: number): Promise<AsyncDisposable & { readonly values: string[] }> {
-  const consumer = kafkaOf(broker).consumer({ groupId: 'billing', maxWaitTimeInMs: 100, heartbeatInterval: 100 });
+  // A rebalance that waited for a member of the original would not end before the test's timeout.
+  const timeouts = { sessionTimeout: 1_800_000, rebalanceTimeout: 1_800_000 };
+  const consumer = kafkaOf(broker).consumer({
+    groupId: 'billing',
+    maxWaitTimeInMs: 100,
+    heartbeatInterval: 100,
+    ...timeouts,
+  });
   await consumer.connect();
   await consumer.subscribe({ topic: 'orders', fromBeginning: true });
   const values: string[] = [];

@@ -8,7 +8,6 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { after, before, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
 import {
   ApiKey,
@@ -19,6 +18,8 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
+import { quietPeriod, simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { type BrokerProcess, startBrokerProcess } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { skarab, waitForTopics } from '../../../../tests/harness/raw-client/brokers.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
@@ -46,13 +47,12 @@ function residentBytes(): number {
 
 /** Checks that the log has one line about the connection from a local port. Lines reach the file with a delay. */
 async function expectOneLogLine(localPort: number): Promise<void> {
-  const deadline = Date.now() + 3_000;
-  for (;;) {
+  const lines = await until(() => {
     const log = readFileSync(broker.logFile, 'utf8').split('\n');
-    const lines = log.filter((line) => line.includes(`127.0.0.1:${localPort}-`));
-    if (lines.length === 0 && Date.now() < deadline) await sleep(20);
-    else return assert.equal(lines.length, 1, lines.join('\n') || 'no log line');
-  }
+    const found = log.filter((line) => line.includes(`127.0.0.1:${localPort}-`));
+    return found.length > 0 && found;
+  }, 'a log line');
+  assert.equal(lines.length, 1, lines.join('\n'));
 }
 
 async function expectServed(): Promise<void> {
@@ -86,7 +86,10 @@ function plainConnection(): Promise<Plain> {
 
 async function endsWithin(plain: Plain, timeoutMs: number): Promise<boolean> {
   const timer = new AbortController();
-  const late = sleep(timeoutMs, false, { signal: timer.signal }).catch(() => false);
+  const late = simulateDelay(timeoutMs, timer.signal).then(
+    () => false,
+    () => false,
+  );
   const ended = await Promise.race([plain.ended.then(() => true), late]);
   timer.abort();
   return ended;
@@ -173,7 +176,7 @@ test('serves a client that sends one byte at a time', async () => {
   const response = client.responseTo(correlationId, 'slow Metadata', 20_000);
   for (const byte of bytes) {
     client.write(Uint8Array.of(byte));
-    await sleep(2);
+    await simulateDelay(2);
   }
   assert((await response).length > 10);
   client.close();
@@ -246,7 +249,7 @@ test('buffers no responses for clients that do not read', async (t) => {
       return reader;
     }),
   );
-  await sleep(1_000);
+  await quietPeriod(1_000);
   const grown = (residentBytes() - before) / MEGABYTE;
   t.diagnostic(`20 readers with 400 responses of 8 MB in flight: ${grown.toFixed(1)} MB`);
   const started = performance.now();

@@ -3,7 +3,6 @@ import assert from 'node:assert/strict';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { type Uuid, ZERO_UUID } from '@skarab/base';
 import { ConfigResourceType } from '@skarab/config';
@@ -16,6 +15,7 @@ import {
   type PushTelemetryRequest,
 } from '@skarab/protocol';
 import { compress, compressionTypes } from '@skarab/records';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { type BrokerProcess, connectTo, skarab, startBroker } from '../../../../tests/harness/raw-client/brokers.ts';
 import type { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { recordedFromJvm } from '../../../../tests/harness/recordings.ts';
@@ -67,7 +67,7 @@ class Session {
     const resource = { resourceType: ConfigResourceType.CLIENT_METRICS, resourceName: 's', configs };
     const request = newIncrementalAlterConfigsRequest({ resources: [resource] });
     await this.#client.call(ApiKey.INCREMENTAL_ALTER_CONFIGS, 1, request);
-    while ((await this.get(ZERO_UUID)).requestedMetrics.length === 0) await sleep(50);
+    await until(async () => (await this.get(ZERO_UUID)).requestedMetrics.length > 0);
   }
 }
 

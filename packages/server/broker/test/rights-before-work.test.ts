@@ -1,9 +1,9 @@
 /** Every handler of both listeners checks the rights of its client before it reads a file, calls a provider or changes anything. */
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ApiKey, apiCodecs, apiInfo, ErrorCode, errorName } from '@skarab/protocol';
 import { MemoryStorage } from '@skarab/storage';
+import { quietPeriod } from '../../../../tests/harness/delays.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { type AccessRule, accessRules, type ListenerKind } from '../../../../tools/api-access/access-rules.ts';
 import { ADMIN, authorizationProperties, createTopics, userOf } from './authorization/authorization-script.ts';
@@ -63,7 +63,7 @@ async function state(): Promise<unknown> {
 
 /** The node goes on writing for a moment after it has created topics. */
 async function settledState(): Promise<unknown> {
-  for (let before: unknown; ; await sleep(300)) {
+  for (let before: unknown; ; await quietPeriod(300)) {
     const now = await state();
     if (JSON.stringify(now) === JSON.stringify(before)) return now;
     before = now;

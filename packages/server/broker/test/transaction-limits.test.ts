@@ -1,7 +1,6 @@
 /** Compares transaction timeouts, expiry of transactional IDs and two-phase commit with JVM Kafka. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   ApiKey,
   type DescribeTransactionsResponse,
@@ -16,6 +15,7 @@ import {
   newFindCoordinatorRequest,
   type ProduceResponse,
 } from '@skarab/protocol';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import {
   connectTo,
   type Distribution,
@@ -55,11 +55,14 @@ class Session {
   }
 
   async until<R>(send: () => Promise<R>, isDone: (response: R) => boolean): Promise<R> {
-    for (const deadline = Date.now() + 20_000; ; await sleep(20)) {
+    return await eventually(async () => {
       const response = await send();
-      if (isDone(response)) return response;
-      assert(Date.now() < deadline, `gave up at ${JSON.stringify(response, (_key, value) => `${value}`)}`);
-    }
+      assert(
+        isDone(response),
+        JSON.stringify(response, (_key, value) => `${value}`),
+      );
+      return response;
+    });
   }
 
   /** Initializes a producer with version 6, and notes the result. */

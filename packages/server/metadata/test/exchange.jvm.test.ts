@@ -17,6 +17,7 @@ import {
 } from '@skarab/protocol';
 import { raftLogDirectory } from '@skarab/raft';
 import { DiskStorage } from '@skarab/storage';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
 import { type KafkaJvm, requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import type { MetadataImage } from '../src/core/image/metadata-image.ts';
 import { access, DIRECTORY_ID, format, joinBroker, startNode, type TestNode } from './test-node.ts';
@@ -97,7 +98,7 @@ async function writeMetadata(running: TestNode): Promise<void> {
   );
   const dropped = newCreatableTopic({ name: 'dropped', numPartitions: 40, replicationFactor: 1 });
   await node.controller.createTopics(v(7), newCreateTopicsRequest({ topics: [dropped] }), access);
-  for (let turn = 0; turn < 100; turn++) await new Promise((resolve) => setTimeout(resolve, 1));
+  for (let turn = 0; turn < 100; turn++) await simulateDelay(1);
   const request = newDeleteTopicsRequest({
     timeoutMs: 5_000,
     topics: [{ name: 'dropped', topicId: 'AAAAAAAAAAAAAAAAAAAAAA' }],

@@ -19,27 +19,19 @@ import {
 } from '@skarab/protocol';
 import { openRaftLog, type RaftLog } from '@skarab/raft';
 import { MemoryStorage } from '@skarab/storage';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { freePort } from '../../../../tests/harness/ports.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { TcpController } from './tcp-controller.ts';
 import { access, CLUSTER_ID, format, joinBroker, startNode, type TestNode } from './test-node.ts';
 
-const WAIT_MS = 30_000;
 const directoryIdOf = (id: number) => `DIRECTORY00000000000${id}A`;
 
 interface Ours extends TestNode {
   readonly id: number;
   readonly listener: TcpController;
   readonly log: RaftLog;
-}
-
-async function until(condition: () => boolean | Promise<boolean>, description: string): Promise<void> {
-  const deadlineMs = Date.now() + WAIT_MS;
-  while (!(await condition())) {
-    if (Date.now() > deadlineMs) throw new Error(`timed out waiting until ${description}`);
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
 }
 
 async function startOurs(id: number, bootstrapPorts: readonly number[]): Promise<Ours> {
@@ -70,12 +62,12 @@ async function startOurs(id: number, bootstrapPorts: readonly number[]): Promise
 async function changeVoter(
   change: () => Promise<{ readonly errorCode: number; readonly errorMessage: string | null }>,
 ): Promise<void> {
-  for (let tries = 1; ; tries++) {
+  await until(async () => {
     const { errorCode, errorMessage } = await change();
-    if (errorCode === ErrorCode.NONE) return;
-    if (errorCode !== ErrorCode.REQUEST_TIMED_OUT || tries === 20) throw new Error(`${errorCode}: ${errorMessage}`);
-    await new Promise((resolve) => setTimeout(resolve, 200));
-  }
+    if (errorCode === ErrorCode.REQUEST_TIMED_OUT) return false;
+    assert.equal(errorCode, ErrorCode.NONE, errorMessage ?? '');
+    return true;
+  });
 }
 
 async function addVoter(port: number, { id, listener }: Ours): Promise<void> {

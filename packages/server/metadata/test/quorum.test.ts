@@ -4,19 +4,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ApiError, ErrorCode, newCreatableTopic, newCreateTopicsRequest } from '@skarab/protocol';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { imageRecords, type MetadataImage } from '../src/core/image/metadata-image.ts';
 import { access, joinBroker } from './test-node.ts';
 import { type QuorumNode, TestQuorum } from './test-quorum.ts';
-
-const WAIT_MS = 10_000;
-
-async function until(condition: () => boolean, description: string): Promise<void> {
-  const deadlineMs = Date.now() + WAIT_MS;
-  while (!condition()) {
-    if (Date.now() > deadlineMs) throw new Error(`timed out waiting until ${description}`);
-    await new Promise((resolve) => setTimeout(resolve, 5));
-  }
-}
 
 const topics = (...names: string[]) =>
   newCreateTopicsRequest({

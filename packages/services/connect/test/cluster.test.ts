@@ -11,8 +11,9 @@ import { CertificateAuthority } from '@skarab/network/testing';
 import { startBroker } from '@skarab/testing';
 import { ConnectClient } from '../../../../tests/harness/connect/connect-client.ts';
 import { workerProperties } from '../../../../tests/harness/connect/worker-process.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { freePort } from '../../../../tests/harness/ports.ts';
-import { counted, countingSource, sinkOf, statesOf, until, Workers } from './workers.ts';
+import { counted, countingSource, sinkOf, statesOf, Workers } from './workers.ts';
 
 const broker = await startBroker({ config: { 'group.min.session.timeout.ms': 100 } });
 const directory = await mkdtemp(join(tmpdir(), 'connect-'));
@@ -47,15 +48,15 @@ for (const protocol of ['sessioned', 'eager'] as const)
     const a = await workers.start('a');
     await a.herder.put('s', { 'connector.class': 'Counter', topic, 'tasks.max': '4' });
     const b = await workers.start('b');
-    await until(t, () => ownersOf(b.herder, 's') === 'aabb');
+    await until(() => ownersOf(b.herder, 's') === 'aabb');
     await assert.rejects(b.herder.delete('s'), { name: 'WrongWorkerError', url: 'http://a/' });
     // The second connector runs on the follower, which asks the leader to store its tasks.
     await a.herder.put('other', { 'connector.class': 'Counter', topic: `${topic}2` });
-    await until(t, () => statesOf(b.herder, 'other') === 'RUNNING RUNNING');
+    await until(() => statesOf(b.herder, 'other') === 'RUNNING RUNNING');
     assert.equal(b.herder.status('other').connector.worker_id, 'b');
     limit.n = 6;
     await a.close();
-    await until(t, async () => ownersOf(b.herder, 's') === 'bbbb' && (await workers.values(topic)).length >= 36);
+    await until(async () => ownersOf(b.herder, 's') === 'bbbb' && (await workers.values(topic)).length >= 36);
     assert.deepEqual((await workers.values(topic)).sort(), counted(6));
   });
 
@@ -79,13 +80,13 @@ test('a sink that buffers gets every record, through a rebalance and a restart o
   await herder.put('s', { 'connector.class': 'Counter', topic });
   const heartbeats = { 'consumer.override.heartbeat.interval.ms': '50' };
   await herder.put(workers.id, { 'connector.class': 'test.Sink', topics: topic, 'tasks.max': '2', ...heartbeats });
-  await until(t, () => durable.size === 12);
+  await until(() => durable.size === 12);
   limit.n = 4;
   await workers.start('b');
-  await until(t, () => durable.size === 24);
+  await until(() => durable.size === 24);
   limit.n = 6;
   await broker.restart();
-  await until(t, () => durable.size === 36);
+  await until(() => durable.size === 36);
   assert.deepEqual([...durable].sort(), counted(6));
 });
 
@@ -95,12 +96,12 @@ test('the tasks of a worker that has left wait for it, and it gets them back at 
   const { herder } = await workers.start('a', { onRebalanced: () => rebalances++ });
   const b = await workers.start('b');
   await herder.put('s', { 'connector.class': 'Counter', 'tasks.max': '2' });
-  await until(t, () => ownersOf(herder, 's') === 'ab');
+  await until(() => ownersOf(herder, 's') === 'ab');
   rebalances = 0;
   await b.close();
-  await until(t, () => rebalances > 0 && statesOf(herder, 's') === 'RUNNING RUNNING UNASSIGNED');
+  await until(() => rebalances > 0 && statesOf(herder, 's') === 'RUNNING RUNNING UNASSIGNED');
   await workers.start('b');
-  await until(t, () => ownersOf(herder, 's') === 'ab');
+  await until(() => ownersOf(herder, 's') === 'ab');
 });
 
 test('a worker that cannot reach its group stops its tasks, and starts them again afterwards', async (t) => {
@@ -112,11 +113,11 @@ test('a worker that cannot reach its group stops its tasks, and starts them agai
   };
   const workers = new Workers(t, broker, { plugins: [{ ...counter, start }], sessionTimeoutMs: 1000 });
   await (await workers.start()).herder.put('s', { 'connector.class': 'Counter' });
-  await until(t, () => running === 1);
+  await until(() => running === 1);
   const cut = broker.network.cut({ clientId: `${workers.id}-a` });
-  await until(t, () => running === 0);
+  await until(() => running === 0);
   cut.heal();
-  await until(t, () => running === 1);
+  await until(() => running === 1);
 });
 
 test('fences every task of the former generation before a new one starts', async (t) => {
@@ -125,13 +126,13 @@ test('fences every task of the former generation before a new one starts', async
   const { herder } = await workers.start('a');
   await workers.start('b');
   await herder.put('s', { 'connector.class': 'Counter', topic, 'tasks.max': '3' });
-  await until(t, async () => (await workers.values(topic)).length === 6);
+  await until(async () => (await workers.values(topic)).length === 6);
   // This is the third task on a worker that hangs. No new task has its transactional ID.
   await using zombie = kafka.producer({ transactionalId: `${workers.id}-s-2` });
   const transaction = await zombie.beginTransaction();
   await transaction.send({ topic, value: 'twice' });
   await herder.patch('s', { 'tasks.max': '2' });
-  await until(t, async () => (await workers.values(`${workers.id}-configs`)).includes('{"task-count":2}'));
+  await until(async () => (await workers.values(`${workers.id}-configs`)).includes('{"task-count":2}'));
   await assert.rejects(transaction.commit());
   assert.deepEqual((await workers.values(topic)).sort(), counted(1));
 });
@@ -141,10 +142,10 @@ test('a connector stores its tasks again after a superseded leader has left it w
   const topic = `${workers.id}-configs`;
   const { herder } = await workers.start();
   await herder.put('s', { 'connector.class': 'Counter', 'tasks.max': '2' });
-  await until(t, () => ownersOf(herder, 's') === 'aa');
+  await until(() => ownersOf(herder, 's') === 'aa');
   await broker.produce(topic, { key: 'commit-s', value: '{"tasks":2}' });
   await herder.refresh();
-  await until(t, () => ownersOf(herder, 's') === 'aa');
+  await until(() => ownersOf(herder, 's') === 'aa');
   assert.equal((await workers.values(topic)).filter((value) => value === '{"tasks":2}').length, 3);
 });
 
@@ -153,11 +154,11 @@ test('a task that a superseded worker has fenced goes on, and writes nothing twi
   const workers = new Workers(t, broker, { plugins: [countingSource(limit)], exactlyOnce: 'enabled' });
   const topic = `${workers.id}-out`;
   await (await workers.start()).herder.put('s', { 'connector.class': 'Counter', topic });
-  await until(t, async () => (await workers.values(topic)).length === 6);
+  await until(async () => (await workers.values(topic)).length === 6);
   await using zombie = kafka.producer({ transactionalId: `${workers.id}-s-0` });
   await (await zombie.beginTransaction()).abort();
   limit.n = 2;
-  await until(t, async () => (await workers.values(topic)).length >= 12);
+  await until(async () => (await workers.values(topic)).length >= 12);
   assert.deepEqual((await workers.values(topic)).sort(), counted(2));
 });
 
@@ -185,17 +186,17 @@ test('writes its status again when a former owner has written over it, and fails
     value: '{"properties":{"name":"jvm","connector.class":"com.example.Java"}}',
   });
   await herder.put('s', { 'connector.class': 'Counter' });
-  await until(t, () => statesOf(herder, 's') === 'RUNNING RUNNING' && statesOf(herder, 'jvm') === 'FAILED');
+  await until(() => statesOf(herder, 's') === 'RUNNING RUNNING' && statesOf(herder, 'jvm') === 'FAILED');
   assert.match(herder.status('jvm').connector.trace!, /com.example.Java, available connectors are/);
   const value = '{"state":"UNASSIGNED","trace":null,"worker_id":"former","generation":1}';
   await broker.produce(`${workers.id}-status`, { key: 'status-task-s-0', value });
-  await until(t, async () => {
+  await until(async () => {
     assert.equal(statesOf(herder, 's'), 'RUNNING RUNNING');
     return (await workers.values(`${workers.id}-status`)).at(-1) !== value;
   });
 });
 
-test("forwards changes over HTTP with the caller's login, and accepts only signed requests without one", async (t) => {
+test("forwards changes over HTTP with the caller's login, and accepts only signed requests without one", async () => {
   const [users, jaas] = [join(directory, 'users'), join(directory, 'jaas.conf')];
   await writeFile(users, 'alice: open\nbob=with,comma\n');
   await writeFile(
@@ -233,7 +234,7 @@ test("forwards changes over HTTP with the caller's login, and accepts only signe
   for (const name of ['a', 'b%2F%C3%A4']) {
     assert.equal(await call(follower.url, 'PUT', `/connectors/${name}/config`, config), 201);
     assert.equal(await call(follower.url, 'GET', `/connectors/${name}`), 200);
-    await until(t, () => statesOf(leader.herder, decodeURIComponent(name)) === 'RUNNING RUNNING');
+    await until(() => statesOf(leader.herder, decodeURIComponent(name)) === 'RUNNING RUNNING');
     for (const { url } of [leader, follower])
       assert.equal(await call(url, 'POST', `/connectors/${name}/tasks/0/restart`), 204);
   }
@@ -270,7 +271,7 @@ function mutualTls() {
   return { properties, client: { key, cert, ca: authority.cert } };
 }
 
-test('workers reach each other over TLS, with the certificates of their listeners', async (t) => {
+test('workers reach each other over TLS, with the certificates of their listeners', async () => {
   const tls = mutualTls();
   const options = optionsOf({
     ...workerProperties(broker.bootstrapServers, 'tls'),
@@ -282,7 +283,7 @@ test('workers reach each other over TLS, with the certificates of their listener
   await using leader = await ConnectServer.start({ ...options, plugins: [countingSource({ n: 0 })] });
   await using follower = await ConnectServer.start({ ...options, plugins: [countingSource({ n: 0 })] });
   for (const name of ['a', 'b']) await leader.herder.put(name, { 'connector.class': 'Counter' });
-  await until(t, () => ['a', 'b'].every((name) => statesOf(follower.herder, name) === 'RUNNING RUNNING'));
+  await until(() => ['a', 'b'].every((name) => statesOf(follower.herder, name) === 'RUNNING RUNNING'));
   assert.notEqual(follower.herder.status('a').connector.worker_id, follower.herder.status('b').connector.worker_id);
   assert.match(follower.url, /^https:/);
 });
@@ -343,7 +344,7 @@ test('serves http, https and an admin listener together, advertises the chosen o
   assert.deepEqual(await Promise.all(statuses), [200, 404, 404, 200]);
 });
 
-test('a standalone worker creates the connectors of its files, and continues from its offsets file', async (t) => {
+test('a standalone worker creates the connectors of its files, and continues from its offsets file', async () => {
   const file = (name: string): string => join(directory, name);
   await writeFile(file('a.properties'), `name=a\nconnector.class=FileStreamSource\ntopic=alone\nfile=${file('in')}\n`);
   await writeFile(
@@ -366,7 +367,7 @@ test('a standalone worker creates the connectors of its files, and continues fro
     await writeFile(file('in'), `${count}\n`, { flag: 'a' });
     await using server = await ConnectServer.start(optionsOf(properties, {}, operands));
     await new ConnectClient(server.url).reaches('b', 'STOPPED', 0);
-    await until(t, async () => (await broker.messages('alone')).at(-1)?.value === String(count));
+    await until(async () => (await broker.messages('alone')).at(-1)?.value === String(count));
   }
   assert.equal((await broker.messages('alone')).length, 2);
 });

@@ -5,8 +5,9 @@ import { request } from 'node:http';
 import { after, test } from 'node:test';
 import { startBroker } from '@skarab/testing';
 import { ConnectClient } from '../../../../tests/harness/connect/connect-client.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { freePort } from '../../../../tests/harness/ports.ts';
-import { numbered, scriptedSource, serversOf, sinkOf, statesOf, until, Workers } from './workers.ts';
+import { numbered, scriptedSource, serversOf, sinkOf, statesOf, Workers } from './workers.ts';
 
 const broker = await startBroker({ config: { 'group.min.session.timeout.ms': 100 } });
 after(() => broker.close());
@@ -17,7 +18,7 @@ const SINK = { 'connector.class': 'test.Sink' };
 test('a connector with too many tasks fails, keeps its former ones, and can be stopped, paused and resumed', async (t) => {
   const plugin = scriptedSource([], { tasks: ({ properties }) => [Array(Number(properties['n'])).fill({})] });
   const { herder } = await new Workers(t, broker, { plugins: [plugin] }).start();
-  const reaches = (states: string) => until(t, () => statesOf(herder, 's') === states);
+  const reaches = (states: string) => until(() => statesOf(herder, 's') === states);
   await herder.put('s', { ...SOURCE, n: '1' });
   await reaches('RUNNING RUNNING');
   await herder.patch('s', { n: '2' });
@@ -48,14 +49,14 @@ test('a restart concerns exactly the tasks that its parameters select, on any wo
   const { herder } = await workers.start('a');
   await workers.start('b');
   await herder.put('s', { ...SOURCE, 'tasks.max': '2' });
-  await until(t, () => statesOf(herder, 's') === 'RUNNING RUNNING FAILED');
+  await until(() => statesOf(herder, 's') === 'RUNNING RUNNING FAILED');
   for (const onlyFailed of [true, false]) await herder.restart('s', { includeTasks: false, onlyFailed });
   for (const [onlyFailed, expected] of [
     [true, '1,2'],
     [false, '2,3'],
   ] as const) {
     await herder.restart('s', { includeTasks: true, onlyFailed });
-    await until(t, () => String(starts) === expected && statesOf(herder, 's') === 'RUNNING RUNNING RUNNING');
+    await until(() => String(starts) === expected && statesOf(herder, 's') === 'RUNNING RUNNING RUNNING');
   }
 });
 
@@ -72,7 +73,7 @@ test('reads, alters and resets the offsets of connectors that use another cluste
     ['out', { ...SINK, topics: 'far', 'consumer.override.group.id': 'own' }, { kafka_offset: 0 }],
   ] as const) {
     await herder.put(name, { ...config, ...far });
-    await until(t, async () => (await herder.offsets(name)).length === 1);
+    await until(async () => (await herder.offsets(name)).length === 1);
     await herder.setTarget(name, 'STOPPED');
     const changes = (await herder.offsets(name)).map(({ partition }) => ({ partition, offset }));
     await herder.changeOffsets(name, changes);
@@ -119,13 +120,13 @@ for (const assignor of ['RoundRobinAssignor', 'CooperativeStickyAssignor'])
     });
     for (const topic of topics) {
       await broker.produce(topic, { value: topic });
-      await until(t, () => values.includes(topic));
+      await until(() => values.includes(topic));
     }
     await using admin = (await broker.client()).admin();
     await admin.deleteTopics([topics[0]!]);
-    await until(t, () => String([...assigned]) === topics[1]);
+    await until(() => String([...assigned]) === topics[1]);
     await broker.produce(topics[1]!, { value: 'last' });
-    await until(t, () => values.includes('last'));
+    await until(() => values.includes('last'));
     assert.deepEqual([values, statesOf(herder, 's')], [[...topics, 'last'], 'RUNNING RUNNING']);
   });
 
@@ -133,7 +134,7 @@ test('an exactly-once source that writes to its own offsets topic fails', async 
   const plugins = [scriptedSource([[numbered('own-offsets', 1)]])];
   const { herder } = await new Workers(t, broker, { plugins, exactlyOnce: 'enabled' }).start();
   await herder.put('s', { ...SOURCE, 'offsets.storage.topic': 'own-offsets' });
-  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
+  await until(() => statesOf(herder, 's') === 'RUNNING FAILED');
   assert.match(herder.status('s').tasks[0]!.trace!, /may not produce to their own offsets topics/);
 });
 
@@ -154,10 +155,10 @@ test('plugins that hang in their start or their stop keep neither other connecto
   const worker = await new Workers(t, broker, { plugins: [plugin], stopTimeoutMs: 50 }).start();
   const { herder } = worker;
   for (const at of ['connector', 'start', 'stop']) await herder.put(at, { ...SOURCE, at });
-  await until(t, () => statesOf(herder, 'stop') === 'RUNNING RUNNING' && hanging === 2);
+  await until(() => statesOf(herder, 'stop') === 'RUNNING RUNNING' && hanging === 2);
   await herder.delete('stop');
   await herder.put('usual', SOURCE);
-  await until(t, () => statesOf(herder, 'usual') === 'RUNNING RUNNING' && hanging === 3);
+  await until(() => statesOf(herder, 'usual') === 'RUNNING RUNNING' && hanging === 3);
   await worker.close();
 });
 
@@ -170,7 +171,7 @@ test('neither creates nor tracks topics if its properties say so', async (t) => 
     'topic.creation.default.partitions': '7',
     'topic.creation.default.replication.factor': '7',
   });
-  await until(t, async () => (await workers.values('untracked')).length === 1);
+  await until(async () => (await workers.values('untracked')).length === 1);
   assert.throws(() => herder.topics('s'), /Topic tracking is disabled/);
   await assert.rejects(herder.resetTopics('s'), /Topic tracking is disabled/);
   assert.doesNotMatch(String(await workers.values(workers.options.statusTopic)), /untracked/);
@@ -194,19 +195,19 @@ test('does not start with an internal topic that is not compacted', async (t) =>
     await assert.rejects(new Workers(t, broker).start('a', { [name]: 'deleting' }), /compact/);
 });
 
-test('is unhealthy while it cannot reach Kafka', async (t) => {
+test('is unhealthy while it cannot reach Kafka', async () => {
   await using own = await startBroker({ config: { 'group.min.session.timeout.ms': 100 } });
   const times = { 'session.timeout.ms': '500', 'rebalance.timeout.ms': '500', 'heartbeat.interval.ms': '50' };
   await using server = await serversOf(own)(times);
   const has = (status: number) =>
-    until(t, async () => (await new ConnectClient(server.url).request('GET', '/health')).status === status);
+    until(async () => (await new ConnectClient(server.url).request('GET', '/health')).status === status);
   own.pause();
   await has(500);
   own.resume();
   await has(200);
 });
 
-test('serves the requests of Strimzi and kcctl, with the headers of their HTTP clients', async (t) => {
+test('serves the requests of Strimzi and kcctl, with the headers of their HTTP clients', async () => {
   await using server = await serversOf(broker)({}, { plugins: [scriptedSource([])] });
   const upgrade = { connection: 'Upgrade, HTTP2-Settings', upgrade: 'h2c', 'http2-settings': '' };
   for (const [line, status, body] of [
@@ -234,6 +235,6 @@ test('serves the requests of Strimzi and kcctl, with the headers of their HTTP c
       'response',
     );
     assert.equal(response.resume().statusCode, status, line);
-    if (status === 201) await until(t, () => statesOf(server.herder, 's') === 'RUNNING RUNNING');
+    if (status === 201) await until(() => statesOf(server.herder, 's') === 'RUNNING RUNNING');
   }
 });

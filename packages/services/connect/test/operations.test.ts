@@ -9,7 +9,8 @@ import { after, test } from 'node:test';
 import { workerOptionsOf } from '@skarab/connect';
 import { DataError, RetriableError } from '@skarab/connector';
 import { startBroker } from '@skarab/testing';
-import { loggerInto, scriptedSource, serversOf, sinkOf, statesOf, until, Workers } from './workers.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
+import { loggerInto, scriptedSource, serversOf, sinkOf, statesOf, Workers } from './workers.ts';
 
 const broker = await startBroker();
 const directory = await mkdtemp(join(tmpdir(), 'connect-'));
@@ -55,7 +56,7 @@ test('other connectors start while a reset of offsets waits for its system', asy
   const resetting = herder.changeOffsets('slow');
   await entered.promise;
   await herder.put('other', SOURCE);
-  await until(t, () => statesOf(herder, 'other') === 'RUNNING RUNNING');
+  await until(() => statesOf(herder, 'other') === 'RUNNING RUNNING');
   gate.resolve(true);
   assert.match(await resetting, /reset successfully/);
 });
@@ -79,14 +80,14 @@ test('a sink whose target takes nothing shows the reason, and fetches no more th
   await producer.flush();
   const { herder } = await workers.start();
   await herder.put('s', { ...SINK, topics: topic });
-  await until(t, () => attempts >= 4 && statesOf(herder, 's') === 'RUNNING RUNNING');
-  await until(t, () => herder.status('s').tasks[0]!.trace?.includes('the target is away'));
+  await until(() => attempts >= 4 && statesOf(herder, 's') === 'RUNNING RUNNING');
+  await until(() => herder.status('s').tasks[0]!.trace?.includes('the target is away'));
   // Once the topic is empty, the task can receive only those records that the worker has in its memory.
   await using admin = (await broker.client()).admin();
   await admin.deleteRecords([{ topic, partition: 0, before: count }]);
   await producer.send({ topic, value: 'last' });
   isAway = false;
-  await until(t, () => taken.at(-1) === 'last' && herder.status('s').tasks[0]!.trace === undefined);
+  await until(() => taken.at(-1) === 'last' && herder.status('s').tasks[0]!.trace === undefined);
   assert.ok(taken.length < count / 4, `${taken.length} records were in memory`);
 });
 
@@ -98,14 +99,14 @@ test('the trace of a sink that a record has failed names the place of that recor
   await producer.send({ topic, partition: 0, value: 'x' });
   const { herder } = await workers.start();
   await herder.put('s', { ...SINK, topics: topic });
-  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
+  await until(() => statesOf(herder, 's') === 'RUNNING FAILED');
   assert.match(herder.status('s').tasks[0]!.trace!, new RegExp(`for offset 0 of ${topic}-0`));
 });
 
 test('a dead letter queue with more replicas than there are brokers names its setting', async (t) => {
   const { herder } = await new Workers(t, broker, { plugins: [sinkOf(() => ({ async put() {} }))] }).start();
   await herder.put('s', { ...SINK, topics: 'any', 'errors.deadletterqueue.topic.name': 'three-replicas' });
-  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
+  await until(() => statesOf(herder, 's') === 'RUNNING FAILED');
   assert.match(herder.status('s').tasks[0]!.trace!, /Lower errors.deadletterqueue.topic.replication.factor/);
 });
 
@@ -169,7 +170,7 @@ test('warns of the settings of a converter that the connector does not name, and
     'producer.override.linger.ms': '1',
   };
   await herder.put('s', { ...SOURCE, ...used, ...Object.fromEntries(ignored.map((name) => [name, 'false'])) });
-  await until(t, () => statesOf(herder, 's') === 'RUNNING RUNNING');
+  await until(() => statesOf(herder, 's') === 'RUNNING RUNNING');
   assert.deepEqual(
     lines.flatMap((line) => /^(\S+) has no effect/.exec(line)?.[1] ?? []),
     ignored,
@@ -181,7 +182,7 @@ test('a regular expression that would backtrack for years fails only its task', 
   await broker.createTopic({ topic: 'a'.repeat(60) });
   const { herder } = await workers.start();
   await herder.put('s', { ...SINK, 'topics.regex': '(a+)+b' });
-  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
+  await until(() => statesOf(herder, 's') === 'RUNNING FAILED');
   assert.match(herder.status('s').tasks[0]!.trace!, /regular expression takes too long/);
 });
 
@@ -211,7 +212,7 @@ test('says what to do while the brokers refuse its session timeout', async (t) =
     logger: loggerInto(lines),
     signal: stop.signal,
   });
-  await until(t, () => lines.join().includes('group.max.session.timeout.ms'));
+  await until(() => lines.join().includes('group.max.session.timeout.ms'));
   stop.abort();
   await assert.rejects(starting);
 });

@@ -17,8 +17,8 @@ import {
   type WorkerProcess,
   workerProperties,
 } from '../../../../tests/harness/connect/worker-process.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { runProgram } from '../../../../tests/harness/kafka-jvm/jvm.ts';
-import { until } from './workers.ts';
 
 const bin = (name: string): string => join(import.meta.dirname, '../../../../bin', name);
 const LIMIT = { timeout: 300_000 };
@@ -90,14 +90,12 @@ test('a plugin that blocks, throws from a timer or exits harms only its own task
     ['exit', /exit code 7/],
   ] as const) {
     await rest.call('PATCH', '/connectors/u/config', { misdeed });
-    await until(t, async () => trace.test((await rest.call('GET', '/connectors/u/status')).tasks[0]?.trace));
+    await until(async () => trace.test((await rest.call('GET', '/connectors/u/status')).tasks[0]?.trace));
   }
   assert.match(worker.log(), /has not stopped within task.shutdown.graceful.timeout.ms/);
   await rest.call('PATCH', '/connectors/u/config', { misdeed: 'none', transforms: 's', 'transforms.s.type': 'Shout' });
   await broker.waitForMessages('unruly', ({ value }) => value === 'NONE', { timeoutMs: 120_000 });
-  await until(t, async () =>
-    (await (await fetch(`${rest.url}/connectors/u/offsets`)).text()).includes(String(2n ** 60n)),
-  );
+  await until(async () => (await (await fetch(`${rest.url}/connectors/u/offsets`)).text()).includes(String(2n ** 60n)));
   assert.match(
     await (await fetch(`${rest.url}/metrics`)).text(),
     /source_record_write_total\{connector="u",task="0"\} 1$/m,
@@ -229,14 +227,13 @@ test('a literal secret appears in no topic, response, log, metric or trace', LIM
   await call('PUT', '/connectors/s/config', { ...config, bad: 'yes' });
   await call('POST', '/connectors', { name: 's', config });
   await until(
-    t,
     async () => (await worker.rest.request('GET', '/connectors/s/status')).body.tasks?.[0]?.state === 'FAILED',
   );
   for (const part of ['?expand=info&expand=status', '/s', '/s/config', '/s/tasks', '/s/tasks/0/status'])
     await call('GET', `/connectors${part}`);
   await call('PATCH', '/connectors/s/config', { more: '1' });
   await call('GET', '/metrics');
-  await until(t, () => spans.includes('GET /metrics'));
+  await until(() => spans.includes('GET /metrics'));
   await worker.stop();
   for (const topic of ['secrets-configs', 'secrets-offsets', 'secrets-status', 'leaks-dead'])
     seen.push(await broker.messages(topic));

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestBroker } from '@skarab/testing';
 import type { ConnectClient } from '../../../../tests/harness/connect/connect-client.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 const SOURCE = 'org.apache.kafka.connect.file.FileStreamSourceConnector';
 const TRANSFORMS = 'org.apache.kafka.connect.transforms';
@@ -251,7 +252,7 @@ class Script {
 
   // biome-ignore lint/suspicious/noExplicitAny: responses have every shape.
   async #until(path: string, holds: (body: any) => boolean): Promise<void> {
-    while (!holds((await this.#request('GET', path)).body)) await sleep(20);
+    await until(async () => holds((await this.#request('GET', path)).body));
   }
 
   #add(title: string, response: object): void {

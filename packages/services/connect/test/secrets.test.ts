@@ -4,7 +4,8 @@ import { after, test } from 'node:test';
 import { type Properties, setting } from '@skarab/connector';
 import { startBroker } from '@skarab/testing';
 import { ConnectClient } from '../../../../tests/harness/connect/connect-client.ts';
-import { loggerInto, scriptedSource, serversOf, statesOf, until, Workers } from './workers.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
+import { loggerInto, scriptedSource, serversOf, statesOf, Workers } from './workers.ts';
 
 const broker = await startBroker();
 after(() => broker.close());
@@ -35,7 +36,7 @@ function pluginsInto(started: Properties[]) {
   return ['test.Source', 'test.Other'].map((className) => ({ ...source, className, start }));
 }
 
-test('responses hide literal secrets, also through a follower, and a mask that is sent back keeps its value', async (t) => {
+test('responses hide literal secrets, also through a follower, and a mask that is sent back keeps its value', async () => {
   const started: Properties[] = [];
   const start = (more = {}) =>
     serversOf(broker)(
@@ -56,7 +57,7 @@ test('responses hide literal secrets, also through a follower, and a mask that i
   await rest.call('PUT', '/connectors/s/config', { ...(await rest.call('GET', '/connectors/s/config')), a: '1' });
   const patched = await rest.call('PATCH', '/connectors/s/config', { pin: HIDDEN, b: '2' });
   assert.deepEqual(patched.config, { ...SHOWN, a: '1', b: '2' });
-  await until(t, () => started.at(-1)!['b'] === '2');
+  await until(() => started.at(-1)!['b'] === '2');
   assert.deepEqual(leader.herder.info('s').config, { ...CONFIG, a: '1', b: '2' });
 });
 
@@ -82,7 +83,7 @@ test('without a key it warns once, and with one the config topic has no secret t
   const plain = await workers.start();
   for (const pin of ['first', 'second']) {
     await plain.herder.put('plain', { 'connector.class': 'test.Source', 'plain.url': 'a', pin });
-    await until(t, () => started.at(-1)?.['pin'] === pin);
+    await until(() => started.at(-1)?.['pin'] === pin);
   }
   await plain.herder.delete('plain');
   await plain.close();
@@ -90,7 +91,7 @@ test('without a key it warns once, and with one the config topic has no secret t
 
   const first = await workers.start('a', { secretKeys: [OLD_KEY] });
   await first.herder.put('s', CONFIG);
-  await until(t, () => started.at(-1)!['moved'] === 'pin hunter1');
+  await until(() => started.at(-1)!['moved'] === 'pin hunter1');
   await first.close();
   assert.doesNotMatch(String(await workers.values(topic)), /hunter/);
   assert.deepEqual(lines.join().match(/secrets in cleartext.*?"settings":\["pin"\]|secrets in cleartext/g)?.length, 1);
@@ -99,7 +100,7 @@ test('without a key it warns once, and with one the config topic has no secret t
   await broker.produce(topic, { key: 'connector-thief', value: String(stored.value) });
   started.length = 0;
   const { herder } = await workers.start('a', { secretKeys: [NEW_KEY, OLD_KEY] });
-  await until(t, () => started.length === 1 && statesOf(herder, 'thief') === 'FAILED');
+  await until(() => started.length === 1 && statesOf(herder, 'thief') === 'FAILED');
   assert.equal(started[0]!['pin'], 'hunter1');
   assert.match(herder.status('thief').connector.trace!, /no connector.secrets.key of this worker fits/);
   await assert.rejects(herder.put('s', JSON.parse(String(stored.value)).properties), /it is encrypted/);

@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { type Logger, stackOf } from '@skarab/base';
 import { kafkaProviders } from '@skarab/config';
 import type { Herder } from '@skarab/connect';
@@ -15,7 +14,9 @@ import {
 } from '@skarab/connector';
 import { MetricsRegistry, renderPrometheus } from '@skarab/telemetry';
 import { startBroker } from '@skarab/testing';
-import { counted, countingSource, numbered, scriptedSource, sinkOf, statesOf, until, Workers } from './workers.ts';
+import { quietPeriod } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
+import { counted, countingSource, numbered, scriptedSource, sinkOf, statesOf, Workers } from './workers.ts';
 
 const broker = await startBroker();
 after(() => broker.close());
@@ -36,14 +37,14 @@ test('stores no offset past a record that Kafka has not acknowledged, although l
   const { herder } = await workers.start();
   await herder.put('s', SOURCE);
   batches.push([numbered(fast, 1)]);
-  await until(t, async () => (await storedOf(herder, 's')) === '1');
+  await until(async () => (await storedOf(herder, 's')) === '1');
   broker.faults.fail('Produce', 'NOT_ENOUGH_REPLICAS', { topic: slow, times: Number.MAX_SAFE_INTEGER });
   batches.push([numbered(slow, 2), numbered(fast, 3), { sourcePartition: { p: 1 }, sourceOffset: { n: 9 } }]);
   await broker.waitForMessages(fast, 2);
-  await until(t, async () => (await storedOf(herder, 's')).endsWith('9'));
+  await until(async () => (await storedOf(herder, 's')).endsWith('9'));
   assert.equal(await storedOf(herder, 's'), '1,9');
   broker.faults.clear();
-  await until(t, async () => (await storedOf(herder, 's')) === '3,9');
+  await until(async () => (await storedOf(herder, 's')) === '3,9');
 });
 
 test('a record that is too large fails a source, unless errors.tolerance skips it, and then the offsets go on', async (t) => {
@@ -53,11 +54,11 @@ test('a record that is too large fails a source, unless errors.tolerance skips i
   batches.push([numbered(topic, 1), numbered(topic, 2, 'x'.repeat(2 << 20)), numbered(topic, 3)]);
   const { herder } = await workers.start();
   await herder.put('strict', SOURCE);
-  await until(t, () => statesOf(herder, 'strict') === 'RUNNING FAILED');
+  await until(() => statesOf(herder, 'strict') === 'RUNNING FAILED');
   assert.match(herder.status('strict').tasks[0]!.trace!, /Tolerance exceeded.*KAFKA_PRODUCE.*maxRequestSize/s);
   assert.equal(await storedOf(herder, 'strict'), '1');
   await herder.put('tolerant', { ...SOURCE, 'errors.tolerance': 'all' });
-  await until(t, async () => (await storedOf(herder, 'tolerant')) === '3');
+  await until(async () => (await storedOf(herder, 'tolerant')) === '3');
   assert.deepEqual(await workers.values(topic), ['1', '1', '3']);
 });
 
@@ -69,7 +70,7 @@ test('errors.tolerance does not skip the records of a topic that a source may no
   broker.faults.fail('Produce', 'TOPIC_AUTHORIZATION_FAILED', { topic });
   const { herder } = await workers.start();
   await herder.put('s', { ...SOURCE, 'errors.tolerance': 'all' });
-  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
+  await until(() => statesOf(herder, 's') === 'RUNNING FAILED');
   assert.equal(await storedOf(herder, 's'), '');
 });
 
@@ -85,7 +86,7 @@ test('errors.tolerance does not skip records when a converter needs a person', a
   const workers = new Workers(t, broker, { plugins: [scriptedSource([[numbered('unused', 1)]]), refused] });
   const { herder } = await workers.start();
   await herder.put('s', { ...SOURCE, 'value.converter': 'Refused', 'errors.tolerance': 'all' });
-  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
+  await until(() => statesOf(herder, 's') === 'RUNNING FAILED');
   assert.equal(await storedOf(herder, 's'), '');
 });
 
@@ -102,8 +103,8 @@ test('takes a bounded number of records from a source while Kafka takes none', a
   const topic = `${workers.id}-out`;
   broker.faults.fail('Produce', 'NOT_ENOUGH_REPLICAS', { topic, times: Number.MAX_SAFE_INTEGER });
   await (await workers.start()).herder.put('s', { ...SOURCE, topic });
-  await until(t, () => yielded > 16_000);
-  await delay(150);
+  await until(() => yielded > 16_000);
+  await quietPeriod(150);
   assert.equal(yielded, 17_000);
 });
 
@@ -143,7 +144,7 @@ test('creates topics by their group, applies a transform where its predicate say
     'topic.creation.wide.include': '.*-moved',
     'topic.creation.wide.partitions': '3',
   });
-  await until(t, async () => (await storedOf(herder, 's')) === '2' && herder.topics('s').length === 2);
+  await until(async () => (await storedOf(herder, 's')) === '2' && herder.topics('s').length === 2);
   assert.deepEqual([await workers.values(kept), await workers.values(moved)], [['<1>'], ['<2>']]);
   assert.deepEqual(
     (await admin.describeTopics([kept, moved])).map(({ partitions }) => partitions.length),
@@ -176,13 +177,13 @@ test('a sink commits the place from before the transforms, and only what its flu
     'transforms.r.replacement': 'routed',
   };
   await worker.herder.put(name, { ...SINK, topics, ...route });
-  await until(t, async () => (await storedOf(worker.herder, name)) === '1');
+  await until(async () => (await storedOf(worker.herder, name)) === '1');
   assert.equal((await worker.herder.offsets(name))[0]!.partition['kafka_topic'], topics);
   // A task cannot vouch for records that it has not received.
   durable = 7;
   await worker.close();
   await workers.start();
-  await until(t, () => seen.length === 5);
+  await until(() => seen.length === 5);
   assert.deepEqual(seen, ['routed a', 'routed b', 'routed c', 'routed b', 'routed c']);
 });
 
@@ -208,9 +209,9 @@ test('repeats the records since the last commit when a flush fails, and flushes 
   await broker.produce(topics, ['a', 'b', 'c']);
   const worker = await workers.start();
   await worker.herder.put(name, { ...SINK, topics });
-  await until(t, () => calls.length === 2);
+  await until(() => calls.length === 2);
   commit();
-  await until(t, () => calls.length === 6);
+  await until(() => calls.length === 6);
   await worker.close();
   assert.deepEqual(calls, ['assigned', 'bc', 'flush', 'revoked', 'assigned', 'bc', 'last flush', 'revoked', 'closed']);
   assert.equal((await admin.listGroupOffsets(`connect-${name}`)).offsets[0]!.offset, 3);
@@ -237,11 +238,11 @@ test('commits the offset of a bad record only when the dead letter queue has it'
     'errors.deadletterqueue.topic.replication.factor': '1',
     'errors.deadletterqueue.context.headers.enable': 'true',
   });
-  await until(t, () => statesOf(herder, name) === 'RUNNING FAILED');
+  await until(() => statesOf(herder, name) === 'RUNNING FAILED');
   assert.equal(await storedOf(herder, name), '');
   broker.faults.clear();
   await herder.restart(name, { includeTasks: true, onlyFailed: true });
-  await until(t, async () => (await storedOf(herder, name)) === '3');
+  await until(async () => (await storedOf(herder, name)) === '3');
   const letters = (await broker.messages(dead)).map(({ value, headers }) => [value, headers['__connect.errors.stage']]);
   assert.deepEqual(letters, [
     ['{', 'VALUE_CONVERTER'],
@@ -258,19 +259,19 @@ test('restarts a failed task if asked, shows it as FAILED meanwhile, and respect
   const workers = new Workers(t, broker, { plugins: [fragile], restartBackoffMaxMs: 5 });
   const { herder } = await workers.start();
   await herder.put('s', { ...SOURCE, 'task.restart.enable': 'true' });
-  await until(t, () => starts > 3 && statesOf(herder, 's') === 'RUNNING FAILED');
+  await until(() => starts > 3 && statesOf(herder, 's') === 'RUNNING FAILED');
   assert.match(herder.status('s').tasks[0]!.trace!, /the database is away/);
   await herder.setTarget('s', 'PAUSED');
-  await until(t, () => statesOf(herder, 's') === 'PAUSED PAUSED');
+  await until(() => statesOf(herder, 's') === 'PAUSED PAUSED');
   [starts, error] = [0, undefined];
-  await delay(30);
+  await quietPeriod(30);
   assert.equal(starts, 0);
   await herder.setTarget('s', 'STARTED');
-  await until(t, () => statesOf(herder, 's') === 'RUNNING RUNNING');
+  await until(() => statesOf(herder, 's') === 'RUNNING RUNNING');
   [starts, error] = [0, new PermanentError('the slot is lost')];
   await herder.restartJob({ connector: 's', task: 0 });
-  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
-  await delay(30);
+  await until(() => statesOf(herder, 's') === 'RUNNING FAILED');
+  await quietPeriod(30);
   assert.equal(starts, 1);
 });
 
@@ -286,9 +287,9 @@ test('restarts the tasks when only the converter has changed, and abandons one t
   batches.push([numbered(topic, 1)]);
   const { herder } = await workers.start();
   await herder.put('s', SOURCE);
-  await until(t, async () => (await workers.values(topic)).length === 1);
+  await until(async () => (await workers.values(topic)).length === 1);
   await herder.patch('s', { 'value.converter': 'JsonConverter', 'value.converter.schemas.enable': 'false' });
-  await until(t, async () => (await workers.values(topic)).length === 2);
+  await until(async () => (await workers.values(topic)).length === 2);
   assert.deepEqual(await workers.values(topic), ['1', '"1"']);
 });
 
@@ -321,7 +322,7 @@ test('the value of a placeholder appears in no topic, response or log', async (t
   const placeholder = ['$', '{env:LOGIN}'].join('');
   const config = { ...SOURCE, name: 's', login: placeholder };
   const responses: unknown[] = [await herder.put('s', config), await herder.validate({ ...config, port: placeholder })];
-  await until(t, () => statesOf(herder, 's') === 'RUNNING FAILED');
+  await until(() => statesOf(herder, 's') === 'RUNNING FAILED');
   assert.ok(herder.status('s').tasks[0]!.trace!.includes(`cannot reach db://${placeholder}@host, whose length is 21`));
   responses.push(
     herder.status('s'),
@@ -378,7 +379,7 @@ test('ends transactions where the connector says, and stores the offsets of comm
   await worker.herder.put('s', { ...SOURCE, 'transaction.boundary': 'connector' });
   await broker.waitForMessages(topic, 2);
   await worker.herder.setTarget('s', 'STOPPED');
-  await until(t, () => statesOf(worker.herder, 's') === 'STOPPED');
+  await until(() => statesOf(worker.herder, 's') === 'STOPPED');
   assert.deepEqual([await workers.values(topic), await storedOf(worker.herder, 's')], [['2', '3'], '3']);
 });
 
@@ -389,7 +390,6 @@ test("a reset clears a connector's own offsets topic and the worker's, so that n
   const config = { 'connector.class': 'Counter', topic, 'transaction.boundary': 'interval' };
   await herder.put('s', { ...config, 'offsets.storage.topic': own });
   await until(
-    t,
     async () =>
       (await workers.values(topic)).length === 12 && (await workers.values(`${workers.id}-offsets`)).length >= 6,
   );
@@ -398,6 +398,6 @@ test("a reset clears a connector's own offsets topic and the worker's, so that n
   await herder.changeOffsets('s');
   assert.deepEqual(await herder.offsets('s'), []);
   await herder.put('s', config, { target: 'STARTED' });
-  await until(t, async () => (await workers.values(topic)).length === 24);
+  await until(async () => (await workers.values(topic)).length === 24);
   assert.deepEqual((await workers.values(topic)).slice(12).sort(), counted(2));
 });

@@ -1,6 +1,5 @@
 /** Workers in the test's process, which reach their leader without HTTP, and small plugins for them. */
 import type { TestContext } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { type Logger, silentLogger, systemClock } from '@skarab/base';
 import {
   ConnectError,
@@ -21,12 +20,9 @@ import {
 } from '@skarab/connector';
 import type { TestBroker } from '@skarab/testing';
 import { workerProperties } from '../../../../tests/harness/connect/worker-process.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 export const STRINGS = { keyConverter: 'StringConverter', valueConverter: 'StringConverter' };
-
-export async function until(t: TestContext, holds: () => unknown): Promise<void> {
-  while (!(await holds())) await delay(5, undefined, { signal: t.signal });
-}
 
 /** Returns the states of a connector and its tasks, such as `RUNNING FAILED`. */
 export function statesOf(herder: Herder, name: string): string {
@@ -63,13 +59,11 @@ export const serversOf =
 /** The workers of one group. Its topics begin with `id`, and so may those of the test. */
 export class Workers {
   readonly id = `c${++clusters}`;
-  readonly #t: TestContext;
   readonly #broker: TestBroker;
   readonly #options: Partial<ConnectWorkerOptions>;
   readonly #byUrl = new Map<string, ConnectWorker>();
 
   constructor(t: TestContext, broker: TestBroker, options: Partial<ConnectWorkerOptions> = {}) {
-    this.#t = t;
     this.#broker = broker;
     this.#options = options;
     t.after(() => broker.faults.clear());
@@ -103,7 +97,7 @@ export class Workers {
       kafka: await this.#broker.client({ clientId: `${this.id}-${name}`, retryBackoffMs: 5 }),
       url,
       leaderPort: async (leaderUrl, request) => {
-        await until(this.#t, () => this.#byUrl.has(leaderUrl));
+        await until(() => this.#byUrl.has(leaderUrl));
         await this.#byUrl.get(leaderUrl)!.herder.onWorkerRequest(request);
       },
       ...this.options,

@@ -3,12 +3,13 @@ import { once } from 'node:events';
 import { createServer, get, type IncomingMessage } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, before, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ManualClock } from '@skarab/base/testing';
 import type { Admin, Producer } from '@skarab/client';
 import { SchemaRegistry } from '@skarab/serde';
 import type { Service } from '@skarab/service';
 import { startBroker, type TestBroker } from '@skarab/testing';
+import { quietPeriod, simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import type { ShownRecord } from '../src/api/records.ts';
 import type { ConnectorDetails } from '../src/api/services.ts';
 import { LogScanner } from '../src/records/log-scanner.ts';
@@ -137,13 +138,14 @@ test('a live view ends with an error when its broker no longer responds, but not
   own.faults.delay('Fetch', 1, { when: () => ++fetches < 0 });
   for (let round = 0; round < 3; round++) {
     // The client sends the second of these only after the response to the first.
-    for (const wanted = fetches + 2; fetches < wanted; ) await sleep(5);
+    const wanted = fetches + 2;
+    await until(() => fetches >= wanted);
     clock.advance(15_000);
   }
-  await sleep(5);
+  await quietPeriod(5);
   assert.equal(failure, undefined);
   own.pause();
-  for (; failure === undefined; await sleep(5)) clock.advance(15_000);
+  for (; failure === undefined; await simulateDelay(5)) clock.advance(15_000);
   assert.match(String(failure), /the leader of idle-0 sends no records/);
   own.resume();
 });

@@ -4,7 +4,6 @@ import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, type TestContext, test } from 'node:test';
-import { setTimeout } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { type LogFields, type Logger, silentLogger, systemClock, systemRandom } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
@@ -15,6 +14,7 @@ import { USER_TYPE } from '@skarab/security';
 import { CallerClients, type CallerClientsOptions } from '@skarab/service/callers';
 import { startBroker, type TestBroker } from '@skarab/testing';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { restErrorOf } from '../src/requests/kafka-failure.ts';
 
 let broker: TestBroker;
@@ -92,7 +92,7 @@ test('acts with delegation tokens in the names of callers whose credentials Kafk
     await write(knownByName('alice'));
   }
   // Bob's clients were idle.
-  while ((await tokensOf('bob')) > 0) await setTimeout(10);
+  await until(async () => (await tokensOf('bob')) <= 0);
   assert.equal(await tokensOf('alice'), 1);
   await clients.close();
   assert.equal(await tokensOf('alice'), 0);

@@ -2,7 +2,6 @@
 
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Clock, silentLogger as logger, systemClock, systemRandom } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { GatewayServer } from '@skarab/gateway';
@@ -10,6 +9,8 @@ import { ANONYMOUS_CALLER } from '@skarab/http';
 import { CallerClients } from '@skarab/service/callers';
 import { MetricsRegistry } from '@skarab/telemetry';
 import { startBroker, type TestBroker } from '@skarab/testing';
+import { quietPeriod, simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import type { GatewayContext } from '../src/context/gateway-context.ts';
 import { KeyLog } from '../src/idempotency/key-log.ts';
 import { KeyedWrites } from '../src/idempotency/keyed-writes.ts';
@@ -234,10 +235,10 @@ test('writes nothing twice when a node is cut off, and its requests are repeated
   await send(0, doomed);
   const numbers = Array.from({ length: 40 }, (_, i) => i);
   const first = numbers.map(async (i) => {
-    await sleep(2 * i);
+    await simulateDelay(2 * i);
     return send(i, doomed);
   });
-  await sleep(40);
+  await simulateDelay(40);
   const outage = broker.network.cut({ clientId: 'doomed' });
   const repeated = await Promise.all(numbers.map((i) => send(i, other)));
   outage.heal();
@@ -262,10 +263,10 @@ test('drops records that still wait for their partition when the client has left
   const leaving = new AbortController();
   const request = fetch(`${gateway.url}/topics/growing`, { method: 'POST', body, headers, signal: leaving.signal });
   await using admin = (await broker.client()).admin();
-  while (!(await admin.listTopics()).some(({ name }) => name === 'growing')) await sleep(20);
+  await until(async () => (await admin.listTopics()).some(({ name }) => name === 'growing'));
   leaving.abort();
   await assert.rejects(request, { name: 'AbortError' });
-  await sleep(200);
+  await quietPeriod(200);
   await admin.createPartitions({ topic: 'growing', total: 2 });
   assert.equal((await post('/v1/topics/growing/records?partition=1', 'stayed')).status, 200);
   const values = (await broker.messages('growing')).map(({ value }) => String(value));

@@ -8,6 +8,7 @@ import { type Clock, silentLogger as logger, systemClock, systemRandom } from '@
 import { GatewayServer, parseWebhooks } from '@skarab/gateway';
 import { MetricsRegistry } from '@skarab/telemetry';
 import { startBroker, type TestBroker } from '@skarab/testing';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { StreamRecords } from '../src/records/stream-record.ts';
 import { OutgoingWebhookSender } from '../src/webhooks/outgoing-webhook.ts';
 import { checkSignature, standardHeaders } from '../src/webhooks/webhook-signatures.ts';
@@ -74,7 +75,7 @@ test('writes a repeated message once', async () => {
 test('sends records in order, and again after a failure', async () => {
   statuses.push(500);
   await broker.produce('orders', [{ value: '1' }, { value: '2' }]);
-  while (received.length < 3) await new Promise((resolve) => setTimeout(resolve, 20));
+  await until(() => received.length >= 3);
   assert.deepEqual(
     received.map(({ body }) => JSON.parse(body).value),
     [1, 1, 2],
@@ -127,7 +128,7 @@ test('does not call private networks', async () => {
   const count = received.length;
   await broker.produce('secret', { value: 'x' });
   const dead = async () => (await broker.messages('blocked-dead-letters').catch(() => [])).length;
-  while ((await dead()) === 0) await new Promise((resolve) => setTimeout(resolve, 20));
+  await until(async () => (await dead()) !== 0);
   assert.equal(received.length, count);
 });
 

@@ -2,12 +2,13 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { after, type TestContext, test } from 'node:test';
 import { startCluster } from '@skarab/testing';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { readTopic } from '../src/controllers/topics.ts';
 import { CONFIG_MAP } from '../src/core/kinds.ts';
 import { COMMAND } from '../src/core/rebalance/decide.ts';
 import { REBALANCE } from '../src/core/rebalance/resource.ts';
 import { TOPIC } from '../src/core/topic/resource.ts';
-import { Tenants, until } from './tenants.ts';
+import { Tenants } from './tenants.ts';
 
 // A slow machine must not make a broker look dead.
 const cluster = await startCluster({
@@ -33,7 +34,7 @@ test('nothing moves before the approval; then the broker is emptied', async (t) 
   assert.deepEqual(await replicasOf(site, 'small'), [3]);
   site.annotate(REBALANCE, 'r', { [COMMAND]: 'approve' });
   const { metadata } = await site.reaches(REBALANCE, 'r');
-  await until('the replica has moved', async () => !(await replicasOf(site, 'small')).includes(3));
+  await until(async () => !(await replicasOf(site, 'small')).includes(3), 'the replica has moved');
   assert.deepEqual([metadata.annotations?.[COMMAND], metadata.finalizers], [undefined, []]);
   site.annotate(REBALANCE, 'r', { [COMMAND]: 'refresh' });
   assert.notEqual((await site.reaches(REBALANCE, 'r', /^ProposalReady/)).status?.sessionId, status?.sessionId);
@@ -70,7 +71,7 @@ test('a throttled move keeps its throttles and a Ready topic, survives a restart
   const isBack = async () =>
     (await replicasOf(site, 'large')).join() === '3' && (await configsOf(site, 'large')).length === 0;
   site.put(REBALANCE, 'r', spec, { annotations: { 'strimzi.io/rebalance-auto-approval': 'true' } });
-  await until('the move', isMoving);
+  await until(isMoving, 'the move');
   await site.stop();
   await site.start();
   await site.pass(TOPIC, 'large');
@@ -78,11 +79,11 @@ test('a throttled move keeps its throttles and a Ready topic, survives a restart
   assert.equal((await configsOf(site, 'large')).length, 2);
   site.annotate(REBALANCE, 'r', { [COMMAND]: 'stop' });
   await site.reaches(REBALANCE, 'r', /^Stopped/);
-  await until('the former state', isBack);
+  await until(isBack, 'the former state');
   site.annotate(REBALANCE, 'r', { [COMMAND]: 'refresh' });
-  await until('the second move', isMoving);
+  await until(isMoving, 'the second move');
   await site.remove(REBALANCE, 'r');
-  await until('the former state', isBack);
+  await until(isBack, 'the former state');
 });
 
 test('a new number of replicas is reached by the rebalancer', async (t) => {
@@ -92,9 +93,9 @@ test('a new number of replicas is reached by the rebalancer', async (t) => {
   await cluster.produce('a.b', ['a']);
   site.put(TOPIC, 'a.b', { replicas: 3 });
   assert.equal((await site.reaches(TOPIC, 'a.b')).status?.replicasChange?.targetReplicas, 3);
-  await until('three replicas', async () => (await replicasOf(site, 'a.b')).length === 3);
-  await until('the end of the change', async () => {
+  await until(async () => (await replicasOf(site, 'a.b')).length === 3, 'three replicas');
+  await until(async () => {
     await site.pass(TOPIC, 'a.b');
     return site.find(TOPIC, 'a.b')?.status?.replicasChange === undefined;
-  });
+  }, 'the end of the change');
 });

@@ -2,10 +2,11 @@
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
-import { sleep, systemClock, systemRandom } from '@skarab/base';
+import { systemClock, systemRandom } from '@skarab/base';
 import { type Admin, Kafka } from '@skarab/client';
 import type { HttpClient } from '@skarab/http-client';
 import type { Rebalancer } from '@skarab/rebalancer/engine';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { CONTROLLERS } from '../src/controllers/controllers.ts';
 import type { Signer } from '../src/core/cluster/authority.ts';
 import { KAFKA } from '../src/core/cluster/resources.ts';
@@ -26,26 +27,15 @@ export const INSTALLATION = {
   leavesUser: false,
 };
 
-export async function until<Value>(
-  what: string | (() => string),
-  find: () => Value | Promise<Value>,
-): Promise<NonNullable<Value>> {
-  for (let i = 0; i < 6000; i++, await sleep(systemClock, 10)) {
-    const found = await find();
-    if (found) return found;
-  }
-  assert.fail(`Never happened: ${typeof what === 'string' ? what : what()}`);
-}
-
 /** A broker shows a change a moment after the controller has accepted it. */
 export async function becomes<Value>(read: () => Promise<Value>, expected: Value): Promise<void> {
   let last: unknown;
   await until(
-    () => `${JSON.stringify(last)} equals ${JSON.stringify(expected)}`,
     async () => {
       last = await read().catch(String);
       return isDeepStrictEqual(last, expected);
     },
+    { what: () => `${JSON.stringify(last)} equals ${JSON.stringify(expected)}` },
   );
 }
 
@@ -111,27 +101,29 @@ export class Tenants {
   /** Waits until the first condition of the latest generation, as `TYPE REASON MESSAGE`, matches. */
   reaches<Type extends Resource>(kind: Kind<Type>, name: string, pattern = /^Ready/): Promise<Type> {
     const describe = () => `${name} matches ${pattern}: ${JSON.stringify(this.find(kind, name)?.status)}`;
-    return until(describe, () => {
-      const resource = this.find(kind, name);
-      const { type, reason, message } = resource?.status?.conditions?.[0] ?? {};
-      const isCurrent = resource?.status?.observedGeneration === resource?.metadata.generation;
-      return isCurrent && pattern.test(`${type} ${reason} ${message}`) ? resource : undefined;
-    });
+    return until(
+      () => {
+        const resource = this.find(kind, name);
+        const { type, reason, message } = resource?.status?.conditions?.[0] ?? {};
+        const isCurrent = resource?.status?.observedGeneration === resource?.metadata.generation;
+        return isCurrent && pattern.test(`${type} ${reason} ${message}`) ? resource : undefined;
+      },
+      { what: describe },
+    );
   }
 
   /** Causes a pass, and waits for its end. */
   async pass(kind: Kind, name: string): Promise<void> {
     const poke = String(this.#passes.size);
     this.annotate(kind, name, { poke });
-    await until(`a pass over ${name}`, () => this.#passes.has(`${kind.kind}/${name}/${poke}`));
+    await until(() => this.#passes.has(`${kind.kind}/${name}/${poke}`), `a pass over ${name}`);
   }
 
   async remove(kind: Kind, name: string): Promise<void> {
     this.api.remove(this.find(kind, name)!);
-    await until(
-      () => `the end of ${JSON.stringify(this.find(kind, name))}`,
-      () => this.find(kind, name) === undefined,
-    );
+    await until(() => this.find(kind, name) === undefined, {
+      what: () => `the end of ${JSON.stringify(this.find(kind, name))}`,
+    });
   }
 
   #connections(): ClusterConnections {

@@ -3,12 +3,13 @@ import { after, type TestContext, test } from 'node:test';
 import { systemClock } from '@skarab/base';
 import { startBroker } from '@skarab/testing';
 import { parseAllDocuments } from 'yaml';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { exportTopics } from '../src/commands/export.ts';
 import { readTopic } from '../src/controllers/topics.ts';
 import { KAFKA } from '../src/core/cluster/resources.ts';
 import { configTexts } from '../src/core/config-values.ts';
 import { TOPIC } from '../src/core/topic/resource.ts';
-import { becomes, INSTALLATION, Tenants, until } from './tenants.ts';
+import { becomes, INSTALLATION, Tenants } from './tenants.ts';
 
 const broker = await startBroker({ topicsOnDemand: false });
 after(() => broker.close());
@@ -82,7 +83,7 @@ test('a topic stays if it has no resource, is unmanaged, or is not the one that 
   await site.admin.createTopics({ name: 'replaced' });
   for (const resource of site.api.all(TOPIC)) site.api.remove(resource);
   await site.start();
-  await until('all resources have gone', () => site.api.all(TOPIC).length === 0);
+  await until(() => site.api.all(TOPIC).length === 0, 'all resources have gone');
   const left = () => Promise.all(['orphan', 'unmanaged', 'replaced', 'late'].map((name) => exists(site, name)));
   await becomes(left, [true, true, true, false]);
 });
@@ -95,7 +96,7 @@ test('if Kafka deletes no topics, the resource says how to let it go', async (t)
   site.api.remove(await site.reaches(TOPIC, 'stays'));
   await site.reaches(TOPIC, 'stays', /managed=false/);
   site.annotate(TOPIC, 'stays', { 'strimzi.io/managed': 'false' });
-  await until('the resource has gone', () => site.find(TOPIC, 'stays') === undefined);
+  await until(() => site.find(TOPIC, 'stays') === undefined, 'the resource has gone');
 });
 
 test('a finalizer does not outlive its cluster, even on a paused resource', async (t) => {
@@ -105,8 +106,9 @@ test('a finalizer does not outlive its cluster, even on a paused resource', asyn
     assert.deepEqual((await site.reaches(TOPIC, name)).metadata.finalizers, ['strimzi.io/topic-operator']);
   site.annotate(TOPIC, 'paused', { 'strimzi.io/pause-reconciliation': 'true' });
   await site.remove(KAFKA, 'c');
-  await until('no finalizer is left', () =>
-    site.api.all(TOPIC).every(({ metadata }) => metadata.finalizers?.length === 0),
+  await until(
+    () => site.api.all(TOPIC).every(({ metadata }) => metadata.finalizers?.length === 0),
+    'no finalizer is left',
   );
   await site.reaches(TOPIC, 'kept', /none named c/);
   assert.equal(await exists(site, 'kept'), true);

@@ -3,11 +3,12 @@ import { X509Certificate } from 'node:crypto';
 import { after, type TestContext, test } from 'node:test';
 import { createSecureContext } from 'node:tls';
 import { startBroker } from '@skarab/testing';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { SECRET } from '../src/core/kinds.ts';
 import { secretData, secretText } from '../src/core/secrets.ts';
 import { USER } from '../src/core/user/resource.ts';
 import { aclSteps, aclsOf } from '../src/core/user/rights.ts';
-import { becomes, NAMESPACE, newSigner, Tenants, until } from './tenants.ts';
+import { becomes, NAMESPACE, newSigner, Tenants } from './tenants.ts';
 
 const broker = await startBroker({
   config: {
@@ -86,7 +87,7 @@ test('a user gets a password, ACLs and quotas, loses what is no longer listed, a
   await site.stop();
   site.api.remove(site.find(USER, 'ann')!);
   await site.start();
-  await until('the Secret has gone', () => site.find(SECRET, 'ann') === undefined);
+  await until(() => site.find(SECRET, 'ann') === undefined, 'the Secret has gone');
   await becomes(() => rightsOf(site, 'ann'), NOTHING);
 });
 
@@ -151,7 +152,7 @@ test('a certificate stays until the authority changes, a renewal is forced, or i
   for (const cause of causes) {
     const { serialNumber } = certificate();
     cause();
-    await until('a renewal', () => certificate().serialNumber !== serialNumber);
+    await until(() => certificate().serialNumber !== serialNumber, 'a renewal');
     await site.pass(USER, 'cat');
     assert.equal(certificate().subject, 'CN=cat');
     assert.ok(certificate().verify(new X509Certificate(signer.pem).publicKey));

@@ -9,6 +9,7 @@ import { connectService } from '@skarab/connect/definition';
 import { HttpClient } from '@skarab/http-client';
 import { startService } from '@skarab/service/start';
 import { startBroker } from '@skarab/testing';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { autoRestartOf, connectorOf } from '../src/core/connect/connector.ts';
 import { mirroringOf } from '../src/core/connect/mirrors.ts';
 import { CONNECT, CONNECTOR, MIRROR_MAKER, type MirrorResource } from '../src/core/connect/resources.ts';
@@ -17,7 +18,7 @@ import { secretData, secretText } from '../src/core/secrets.ts';
 import { securityOf } from '../src/core/workload/client.ts';
 import { BRIDGE, GATEWAY, SCHEMA_REGISTRY } from '../src/core/workload/services.ts';
 import { STATEFUL_SET } from '../src/core/workload/spec.ts';
-import { NAMESPACE, Tenants, until } from './tenants.ts';
+import { NAMESPACE, Tenants } from './tenants.ts';
 
 const broker = await startBroker();
 after(() => broker.close());
@@ -37,7 +38,7 @@ const groupOf = (name: string) => ({
 });
 
 async function makeReady(site: Tenants, name: string): Promise<void> {
-  const set = await until(name, () => site.find(STATEFUL_SET, name));
+  const set = await until(() => site.find(STATEFUL_SET, name), name);
   site.api.put({
     ...set,
     status: { observedGeneration: set.metadata.generation!, replicas: 1, readyReplicas: 1, updatedReplicas: 1 },
@@ -46,7 +47,7 @@ async function makeReady(site: Tenants, name: string): Promise<void> {
 
 /** Plays the kubelet: starts a worker from the rendered properties. Resolves with the calls that change something. */
 async function runWorker(t: TestContext, site: Tenants, name: string): Promise<string[]> {
-  await until(name, () => site.find(STATEFUL_SET, name));
+  await until(() => site.find(STATEFUL_SET, name), name);
   const file = propertiesOf(site, name);
   // Only the image has this directory.
   file.delete('config.providers.strimzidir.param.allowed.paths');
@@ -82,7 +83,7 @@ test('a connector is created, stopped, reset, restarted and deleted, and is not 
   const calls = await runWorker(t, site, 'c-connect');
   site.annotate(CONNECT, 'c', { 'strimzi.io/use-connector-resources': 'true' });
   await site.reaches(CONNECTOR, 'lines');
-  await until('the policy', () => site.find(NETWORK_POLICY, 'c-connect'));
+  await until(() => site.find(NETWORK_POLICY, 'c-connect'), 'the policy');
   await broker.waitForMessages('lines', 1, { timeoutMs: 60_000 });
   calls.length = 0;
   await site.pass(CONNECTOR, 'lines');
@@ -92,15 +93,14 @@ test('a connector is created, stopped, reset, restarted and deleted, and is not 
   assert.match(calls.join(), /PUT \/connectors\/lines\/config/);
   const command = async (name: string, value: string) => {
     site.annotate(CONNECTOR, 'lines', { [name]: value });
-    await until(
-      () => `${value}: ${JSON.stringify(site.find(CONNECTOR, 'lines'))}`,
-      () => site.find(CONNECTOR, 'lines')?.metadata.annotations?.[name] === undefined,
-    );
+    await until(() => site.find(CONNECTOR, 'lines')?.metadata.annotations?.[name] === undefined, {
+      what: () => `${value}: ${JSON.stringify(site.find(CONNECTOR, 'lines'))}`,
+    });
   };
-  await until('the offset', async () => {
+  await until(async () => {
     await command('strimzi.io/connector-offsets', 'list');
     return /"position":4/.test(site.find(CONFIG_MAP, 'offsets')!.data!['offsets.json']!);
-  });
+  }, 'the offset');
   await command('strimzi.io/connector-offsets', 'reset');
   site.put(CONNECTOR, 'lines', { state: 'running' });
   await broker.waitForMessages('lines', 2, { timeoutMs: 60_000 });

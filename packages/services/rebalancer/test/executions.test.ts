@@ -7,9 +7,10 @@ import { json } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { isDeepStrictEqual } from 'node:util';
 import { AdminCluster } from '@skarab/client/admin';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { Rebalancer } from '../src/engine.ts';
 import { RebalancerServer } from '../src/index.ts';
-import { dynamicConfigs, ORIGIN, QUICK, unevenCluster, until } from './test-cluster.ts';
+import { dynamicConfigs, ORIGIN, QUICK, unevenCluster } from './test-cluster.ts';
 
 type World = Awaited<ReturnType<typeof unevenCluster>>;
 
@@ -30,8 +31,8 @@ async function startSlowly(rebalancer: Rebalancer, { admin }: World) {
     settings: { maxThrottle: 2 },
   });
   await until(
-    'both moves are in flight',
     async () => running.status().progress.inFlight === 2 && (await admin.listPartitionReassignments()).length === 2,
+    'both moves are in flight',
   );
   return running;
 }
@@ -40,7 +41,7 @@ async function startSlowly(rebalancer: Rebalancer, { admin }: World) {
 async function letGo({ admin }: World): Promise<void> {
   const isAtMaximum = async () =>
     (await dynamicConfigs(admin, [])).some((line) => line.endsWith('leader.replication.throttled.rate=2'));
-  await until('the throttle is at its maximum', isAtMaximum);
+  await until(isAtMaximum, 'the throttle is at its maximum');
   await admin.alterConfigs({ type: 'BROKER', name: '', set: Object.fromEntries(RATES.map((rate) => [rate, 1e9])) });
 }
 
@@ -52,8 +53,8 @@ async function withThrottles({ admin }: World): Promise<() => Promise<unknown>> 
     { type: 'TOPIC', name: 'orders', set: { 'follower.replication.throttled.replicas': '9:9' } },
   ]);
   const read = async () => (await dynamicConfigs(admin, [1, 2, 3])).filter((line) => /throttled|alter.log/.test(line));
-  const before = await until('the brokers know the throttles', async () => (await read()).length === 8 && read());
-  return () => until('the throttles are as they were', async () => isDeepStrictEqual(await read(), before));
+  const before = await until(async () => (await read()).length === 8 && read(), 'the brokers know the throttles');
+  return () => until(async () => isDeepStrictEqual(await read(), before), 'the throttles are as they were');
 }
 
 test('a stop takes the moves back, and puts the throttles back as they were', async () => {
@@ -62,25 +63,27 @@ test('a stop takes the moves back, and puts the throttles back as they were', as
   await using rebalancer = new Rebalancer({ kafka: world.kafka, settings: QUICK });
   await using other = new Rebalancer({ kafka: world.kafka, settings: QUICK });
   const { ended } = await startSlowly(rebalancer, world);
-  await until('all levels are throttled', async () => {
+  await until(async () => {
     const configs = (await dynamicConfigs(world.admin, [1])).join('\n');
     return [
       /BROKER 1 DYNAMIC_BROKER_CONFIG leader.*=2$/m,
       /alter.log.dirs.io.max.bytes.per.second=2$/m,
       /follower.*replicas=9:9,\d:3,\d:3$/m,
     ].every((line) => line.test(configs));
-  });
+  }, 'all levels are throttled');
   await assert.rejects(other.execute(await other.propose({ operation: { kind: 'rebalance' } }), { origin: ORIGIN }), {
     code: 'BUSY',
   });
   await assert.rejects(other.executions.resume(), { code: 'BUSY' });
   assert.equal(await other.executions.stop(), true);
   assert.equal((await ended).state, 'stopped');
-  await until('the replicas are as before', () =>
-    isDeepStrictEqual(
-      world.states().map(({ replicas }) => replicas),
-      TWO.assignment,
-    ),
+  await until(
+    () =>
+      isDeepStrictEqual(
+        world.states().map(({ replicas }) => replicas),
+        TWO.assignment,
+      ),
+    'the replicas are as before',
   );
   await untilRestored();
 });
@@ -96,15 +99,15 @@ test('another rebalancer continues after a crash, restores the throttles, and th
   await using second = new Rebalancer({ kafka: world.kafka, settings: QUICK });
   const running = await startSlowly(first, world);
   const outage = world.cluster.network.cut({ clientId: 'first' });
-  const resumed = await until('the lease has ended', () => second.executions.resume().catch(() => undefined));
+  const resumed = await until(() => second.executions.resume().catch(() => undefined), 'the lease has ended');
   assert.equal(resumed.status().id, running.status().id);
   outage.heal();
   await assert.rejects(running.ended, { code: 'LEASE_LOST' });
-  await until('it has taken over', () => resumed.status().throttle === 2);
+  await until(() => resumed.status().throttle === 2, 'it has taken over');
   await letGo(world);
   await world.admin.alterConfigs({ type: 'BROKER', name: '1', set: { 'leader.replication.throttled.rate': 1e9 } });
   assert.equal((await resumed.ended).state, 'succeeded');
-  await until('broker 2 is empty', () => world.replicasOn(2) === 0);
+  await until(() => world.replicasOn(2) === 0, 'broker 2 is empty');
   assert.equal((await world.cluster.messages('orders')).length, 20);
   await untilRestored();
 });
@@ -126,10 +129,10 @@ test('sends no requests to a fenced broker, whose machine may not even refuse co
   await world.cluster.stop(3);
   const { cluster, close } = world.kafka.open({}, false);
   const access = new AdminCluster({ cluster, timeoutMs: 30_000 });
-  const described = await until('the broker knows it', async () => {
+  const described = await until(async () => {
     const { brokers } = await access.describeCluster({ includeFencedBrokers: true });
     return brokers.some((broker) => broker.isFenced) && brokers;
-  });
+  }, 'the broker knows it');
   const asked = [...cluster.metadata.brokerIds].sort();
   await close();
   assert.deepEqual([described.length, asked], [3, [1, 2]]);
@@ -187,12 +190,12 @@ test('a partition that another program reassigns is left to it, and the executio
   await using rebalancer = new Rebalancer({ kafka: world.kafka, settings: { ...QUICK } });
   const running = await startSlowly(rebalancer, world);
   await world.admin.alterPartitionReassignments({ topic: 'orders', partition: 0, replicas: [4, 3, 1] });
-  await until('it has noticed', () => running.status().progress.failed === 1);
+  await until(() => running.status().progress.failed === 1, 'it has noticed');
   await letGo(world);
   const { state, progress, notes } = await running.ended;
   assert.deepEqual([state, progress.done], ['failed', 1]);
   assert.match(notes.join(), /orders-0 was not moved: another program/);
-  await until('the other reassignment has ended', () => world.states()[0]!.replicas.join() === '4,3,1');
+  await until(() => world.states()[0]!.replicas.join() === '4,3,1', 'the other reassignment has ended');
 });
 
 test('proposes to empty a dead broker without any load figures, although its own topic is offline', async () => {
@@ -206,7 +209,7 @@ test('proposes to empty a dead broker without any load figures, although its own
   await using service = await RebalancerServer.start({ kafka: world.kafka, port: 0, settings: QUICK });
   const post = async (query: string) =>
     (await fetch(`${service.url}/kafkacruisecontrol/remove_broker?brokerid=2${query}`, { method: 'POST' })).text();
-  const text = await until('broker 2 is known to be dead', async () => /is dead/.test(await post('')) && post(''));
+  const text = await until(async () => /is dead/.test(await post('')) && post(''), 'broker 2 is known to be dead');
   assert.match(text, /^2 \(dead\) .* 7 → 0 /m);
   assert.match(await post('&dryrun=false'), /The topic __skarab_rebalancer is offline/);
   const id = (await fetch(`${service.url}/kafkacruisecontrol/proposals`)).headers.get('user-task-id');
@@ -248,7 +251,7 @@ test('the service reports a dead broker as a metric and by webhook, and heals it
     port: 0,
     settings: { ...settings, webhookUrl },
   });
-  await until('the webhook has been retried', () => ofBroker().length > 0);
+  await until(() => ofBroker().length > 0, 'the webhook has been retried');
   assert.match(
     await (await fetch(`${watching.url}/metrics`)).text(),
     /^skarab_rebalancer_anomalies\{kind="dead-broker"\} 1$/m,
@@ -262,7 +265,7 @@ test('the service reports a dead broker as a metric and by webhook, and heals it
     port: 0,
     settings: { ...settings, webhookUrl, heals: true },
   });
-  await until('the anomaly has ended', () => ofBroker().includes('ended'));
+  await until(() => ofBroker().includes('ended'), 'the anomaly has ended');
   assert.deepEqual(ofBroker().slice(-3), ['found', 'healing', 'ended']);
-  await until('broker 2 is empty', () => world.replicasOn(2) === 0);
+  await until(() => world.replicasOn(2) === 0, 'broker 2 is empty');
 });

@@ -6,9 +6,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { silentLogger, systemClock } from '@skarab/base';
 import { startService } from '@skarab/service/start';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { rebalancerService } from '../src/definition.ts';
 import { RebalancerServer } from '../src/index.ts';
-import { QUICK, unevenCluster, until } from './test-cluster.ts';
+import { QUICK, unevenCluster } from './test-cluster.ts';
 
 /** Repeats a request with its task's ID until the response is final. */
 async function call({ url }: { url: string }, request: string, init: RequestInit = {}) {
@@ -27,10 +28,10 @@ const taskOf = async (service: { url: string }, id: string) =>
   (await call(service, `GET user_tasks?json=true&fetch_completed_task=true&user_task_ids=${id}`)).body.userTasks[0];
 
 const ended = (service: { url: string }, id: string) =>
-  until('the task has ended', async () => {
+  until(async () => {
     const task = await taskOf(service, id);
     return task.Status.startsWith('Completed') && task;
-  });
+  }, 'the task has ended');
 
 test("serves Strimzi's way from a proposal to its execution, and knows the task after a restart", async () => {
   await using world = await unevenCluster();
@@ -112,10 +113,10 @@ test('shows the progress of an execution, refuses a second one until a stop, and
     service,
     'POST remove_broker?brokerid=2&dryrun=false&json=true&replication_throttle=100&reason=shrink',
   );
-  const state = await until('moves are in flight', async () => {
+  const state = await until(async () => {
     const { ExecutorState } = (await call(service, 'GET state?verbose=false&json=true')).body;
     return ExecutorState.numInProgressPartitionMovements > 0 && ExecutorState;
-  });
+  }, 'moves are in flight');
   assert.equal(state.state, 'INTER_BROKER_REPLICA_MOVEMENT_TASK_IN_PROGRESS');
   assert.match(state.triggeredTaskReason, /^shrink .*Date: \d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ/);
   assert.deepEqual([state.totalDataToMove, typeof state.finishedDataMovement], [1, 'number']);
@@ -140,7 +141,7 @@ test('describes the cluster, and explains what is wrong with a request', async (
   await using world = await unevenCluster();
   await world.cluster.produce('orders', { partition: 4, value: 'x'.repeat(1000) });
   await using service = await RebalancerServer.start({ kafka: world.kafka, port: 0, settings: QUICK });
-  await until('it is ready', async () => (await fetch(`${service.url}/readyz`)).ok);
+  await until(async () => (await fetch(`${service.url}/readyz`)).ok, 'it is ready');
   assert.match((await call(service, 'GET load')).body, /^1 +- +█+ 6 /m);
   const [first] = (await call(service, 'GET load?json=true&populate_disk_info=true')).body.brokers;
   assert.equal(Object.values<{ NumLeaderReplicas: number }>(first.DiskState)[0]!.NumLeaderReplicas, 6);

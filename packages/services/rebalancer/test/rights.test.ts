@@ -5,9 +5,10 @@ import { silentLogger, systemClock } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
 import { startService } from '@skarab/service/start';
 import { startBroker } from '@skarab/testing';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { rebalancerService } from '../src/definition.ts';
 import { type Proposal, Rebalancer } from '../src/engine.ts';
-import { ORIGIN, QUICK, until } from './test-cluster.ts';
+import { ORIGIN, QUICK } from './test-cluster.ts';
 
 const LOGIN = 'org.apache.kafka.common.security.plain.PlainLoginModule required';
 
@@ -43,16 +44,18 @@ test('names each right that the login lacks, and starts no execution without it'
   await assert.rejects(propose(), /The login needs Describe on the cluster/);
   await grant('kafka-cluster', 'DESCRIBE');
   await grant('*', 'DESCRIBE', 'DESCRIBE_CONFIGS');
-  const proposal = await until('it may read', () => propose().catch(() => undefined));
+  const proposal = await until(() => propose().catch(() => undefined), 'it may read');
 
   const move = { topic: 'orders', from: [1], to: [2], copies: [{ brokerId: 2, path: '/' }] };
   const moving = { ...proposal, moves: [move] } as unknown as Proposal;
   const untilRefused = (expected: RegExp) =>
-    until(`it says ${expected}`, () =>
-      rebalancer.execute(moving, { origin: ORIGIN }).then(
-        () => assert.fail('it has started'),
-        (error: Error) => expected.test(error.message),
-      ),
+    until(
+      () =>
+        rebalancer.execute(moving, { origin: ORIGIN }).then(
+          () => assert.fail('it has started'),
+          (error: Error) => expected.test(error.message),
+        ),
+      `it says ${expected}`,
     );
   await untilRefused(/lacks Alter, DescribeConfigs, AlterConfigs on the cluster/);
   await grant('kafka-cluster', 'ALTER', 'DESCRIBE_CONFIGS', 'ALTER_CONFIGS');
@@ -62,7 +65,7 @@ test('names each right that the login lacks, and starts no execution without it'
   assert.equal((await admin.listTopics({ includeInternal: true })).length, 1);
   await grant('__skarab_rebalancer', 'CREATE', 'READ', 'WRITE');
   const start = () => rebalancer.execute(proposal, { origin: ORIGIN }).catch(() => undefined);
-  assert.equal((await (await until('it may start', start)).ended).state, 'succeeded');
+  assert.equal((await (await until(start, 'it may start')).ended).state, 'succeeded');
 });
 
 test("does not start with Cruise Control's properties for security, which would have no effect", async () => {

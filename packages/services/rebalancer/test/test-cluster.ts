@@ -1,5 +1,4 @@
 /** A cluster in this process with an uneven topic, and rebalancers that react quickly. */
-import assert from 'node:assert/strict';
 import type { Admin, Kafka } from '@skarab/client';
 import { startCluster } from '@skarab/testing';
 
@@ -49,19 +48,6 @@ export async function unevenCluster({ brokers = 3, assignment, bytes = 10 }: Opt
       await cluster.close();
     },
   };
-}
-
-/** Resolves with the first value that is not false or undefined. */
-export async function until<Value>(
-  what: string,
-  read: () => Value | false | undefined | Promise<Value | false | undefined>,
-): Promise<Value> {
-  for (let attempt = 0; attempt < 3000; attempt++) {
-    const value = await read();
-    if (value !== false && value !== undefined) return value;
-    await new Promise((resolve) => setTimeout(resolve, 20));
-  }
-  assert.fail(`gave up waiting until ${what}`);
 }
 
 /** Returns the dynamic and static configurations of the cluster, of the brokers, and of `orders`. */

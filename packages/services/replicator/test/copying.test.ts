@@ -5,10 +5,10 @@ import { type TestContext, test } from 'node:test';
 import { type Dialer, tcpDialer } from '@skarab/connections';
 import type { Properties } from '@skarab/connector';
 import { MetricsRegistry, renderPrometheus } from '@skarab/telemetry';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import { Replicator, verify } from '../src/index.ts';
 import {
   batchesIn,
-  eventually,
   fileOf,
   numbers,
   produce,

@@ -4,14 +4,15 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
 import { LISTENERS, newBrokerConfig } from '../../../../tests/harness/client-tests/any-broker.ts';
 import { startMirrorProcess } from '../../../../tests/harness/connect/mirror-process.ts';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import { runProgram, writeProperties } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { skarab } from '../../../../tests/harness/raw-client/brokers.ts';
 import { SEED } from '../../../../tests/harness/seeds.ts';
-import { eventually, fileOf, numbers, produce, recordsIn, startSide, valuesIn } from './two-clusters.ts';
+import { fileOf, numbers, produce, recordsIn, startSide, valuesIn } from './two-clusters.ts';
 
 const random = seededRandom(SEED);
 
@@ -55,7 +56,7 @@ for (const mode of ['disabled', 'enabled'])
     for (let kill = 0; kill < KILLS; kill++) {
       const [mirror, before] = [startMirrorProcess(skarab, file), await endOfCopy()];
       t.after(() => mirror.stop('SIGKILL'));
-      for (let more = 1 + random.int(20); more > 0; await sleep(20, undefined, { signal: t.signal })) {
+      for (let more = 1 + random.int(20); more > 0; await simulateDelay(20, t.signal)) {
         await Promise.all(numbers(count, count + 20).map((value) => producer.send({ topic: 't', value })));
         count += 20;
         if ((await endOfCopy()) > before + 1) more--;

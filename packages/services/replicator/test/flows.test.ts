@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import { silentLogger, systemClock } from '@skarab/base';
 import { kafkaProviders } from '@skarab/config';
 import { type Dialer, tcpDialer } from '@skarab/connections';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import { Replicator, startReplication, verify } from '../src/index.ts';
 import {
-  eventually,
   fileOf,
   numbers,
   produce,

@@ -6,8 +6,9 @@ import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import type { Properties } from '@skarab/connector';
 import { CertificateAuthority } from '@skarab/network/testing';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import { Replicator, verify } from '../src/index.ts';
-import { eventually, fileOf, produce, recordingLogger, startSide, valuesIn } from './two-clusters.ts';
+import { fileOf, produce, recordingLogger, startSide, valuesIn } from './two-clusters.ts';
 
 const OAUTH = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLogin';
 

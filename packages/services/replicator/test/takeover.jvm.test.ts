@@ -7,9 +7,10 @@ import { test } from 'node:test';
 import { Kafka } from '@skarab/client';
 import { LISTENERS, newBrokerConfig } from '../../../../tests/harness/client-tests/any-broker.ts';
 import { startMirrorProcess } from '../../../../tests/harness/connect/mirror-process.ts';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import { type Distribution, requireKafkaJvm, writeProperties } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import { skarab } from '../../../../tests/harness/raw-client/brokers.ts';
-import { batchesIn, eventually, numbers, recordsIn, startSide, valuesIn } from './two-clusters.ts';
+import { batchesIn, numbers, recordsIn, startSide, valuesIn } from './two-clusters.ts';
 
 const INTERNAL = [
   'checkpoints.topic',

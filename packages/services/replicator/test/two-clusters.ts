@@ -1,7 +1,6 @@
 /** Two brokers in the test's process, and a file that copies from the first into the second. */
 import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { LogFields, Logger } from '@skarab/base';
 import { type Admin, Kafka } from '@skarab/client';
 import { BatchReader } from '@skarab/client/batches';
@@ -45,17 +44,6 @@ export function fileOf(a: string, b: string, more: Properties = {}): Properties 
     ...Object.fromEntries(rounds.map((name) => [`${name}.interval.seconds`, '0'])),
     ...more,
   };
-}
-
-/** Retries an assertion for up to two minutes. */
-export async function eventually<Result>(check: () => Result | Promise<Result>): Promise<Result> {
-  for (let attempt = 0; ; attempt++)
-    try {
-      return await check();
-    } catch (error) {
-      if (attempt >= 1200) throw error;
-      await sleep(100);
-    }
 }
 
 /** Returns the committed batches of a partition. */

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startCluster } from '@skarab/testing';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import { Replicator } from '../src/index.ts';
-import { eventually, fileOf, numbers, produce, startSide, valuesIn } from './two-clusters.ts';
+import { fileOf, numbers, produce, startSide, valuesIn } from './two-clusters.ts';
 
 test('reports the offsets that an unclean election has lost, and copies the records that replace them', async (t) => {
   const config = { 'unclean.leader.election.enable': true, 'min.insync.replicas': 1 };

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger } from '@skarab/base';
 import { startBroker } from '@skarab/testing';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
 import { LeaderElection } from '../src/host/leader-election.ts';
 
 test('a leader stops if its coordinator only responds to heartbeats', async () => {
@@ -19,7 +19,7 @@ test('a leader stops if its coordinator only responds to heartbeats', async () =
     assert.notEqual((await election.elected(10_000))?.writer, undefined);
     broker.faults.delay('OffsetCommit', 6000);
     // The lease ends after 5 s.
-    await sleep(5500);
+    await simulateDelay(5500);
     assert.equal(election.leader, undefined);
   } finally {
     await election.close();

@@ -1,12 +1,12 @@
 /** Tests what a node does when its topic loses records that the node has already read. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { SchemaRegistryServer } from '@skarab/schema-registry';
 import { SchemaRegistry } from '@skarab/serde';
 import { startBroker } from '@skarab/testing';
+import { until } from '../../../../tests/harness/eventually.ts';
 
-test('nodes start afresh with a new topic, and assign no ID that they know', async (t) => {
+test('nodes start afresh with a new topic, and assign no ID that they know', async () => {
   await using broker = await startBroker();
   const kafka = await broker.client();
   await using leader = await SchemaRegistryServer.start({ kafka, port: 0 });
@@ -19,8 +19,7 @@ test('nodes start afresh with a new topic, and assign no ID that they know', asy
   // Without a topic, clients can still read what the nodes know.
   for (const registry of registries) assert.deepEqual(await registry.subjects(), ['a', 'b']);
   await admin.createTopics([{ name: '_schemas', partitions: 1, configs: { 'cleanup.policy': 'compact' } }]);
-  for (const registry of registries)
-    while (!t.signal.aborted && (await registry.subjects()).length > 0) await delay(20);
+  for (const registry of registries) await until(async () => (await registry.subjects()).length === 0);
   assert.equal((await registries[1]!.register('c', { schema: '"string"' })).id, 3);
   for (const registry of registries) assert.equal((await registry.latest('c')).id, 3);
   assert.equal(await (await fetch(`${leader.url}/readyz`)).text(), 'ready\n');

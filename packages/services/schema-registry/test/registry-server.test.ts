@@ -4,10 +4,11 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { SchemaRegistryServer } from '@skarab/schema-registry';
 import { avro, SchemaRegistry } from '@skarab/serde';
 import { startBroker } from '@skarab/testing';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { RecordSequence } from '../src/core/record-sequence.ts';
 import type { WriterEpoch } from '../src/core/writer-epoch.ts';
 import { TopicAppender } from '../src/host/topic-appender.ts';
@@ -56,7 +57,7 @@ test('responds to others while it compares a schema with many versions', async (
   const comparing = send('POST', '/compatibility/subjects/large/versions', large(15)).finally(() => {
     isCompared = true;
   });
-  await delay(50);
+  await simulateDelay(50);
   await request(`${server.url}/subjects`);
   assert.equal(isCompared, false);
   assert.deepEqual((await comparing)[2], { is_compatible: true });
@@ -129,7 +130,7 @@ async function register(url: string, name: string, acknowledged: Registration[],
     const init = { method: 'POST', headers, body: JSON.stringify({ schema }) };
     const response = await fetch(`${url}/subjects/${subject}/versions`, init).catch(() => undefined);
     if (response?.ok === true) acknowledged.push({ subject, schema, ...((await response.json()) as { id: number }) });
-    else await delay(20);
+    else await simulateDelay(20);
   }
 }
 
@@ -146,7 +147,7 @@ test('no ID is used twice and no acknowledged schema is lost when the leader is 
   const clients = urls.map((url, i) => register(url, `Client${i}`, acknowledged[i]!, stop.signal));
   const moreFrom = async (registrations: readonly Registration[][]): Promise<void> => {
     const counts = registrations.map(({ length }) => length);
-    while (registrations.some(({ length }, i) => length < counts[i]! + 5)) await delay(20);
+    await until(() => !registrations.some(({ length }, i) => length < counts[i]! + 5));
   };
   try {
     await moreFrom(acknowledged);

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { after, type TestContext, test } from 'node:test';
-import { setTimeout as delay } from 'node:timers/promises';
 import { silentLogger } from '@skarab/base';
 import { GroupWorker, type WorkerRole } from '@skarab/service';
 import { startBroker } from '@skarab/testing';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 const broker = await startBroker();
 after(() => broker.close());
@@ -29,7 +29,7 @@ function start(t: TestContext, name: string, role: Partial<WorkerRole> = {}) {
   );
   t.after(() => worker.close());
   const reached = async (count: number): Promise<string[]> => {
-    while (events.length < count && !t.signal.aborted) await delay(5);
+    await until(() => events.length >= count);
     return events;
   };
   return { worker, reached };

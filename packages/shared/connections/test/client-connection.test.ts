@@ -25,6 +25,7 @@ import {
   withVersions,
 } from '@skarab/protocol';
 import type { SaslClientExchange } from '@skarab/security';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { FakeCluster } from './fake-cluster.ts';
 
 type Respond = (response: ResponseChunks | null) => void;
@@ -184,7 +185,7 @@ test('rejects a request when the maximum is in flight', async (t) => {
   const connection = await open(t, await serve(t, node));
   const sent = [1, 2, 3].map(() => connection.send(listGroupsApi, newListGroupsRequest(), 5000));
   await assert.rejects(connection.send(listGroupsApi, newListGroupsRequest(), 5000), { code: 'TOO_MANY_REQUESTS' });
-  while (node.held.length < 3) await new Promise((resolve) => setTimeout(resolve, 1));
+  await until(() => node.held.length >= 3);
   for (const respond of node.held) respond();
   await Promise.all(sent);
   assert.equal(connection.inFlight, 0);

@@ -3,6 +3,7 @@ import { connect } from 'node:net';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import { json } from '@skarab/http';
+import { watchdog } from '../../../../tests/harness/delays.ts';
 import { SEED } from '../../../../tests/harness/seeds.ts';
 import { start } from './test-server.ts';
 
@@ -53,7 +54,7 @@ test('absurd requests end at most their own connection, and are no errors of the
       socket.write(bytes);
       const answered = await Promise.race([
         new Promise((resolve) => socket.resume().once('close', () => resolve(true))),
-        new Promise((resolve) => setTimeout(resolve, 10_000, false).unref()),
+        watchdog(10_000, false),
       ]);
       assert(answered, name);
     }),

@@ -16,6 +16,7 @@ import { CertificateAuthority } from '@skarab/network/testing';
 import { MetricsRegistry, renderPrometheus } from '@skarab/telemetry';
 import { exportJWK, generateKeyPair, SignJWT } from 'jose';
 import { WebSocket } from 'ws';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { type Running, start } from './test-server.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'skarab-http-'));
@@ -173,7 +174,7 @@ test('serves HTTPS to clients with certificates, and replaces its own', async (t
   assert.match(String(await outcome), /no renegotiation/);
   socket.destroy();
   store('server.pem', authority.issue('second', ['localhost']));
-  while ((await get(alice))[0] !== 'second') await new Promise((resolve) => setTimeout(resolve, 200));
+  await until(async () => (await get(alice))[0] === 'second');
 });
 
 test('tells browsers which pages may read responses, and accepts WebSockets from these alone', async (t) => {

@@ -3,10 +3,11 @@ import { once } from 'node:events';
 import { connect as connectHttp2 } from 'node:http2';
 import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger, systemClock } from '@skarab/base';
 import { healthRoutes, json, type Route } from '@skarab/http';
 import { MetricsRegistry } from '@skarab/telemetry';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { start } from './test-server.ts';
 
 const sizeRoute = (path: string, isPublic = false): Route => ({
@@ -71,7 +72,7 @@ test('unfinished bodies at a public route keep out neither callers nor small pub
     (await open(t, server.port)).write(
       `POST /public HTTP/1.1\r\nhost: a\r\ncontent-length: 10000\r\n\r\n${'x'.repeat(9999)}`,
     );
-  await sleep(100);
+  await simulateDelay(100);
   for (const [path, size] of [
     ['/private', 10_000],
     ['/public', 100],
@@ -94,6 +95,6 @@ test('a service that is not ready yet logs no warning for its probes', async (t)
     logger,
   });
   assert.equal((await fetch(`${url}/readyz`)).status, 503);
-  while (levels.length === 0) await sleep(5);
+  await until(() => levels.length > 0);
   assert.deepEqual(levels, ['debug']);
 });

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger } from '@skarab/base';
 import { HttpError, HttpServer, type HttpServerOptions, json, type Route, text } from '@skarab/http';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
 import { type Running, start as startServer } from './test-server.ts';
 
 const start = (t: TestContext, routes: Route[], options: Partial<HttpServerOptions> = {}): Promise<Running> =>
@@ -137,7 +137,7 @@ test('a client that disconnects in the middle of a body causes no error', async 
   const { server, logged } = await start(t, [echo]);
   const socket = connect(server.port, '127.0.0.1');
   socket.write('POST /echo HTTP/1.1\r\nhost: a\r\ncontent-length: 10\r\n\r\n12');
-  await sleep(20);
+  await simulateDelay(20);
   socket.destroy();
   await server.stop(10_000);
   assert.deepEqual(logged, []);

@@ -4,8 +4,8 @@ import { type ClientHttp2Session, connect as connectHttp2 } from 'node:http2';
 import { connect } from 'node:net';
 import type { Writable } from 'node:stream';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Incoming, json, type Route, text } from '@skarab/http';
+import { quietPeriod, simulateDelay } from '../../../../tests/harness/delays.ts';
 import { start } from './test-server.ts';
 
 const MIB = 1 << 20;
@@ -49,7 +49,7 @@ test('a client that reads nothing stops the production, and is disconnected', as
   const socket = connect(server.port, '127.0.0.1');
   socket.write('GET / HTTP/1.1\r\nhost: a\r\n\r\n');
   socket.pause();
-  await sleep(150);
+  await quietPeriod(150);
   const whileStalled = produced;
   assert(whileStalled < 32 * MIB, `${whileStalled} bytes`);
   await server.stop(10_000);
@@ -114,7 +114,7 @@ test('recognizes the protocol whatever the sizes of the first packets, and close
     const socket = connect({ port: server.port, host: '127.0.0.1', noDelay: true });
     for (const packet of packets) {
       socket.write(packet);
-      await sleep(10);
+      await simulateDelay(10);
     }
     return Buffer.concat(await socket.toArray()).toString('latin1');
   };

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { SocketRoute } from '@skarab/http';
 import { WebSocket } from 'ws';
+import { quietPeriod } from '../../../../tests/harness/delays.ts';
 import { type Running, start } from './test-server.ts';
 
 const echo: SocketRoute = {
@@ -62,7 +62,7 @@ test('a client that reads nothing slows down the handler, and one that sends too
   reader.pause();
   const writer = await open(t, running, '/slow');
   for (let i = 0; i < 64; i++) writer.send(Buffer.alloc(1 << 20));
-  await sleep(200);
+  await quietPeriod(200);
   assert(sent < 32, `${sent} messages are buffered`);
   assert(writer.bufferedAmount > 16 << 20, `only ${writer.bufferedAmount} bytes wait at the client`);
   assert.equal(read, 1 << 20);

@@ -2,9 +2,9 @@
 import { Buffer } from 'node:buffer';
 import { Duplex } from 'node:stream';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { connect } from 'node:tls';
 import { CertificateAuthority } from '@skarab/network/testing';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { acceptorOf, bindListener, openSocket, SECURED } from './test-listener.ts';
 
 const broker = new CertificateAuthority('authority of the test').issue('broker');
@@ -26,5 +26,5 @@ for (const place of SECURED)
     secured.write(REQUEST);
     await parked.promise;
     raw.write(FORGED_RECORD);
-    while (listener.connectionCount > 0) await sleep(5, undefined, { signal: t.signal });
+    await until(() => listener.connectionCount === 0);
   });

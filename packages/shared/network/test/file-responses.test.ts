@@ -6,12 +6,12 @@ import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { ByteSource } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
 import type { FrameHandler, Listener, ListenerOptions } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
-import { eventually } from '../../../../tests/harness/eventually.ts';
+import { quietPeriod, simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until, eventually } from '../../../../tests/harness/eventually.ts';
 import { acceptorOf, bindListener, openSecureSocket, openSocket, SECURED, type Secured } from './test-listener.ts';
 
 const FILE_BYTES = 1_000_000;
@@ -58,7 +58,7 @@ class FileHandler implements FrameHandler {
       byteLength: FILE_BYTES,
       // Delayed, so that the socket may accept bytes again while a piece is still queued.
       readInto: async (offset, target) => {
-        await sleep(offset % 3);
+        await simulateDelay(offset % 3);
         return readSync(fd, target, 0, target.length, offset);
       },
       ...(this.#hasRegion && { fileRegion: () => ({ fd, position: 0 }) }),
@@ -102,7 +102,7 @@ async function readSlowly(socket: Socket, length: number, pauseAfterBytes: numbe
     if (received >= length) break;
     if (sincePause < pauseAfterBytes) continue;
     sincePause = 0;
-    await sleep(2);
+    await simulateDelay(2);
   }
   return Buffer.concat(chunks);
 }
@@ -119,12 +119,12 @@ for (const { how, hasRegion, protocol } of [
     const socket = await open(t, await start(t, handler, protocol), protocol);
     const { response } = handler;
     for (let i = 0; i < 20; i++) socket.write(REQUEST);
-    await sleep(50);
+    await simulateDelay(50);
     const received = await readSlowly(socket, 20 * response.length, 1_000_000);
     assert.equal(received.length, 20 * response.length);
     for (let i = 0; i < 20; i++)
       assert.ok(received.subarray(i * response.length, (i + 1) * response.length).equals(response));
-    while (handler.released < 20) await sleep(5);
+    await until(() => handler.released >= 20);
     assert.equal(handler.released, 20);
   });
 
@@ -135,10 +135,10 @@ for (const { how, hasRegion, protocol } of [
       const socket = await open(t, listener, protocol);
       for (let i = 0; i < 8; i++) socket.write(REQUEST);
       if (round % 2 === 0) await once(socket, 'data');
-      else await sleep(5);
+      else await simulateDelay(5);
       socket.destroy();
     }
-    while (handler.taken === 0 || handler.released < handler.taken) await sleep(10);
+    await until(() => handler.taken !== 0 && handler.released >= handler.taken);
   });
 }
 
@@ -163,10 +163,10 @@ for (const protocol of ['TCP', ...SECURED] as const) {
     };
     const socket = await open(t, await start(t, handler, protocol), protocol);
     socket.pause().write(REQUEST);
-    for (let before = -1; reads === 0 || reads > before; await sleep(50)) before = reads;
+    for (let before = -1; reads === 0 || reads > before; await quietPeriod(50)) before = reads;
     const readBefore = reads;
     socket.destroy();
-    while (released === 0) await sleep(5);
+    await until(() => released !== 0);
     assert.ok(reads <= readBefore + 2, `${reads - readBefore} more pieces`);
   });
 }

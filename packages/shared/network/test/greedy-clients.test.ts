@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ManualClock } from '@skarab/base/testing';
 import { type FrameHandler, RequestBudget } from '@skarab/network';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { closed, testOnBoth } from './test-listener.ts';
 
 /** Parks every request. */
@@ -33,15 +34,15 @@ for (const [title, frames] of Object.entries({
       let isClosed = false;
       void closed(greedy).then(() => (isClosed = true));
       greedy.write(Buffer.concat(frames));
-      while (!budget.isUsedUp) await sleep(5);
+      await until(() => budget.isUsedUp);
       clock.advance(60_000);
       assert.equal(listener.connectionCount, 1, 'no other client needs the memory');
       (await openSocket(listener)).write(frameOf(2 << 20));
-      while (!budget.isAwaited) await sleep(5);
+      await until(() => budget.isAwaited);
       while (!isClosed) {
         greedy.write(Buffer.of(0));
         clock.advance(5000);
-        await sleep(10);
+        await simulateDelay(10);
       }
     },
   );
@@ -52,6 +53,6 @@ testOnBoth('a client of a dual-stack listener has its IPv4 address', async ({ bi
   t.after(() => listener.stop(0));
   listener.open();
   await openSocket(listener);
-  while (listener.connectionCount === 0) await sleep(5);
+  await until(() => listener.connectionCount > 0);
   assert.equal([...listener.connections()][0]?.remoteAddress, '127.0.0.1');
 });

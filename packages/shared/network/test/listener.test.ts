@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import type { Socket } from 'node:net';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type ByteSource, type LogFields, StorageError, silentLogger } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
 import {
@@ -13,6 +12,8 @@ import {
   silentProbe,
 } from '@skarab/network';
 import { SaslAuthenticator } from '@skarab/security';
+import { quietPeriod } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { assertFasterThan } from '../../../../tests/harness/time-limits.ts';
 import { closed, testOnBoth } from './test-listener.ts';
 
@@ -67,7 +68,7 @@ testOnBoth(
     listener.open();
     const socket = await openSocket(listener);
     socket.write(Buffer.concat(['slow overlap', 'overlap 2', 'silent', 'plain'].map(frameOf)));
-    while (handler.seen.length < 2) await new Promise((resolve) => setTimeout(resolve, 5));
+    await until(() => handler.seen.length >= 2);
     assert.deepEqual(handler.seen, ['slow overlap', 'overlap 2']);
     handler.held[0]!();
     const expected = Buffer.concat(['slow overlap', 'overlap 2', 'plain'].map(frameOf));
@@ -84,7 +85,7 @@ testOnBoth('connections wait until the listener is opened', async ({ bindListene
   const listener = await bindListener(handler);
   const socket = await openSocket(listener);
   socket.write(frameOf('early'));
-  await new Promise((resolve) => setTimeout(resolve, 30));
+  await quietPeriod(30);
   assert.deepEqual(handler.seen, []);
   listener.open();
   assert.equal(await read(socket, 9), frameOf('early').toString('latin1'));
@@ -117,7 +118,7 @@ testOnBoth(
     ];
     for (const listener of listeners) listener.open();
     const kept = await Promise.all(listeners.map(openSocket));
-    while (listeners.some(({ connectionCount }) => connectionCount === 0)) await sleep(5);
+    await until(() => !listeners.some(({ connectionCount }) => connectionCount === 0));
     const refused = await openSocket(listeners[0]!);
     await closed(refused);
     assert.deepEqual(
@@ -142,7 +143,7 @@ testOnBoth('connections above the common limit wait for a free slot', async ({ b
   await read(first, 5);
   const second = await openSocket(listener);
   second.write(frameOf('b'));
-  await sleep(50);
+  await quietPeriod(50);
   assert.deepEqual(handler.seen, ['a']);
   first.destroy();
   assert.equal(await read(second, 5), frameOf('b').toString());
@@ -157,10 +158,10 @@ testOnBoth('each broker of a burst above the common limit displaces another clie
   clients.open();
   for (const listener of [clients, clients, clients, clients, brokers, brokers, brokers])
     await sockets.openSocket(listener);
-  while (clients.connectionCount < 4) await sleep(5);
-  await sleep(50);
+  await until(() => clients.connectionCount >= 4);
+  await quietPeriod(50);
   brokers.open();
-  while (clients.connectionCount > 1) await sleep(5);
+  await until(() => clients.connectionCount <= 1);
   assert.deepEqual([clients.connectionCount, brokers.connectionCount], [1, 3]);
   await Promise.all([clients.stop(0), brokers.stop(0)]);
 });
@@ -196,7 +197,7 @@ testOnBoth('a peer that does not read its responses does not delay others', asyn
   const [lazy, eager] = [await openSocket(listener), await openSocket(listener)];
   lazy.pause();
   for (let i = 0; i < 40; i++) lazy.write(frameOf(big));
-  await new Promise((resolve) => setTimeout(resolve, 200));
+  await quietPeriod(200);
   const handledWhileLazy = handler.seen.length;
   assert.ok(handledWhileLazy < 40, `${handledWhileLazy} requests were handled for a peer that does not read`);
   eager.write(frameOf('hello'));
@@ -206,9 +207,7 @@ testOnBoth('a peer that does not read its responses does not delay others', asyn
   lazy.on('data', (chunk) => {
     received += chunk.length;
   });
-  const deadline = performance.now() + 120_000;
-  while (received < 40 * (big.length + 4) && performance.now() < deadline)
-    await new Promise((resolve) => setTimeout(resolve, 10));
+  await until(() => received >= 40 * (big.length + 4));
   assert.equal(received, 40 * (big.length + 4));
   for (const socket of [lazy, eager]) socket.destroy();
   await listener.stop(1000);
@@ -233,7 +232,7 @@ testOnBoth(
       [4, 0],
     ] as const) {
       assert.equal(await read(sockets[served - 1]!, 5), frameOf('a').toString());
-      while (delays.length > remaining) await sleep(5);
+      await until(() => delays.length <= remaining);
       assert.equal(listener.connectionCount, served);
       clock.advance(59);
       assert.equal(listener.connectionCount, served);
@@ -254,7 +253,7 @@ testOnBoth(
     const busy = await openSocket(listener);
     const other = await openSocket(listener);
     busy.write(Buffer.concat(['slow', 'b', 'c', 'd'].map(frameOf)));
-    while (handler.seen.length < 1) await sleep(5);
+    await until(() => handler.seen.length >= 1);
     assert.equal(budget.isUsedUp, true);
     busy.write(frameOf('late'));
     other.write(frameOf('x'));
@@ -277,9 +276,9 @@ testOnBoth(
     listener.open();
     const socket = await openSocket(listener);
     socket.write(Buffer.concat(['slow', 'b', 'c'].map(frameOf)));
-    while (!budget.isUsedUp) await sleep(5);
+    await until(() => budget.isUsedUp);
     listener.closeAll();
-    while (handler.closed === 0) await sleep(5);
+    await until(() => handler.closed !== 0);
     assert.equal(budget.isUsedUp, false);
     await listener.stop(0);
   },
@@ -380,8 +379,8 @@ testOnBoth(
     listener.open();
     const sockets = await Promise.all(Array.from({ length: 4 }, () => openSocket(listener)));
     for (const socket of sockets) socket.resume().write(beginningOf(8 << 20, 7 << 20));
-    while (probe.bytesIn < 10 << 20) await sleep(5);
-    await sleep(100);
+    await until(() => probe.bytesIn >= 10 << 20);
+    await quietPeriod(100);
     assert.ok(
       probe.bytesIn < 12 << 20,
       `received ${probe.bytesIn} bytes of four requests: more than one request and the beginnings of three`,
@@ -391,9 +390,9 @@ testOnBoth(
     assert.equal(await read(other, 9), frameOf('small').toString());
     sockets[3]!.destroy();
     for (const socket of sockets) socket.write(Buffer.alloc(1 << 20));
-    while (handler.seen.length < 4) await sleep(5);
+    await until(() => handler.seen.length >= 4);
     for (const socket of [...sockets, other]) socket.destroy();
-    while (handler.closed < 5) await sleep(5);
+    await until(() => handler.closed >= 5);
     assert.deepEqual([budget.isAwaited, budget.isUsedUp], [false, false]);
     await listener.stop(0);
   },
@@ -417,22 +416,22 @@ testOnBoth(
     const first = await openSocket(listener);
     const send = (socket: Socket): boolean => socket.write(beginningOf(4 << 20, 2 << 20));
     send(first);
-    while (probe.bytesIn < 4 + (2 << 20)) await sleep(5);
+    await until(() => probe.bytesIn >= 4 + (2 << 20));
     const second = await openSocket(listener);
     send(second);
-    while (!budget.isAwaited) await sleep(5);
-    await sleep(20);
+    await until(() => budget.isAwaited);
+    await quietPeriod(20);
     // The bytes so far count as progress for one interval.
     clock.advance(10_000);
-    await sleep(20);
+    await quietPeriod(20);
     assert.equal(listener.connectionCount, 2);
     // The client is throttled, so nothing is read from it.
     for (const connection of listener.connections()) connection.mute(21_000);
     const { bytesIn } = probe;
     first.write(Buffer.alloc(1000));
-    while (probe.bytesIn === bytesIn) await sleep(5);
+    await until(() => probe.bytesIn !== bytesIn);
     clock.advance(20_000);
-    await sleep(20);
+    await quietPeriod(20);
     assert.equal(listener.connectionCount, 2);
     clock.advance(16_000);
     await closed(first);
@@ -461,7 +460,7 @@ testOnBoth(
     const socket = await openSocket(listener);
     socket.write(frameOf('a'));
     await closed(socket);
-    while (reasons.length === 0) await sleep(5);
+    await until(() => reasons.length > 0);
     assert.deepEqual(reasons, ['cannot read a response from its file: StorageError: input/output error']);
     await listener.stop(0);
   },
@@ -481,12 +480,12 @@ testOnBoth(
     listener.open();
     const socket = await openSocket(listener);
     socket.write(Buffer.concat(['a', 'b'].map(frameOf)));
-    while (responds.length < 2) await sleep(5);
+    await until(() => responds.length >= 2);
     const source = { byteLength: 10, readInto: () => assert.fail(), release: () => void released++ };
     responds[1]!([source]);
     assert.equal(released, 0, 'the first request has no response yet');
     socket.destroy();
-    while (closed === 0) await sleep(5);
+    await until(() => closed !== 0);
     assert.equal(released, 1);
     responds[0]!([source]);
     assert.equal(released, 2);

@@ -6,11 +6,13 @@ import { closeSync, mkdtempSync, openSync, rmSync, writeFileSync } from 'node:fs
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
-import { setImmediate as nextTurn, setTimeout as sleep } from 'node:timers/promises';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { TLSSocket, TlsOptions } from 'node:tls';
 import { type ByteSource, type LogFields, seededRandom, silentLogger } from '@skarab/base';
 import { type FrameHandler, NetworkThreads, silentProbe } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
+import { quietPeriod, simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { bindListener, closed, openSecureSocket, openSocket } from './test-listener.ts';
 
 const authority = new CertificateAuthority('authority of the test');
@@ -121,11 +123,11 @@ test('a paused connection is read only a little further, and then completely alt
   for (let i = 0; i < frames; i++) socket.write(frame, () => accepted++);
   socket.resume().end();
   const respond = await first.promise;
-  for (let before = -1; accepted > before; await sleep(200)) before = accepted;
+  for (let before = -1; accepted > before; await quietPeriod(200)) before = accepted;
   assert.ok(accepted < frames, 'the client has to wait');
   assert.ok(counts.bytesIn < 30 * frame.length, `${counts.bytesIn} bytes have become requests`);
   respond();
-  while (listener.connectionCount > 0) await sleep(5);
+  await until(() => listener.connectionCount === 0);
   assert.equal(handled, frames);
 });
 
@@ -139,11 +141,11 @@ test('handles the requests that arrive during a pause before the end of the stre
   const socket = await connect();
   const frames = Buffer.concat(Array.from({ length: 50 }, () => frameOf(Buffer.of(1))));
   socket.write(frames);
-  while (counts.bytesIn < frames.length) await sleep(5);
+  await until(() => counts.bytesIn >= frames.length);
   await once(socket.resume().end(frames), 'finish');
-  await sleep(100);
+  await simulateDelay(100);
   (await first.promise)();
-  while (listener.connectionCount > 0) await sleep(5);
+  await until(() => listener.connectionCount === 0);
   assert.equal(handled, 100);
 });
 
@@ -157,10 +159,10 @@ test('keeps a file open as long as the thread may read from it', async (t) => {
   const socket = await connect();
   socket.write(frameOf(Buffer.alloc(1)));
   await once(socket, 'readable');
-  await sleep(50);
+  await quietPeriod(50);
   assert.equal(isReleased, false);
   assert.ok((await readAll(socket, bytes.length)).equals(bytes));
-  while (!isReleased) await sleep(5);
+  await until(() => isReleased);
 });
 
 test('warns and closes the connection if a file is truncated before it has been sent', async (t) => {

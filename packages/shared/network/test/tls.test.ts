@@ -1,11 +1,12 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { describe, type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { TlsOptions } from 'node:tls';
 import { type Clock, systemClock } from '@skarab/base';
 import type { FrameHandler, Listener } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
+import { quietPeriod } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { assertFasterThan } from '../../../../tests/harness/time-limits.ts';
 import {
   acceptorOf,
@@ -101,7 +102,7 @@ for (const place of SECURED)
       for (const [index, identity] of [impostor, authority.issue('bob'), {}].entries()) {
         const socket = await openSecureSocket(listener, { ca: authority.cert, ...identity });
         await closed(socket);
-        while (failures.length <= index) await sleep(5);
+        await until(() => failures.length > index);
       }
       const alice = await openSecureSocket(listener, { ca: authority.cert, ...authority.issue('alice') });
       alice.write(REQUEST);
@@ -151,7 +152,7 @@ for (const place of SECURED)
       const elapsedMs = performance.now() - startMs;
       assert.ok(elapsedMs >= 290, `${elapsedMs} ms`);
       assertFasterThan(3000, elapsedMs, 'closing unfinished handshakes');
-      while (listener.connectionCount > 0) await sleep(5);
+      await until(() => listener.connectionCount === 0);
     });
 
     test('serves other clients while handshakes are unfinished', async (t) => {
@@ -171,7 +172,7 @@ for (const place of SECURED)
       const plain = await openSocket(listener);
       plain.write(REQUEST);
       await closed(plain);
-      while (listener.connectionCount > 0) await sleep(5);
+      await until(() => listener.connectionCount === 0);
     });
 
     test('sends the pending response before it stops, without waiting for idle connections', async (t) => {
@@ -185,7 +186,7 @@ for (const place of SECURED)
       await openSecureSocket(listener, { ca: authority.cert });
       const busy = await openSecureSocket(listener, { ca: authority.cert });
       busy.write(REQUEST);
-      while (pending.length === 0) await sleep(5);
+      await until(() => pending.length > 0);
       const stopped = listener.stop(3_600_000);
       const response = once(busy, 'data');
       pending[0]!();
@@ -207,12 +208,13 @@ test('starts one handshake per turn of the event loop, so that established conne
       t.after(() => socket.destroy());
     });
   }
-  await sleep(100);
   for (let expected = 1; expected <= 3; expected++) {
+    await until(() => turns.length > 0);
+    await quietPeriod(expected === 1 ? 100 : 0);
     assert.equal(turns.length, 1);
     turns.pop()!();
-    while (secured < expected) await sleep(5);
-    await sleep(20);
+    await until(() => secured >= expected);
+    await quietPeriod(20);
     assert.equal(secured, expected);
   }
   assert.equal(turns.length, 0);

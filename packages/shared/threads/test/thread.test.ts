@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Thread } from '@skarab/threads';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 process.env['SKARAB_OVERWRITE_RELEASED'] = '1';
 
@@ -19,33 +19,33 @@ function startEcho(t: TestContext) {
     onFailed: failure.resolve,
   });
   t.after(() => thread.stop());
-  const until = async (count: number): Promise<typeof received> => {
-    while (received.length < count) await sleep(5);
+  const untilReceived = async (count: number): Promise<typeof received> => {
+    await until(() => received.length >= count);
     return received;
   };
-  return { mailbox: thread.mailbox, until, failure: failure.promise };
+  return { mailbox: thread.mailbox, untilReceived, failure: failure.promise };
 }
 
 test('passes messages and their bytes in order, also if these exceed the shared memory', async (t) => {
-  const { mailbox, until } = startEcho(t);
+  const { mailbox, untilReceived } = startEcho(t);
   const sizes = [0, 1, 3 << 20, 100, 3 << 20, 9 << 20, 0, 70_000, 5];
   const sent = sizes.map((size) => randomBytes(size));
   for (const [index, bytes] of sent.entries()) mailbox.post(`${index}`, [bytes.subarray(0, 7), bytes.subarray(7)]);
-  for (const [index, { message, copy }] of (await until(sent.length)).entries())
+  for (const [index, { message, copy }] of (await untilReceived(sent.length)).entries())
     assert.ok(message === `${index}` && copy.equals(sent[index]!), `message ${index}`);
 });
 
 test('joins the bytes of a repeated message, and overwrites them after the call', async (t) => {
-  const { mailbox, until } = startEcho(t);
+  const { mailbox, untilReceived } = startEcho(t);
   for (const text of ['a', 'b', 'c']) mailbox.post('same', [Buffer.from(text)]);
-  const [{ copy, view }] = (await until(1)) as [{ message: string; view: Buffer; copy: Buffer }];
+  const [{ copy, view }] = (await untilReceived(1)) as [{ message: string; view: Buffer; copy: Buffer }];
   assert.deepEqual([String(copy), view.toString('hex')], ['abc', 'dddddd']);
 });
 
 test('sends a message that is not urgent even if no other follows', async (t) => {
-  const { mailbox, until } = startEcho(t);
+  const { mailbox, untilReceived } = startEcho(t);
   mailbox.post('later');
-  assert.equal((await until(1))[0]!.message, 'later');
+  assert.equal((await untilReceived(1))[0]!.message, 'later');
 });
 
 test('reports a thread that has ended, with its name and the cause', async (t) => {
@@ -62,12 +62,13 @@ for (const [message, fault] of [
     const uncaught = Promise.withResolvers<Error>();
     process.setUncaughtExceptionCaptureCallback((error) => uncaught.resolve(error as Error));
     t.after(() => process.setUncaughtExceptionCaptureCallback(null));
-    const { mailbox, until, failure } = startEcho(t);
+    const { mailbox, untilReceived, failure } = startEcho(t);
     mailbox.post(message);
     mailbox.post('with it');
     assert.equal((await Promise.race([uncaught.promise, failure])).message, fault);
     mailbox.post('after it');
     let messages: string[] = [];
-    while (messages.at(-1) !== 'after it') messages = (await until(messages.length + 1)).map((each) => each.message);
+    while (messages.at(-1) !== 'after it')
+      messages = (await untilReceived(messages.length + 1)).map((each) => each.message);
     assert.deepEqual(messages.slice(-2), ['with it', 'after it']);
   });

@@ -7,9 +7,9 @@ import { test } from 'node:test';
 import { foregroundClock, systemRandom } from '@skarab/base';
 import { type Properties, readSettings, type Sample, validateConnector } from '@skarab/connector';
 import { CertificateAuthority } from '@skarab/network/testing';
+import { until } from '../../../harness/eventually.ts';
 import { startPostgres } from '../../../harness/postgres/postgres.ts';
 import { scratchDirectory } from '../../harness.ts';
-import { until } from './pipeline.ts';
 import { brief, source, TestSource } from './source-runs.ts';
 
 const HBA = `host all postgres all trust
@@ -122,11 +122,12 @@ test('access to the database', async (t) => {
     const writeSegment = () =>
       postgres.query([`select pg_logical_emit_message(true, '', '')`, 'select pg_switch_wal()']);
     await writeSegment();
-    await until('the guard warns', () =>
-      warnings.some((warning) => /can fill the disk.*no task reads it/.test(warning)),
+    await until(
+      () => warnings.some((warning) => /can fill the disk.*no task reads it/.test(warning)),
+      'the guard warns',
     );
     for (let count = 0; count < 4; count++) await writeSegment();
-    await until('the guard warns again', () => warnings.some((warning) => /near max_slot_wal_keep_size/.test(warning)));
+    await until(() => warnings.some((warning) => /near max_slot_wal_keep_size/.test(warning)), 'the guard warns again');
     assert.ok([...(gauges.get('postgres_slot_retained_bytes')!() as Iterable<Sample>)][0]![1] > 48e6);
     stop.abort();
     assert.deepEqual(await tasks, [[properties]]);

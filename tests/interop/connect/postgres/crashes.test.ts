@@ -1,9 +1,10 @@
 /** Random statements while the worker, the database and the broker fail. Afterwards the replayed topic must equal the table. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { type Random, seededRandom } from '@skarab/base';
 import { startBroker, type TestBroker } from '@skarab/testing';
+import { simulateDelay } from '../../../harness/delays.ts';
+import { until } from '../../../harness/eventually.ts';
 import {
   POSTGRES_VERSIONS,
   type Postgres,
@@ -12,7 +13,7 @@ import {
 } from '../../../harness/postgres/postgres.ts';
 import { SEED } from '../../../harness/seeds.ts';
 import { isLongRun } from '../../../harness/time-limits.ts';
-import { eventsOf, sourceConfig, startWorker, until } from './pipeline.ts';
+import { eventsOf, sourceConfig, startWorker } from './pipeline.ts';
 import { replay, sorted } from './source-runs.ts';
 
 const STATEMENTS = 2000;
@@ -61,17 +62,17 @@ async function survives(
   if (postgres === undefined || worker === undefined) return;
   await postgres.query(CREATE);
   await worker.rest.run('crash', sourceConfig(postgres, 'crash', { 'retriable.restart.connector.wait.ms': '200' }));
-  await until('the snapshot has been written', async () => (await countOf(broker)) >= 300);
+  await until(async () => (await countOf(broker)) >= 300, 'the snapshot has been written');
   const random = seededRandom(SEED - 1 + options.version!.length);
   for (let done = 0; done < STATEMENTS; done += CRASH_EVERY) {
     // Each failure hits a task that is at work.
     const seen = await countOf(broker);
     await write(postgres, random, CRASH_EVERY / 2);
-    await until('the task delivers changes', async () => (await countOf(broker)) > seen);
+    await until(async () => (await countOf(broker)) > seen, 'the task delivers changes');
     const writing = write(postgres, random, CRASH_EVERY / 2);
     const victim = ['worker', 'database', 'worker', 'database', 'broker'][(done / CRASH_EVERY) % 5];
     if (victim === 'database') await writing;
-    else await sleep(random.int(100));
+    else await simulateDelay(random.int(100));
     if (victim === 'worker') {
       await worker.stop('SIGKILL');
       worker = (await startWorker(t, implementation, broker, properties))!;
@@ -80,8 +81,9 @@ async function survives(
     await writing;
   }
   await postgres.query('insert into t (id) values (0)');
-  await until('the last row has arrived', async () =>
-    String((await broker.messages(TOPIC)).at(-1)!.key).endsWith('{"id":0}}'),
+  await until(
+    async () => String((await broker.messages(TOPIC)).at(-1)!.key).endsWith('{"id":0}}'),
+    'the last row has arrived',
   );
   const events = await eventsOf(broker, TOPIC);
   await worker.stop('SIGKILL');

@@ -3,8 +3,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import { startBroker } from '@skarab/testing';
+import { until } from '../../../harness/eventually.ts';
 import { startPostgres } from '../../../harness/postgres/postgres.ts';
-import { eventsOf, sourceConfig, startWorker, until } from './pipeline.ts';
+import { eventsOf, sourceConfig, startWorker } from './pipeline.ts';
 import { brief, replay, sorted, TestSource } from './source-runs.ts';
 
 const ROWS = 3000;
@@ -46,22 +47,22 @@ test('a worker that is killed in the first snapshot, again and again, neither lo
     [topics[1]!, 300],
     [topics[1]!, 1500],
   ] as const) {
-    await until('the snapshot has come far enough', async () => {
+    await until(async () => {
       await write();
       return (await broker.messages(topic)).length >= count;
-    });
+    }, 'the snapshot has come far enough');
     await worker.stop('SIGKILL');
     for (let i = 0; i < 10; i++) await write();
     worker = (await startWorker(t, 'skarab', broker, properties))!;
   }
-  await until('the snapshot has ended', async () => {
+  await until(async () => {
     await write();
     return (await eventsOf(broker, topics[1]!)).some(({ value }) => value?.source.snapshot === 'last');
-  });
+  }, 'the snapshot has ended');
   await postgres.query('insert into numbered (id) values (1000000)');
   await until(
-    'the last row has arrived',
     async () => (await eventsOf(broker, topics[1]!)).at(-1)!.key.id === 1_000_000,
+    'the last row has arrived',
   );
   const views = new Set<number>();
   for (const topic of topics) {

@@ -2,8 +2,9 @@
 import { parseJson, stringifyJson } from '@skarab/connector';
 import type { StoredMessage, TestBroker } from '@skarab/testing';
 import type { WorkerProcess } from '../../../harness/connect/worker-process.ts';
+import { until } from '../../../harness/eventually.ts';
 import type { Postgres } from '../../../harness/postgres/postgres.ts';
-import { sourceConfig, until } from './pipeline.ts';
+import { sourceConfig } from './pipeline.ts';
 import type { Script } from './scripts.ts';
 
 /** The records of each topic as JSON. Most of it repeats, so a record is a list of indexes into `parts`. */
@@ -43,11 +44,11 @@ export async function observe(
   const topics = async (): Promise<string[]> => (await admin.listTopics()).map(({ name }) => name);
   const catchUp = async (count: number): Promise<void> => {
     for (const name of names)
-      await until(`${name} has caught up`, async () => {
+      await until(async () => {
         await worker.rest.reaches(name, 'RUNNING');
         const topic = `${name}.public.zz_done`;
         return (await topics()).includes(topic) && (await broker.messages(topic)).length === count;
-      });
+      }, `${name} has caught up`);
   };
   await postgres.query(`create database ${database}`);
   await postgres.query(

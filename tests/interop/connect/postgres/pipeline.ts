@@ -1,7 +1,5 @@
 /** Workers of both implementations, and connectors that read a test's PostgreSQL. */
-import assert from 'node:assert/strict';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { TestBroker } from '@skarab/testing';
 import { startWorkerProcess, type WorkerProcess, workerProperties } from '../../../harness/connect/worker-process.ts';
 import { requireKafkaJvm } from '../../../harness/kafka-jvm/jvm.ts';
@@ -46,14 +44,6 @@ export async function startWorker(
   const worker = await startWorkerProcess(distribution, properties, { TZ: 'UTC' });
   t.after(() => worker.stop('SIGKILL'));
   return worker;
-}
-
-/** Waits until `isDone` returns true. The limit only ends a test that would hang. */
-export async function until(what: string, isDone: () => boolean | Promise<boolean>): Promise<void> {
-  for (let attempt = 0; !(await isDone()); attempt++) {
-    assert.ok(attempt < 1000, `still waiting until ${what}`);
-    await sleep(Math.min(20 * (attempt + 1), 300));
-  }
 }
 
 /** Returns the committed records of a topic without their schemas. */

@@ -9,8 +9,9 @@ import {
   SourceRun,
   type SourceRunOptions,
 } from '@skarab/connector';
+import { until } from '../../../harness/eventually.ts';
 import type { Postgres } from '../../../harness/postgres/postgres.ts';
-import { sourceConfig, until } from './pipeline.ts';
+import { sourceConfig } from './pipeline.ts';
 
 export const source = plugins.find(({ aliases }) => aliases?.includes('PostgresSource')) as SourceConnector;
 
@@ -93,7 +94,7 @@ export class TestSource {
   async stop(): Promise<void> {
     await this.commit();
     await this.run.close();
-    await until('the slot is released', async () => (await this.slot())?.active !== true);
+    await until(async () => (await this.slot())?.active !== true, 'the slot is released');
   }
 
   async slot(): Promise<{ active: boolean; active_pid: number; confirmed: number; wal_status: string } | undefined> {

@@ -1,13 +1,13 @@
 /** The stream: where it resumes, what it confirms, and what it does when the slot or the database fails. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { SourcePosition } from '@skarab/connector';
+import { simulateDelay } from '../../../harness/delays.ts';
+import { until } from '../../../harness/eventually.ts';
 import { startPostgres } from '../../../harness/postgres/postgres.ts';
 import { isLongRun } from '../../../harness/time-limits.ts';
-import { until } from './pipeline.ts';
 import { brief, type Event, TestSource } from './source-runs.ts';
 
 const TABLE = 'create table t (id int primary key, v text)';
@@ -73,10 +73,10 @@ test('the stream', async (t) => {
     for (const session of [a!, b!]) await session.query('commit').then(() => session.end());
     await source.take(1);
     const firstCommit = await nextOffset(source);
-    await until('the server has a status after both commits', async () => {
+    await until(async () => {
       const sql = `select from pg_stat_replication where application_name like '%confirm' and write_lsn - '0/0' > ${firstCommit['lsn']}`;
       return (await postgres.query(sql)).length === 1;
-    });
+    }, 'the server has a status after both commits');
     assert.equal((await source.slot())!.confirmed, before);
     await source.stop();
     assert.equal((await source.slot())!.confirmed, firstCommit['lsn']);
@@ -93,7 +93,7 @@ test('the stream', async (t) => {
     ]);
     while (((await nextOffset(source))['lsn'] as number) < end);
     await source.commit();
-    await until('the slot has followed', async () => (await source.slot())!.confirmed >= end);
+    await until(async () => (await source.slot())!.confirmed >= end, 'the slot has followed');
   });
 
   await t.test('runs the action query with each heartbeat, and confirms nothing in the mode manual', async () => {
@@ -168,10 +168,10 @@ test('the stream', async (t) => {
     });
     const starting = second.start();
     await until(
-      'the second task has connected',
       async () =>
         (await postgres.query(`select from pg_stat_activity where application_name = 'Skarab catalog busy'`)).length >=
         2,
+      'the second task has connected',
     );
     await first.run.close();
     await starting;
@@ -229,7 +229,7 @@ test('a stream that nobody reads keeps its connection and its memory, and lets t
   await source.query(`insert into t select generate_series(1, ${rows}), repeat('x', 200)`);
   await source.take(1);
   const before = liveBytes();
-  await sleep(isLongRun ? 10_000 : 4000);
+  await simulateDelay(isLongRun ? 10_000 : 4000);
   let highest = liveBytes();
   for (let count = 1; count < rows; count += 9) {
     assert.equal((await source.take(9)).at(-1)!.value.after.id, count + 9);
@@ -259,18 +259,18 @@ test('continues on a promoted standby with a failover slot', async (t) => {
   ).start();
   await source.query(insert(1));
   await source.take(1);
-  await until('the standby has the slot', async () => {
+  await until(async () => {
     // The standby takes the slot only when that has advanced as far as the standby itself.
     await source.query('select pg_log_standby_snapshot()');
     await source.run.next();
     await source.commit();
     await standby.query('select pg_sync_replication_slots()').catch(() => {});
     return (await standby.query('select from pg_replication_slots where synced and not temporary')).length === 1;
-  });
+  }, 'the standby has the slot');
   await source.query(insert(-1));
   await until(
-    'the standby has the row',
     async () => (await standby.query('select from t where id = -1', 'failover')).length === 1,
+    'the standby has the row',
   );
   await primary.kill();
   await standby.query('select pg_promote()');

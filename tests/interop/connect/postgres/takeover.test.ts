@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startBroker } from '@skarab/testing';
+import { until } from '../../../harness/eventually.ts';
 import { startPostgres } from '../../../harness/postgres/postgres.ts';
-import { eventsOf, startWorker, until } from './pipeline.ts';
+import { eventsOf, startWorker } from './pipeline.ts';
 import { brief, TestSource } from './source-runs.ts';
 
 const TOPIC = 'swap.public.t';
@@ -22,8 +23,9 @@ test("each side resumes from the other's offsets: after a snapshot, within a COP
   );
   let seen = 0;
   const expectInTopic = async (expected: readonly string[]): Promise<void> => {
-    await until(`the topic has ${expected.at(-1)}`, async () =>
-      (await eventsOf(broker, TOPIC)).slice(seen).map(brief).includes(expected.at(-1)!),
+    await until(
+      async () => (await eventsOf(broker, TOPIC)).slice(seen).map(brief).includes(expected.at(-1)!),
+      `the topic has ${expected.at(-1)}`,
     );
     assert.deepEqual((await eventsOf(broker, TOPIC)).slice(seen).map(brief), expected);
     seen += expected.length;
@@ -36,7 +38,7 @@ test("each side resumes from the other's offsets: after a snapshot, within a COP
   ): Promise<void> => {
     await jvm.rest.call('PUT', '/connectors/swap/stop');
     await jvm.rest.reaches('swap', 'STOPPED', 0);
-    await until('Debezium has released the slot', async () => !(await ours.slot())!.active);
+    await until(async () => !(await ours.slot())!.active, 'Debezium has released the slot');
     const [{ partition, offset }] = (await jvm.rest.call('GET', '/connectors/swap/offsets')).offsets;
     ours.offsets = [{ sourcePartition: partition, sourceOffset: offset }];
     await ours.query(...statements);

@@ -8,6 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { type Consumer, Kafka, text } from '@skarab/client';
+import { until } from '../../../harness/eventually.ts';
 import { type BrokerProcess, startBrokerProcess } from '../../../harness/kafka-jvm/jvm.ts';
 import { freePorts } from '../../../harness/ports.ts';
 import { skarab } from '../../../harness/raw-client/brokers.ts';
@@ -136,9 +137,9 @@ export class Soak {
       every(RESTART_MS, () => this.#restart()),
       every(LOOK_MS, async () => this.#look()),
     ]);
-    const giveUpMs = Date.now() + DRAIN_TIMEOUT_MS;
     const isComplete = (): boolean => this.#groups.every(({ received }) => received.isComplete(this.#ends));
-    while (!isComplete() && Date.now() < giveUpMs) await sleep(100);
+    // The groups that are incomplete after the timeout are reported below.
+    await until(isComplete, { timeoutMs: DRAIN_TIMEOUT_MS }).catch(() => {});
     for (const { protocol, members, received } of this.#groups) {
       await Promise.all(members.map((member) => this.#leave(member)));
       this.#findings.push(...received.gaps.map((gap) => `group ${protocol}: ${gap}`));

@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { startCluster, type TestCluster } from '@skarab/testing';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import { type Cluster, compareTool } from './compare-tool.ts';
 
 const partition = (index: number, replicas: readonly number[], logDirs?: readonly string[]) => ({
@@ -36,8 +37,7 @@ const PLANS: Readonly<Record<string, object>> = {
 const settled = async (cluster: TestCluster): Promise<void> => {
   await cluster.untilInSync(['orders']);
   // The removed replicas leave the assignment after those that were added are in sync.
-  while ([0, 1].some((index) => cluster.partitionState('orders', index).replicas.length > 2))
-    await new Promise((resolve) => setTimeout(resolve, 10));
+  await until(() => ![0, 1].some((index) => cluster.partitionState('orders', index).replicas.length > 2));
 };
 
 test('kafka-reassign-partitions.sh prints what the JVM’s prints', (t) => {

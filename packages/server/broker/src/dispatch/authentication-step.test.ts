@@ -2,7 +2,6 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { silentLogger, systemClock } from '@skarab/base';
 import { ClientConnection, type ClientConnectionOptions, tcpDialer } from '@skarab/connections';
 import { type FrameHandler, Listener, type PeerConnection, type ResponseChunks } from '@skarab/network';
@@ -27,6 +26,7 @@ import {
   saslHandshakeApi,
 } from '@skarab/protocol';
 import { formatPrincipal, plainClient, plainExchange, SaslAuthenticator } from '@skarab/security';
+import { simulateDelay } from '../../../../../tests/harness/delays.ts';
 import { AuthenticationStep } from './authentication-step.ts';
 
 const FAILURE_DELAY_MS = 50;
@@ -189,7 +189,7 @@ test('a client connection authenticates again before its session ends', async (t
   t.after(() => connection.close());
   for (let i = 0; i < 3; i++) {
     await connection.send(metadataApi, newMetadataRequest());
-    await sleep(0.95 * SESSION_MS);
+    await simulateDelay(0.95 * SESSION_MS);
   }
   const [first] = broker.served;
   assert.match(first ?? '', /^User:alice /);

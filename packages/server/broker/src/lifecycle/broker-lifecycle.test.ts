@@ -1,8 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { StateError, silentLogger, systemClock } from '@skarab/base';
+import { setImmediate } from 'node:timers/promises';
+import { StateError, silentLogger, sleep, systemClock } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
 import { ErrorCode, newBrokerHeartbeatResponse, newBrokerRegistrationRequest } from '@skarab/protocol';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import { BrokerLifecycle, type BrokerLifecycleOptions, type ControllerPort } from './broker-lifecycle.ts';
 
 const registration = newBrokerRegistrationRequest({ brokerId: 1 });
@@ -51,7 +53,7 @@ test('sends a heartbeat at each interval', async () => {
   const broker = lifecycle({ heartbeat }, { clock, heartbeatIntervalMs: 300 });
   await broker.register(registration);
   for (let i = 0; i < 20; i++) {
-    await new Promise((resolve) => setImmediate(resolve));
+    await setImmediate();
     clock.advance(100);
   }
   broker.stop();
@@ -65,6 +67,7 @@ for (const { title, isAcknowledged } of [
 ]) {
   test(title, async () => {
     const keepAlive = setInterval(() => {}, 100);
+    const clock = new ManualClock(0);
     let offline: string[] = [];
     const reported: string[][] = [];
     const broker = lifecycle(
@@ -75,14 +78,14 @@ for (const { title, isAcknowledged } of [
           return newBrokerHeartbeatResponse({ isCaughtUp: true, isFenced: false });
         },
       },
-      { offlineDirectories: () => offline },
+      { offlineDirectories: () => offline, clock },
     );
     await broker.register(registration);
-    await broker.whenRunning();
+    await elapsedMs(clock, broker.whenRunning());
     offline = [DIRECTORY];
     let timeouts = 0;
     broker.reportOfflineDirectory(DIRECTORY, 50, () => timeouts++);
-    await new Promise((resolve) => setTimeout(resolve, 120));
+    await elapsedMs(clock, sleep(clock, 120));
     assert.ok(reported.some((directories) => directories.includes(DIRECTORY)));
     assert.equal(timeouts, isAcknowledged ? 0 : 1);
     broker.stop();
@@ -104,9 +107,9 @@ test('sendHeartbeat sends a heartbeat immediately, but only while the broker is 
   await broker.whenRunning();
   const previous = heartbeats;
   // The previous heartbeat may still be in flight.
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  await setImmediate();
   broker.sendHeartbeat();
-  await new Promise((resolve) => setTimeout(resolve, 20));
+  await until(() => heartbeats > previous, { timeoutMs: 30_000 });
   assert.equal(heartbeats, previous + 1);
   broker.stop();
   clearInterval(keepAlive);
@@ -121,7 +124,7 @@ async function elapsedMs(clock: ManualClock, action: Promise<void>): Promise<num
   });
   while (!isSettled) {
     clock.advance(10);
-    await new Promise((resolve) => setImmediate(resolve));
+    await setImmediate();
   }
   await settled;
   return clock.monotonicMs() - startMs;

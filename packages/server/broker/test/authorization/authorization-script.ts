@@ -25,6 +25,7 @@ import {
   newMetadataRequestTopic,
 } from '@skarab/protocol';
 import { CLUSTER_NAME } from '@skarab/security';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import { waitForTopics } from '../../../../../tests/harness/raw-client/brokers.ts';
 import { ConnectionClosed } from '../../../../../tests/harness/raw-client/raw-client.ts';
 import {
@@ -63,7 +64,6 @@ const RESOURCES = ['', '', 'TOPIC', 'GROUP', 'CLUSTER', 'TRANSACTIONAL_ID', 'DEL
 const [LITERAL, ALLOW, ANY] = [3, 3, 1];
 /** Errors of coordinators that are still starting. */
 const TRANSIENT = /COORDINATOR_|NOT_COORDINATOR/;
-const [SETTLE_MS, RETRY_MS] = [15_000, 100];
 
 /** The sets of ACLs that the rules need: none, each alternative, and the beginning of each. */
 export const aclSets: readonly string[] = [
@@ -103,13 +103,13 @@ export async function createTopics(users: Users): Promise<string> {
   const topicId = topics[0]!.topicId;
   await waitForTopics(client, { t: 1 });
   for (const [keyType, key] of ['g', 'x', `g:${topicId}:0`].entries()) {
-    await eventually(
+    await until(
       async () => {
         const find = newFindCoordinatorRequest({ keyType, coordinatorKeys: [key] });
         const found = await client.call<FindCoordinatorResponse>(ApiKey.FIND_COORDINATOR, 6, find);
         return found.coordinators[0]?.errorCode === ErrorCode.NONE;
       },
-      () => `no coordinator for ${key}`,
+      { what: () => `no coordinator for ${key}` },
     );
   }
   return topicId;
@@ -121,7 +121,7 @@ async function createToken(users: Users): Promise<void> {
   const owner = { ownerPrincipalType: 'User', ownerPrincipalName: 'owner' };
   const request = newCreateDelegationTokenRequest({ ...owner, maxLifetimeMs: 600_000n });
   await client.call(ApiKey.CREATE_DELEGATION_TOKEN, 3, request);
-  await eventually(
+  await until(
     async () => {
       const describe = newDescribeDelegationTokenRequest({ owners: null });
       const { tokens } = await client.call<DescribeDelegationTokenResponse>(
@@ -131,7 +131,7 @@ async function createToken(users: Users): Promise<void> {
       );
       return tokens.length > 0;
     },
-    () => 'the token is missing',
+    { what: () => 'the token is missing' },
   );
 }
 
@@ -154,23 +154,14 @@ async function createAcls(users: Users): Promise<void> {
   const all = { resourceTypeFilter: ANY, resourceNameFilter: null, patternTypeFilter: ANY, principalFilter: null };
   const request = newDescribeAclsRequest({ ...all, hostFilter: null, operation: ANY, permissionType: ANY });
   for (const listener of LISTENERS) {
-    await eventually(
+    await until(
       async () => {
         const client = await users.client(listener, ADMIN);
         const { resources } = await client.call<DescribeAclsResponse>(ApiKey.DESCRIBE_ACLS, 3, request);
         return resources.flatMap(({ acls }) => acls).length === creations.length;
       },
-      () => `ACLs are missing at the ${listener}`,
+      { what: () => `ACLs are missing at the ${listener}` },
     );
-  }
-}
-
-/** Errors: rejects with `what` if the condition is not met in time. */
-async function eventually(isDone: () => Promise<boolean>, what: () => string): Promise<void> {
-  const deadline = Date.now() + SETTLE_MS;
-  while (!(await isDone())) {
-    if (Date.now() > deadline) throw new Error(`timed out: ${what()}`);
-    await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
   }
 }
 
@@ -205,7 +196,7 @@ async function attempt(users: Users, listener: ListenerKind, acls: string, rule:
   const given = typeof fields === 'function' ? fields({ listener, topicId, unique }) : fields;
   const request = { ...apiCodecs.get(apiKey)!.request.create(), ...given };
   let outcome = '';
-  await eventually(
+  await until(
     async () => {
       const client = await users.client(listener, userOf(acls));
       try {
@@ -217,7 +208,7 @@ async function attempt(users: Users, listener: ListenerKind, acls: string, rule:
       }
       return !TRANSIENT.test(outcome);
     },
-    () => `${apiInfo(apiKey)?.name} of ${acls} at the ${listener}: ${outcome}`,
+    { what: () => `${apiInfo(apiKey)?.name} of ${acls} at the ${listener}: ${outcome}` },
   );
   return outcome;
 }
@@ -227,10 +218,9 @@ async function awaitAuditLog(users: Users, logFile: string): Promise<void> {
   const client = await users.client('broker', userOf(''));
   const topics = [newMetadataRequestTopic({ name: LAST_TOPIC })];
   await client.call(ApiKey.METADATA, 12, newMetadataRequest({ topics, allowAutoTopicCreation: false }));
-  await eventually(
-    async () => (await readFile(logFile, 'utf8')).includes(LAST_TOPIC),
-    () => 'the audit log is incomplete',
-  );
+  await until(async () => (await readFile(logFile, 'utf8')).includes(LAST_TOPIC), {
+    what: () => 'the audit log is incomplete',
+  });
 }
 
 export const authorizationScript: Script = {

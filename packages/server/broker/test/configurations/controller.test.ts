@@ -8,6 +8,7 @@ import {
   newIncrementalAlterConfigsRequestAlterableConfig,
   newIncrementalAlterConfigsRequestAlterConfigsResource,
 } from '@skarab/protocol';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import { freePort } from '../../../../../tests/harness/ports.ts';
 import { startInMemoryNode } from '../in-memory-node.ts';
 import { connect } from '../replication/test-producer.ts';
@@ -43,12 +44,9 @@ test('a controller applies the dynamic configurations of all nodes and its own',
       },
       () => false,
     );
-  const until = async (expected: boolean): Promise<void> => {
-    while ((await isServed()) !== expected);
-  };
 
   await alter('', '1');
-  await until(false);
+  await until(async () => !(await isServed()));
   await alter('1', '100');
-  await until(true);
+  await until(isServed);
 });

@@ -1,7 +1,6 @@
 /** The effects of broker configurations on fetches of followers and consumers, and on leadership. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   ApiKey,
   describeTopicPartitionsApi,
@@ -13,6 +12,7 @@ import {
   newFetchRequestFetchPartition,
   newFetchRequestFetchTopic,
 } from '@skarab/protocol';
+import { quietPeriod } from '../../../../../tests/harness/delays.ts';
 import { BrokerCluster } from '../../src/testing/index.ts';
 import { connect, produce } from '../replication/test-producer.ts';
 
@@ -104,6 +104,6 @@ for (const isEnabled of [true, false])
     await cluster.broker(preferred).start();
     await cluster.until(() => registration().isr.length === 2);
     if (isEnabled) await cluster.until(() => registration().leader === preferred);
-    else await sleep(1500);
+    else await quietPeriod(1500);
     assert.equal(registration().leader === preferred, isEnabled);
   });

@@ -10,6 +10,7 @@ import {
   newIncrementalAlterConfigsRequestAlterableConfig,
   newIncrementalAlterConfigsRequestAlterConfigsResource,
 } from '@skarab/protocol';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import { freePort } from '../../../../../tests/harness/ports.ts';
 import { startInMemoryNode } from '../in-memory-node.ts';
 import { connect } from '../replication/test-producer.ts';
@@ -35,7 +36,7 @@ test('opens an added listener once its port is free, and closes a removed one', 
     assert.equal(response.responses[0]?.errorCode, 0, response.responses[0]?.errorMessage ?? '');
   };
   const port = await freePort();
-  const until = async (isServed: boolean): Promise<void> => {
+  const untilServed = async (isServed: boolean): Promise<void> => {
     const isOpen = (): Promise<boolean> =>
       connect({ host, port }).then(
         (added) => {
@@ -44,18 +45,18 @@ test('opens an added listener once its port is free, and closes a removed one', 
         },
         () => false,
       );
-    while ((await isOpen()) !== isServed);
+    await until(async () => (await isOpen()) === isServed);
   };
 
   const other = createServer((socket) => socket.destroy()).listen(port, host);
   await once(other, 'listening');
   await useListeners(`${given},ADDED://${host}:${port}`);
-  await until(false);
+  await untilServed(false);
   other.close();
   await once(other, 'close');
   await useListeners(given);
   await useListeners(`${given},ADDED://${host}:${port}`);
-  await until(true);
+  await untilServed(true);
   await useListeners(given);
-  await until(false);
+  await untilServed(false);
 });

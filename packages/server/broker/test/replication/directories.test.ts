@@ -1,7 +1,6 @@
 /** Brokers with two log directories: a failed one takes only its own replicas offline, and replicas move between them while records are appended. */
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { seededRandom } from '@skarab/base';
 import { ConfigResourceType } from '@skarab/config';
 import { UNRESTRICTED } from '@skarab/metadata';
@@ -15,6 +14,7 @@ import {
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
 import { FaultyStorage } from '@skarab/storage/testing';
+import { quietPeriod } from '../../../../../tests/harness/delays.ts';
 import { assertFasterThan } from '../../../../../tests/harness/time-limits.ts';
 import { BrokerCluster } from '../../src/testing/index.ts';
 import { bytesOf, logsOf } from './replica-view.ts';
@@ -182,7 +182,7 @@ test('moves a replica at the throttled rate, and faster as soon as the rate is r
 
   await throttleMoves(cluster, id, 10_000);
   const target = await moveReplica(cluster, id);
-  await sleep(1500);
+  await quietPeriod(1500);
   assert.equal(isIn(target)(), false);
   await throttleMoves(cluster, id, 100 * MIB);
   const raisedMs = performance.now();

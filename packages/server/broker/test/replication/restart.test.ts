@@ -10,6 +10,7 @@ import {
   newIncrementalAlterConfigsRequest,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
+import { simulateDelay } from '../../../../../tests/harness/delays.ts';
 import { BrokerCluster } from '../../src/testing/index.ts';
 import { connect } from './test-producer.ts';
 
@@ -35,7 +36,7 @@ async function restartWithOldRecord(t: TestContext, cluster: BrokerCluster): Pro
   await cluster.until(() => logOf(cluster).highWatermark === 1);
   await cluster.broker(1).stop();
   await cluster.broker(1).start();
-  await new Promise((resolve) => setTimeout(resolve, 50));
+  await simulateDelay(50);
 }
 
 test('loads logs with the configuration of their topic after a restart', async (t) => {

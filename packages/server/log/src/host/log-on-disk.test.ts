@@ -7,6 +7,7 @@ import { afterEach, beforeEach, test } from 'node:test';
 import { systemClock } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
 import { DiskStorage, FileSlice } from '@skarab/storage';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import { batchOf, START_MS, valuesOf } from '../testing/log-fixture.ts';
 import { LogHost } from './log-host.ts';
 import { closePartitionLog, openPartitionLog } from './open-log.ts';
@@ -70,8 +71,7 @@ test('closes the descriptor of a deleted file after its last reader, and those o
   clock.advance(60_000);
   assert.deepEqual(openFiles().sort(), ['t-0/0.log.deleted', 't-0/1.log']);
   records.release();
-  const deadlineMs = Date.now() + 5000;
-  while (openFiles().length > 1 && Date.now() < deadlineMs) await new Promise((resolve) => setTimeout(resolve, 5));
+  await until(() => openFiles().length <= 1);
   assert.deepEqual([openFiles(), storage.openFileCount], [['t-0/1.log'], 1]);
   await closePartitionLog(host, log);
 });

@@ -12,6 +12,8 @@ import {
   newUpdateFeaturesRequest,
 } from '@skarab/protocol';
 import { MemoryStorage } from '@skarab/storage';
+import { simulateDelay } from '../../../../../tests/harness/delays.ts';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import {
   access,
   directoryOf,
@@ -183,7 +185,7 @@ test('a controlled shutdown moves leadership; without heartbeats the session exp
   await assert.rejects(node.controller.registerBroker(v(4), registration(1, 'INCARNATION000000000BA')), {
     errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION,
   });
-  await new Promise((resolve) => setTimeout(resolve, 50));
+  await simulateDelay(50);
   const { brokerEpoch } = await node.controller.registerBroker(v(4), registration(1, 'INCARNATION000000000BA'));
   await node.controller.processBrokerHeartbeat(
     v(1),
@@ -191,7 +193,7 @@ test('a controlled shutdown moves leadership; without heartbeats the session exp
   );
   assert.equal(node.image.cluster.brokers.get(1)?.fenced, false);
   assert.deepEqual(leadership(), [1, [1], []]);
-  while (node.image.cluster.brokers.get(1)?.fenced !== true) await new Promise((resolve) => setTimeout(resolve, 5));
+  await until(() => node.image.cluster.brokers.get(1)?.fenced === true);
   await node.close();
 });
 
@@ -233,7 +235,7 @@ test('after a crash a broker with the same directories can register immediately,
 test('writes idle records', async () => {
   const { node } = await startNewNode({ times: { maxIdleIntervalMs: 2 } });
   const { highWatermark } = node;
-  while (node.highWatermark < highWatermark + 3) await new Promise((resolve) => setTimeout(resolve, 2));
+  await until(() => node.highWatermark >= highWatermark + 3);
   await node.close();
 });
 
@@ -251,7 +253,7 @@ test('writes snapshots after the configured time, however little has changed', a
       .at(-1);
   const before = newest();
   for (let i = 0; i < 100 && newest() === before; i++) {
-    await new Promise((resolve) => setTimeout(resolve, 30));
+    await simulateDelay(30);
     await node.controller.createTopics(v(7), topicsRequest([`t${i}`], 1), access);
   }
   await node.close();
@@ -265,7 +267,7 @@ test('deletes expired delegation tokens at each interval', async () => {
   await node.controller.createDelegationToken({ requestVersion: 3, origin }, newCreateDelegationTokenRequest());
   const count = (): number => [...node.image.delegationTokens.tokens.keys()].length;
   assert.equal(count(), 1);
-  while (count() > 0) await new Promise((resolve) => setTimeout(resolve, 2));
+  await until(() => count() <= 0);
   await node.close();
 });
 

@@ -3,6 +3,7 @@ import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { ApiKey, type CreateTopicsResponse } from '@skarab/protocol';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import type { BrokerProcess, KafkaJvm } from '../../../../../tests/harness/kafka-jvm/jvm.ts';
 import { freePort } from '../../../../../tests/harness/ports.ts';
 import { RawClient } from '../../../../../tests/harness/raw-client/raw-client.ts';
@@ -64,7 +65,7 @@ export class JvmController implements ReferenceController {
     this.#process = await this.#jvm.startBroker({ dataDir, properties: propertiesAt(this.port), format: formatting });
     this.#client = await RawClient.connect(this.port);
     if (registersControllers) this.#registrations++;
-    while (!(await this.#isReady())) await new Promise((resolve) => setTimeout(resolve, 20));
+    await until(async () => await this.#isReady());
   }
 
   /** Whether the controller is active and, from metadata version 3.7 on, has registered itself. */

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { afterEach, beforeEach, test } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { ManualClock } from '@skarab/base/testing';
+import { simulateDelay } from '../../../../../tests/harness/delays.ts';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import { CelFilter } from './cel-filter.ts';
 import { FilterThreads } from './filter-threads.ts';
 import type { FilterField, FilterRecord } from './record-group.ts';
@@ -51,7 +52,7 @@ test('a filter sees each variable and each kind of field, and JSON with all digi
   ]);
   assert.equal(threads.count, 1);
   clock.advance(10_000);
-  while (threads.count > 0) await sleep(5);
+  await until(() => threads.count === 0);
 });
 
 test('records that fill several groups keep their order, and one that is too large fails alone', async () => {
@@ -73,7 +74,7 @@ test('the thread of a filter ends when its time is over, when its search stops, 
     const filter = await CelFilter.compile(ENDLESS, threads, never);
     const verdicts = filter.verdictsOn([recordOf(NUMBERS)], stop.signal.aborted ? never : stop.signal);
     const failed = assert.rejects(verdicts, message);
-    await sleep(20);
+    await simulateDelay(20);
     await Promise.all([end(), failed]);
     assert.equal(threads.count, 0);
   }

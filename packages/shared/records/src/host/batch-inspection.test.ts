@@ -71,7 +71,7 @@ test('has the same result as validateAndAssignOffsets for all source and target 
 
 test('has the same result as validateAndAssignOffsets for damaged records', async () => {
   const random = seededRandom(SEED);
-  const sources = compressionTypes.map((compression) => buildBatch({ records: someRecords(20, seed), compression }));
+  const sources = compressionTypes.map((compression) => buildBatch({ records: someRecords(20, SEED), compression }));
   for (let round = 0; round < 1500; round++) {
     const damaged = Buffer.from(sources[random.int(sources.length)]!);
     for (let i = random.int(2); i >= 0; i--)

@@ -3,6 +3,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { type Clock, silentLogger, systemClock } from '@skarab/base';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import { OtlpExporter } from './otlp-exporter.ts';
 
 /** Starts a collector that responds with `statusOf(body)`, and an exporter that retries at once. */
@@ -30,33 +31,33 @@ async function scene(t: TestContext, statusOf: (body: string, count: number) => 
     logger: silentLogger,
   });
   t.after(() => exporter.stop());
-  const until = async (count: number): Promise<void> => {
-    while (received.length < count) await new Promise((resolve) => setTimeout(resolve, 2));
+  const untilReceived = async (count: number): Promise<void> => {
+    await until(() => received.length >= count);
   };
-  return { exporter, received, headers, dropped, until };
+  return { exporter, received, headers, dropped, untilReceived };
 }
 
 test('sends what arrives during a request with the next one', async (t) => {
-  const { exporter, received, headers, until } = await scene(t, () => 200);
+  const { exporter, received, headers, untilReceived } = await scene(t, () => 200);
   for (const metrics of ['a', 'b', 'c']) exporter.add(Buffer.from(metrics));
-  await until(2);
+  await untilReceived(2);
   assert.deepEqual(received, ['a', 'bc']);
   assert.deepEqual(headers[0], ['application/x-protobuf', `Basic ${Buffer.from('u:p@%').toString('base64')}`]);
 });
 
 test('repeats a request that the collector could not handle', async (t) => {
-  const { exporter, received, dropped, until } = await scene(t, (_body, count) => (count < 3 ? 503 : 200));
+  const { exporter, received, dropped, untilReceived } = await scene(t, (_body, count) => (count < 3 ? 503 : 200));
   exporter.add(Buffer.from('a'));
-  await until(3);
+  await untilReceived(3);
   assert.deepEqual([received, dropped.count], [['a', 'a', 'a'], 0]);
 });
 
 test('drops only the metrics that the collector rejects', async (t) => {
-  const { exporter, received, dropped, until } = await scene(t, (body) => (body.includes('x') ? 400 : 200));
+  const { exporter, received, dropped, untilReceived } = await scene(t, (body) => (body.includes('x') ? 400 : 200));
   for (const metrics of ['a', 'b', 'x', 'c']) exporter.add(Buffer.from(metrics));
-  await until(5);
+  await untilReceived(5);
   exporter.add(Buffer.from('d'));
-  await until(6);
+  await untilReceived(6);
   assert.deepEqual([received, dropped.count], [['a', 'bxc', 'b', 'x', 'c', 'd'], 1]);
 });
 
