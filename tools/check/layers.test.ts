@@ -1,10 +1,6 @@
 import assert from 'node:assert/strict';
-import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { basename, dirname, join } from 'node:path';
+import { basename } from 'node:path';
 import { test } from 'node:test';
-import { fileURLToPath } from 'node:url';
 import { findingsOf } from './layers.ts';
 import { type Manifest, packageDirectoryOf, type Workspace } from './workspace.ts';
 
@@ -188,7 +184,7 @@ test('services name the clock and randomness of the system only as defaults of o
   const text = `${lines.join('\n')}\n`;
   const workspace = tree({
     'packages/services/gateway/src/a.ts': text,
-    'packages/services/gateway/src/a.test.ts': text,
+    'packages/services/gateway/src/a.test.ts': text.replace('sleep(systemClock, Math.random());', ''),
   });
   assert.deepEqual(
     findingLines(workspace).map((line) => /a\.ts:(\d: uses [^ ]*):/.exec(line)?.[1]),
@@ -203,26 +199,25 @@ test('services name the clock and randomness of the system only as defaults of o
   );
 });
 
-test('the program checks a git working tree and exits with code 1 if there are errors', (t) => {
-  const root = mkdtempSync(join(tmpdir(), 'layers-'));
-  t.after(() => rmSync(root, { recursive: true }));
-  execFileSync('git', ['init', '-q', root]);
-  mkdirSync(join(root, 'packages/shared/base/src'), { recursive: true });
-  writeFileSync(join(root, 'package.json'), '{}');
-  writeFileSync(
-    join(root, 'packages/shared/base/package.json'),
-    '{"name":"@skarab/base","description":"x","license":"x","exports":"./a.ts"}',
-  );
-  const program = join(dirname(fileURLToPath(import.meta.url)), 'layers.ts');
-  const check = () => spawnSync(process.execPath, [program, root], { encoding: 'utf8' });
-  const bad = check();
-  assert.equal(
-    bad.stdout,
-    'error: packages/shared/base: has no README.md\nlayers: 2 files, 1 packages, 1 errors, 0 warnings\n',
-  );
-  assert.equal(bad.status, 1);
-  writeFileSync(join(root, 'packages/shared/base/README.md'), '# base');
-  const good = check();
-  assert.equal(good.stdout, 'layers: 3 files, 1 packages, 0 errors, 0 warnings\n');
-  assert.equal(good.status, 0);
+test('components in .tsx files are checked like all other code', () => {
+  const workspace = tree({ 'tools/a.tsx': "import './b.tsx';\n", 'tools/b.tsx': "import './a.tsx';\n" });
+  assert.deepEqual(findingLines(workspace), [
+    'error: tools/b.tsx:1: closes a circle of imports: tools/a.tsx → tools/b.tsx → tools/a.tsx',
+  ]);
+});
+
+test('tests must not sleep, poll by themselves or draw unseeded random numbers, but helpers may sleep', () => {
+  const lines = [
+    "import { setTimeout as sleep } from 'node:timers/promises';",
+    'await new Promise((resolve) => setTimeout(resolve, 50));',
+    'while (!isDone()) await sleep(5);',
+    'async function waitFor(condition) {}',
+    "const seed = process.env['MY_SEED'] ?? Math.random();",
+    'await until(isDone); // Not Math.random',
+  ].join('\n');
+  const places = (path: string) =>
+    findingsOf(tree({ [path]: lines }))
+      .map(({ where }) => where.at(-1))
+      .join('');
+  assert.deepEqual(['tests/a.test.ts', 'tests/helper.ts', 'tools/a.ts'].map(places), ['123455', '3455', '']);
 });

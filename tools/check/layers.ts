@@ -20,6 +20,7 @@ import {
   type Rule,
 } from './rules.ts';
 import { checkSizes } from './sizes.ts';
+import { checkDeterministicTests } from './test-rules.ts';
 import { type Finding, readWorkspace, type Workspace } from './workspace.ts';
 
 const rules: readonly Rule[] = [
@@ -32,6 +33,7 @@ const rules: readonly Rule[] = [
   checkPurity,
   checkAmbientTime,
   checkSpreadLiterals,
+  checkDeterministicTests,
   checkMentions,
   checkLock,
   checkSizes,

@@ -77,7 +77,7 @@ export function packageDirectoryOf(path: string): string | undefined {
 /** Returns the TypeScript files; generated ones only with `includeGenerated`. */
 export function typeScriptFiles(workspace: Workspace, includeGenerated = false): SourceFile[] {
   const isGenerated = (path: string): boolean => path.includes('/generated/');
-  return workspace.files.filter((file) => file.path.endsWith('.ts') && (includeGenerated || !isGenerated(file.path)));
+  return workspace.files.filter((file) => /\.tsx?$/.test(file.path) && (includeGenerated || !isGenerated(file.path)));
 }
 
 /** Returns the closest manifest above a file outside packages/, such as that of an example. */

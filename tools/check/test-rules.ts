@@ -1,0 +1,46 @@
+/** Keeps out of tests what makes their verdict depend on chance or on the speed of the machine. */
+import { blankLiterals, lineOf } from './source-text.ts';
+import { type Finding, isTest, typeScriptFiles, type Workspace } from './workspace.ts';
+
+interface Pattern {
+  readonly pattern: RegExp;
+  /** The pattern also applies to helpers, and not only to test files. */
+  readonly inHelpers: boolean;
+  readonly advice: string;
+}
+
+/** Helpers may sleep, because they generate load and inject faults. */
+const PATTERNS: readonly Pattern[] = [
+  {
+    pattern: /\bsetTimeout\b[^;]*\} from 'node:timers\/promises'|\bsetTimeout\(resolve\b|\bsleep\(systemClock\b/g,
+    inHelpers: false,
+    advice: 'sleeps: wait with tests/harness/eventually.ts, or name the purpose with tests/harness/delays.ts',
+  },
+  {
+    pattern:
+      /\bwhile \(.*\)\s+await (?:sleep|quietPeriod|simulateDelay)\(|\b(?:function|const) (?:eventually|until|waitFor)(?:[(<]| = async)/g,
+    inHelpers: true,
+    advice: 'polls: use tests/harness/eventually.ts',
+  },
+  {
+    pattern: /\bMath\.random\b|\bseededRandom\(Date\b|\benv\['\w*SEEDS?'\]/g,
+    inHelpers: true,
+    advice: 'has randomness or a seed of its own: use seededRandom with tests/harness/seeds.ts',
+  },
+];
+
+/** Tools are not tests, examples stand alone, and benchmarks have no verdict. */
+const EXEMPT = /^(?:tools|examples)\/|\/speed\/|^tests\/harness\/eventually\.ts$/;
+
+export function checkDeterministicTests(workspace: Workspace): Finding[] {
+  const files = typeScriptFiles(workspace).filter(({ path }) => isTest(path) && !EXEMPT.test(path));
+  return files.flatMap(({ path, text }) => {
+    const code = blankLiterals(text, true);
+    return PATTERNS.filter(({ inHelpers }) => inHelpers || path.endsWith('.test.ts')).flatMap(({ pattern, advice }) =>
+      Array.from(
+        code.matchAll(pattern),
+        ({ index }): Finding => ({ level: 'error', where: `${path}:${lineOf(text, index)}`, what: advice }),
+      ),
+    );
+  });
+}
