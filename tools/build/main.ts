@@ -11,7 +11,6 @@ import { root } from '../pack/workspaces.ts';
 import { buildBundle } from './bundle.ts';
 
 const directory = resolve(process.argv[2] ?? join(root, 'dist'));
-for (const { name, files } of await buildBundle(directory)) {
-  const bytes = files.reduce((sum, file) => sum + statSync(join(directory, file)).size, 0);
-  console.log(`${join(directory, name)}.mjs and its chunks: ${(bytes / 1024).toFixed(0)} KiB`);
-}
+const files = (await buildBundle(directory)).flatMap(({ files }) => files);
+const bytes = files.reduce((sum, file) => sum + statSync(join(directory, file)).size, 0);
+console.log(`Built ${join(directory, 'skarab.mjs')}: ${files.length} files, ${(bytes / 1024).toFixed(0)} KiB`);
