@@ -28,7 +28,7 @@ export interface CampaignOptions {
   readonly width: number;
   /** Whether a finding that ends the run gets all requests, or else only those of its round. Default: true. */
   readonly keepsRequests?: boolean;
-  /** On a slow machine, the run continues after its time until it has had so many responses and acknowledged records. */
+  /** The run continues after its time until it has had so many responses and acknowledged records. */
   readonly atLeast?: { readonly responses: number; readonly records: number };
 }
 

@@ -1,18 +1,17 @@
 /**
- * A short run of `npm run fuzz -- --cluster` for CI: one minute against one node with threads and TLS, and one minute against three without.
+ * A short run of `npm run fuzz -- --cluster` for the gate: against one node with threads and TLS, and against three without.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ApiKey } from '@skarab/protocol';
 import { skarab } from '../../harness/raw-client/brokers.ts';
 import { SEED } from '../../harness/seeds.ts';
-import { isLongRun } from '../../harness/time-limits.ts';
+import { isTimedRun } from '../../harness/time-limits.ts';
 import { generateRounds, runCampaign } from './campaign.ts';
 import { generateLargest, singly } from './largest-requests.ts';
 
-const DURATION_MS = 50_000;
 /** On a shared machine, this only ends a step that hangs. The nodes themselves report work that blocks their event loop. */
-const maxWaitMs = isLongRun ? 10_000 : 120_000;
+const maxWaitMs = isTimedRun ? 10_000 : 120_000;
 /** APIs whose largest requests have blocked the event loop for a second or more. `--largest` tests all. */
 const ONCE_BLOCKING = [
   ApiKey.LIST_GROUPS,
@@ -30,11 +29,10 @@ for (const [nodes, hasThreads] of [
   test(`invalid requests do not affect other clients; ${flags}`, async (t) => {
     t.diagnostic(`SEED=${SEED}; npm run fuzz -- --cluster ${flags} --seed ${SEED}`);
     // Each round opens a connection for each API, which takes much longer with TLS.
-    const atLeast = hasThreads ? { responses: 300, records: 20 } : { responses: 1000, records: 100 };
+    const atLeast = hasThreads ? { responses: 1500, records: 20 } : { responses: 4000, records: 100 };
     const options = { distribution: skarab, nodes, hasThreads, atLeast, maxWaitMs, maxResidentMiB: 1500, width: 4 };
-    const endMs = performance.now() + DURATION_MS;
     const rounds = generateRounds(SEED, nodes, hasThreads);
-    const { findings, tally, acknowledged, threads } = await runCampaign(options, rounds, endMs);
+    const { findings, tally, acknowledged, threads } = await runCampaign(options, rounds, 0);
     t.diagnostic(JSON.stringify({ ...tally, acknowledged }));
     assert.deepEqual(
       findings.map(({ what }) => what),
@@ -55,11 +53,10 @@ test('the largest requests do not block the event loop', async () => {
     width: 1,
     keepsRequests: false,
   };
-  const endMs = performance.now() + 200_000;
   const { findings, tally } = await runCampaign(
     options,
     singly(generateLargest(SEED, ONCE_BLOCKING, [undefined])),
-    endMs,
+    Number.POSITIVE_INFINITY,
   );
   assert.deepEqual(
     findings.map(({ what }) => what),

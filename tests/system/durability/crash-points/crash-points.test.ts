@@ -1,12 +1,12 @@
 /**
- * A one-minute run of `npm run crash-points` with randomly chosen calls. The environment variable SEED is optional.
+ * A short run of `npm run crash-points` with randomly chosen calls. The environment variable SEED is optional.
  */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SEED } from '../../../harness/seeds.ts';
 import { describeFailure, sweep } from './sweep.ts';
 
-const MAX_MS = 50_000;
+const RUNS = 24;
 
 test('a node recovers from crashes, errors and short writes at any file-system call', async (t) => {
   t.diagnostic(`SEED=${SEED}`);
@@ -17,7 +17,7 @@ test('a node recovers from crashes, errors and short writes at any file-system c
     from: 1,
     every: 1,
     seed: SEED,
-    maxMs: MAX_MS,
+    maxRuns: RUNS,
     // The runs wait most of the time.
     parallel: 4,
     say: (line) => t.diagnostic(line),

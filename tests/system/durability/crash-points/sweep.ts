@@ -14,6 +14,8 @@ export interface SweepOptions extends Choice {
   readonly only?: Point;
   /** Time limit; the remaining points are skipped. */
   readonly maxMs?: number;
+  /** Limit on the number of runs, which does not depend on the speed of the machine. */
+  readonly maxRuns?: number;
   readonly parallel?: number;
   readonly say: (line: string) => void;
 }
@@ -44,7 +46,7 @@ export async function sweep(options: SweepOptions): Promise<SweepReport> {
   const points = only === undefined ? await countPoints(options) : [only];
   const tallies = new Map<string, Tally>();
   const failures: Failure[] = [];
-  const left = points[Symbol.iterator]();
+  const left = points.slice(0, options.maxRuns)[Symbol.iterator]();
   let done = 0;
   const worker = async (): Promise<void> => {
     for (const point of left) {
