@@ -1,7 +1,7 @@
 /**
  * Recorded results of JVM Kafka, so that comparisons with it need no JVM. They lie in tests/recordings, one file for each test.
  *
- * `npm test -- --record PATH` asks JVM Kafka and writes them. `npm run test:long` asks it too, and fails if a recording differs.
+ * `npm test -- --record PATH` asks JVM Kafka and writes them. `npm run test:full` asks it too, and fails if a recording differs.
  */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
@@ -10,7 +10,7 @@ import { basename, dirname, join, relative } from 'node:path';
 import type { TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { type KafkaJvm, requireKafkaJvm } from './kafka-jvm/jvm.ts';
-import { isLongRun } from './time-limits.ts';
+import { isFullRun } from './time-limits.ts';
 
 const KAFKA_VERSION = '4.3.1';
 const root = join(import.meta.dirname, '../..');
@@ -38,7 +38,7 @@ export async function recordedFromJvm<Result>(
   const fingerprint = createHash('sha256')
     .update([KAFKA_VERSION, ...inputs.map(textOf)].join('\n'))
     .digest('hex');
-  const live = isRecording || isLongRun ? JSON.stringify(await ask(await installedJvm()), null, 1) : undefined;
+  const live = isRecording || isFullRun ? JSON.stringify(await ask(await installedJvm()), null, 1) : undefined;
   if (isRecording) {
     mkdirSync(dirname(file), { recursive: true });
     writeFileSync(file, `{"fingerprint": "${fingerprint}", "result": ${live}}\n`);

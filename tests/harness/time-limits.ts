@@ -1,12 +1,15 @@
-/** Limits on time that an overloaded machine cannot break. Limits on wall time count only in `npm run test:long`, which has the machine for itself. */
+/** The kinds of run, and limits on time that an overloaded machine cannot break. */
 import assert from 'node:assert/strict';
 
-/** True in `npm run test:long`. */
-export const isLongRun = process.env['SKARAB_TEST_TIER'] === 'long';
+/** True in `npm run test:full` and with `--full`: tests run all their cases, and also run on JVM Kafka. */
+export const isFullRun = process.env['SKARAB_TEST_FULL'] === '1';
 
-/** In a long run, asserts that something took less than `limitMs` of wall time. The test must hold its behaviour by other assertions too. */
+/** True with `--timed`, which has the machine for itself. Only then do limits on wall time count. */
+export const isTimedRun = process.env['SKARAB_TEST_TIMED'] === '1';
+
+/** In a timed run, asserts that something took less than `limitMs` of wall time. The test must also fail without it. */
 export function assertFasterThan(limitMs: number, tookMs: number, what: string): void {
-  if (isLongRun) assert.ok(tookMs < limitMs, `${what} took ${Math.round(tookMs)} ms; the limit is ${limitMs} ms`);
+  if (isTimedRun) assert.ok(tookMs < limitMs, `${what} took ${Math.round(tookMs)} ms; the limit is ${limitMs} ms`);
 }
 
 /** Starts to measure the processor time of this process. Returns a function that reads it, in milliseconds. */

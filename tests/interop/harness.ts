@@ -20,7 +20,8 @@ import {
   type SkippableTest,
   startBrokerProcess,
 } from '../harness/kafka-jvm/jvm.ts';
-import { isLongRun } from '../harness/time-limits.ts';
+import { isFullRun } from '../harness/time-limits.ts';
+import type { Software } from './software.ts';
 
 export { runProgram, type ToolResult, writeProperties } from '../harness/kafka-jvm/jvm.ts';
 export type { BrokerProcess };
@@ -42,11 +43,11 @@ export async function startBrokerUnderTest(
 /** Starts a broker for a test. Returns undefined if the test is skipped. */
 export type StartBroker = (properties?: Readonly<Record<string, string>>) => Promise<BrokerProcess | undefined>;
 
-/** Defines a test that runs on Skarab. In a long run, it also runs on JVM Kafka, which shows that its expectations are right. */
+/** Defines a test that runs on Skarab. In a full run, it also runs on JVM Kafka, which shows that its expectations are right. */
 export function testOnBoth(name: string, body: (t: TestContext, start: StartBroker) => Promise<void>): void {
   const isJvmOnly = process.env['SKARAB_FOREIGN_BROKER'] === 'jvm';
   if (!isJvmOnly) test(name, (t) => body(t, (properties) => startBroker(t, skarab, properties)));
-  if (!isJvmOnly && !isLongRun) return;
+  if (!isJvmOnly && !isFullRun) return;
   test(`${name}, on the JVM’s broker`, async (t) => {
     const jvm = await requireKafkaJvm(t);
     if (jvm !== undefined) await body(t, (properties) => startBroker(t, jvm, properties));
@@ -94,9 +95,9 @@ export interface ForeignSoftware {
   readonly grpcurl: string;
   /** The directory with Connect's conformance runner and its .proto files. */
   readonly rpc: string;
-  /** The directory with the programs of Debian's PostgreSQL. */
+  /** The directory with the programs of PostgreSQL 15. */
   readonly postgres15: string;
-  /** The directory with the programs of conda-forge's PostgreSQL. */
+  /** The directory with the programs of the newest PostgreSQL. */
   readonly postgresNewest: string;
   /** The `plugin.path` with Debezium's connector for PostgreSQL. */
   readonly debezium: string;
@@ -121,58 +122,21 @@ export interface ForeignSoftware {
   go(program: string): string;
 }
 
-let installation: Promise<{ cache: string; missing: readonly string[] }> | undefined;
-
 /** Returns third-party software. If it is not installed, skips the test and returns undefined. Errors: rejects instead if CI=true. */
-export async function requireForeign(
-  t: SkippableTest,
-  what:
-    | 'actionlint'
-    | 'aiven'
-    | 'arm64'
-    | 'azurite'
-    | 'cccli'
-    | 'compose'
-    | 'debezium'
-    | 'debian'
-    | 'duckdb'
-    | 'gcs'
-    | 'kcat'
-    | 'kerberos'
-    | 'kubernetes'
-    | 'opa'
-    | 'python'
-    | 'go'
-    | 'podman'
-    | 'postgres-15'
-    | 'postgres-newest'
-    | 'prometheus'
-    | 'registries'
-    | 'rpc'
-    | 'sbom'
-    | 'seaweedfs'
-    | 'strace'
-    | 'systemd'
-    | 'site-generator'
-    | 'testcontainers'
-    | 'chromium'
-    | 'zsh'
-    | 'fish',
-): Promise<ForeignSoftware | undefined> {
-  installation ??= findInstallation();
-  const { cache, missing } = await installation;
-  if (!missing.includes(what)) {
+export async function requireForeign(t: SkippableTest, what: Software): Promise<ForeignSoftware | undefined> {
+  const { cache, isInstalled } = await findInstallation(what);
+  if (isInstalled) {
     return {
       kcat: 'kcat',
       python: join(cache, 'python', 'bin', 'python'),
       opa: join(cache, 'opa', 'bin', 'opa'),
-      opaPlugin: join(cache, 'opa', 'plugin', '*'),
+      opaPlugin: join(cache, 'opa-plugin', '*'),
       registries: join(cache, 'registries', 'node_modules'),
       sbom: join(cache, 'sbom', 'node_modules'),
       actionlint: join(cache, 'actionlint', 'bin', 'actionlint'),
       grpcurl: join(cache, 'grpcurl', 'bin', 'grpcurl'),
       rpc: join(cache, 'rpc'),
-      postgres15: '/usr/lib/postgresql/15/bin',
+      postgres15: join(cache, 'postgres-15', 'bin'),
       postgresNewest: join(cache, 'postgres', 'bin'),
       debezium: join(cache, 'debezium'),
       weed: join(cache, 'weed', 'bin', 'weed'),
@@ -187,14 +151,13 @@ export async function requireForeign(
       go: (program) => join(cache, 'go', program),
     };
   }
-  const message = `${what} is not installed, or its installation is out of date. Run: npm run test:install`;
+  const message = `${what} is not installed, or its installation is out of date. Run: npm run test:install -- ${what}`;
   if (process.env['CI'] === 'true') throw new Error(message);
   t.skip(message);
   return undefined;
 }
 
-async function findInstallation(): Promise<{ cache: string; missing: readonly string[] }> {
-  const { stdout, stderr } = await promisify(execFile)(join(root, 'tests/interop/install'), ['--check']);
-  const missing = /not installed: (.*)/.exec(stderr)?.[1]?.split(' ') ?? [];
-  return { cache: stdout.trim(), missing };
+async function findInstallation(what: Software): Promise<{ cache: string; isInstalled: boolean }> {
+  const { stdout, stderr } = await promisify(execFile)(join(root, 'tests/interop/install'), ['--check', what]);
+  return { cache: stdout.trim(), isInstalled: !stderr.includes('not installed') };
 }

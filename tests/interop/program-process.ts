@@ -3,8 +3,10 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { basename } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { TestContext } from 'node:test';
+import { keepOutput } from '../harness/logs.ts';
 import { pollUntil } from './cluster/harness.ts';
 
 const STOP_TIMEOUT_MS = 30_000;
@@ -17,6 +19,7 @@ export class ProgramProcess {
 
   constructor(t: TestContext, program: string, args: readonly string[], env: NodeJS.ProcessEnv = process.env) {
     this.#child = spawn(program, args, { env, stdio: ['pipe', 'pipe', 'pipe'] });
+    keepOutput(basename(program), this.#child);
     this.#closed = once(this.#child, 'close');
     // The program may have exited before it reads its input.
     this.#child.stdin!.on('error', () => {});

@@ -8,6 +8,7 @@ import { type TestContext, test } from 'node:test';
 import { Kafka, text } from '@skarab/client';
 import { eventually, until } from '../harness/eventually.ts';
 import { runProgram, writeProperties } from '../harness/kafka-jvm/jvm.ts';
+import { needsLinux } from '../harness/platforms.ts';
 import { freePorts } from '../harness/ports.ts';
 import { committedOutput } from '../harness/streams/committed-output.ts';
 import { scratchDirectory } from '../interop/harness.ts';
@@ -62,7 +63,7 @@ async function planHosts(directory: string) {
   return Promise.all(controllerPorts.map(plan));
 }
 
-const options = { skip: process.platform !== 'linux' };
+const options = needsLinux;
 
 test('killing a whole host loses no acknowledged record, and the nodes of a host end together', options, async (t) => {
   const running = new Set<Awaited<ReturnType<typeof startHost>>>();

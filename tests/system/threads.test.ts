@@ -20,13 +20,14 @@ import { ProcessCluster } from '../harness/cluster/process-cluster.ts';
 import { kindsOfThreads } from '../harness/cluster/threads.ts';
 import { simulateDelay } from '../harness/delays.ts';
 import { until } from '../harness/eventually.ts';
+import { needsLinux } from '../harness/platforms.ts';
 import { connectTo, scratchDirectory, skarab, waitForTopics } from '../harness/raw-client/brokers.ts';
 import type { RawClient } from '../harness/raw-client/raw-client.ts';
 import { wrapped } from './durability/limits.ts';
 
 const MAX_DESCRIPTORS = 200;
 const TIMEOUT_MS = 120_000;
-const onLinux = { skip: process.platform !== 'linux' };
+const onLinux = needsLinux;
 
 /** `commands` run in the shell before the node. */
 async function startNode(t: TestContext, commands: string): Promise<NodeProcess> {

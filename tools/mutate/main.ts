@@ -6,66 +6,10 @@
  *
  * Exits with code 1 if a test passes although its rule is broken, or if the code of a rule has changed so that it can't be broken.
  */
-import { spawn } from 'node:child_process';
-import { readFileSync } from 'node:fs';
-import { join, resolve } from 'node:path';
-import { createInterface } from 'node:readline';
-import { pathToFileURL } from 'node:url';
-import { breakRule, parseRules, type Rule } from './rules.ts';
-
-const TEST_TIMEOUT_MS = 60_000;
-const FILE_TIMEOUT_MS = 300_000;
-const root = resolve(import.meta.dirname, '../..');
-const loader = pathToFileURL(join(import.meta.dirname, 'load-broken.ts')).href;
-
-/** Returns the first failing test of a file, or null. `broken` replaces a module. Errors: rejects if the process fails outside a test. */
-async function findFailure(
-  test: string,
-  broken: { readonly url: string; readonly source: string } | null,
-): Promise<string | null> {
-  const options = ['--import', loader, '--test-reporter=tap', `--test-timeout=${TEST_TIMEOUT_MS}`];
-  const child = spawn(process.execPath, [...options, join(root, test)], {
-    cwd: root,
-    env: { ...process.env, SKARAB_OVERWRITE_RELEASED: '1', SKARAB_BROKEN_MODULE: JSON.stringify(broken) },
-    stdio: ['ignore', 'pipe', 'pipe'],
-    timeout: FILE_TIMEOUT_MS,
-    killSignal: 'SIGKILL',
-  });
-  const ended = new Promise<number | null>((done) => child.once('close', done));
-  let errors = '';
-  child.stderr.on('data', (piece) => {
-    errors += piece;
-  });
-  for await (const line of createInterface(child.stdout)) {
-    const name = /^\s*not ok \d+ - (.*)/.exec(line)?.[1];
-    if (name === undefined) continue;
-    // One failure is enough.
-    child.kill('SIGKILL');
-    return name;
-  }
-  const code = await ended;
-  if (code !== 0) throw new Error(`${test} exited with ${code ?? 'a signal'}: ${errors}`);
-  return null;
-}
-
-/** The first failing test of each file when no rule is broken. */
-const baselineFailures = new Map<string, Promise<string | null>>();
-
-/** Returns the test that fails when a rule is broken, or null. Errors: rejects if the rule cannot be broken or its tests fail anyway. */
-async function findDetectingTest(rule: Rule): Promise<string | null> {
-  const { file, test } = rule;
-  const path = join(root, file);
-  const source = breakRule(readFileSync(path, 'utf8'), rule);
-  const detectedBy = await findFailure(test, { url: pathToFileURL(path).href, source });
-  if (detectedBy === null) return null;
-  if (!baselineFailures.has(test)) baselineFailures.set(test, findFailure(test, null));
-  const before = await baselineFailures.get(test)!;
-  if (before !== null) throw new Error(`${test} fails even if the rule is not broken: ${before}`);
-  return detectedBy;
-}
+import { findDetectingTest, readRules } from './detection.ts';
 
 const words = process.argv.slice(2);
-const rules = parseRules(readFileSync(join(import.meta.dirname, 'rules.txt'), 'utf8')).filter(
+const rules = readRules().filter(
   ({ rule, file, test }) => words.length === 0 || words.some((word) => `${rule} ${file} ${test}`.includes(word)),
 );
 let failures = 0;

@@ -46,3 +46,31 @@ export function affectedTests(
   if (affected.size > 0) affected.add(undefined);
   return tests.filter((path) => changed.includes(path) || affected.has(packageOf(path)));
 }
+
+export interface Commit {
+  readonly hash: string;
+  readonly files: readonly string[];
+}
+
+/** How far the gate looks back. Its budget is usually spent long before. */
+const RECENT_COMMITS = 100;
+
+/** Returns the last commits with the files that each has changed, the newest first. */
+export function recentCommits(root: string): Commit[] {
+  const args = [
+    'log',
+    `--max-count=${RECENT_COMMITS}`,
+    '--topo-order',
+    '--no-renames',
+    '--name-only',
+    '--format=%x00%H',
+  ];
+  const log = execFileSync('git', args, { cwd: root, encoding: 'utf8', maxBuffer: 1 << 28 });
+  return log
+    .split('\0')
+    .slice(1)
+    .map((entry) => {
+      const [hash, ...files] = entry.split('\n').filter((line) => line !== '');
+      return { hash: hash!, files };
+    });
+}

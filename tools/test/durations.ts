@@ -1,31 +1,31 @@
-/** How long each test file took in its last run. The longest files start first, so that no core is idle at the end of a run. */
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { dirname } from 'node:path';
+/**
+ * How long each test file takes on two cores. The numbers are committed, so that every clone starts the longest files
+ * first and the gate selects the same suites everywhere. `--save-durations` renews those of the files that have run.
+ */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Tier, tierOf } from './tiers.ts';
 
-/** Milliseconds by the path of a test file. */
+/** Whole seconds by the path of a test file. */
 export type Durations = Readonly<Record<string, number>>;
 
-/** Returns no durations if the file is missing or damaged. */
-export function readDurations(file: string): Durations {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8'));
-  } catch {
-    return {};
-  }
+const FILE = join(import.meta.dirname, 'durations.json');
+
+/** For a file that is not listed. The guess for interop is high, so that new suites cannot overrun the gate. */
+const DEFAULT_SECONDS: Readonly<Record<Tier, number>> = { quick: 1, system: 20, interop: 150, long: 600 };
+
+export function readDurations(): Durations {
+  return JSON.parse(readFileSync(FILE, 'utf8'));
 }
 
-export function saveDurations(file: string, durations: Durations): void {
-  mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, JSON.stringify({ ...readDurations(file), ...durations }));
+export function expectedSeconds(file: string, durations: Durations): number {
+  return durations[file] ?? DEFAULT_SECONDS[tierOf(file)];
 }
 
-export function longestFirst(files: readonly string[], durations: Durations): string[] {
-  return files.toSorted((a, b) => (durations[b] ?? 0) - (durations[a] ?? 0));
-}
-
-/** Returns a line for each of the `count` slowest files. */
-export function slowestLines(durations: Durations, count: number): string[] {
-  return longestFirst(Object.keys(durations), durations)
-    .slice(0, count)
-    .map((path) => `${(durations[path]! / 1000).toFixed(1).padStart(7)} s  ${path}`);
+/** Merges measurements into the committed file. Leaves out deleted files, and the hundreds that take about a second. */
+export function saveDurations(root: string, measured: Durations): void {
+  const entries = Object.entries({ ...readDurations(), ...measured })
+    .filter(([file, seconds]) => existsSync(join(root, file)) && (seconds > 2 || tierOf(file) !== 'quick'))
+    .sort(([a], [b]) => (a < b ? -1 : 1));
+  writeFileSync(FILE, `${JSON.stringify(Object.fromEntries(entries), null, 2)}\n`);
 }

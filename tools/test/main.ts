@@ -1,60 +1,99 @@
-/**
- * `npm test`: runs a tier of tests with node:test. Each file has its own process, and one more runs at a time than there are cores.
- *
- * The summary is printed last, after the details of failures. Exits with code 1 if a test failed or no file matched.
- */
+/** `npm test`, and the other commands that run tests. Exits with code 1 if a test failed or no file matched. */
+import { spawnSync } from 'node:child_process';
+import { randomInt } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
-import { join, relative, resolve } from 'node:path';
-import { run } from 'node:test';
-import { spec } from 'node:test/reporters';
+import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
-import { affectedTests, changedFiles, readDependencies } from './changes.ts';
-import { longestFirst, readDurations, saveDurations, slowestLines } from './durations.ts';
-import { selectFiles, TIERS, testFiles } from './tiers.ts';
+import { affectedTests, changedFiles, readDependencies, recentCommits } from './changes.ts';
+import { readDurations, saveDurations } from './durations.ts';
+import { gateFiles } from './gate.ts';
+import { type JobResult, runJob } from './job-process.ts';
+import { exploringJobs, type Job, planJobs } from './jobs.ts';
+import { Report } from './report.ts';
+import { requirementsFinder, runsOn } from './requirements.ts';
+import { selectFiles, testFiles, tierOf } from './tiers.ts';
 
 const USAGE = `Usage: npm test -- [OPTION…] [PATH…]
-  PATH…          runs only the files whose path contains one of these
-  --tier TIER    ${TIERS.join(', ')}; the default is quick
-  --name REGEX   runs only the tests whose name matches
-  --changed      runs only the files that uncommitted changes can affect
-  --watch        runs a file again when it or one of its imports changes
-  --coverage     prints which lines of the packages have run
-  --record       asks JVM Kafka, and renews the recordings of the selected files
-  --list         prints the files instead of running them`;
+       npm run test:system|test:gate|test:full|test:explore -- [OPTION…] [PATH…]
 
-/** These only end a test that hangs. They are far above what a test takes on an overloaded machine. */
+  PATH…             runs only the files whose path contains one of these; npm test finds them in any tier
+  --name REGEX      runs only the tests whose name matches
+  --seed N          replaces the fixed seed
+  --changed         runs only the files that uncommitted changes can affect
+  --verbose         prints every test and its output, one file after the other; the default for a single file
+  --watch           runs a file again when it or one of its imports changes
+  --coverage        prints which lines of the packages have run
+  --record          asks JVM Kafka, and renews the recordings of the selected files
+  --full            also runs the cases that only test:full runs, and checks recordings with JVM Kafka
+  --timed           also checks limits on wall time, one file after the other; needs a quiet machine
+  --minutes N       test:explore starts no new run after this time; the default is 10
+  --jobs N          the number of processes at a time
+  --save-durations  writes the durations of the files that passed to tools/test/durations.json
+  --list            prints the files instead of running them`;
+
+/** Only ends a test that hangs. It is far above what a test takes on an overloaded machine. */
 const TEST_TIMEOUT_MS = 600_000;
-const FILE_TIMEOUT_MS = 1_800_000;
-const SLOWEST_FILES = 10;
 
 const root = resolve(import.meta.dirname, '../..');
-const durationsFile = join(root, 'node_modules/.cache/test-durations.json');
+const requirementsOf = requirementsFinder(root);
+const durations = readDurations();
+const read = (file: string): string => readFileSync(join(root, file), 'utf8');
 
+const flag = { type: 'boolean', default: false } as const;
 const { values: options, positionals: filters } = parseArgs({
   options: {
-    tier: { type: 'string', default: 'quick' },
+    plan: { type: 'string', default: 'quick' },
     name: { type: 'string' },
-    changed: { type: 'boolean', default: false },
-    watch: { type: 'boolean', default: false },
-    coverage: { type: 'boolean', default: false },
-    record: { type: 'boolean', default: false },
-    list: { type: 'boolean', default: false },
-    help: { type: 'boolean', default: false },
+    seed: { type: 'string' },
+    minutes: { type: 'string', default: '10' },
+    jobs: { type: 'string' },
+    changed: flag,
+    verbose: flag,
+    watch: flag,
+    coverage: flag,
+    record: flag,
+    full: flag,
+    timed: flag,
+    'save-durations': flag,
+    list: flag,
+    help: flag,
   },
   allowPositionals: true,
 });
+const isFull = options.full || options.plan === 'full';
+
+/** The files of each command of package.json. */
+const PLANS: Readonly<Record<string, (all: readonly string[]) => readonly string[]>> = {
+  quick: (all) => all.filter((file) => tierOf(file) === 'quick'),
+  system: (all) => all.filter((file) => tierOf(file) === 'system'),
+  gate: (all) => gateFiles(all, { commits: recentCommits(root), durations, requirementsOf }),
+  full: (all) => all,
+  explore: (all) => all.filter((file) => tierOf(file) !== 'long' && requirementsOf(file).isSeeded),
+};
 
 async function main(): Promise<void> {
-  const tier = TIERS.find((name) => name === options.tier);
   if (options.help) return console.log(USAGE);
-  if (tier === undefined) return fail(USAGE);
-  let files = selectFiles(testFiles(root), tier, filters);
+  const plan = PLANS[options.plan];
+  if (plan === undefined || ![options.minutes, options.jobs ?? 1].every((text) => Number(text) > 0)) return fail(USAGE);
+
+  const all = testFiles(root);
+  let files = selectFiles(plan(all), filters, options.plan === 'quick' ? all : []);
   if (files.length === 0) return fail('No test file matches.');
   if (options.changed) files = affectedTests(files, changedFiles(root, 'HEAD'), readDependencies(root));
   if (files.length === 0) return console.log('No change affects a test.');
+  const unsupported = files.filter((file) => !runsOn(process.platform, read(file)));
+  for (const file of unsupported) console.error(`${file} is skipped, because it needs another platform.`);
+  files = files.filter((file) => !unsupported.includes(file));
   if (options.list) return console.log(files.join('\n'));
-  // Tests of the tier `long` measure time, and need the machine for themselves. The others often wait, so one more keeps the cores busy.
-  await runFiles(files, tier === 'long' ? 1 : availableParallelism() + 1);
+
+  if (!['quick', 'system'].includes(options.plan) && !install(files) && process.env['CI'] === 'true')
+    return fail('The software for the tests could not be installed.');
+  setEnvironment();
+  if (options.watch || options.coverage) return runWithNode(files);
+
+  const results = await run(files);
+  if (options['save-durations']) saveDurations(root, measuredDurations(results));
 }
 
 function fail(message: string): void {
@@ -62,45 +101,108 @@ function fail(message: string): void {
   process.exitCode = 1;
 }
 
-async function runFiles(files: readonly string[], concurrency: number): Promise<void> {
-  // Test processes and their nodes overwrite released request buffers, so that a read after the release fails.
-  process.env['SKARAB_OVERWRITE_RELEASED'] ??= '1';
-  process.env['SKARAB_TEST_TIER'] = options.tier;
-  if (options.record) process.env['SKARAB_RECORD'] = '1';
-  // Saves each process up to a second of stripping types and compiling. Code from this cache has no exact coverage.
-  if (!options.coverage) process.env['NODE_COMPILE_CACHE'] ??= join(root, 'node_modules/.cache/compiled-tests');
-  const events = run({
-    cwd: root,
-    files: longestFirst(files, readDurations(durationsFile)).map((file) => join(root, file)),
-    concurrency,
-    watch: options.watch,
-    coverage: options.coverage,
-    coverageIncludeGlobs: ['packages/*/*/src/**'],
-    coverageExcludeGlobs: ['**/*.test.ts', '**/generated/**'],
-    timeout: options.tier === 'long' ? Number.POSITIVE_INFINITY : FILE_TIMEOUT_MS,
-    execArgv: [`--test-timeout=${TEST_TIMEOUT_MS}`],
-    ...(options.name === undefined ? {} : { testNamePatterns: new RegExp(options.name) }),
-  });
-  const durations: Record<string, number> = {};
-  let summary: string[] = [];
-  events.on('test:fail', ({ todo }) => {
-    if (todo === undefined || todo === false) process.exitCode = 1;
-  });
-  events.on('test:summary', ({ file, counts, duration_ms: durationMs }) => {
-    if (file === undefined) summary = summaryLines(counts as unknown as Record<string, number>, durationMs);
-    else durations[relative(root, file).replaceAll('\\', '/')] = Math.round(durationMs);
-  });
-  for await (const text of events.compose(spec)) process.stdout.write(text as string);
-  if (options.name === undefined) saveDurations(durationsFile, durations);
-  if (files.length === 1 && process.exitCode !== 1) return;
-  console.log(['', 'Slowest files:', ...slowestLines(durations, SLOWEST_FILES), '', ...summary].join('\n'));
+/** Installs the third-party software that the files need. Returns false if some of it is missing afterwards. */
+function install(files: readonly string[]): boolean {
+  if (!isFull && files.every((file) => tierOf(file) === 'quick')) return true;
+  const software = new Set(files.flatMap((file) => requirementsOf(file).software));
+  const names = ['kafka', ...(isFull ? ['streams-driver'] : []), ...software];
+  return spawnSync(join(root, 'tests/interop/install'), names, { stdio: ['ignore', 'ignore', 'inherit'] }).status === 0;
 }
 
-/** Returns the summary as node:test's reporter prints it. The reporter puts its own before the details of failures, where it is hard to find. */
-function summaryLines(counts: Readonly<Record<string, number>>, durationMs: number): string[] {
-  const { tests, suites, passed, failed, cancelled, skipped, todo } = counts;
-  const rows = { tests, suites, pass: passed, fail: failed, cancelled, skipped, todo, duration_ms: durationMs };
-  return Object.entries(rows).map(([name, value]) => `ℹ ${name} ${value}`);
+function setEnvironment(): void {
+  const { env } = process;
+  // Nodes use threads from four cores on. With a fixed number, tests take the same paths on every machine.
+  env['SKARAB_CORES'] ??= '2';
+  // Test processes and their nodes overwrite released request buffers, so that a read after the release fails.
+  env['SKARAB_OVERWRITE_RELEASED'] ??= '1';
+  // Saves each process up to a second of stripping types and compiling. Code from this cache has no exact coverage.
+  if (!options.coverage) env['NODE_COMPILE_CACHE'] ??= join(root, 'node_modules/.cache/compiled-tests');
+
+  if (isFull) env['SKARAB_TEST_FULL'] = '1';
+  if (options.timed) env['SKARAB_TEST_TIMED'] = '1';
+  if (options.record) env['SKARAB_RECORD'] = '1';
+  if (options.seed !== undefined) env['SEED'] = options.seed;
+}
+
+function nodeOptions(): string[] {
+  const name = options.name === undefined ? [] : [`--test-name-pattern=${options.name}`];
+  return [`--test-timeout=${TEST_TIMEOUT_MS}`, ...name];
+}
+
+/** Watching and coverage need Node's own runner. */
+function runWithNode(files: readonly string[]): void {
+  const coverage = [
+    '--experimental-test-coverage',
+    '--test-coverage-include=packages/*/*/src/**',
+    '--test-coverage-exclude=**/*.test.ts',
+    '--test-coverage-exclude=**/generated/**',
+  ];
+  const args = ['--test', ...nodeOptions(), ...(options.watch ? ['--watch'] : coverage), ...files];
+  process.exitCode = spawnSync(process.execPath, args, { cwd: root, stdio: 'inherit' }).status ?? 1;
+}
+
+async function run(files: readonly string[]): Promise<JobResult[]> {
+  const isExploring = options.plan === 'explore';
+  const isVerbose = options.verbose || (files.length === 1 && !isExploring);
+  const mayShare = (file: string): boolean => !options['save-durations'] && !requirementsOf(file).needsOwnProcess;
+  const jobs = isExploring ? undefined : planJobs(files, durations, mayShare);
+  const flags = [
+    isFull && '--full',
+    options.timed && '--timed',
+    process.env['SEED'] && !isExploring && `--seed ${process.env['SEED']}`,
+  ];
+  const report = new Report({
+    root,
+    jobs,
+    flags: flags.filter((one) => typeof one === 'string'),
+    output: process.stdout,
+  });
+  const progress = isVerbose
+    ? undefined
+    : setInterval(() => report.showProgress(), process.stdout.isTTY ? 500 : 60_000);
+
+  const stop = new AbortController();
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.on(signal, () => stop.abort(signal));
+  const jobOptions = { root, logs: join(root, '.cache/test-logs'), execArgv: nodeOptions(), isVerbose };
+  const runAll = async (queue: IterableIterator<Job>, concurrency: number): Promise<void> => {
+    const work = async (): Promise<void> => {
+      for (const job of queue) {
+        if (stop.signal.aborted) return;
+        report.started(job);
+        report.finished(await runJob(job, { ...jobOptions, signal: AbortSignal.any([stop.signal]) }));
+      }
+    };
+    await Promise.all(Array.from({ length: concurrency }, work));
+  };
+
+  // Tests often wait, so one more process than cores keeps the cores busy.
+  const concurrency = isVerbose || options.timed ? 1 : Number(options.jobs ?? availableParallelism() + 1);
+  if (jobs === undefined) {
+    const endMs = performance.now() + Number(options.minutes) * 60_000;
+    await runAll(
+      exploringJobs(
+        files,
+        () => randomInt(1e9),
+        () => performance.now() > endMs,
+      ),
+      concurrency,
+    );
+  } else {
+    // The files of the tier long fill the machine, so they run last and alone.
+    const isLong = (job: Job): boolean => tierOf(job.files[0]!) === 'long';
+    await runAll(jobs.filter((job) => !isLong(job)).values(), concurrency);
+    await runAll(jobs.filter(isLong).values(), 1);
+  }
+
+  clearInterval(progress);
+  report.close();
+  if (stop.signal.aborted || report.results.some(({ failures }) => failures.length > 0)) process.exitCode = 1;
+  return report.results;
+}
+
+function measuredDurations(results: readonly JobResult[]): Record<string, number> {
+  const complete = results.filter(({ failures }) => failures.length === 0);
+  return Object.fromEntries(complete.map(({ job, durationMs }) => [job.files[0]!, Math.ceil(durationMs / 1000)]));
 }
 
 await main();

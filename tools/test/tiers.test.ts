@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { test } from 'node:test';
-import { selectFiles, testFiles, tierOf } from './tiers.ts';
+import { groupOf, selectFiles, testFiles, tierOf } from './tiers.ts';
 
 const tiers = {
   'packages/server/log/src/core/a.test.ts': 'quick',
@@ -20,15 +20,22 @@ test('the end of a name decides the tier, and otherwise the directory', () => {
   assert.deepEqual(files.map(tierOf), Object.values(tiers));
 });
 
-test('a filter selects from the tier, and from all tiers if nothing in the tier matches', () => {
-  assert.deepEqual(selectFiles(files, 'system', []), [
-    'packages/server/log/test/c.system.test.ts',
-    'tests/system/i.test.ts',
-  ]);
-  assert.deepEqual(selectFiles(files, 'long', []), files);
-  assert.deepEqual(selectFiles(files, 'quick', ['./packages/server/log']), ['packages/server/log/src/core/a.test.ts']);
-  assert.deepEqual(selectFiles(files, 'quick', ['interop/f', 'f.test']), ['tests/interop/f.test.ts']);
-  assert.deepEqual(selectFiles(files, 'quick', ['nothing']), []);
+test('a filter selects from the candidates, and from the others if no candidate matches', () => {
+  const quick = files.filter((file) => tierOf(file) === 'quick');
+  assert.deepEqual(selectFiles(quick, [], files), quick);
+  assert.deepEqual(selectFiles(quick, ['./packages/server/log'], files), ['packages/server/log/src/core/a.test.ts']);
+  assert.deepEqual(selectFiles(quick, ['interop/f', 'f.test'], files), ['tests/interop/f.test.ts']);
+  assert.deepEqual(selectFiles(quick, ['nothing'], files), []);
+});
+
+test('the group of a file is its package or its suite', () => {
+  const paths = [
+    'packages/server/log/src/a.ts',
+    'tests/interop/cluster/b.ts',
+    'tests/interop/c.ts',
+    'tools/pack/x/d.ts',
+  ];
+  assert.deepEqual(paths.map(groupOf), ['packages/server/log', 'tests/interop/cluster', 'tests/interop', 'tools/pack']);
 });
 
 test('finds the test files of the repository, and none of a dependency', () => {

@@ -14,6 +14,12 @@ export function tierOf(path: string): Tier {
   return TIERS.find((tier) => path.startsWith(`tests/${tier}/`)) ?? 'quick';
 }
 
+/** Returns the package of a file, or else its suite, such as `tests/interop/cluster`. Results are reported by group. */
+export function groupOf(path: string): string {
+  const directories = path.split('/').slice(0, -1);
+  return directories.slice(0, /^(packages|tests\/(system|interop))\//.test(path) ? 3 : 2).join('/');
+}
+
 /** Returns all test files of the repository, sorted and relative to its root. */
 export function testFiles(root: string): string[] {
   return globSync(PATTERNS, { cwd: root, exclude: ['**/node_modules/**'] })
@@ -22,15 +28,18 @@ export function testFiles(root: string): string[] {
 }
 
 /**
- * Returns the files of a tier whose path contains one of the filters, or all of them if there is no filter. A filter that matches no file of the
- * tier selects from all tiers, so that any file can be run by its name. The tier `long` repeats all others, with limits on wall time and a live JVM.
+ * Returns the candidates whose path contains one of the filters, or all candidates if there is no filter. A filter that
+ * matches no candidate selects from `others`, so that any file can be run by its name.
  */
-export function selectFiles(files: readonly string[], tier: Tier, filters: readonly string[]): string[] {
-  const ofTier = files.filter((path) => tier === 'long' || tierOf(path) === tier);
-  if (filters.length === 0) return ofTier;
+export function selectFiles(
+  candidates: readonly string[],
+  filters: readonly string[],
+  others: readonly string[] = [],
+): string[] {
+  if (filters.length === 0) return [...candidates];
   const selected = filters.flatMap((filter) => {
-    const matches = (path: string): boolean => path.includes(filter.replace(/^\.\//, ''));
-    return ofTier.some(matches) ? ofTier.filter(matches) : files.filter(matches);
+    const matches = (path: string): boolean => path.includes(filter.replaceAll('\\', '/').replace(/^\.\//, ''));
+    return candidates.some(matches) ? candidates.filter(matches) : others.filter(matches);
   });
   return [...new Set(selected)];
 }

@@ -4,7 +4,7 @@
  */
 import { type TestContext, test } from 'node:test';
 import { startBroker } from '@skarab/testing';
-import { isLongRun } from '../time-limits.ts';
+import { isTimedRun } from '../time-limits.ts';
 import { type AnyBroker, type FaultyBroker, LISTENERS, newBrokerConfig } from './any-broker.ts';
 import { FaultyJvmBroker, type JvmAccess, JvmBroker } from './jvm-broker.ts';
 
@@ -17,7 +17,7 @@ const variable = process.env[JVM_VARIABLE];
 const shared = variable === undefined ? undefined : (JSON.parse(variable) as JvmAccess);
 
 /** Returns a time limit that the broker must keep, or that must pass, in a test. The factor is for busy machines, so a long run has none. JVM Kafka gets more: it is another process, and starts cold. */
-export const limitMs = (ms: number): number => ms * (shared !== undefined ? 10 : isLongRun ? 1 : 3);
+export const limitMs = (ms: number): number => ms * (shared !== undefined ? 10 : isTimedRun ? 1 : 3);
 
 /** `ca` is the certificate that clients of the listener SECURE trust. */
 type Body<Broker> = (broker: Broker, t: TestContext, ca: string) => Promise<void>;

@@ -9,6 +9,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { NODE_ID_STEP } from '@skarab/config';
 import { type Distribution, KafkaJvm, runProgram, writeProperties } from '../kafka-jvm/jvm.ts';
+import { keepOutput } from '../logs.ts';
 
 /** The properties of a node that restarts don't change. */
 export interface NodeIdentity {
@@ -108,6 +109,7 @@ export class NodeProcess {
         ...(secondPort !== undefined && { SKARAB_NODES: '2', SKARAB_PORT_STEP: String(secondPort - this.port!) }),
       },
     });
+    keepOutput(`node-${this.id}`, child);
     this.#child = child;
     this.#isServing = false;
     const killNow = (): void => {

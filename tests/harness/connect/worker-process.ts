@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { type Distribution, writeProperties } from '../kafka-jvm/jvm.ts';
+import { keepLogFile } from '../logs.ts';
 import { freePort } from '../ports.ts';
 import { ConnectClient } from './connect-client.ts';
 
@@ -60,6 +61,7 @@ export async function startWorkerProcess(
     },
   });
   closeSync(output);
+  keepLogFile('worker', child, logFile);
   const kill = (): void => void child.kill('SIGKILL');
   process.once('exit', kill);
   let finalLog: string | undefined;

@@ -9,6 +9,7 @@ import { createWriteStream } from 'node:fs';
 import { mkdtemp, readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { keepOutput } from '../logs.ts';
 import { freePorts } from '../ports.ts';
 import { runProgram, writeProperties } from './program.ts';
 
@@ -142,6 +143,7 @@ function startProcess(
       ...env,
     },
   });
+  keepOutput('broker', child);
   const log = createWriteStream(logFile);
   return new Promise((resolve, reject) => {
     let seen = '';

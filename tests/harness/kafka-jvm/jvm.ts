@@ -124,6 +124,6 @@ async function findInstallation(): Promise<KafkaJvm | string> {
     const home = (await run(script, ['home'])).stdout.trim();
     return new KafkaJvm(home, stdout.trim());
   } catch {
-    return 'JVM Kafka is not installed, or its installation is out of date. Run: npm run test:install';
+    return 'JVM Kafka is not installed, or its installation is out of date. Run: npm run test:install -- kafka';
   }
 }

@@ -103,7 +103,7 @@ const CHECKS = {
 
 type Name = keyof typeof CHECKS;
 
-/** The files of the tier interop. The tier long runs the others too. */
+/** The files of the tier interop. public-files.long.test.ts runs the others too. */
 export const USUAL_FILES: readonly Name[] = ['init-container', 'sasl-plain', 'scram-entrypoint'];
 export const OTHER_FILES = (Object.keys(CHECKS) as Name[]).filter((name) => !USUAL_FILES.includes(name));
 

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Helm } from '../../harness/kubernetes/helm.ts';
 import { Kubernetes } from '../../harness/kubernetes/kubernetes.ts';
-import { isLongRun } from '../../harness/time-limits.ts';
+import { isFullRun } from '../../harness/time-limits.ts';
 
 const GATEWAY = 'http://skarab-gateway:8082';
 const REGISTRY = 'http://skarab-schema-registry:8081';
@@ -35,7 +35,7 @@ const LOAD = `
 const linesOf = (text: string): string[] => text.split('\n').filter((line) => line !== '');
 
 test('the charts on Kubernetes', { timeout: 1_700_000 }, async (t) => {
-  const kubernetes = await Kubernetes.start(t, isLongRun ? 3 : 1);
+  const kubernetes = await Kubernetes.start(t, isFullRun ? 3 : 1);
   if (kubernetes === undefined) return;
   const helm = await Helm.on(t, kubernetes);
   const lines = async (script: string): Promise<string[]> => linesOf(await kubernetes.shell(script));

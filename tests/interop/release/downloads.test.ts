@@ -10,11 +10,12 @@ import { sha256Of } from '../../../tools/release/checksums.ts';
 import type { Sbom } from '../../../tools/release/sbom.ts';
 import { targetNamed } from '../../../tools/release/targets.ts';
 import { tryOut } from '../../../tools/release/trial.ts';
+import { needsLinux } from '../../harness/platforms.ts';
 import { builtExecutable } from '../../harness/release.ts';
 import { requireForeign, runProgram } from '../harness.ts';
 import { builtDownloads } from './built-downloads.ts';
 
-const options = { skip: process.platform !== 'linux' };
+const options = needsLinux;
 
 test('a build in another directory, time zone and umask gives the same files', options, async () => {
   const files = Object.values(await builtDownloads());

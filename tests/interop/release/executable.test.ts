@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { Kafka, text } from '@skarab/client';
 import { authority, THREADS_ENV, tlsProperties } from '../../harness/cluster/threads.ts';
+import { needsLinux } from '../../harness/platforms.ts';
 import { freePorts } from '../../harness/ports.ts';
 import { requireForeign } from '../harness.ts';
 import type { ProgramProcess } from '../program-process.ts';
@@ -150,7 +151,7 @@ async function testThreads(securePort: number, metricsPort: number): Promise<voi
   for (const name of ['network-0', 'inspector-0']) assert.ok(metrics.includes(`{thread="${name}"}`), name);
 }
 
-test('the executable on a machine without Node', { skip: process.platform !== 'linux' }, async (t) => {
+test('the executable on a machine without Node', needsLinux, async (t) => {
   if ((await requireForeign(t, 'strace')) === undefined) return;
   const root = await BareRoot.create(t);
   await testFastPaths(t, root);

@@ -6,11 +6,12 @@ import { test } from 'node:test';
 import { root } from '../../../tools/pack/workspaces.ts';
 import { buildDeb } from '../../../tools/release/deb.ts';
 import { targetNamed } from '../../../tools/release/targets.ts';
+import { needsLinux } from '../../harness/platforms.ts';
 import { requireForeign, scratchDirectory } from '../harness.ts';
 import { builtDownloads } from './built-downloads.ts';
 import { bootMachine } from './machine.ts';
 
-const options = { skip: process.platform !== 'linux' };
+const options = needsLinux;
 const SERVER = '--bootstrap-server localhost:9092';
 
 test("the tarball runs the commands of Kafka's quickstart", options, async (t) => {

@@ -7,7 +7,7 @@ import { Kafka } from '@skarab/client';
 import { type RemoteSegment, SegmentState } from '@skarab/tiered';
 import { pluginFormats } from '@skarab/tiered/objects/testing';
 import { aivenBrokerProperties } from '../../harness/tiered/aiven-plugin.ts';
-import { isLongRun } from '../../harness/time-limits.ts';
+import { isFullRun } from '../../harness/time-limits.ts';
 import { pollUntil, requireTools, startCluster } from '../cluster/harness.ts';
 import { requireForeign, scratchDirectory } from '../harness.ts';
 import { assertDumpAgrees, segmentsOf } from './remote-metadata.ts';
@@ -63,7 +63,7 @@ async function migrate(t: TestContext, format: Record<string, string>, kinds: re
 }
 
 for (const [name, format] of pluginFormats(4096)) {
-  const more = { skip: !isLongRun && 'only in a long run' };
+  const more = { skip: !isFullRun && 'only in a full run' };
   test(`changes to JVM Kafka and back, with objects that are ${name}`, name === 'both' ? more : {}, (t) =>
     migrate(t, format, ['ours', 'jvm', 'ours']),
   );

@@ -39,7 +39,7 @@ export class NodeMetrics {
   }
 }
 
-/** In a long run, asserts that no node's event loop was blocked for too long during an action. */
+/** In a timed run, asserts that no node's event loop was blocked for too long during an action. */
 export function assertNotBlocked(what: string, blockedMs: readonly number[]): void {
   assertFasterThan(MAX_BLOCKED_MS + 1, Math.max(...blockedMs), `${what}: a turn of an event loop`);
 }

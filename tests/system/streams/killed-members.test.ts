@@ -10,7 +10,7 @@ import { until } from '../../harness/eventually.ts';
 import { committedOutput } from '../../harness/streams/committed-output.ts';
 import { untilDrained } from '../../harness/streams/group-progress.ts';
 import { QUICK_GROUPS, startOurMember } from '../../harness/streams/member-process.ts';
-import { isLongRun } from '../../harness/time-limits.ts';
+import { isFullRun } from '../../harness/time-limits.ts';
 import { scratchDirectory, skarab } from '../../interop/harness.ts';
 
 const KEYS = 200;
@@ -74,7 +74,7 @@ test('counts stay exact while members and nodes are killed and paused, and a res
   const writing = (async () => {
     for (; !stop.signal.aborted; await simulateDelay(200)) await write();
   })();
-  for (let node = 1; node <= (isLongRun ? 3 : 1); node++) {
+  for (let node = 1; node <= (isFullRun ? 3 : 1); node++) {
     const [second] = await start();
     await cluster.node(node).kill();
     await kill(first);

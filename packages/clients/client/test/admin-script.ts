@@ -4,10 +4,11 @@
  */
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { type Admin, AdminError, ClientError, Kafka, text } from '@skarab/client';
 import { until } from '../../../../tests/harness/eventually.ts';
 
-export const TRANSCRIPT_FILE: string = new URL('admin-transcript.txt', import.meta.url).pathname;
+export const TRANSCRIPT_FILE: string = join(import.meta.dirname, 'admin-transcript.txt');
 export const recordedTranscript = (): string[] => readFileSync(TRANSCRIPT_FILE, 'utf8').trimEnd().split('\n');
 
 /** The configuration that the script needs. */

@@ -1,4 +1,5 @@
 /** Runs the null broker and the raw load generator as processes, as the benchmark does. */
+// Needs Linux, as the benchmark does.
 import assert from 'node:assert/strict';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -8,6 +8,7 @@ import { createServer } from 'node:tls';
 import { runProgram } from '@skarab/command-line/testing';
 import { CertificateAuthority, type Identity } from '@skarab/network/testing';
 import { startBroker, startCluster, type TestBroker } from '@skarab/testing';
+import { needsLinux } from '../../../../tests/harness/platforms.ts';
 import { doctorCommand } from '../src/commands/doctor-command.ts';
 import { skarab } from '../src/skarab.ts';
 
@@ -64,7 +65,7 @@ test('finds the step that fails, and says what to do', async () => {
   assert.match(login.last['advice']!, /^This listener has no logins/);
 });
 
-test('finds an advertised address that clients cannot reach', { skip: process.platform !== 'linux' }, async (t) => {
+test('finds an advertised address that clients cannot reach', needsLinux, async (t) => {
   const misled = await startBroker({ advertisedHost: '127.0.0.9' });
   t.after(() => misled.close());
   const { port } = new URL(`kafka://${misled.bootstrapServers}`);

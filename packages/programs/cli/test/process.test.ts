@@ -1,4 +1,5 @@
 /** Runs the programs as processes: starts them with the scripts in bin/ and stops them with signals. */
+// Needs bash, because it runs the scripts in bin/.
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { promisify } from 'node:util';
 import { until } from '../../../../tests/harness/eventually.ts';
+import { needsLinux } from '../../../../tests/harness/platforms.ts';
 
 const script = join(import.meta.dirname, '../../../..', 'bin', 'kafka-server-stop.sh');
 
@@ -48,7 +49,7 @@ function startNodes(t: TestContext) {
   };
 }
 
-test('kafka-server-stop.sh stops nodes by ID, by role, or all', { skip: process.platform !== 'linux' }, async (t) => {
+test('kafka-server-stop.sh stops nodes by ID, by role, or all', needsLinux, async (t) => {
   const stop = (...args: string[]) => startNodes(t)(...args);
   assert.deepEqual(await stop('--node-id=7'), { stdout: 'No kafka server to stop\n', stopped: [] });
   assert.deepEqual((await stop('--process-role=controller', '--node-id=1')).stopped, [1]);

@@ -19,13 +19,13 @@ const KIB = 1024;
 const directory = mkdtempSync(join(tmpdir(), 'skarab-start-'));
 before(() => {
   execFileSync(process.execPath, [join(root, 'tools/build/main.ts'), join(directory, 'dist')]);
-  symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'));
+  symlinkSync(join(root, 'node_modules'), join(directory, 'node_modules'), 'junction');
 });
 after(() => rmSync(directory, { recursive: true }));
 
 /** Starts the bundle. `loaded` resolves when it has exited with code 0. */
 function start(words: readonly string[]) {
-  const preload = ['--disable-warning=ExperimentalWarning', '--import', join(import.meta.dirname, 'loaded-modules.ts')];
+  const preload = ['--disable-warning=ExperimentalWarning', '--import', import.meta.resolve('./loaded-modules.ts')];
   const child = spawn(process.execPath, [...preload, join(directory, 'dist/skarab.mjs'), ...words]);
   const loaded = Promise.all([text(child.stderr), once(child, 'close')]).then(([stderr, [code]]): LoadedModules => {
     assert.equal(code, 0, stderr);

@@ -1,4 +1,5 @@
 /** Skarab allows and denies requests as JVM Kafka, on both listeners. */
+// Needs bash, because it runs the scripts in bin/.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { apis } from '@skarab/protocol';

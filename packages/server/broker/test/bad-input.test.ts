@@ -4,6 +4,7 @@
  * The broker closes such a connection with one log line, or waits if the bytes can still become a request. Other clients are served at the same
  * time, and memory does not grow.
  */
+// Needs bash, because it runs the scripts in bin/.
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
@@ -21,6 +22,7 @@ import { buildBatch } from '@skarab/records';
 import { quietPeriod, simulateDelay } from '../../../../tests/harness/delays.ts';
 import { until } from '../../../../tests/harness/eventually.ts';
 import { type BrokerProcess, startBrokerProcess } from '../../../../tests/harness/kafka-jvm/jvm.ts';
+import { needsLinux } from '../../../../tests/harness/platforms.ts';
 import { skarab, waitForTopics } from '../../../../tests/harness/raw-client/brokers.ts';
 import { RawClient } from '../../../../tests/harness/raw-client/raw-client.ts';
 import { SEED } from '../../../../tests/harness/seeds.ts';
@@ -101,7 +103,7 @@ function frame(length: number, body: Uint8Array): Buffer {
   return Buffer.concat([head, body]);
 }
 
-test('closes a connection that sends garbage, with one log line', async (t) => {
+test('closes a connection that sends garbage, with one log line', needsLinux, async (t) => {
   t.diagnostic(`SEED=${SEED}`);
   const random = seededRandom(SEED);
   const before = residentBytes();
@@ -201,7 +203,7 @@ test('responds to pipelined requests in order', async () => {
   client.close();
 });
 
-test('uses little memory for 1,000 idle connections, and releases it when they close', async (t) => {
+test('uses little memory for 1,000 idle connections, and releases it when they close', needsLinux, async (t) => {
   const crowd = async (): Promise<number> => {
     const clients: RawClient[] = [];
     // Opens at most socket.listen.backlog.size connections at a time, because the kernel delays further ones by seconds.
@@ -228,7 +230,7 @@ test('uses little memory for 1,000 idle connections, and releases it when they c
   assert(growth < 30, `3000 connections leaked ${growth.toFixed(1)} MB`);
 });
 
-test('buffers no responses for clients that do not read', async (t) => {
+test('buffers no responses for clients that do not read', needsLinux, async (t) => {
   const client = await RawClient.connect(broker.port);
   const create = newMetadataRequest({ topics: [newMetadataRequestTopic({ name: 'lazy' })] });
   await client.call(ApiKey.METADATA, 12, create);

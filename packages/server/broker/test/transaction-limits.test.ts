@@ -1,4 +1,5 @@
 /** Compares transaction timeouts, expiry of transactional IDs and two-phase commit with JVM Kafka. */
+// Needs bash, because it runs the scripts in bin/.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import {

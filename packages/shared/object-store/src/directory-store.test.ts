@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { foregroundClock, systemClock } from '@skarab/base';
+import { needsPosix } from '../../../../tests/harness/platforms.ts';
 import { checkStore } from './check-store.ts';
 import { DirectoryStore } from './directory-store.ts';
 import { objectStoreContract } from './testing/index.ts';
@@ -55,9 +56,7 @@ test('a directory that has vanished is refused, and neither taken for empty nor 
   assert.ok(!existsSync(root));
 });
 
-test('calls that hang leave threads for other files, also after their deadlines', {
-  skip: process.platform === 'win32',
-}, async (t) => {
+test('calls that hang leave threads for other files, also after their deadlines', needsPosix, async (t) => {
   const { root, store } = newStore(t);
   const impatient = new DirectoryStore({ root, clock: foregroundClock, timeoutMs: 1 });
   // Opening a FIFO blocks until it has a writer.

@@ -12,12 +12,12 @@ import {
   startPostgres,
 } from '../../../harness/postgres/postgres.ts';
 import { SEED } from '../../../harness/seeds.ts';
-import { isLongRun } from '../../../harness/time-limits.ts';
+import { isFullRun } from '../../../harness/time-limits.ts';
 import { eventsOf, sourceConfig, startWorker } from './pipeline.ts';
 import { replay, sorted } from './source-runs.ts';
 
 const STATEMENTS = 2000;
-const CRASH_EVERY = isLongRun ? 200 : 400;
+const CRASH_EVERY = isFullRun ? 200 : 400;
 const TOPIC = 'crash.public.t';
 const CREATE = `create sequence stamps; create table t (id int primary key, stamp int default nextval('stamps'), note text, large text);
   alter table t alter large set storage external; insert into t (id) select generate_series(1, 300)`;
@@ -97,7 +97,7 @@ for (const version of POSTGRES_VERSIONS) {
   const isExactlyOnce = version === 'newest';
   test(`after 2,000 statements with crashes in PostgreSQL ${version}, the topic replays to the table${isExactlyOnce ? ' and has no change twice' : ''}`, (t) =>
     survives(t, 'skarab', { version }, isExactlyOnce));
-  test(`the same holds for Debezium in PostgreSQL ${version}`, { skip: !isLongRun && 'only in a long run' }, (t) =>
+  test(`the same holds for Debezium in PostgreSQL ${version}`, { skip: !isFullRun && 'only in a full run' }, (t) =>
     survives(t, 'debezium', { version }, false),
   );
 }

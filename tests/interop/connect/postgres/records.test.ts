@@ -4,7 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { startBroker } from '@skarab/testing';
 import { POSTGRES_VERSIONS, type PostgresOptions, startPostgres } from '../../../harness/postgres/postgres.ts';
 import { recordedFromJvm } from '../../../harness/recordings.ts';
-import { isLongRun } from '../../../harness/time-limits.ts';
+import { isFullRun } from '../../../harness/time-limits.ts';
 import { differences, type Observation, observe, recordsOf } from './observation.ts';
 import { startWorker } from './pipeline.ts';
 import { SCRIPTS } from './scripts.ts';
@@ -53,7 +53,7 @@ function assertSnapshotEqualsStream(observation: Observation): void {
 
 test("topics, schemas and values equal Debezium's except for its faults, and are the same in snapshot and stream", async (t) => {
   const debezium = (await recordedFromJvm(t, [SCRIPTS, observe], () => run(t, 'debezium')))!;
-  for (const version of isLongRun ? POSTGRES_VERSIONS : (['newest'] as const)) {
+  for (const version of isFullRun ? POSTGRES_VERSIONS : (['newest'] as const)) {
     const ours = await run(t, 'skarab', { version });
     if (ours === undefined) return;
     const lines = differences(debezium, ours);

@@ -7,7 +7,7 @@ import type { SourcePosition } from '@skarab/connector';
 import { simulateDelay } from '../../../harness/delays.ts';
 import { until } from '../../../harness/eventually.ts';
 import { startPostgres } from '../../../harness/postgres/postgres.ts';
-import { isLongRun } from '../../../harness/time-limits.ts';
+import { isFullRun } from '../../../harness/time-limits.ts';
 import { brief, type Event, TestSource } from './source-runs.ts';
 
 const TABLE = 'create table t (id int primary key, v text)';
@@ -223,13 +223,13 @@ test('the stream', async (t) => {
 test('a stream that nobody reads keeps its connection and its memory, and lets the database shut down', async (t) => {
   const postgres = await startPostgres(t, { parameters: { wal_sender_timeout: '2s', max_wal_size: '2GB' } });
   if (postgres === undefined) return;
-  const rows = isLongRun ? 1_000_000 : 100_000;
+  const rows = isFullRun ? 1_000_000 : 100_000;
   await using source = await (await TestSource.create(postgres, 'pause', 'create table t (id int, v text)')).start();
   const pid = (await source.slot())!.active_pid;
   await source.query(`insert into t select generate_series(1, ${rows}), repeat('x', 200)`);
   await source.take(1);
   const before = liveBytes();
-  await simulateDelay(isLongRun ? 10_000 : 4000);
+  await simulateDelay(isFullRun ? 10_000 : 4000);
   let highest = liveBytes();
   for (let count = 1; count < rows; count += 9) {
     assert.equal((await source.take(9)).at(-1)!.value.after.id, count + 9);

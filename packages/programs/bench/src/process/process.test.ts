@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { needsLinux } from '../../../../../tests/harness/platforms.ts';
 import { busySecondsIn, cpuSecondsIn, cpuSecondsOf, residentIn, residentOf } from './proc-stat.ts';
 import { counterIn } from './tcp-counters.ts';
 
@@ -27,7 +28,7 @@ test('finds a TCP counter by its name', () => {
   assert.equal(counterIn('', 'TcpExt', 'DelayedACKs'), undefined);
 });
 
-test('returns undefined for a process that does not exist', { skip: process.platform !== 'linux' }, () => {
+test('returns undefined for a process that does not exist', needsLinux, () => {
   assert.equal(cpuSecondsOf(2 ** 30), undefined);
   assert.equal(residentOf(2 ** 30), undefined);
   assert.ok((cpuSecondsOf(process.pid) ?? 0) > 0);

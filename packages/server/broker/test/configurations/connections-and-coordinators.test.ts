@@ -21,6 +21,7 @@ import {
   shareFetchApi,
 } from '@skarab/protocol';
 import { iterateBatches } from '@skarab/records';
+import { needsLinux } from '../../../../../tests/harness/platforms.ts';
 import { BrokerCluster } from '../../src/testing/index.ts';
 import { bytesOf, logsOf } from '../replication/replica-view.ts';
 import { connect } from '../replication/test-producer.ts';
@@ -72,9 +73,7 @@ function socketBuffers(): string[] {
     .map((descriptor) => `${get(descriptor, SO_SNDBUF) / 2}/${get(descriptor, SO_RCVBUF) / 2}`);
 }
 
-test('sockets of clients and followers have buffers of the configured sizes', {
-  skip: process.platform !== 'linux',
-}, async (t) => {
+test('sockets of clients and followers have buffers of the configured sizes', needsLinux, async (t) => {
   const properties = {
     'socket.send.buffer.bytes': '31000',
     'socket.receive.buffer.bytes': '32000',

@@ -1,4 +1,5 @@
 /** Compares the configurations and the offsets of tiered topics with JVM Kafka and Aiven's plugin. */
+// Needs bash, because it runs the scripts in bin/.
 import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import {

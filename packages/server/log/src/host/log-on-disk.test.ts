@@ -8,6 +8,7 @@ import { systemClock } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
 import { DiskStorage, FileSlice } from '@skarab/storage';
 import { until } from '../../../../../tests/harness/eventually.ts';
+import { needsLinux } from '../../../../../tests/harness/platforms.ts';
 import { batchOf, START_MS, valuesOf } from '../testing/log-fixture.ts';
 import { LogHost } from './log-host.ts';
 import { closePartitionLog, openPartitionLog } from './open-log.ts';
@@ -46,35 +47,39 @@ test('a slice remains readable after its segment was deleted, and a closed log c
   assert.equal(storage.openFileCount, 0);
 });
 
-test('closes the descriptor of a deleted file after its last reader, and those of small files', async () => {
-  const storage = new DiskStorage();
-  const clock = new ManualClock(START_MS);
-  const host = new LogHost({ storage, clock, tailCacheBytes: 0 });
-  const log = await openPartitionLog(host, `${directory}/t-0`, { topicId: '5L6g3nShT-eMCtK--X86sw' });
-  const openFiles = (): string[] =>
-    readdirSync('/proc/self/fd')
-      .map((fd) => readlinkIfThere(`/proc/self/fd/${fd}`))
-      .filter((path) => path.startsWith(directory))
-      .map((path) => path.slice(directory.length + 1).replace(/0{19}/, ''));
-  log.appendAsLeader(batchOf(['x'.repeat(10_000)], { producerId: 1, producerEpoch: 0, baseSequence: 0 }), {
-    leaderEpoch: 0,
-  });
-  host.writer.flushStaged();
-  const { records } = log.read({ startOffset: 0, maxBytes: 20_000, minOneMessage: true, upperBound: 'logEnd' });
-  assert.ok(records instanceof FileSlice);
-  log.roll();
-  await host.flushed(log);
-  log.updateHighWatermark(1);
-  log.maybeIncrementLogStartOffset(1);
-  assert.equal(log.deleteOldSegments(), 1);
-  await host.flushed(log);
-  clock.advance(60_000);
-  assert.deepEqual(openFiles().sort(), ['t-0/0.log.deleted', 't-0/1.log']);
-  records.release();
-  await until(() => openFiles().length <= 1);
-  assert.deepEqual([openFiles(), storage.openFileCount], [['t-0/1.log'], 1]);
-  await closePartitionLog(host, log);
-});
+test(
+  'closes the descriptor of a deleted file after its last reader, and those of small files',
+  needsLinux,
+  async () => {
+    const storage = new DiskStorage();
+    const clock = new ManualClock(START_MS);
+    const host = new LogHost({ storage, clock, tailCacheBytes: 0 });
+    const log = await openPartitionLog(host, `${directory}/t-0`, { topicId: '5L6g3nShT-eMCtK--X86sw' });
+    const openFiles = (): string[] =>
+      readdirSync('/proc/self/fd')
+        .map((fd) => readlinkIfThere(`/proc/self/fd/${fd}`))
+        .filter((path) => path.startsWith(directory))
+        .map((path) => path.slice(directory.length + 1).replace(/0{19}/, ''));
+    log.appendAsLeader(batchOf(['x'.repeat(10_000)], { producerId: 1, producerEpoch: 0, baseSequence: 0 }), {
+      leaderEpoch: 0,
+    });
+    host.writer.flushStaged();
+    const { records } = log.read({ startOffset: 0, maxBytes: 20_000, minOneMessage: true, upperBound: 'logEnd' });
+    assert.ok(records instanceof FileSlice);
+    log.roll();
+    await host.flushed(log);
+    log.updateHighWatermark(1);
+    log.maybeIncrementLogStartOffset(1);
+    assert.equal(log.deleteOldSegments(), 1);
+    await host.flushed(log);
+    clock.advance(60_000);
+    assert.deepEqual(openFiles().sort(), ['t-0/0.log.deleted', 't-0/1.log']);
+    records.release();
+    await until(() => openFiles().length <= 1);
+    assert.deepEqual([openFiles(), storage.openFileCount], [['t-0/1.log'], 1]);
+    await closePartitionLog(host, log);
+  },
+);
 
 test('keeps no descriptor of a log that is closed while its sync waits', async () => {
   const storage = new DiskStorage();

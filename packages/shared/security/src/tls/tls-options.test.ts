@@ -4,12 +4,13 @@ import { readFileSync } from 'node:fs';
 import type { AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { connect, createSecureContext, createServer } from 'node:tls';
+import { fileURLToPath } from 'node:url';
 import { ConfigError } from '@skarab/base';
 import { BrokerConfig } from '@skarab/config';
 import { loadKeyStore, type SslConfigs } from './ssl-stores.ts';
 import { clientTlsContext, nodeTlsOptions, serverTlsOptions } from './tls-options.ts';
 
-const stores = new URL('testdata/', import.meta.url).pathname;
+const stores = fileURLToPath(new URL('testdata/', import.meta.url));
 const keyStore = { 'ssl.keystore.location': `${stores}broker-keytool.p12`, 'ssl.keystore.password': 'secret1' };
 const trustStore = { 'ssl.truststore.location': `${stores}trust.jks`, 'ssl.truststore.password': 'secret1' };
 

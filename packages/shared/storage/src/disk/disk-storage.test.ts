@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, describe, test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { StorageError } from '@skarab/base';
+import { needsLinux, needsPosix } from '../../../../../tests/harness/platforms.ts';
 import { FileSlice } from '../file-slice.ts';
 import { DiskStorage } from './disk-storage.ts';
 
@@ -47,9 +48,7 @@ test('creates a directory with its parents, and returns false for an existing on
   assert.equal(storage.makeDirectory(join(directory, 'a/b/c')), false);
 });
 
-test('does not hang when a file system returns ENOENT below an existing directory', {
-  skip: process.platform !== 'linux',
-}, () => {
+test('does not hang when a file system returns ENOENT below an existing directory', needsLinux, () => {
   const script = `import { DiskStorage } from ${JSON.stringify(fileURLToPath(new URL('./disk-storage.ts', import.meta.url)))};
     try { new DiskStorage().makeDirectory('/proc/kafka-logs/a'); } catch (error) { console.log(error.message); }`;
   const { stdout, signal } = spawnSync(process.execPath, ['--input-type=module', '-e', script], {
@@ -69,7 +68,7 @@ describe('frees descriptors when the process has none left', () => {
     ['await storage.syncDirectory(root)', 10],
     ["storage.makeDirectory(root + '/d'); await storage.remove(root + '/d')", 10],
   ] as const) {
-    test(action, () => {
+    test(action, needsPosix, () => {
       const script = `import { DiskStorage } from ${JSON.stringify(fileURLToPath(new URL('./disk-storage.ts', import.meta.url)))};
         import { openSync } from 'node:fs';
         const root = ${JSON.stringify(directory)};

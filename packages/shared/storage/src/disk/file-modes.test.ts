@@ -3,10 +3,11 @@ import { mkdirSync, mkdtempSync, rmSync, statSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { needsPosix } from '../../../../../tests/harness/platforms.ts';
 import { DiskStorage } from './disk-storage.ts';
 import { fileModeOf } from './file-modes.ts';
 
-test('only the owner can read cluster metadata', { skip: process.platform === 'win32' }, async (t) => {
+test('only the owner can read cluster metadata', needsPosix, async (t) => {
   const root = mkdtempSync(join(tmpdir(), 'modes-'));
   t.after(() => rmSync(root, { recursive: true }));
   const storage = new DiskStorage();

@@ -1,15 +1,13 @@
 /** Runs the curl lines of docs/gateway. */
 import assert from 'node:assert/strict';
-import { execFile } from 'node:child_process';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { test } from 'node:test';
-import { promisify } from 'node:util';
 import { GatewayServer } from '@skarab/gateway';
 import { startBroker } from '@skarab/testing';
 
 const recipes = new URL('../../../../docs/gateway/README.md', import.meta.url);
-/** The exit code of curl when its time limit ends a stream. */
-const TIMED_OUT = 28;
 
 test('the curl lines of the documentation work', async () => {
   await using broker = await startBroker({
@@ -24,12 +22,14 @@ test('the curl lines of the documentation work', async () => {
     const isStream = command.startsWith('curl -N');
     const line = command
       .replace('http://localhost:8082', gateway.url)
-      .replace('curl', `curl -sS --fail-with-body -m ${isStream ? 1 : 30}`);
-    const { stdout, code } = await promisify(execFile)('sh', ['-c', line]).then(
-      (result) => ({ ...result, code: 0 }),
-      (error: { readonly stdout: string; readonly code: number }) => error,
-    );
-    assert.equal(code, isStream ? TIMED_OUT : 0, `${command}\n${stdout}`);
-    assert.match(stdout, isStream ? /^data: \{/m : /^\{.*"offset":\d/, command);
+      .replace('curl', 'exec curl -sS --fail-with-body');
+    const curl = spawn('sh', ['-c', line], { stdio: ['ignore', 'pipe', 'inherit'] });
+    let stdout = '';
+    curl.stdout.on('data', (chunk) => {
+      stdout += chunk;
+      if (isStream && /^data: \{/m.test(stdout)) curl.kill();
+    });
+    assert.deepEqual(await once(curl, 'close'), isStream ? [null, 'SIGTERM'] : [0, null], `${command}\n${stdout}`);
+    if (!isStream) assert.match(stdout, /^\{.*"offset":\d/, command);
   }
 });
