@@ -1,4 +1,5 @@
-# Not run yet: this file has only been checked by actionlint. `npm test` has never run on macOS or Windows.
+# Untested on GitHub: actionlint checks this file, and the commands of the job `linux` have run on Debian 12 as an
+# ordinary user with sudo. `npm test` has never run on macOS or Windows.
 name: CI
 on:
   push:
@@ -15,20 +16,26 @@ jobs:
     timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
+        with:
+          # The gate selects suites by the history.
+          fetch-depth: 0
       - uses: ./.github/actions/toolchains
       - run: bash .ci/run
+      - if: failure()
+        uses: ./.github/actions/test-logs
   quick:
     strategy:
       fail-fast: false
       matrix:
-        os: [macos-15-intel, windows-latest]
+        os: [macos-15, macos-15-intel, windows-latest]
     runs-on: ${{ matrix.os }}
     timeout-minutes: 45
     steps:
-      - run: git config --global core.autocrlf false
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5
         with:
           node-version: 26
       - run: npm ci
       - run: npm test
+      - if: failure()
+        uses: ./.github/actions/test-logs

@@ -1,4 +1,5 @@
-# Not run yet: this file has only been checked by actionlint. It needs the secret NPM_TOKEN in the environment `release`.
+# Untested: actionlint checks this file, but only the gate has run as an ordinary user, and nothing has been published.
+# It needs the secret NPM_TOKEN in the environment `release`.
 name: Release
 on:
   push:
@@ -9,11 +10,19 @@ concurrency: release
 jobs:
   build:
     runs-on: ubuntu-latest
-    timeout-minutes: 90
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
+        with:
+          # The gate selects suites by the history.
+          fetch-depth: 0
       - uses: ./.github/actions/toolchains
       - run: bash .ci/run
+      - if: failure()
+        uses: ./.github/actions/test-logs
+      - uses: ./.github/actions/debian-sources
+      # The release runs the executable for arm64 under QEMU.
+      - run: npm run test:install -- arm64
       - run: npm run pack
       # After pack, which empties dist.
       - run: npm run release
