@@ -11,7 +11,7 @@ import { ManualClock } from '@skarab/base/testing';
 import type { FrameHandler, Listener, ListenerOptions } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
 import { quietPeriod, simulateDelay } from '../../../../tests/harness/delays.ts';
-import { until, eventually } from '../../../../tests/harness/eventually.ts';
+import { eventually, until } from '../../../../tests/harness/eventually.ts';
 import { acceptorOf, bindListener, openSecureSocket, openSocket, SECURED, type Secured } from './test-listener.ts';
 
 const FILE_BYTES = 1_000_000;
