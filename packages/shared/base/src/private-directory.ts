@@ -1,0 +1,86 @@
+/**
+ * Keeps code and state away from the other users of a machine.
+ *
+ * In a shared directory such as /tmp, any user can take a predictable name first, with a directory that he can change
+ * or with a symbolic link. Windows gives each user a temporary directory of his own, so nothing is checked there.
+ */
+import { lstatSync, mkdirSync, readlinkSync, type Stats } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { StateError } from './errors.ts';
+
+const STICKY = 0o1000;
+const WRITABLE_BY_ALL = 0o002;
+const OF_OTHERS = 0o077;
+const PRIVATE = 0o700;
+const MAX_LINKS = 40;
+
+const isShared = ({ mode }: Stats): boolean => (mode & STICKY) !== 0 && (mode & WRITABLE_BY_ALL) !== 0;
+
+/**
+ * Returns the directory `NAME-UID` in the system's temporary directory, and creates it if necessary. Only this user can
+ * enter it. With `holdsCode`, nobody else may be able to rename it either.
+ *
+ * @throws StateError if another user owns it or can write to it; Node's error if it cannot be created.
+ */
+export function privateDirectory(name: string, { holdsCode = false } = {}): string {
+  const uid = process.geteuid?.();
+  const path = join(tmpdir(), `${name}-${uid ?? 'user'}`);
+  checkOwnership(tmpdir());
+  mkdirSync(path, { recursive: true, mode: PRIVATE });
+  if (uid === undefined) return path;
+
+  const stats = lstatSync(path);
+  if (!stats.isDirectory() || stats.uid !== uid || (stats.mode & OF_OTHERS) !== 0)
+    throw new StateError(`${path} must be a directory of this user with the mode 700. Remove it, or set TMPDIR.`);
+  const parent = lstatSync(`${tmpdir()}/.`);
+  const isReplaceable = (parent.mode & WRITABLE_BY_ALL) !== 0 && !isShared(parent);
+  if (holdsCode && (isReplaceable || (parent.uid !== uid && parent.uid !== 0)))
+    throw new StateError(`Other users can replace ${path}. Set TMPDIR to a directory of this user.`);
+  return path;
+}
+
+/**
+ * Checks a path that a setting names, such as `/tmp/kafka-logs`, with every symbolic link on its way. With `claim`, the
+ * path is a directory, and a part of it that is missing in a shared directory is created for this user alone.
+ *
+ * @throws StateError if a part of the path is in a shared directory and belongs to another user.
+ */
+export function checkOwnership(path: string, { claim = false } = {}): void {
+  const uid = process.geteuid?.();
+  if (uid === undefined) return;
+  const names = (path.startsWith('/') ? path : `${process.cwd()}/${path}`).split('/');
+  let directory = '/';
+  let links = 0;
+
+  for (let name = names.shift(); name !== undefined && links <= MAX_LINKS; name = names.shift()) {
+    const entry = join(directory, name);
+    const parent = statOf(directory);
+    const isExposed = parent !== undefined && isShared(parent) && !/^\.{0,2}$/.test(name);
+    if (isExposed && claim && statOf(entry) === undefined) mkdirSync(entry, { recursive: true, mode: PRIVATE });
+    const stats = statOf(entry);
+    if (stats === undefined) return;
+
+    // Only root can mount a volume, whoever owns its files.
+    if (isExposed && stats.uid !== uid && stats.uid !== 0 && stats.dev === parent.dev)
+      throw new StateError(
+        `${entry} belongs to another user (ID ${stats.uid}), and any user can create files in ${directory}. ` +
+          'Remove it, run as that user, or choose a path outside that directory.',
+      );
+    if (stats.isSymbolicLink()) {
+      const target = readlinkSync(entry);
+      names.unshift(...target.split('/'));
+      if (target.startsWith('/')) directory = '/';
+      links++;
+    } else directory = entry;
+  }
+}
+
+/** Whoever uses a path that is missing or unreadable reports that, with more context. */
+function statOf(path: string): Stats | undefined {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false });
+  } catch {
+    return undefined;
+  }
+}
