@@ -104,7 +104,19 @@ export function configuredProviders(
     }
     providers.set(name, provider);
   }
+  if (providers.size > 0) checkRestrictionNames(properties);
   return providers;
+}
+
+/** A provider whose restriction has a wrong prefix would read everything. Errors: `ConfigError`. */
+function checkRestrictionNames(properties: ReadonlyMap<string, string>): void {
+  for (const name of properties.keys()) {
+    if (!/^config\.providers?\..*allow(ed|list)/.test(name) || name.endsWith('.class')) continue;
+    const provider = /^(config\.providers\..+?)\.param\./.exec(name)?.[1];
+    if (properties.has(`${provider}.class`)) continue;
+    const text = `${name} would have no effect. Write config.providers.NAME.param.PARAMETER, with the name of a provider.`;
+    throw new ConfigError(name, null, text, text);
+  }
 }
 
 function withoutPrefix(properties: ReadonlyMap<string, string>, prefix: string): Map<string, string> {

@@ -39,13 +39,14 @@ export type { BrokerConfigValues } from './generated/broker-configs.ts';
 export { describeGroup } from './group/describe-group.ts';
 export { type GroupConfig, resolveGroupConfig } from './group/group-config.ts';
 export { validateGroupConfigs } from './group/validate-group.ts';
+export { allowedPath } from './host/allowed-paths.ts';
 export { kafkaProviders } from './host/kafka-providers.ts';
 export { readNamedFile } from './host/named-file.ts';
 export { inHashSetOrder } from './java-hash-order.ts';
 export { misspelledName } from './misspelled-name.ts';
 export { formatProperties, parseProperties } from './properties.ts';
 export { brokerConfigDef, groupConfigDef, topicConfigDef } from './resource-defs.ts';
-export { HIDDEN, isSecretName, mayBeSecret, passwordsIn } from './secret-settings.ts';
+export { HIDDEN, isAddressName, isSecretSetting, mayBeSecret, passwordsIn, redact } from './secret-settings.ts';
 export { parseSecurityConfigs, SECURITY_PROPERTIES } from './security-configs.ts';
 // Topics
 export {

@@ -3,22 +3,54 @@
 /** What a response has in place of a secret. A request may send it back, to keep the value. */
 export const HIDDEN = '[hidden]';
 
-const SECRET_NAME = /(password|secret|token|jaas\.config|user\.info|keystore\.key|secret\.access\.key)$/i;
+const SECRET_NAME =
+  /(password|passphrase|secret|token|authorization|jaas\.config|user\.info|(keystore|private|api|account|secret\.access)[._-]?key)$/i;
 const SUSPECT_NAME =
   /password|passwd|passphrase|authorization|secret|jaas|credential|token|user\.info|(private|api|access|keystore)[._-]?key/i;
 const SUSPECT_VALUE = /(password|pwd|secret|token|(api|access|account)[_-]?key)=|authorization.?:/i;
+/** Any header can carry a key, whatever its name. */
+const HEADERS_NAME = /(^|[._])headers(\.(additional|custom|extra|static))?$/i;
+/** The path of a webhook's URL is often its only protection. */
+const WEBHOOK_NAME = /(^|\.)(http(\.api)?|webhook)\.ur[il]$/i;
+const ADDRESS_NAME = /(^|[._])(host(name)?|port|ur[il]s?|servers|endpoint)$/i;
 
-/** Returns whether the name of a property shows that its value is a secret. */
-export const isSecretName = (name: string): boolean => SECRET_NAME.test(name);
+/** The first group that takes part in a match has the secret. */
+const SECRET_PARTS = [
+  // The login in a URL, or a token in its place.
+  /:\/\/[^\s/:@]*:([^\s/@]+)@|https?:\/\/([^\s/:@]+):?@/gi,
+  // An option of a login module, or a parameter of a connection string.
+  /(?:password|pwd|secret|token|(?:api|access|account)[_-]?key)=(?:"([^"]+)"|'([^']+)'|([^\s&;"']+))/gi,
+  /[?&](?:key|sig|signature|code|auth)=([^\s&#"']+)/gi,
+  // A header.
+  /(?:authorization|cookie|-token|-secret|api-?key)"?: ?"?(?:(?:Bearer|Basic) )?([^\s,"]+)/gi,
+];
 
-/** Returns the passwords within a URL or the configuration of a login module. */
+/** Returns whether a setting says to whom a connector sends its secrets. */
+export const isAddressName = (name: string): boolean => ADDRESS_NAME.test(name);
+
+/** Returns the passwords and tokens within a URL, a header, or the configuration of a login module. */
 export function passwordsIn(value: string): string[] {
-  const found = value.matchAll(
-    /:\/\/[^\s/:@]*:([^\s/@]+)@|(?:password|secret|token)=(?:"([^"]+)"|'([^']+)'|([^\s&;"']+))/gi,
-  );
-  return Array.from(found, (groups) => groups.slice(1).join(''));
+  return SECRET_PARTS.flatMap((pattern) => Array.from(value.matchAll(pattern), (groups) => groups.slice(1).join('')));
+}
+
+/** Replaces the passwords and tokens in a text, such as an error message that quotes a URL. */
+export function redact(text: string): string {
+  const hide = (match: string, ...groups: unknown[]): string => {
+    const secret = String(groups.find((group) => group !== undefined));
+    const at = match.lastIndexOf(secret);
+    return match.slice(0, at) + HIDDEN + match.slice(at + secret.length);
+  };
+  return SECRET_PARTS.reduce((rest, pattern) => rest.replace(pattern, hide), text);
+}
+
+/** Returns whether the name or the form of a setting shows that its value is, or contains, a secret. */
+export function isSecretSetting(name: string, value: string): boolean {
+  if (SECRET_NAME.test(name) || passwordsIn(value).length > 0) return true;
+  if (HEADERS_NAME.test(name)) return /[:=]/.test(value);
+  const url = /^\s*https?:/i.test(value) ? URL.parse(value) : null;
+  return url !== null && (url.search !== '' || (url.pathname !== '/' && WEBHOOK_NAME.test(name)));
 }
 
 /** Also true for many harmless settings, such as `token.endpoint.url`. So use it to hide a setting, but not to remove its value from other texts. */
 export const mayBeSecret = (name: string, value: string): boolean =>
-  SUSPECT_NAME.test(name) || SUSPECT_VALUE.test(value) || passwordsIn(value).length > 0;
+  SUSPECT_NAME.test(name) || SUSPECT_VALUE.test(value) || isSecretSetting(name, value);

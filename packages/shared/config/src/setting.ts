@@ -104,6 +104,17 @@ export function list(kafkaName: string, fallback: readonly string[]): Setting<re
   return { kafkaName, fallback, values: 'a list, separated by commas', accepts, parse };
 }
 
+/** A list, empty by default, whose entries must pass `isValid`. `values` says what that means. */
+export function checkedList(
+  kafkaName: string,
+  values: string,
+  isValid: (entry: string) => boolean,
+): Setting<readonly string[]> {
+  const any = list(kafkaName, []);
+  const accepts = (value: unknown): boolean => any.accepts(value) && (value as string[]).every(isValid);
+  return { ...any, values: `a list of ${values}`, accepts };
+}
+
 export const secret = <T>(setting: Setting<T>): Setting<T> => ({ ...setting, isSecret: true });
 
 export const restricting = <T>(setting: Setting<T>): Setting<T> => ({ ...setting, isRestricting: true });

@@ -190,8 +190,11 @@ function parseValues(originals: ReadonlyMap<string, string>): Map<string, Config
 /** The names that a broker knows besides those of its definition. */
 export function otherBrokerConfigs(): string[] {
   const quotas = brokerQuotaConfigDef.keys.map(({ name }) => name);
-  return [...quotas, ...STANDARD_AUTHORIZER_CONFIGS, ...OPA_AUTHORIZER_CONFIGS];
+  return [...quotas, ...STANDARD_AUTHORIZER_CONFIGS, ...OPA_AUTHORIZER_CONFIGS, ...OAUTH_WAIVERS];
 }
+
+/** Kafka 4.4 has added these, and Skarab has its rule that OAuth needs an issuer and an audience. */
+const OAUTH_WAIVERS = ['sasl.oauthbearer.allow.unverified.audience', 'sasl.oauthbearer.allow.unverified.issuer'];
 
 /** True if a broker knows the configuration, also after the prefix of a listener. */
 export function isBrokerConfig(name: string): boolean {
@@ -199,5 +202,7 @@ export function isBrokerConfig(name: string): boolean {
   if (STANDARD_AUTHORIZER_CONFIGS.has(name) || OPA_AUTHORIZER_CONFIGS.has(name)) return true;
   if (name === 'config.providers' || name.startsWith('config.providers.')) return true;
   const ofListener = nameWithoutListener(name) ?? '';
+  if (OAUTH_WAIVERS.some((one) => [name, ofListener, ofListener.replace(/^oauthbearer\./, '')].includes(one)))
+    return true;
   return brokerConfigDef.has(ofListener) || brokerConfigDef.has(ofListener.replace(/^[^.]*\./, ''));
 }

@@ -15,6 +15,7 @@ import { ConfigError } from '@skarab/base';
 import type { ConfigProvider, ConfigProviderFactory } from '../config-variables.ts';
 import { misspelledName } from '../misspelled-name.ts';
 import { parseProperties } from '../properties.ts';
+import { allowedPath } from './allowed-paths.ts';
 import { readNamedFile } from './named-file.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -39,7 +40,9 @@ export function kafkaProviders(env: Environment): ConfigProviderFactory {
 
 /** Errors: ConfigError if the parameter is misspelled, because the provider would then read everything. */
 function restriction(parameters: ReadonlyMap<string, string>, name: string): string | undefined {
-  const wrong = [...parameters.keys()].find((given) => misspelledName(given, [name]) !== undefined);
+  const wrong = [...parameters.keys()].find(
+    (given) => misspelledName(given, [name]) !== undefined || (given !== name && /allow|white|deny/i.test(given)),
+  );
   if (wrong !== undefined) throw providerError(`Unknown parameter ${wrong} of a provider; did you mean ${name}?`);
   return parameters.get(name);
 }
@@ -80,10 +83,9 @@ function fileProvider(allowed: (path: string) => string | undefined): ConfigProv
 function directoryProvider(allowed: (path: string) => string | undefined): ConfigProvider {
   return {
     get: (path, key) => {
-      const directory = path === '' ? undefined : allowed(path);
-      if (directory === undefined || basename(key) !== key) return undefined;
-      const file = join(directory, key);
-      if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
+      if (path === '' || allowed(path) === undefined || basename(key) !== key) return undefined;
+      const file = allowed(join(path, key));
+      if (file === undefined || statSync(file, { throwIfNoEntry: false })?.isFile() !== true) return undefined;
       try {
         return readNamedFile(file).toString();
       } catch {
@@ -104,12 +106,7 @@ function allowedPaths(text: string | undefined): (path: string) => string | unde
     if (!isAbsolute(path)) throw providerError(`Path ${path} is not absolute`);
     if (!existsSync(path)) throw providerError(`Path ${path} does not exist`);
   }
-  return (path) => {
-    const normalised = withoutSlash(normalize(path));
-    const isBelow = (parent: string): boolean =>
-      normalised === parent || normalised.startsWith(parent === sep ? parent : parent + sep);
-    return allowed.some(isBelow) ? normalised : undefined;
-  };
+  return (path) => allowedPath(normalize(path), allowed);
 }
 
 const withoutSlash = (path: string): string => (path.length > 1 && path.endsWith(sep) ? path.slice(0, -1) : path);
