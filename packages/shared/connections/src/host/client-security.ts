@@ -1,9 +1,8 @@
 /**
  * Encryption and authentication of a client's connections, from the properties of Kafka's clients: `security.protocol`, `ssl.*`, `sasl.*`.
  */
-import { readFileSync } from 'node:fs';
 import { ConfigError, silentLogger, systemClock, systemRandom } from '@skarab/base';
-import { parseSecurityConfigs } from '@skarab/config';
+import { parseSecurityConfigs, readNamedFile } from '@skarab/config';
 import {
   bearerLogin,
   clientTlsContext,
@@ -52,7 +51,7 @@ export function clientSecurity(properties: ReadonlyMap<string, string>): ClientS
 function clientTls(properties: ReadonlyMap<string, string>): ClientTls {
   const configs = parseSecurityConfigs(properties);
   return {
-    context: clientTlsContext(configs, readFileSync, false),
+    context: clientTlsContext(configs, readNamedFile, false),
     isHostVerified: configs.get('ssl.endpoint.identification.algorithm') !== '',
   };
 }
@@ -94,7 +93,10 @@ function loginModule(configured: string | undefined, mechanism: string): LoginMo
 /** Logs in with tokens, by the configurations `sasl.oauthbearer.*` and `sasl.login.*`. Errors: `ConfigError`. */
 export function oauthClient(properties: ReadonlyMap<string, string>, module?: LoginModule): SaslClient {
   const configs = parseSecurityConfigs(properties);
-  return bearerLogin(new OAuthConfigs((name) => configs.get(name), module, undefined), ENVIRONMENT);
+  return bearerLogin(
+    new OAuthConfigs((name) => configs.get(name), module, { systemProperties: systemProperties(process.env) }),
+    ENVIRONMENT,
+  );
 }
 
 /**

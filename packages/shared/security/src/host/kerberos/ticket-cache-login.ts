@@ -5,6 +5,7 @@
  */
 
 import { StateError } from '@skarab/base';
+import { checkOwnership } from '@skarab/base/private-directory';
 import { readNamedFile } from '@skarab/config';
 import type { LoginModule } from '../../core/jaas.ts';
 import type { ServiceTicket } from '../../core/kerberos/ap-initiator.ts';
@@ -39,6 +40,8 @@ export function ticketCacheClient(
 function validTicketIn(file: string, nowMs: number): ServiceTicket {
   let ticket: ServiceTicket | undefined;
   try {
+    // The usual cache has a predictable name in /tmp.
+    checkOwnership(file);
     ticket = grantingTicketIn(readNamedFile(file));
   } catch (error) {
     throw new StateError(`cannot read the ticket cache ${file}; run kinit first (${(error as Error).message})`);

@@ -49,7 +49,10 @@ async function setUp(t: TestContext, properties: Record<string, string>, isSilen
     ['org.apache.kafka.sasl.oauthbearer.allowed.files', file],
   ]);
   const config = BrokerConfig.fromProperties(new Map(given));
-  const configs = new OAuthConfigs((name) => config.get(name), undefined, allowed);
+  const configs = new OAuthConfigs((name) => config.get(name), undefined, {
+    systemProperties: allowed,
+    needsAllowlists: true,
+  });
   const login = () =>
     bearerLogin(configs, { clock: systemClock, random: seededRandom(1), logger: silentLogger })
       .begin('localhost')

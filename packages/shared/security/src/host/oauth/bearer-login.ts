@@ -3,8 +3,9 @@
  *
  * Source: org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler, DefaultJwtRetriever, AssertionSupplierFactory.
  */
-import { readFile } from 'node:fs/promises';
+import { fileURLToPath } from 'node:url';
 import { type Clock, ConfigError, type Logger, type Random, StateError } from '@skarab/base';
+import { readNamedFile } from '@skarab/config';
 import { newUnsecuredToken } from '../../core/oauth/unsecured-token.ts';
 import type { SaslClient } from '../../sasl-client.ts';
 import { AccessToken } from './access-token.ts';
@@ -50,7 +51,7 @@ function retrieverOf(configs: OAuthConfigs, clock: Clock): () => Promise<string>
   if (handler !== supported)
     throw new ConfigError('sasl.login.callback.handler.class', handler, `only ${supported} is supported`);
   const url = configs.url('sasl.oauthbearer.token.endpoint.url');
-  if (url.protocol === 'file:') return async () => (await readFile(url, 'utf8')).trim();
+  if (url.protocol === 'file:') return async () => readNamedFile(fileURLToPath(url)).toString().trim();
   const grant = grantOf(configs, clock);
   const scope = configs.getOrOption('sasl.oauthbearer.scope', 'scope');
   const timeoutMs = configs.get('sasl.login.read.timeout.ms') ?? configs.get('sasl.login.connect.timeout.ms');
@@ -86,7 +87,7 @@ function grantOf(configs: OAuthConfigs, clock: Clock): Grant {
 
 function assertionOf(configs: OAuthConfigs, clock: Clock): () => Promise<string> {
   const file = configs.file('sasl.oauthbearer.assertion.file');
-  if (file !== null) return async () => (await readFile(file, 'utf8')).trim();
+  if (file !== null) return async () => readNamedFile(file).toString().trim();
   const keyFile = configs.file('sasl.oauthbearer.assertion.private.key.file');
   if (keyFile === null) throw required('sasl.oauthbearer.assertion.private.key.file');
   const claims = {

@@ -3,8 +3,8 @@
  *
  * Source: org.apache.kafka.common.security.oauthbearer.internals.secured.assertion.
  */
-import { readFile } from 'node:fs/promises';
 import { crypto } from '@skarab/base';
+import { readNamedFile } from '@skarab/config';
 
 export interface ClientAssertionOptions {
   readonly algorithm: string;
@@ -33,9 +33,9 @@ interface Template {
 export async function clientAssertion(options: ClientAssertionOptions): Promise<string> {
   const { algorithm, keyFile, passphrase, claims, templateFile, expirySeconds, notBeforeSeconds, hasId } = options;
   const { SignJWT } = await import('jose');
-  const template = templateFile === null ? {} : (JSON.parse(await readFile(templateFile, 'utf8')) as Template);
+  const template = templateFile === null ? {} : (JSON.parse(readNamedFile(templateFile).toString()) as Template);
   const key = crypto().createPrivateKey({
-    key: await readFile(keyFile, 'utf8'),
+    key: readNamedFile(keyFile),
     ...(passphrase !== null && { passphrase }),
   });
   const iat = Math.floor(options.nowMs() / 1000);

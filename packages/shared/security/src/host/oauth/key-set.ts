@@ -9,6 +9,7 @@ import { Buffer } from 'node:buffer';
 import type { webcrypto } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { backoffMs, type Clock, crypto, getOrInsert, type Logger } from '@skarab/base';
+import { redact } from '@skarab/config';
 import type { JSONWebKeySet, JWTVerifyGetKey } from 'jose';
 import type { ProviderFetch } from './provider-fetch.ts';
 
@@ -90,7 +91,10 @@ export class KeySet {
     const { url, logger } = this.#options;
     this.#refreshing ??= this.#load()
       .catch((error: unknown) =>
-        logger.warn({ url: url.href, error: String(error) }, 'cannot refresh the keys that verify OAuth tokens'),
+        logger.warn(
+          { url: redact(url.href), error: redact(String(error)) },
+          'cannot refresh the keys that verify OAuth tokens',
+        ),
       )
       .finally(() => {
         this.#refreshing = undefined;
@@ -135,6 +139,6 @@ async function fromFile(url: URL): Promise<JSONWebKeySet> {
 
 async function fromServer(url: URL, fetch: ProviderFetch): Promise<JSONWebKeySet> {
   const response = await fetch(url, { signal: AbortSignal.timeout(TIMEOUT_MS) });
-  if (!response.ok) throw new Error(`${url.href} responded with status ${response.status}`);
+  if (!response.ok) throw new Error(`${url.origin}${url.pathname} responded with status ${response.status}`);
   return (await response.json()) as JSONWebKeySet;
 }

@@ -16,21 +16,41 @@ const PROTOCOLS: ReadonlySet<string> = new Set(['http:', 'https:', 'file:']);
 /** Returns the value of a configuration. */
 export type ConfigReader = <K extends keyof BrokerConfigValues & string>(name: K) => BrokerConfigValues[K];
 
+/** Returns the URLs or files that Kafka's system properties allow for OAuth, or undefined if the property is not set. */
+export function allowedByKafkaOpts(
+  system: ReadonlyMap<string, string>,
+  what: keyof typeof ALLOWED,
+): string[] | undefined {
+  return system
+    .get(ALLOWED[what])
+    ?.split(',')
+    .flatMap((one) => one.trim() || []);
+}
+
+interface OAuthSurroundings {
+  /** Java's system properties, which list the URLs and files that are allowed. */
+  readonly systemProperties: ReadonlyMap<string, string>;
+  /** Whether a list that is not set allows nothing, as at Kafka's brokers. Default: it allows all. */
+  readonly needsAllowlists?: boolean;
+  /** Returns a property that Kafka 4.3 does not define. Default: there are none. */
+  readonly original?: (name: string) => string | undefined;
+}
+
 export class OAuthConfigs {
   readonly get: ConfigReader;
   /** Options of the login module. */
   readonly options: ReadonlyMap<string, string>;
-  readonly #systemProperties: ReadonlyMap<string, string> | undefined;
+  readonly #surroundings: OAuthSurroundings;
 
-  /** `systemProperties` name the URLs and files that are allowed; undefined allows all. */
-  constructor(
-    get: ConfigReader,
-    module: LoginModule | undefined,
-    systemProperties: ReadonlyMap<string, string> | undefined,
-  ) {
+  constructor(get: ConfigReader, module: LoginModule | undefined, surroundings: OAuthSurroundings) {
     this.get = get;
     this.options = module?.options ?? new Map();
-    this.#systemProperties = systemProperties;
+    this.#surroundings = surroundings;
+  }
+
+  /** Returns whether the operator has waived the check of a claim, as Kafka 4.4 allows. */
+  allowsUnverified(claim: 'issuer' | 'audience'): boolean {
+    return this.#surroundings.original?.(`sasl.oauthbearer.allow.unverified.${claim}`)?.trim().toLowerCase() === 'true';
   }
 
   /** Errors: `ConfigError` if the URL is missing, malformed or not allowed. */
@@ -68,10 +88,9 @@ export class OAuthConfigs {
   }
 
   #checkAllowed(what: keyof typeof ALLOWED, name: string, value: string): void {
-    if (this.#systemProperties === undefined) return;
+    const { systemProperties, needsAllowlists = false } = this.#surroundings;
     const property = ALLOWED[what];
-    const allowed = (this.#systemProperties.get(property) ?? '').split(',').map((one) => one.trim());
-    if (allowed.includes(value)) return;
+    if (allowedByKafkaOpts(systemProperties, what)?.includes(value) ?? !needsAllowlists) return;
     const text = `The ${what} cannot be accessed due to restrictions. Update the system property '${property}' to allow the ${what} to be accessed.`;
     throw new ConfigError(name, value, text);
   }

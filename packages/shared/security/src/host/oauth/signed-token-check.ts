@@ -1,7 +1,7 @@
 /**
  * Checks signed tokens (JWT): signature, lifetime, issuer and audience. The platform verifies signatures outside of the event loop.
  *
- * As in Kafka, a token with an audience is rejected unless audiences are configured. Source: org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator.
+ * Source: org.apache.kafka.common.security.oauthbearer.BrokerJwtValidator.
  */
 import type { Logger } from '@skarab/base';
 import type { JWTPayload, JWTVerifyGetKey } from 'jose';
@@ -11,7 +11,7 @@ export interface SignedTokenOptions {
   readonly findKey: JWTVerifyGetKey;
   /** Whether the provider still has a key that `findKey` has returned. */
   readonly isPublished: (key: object) => boolean;
-  /** A token must be for one of them. */
+  /** A token must be for one of them. Empty for any audience. */
   readonly audiences: readonly string[];
   /** Null for any issuer. */
   readonly issuer: string | null;
@@ -59,14 +59,18 @@ async function verify(token: string, options: SignedTokenOptions): Promise<Beare
     requiredClaims: ['exp', 'iat'],
     currentDate: new Date(nowMs()),
   });
-  if (audiences.length === 0 && payload.aud !== undefined)
-    throw new Error('the token has an audience, but none is expected');
   const scopes = scopesOf(payload, scopeClaim);
   if (!requiredScopes.every((scope) => scopes.includes(scope)))
     return { status: 'insufficient_scope', scope: requiredScopes.join(' ') };
   const user = payload[userClaim];
   if (typeof user !== 'string' || user.trim() === '') throw new Error(`the claim ${userClaim} has no user name`);
+  if (isUnverified(payload, userClaim)) throw new Error(`the issuer has not verified the claim ${userClaim}`);
   return { user: user.trim(), expiresAtMs: payload.exp! * 1000, isRevoked: () => !options.isPublished(key) };
+}
+
+/** Returns whether the issuer says that a user has only asserted a claim, as with `email_verified: false`. */
+export function isUnverified(claims: Readonly<Record<string, unknown>>, name: string): boolean {
+  return String(claims[`${name}_verified`] ?? true) !== 'true';
 }
 
 /** Errors: throws if the claim is malformed. */

@@ -23,6 +23,11 @@ export function signedTokens(
     throw new ConfigError('sasl.oauthbearer.jwt.validator.class', validator, reason);
   }
   const url = configs.url('sasl.oauthbearer.jwks.endpoint.url');
+  const audiences = configs.get('sasl.oauthbearer.expected.audience');
+  const issuer = configs.get('sasl.oauthbearer.expected.issuer') || null;
+  if (issuer === null) requireWaiver('issuer', configs, logger);
+  if (audiences.length === 0) requireWaiver('audience', configs, logger);
+
   const keys = new KeySet({
     url,
     fetch: providerFetch(url, configs.options),
@@ -34,10 +39,6 @@ export function signedTokens(
     clock,
     logger,
   });
-  const audiences = configs.get('sasl.oauthbearer.expected.audience');
-  const issuer = configs.get('sasl.oauthbearer.expected.issuer');
-  if (issuer === null)
-    logger.warn({}, 'OAUTHBEARER accepts tokens of any issuer: set sasl.oauthbearer.expected.issuer');
   return signedTokenCheck({
     findKey: keys.find,
     isPublished: (key) => keys.isPublished(key),
@@ -50,4 +51,14 @@ export function signedTokens(
     nowMs: () => clock.nowMs(),
     logger,
   });
+}
+
+/** A provider signs the tokens of all its tenants and applications with the same keys (CVE-2026-110952). */
+function requireWaiver(claim: 'issuer' | 'audience', configs: OAuthConfigs, logger: Logger): void {
+  const name = `sasl.oauthbearer.expected.${claim}`;
+  if (!configs.allowsUnverified(claim)) {
+    const text = `Tokens of any ${claim} would be accepted. Set ${name}, or else sasl.oauthbearer.allow.unverified.${claim}=true.`;
+    throw new ConfigError(name, null, text, text);
+  }
+  logger.warn({}, `OAUTHBEARER accepts tokens of any ${claim}: set ${name}`);
 }

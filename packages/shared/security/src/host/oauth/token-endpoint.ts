@@ -6,6 +6,7 @@
  */
 import { Buffer } from 'node:buffer';
 import { backoffMs, foregroundClock, StateError, sleep } from '@skarab/base';
+import { redact } from '@skarab/config';
 import type { ProviderFetch } from './provider-fetch.ts';
 
 /** How the node proves its identity. */
@@ -79,15 +80,21 @@ async function post({ url, fetch, timeoutMs }: TokenEndpointOptions, request: To
     const { status } = response;
     if (!response.ok) {
       const isRetriable = status >= 500 || RETRIABLE.has(status);
-      return { failure: `the token endpoint ${url.href} responded with status ${status}`, isRetriable };
+      return {
+        failure: `the token endpoint ${url.origin}${url.pathname} responded with status ${status}`,
+        isRetriable,
+      };
     }
     const { access_token: access, id_token: id } = (await response.json()) as Record<string, unknown>;
     const token = access ?? id;
     return typeof token === 'string' && token.trim() !== ''
       ? { token: token.trim() }
-      : { failure: `the response of the token endpoint ${url.href} has no token`, isRetriable: false };
+      : { failure: `the response of the token endpoint ${url.origin}${url.pathname} has no token`, isRetriable: false };
   } catch (error) {
     const { message, cause } = error as Error;
-    return { failure: `cannot reach the token endpoint ${url.href}: ${cause ?? message}`, isRetriable: true };
+    return {
+      failure: `cannot reach the token endpoint ${url.origin}${url.pathname}: ${redact(String(cause ?? message))}`,
+      isRetriable: true,
+    };
   }
 }

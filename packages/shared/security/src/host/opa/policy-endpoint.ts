@@ -25,7 +25,7 @@ export function policyEndpoint({ url, token, trustStore }: PolicyEndpointOptions
   const headers = { 'content-type': 'application/json', ...(token !== null && { authorization: `Bearer ${token}` }) };
   return async (input) => {
     const response = await client.request(url, { method: 'POST', headers, body: JSON.stringify({ input }) });
-    if (response.status !== 200) throw new StateError(`${url.href} responded with ${response.status}`);
+    if (response.status !== 200) throw new StateError(`${url.origin}${url.pathname} responded with ${response.status}`);
     return (response.json() as { result?: unknown } | null)?.result === true;
   };
 }
