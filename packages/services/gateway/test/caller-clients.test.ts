@@ -178,8 +178,12 @@ test('no log line contains a password or token, whatever fails', async (t) => {
     'authentication.method': 'BASIC,BEARER',
     'sasl.oauthbearer.jwks.endpoint.url': pathToFileURL(keys).href,
     'sasl.oauthbearer.expected.audience': 'kafka',
+    'sasl.oauthbearer.expected.issuer': 'issuer',
   };
-  const signed = new SignJWT({ sub: 'alice', aud: 'kafka' }).setProtectedHeader({ alg: 'ES256', kid: 'k' });
+  const signed = new SignJWT({ sub: 'alice', aud: 'kafka', iss: 'issuer' }).setProtectedHeader({
+    alg: 'ES256',
+    kid: 'k',
+  });
   const token = await signed.setIssuedAt().setExpirationTime('5m').sign(privateKey);
   const gateway = await startGateway(t, logger, bearer);
   const lost = await startGateway(t, logger, {

@@ -30,10 +30,32 @@ const UNSUPPORTED: readonly (readonly [name: RegExp, harmless: RegExp, reason: s
   [/^listener\.name\.[^.]+\.(ssl|authentication)\./, /^$/, 'there is one listener, whose properties need no prefix'],
 ];
 
+/** Words that show a restriction in a name that somebody has guessed, each with the values that restrict nothing. */
+const GUESSED: readonly (readonly [name: RegExp, harmless: RegExp])[] = [
+  [/(^|\.)(allow(ed)?|(allow|white)list|permit(ted)?)(\.|$)/, /^(true|\*|\.\*)?$/],
+  [/(^|\.)(den(y|ied)|(black|block|deny)list|blocked|forbid(den)?|restrict\w*|confine\w*)(\.|$)/, /^(false)?$/],
+  [/(^|\.)(read\.?only|mask(s|ed|ing)?|redact\w*|audit|rbac|acls?|roles?|admins|permissions?)(\.|$)/, /^(false|\*)?$/],
+  [
+    /(^|\.)(oidc|login|auth[nz]?|authentication|authorization)\.(enabled?|required?|\w*(group|domain|user|email)s?)(\.|$)/,
+    /^(false)?$/,
+  ],
+  [/(^|\.)required?\.(oidc|login|auth\w*|ssl|tls)(\.|$)/, /^(false)?$/],
+];
+/** What remains of the variables that Kubernetes sets for each Service, such as CONSOLE_AUDIT_SERVICE_HOST. */
+const SERVICE_LINK = /\.(service\.(host|port.*)|port(\.\d+\..*)?)$/;
+
 /** Returns why a property without effect prevents the start, or undefined if it does not. `own` names the service's restricting settings. */
 export function reasonRefused(name: string, value: string, own: readonly string[]): string | undefined {
   const unsupported = UNSUPPORTED.find(([pattern]) => pattern.test(name.toLowerCase()));
   if (unsupported !== undefined) return unsupported[1].test(value.trim().toLowerCase()) ? undefined : unsupported[2];
   const meant = misspelledName(name, [...RESTRICTING, ...own]);
-  return meant && `its name should be ${meant}`;
+  if (meant !== undefined) return `its name should be ${meant}`;
+
+  const dotted = name.replace(/(?<=[a-z])(?=[A-Z])|[_-]/g, '.').toLowerCase();
+  const prefixed = own.find((one) => dotted.endsWith(`.${one}`));
+  if (prefixed !== undefined) return `${prefixed} cannot have this prefix`;
+  const isGuessed = GUESSED.some(
+    ([pattern, harmless]) => pattern.test(dotted) && !harmless.test(value.trim().toLowerCase()),
+  );
+  return isGuessed && !SERVICE_LINK.test(dotted) ? 'the service has no such setting' : undefined;
 }

@@ -71,12 +71,15 @@ export class PropertyCatalogue {
     properties: Properties,
     environment: HttpEnvironment,
   ): Pick<ServiceOptions, 'host' | 'port' | 'advertisedHost' | 'http'> {
-    for (const name of this.ignoredIn(properties)) {
-      const reason = reasonRefused(name, properties.get(name)!, this.#restricting);
-      if (reason !== undefined) throw withoutEffect(name, reason);
-    }
+    for (const name of this.ignoredIn(properties)) this.checkIgnored(name, properties.get(name)!);
     const { host, port, ...http } = parseHttpProperties(properties, environment);
     return { host, port, http, ...readSettings(serviceSettings, properties) };
+  }
+
+  /** Errors: ConfigError if a property without effect is meant to restrict access. */
+  checkIgnored(name: string, value: string): void {
+    const reason = reasonRefused(name, value, this.#restricting);
+    if (reason !== undefined) throw withoutEffect(name, reason);
   }
 
   #hasEffect(name: string): boolean {

@@ -13,6 +13,7 @@ import {
 import type { Kafka } from '@skarab/client';
 import type { OptionsOf } from '@skarab/config/settings';
 import {
+  type HttpRequest,
   type HttpSecurity,
   HttpServer,
   type HttpServerOptions,
@@ -64,7 +65,12 @@ export interface ServiceContext {
 
 /** The part of a service that is its own. */
 export interface ServiceLogic {
-  readonly api: Pick<HttpServerOptions, 'routes' | 'sockets' | 'nodeRoutes' | 'limits' | 'renderError'>;
+  readonly api: Pick<
+    HttpServerOptions,
+    'routes' | 'sockets' | 'nodeRoutes' | 'limits' | 'renderError' | 'ownHosts' | 'publicUrl' | 'hasOwnLogin'
+  >;
+  /** Called before `/metrics` is served, for a service that has a login of its own. It rejects to refuse the request. */
+  authorizeMetrics?(request: HttpRequest): Promise<void>;
   /** Called once the service listens, before the first request. The start ends when the promise settles. */
   open?(): Promise<void>;
   /** Returns why `/readyz` responds with 503, or undefined if the service is ready. Anybody can read the reason. */
@@ -131,7 +137,8 @@ export class Service implements AsyncDisposable {
     this.#host = host;
     this.#scheme = options.http?.certificates === undefined ? 'http' : 'https';
     const metrics = new MetricsRegistry();
-    const health = healthRoutes(metrics, () => this.#reasonNotReady(), clock);
+    const authorizeMetrics = (request: HttpRequest) => this.#logic.authorizeMetrics?.(request);
+    const health = healthRoutes(metrics, () => this.#reasonNotReady(), clock, authorizeMetrics);
     const advertisedHost =
       options.advertisedHost?.replace(/^\[(.*)\]$/, '$1') || (WILDCARD.test(host) ? hostname() : host);
     this.#logic = createLogic({
@@ -155,6 +162,7 @@ export class Service implements AsyncDisposable {
       ...options.http,
       routes,
       host,
+      ownHosts: [advertisedHost, ...(api.ownHosts ?? [])],
       port,
       keepsProcessAlive,
       metrics,

@@ -1,8 +1,9 @@
 /** The state of one request while it is served, and the resources to release when it ends. */
 
-import { canonicalAddress, formatPrincipal } from '@skarab/security';
+import { formatPrincipal } from '@skarab/security';
 import type { Admission } from './admission/admission.ts';
 import { networkOf } from './admission/client-network.ts';
+import type { CredentialWatch } from './admission/credential-watch.ts';
 import type { Body, BodyMemory } from './body-memory.ts';
 import { ANONYMOUS_CALLER, type Caller } from './caller.ts';
 import { HttpError } from './http-error.ts';
@@ -25,18 +26,19 @@ export class Exchange {
   #controller: AbortController | undefined;
   #isAborted = false;
   #leave: (() => void) | undefined;
+  #unwatch: (() => void) | undefined;
   #isOver = false;
   /** The pool that pays for a body that is read as a whole. Set it before the route's handler runs. */
   memory: BodyMemory | undefined;
   #body: Body | undefined;
 
-  constructor(incoming: Incoming) {
+  constructor(incoming: Incoming, address: string | undefined) {
     this.incoming = incoming;
     // A request meant for a proxy has an absolute URL, which may contain a password, so keep only path and query. Source: RFC 9112, 3.2.2.
     if (incoming.url?.startsWith('/') !== true)
       incoming.url = String(incoming.url).replace(/^https?:\/\/[^/?]*\/?/i, '/');
-    const { url = '', socket } = incoming;
-    this.address = socket.remoteAddress && canonicalAddress(socket.remoteAddress);
+    const { url = '' } = incoming;
+    this.address = address;
     const end = url.indexOf('?');
     this.path = end < 0 ? url : url.slice(0, end);
   }
@@ -59,10 +61,15 @@ export class Exchange {
 
   /** Authenticates the caller and applies the caller's limits. Errors: HttpError if the request must not be served. */
   async admit(admission: Admission): Promise<void> {
-    const { caller, leave } = await admission.enter(this.incoming);
+    const { caller, leave } = await admission.enter(this.incoming, this.address ?? '');
     this.caller = caller;
     if (this.#isOver) leave();
     else this.#leave = leave;
+  }
+
+  /** Has `close` called if the caller's credentials end before the request does. */
+  watchCredentials(watch: CredentialWatch, close: () => void): void {
+    if (!this.#isOver) this.#unwatch = watch.add(this.caller, close);
   }
 
   /** Reserves memory for a part of the body until the request ends. Errors: HttpError 503. */
@@ -82,6 +89,7 @@ export class Exchange {
   end(): void {
     this.#isOver = true;
     this.#leave?.();
+    this.#unwatch?.();
     if (this.#body !== undefined) this.memory?.release(this.#body);
   }
 }

@@ -4,6 +4,7 @@
  */
 import type { Clock } from '@skarab/base';
 import { type MetricsRegistry, PROMETHEUS_CONTENT_TYPE, renderPrometheus } from '@skarab/telemetry';
+import type { HttpRequest } from './http-request.ts';
 import { text } from './http-response.ts';
 import type { Route } from './route-table.ts';
 
@@ -14,6 +15,7 @@ export function healthRoutes(
   metrics: MetricsRegistry,
   reasonNotReady: () => string | undefined | Promise<string | undefined>,
   clock: Clock,
+  authorizeMetrics?: (request: HttpRequest) => Promise<void> | undefined,
 ): readonly Route[] {
   return [
     {
@@ -37,7 +39,8 @@ export function healthRoutes(
       method: 'GET',
       path: '/metrics',
       summary: "Returns metrics in Prometheus' format",
-      handle: async () => {
+      handle: async (request) => {
+        await authorizeMetrics?.(request);
         await metrics.prepare();
         return text(
           200,

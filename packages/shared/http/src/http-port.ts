@@ -81,7 +81,8 @@ export class HttpPort {
       connectionsCheckingInterval: limits.headersMs / 2,
       maxHeaderSize: limits.maxHeaderBytes,
       // In cleartext, Java's client offers an upgrade to HTTP/2 with every request. Without this check, such requests would be treated as WebSockets.
-      shouldUpgradeCallback: ({ headers }: IncomingMessage) => headers.upgrade?.toLowerCase() === 'websocket',
+      shouldUpgradeCallback: ({ headers }: IncomingMessage) =>
+        onUpgrade !== undefined && headers.upgrade?.toLowerCase() === 'websocket',
     };
     this.#server =
       tls === undefined

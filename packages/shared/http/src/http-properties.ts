@@ -39,7 +39,14 @@ export function completeEnvironment(given: Partial<HttpEnvironment>): HttpEnviro
 /** The options of a server that operators configure in the same way for all services. */
 export type HttpSecurity = Pick<
   HttpServerOptions,
-  'certificates' | 'authentication' | 'cors' | 'callerLimits' | 'connectionLimits' | 'headers'
+  | 'certificates'
+  | 'authentication'
+  | 'cors'
+  | 'callerLimits'
+  | 'connectionLimits'
+  | 'headers'
+  | 'allowedHosts'
+  | 'trustedProxies'
 >;
 
 type Properties = ReadonlyMap<string, string>;
@@ -53,11 +60,14 @@ const OF_METHOD = [
   [httpSettings.roles.kafkaName, 'BASIC', /^\**$/],
   [httpSettings.scopes.kafkaName, 'BEARER', /^$/],
   ['sasl.oauthbearer.jwks.endpoint.url', 'BEARER', /^$/],
+  ['sasl.oauthbearer.expected.audience', 'BEARER', /^$/],
+  ['sasl.oauthbearer.expected.issuer', 'BEARER', /^$/],
 ] as const;
 
 /** Returns whether a name is one of Kafka's security properties that the HTTP server reads besides `httpSettings`. */
 export function isSecurityProperty(name: string): boolean {
   if (name === 'ssl.engine.factory.class') return false;
+  if (/^sasl\.oauthbearer\.allow\.unverified\.(issuer|audience)$/.test(name)) return true;
   return (
     name === 'ssl.principal.mapping.rules' || (/^(ssl|sasl\.oauthbearer)\./.test(name) && SECURITY_PROPERTIES.has(name))
   );
@@ -76,6 +86,7 @@ export function parseHttpProperties(
 ): HttpSecurity & { readonly host?: string; readonly port?: number } {
   const settings = readSettings(httpSettings, properties);
   const { methods, corsOrigins, isRateLimited, requestsInFlight, maxConnections, maxConnectionsPerAddress } = settings;
+  const { allowedHosts, trustedProxies } = settings;
   const listener = settings.listener === undefined ? undefined : new URL(settings.listener);
   const isSecure = listener?.protocol === 'https:';
   if (methods.includes('CERTIFICATE') && !isSecure)
@@ -88,6 +99,9 @@ export function parseHttpProperties(
   for (const [name, method, harmless] of OF_METHOD)
     if (!methods.includes(method) && !harmless.test(properties.get(name)?.trim() ?? ''))
       throw withoutEffect(name, `it needs authentication.method=${method}`);
+  if (!isRateLimited && properties.has(httpSettings.requestsPerSecond.kafkaName))
+    throw withoutEffect(httpSettings.requestsPerSecond.kafkaName, 'it needs dos.filter.enabled=true');
+
   return {
     ...(listener !== undefined && {
       host: listener.hostname.replace(/^\[(.*)\]$/, '$1'),
@@ -99,6 +113,8 @@ export function parseHttpProperties(
     ...((methods.length > 0 || clientAuth !== 'none') && {
       authentication: authenticationOf(settings, properties, clientAuth === 'required', environment),
     }),
+    ...(allowedHosts.length > 0 && { allowedHosts }),
+    ...(trustedProxies.length > 0 && { trustedProxies }),
     ...(corsOrigins.length > 0 && {
       cors: { origins: corsOrigins, methods: settings.corsMethods, headers: settings.corsHeaders },
     }),
@@ -142,7 +158,10 @@ function authenticationOf(
   const configs = securityConfigs(properties);
   const { methods, nodeSecret, realm, scopes } = settings;
   const usesCertificates = methods.length === 0 || methods.includes('CERTIFICATE');
-  const oauth = new OAuthConfigs((name) => configs.get(name), undefined, undefined);
+  const oauth = new OAuthConfigs((name) => configs.get(name), undefined, {
+    systemProperties: systemProperties(environment.env),
+    original: (name) => properties.get(name),
+  });
   return new Authentication({
     users: methods.includes('BASIC') ? usersOf(settings, environment) : undefined,
     tokens: methods.includes('BEARER') ? signedTokens(oauth, clock, logger, scopes) : undefined,

@@ -41,7 +41,7 @@ export class HttpRequest {
 
   /** The IPv4 address or the IPv6 network of the client, by which limits group clients. */
   get network(): string {
-    return networkOf(this.#exchange.incoming.socket.remoteAddress);
+    return networkOf(this.#exchange.address);
   }
 
   /**

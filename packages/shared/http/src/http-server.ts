@@ -2,9 +2,13 @@
 import { type Clock, type Logger, memoryShare, stackOf, systemClock } from '@skarab/base';
 import type { MetricsRegistry } from '@skarab/telemetry';
 import { Admission } from './admission/admission.ts';
+import { AllowedHosts } from './admission/allowed-hosts.ts';
 import type { Authentication } from './admission/authentication.ts';
+import { BrowserGuard } from './admission/browser-guard.ts';
 import type { CallerLimits } from './admission/caller-limits.ts';
 import { Cors, type CorsRules } from './admission/cors.ts';
+import { CredentialWatch } from './admission/credential-watch.ts';
+import { TrustedProxies } from './admission/trusted-proxies.ts';
 import { BodyMemory } from './body-memory.ts';
 import type { Caller } from './caller.ts';
 import { Exchange } from './exchange.ts';
@@ -52,8 +56,21 @@ export interface HttpServerOptions {
   readonly authentication?: Authentication;
   /** Limits the rate and the concurrency of each caller's requests. Default: no limits. */
   readonly callerLimits?: CallerLimits;
-  /** The web pages that may call the server. Default: pages of other origins cannot read responses. */
+  /** The web pages that may call the server. Default: requests from pages of other origins are refused. */
   readonly cors?: CorsRules;
+  /**
+   * The host names that requests may have, such as `registry.example.com` or `*.example.com`, besides IP addresses,
+   * `ownHosts` and names that the public DNS cannot have. Default: none, or all if TLS or a login protects the server.
+   */
+  readonly allowedHosts?: readonly string[];
+  /** The names that the server is known to have, such as the one that it advertises. */
+  readonly ownHosts?: readonly string[];
+  /** The address at which browsers reach the server's own pages through a proxy. */
+  readonly publicUrl?: string | undefined;
+  /** Whether the routes authenticate their callers themselves, such as by a session cookie. Default: false. */
+  readonly hasOwnLogin?: boolean;
+  /** The addresses and networks of the proxies whose header `X-Forwarded-For` is believed. Default: none. */
+  readonly trustedProxies?: readonly string[];
   /** Returns headers for a response at a time. A header of the response itself replaces one of the same name. Default: none. */
   readonly headers?: (nowMs: number) => Readonly<Record<string, string[]>>;
   /** Receives the durations of requests. Default: they are not measured. */
@@ -87,6 +104,9 @@ export class HttpServer {
   readonly #sockets: SocketServer | undefined;
   readonly #admission: Admission;
   readonly #cors: Cors;
+  readonly #guard: BrowserGuard;
+  readonly #proxies: TrustedProxies;
+  readonly #credentials: CredentialWatch;
   readonly #log: RequestLog;
   readonly #port: HttpPort;
   readonly #memory: BodyMemory;
@@ -112,11 +132,17 @@ export class HttpServer {
       this.#port.onAdmitted(incoming),
     );
     this.#cors = new Cors(options.cors ?? NO_ORIGINS);
+    this.#guard = browserGuardOf(options, this.#cors);
+    this.#proxies = new TrustedProxies(options.trustedProxies ?? []);
+    this.#credentials = new CredentialWatch(clock);
     this.#log = new RequestLog(logger, options.metrics);
     if (sockets.length > 0)
       this.#sockets = new SocketServer(sockets, {
         admission: this.#admission,
         cors: this.#cors,
+        guard: this.#guard,
+        proxies: this.#proxies,
+        credentials: this.#credentials,
         limits: this.#limits,
         log: this.#log,
         clock,
@@ -160,7 +186,7 @@ export class HttpServer {
 
   /** Walk: gateway-request 1 — tracks the request for logs, metrics and traces, and has its response computed and sent. */
   async #serve(incoming: Incoming, outgoing: Outgoing): Promise<void> {
-    const exchange = new Exchange(incoming);
+    const exchange = new Exchange(incoming, this.#proxies.clientOf(incoming));
     exchange.memory = this.#memory;
     const span = this.#options.tracing?.(incoming.method ?? '', incoming.headers);
     this.#track(exchange, outgoing, span);
@@ -171,6 +197,7 @@ export class HttpServer {
       if (this.#isStopping && incoming.httpVersionMajor === 1) outgoing.setHeader('connection', 'close');
       exchange.isEndless = typeof response.body === 'object' && Symbol.asyncIterator in response.body;
       if (exchange.isEndless && this.#isStopping) exchange.abort();
+      if (exchange.isEndless) exchange.watchCredentials(this.#credentials, () => outgoing.destroy());
       const { stallMs } = this.#limits;
       await sendResponse(outgoing, response, { acceptsGzip: acceptsGzip(incoming), stallMs, clock: this.#clock });
     } catch (error) {
@@ -215,7 +242,9 @@ export class HttpServer {
         return await route.handle(new HttpRequest(exchange, params, this.#limits, this.#clock));
       }
       exchange.route = nodeRoute.prefix;
+      this.#guard.check(incoming);
       await exchange.admit(this.#admission);
+      exchange.watchCredentials(this.#credentials, () => outgoing.destroy());
       const reserve = (bytes: number): void => exchange.reserve(bytes);
       await nodeRoute.handle(incoming, outgoing, { caller: exchange.caller, reserve });
       return undefined;
@@ -234,10 +263,12 @@ export class HttpServer {
     try {
       found = this.#routes.find(method, exchange.path);
     } catch (error) {
+      this.#guard.check(exchange.incoming);
       await exchange.admit(this.#admission);
       throw error;
     }
     exchange.route = found.route.path;
+    this.#guard.check(exchange.incoming, found.route.isPage);
     if (found.route.isPublic === true) exchange.memory = this.#publicMemory;
     else await exchange.admit(this.#admission);
     return found;
@@ -264,6 +295,16 @@ export class HttpServer {
   #logFailure({ incoming, path }: Exchange, error: unknown): void {
     this.#options.logger.error({ method: incoming.method, path, error: stackOf(error) }, 'HTTP request failed');
   }
+}
+
+/** A page that has rebound its name has neither the server's certificate nor a login, so either makes the name safe. */
+function browserGuardOf(options: HttpServerOptions, cors: Cors): BrowserGuard {
+  const { host, allowedHosts, ownHosts = [], publicUrl, certificates, authentication, hasOwnLogin } = options;
+  const isProtected = certificates !== undefined || authentication?.allowsAnonymous === false || hasOwnLogin === true;
+  const own = publicUrl === undefined ? undefined : new URL(publicUrl);
+  const names = [...ownHosts, ...(own === undefined ? [] : [own.hostname]), ...(allowedHosts ?? [])];
+  const hosts = isProtected && allowedHosts === undefined ? undefined : new AllowedHosts(host, names);
+  return new BrowserGuard({ hosts, cors, ownOrigin: own?.origin });
 }
 
 function requireUpgrade(): never {

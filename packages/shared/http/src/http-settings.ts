@@ -1,4 +1,5 @@
 import {
+  checkedList,
   checkedText,
   flag,
   integer,
@@ -10,6 +11,8 @@ import {
   secret,
   text,
 } from '@skarab/config/settings';
+import { isHostPattern } from './admission/allowed-hosts.ts';
+import { isNetwork } from './admission/trusted-proxies.ts';
 
 const METHODS = ['BASIC', 'BEARER', 'CERTIFICATE'];
 const MIN_SECRET_LENGTH = 16;
@@ -58,6 +61,15 @@ export const httpSettings = {
       ({ length }) => length >= MIN_SECRET_LENGTH,
     ),
   ),
+  /**
+   * The host names by which clients reach the service, or `*` for all. IP addresses, `localhost`, the names of the machine
+   * and of containers, and `host.name` are always allowed. Without this setting, other names need TLS or a login.
+   */
+  allowedHosts: restricting(
+    checkedList('allowed.hosts', 'names without ports, such as api.example.com or *.example.com', isHostPattern),
+  ),
+  /** The reverse proxies whose header `X-Forwarded-For` names the client, for logs and for the limits on clients. */
+  trustedProxies: checkedList('trusted.proxies', 'IP addresses or networks, such as 10.0.0.0/8', isNetwork),
   /** The origins of the web pages that may call the service from a browser, or `*` for all. */
   corsOrigins: list('access.control.allow.origin', []),
   /** The methods that these pages may use. */

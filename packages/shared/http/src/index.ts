@@ -1,6 +1,7 @@
+export { isLoopback } from './admission/allowed-hosts.ts';
 export { Authentication } from './admission/authentication.ts';
-export { FailedAttempts } from './admission/failed-attempts.ts';
 export { hashPassword } from './admission/password-entry.ts';
+export { PasswordLogins } from './admission/password-logins.ts';
 export { ByteCollector } from './byte-collector.ts';
 export { ANONYMOUS_CALLER, type Caller, type CallerCredentials } from './caller.ts';
 export { healthRoutes } from './health-routes.ts';

@@ -19,6 +19,8 @@ export interface Route {
   readonly handle: (request: HttpRequest) => HttpResponse | Promise<HttpResponse>;
   /** Whether the route is served without authentication. Default: false. */
   readonly isPublic?: boolean;
+  /** Whether links and redirects of other sites may lead to the route. It must then change nothing. Default: false. */
+  readonly isPage?: boolean;
   /** Whether a trailing slash is accepted even though the method is not GET. Default: false. */
   readonly acceptsEndSlash?: boolean;
 }

@@ -4,7 +4,11 @@ import type { Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Clock } from '@skarab/base';
 import type { Admission } from './admission/admission.ts';
+import type { BrowserGuard } from './admission/browser-guard.ts';
 import type { Cors } from './admission/cors.ts';
+import type { CredentialWatch } from './admission/credential-watch.ts';
+import type { TrustedProxies } from './admission/trusted-proxies.ts';
+import { ANONYMOUS_CALLER } from './caller.ts';
 import { Exchange } from './exchange.ts';
 import { HttpError } from './http-error.ts';
 import type { HttpLimits } from './http-limits.ts';
@@ -25,6 +29,9 @@ export interface SocketRoute {
 interface SocketServerOptions {
   readonly admission: Admission;
   readonly cors: Cors;
+  readonly guard: BrowserGuard;
+  readonly proxies: TrustedProxies;
+  readonly credentials: CredentialWatch;
   readonly limits: HttpLimits;
   readonly log: RequestLog;
   readonly clock: Clock;
@@ -53,7 +60,7 @@ export class SocketServer {
 
   /** Takes over a connection with a request for an upgrade. */
   readonly onUpgrade = (incoming: IncomingMessage, socket: Duplex, head: Buffer): void => {
-    const exchange = new Exchange(incoming);
+    const exchange = new Exchange(incoming, this.#options.proxies.clientOf(incoming));
     exchange.isEndless = true;
     const { clock, limits } = this.#options;
     const startMs = clock.monotonicMs();
@@ -85,11 +92,15 @@ export class SocketServer {
 
   /** Errors: HttpError if the upgrade is refused. */
   async #accept(exchange: Exchange, incoming: IncomingMessage, socket: Duplex, head: Buffer): Promise<void> {
-    const { admission, cors, limits, clock } = this.#options;
+    const { admission, cors, guard, credentials, limits, clock } = this.#options;
+    const { headers } = incoming;
+    guard.check(incoming);
     await exchange.admit(admission);
-    // Browsers let any page open a WebSocket with the user's stored credentials, so the server must check the origin.
-    if (!cors.allows(incoming.headers))
-      throw new HttpError(403, 'pages of this origin are not allowed: see access.control.allow.origin');
+    // A WebSocket has no preflight, and browsers open it with the credentials that they have stored.
+    if (exchange.caller !== ANONYMOUS_CALLER && guard.isCrossOrigin(headers) && !cors.allowsCredentials(headers.origin))
+      throw new HttpError(403, 'a page needs its own entry in access.control.allow.origin to use credentials');
+    exchange.watchCredentials(credentials, () => socket.destroy());
+
     const { route, params } = this.#routes.find('GET', exchange.path);
     exchange.route = route.path;
     const request = new HttpRequest(exchange, params, limits, clock);

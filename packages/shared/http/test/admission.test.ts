@@ -185,8 +185,8 @@ test('tells browsers which pages may read responses, and accepts WebSockets from
     headers.get('access-control-allow-credentials'),
     headers.get('access-control-allow-methods'),
   ];
-  const opens = async (url: string, origin: string) => {
-    const socket = new WebSocket(`${url.replace('http', 'ws')}/socket`, { origin });
+  const opens = async (url: string, origin: string, headers = {}) => {
+    const socket = new WebSocket(`${url.replace('http', 'ws')}/socket`, { origin, headers });
     return once(socket, 'open').then(
       () => true,
       () => false,
@@ -194,7 +194,7 @@ test('tells browsers which pages may read responses, and accepts WebSockets from
   };
   const closed = await startWith(t, {});
   assert.deepEqual(allowed(await fetch(`${closed.url}/whoami`, { headers: page })), [null, null, null]);
-  assert.equal((await fetch(`${closed.url}/whoami`, { method: 'OPTIONS', headers: preflight })).status, 405);
+  assert.equal((await fetch(`${closed.url}/whoami`, { method: 'OPTIONS', headers: preflight })).status, 403);
   assert.deepEqual([await opens(closed.url, page.origin), await opens(closed.url, closed.url)], [false, true]);
 
   const properties = { 'access.control.allow.origin': 'https://page', 'access.control.allow.methods': 'GET,POST' };
@@ -209,6 +209,13 @@ test('tells browsers which pages may read responses, and accepts WebSockets from
     null,
     null,
   ]);
+
+  const anyWithLogin = await startWith(t, { 'access.control.allow.origin': '*', ...login });
+  const stored = { authorization: `Basic ${btoa('alice:secret')}` };
+  assert.deepEqual(
+    [await opens(open.url, page.origin, stored), await opens(anyWithLogin.url, page.origin, stored)],
+    [true, false],
+  );
 
   const any = await startWith(t, { 'access.control.allow.origin': '*' });
   assert.deepEqual(allowed(await fetch(`${any.url}/whoami`, { headers: page })), ['*', null, null]);
@@ -234,6 +241,12 @@ test('refuses settings that would be less safe than they look', () => {
   assert.throws(() => parse({ ...login, 'authentication.users.file': md5 }), /alice has a password in the form MD5/);
   assert.throws(() => parse({ 'authentication.method': 'DIGEST' }), /must be NONE, or some of BASIC, BEARER/);
   assert.throws(() => parse({ 'authentication.method': 'BEARER' }), /sasl.oauthbearer.jwks.endpoint.url/);
+  const bearer = { 'authentication.method': 'BEARER', 'sasl.oauthbearer.jwks.endpoint.url': 'file:///keys.json' };
+  assert.throws(() => parse({ ...bearer, 'sasl.oauthbearer.expected.audience': 'a' }), /expected\.issuer/);
+  assert.throws(() => parse({ ...bearer, 'sasl.oauthbearer.expected.issuer': 'i' }), /expected\.audience/);
+  assert.throws(() => parse({ 'sasl.oauthbearer.expected.audience': 'a' }), /needs authentication.method=BEARER/);
+  assert.throws(() => parse({ 'dos.filter.max.requests.per.connection.per.sec': '1' }), /dos.filter.enabled/);
+  assert.throws(() => parse({ 'allowed.hosts': 'https://a.example' }), /names without ports/);
   assert.throws(() => parse({ 'authentication.method': 'CERTIFICATE' }), /needs listeners=https/);
   assert.throws(() => parse({ listeners: 'https://localhost:1' }), /ssl.keystore.location is not set/);
   const users = fileWith('some-users', 'alice: secret');

@@ -59,7 +59,7 @@ export interface KafkaNodeOptions {
   /** Creates the listeners. Default: TCP. */
   readonly listen?: (options: ListenerOptions) => ServerListener;
   /** The address of `/metrics`, `/healthz` and `/readyz`. Default: not served. */
-  readonly observability?: { readonly host: string; readonly port: number };
+  readonly observability?: { readonly host: string; readonly port: number; readonly allowedHosts?: readonly string[] };
   /**
    * Where the metrics of clients (KIP-714) are sent by OTLP over HTTP, such as `http://localhost:4318/v1/metrics`. Default: the broker doesn't
    * accept them.
@@ -282,7 +282,7 @@ async function startBroker(
 }
 
 async function startObservability(
-  { observability }: KafkaNodeOptions,
+  { observability, config: { listeners } }: KafkaNodeOptions,
   { metrics, logger }: NodeEnvironment,
   lifetime: NodeLifetime,
 ): Promise<void> {
@@ -293,6 +293,7 @@ async function startObservability(
   lifetime.onStop(watchProcess(metrics));
   const server = observabilityServer({
     ...observability,
+    ownHosts: [...listeners.advertisedBroker, ...listeners.advertisedController].flatMap(({ host }) => host || []),
     metrics,
     reasonNotReady: () => lifetime.reasonNotReady(),
     logger,

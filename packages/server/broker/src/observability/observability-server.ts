@@ -10,6 +10,10 @@ import type { MetricsRegistry } from '@skarab/telemetry';
 interface ObservabilityOptions {
   readonly host: string;
   readonly port: number;
+  /** See `HttpServerOptions`. */
+  readonly allowedHosts?: readonly string[];
+  /** The names that the node advertises. */
+  readonly ownHosts?: readonly string[];
   readonly metrics: MetricsRegistry;
   /** Why the node is not ready, or undefined when it is. */
   readonly reasonNotReady: () => string | undefined;
@@ -17,11 +21,9 @@ interface ObservabilityOptions {
 }
 
 /** Returns the server, not yet started. */
-export function observabilityServer({ host, port, metrics, reasonNotReady, logger }: ObservabilityOptions): HttpServer {
+export function observabilityServer({ metrics, reasonNotReady, ...server }: ObservabilityOptions): HttpServer {
   return new HttpServer({
-    host,
-    port,
-    logger,
+    ...server,
     limits: { requestMs: 5_000 },
     routes: healthRoutes(metrics, reasonNotReady, systemClock),
     renderError: ({ status, message }) =>

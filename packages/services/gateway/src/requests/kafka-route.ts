@@ -1,8 +1,8 @@
-/** Declares the routes below /v1. They refuse unknown parameters and cross-site requests, and convert Kafka's errors into HTTP errors. */
+/** Declares the routes below /v1. They refuse unknown parameters, and convert Kafka's errors into HTTP errors. */
 
 import { type Clock, KafkaError } from '@skarab/base';
 import { HttpError, type HttpRequest } from '@skarab/http';
-import { checkParameters, checkSender, type DeclareRoute, type Refuse, routesIn } from '@skarab/http/api';
+import { checkParameters, type DeclareRoute, type Refuse, routesIn } from '@skarab/http/api';
 import { jsonIn } from './json-body.ts';
 import { restErrorOf } from './kafka-failure.ts';
 import { RestError } from './rest-error.ts';
@@ -10,15 +10,14 @@ import { RestError } from './rest-error.ts';
 /** A value of another JSON type gets 422, and any other problem 400. */
 export const refuseV1: Refuse = ({ kind, message }) => new HttpError(kind === 'type' ? 422 : 400, message);
 
-/** Walk: gateway-request 4 — refuses cross-site requests and unknown parameters; converts Kafka's errors into HTTP errors. */
+/** Walk: gateway-request 4 — refuses unknown parameters; converts Kafka's errors into HTTP errors. */
 export function kafkaRoutes(clock: Clock): DeclareRoute<HttpRequest> {
   return routesIn({
     prefix: '/v1',
     clock,
     refuse: refuseV1,
     readJson: async (request) => jsonIn(await request.bytes(), clock),
-    serve: async (request, respond, { method, path, query = {} }) => {
-      if (method !== 'GET') checkSender(request);
+    serve: async (request, respond, { path, query = {} }) => {
       // The sender of a webhook may add its own parameters to the URL.
       if (!path.startsWith('/v1/webhooks/')) checkParameters(query, request.query);
       try {

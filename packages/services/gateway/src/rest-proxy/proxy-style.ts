@@ -7,14 +7,10 @@ import { RestError } from '../requests/rest-error.ts';
 
 const JSON_TYPE = /^application\/(json|octet-stream|vnd\.kafka[\w.]*\+json)\s*(;|$)/i;
 
-/**
- * Guards against cross-site requests. Without a CORS preflight, a web page can make a browser send only other content types, or no type.
- * Errors: RestError 415 if the content type is not JSON, or if there is none and the request has the `Origin` header that browsers add.
- */
+/** Errors: RestError 415 if the request has a content type other than JSON. */
 export function checkType({ headers }: HttpRequest): void {
   const type = headers['content-type'];
-  const isAccepted = type === undefined ? headers.origin === undefined : JSON_TYPE.test(type);
-  if (!isAccepted) throw new RestError(415, 'HTTP 415 Unsupported Media Type');
+  if (type !== undefined && !JSON_TYPE.test(type)) throw new RestError(415, 'HTTP 415 Unsupported Media Type');
 }
 
 /** An unknown field gets 422, and any other problem 400. */

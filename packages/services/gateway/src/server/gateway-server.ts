@@ -124,6 +124,7 @@ function gatewayLogic(options: GatewayOptions, service: ServiceContext): Service
       nodeRoutes: features.flatMap(({ nodeRoutes = [] }) => nodeRoutes),
       limits: { maxBodyBytes: MAX_BODY_BYTES, maxMessageBytes: MAX_MESSAGE_BYTES, maxConnections: MAX_CONNECTIONS },
       renderError,
+      publicUrl: URL.parse(options.advertisedUrl ?? '')?.href,
     },
     reasonNotReady: () => health.reasonNotReady(),
     close: async () => {

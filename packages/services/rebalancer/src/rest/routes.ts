@@ -1,7 +1,7 @@
 /** The REST API of Cruise Control. Source: https://github.com/linkedin/cruise-control/wiki/REST-APIs */
 import { KafkaError } from '@skarab/base';
 import { HttpError, type HttpRequest, type Route } from '@skarab/http';
-import { checkParameters, checkSender, openApiRoute, routesIn } from '@skarab/http/api';
+import { checkParameters, openApiRoute, routesIn } from '@skarab/http/api';
 import * as v from 'valibot';
 import { loadRoutes } from './load-routes.ts';
 import { operationRoutes } from './operation-routes.ts';
@@ -29,8 +29,7 @@ export function restRoutes(parts: Omit<RestContext, 'tasks' | 'route'>): Route[]
   const route = routesIn<HttpRequest>({
     prefix: '/kafkacruisecontrol',
     clock,
-    serve: async (request, respond, { method, query = {} }) => {
-      if (method !== 'GET') checkSender(request);
+    serve: async (request, respond, { query = {} }) => {
       lowerNames(request.query);
       checkParameters(query, request.query);
       return await respond(request).catch((error: unknown) => {

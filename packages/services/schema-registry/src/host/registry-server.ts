@@ -243,13 +243,9 @@ function isEmpty({ headers }: HttpRequest): boolean {
     : length === '0';
 }
 
-/**
- * Guards against cross-site requests. Without a CORS preflight, a web page can make a browser send only other content types, or no type. A request without a
- * type is therefore refused if it has the `Origin` header that browsers add.
- */
 function hasAcceptedType({ headers }: HttpRequest): boolean {
   const type = headers['content-type'];
-  return type === undefined ? headers.origin === undefined : ACCEPTED_TYPES.test(type);
+  return type === undefined || ACCEPTED_TYPES.test(type);
 }
 
 function respond({ headers }: HttpRequest, status: number, value: unknown): HttpResponse {

@@ -34,10 +34,9 @@ export class Admission {
    *
    * Walk: gateway-request 3 — authenticates the caller, and applies the caller's limits on rate and concurrency.
    */
-  async enter(incoming: Incoming): Promise<AdmittedRequest> {
-    const caller = (await this.#authentication?.callerOf(incoming)) ?? ANONYMOUS_CALLER;
+  async enter(incoming: Incoming, address: string): Promise<AdmittedRequest> {
+    const caller = (await this.#authentication?.callerOf(incoming, address)) ?? ANONYMOUS_CALLER;
     this.#onAdmitted(incoming);
-    const address = incoming.socket.remoteAddress ?? '';
     return { caller, leave: this.#usage?.enter(caller, address, this.#clock.monotonicMs()) ?? (() => {}) };
   }
 }

@@ -55,14 +55,14 @@ export class Authentication {
   }
 
   /** Errors: HttpError 401 without valid credentials, 403 if a token lacks a scope, 429 after too many attempts, 503 if too many clients log in. */
-  async callerOf(incoming: Incoming): Promise<Caller> {
+  async callerOf(incoming: Incoming, address = incoming.socket.remoteAddress): Promise<Caller> {
     const { users, tokens, nodes, allowsAnonymous } = this.#options;
     const forwarded = nodes?.callerOf(incoming);
     if (forwarded !== undefined) return forwarded;
     const { authorization = '' } = incoming.headers;
     const [, scheme = '', credentials = ''] = /^(\S+) +(\S+) *$/.exec(authorization) ?? [];
     if (users !== undefined && /^basic$/i.test(scheme))
-      return this.#passwordCaller(users, credentials, networkOf(incoming.socket.remoteAddress));
+      return this.#passwordCaller(users, credentials, networkOf(address));
     if (tokens !== undefined && /^bearer$/i.test(scheme)) return this.#tokenCaller(tokens, credentials);
     // A forwarded request failed verification, perhaps because secrets or clocks differ. Do not fall back on the certificate, which is the forwarding node's.
     if (isOnBehalf(incoming)) throw this.#unauthorized();

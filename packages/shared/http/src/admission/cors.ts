@@ -18,15 +18,14 @@ export class Cors {
     this.#rules = rules;
   }
 
-  /** Returns true if the request does not come from a web page, or comes from a page of this server or of an allowed origin. */
-  allows({ origin, host }: IncomingHttpHeaders): boolean {
-    const { origins } = this.#rules;
-    return (
-      origin === undefined ||
-      (host !== undefined && URL.parse(origin)?.host === host) ||
-      origins.includes(ANY_ORIGIN) ||
-      origins.includes(origin)
-    );
+  /** Returns whether the pages of another origin may call the server. */
+  allows(origin: string | undefined): boolean {
+    return origin !== undefined && (this.allowsCredentials(origin) || this.#rules.origins.includes(ANY_ORIGIN));
+  }
+
+  /** Returns whether they may also use the credentials that the browser has stored. */
+  allowsCredentials(origin: string | undefined): boolean {
+    return origin !== undefined && this.#rules.origins.includes(origin);
   }
 
   /** Returns the headers to add to the response. */

@@ -8,7 +8,7 @@ export {
   type RouteDetails,
   routesIn,
 } from './declared-route.ts';
-export { checkParameters, checkSender } from './guards.ts';
+export { checkParameters } from './guards.ts';
 export { openApiRoute, templateOf } from './openapi.ts';
 export {
   ANY_OBJECT,

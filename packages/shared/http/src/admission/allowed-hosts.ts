@@ -1,0 +1,36 @@
+/**
+ * Decides which names a request may have in its Host header.
+ *
+ * A web page can make its own name resolve to any address (DNS rebinding). The browser then treats the server at that
+ * address as the page's origin, and only the Host header shows the difference.
+ */
+import { isIP } from 'node:net';
+import { hostname } from 'node:os';
+
+/** Names below these domains cannot be registered in the public DNS. */
+const PRIVATE_DOMAINS = ['*.localhost', '*.internal', '*.svc', '*.cluster.local'];
+const AUTHORITY = /^(?:\[([^\]]+)\]|([\w.-]+?)\.?)(?::\d*)?$/;
+
+/** Returns whether only this machine can reach a host, which may be in brackets. */
+export const isLoopback = (host: string): boolean => /^((.+\.)?localhost|127(\.\d+){3}|\[?::1\]?)$/i.test(host);
+
+/** Returns whether a text is a host name without a port, `*.DOMAIN`, or `*`. */
+export const isHostPattern = (text: string): boolean => /^(\*|(\*\.)?[\w-]+(\.[\w-]+)*)$/.test(text);
+
+export class AllowedHosts {
+  readonly #patterns: readonly string[];
+
+  /** `host` is the address that the server listens on. `patterns` are the names that it has besides the usual ones. */
+  constructor(host: string, patterns: readonly string[]) {
+    this.#patterns = ['localhost', host, hostname(), ...PRIVATE_DOMAINS, ...patterns].map((one) => one.toLowerCase());
+  }
+
+  /** `authority` is the value of the header, such as `localhost:8081`. */
+  has(authority: string): boolean {
+    const [, bracketed, name = bracketed] = AUTHORITY.exec(authority.toLowerCase()) ?? [];
+    if (name === undefined) return false;
+    // Containers reach each other by names without a dot, which the public DNS does not resolve.
+    if (isIP(name) !== 0 || !authority.includes('.')) return true;
+    return this.#patterns.some((one) => (one.startsWith('*') ? name.endsWith(one.slice(1)) : name === one));
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * Refuses the requests that a web page can make its visitor's browser send. Every request passes here before it is
+ * authenticated, so a route needs no check of its own.
+ */
+import type { IncomingHttpHeaders } from 'node:http';
+import { HttpError } from '../http-error.ts';
+import type { Incoming } from '../http-port.ts';
+import type { AllowedHosts } from './allowed-hosts.ts';
+import type { Cors } from './cors.ts';
+
+/** The content types that need no CORS preflight. Source: Fetch Standard, CORS-safelisted request-header. */
+const SIMPLE_TYPES = /^\s*(text\/plain|application\/x-www-form-urlencoded|multipart\/form-data)\s*([;,]|$)/i;
+const MAX_QUOTED_LENGTH = 100;
+
+interface BrowserGuardOptions {
+  /** Undefined if the Host header is not checked. */
+  readonly hosts: AllowedHosts | undefined;
+  readonly cors: Cors;
+  /** The origin of the server's own pages, if a proxy changes the Host header. */
+  readonly ownOrigin: string | undefined;
+}
+
+const authorityOf = (headers: IncomingHttpHeaders): string => String(headers[':authority'] ?? headers.host ?? '');
+
+export class BrowserGuard {
+  readonly #options: BrowserGuardOptions;
+
+  constructor(options: BrowserGuardOptions) {
+    this.#options = options;
+  }
+
+  /**
+   * `isPage` allows links from other sites to the route.
+   *
+   * @throws HttpError 403 for an unknown host or origin, and 415 for a cross-origin POST that needs no preflight.
+   */
+  check({ method, headers }: Incoming, isPage = false): void {
+    const { hosts, cors } = this.#options;
+    const authority = authorityOf(headers);
+    // Browsers always send the header. Some health checks do not.
+    if (authority !== '' && hosts?.has(authority) === false) {
+      const name = authority.slice(0, MAX_QUOTED_LENGTH).replace(/:\d*$/, '');
+      throw new HttpError(
+        403,
+        `the host name ${name} is not allowed: add it to allowed.hosts, or enable authentication`,
+      );
+    }
+    if (!this.isCrossOrigin(headers, method)) return;
+
+    const { origin, 'content-type': type, 'sec-fetch-dest': destination } = headers;
+    if (isPage && method === 'GET' && destination === 'document') return;
+    if (method === 'POST' && (!type || SIMPLE_TYPES.test(type)))
+      throw new HttpError(415, 'pages of other origins must send a content type such as application/json');
+    if (!cors.allows(origin))
+      throw new HttpError(403, 'pages of this origin are not allowed: see access.control.allow.origin');
+  }
+
+  /** Returns whether a browser has sent the request for a page of another origin. */
+  isCrossOrigin(headers: IncomingHttpHeaders, method = 'GET'): boolean {
+    const site = headers['sec-fetch-site'];
+    if (site !== undefined) return site !== 'same-origin' && site !== 'none';
+
+    // Browsers send Sec-Fetch-Site only over TLS and to loopback. Old ones also submit forms without Origin.
+    const page = headers.origin ?? (method === 'POST' ? headers.referer : undefined);
+    if (page === undefined) return false;
+    const url = URL.parse(page);
+    return url === null || (url.host !== authorityOf(headers) && url.origin !== this.#options.ownOrigin);
+  }
+}
