@@ -17,6 +17,7 @@ import { avroFromJson, avroToJson, bytesOf } from './core/avro/avro-json.ts';
 import { isBytes } from './core/avro/avro-value.ts';
 import { parseExactJson, parseJsonForProtobuf } from './core/exact-json.ts';
 import { withExactTypes, withShortFloats } from './core/protobuf-json.ts';
+import { checkDecodedSize } from './core/protobuf-size.ts';
 import { contextPrefixOf } from './core/subject-name.ts';
 import { idPrefix, readSchemaTag, type SchemaTag } from './core/wire-format.ts';
 import { jsonValidator, type Validator } from './json-validator.ts';
@@ -162,6 +163,7 @@ function readPayload(
   const protobuf = schema as ProtobufSchema;
   const message = protobuf.message(protobuf.messageName(indexes));
   const { fromBinary, toJson } = protobufRuntime();
+  checkDecodedSize(message, payload, protobuf.types);
   const options = { alwaysEmitImplicit: true, registry: protobuf.types };
   return withShortFloats(message, toJson(message, fromBinary(message, payload), options));
 }

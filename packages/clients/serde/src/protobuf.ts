@@ -2,6 +2,7 @@ import type { DescFile, DescMessage, Message, MessageInitShape, MessageShape } f
 import type { Deserializer, Serde, Serializer } from '@skarab/client';
 import { ProtobufSchema, protobufRuntime, type SchemaReference } from '@skarab/schemas';
 import { changedPart, hasChangedFields } from './core/protobuf-resolution.ts';
+import { checkDecodedSize } from './core/protobuf-size.ts';
 import { invalidPart } from './core/protobuf-value.ts';
 import type { RegisteredSchema, SchemaDefinition } from './registry/schema-registry.ts';
 import { definitionOf, ofType, type PayloadReader, type SchemaFormat } from './schema-format.ts';
@@ -139,7 +140,10 @@ function resolvingReader(written: DescMessage, own: DescMessage): PayloadReader<
 /** Returns a reader that copies the payload if necessary. Bytes fields and unknown fields are views, which would keep the whole response in memory. */
 function readerOf(message: DescMessage): PayloadReader<Message> {
   const { fromBinary, ScalarType } = protobufRuntime();
-  const readCopy: PayloadReader<Message> = (bytes, at) => fromBinary(message, copyOf(bytes, at));
+  const readCopy: PayloadReader<Message> = (bytes, at) => {
+    checkDecodedSize(message, bytes.subarray(at));
+    return fromBinary(message, copyOf(bytes, at));
+  };
   if (message.fields.some((field) => field.message !== undefined || field.scalar === ScalarType.BYTES)) return readCopy;
   return (bytes, at) => {
     const found = fromBinary(message, new Uint8Array(bytes.buffer, bytes.byteOffset + at, bytes.length - at));

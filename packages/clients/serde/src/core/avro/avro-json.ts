@@ -12,7 +12,7 @@
  * Source: "JSON Encoding" in the Avro specification; org.apache.avro.io.JsonEncoder for numbers that JSON lacks.
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError, getOrInsert } from '@skarab/base';
+import { addDecodedSize, CorruptDataError, decodedSizeOf, getOrInsert, withDecodingBudget } from '@skarab/base';
 import {
   type AvroField,
   type AvroFixed,
@@ -42,7 +42,7 @@ export function avroFromJson(type: AvroType, value: unknown, prefix: Uint8Array,
 export function avroToJson(type: AvroType, bytes: Uint8Array, at: number, isReadable = false): unknown {
   const input = new AvroInput();
   input.start(bytes, at);
-  const value = read(input, type, isReadable);
+  const value = withDecodingBudget(bytes.length, () => read(input, type, isReadable));
   if (isReadable && !input.isAtEnd) throw new CorruptDataError('The value is longer than its schema allows');
   return value;
 }
@@ -221,7 +221,7 @@ function read(input: AvroInput, type: AvroType, isReadable: boolean): unknown {
       return isReadable && isDecimal(type) ? decimal.fromAvro(bytes, type) : bytes.toString('latin1');
     }
     case 'enum':
-      return at(type.symbols, input.int());
+      return counted(at(type.symbols, input.int()));
     case 'array': {
       const items: unknown[] = [];
       for (let count = input.blockLength(); count > 0; count = input.blockLength())
@@ -236,15 +236,21 @@ function read(input: AvroInput, type: AvroType, isReadable: boolean): unknown {
       return entries;
     }
     case 'record': {
+      addDecodedSize(decodedSizeOf(type.fields));
       const fields: Record<string, unknown> = {};
       for (const { name, type: fieldType } of type.fields) setField(fields, name, read(input, fieldType, isReadable));
       return fields;
     }
     case 'union': {
       const branch = at(type.branches, input.int());
-      return branch.type === 'null' ? null : { [avroTypeName(branch)]: read(input, branch, isReadable) };
+      return branch.type === 'null' ? null : { [counted(avroTypeName(branch))]: read(input, branch, isReadable) };
     }
   }
+}
+
+function counted(name: string): string {
+  addDecodedSize(name.length);
+  return name;
 }
 
 function at<Item>(items: readonly Item[], index: number): Item {

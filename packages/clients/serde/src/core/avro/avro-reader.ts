@@ -5,7 +5,7 @@
  * Source: "Schema Resolution" in the Avro specification; org.apache.avro.Resolver where it leaves a choice.
  */
 import { type Buffer, isUtf8 } from 'node:buffer';
-import { CorruptDataError, getOrInsert } from '@skarab/base';
+import { addDecodedSize, CorruptDataError, decodedSizeOf, getOrInsert, withDecodingBudget } from '@skarab/base';
 import {
   type AvroEnum,
   type AvroField,
@@ -33,7 +33,7 @@ export function avroReader(writer: AvroType, reader: AvroType, logicalTypes: Log
   return (bytes, at) => {
     input.start(bytes, at);
     try {
-      return read(input);
+      return withDecodingBudget(bytes.length, () => read(input));
     } finally {
       input.end();
     }
@@ -112,7 +112,9 @@ class ReaderCompiler {
     const names: (string | undefined)[] = [];
     const reads: Read[] = [];
     const isReordered = writer !== reader;
+    const size = Math.max(decodedSizeOf(writer.fields), decodedSizeOf(reader.fields));
     const read: Read = (input) => {
+      addDecodedSize(size);
       const record: Record<string, unknown> = {};
       for (let i = 0; i < reads.length; i++) {
         const value = reads[i]!(input);
@@ -222,6 +224,7 @@ function enumOf(writer: AvroEnum, reader: AvroEnum): Read {
   return (input) => {
     const index = input.int();
     const symbol = symbols[index];
+    addDecodedSize(symbol?.length ?? 0);
     if (symbol !== undefined) return symbol;
     const written = writer.symbols[index];
     if (written === undefined) throw new CorruptDataError(`Enum ${writer.fullName} has no symbol ${index}`);

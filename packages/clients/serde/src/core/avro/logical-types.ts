@@ -9,6 +9,7 @@
  * | others | as their Avro type, for example microseconds as numbers |
  */
 import { Buffer } from 'node:buffer';
+import { addDecodedSize } from '@skarab/base';
 import { type AvroType, decimalDigitsOf, logicalNameOf } from '@skarab/schemas';
 import { uuidText } from '../uuid-text.ts';
 
@@ -78,6 +79,7 @@ export const decimal: LogicalType = {
     if (bytes.length > MAX_DECIMAL_SIZE) throw new RangeError(`A decimal has more than ${MAX_DECIMAL_SIZE} bytes`);
     const unscaled = BigInt.asIntN(8 * bytes.length, BigInt(`0x0${bytes.toString('hex')}`));
     const { scale } = decimalDigitsOf(type);
+    addDecodedSize(scale);
     const digits = String(unscaled < 0n ? -unscaled : unscaled).padStart(scale + 1, '0');
     const point = digits.length - scale;
     return `${unscaled < 0n ? '-' : ''}${digits.slice(0, point)}${scale === 0 ? '' : `.${digits.slice(point)}`}`;

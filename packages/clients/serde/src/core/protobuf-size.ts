@@ -1,0 +1,113 @@
+/** Bounds the decoded size of a Protobuf message before the library, which has no such limit, decodes it. */
+import type { DescEnum, DescField, DescMessage, Registry } from '@bufbuild/protobuf';
+import { addDecodedSize, CorruptDataError, decodedSizeOf, getOrInsert, withDecodingBudget } from '@skarab/base';
+
+const [VARINT, FIXED_64, LENGTH_DELIMITED, START_GROUP, END_GROUP] = [0, 1, 2, 3, 4];
+
+type FieldType =
+  | DescMessage
+  | DescEnum
+  | { readonly kind: 'entry'; readonly value: DescMessage | DescEnum }
+  | undefined;
+
+const fieldsByNumber = new WeakMap<DescMessage, Map<number, DescField>>();
+const sizes = new WeakMap<DescMessage | DescEnum, number>();
+
+/**
+ * `types` has the messages that a `google.protobuf.Any` may contain. Malformed bytes are left to the library.
+ *
+ * @throws CorruptDataError if the message would be far larger than its bytes.
+ */
+export function checkDecodedSize(message: DescMessage, bytes: Uint8Array, types?: Registry): void {
+  withDecodingBudget(bytes.length, () => new Scan(bytes, types).message(message, bytes.length));
+}
+
+function sizeOf(type: DescMessage | DescEnum): number {
+  return getOrInsert(sizes, type, () => {
+    if (type.kind === 'enum') return type.values.reduce((most, { name }) => Math.max(most, name.length), 0);
+    // A field that is not set shows the name of its enum's first value.
+    const defaults = type.fields.reduce((sum, field) => sum + (field.enum?.values[0]?.name.length ?? 0), 0);
+    const names = type.fields.map(({ name, jsonName }) => ({ name: jsonName.length > name.length ? jsonName : name }));
+    return decodedSizeOf(names) + defaults;
+  });
+}
+
+class Scan {
+  readonly #bytes: Uint8Array;
+  readonly #types: Registry | undefined;
+  #at = 0;
+
+  constructor(bytes: Uint8Array, types: Registry | undefined) {
+    this.#bytes = bytes;
+    this.#types = types;
+  }
+
+  /** Scans up to the position `end`, or to the end of a group. `typeOf` returns what a field contains. */
+  #fields(end: number, typeOf: (number: number) => FieldType): void {
+    while (this.#at < end) {
+      const tag = this.#varint();
+      const [type, wireType] = [typeOf(Math.floor(tag / 8)), tag % 8];
+      if (wireType === END_GROUP) return;
+      if (wireType === VARINT) {
+        this.#varint();
+        if (type?.kind === 'enum') addDecodedSize(sizeOf(type));
+      } else if (wireType === START_GROUP) this.#content(type, end);
+      else if (wireType === LENGTH_DELIMITED) {
+        const next = Math.min(this.#varint() + this.#at, end);
+        if (type !== undefined) this.#content(type, next);
+        this.#at = next;
+      } else this.#at += wireType === FIXED_64 ? 8 : 4;
+    }
+  }
+
+  #content(type: FieldType, end: number): void {
+    if (type === undefined) this.#fields(end, () => undefined);
+    else if (type.kind === 'message') this.message(type, end);
+    else if (type.kind === 'entry') this.#fields(end, (number) => (number === 2 ? type.value : undefined));
+    else addDecodedSize((end - this.#at) * sizeOf(type));
+  }
+
+  message(message: DescMessage, end: number): void {
+    addDecodedSize(sizeOf(message));
+    if (message.typeName === 'google.protobuf.Any') this.#any(end);
+    else this.#fields(end, (number) => this.#typeOf(message, number));
+  }
+
+  #typeOf(message: DescMessage, number: number): FieldType {
+    const fields = getOrInsert(fieldsByNumber, message, () => new Map(message.fields.map((one) => [one.number, one])));
+    const field = fields.get(number) ?? this.#types?.getExtensionFor(message, number);
+    const type = field?.message ?? field?.enum;
+    if (field?.fieldKind !== 'map' || type === undefined) return type;
+    // An entry without a value gets an empty one.
+    addDecodedSize(sizeOf(type));
+    return { kind: 'entry', value: type };
+  }
+
+  /** The name of the type may follow the value, and the last occurrence of each counts. */
+  #any(end: number): void {
+    const parts = new Map<number, Uint8Array>();
+    while (this.#at < end) {
+      const tag = this.#varint();
+      if (tag % 8 !== LENGTH_DELIMITED) throw new CorruptDataError('An Any has a field that is not a text or bytes');
+      const size = this.#varint();
+      parts.set(Math.floor(tag / 8), this.#bytes.subarray(this.#at, this.#at + size));
+      this.#at += size;
+    }
+    const name = new TextDecoder().decode(parts.get(1));
+    const [type, value = new Uint8Array()] = [
+      this.#types?.getMessage(name.slice(name.lastIndexOf('/') + 1)),
+      parts.get(2),
+    ];
+    if (type !== undefined) checkDecodedSize(type, value, this.#types);
+  }
+
+  /** Tags and lengths have 32 bits. */
+  #varint(): number {
+    let value = 0;
+    for (let shift = 0; ; shift += 7) {
+      const byte = this.#bytes[this.#at++] ?? 0;
+      if (shift < 32) value |= (byte & 0x7f) << shift;
+      if (byte < 0x80) return value >>> 0;
+    }
+  }
+}
