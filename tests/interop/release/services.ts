@@ -45,6 +45,7 @@ async function startWorker(t: TestContext, root: BareRoot, address: string): Pro
     ...workerProperties(address),
     listeners: url,
     'plugin.path': 'plugins',
+    'file.connectors.directory': '.',
   });
   const process = root.start(t, ['connect-distributed', file]);
   await process.until(async () => /Connect started/.test(process.output), 'the worker has started', WITHIN_MS);

@@ -14,7 +14,7 @@ test('the list of plugins loads no code for registries, and its names are unique
   hooks.deregister();
   assert.ok(loaded.some((url) => url.endsWith('/json-converter.ts')));
   assert.deepEqual(
-    loaded.filter((url) => /\/(?:serde|schemas|security|node_modules)\/(?!node\/)/.test(url)),
+    loaded.filter((url) => /\/(?:clients\/serde|shared\/(?:schemas|security)|node_modules)\/(?!node\/)/.test(url)),
     [],
   );
   assert.equal(new Set(plugins.map(({ className }) => className)).size, plugins.length);

@@ -1,13 +1,23 @@
 /** A worker of Kafka Connect with its REST API. */
 import type { Properties } from '@skarab/connector';
-import { type HttpError, type HttpResponse, type HttpSecurity, HttpServer, json, type Route } from '@skarab/http';
+import {
+  type HttpError,
+  type HttpResponse,
+  type HttpSecurity,
+  HttpServer,
+  isLoopback,
+  json,
+  type Route,
+} from '@skarab/http';
 import { openApiRoute } from '@skarab/http/api';
 import { Service, type ServiceContext, type ServiceLogic, type ServiceOptions } from '@skarab/service';
 import { ConnectWorker, type WorkerOptions } from './connect-worker.ts';
 import type { TargetState } from './core/config-records.ts';
 import { ConnectError } from './core/connect-error.ts';
+import { isFileConnector } from './core/plugin-catalogue.ts';
 import { connectService } from './definition.ts';
 import type { Herder } from './herder/herder.ts';
+import { resourcesIn } from './plugins/allowlist.ts';
 import { ERROR } from './rest/api-schemas.ts';
 import { configRoutes, offsetRoutes, stateRoutes } from './rest/connector-routes.ts';
 import { loggerRoutes, pluginRoutes } from './rest/worker-info-routes.ts';
@@ -52,6 +62,7 @@ const OWN_OPTIONS: readonly (keyof ConnectServerOptions)[] = [
   'properties',
   'plugins',
   'offsetFile',
+  'ownPaths',
   'clients',
   'providers',
   'onRebalanced',
@@ -64,7 +75,6 @@ const OWN_OPTIONS: readonly (keyof ConnectServerOptions)[] = [
 /** One request of a worker has the configurations of all tasks of a connector. */
 const MAX_BODY_BYTES = 16 << 20;
 const STOP_TIMEOUT_MS = 5000;
-const LOOPBACK = /^(localhost|127\.[\d.]+|::1)$/i;
 const CUT_OFF =
   'Worker was unable to handle this request and may be unable to handle other requests. It cannot reach its group in Kafka.';
 const STARTING = 'Worker is still starting up.';
@@ -103,14 +113,26 @@ export class ConnectServer extends Service {
   }
 }
 
-const isOnLoopback = ({ host = 'localhost' }: Pick<ServiceOptions, 'host'>): boolean => LOOPBACK.test(host);
+const isOnLoopback = ({ host = 'localhost' }: Pick<ServiceOptions, 'host'>): boolean => isLoopback(host);
 const schemeOf = ({ certificates }: HttpSecurity = {}): string => (certificates === undefined ? 'http' : 'https');
 
-/** The JVM has the file connectors only in its `plugin.path`. A worker that replaces one must not give its callers more. */
-function offersFiles(options: ConnectServerOptions): boolean {
-  const { hasFileConnectors, listeners = [], pluginPath = [] } = options;
-  const isPrivate = [options, ...listeners].every((one) => isOnLoopback(one) && one.http?.authentication === undefined);
-  return hasFileConnectors ?? (isPrivate || pluginPath.some((entry) => /connect-file|filestream/i.test(entry)));
+/** The connectors on the command line are the operator's own, so their files and URLs are allowed, and no others beside them. */
+function allowlistsFor({ connectors = [], ...options }: ConnectServerOptions): WorkerOptions {
+  const isOfFiles = ({ config }: InitialConnector): boolean => isFileConnector(config['connector.class'] ?? '');
+  const named = connectors.flatMap((connector) => resourcesIn(connector.config, isOfFiles(connector)));
+  const extended = (name: 'fileDirectories' | 'allowedOauthUrls'): string[] => [
+    ...(options[name] ?? []),
+    ...named.filter(({ list }) => list === name).map(({ value }) => value),
+  ];
+  return {
+    hasFileConnectors: options.hasFileConnectors ?? (connectors.some(isOfFiles) || undefined),
+    fileDirectories: extended('fileDirectories'),
+    ownPaths: named
+      .filter(({ list }) => list === 'allowedPaths')
+      .map(({ value }) => value)
+      .concat(options.ownPaths ?? []),
+    allowedOauthUrls: extended('allowedOauthUrls'),
+  };
 }
 
 class ConnectLogic implements ServiceLogic {
@@ -178,7 +200,7 @@ class ConnectLogic implements ServiceLogic {
     const { scheme, host, port } = address();
     const authority = `${host.includes(':') ? `[${host}]` : host}:${options.advertisedPort ?? port}`;
     const url = `${options.advertisedScheme ?? scheme}://${authority}/`;
-    if (isOnLoopback(options) && !LOOPBACK.test(host))
+    if (isOnLoopback(options) && !isLoopback(host))
       logger.warn(
         { host },
         'the worker listens only on loopback, but advertises another host: set listeners=http://0.0.0.0:8083',
@@ -186,7 +208,7 @@ class ConnectLogic implements ServiceLogic {
     for (const listener of options.listeners ?? []) await this.#listen(listener);
     const worker = await ConnectWorker.start({
       ...options,
-      hasFileConnectors: offersFiles(options),
+      ...allowlistsFor(options),
       url,
       metrics,
       leaderPort: httpLeaderPort(this.#outgoing),
@@ -221,6 +243,7 @@ class ConnectLogic implements ServiceLogic {
       ...http,
       routes,
       host,
+      ownHosts: [this.#context.address().host],
       port,
       keepsProcessAlive,
       metrics,

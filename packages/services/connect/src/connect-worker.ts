@@ -11,9 +11,10 @@ import {
   systemRandom,
 } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
-import { type ConfigProviderFactory, configuredProviders, kafkaProviders } from '@skarab/config';
+import { allowedPath, type ConfigProviderFactory, configuredProviders, kafkaProviders } from '@skarab/config';
 import { type OptionsOf, resolveSettings } from '@skarab/config/settings';
 import { type Plugin, type Properties, withoutPrefix } from '@skarab/connector';
+import { withoutEffect } from '@skarab/http';
 import type { ServiceEnvironment } from '@skarab/service';
 import type { Labels, MetricsRegistry } from '@skarab/telemetry';
 import { CLIENT_KINDS } from './core/client-properties.ts';
@@ -47,6 +48,8 @@ export interface WorkerOptions extends OptionsOf<typeof taskSettings>, OptionsOf
   readonly properties?: Properties | undefined;
   /** Plugins besides the built-in ones, which they replace if they have the same class name. They run on the worker's thread. */
   readonly plugins?: readonly Plugin[] | undefined;
+  /** Files that connectors may name besides `allowedPaths`, such as those that `KAFKA_OPTS` allows. They do not confine providers. */
+  readonly ownPaths?: readonly string[] | undefined;
   /** Makes the worker standalone: it has no group and no topics, and stores the offsets of sources in this file. */
   readonly offsetFile?: string | undefined;
   /** The surroundings of the Kafka clients that are made from properties, such as a simulation's dialer. Default: the worker's clock and randomness. */
@@ -85,8 +88,8 @@ export interface ConnectWorkerOptions extends WorkerOptions {
  * A worker of Kafka Connect that a program embeds. `ConnectServer` adds the REST API.
  *
  * @example
- * await using worker = await ConnectWorker.start({ kafka, url: 'http://127.0.0.1:8083/' });
- * await worker.herder.put('lines', { 'connector.class': 'FileStreamSource', file: 'lines.txt', topic: 'lines' });
+ * await using worker = await ConnectWorker.start({ kafka, url: 'http://127.0.0.1:8083/', fileDirectories: ['data'] });
+ * await worker.herder.put('lines', { 'connector.class': 'FileStreamSource', file: 'data/lines.txt', topic: 'lines' });
  */
 export class ConnectWorker implements AsyncDisposable {
   /** Creates, changes and shows connectors. */
@@ -221,12 +224,16 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
   const settings = { ...resolveSettings(taskSettings, options), ...resolveSettings(clusterSettings, options) };
   const cluster =
     offsetFile === undefined ? { groupId: settings.groupId, offsetTopic: settings.offsetTopic } : undefined;
-  const profile: WorkerProfile = { settings, properties, cluster };
+  const allowedPaths = [...settings.allowedPaths, ...(options.ownPaths ?? [])];
+  const profile: WorkerProfile = { settings: { ...settings, allowedPaths }, properties, cluster };
   checkProfile(profile, settings);
+  // The JVM has the file connectors only if its `plugin.path` names them.
+  const hasFileConnectors =
+    settings.hasFileConnectors ??
+    (settings.fileDirectories.length > 0 ||
+      settings.pluginPath.some((entry) => /connect-file|filestream/i.test(entry)));
   const plugins = new PluginCatalogue([
-    ...builtInPlugins(options.plugins).filter(
-      ({ className }) => settings.hasFileConnectors !== false || !isFileConnector(className),
-    ),
+    ...builtInPlugins(options.plugins).filter(({ className }) => hasFileConnectors || !isFileConnector(className)),
     ...(await pluginsIn(settings.pluginPath, clock, logger)),
   ]);
   for (const role of CONVERTER_ROLES) {
@@ -240,7 +247,7 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
   const hosts = new PluginHosts(
     surroundings,
     profile,
-    configuredProviders(new Map(Object.entries(properties)), providers),
+    configuredProviders(new Map(Object.entries(properties)), confined(providers, settings, logger)),
   );
   const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   failed.catch(() => {});
@@ -253,6 +260,24 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
   return { settings, stores, hosts, failed, root };
 }
 
+/** A provider without `allowed.paths` of its own reads only the files that connectors may name, if the worker lists any. */
+function confined(
+  providers: ConfigProviderFactory,
+  { allowedPaths }: WorkerSettings,
+  logger: Logger,
+): ConfigProviderFactory {
+  return (className, parameters) => {
+    const provider = providers(className, parameters);
+    if (!/\.(File|Directory)ConfigProvider$/.test(className) || parameters.get('allowed.paths')) return provider;
+    if (provider === undefined || allowedPaths.length === 0) {
+      logger.warn({ className }, 'connectors can read all files of the worker: set the parameter allowed.paths');
+      return provider;
+    }
+    const fileOf = (path: string, key: string): string => (className.includes('Directory') ? `${path}/${key}` : path);
+    return { get: (path, key) => allowedPath(fileOf(path, key), allowedPaths) && provider.get(path, key) };
+  };
+}
+
 function checkProfile({ properties, cluster }: WorkerProfile, settings: WorkerSettings): void {
   if (settings.pluginPath.length > 0 && properties['bootstrap.servers'] === undefined)
     throw new ConfigError(
@@ -260,6 +285,11 @@ function checkProfile({ properties, cluster }: WorkerProfile, settings: WorkerSe
       null,
       '',
       'pluginPath needs bootstrap.servers in the option properties, because threads cannot share `kafka`',
+    );
+  if (settings.overrideAllowlist.length > 0 && settings.overridePolicy !== 'Allowlist')
+    throw withoutEffect(
+      taskSettings.overrideAllowlist.kafkaName,
+      `it needs ${taskSettings.overridePolicy.kafkaName}=Allowlist`,
     );
   const [refused] = CLIENT_KINDS.flatMap((kind) =>
     clientErrors(kind, `${kind}.`, withoutPrefix(properties, `${kind}.`)),

@@ -1,9 +1,10 @@
 /** Reads the property file of Kafka's worker, so that a Skarab worker can replace a JVM worker with the same configuration. */
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
-import { kafkaProviders, resolveConfigVariables } from '@skarab/config';
+import { kafkaProviders, misspelledName, resolveConfigVariables } from '@skarab/config';
 import { readSettings } from '@skarab/config/settings';
 import { withoutEffect } from '@skarab/http';
+import { allowedByKafkaOpts, systemProperties } from '@skarab/security';
 import { PropertyCatalogue, type ServiceCode, type ServiceEnvironment } from '@skarab/service';
 import { ConnectServer, type ConnectServerOptions, type Listener } from './connect-server.ts';
 import type { WorkerOptions } from './connect-worker.ts';
@@ -133,9 +134,12 @@ function serverOptionsOf(
       worker.protocol ?? null,
       'must be sessioned with authentication, because workers do not log in to each other',
     );
+  const system = systemProperties(environment.env);
   return {
     ...common,
     ...worker,
+    ownPaths: allowedByKafkaOpts(system, 'file'),
+    allowedOauthUrls: [...(worker.allowedOauthUrls ?? []), ...(allowedByKafkaOpts(system, 'URL') ?? [])],
     advertisedHost: common.advertisedHost ?? advertisedHost,
     advertisedPort,
     advertisedScheme,
@@ -155,7 +159,11 @@ export const serviceCode: ServiceCode<ConnectServerOptions> = {
 
 /** How Kafka's scripts start it: on all interfaces unless `listeners` says otherwise, and standalone if the script is. @internal */
 export function scriptCode(isStandalone: boolean): ServiceCode<ConnectServerOptions> {
-  const optionsOf = (properties: Properties, environment: ServiceEnvironment): ConnectServerOptions =>
-    serverOptionsOf(new Map([['listeners', 'http://:8083'], ...properties]), environment, isStandalone);
+  const optionsOf = (properties: Properties, environment: ServiceEnvironment): ConnectServerOptions => {
+    const meant = properties.keys().find((name) => name === 'rest.host.name' || misspelledName(name, ['listeners']));
+    if (meant !== undefined && !properties.has('listeners') && !/^\s*0\.0\.0\.0\s*$/.test(properties.get(meant)!))
+      throw withoutEffect(meant, 'the worker listens on all interfaces unless listeners is set');
+    return serverOptionsOf(new Map([['listeners', 'http://:8083'], ...properties]), environment, isStandalone);
+  };
   return { ...serviceCode, optionsOf };
 }

@@ -50,14 +50,19 @@ export const taskSettings = {
   headerConverter: text('header.converter', 'org.apache.kafka.connect.storage.SimpleHeaderConverter'),
   /** The directories with npm packages that offer further plugins. */
   pluginPath: list('plugin.path', []),
-  /**
-   * Whether the file source and the file sink exist, with which callers can read and write all files of the worker. By default, they do if the worker listens
-   * on loopback without a login, or if `plugin.path` names the JVM's (`connect-file` or `filestream`).
-   */
+  /** Whether the file source and the file sink exist. By default, they do with `file.connectors.directory`, or if `plugin.path` names the JVM's. */
   hasFileConnectors: restricting<boolean | undefined>({
     ...flag('file.connectors.enable', false),
     fallback: undefined,
   }),
+  /** The directories in which the file source and the file sink may read and write. Symbolic links must not lead out of them. */
+  fileDirectories: restricting(list('file.connectors.directory', [])),
+  /** The directories and files that other settings of connectors may name, such as key stores, certificates and keytabs. */
+  allowedPaths: restricting(list('connector.allowed.paths', [])),
+  /** The addresses that connectors may name, such as `https://api.example.com/v1`, `postgresql://db:5432` or `broker:9092`. By default, all are allowed. */
+  allowedUrls: restricting(list('connector.allowed.urls', [])),
+  /** The exact URLs that connectors may name in `sasl.oauthbearer.*`, or `*`. Those that `KAFKA_OPTS` allows are added. */
+  allowedOauthUrls: restricting(list('connector.allowed.oauthbearer.urls', [])),
   /** The time between two commits of a task's offsets. */
   commitIntervalMs: integer('offset.flush.interval.ms', 60_000),
   /** How long a commit waits for Kafka. The next commit makes up for one that takes longer. */

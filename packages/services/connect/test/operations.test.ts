@@ -110,19 +110,19 @@ test('a dead letter queue with more replicas than there are brokers names its se
   assert.match(herder.status('s').tasks[0]!.trace!, /Lower errors.deadletterqueue.topic.replication.factor/);
 });
 
-test("a worker with a login has the file connectors only if its properties ask for them, as in Kafka's quickstart", async () => {
-  await writeFile(join(directory, 'users'), 'alice: open\n');
-  const login = { 'authentication.method': 'BASIC', 'authentication.users.file': join(directory, 'users') };
-  const config = { 'connector.class': 'FileStreamSource', name: 'f', topic: 't', file: join(directory, 'users') };
-  await using closed = await startServer(login);
-  await assert.rejects(closed.herder.put('f', config), /file.connectors.enable=true/);
+test("a worker has the file connectors only if its properties ask for them, as in Kafka's quickstart", async () => {
+  const config = { 'connector.class': 'FileStreamSource', name: 'f', topic: 't' };
+  const none = { 'file.connectors.directory': '' };
+  await using closed = await startServer(none);
+  await assert.rejects(closed.herder.put('f', config), /switched off.*file.connectors.directory/);
   for (const more of [
     { 'file.connectors.enable': 'true' },
     { 'plugin.path': 'libs/connect-file-4.3.1.jar' },
   ] as object[]) {
     const lines: string[] = [];
-    await using open = await startServer({ ...login, ...more }, { logger: loggerInto(lines) });
+    await using open = await startServer({ ...none, ...more }, { logger: loggerInto(lines) });
     assert.equal((await open.herder.validate(config)).error_count, 0);
+    await assert.rejects(open.herder.validate({ ...config, file: 'any' }), /Add it to file.connectors.directory/);
     assert.doesNotMatch(lines.join(), /plugin.path/);
   }
 });

@@ -85,6 +85,7 @@ export class Workers {
       ...topics,
       ...times,
       groupId: id,
+      hasFileConnectors: true,
       offsetPartitions: 1,
       statusPartitions: 1,
       rebalanceDelayMs: 0,

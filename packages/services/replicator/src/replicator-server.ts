@@ -2,9 +2,9 @@
 import { ConfigError } from '@skarab/base';
 import { ConnectError, httpLeaderPort, httpPropertiesOf, workerOptionsOf, workerRoutes } from '@skarab/connect';
 import type { Properties } from '@skarab/connector';
-import { type HttpEnvironment, type HttpRequest, parseHttpProperties } from '@skarab/http';
+import { type HttpEnvironment, type HttpRequest, parseHttpProperties, withoutEffect } from '@skarab/http';
 import { Service, type ServiceContext, type ServiceLogic, type ServiceOptions } from '@skarab/service';
-import { type Flow, isTrue, workerProperties } from './core/flows.ts';
+import { type Flow, HTTP_PROPERTY, isTrue, workerProperties } from './core/flows.ts';
 import { mapFlows, withResolvedFile } from './replication-file.ts';
 import { Replicator, type ReplicatorOptions } from './replicator.ts';
 
@@ -21,6 +21,8 @@ const INTERNAL_REST = 'dedicated.mode.enable.internal.rest';
 export async function startReplication(options: Options): Promise<Service | Replicator> {
   const file = withResolvedFile(options, (resolved) => resolved);
   const listens = isTrue(file[INTERNAL_REST]) || file['listeners'] !== undefined || options.address !== undefined;
+  const unused = listens ? undefined : Object.keys(file).find((name) => HTTP_PROPERTY.test(name));
+  if (unused !== undefined) throw withoutEffect(unused, 'the replicator has no HTTP server without listeners');
   return listens ? ReplicatorServer.start(file, options) : Replicator.start(options);
 }
 
@@ -28,7 +30,11 @@ class ReplicatorServer extends Service {
   static async start(file: Properties, options: Options): Promise<Service> {
     const { listeners = 'http://:8083', 'rest.advertised.host.name': advertisedHost } = file;
     const isOwn = (name: string): boolean =>
-      name.startsWith('listeners.') || (name.startsWith('ssl.') && /^\s*https/i.test(listeners));
+      name.startsWith('listeners.') ||
+      HTTP_PROPERTY.test(name) ||
+      (/^sasl\.oauthbearer\.(jwks|expected|allow)\./.test(name) &&
+        /bearer/i.test(file['authentication.method'] ?? '')) ||
+      (name.startsWith('ssl.') && /^\s*https/i.test(listeners));
     const own = new Map([...Object.entries(file).filter(([name]) => isOwn(name)), ['listeners', listeners]]);
     const { host, port, ...http } = parseHttpProperties(httpPropertiesOf(own), options);
     const { kafka } = mapFlows(options, (flow, resolved) =>

@@ -17,6 +17,7 @@ import {
   type Herder,
   knownToClients,
   type LeaderPort,
+  serviceCode,
   workerOptionsOf,
 } from '@skarab/connect';
 import { clientProperties, sourceSettings } from '@skarab/connect-mirror/flow';
@@ -28,6 +29,7 @@ import { providerProperties, withFileProvider, withPlaceholders } from './core/f
 import {
   connectorProperties,
   type Flow,
+  ignoredProperties,
   isEnabled,
   nameOfFlow,
   warningsAbout,
@@ -107,6 +109,9 @@ export class Replicator implements AsyncDisposable {
   static async start(options: ReplicatorOptions): Promise<Replicator> {
     const replicator = new Replicator();
     for (const warning of withResolvedFile(options, warningsAbout)) options.logger?.warn({}, warning);
+    withResolvedFile(options, (file) => {
+      for (const name of ignoredProperties(file)) serviceCode.catalogue.checkIgnored(name, file[name]!);
+    });
     const flows = mapFlows(options, (flow, file, unresolved) => {
       const resolved = connectorProperties(file, flow);
       const plugins = [guardedSource(readSettings(sourceSettings, resolved))];

@@ -114,6 +114,7 @@ test('access to the database', async (t) => {
       signal: stop.signal,
       clock: foregroundClock,
       random: systemRandom,
+      resolveFile: (path: string) => path,
       kafka: () => assert.fail(),
     };
     const tasks = Array.fromAsync(

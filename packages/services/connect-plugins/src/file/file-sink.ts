@@ -1,8 +1,10 @@
 /** The connector that appends values to a file, or to the standard output. Source: org.apache.kafka.connect.file.FileStreamSinkTask. */
 import { Buffer } from 'node:buffer';
-import { open } from 'node:fs/promises';
+import { constants, open } from 'node:fs/promises';
 import { defineSink, type SinkRecord, type SinkTask, setting } from '@skarab/connector';
 import { javaText } from '../core/data/java-text.ts';
+
+const { O_APPEND, O_CREAT, O_NOFOLLOW, O_WRONLY } = constants;
 
 const linesOf = (records: readonly SinkRecord[]): string =>
   records.map(({ valueSchema, value }) => `${javaText({ schema: valueSchema, value })}\n`).join('');
@@ -15,7 +17,7 @@ const standardOutput: SinkTask = {
 };
 
 async function appendingTo(file: string): Promise<SinkTask> {
-  const handle = await open(file, 'a').catch((cause: Error) => {
+  const handle = await open(file, O_WRONLY | O_APPEND | O_CREAT | O_NOFOLLOW).catch((cause: Error) => {
     throw new Error(`Couldn't find or create file '${file}' for FileStreamSinkTask: ${cause.message}`, { cause });
   });
   return {
@@ -44,5 +46,5 @@ export const fileSink = defineSink({
     }),
   },
   alterOffsets: () => true,
-  start: ({ settings: { file } }) => (file ? appendingTo(file) : standardOutput),
+  start: ({ settings: { file }, resolveFile }) => (file ? appendingTo(resolveFile(file)) : standardOutput),
 });

@@ -1,6 +1,6 @@
 /** The connector that follows a file, or the standard input, line by line. Source: org.apache.kafka.connect.file.FileStreamSourceTask. */
 import { Buffer } from 'node:buffer';
-import { type FileHandle, open } from 'node:fs/promises';
+import { constants, type FileHandle, open } from 'node:fs/promises';
 import {
   defineSource,
   PermanentError,
@@ -38,7 +38,7 @@ const wait = ({ clock, signal }: Context): Promise<void> => sleep(clock, POLL_IN
 async function openWhenPresent(context: Context, file: string): Promise<FileHandle | undefined> {
   for (let attempt = 0; !context.signal.aborted; attempt++) {
     try {
-      return await open(file);
+      return await open(context.resolveFile(file), constants.O_RDONLY | constants.O_NOFOLLOW);
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
       if (attempt === 0) context.logger.warn({ file }, 'The file does not exist. The task waits until it is created.');

@@ -1,4 +1,5 @@
 /** Joins a format with a registry. `SchemaSerde` registers and loads the schemas, and knows how a record names its schema. */
+import { withDecodingBudget } from '@skarab/base';
 import {
   type Converter,
   type Data,
@@ -135,7 +136,7 @@ export async function openConverter(
       guarded(() => {
         const call = [bytes!, { topic, isKey }, { header }] as const;
         const read = (): Data | Promise<Data> => {
-          const data = readers.deserialize(...call);
+          const data = withDecodingBudget(bytes?.length ?? 0, () => readers.deserialize(...call));
           return header(idHeader) ? data : versions.added(topic, bytes!, data);
         };
         return readers.prepare(...call)?.then(read) ?? read();

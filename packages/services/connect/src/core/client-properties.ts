@@ -11,6 +11,7 @@ export type ClientKind = (typeof CLIENT_KINDS)[number];
 const PRINCIPAL = ['security.protocol', 'sasl.mechanism', 'sasl.jaas.config'];
 /** These properties of a worker concern its group, although clients have properties of the same names. */
 const OF_GROUP = ['group.id', 'session.timeout.ms', 'heartbeat.interval.ms', 'transactional.id'];
+const CREDENTIAL = /^sasl\.(jaas\.config|oauthbearer\.)/;
 export const MAX_INT = 0x7fffffff;
 
 /** Providers are left out, because a connector could read any file with them. */
@@ -51,7 +52,17 @@ export function clientProperties(
   const servers = properties['bootstrap.servers'];
   const address = servers === undefined ? {} : { 'bootstrap.servers': servers };
   const inherited = kind === 'admin' ? ownClientProperties(properties) : address;
-  return knownToClients({ ...inherited, ...defaults, ...withoutPrefix(properties, `${kind}.`), ...overrides });
+  const ofWorker: Properties = { ...inherited, ...defaults, ...withoutPrefix(properties, `${kind}.`) };
+  // A connector that names other brokers must not get the worker's password or token sent to them.
+  const isRedirected =
+    isElsewhere(overrides['bootstrap.servers'], ofWorker['bootstrap.servers']) && settings.allowedUrls.length === 0;
+  const kept = Object.entries(ofWorker).filter(([name]) => !isRedirected || !CREDENTIAL.test(name));
+  return knownToClients({ ...Object.fromEntries(kept), ...overrides });
+}
+
+function isElsewhere(servers: string | undefined, own = ''): boolean {
+  const addressesIn = (text: string): string[] => text.match(/[^\s,]+/g) ?? [];
+  return servers !== undefined && addressesIn(servers).some((address) => !addressesIn(own).includes(address));
 }
 
 /** Returns the consumer group of a sink. */

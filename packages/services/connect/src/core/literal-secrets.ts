@@ -1,14 +1,11 @@
 /** The secrets that a configuration has as they are, without a placeholder. Responses show a mask instead, which a request may send back. */
 
-import { HIDDEN, isSecretName, passwordsIn } from '@skarab/config';
+import { HIDDEN, isAddressName, isSecretSetting, passwordsIn } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 import { ConnectError } from './connect-error.ts';
 import { pluginUses, type WorkerProfile } from './connector-config.ts';
 import { CONNECTOR_TYPES, type PluginCatalogue, type PluginDescription } from './plugin-catalogue.ts';
 import { MIN_SECRET_LENGTH } from './secrets.ts';
-
-/** The settings that say to whom a connector sends its secrets. */
-const ADDRESS = /(^|[._])(host(name)?|port|ur[il]s?|servers|endpoint)$/i;
 
 export class LiteralSecrets {
   readonly #plugins: PluginCatalogue;
@@ -34,8 +31,7 @@ export class LiteralSecrets {
     ]);
     // A URL has the type of a password only because it may contain one.
     return (name, value) =>
-      value !== '' &&
-      (passwordsIn(value).length > 0 || isSecretName(name) || (passwords.has(name) && !name.endsWith('.url')));
+      value !== '' && (isSecretSetting(name, value) || (passwords.has(name) && !name.endsWith('.url')));
   }
 
   /** Returns the names of the literal secrets of a connector, or of one of its tasks, in which they may have other names. */
@@ -47,7 +43,7 @@ export class LiteralSecrets {
       value !== config[name] &&
       moved.some((secret) => secret.length >= MIN_SECRET_LENGTH && value.includes(secret));
     return Object.entries(task)
-      .filter(([, value]) => !this.#placeholders.some((start) => value.includes(start)))
+      .filter(([, value]) => !this.#isOnlyReferenced(value))
       .flatMap(([name, value]) => (isSecret(name, value) || isMoved(name, value) ? name : []));
   }
 
@@ -64,7 +60,8 @@ export class LiteralSecrets {
   restored(given: Properties, stored: Properties | undefined): Properties {
     const [kept, isSecret] = [new Set(stored && this.namesIn(stored)), this.testFor(given)];
     // Other settings may really have this text, such as the replacement of MaskField.
-    const mayBeSecret = (name: string): boolean => kept.has(name) || isSecret(name, HIDDEN) || ADDRESS.test(name);
+    const mayBeSecret = (name: string): boolean =>
+      kept.has(name) || isSecret(name, HIDDEN) || isAddressName(name) || isSecretSetting(name, ':');
     const masked = Object.keys(given).filter((name) => given[name] === HIDDEN && mayBeSecret(name));
     if (masked.length === 0) return given;
     const refusal = (names: readonly string[], reason: string): ConnectError =>
@@ -75,10 +72,16 @@ export class LiteralSecrets {
     const changed = Object.keys({ ...stored, ...config }).find((name) =>
       name === 'connector.class'
         ? this.#connectorOf(stored) !== this.#connectorOf(config)
-        : ADDRESS.test(name) && stored[name] !== config[name],
+        : isAddressName(name) && stored[name] !== config[name],
     );
     if (changed !== undefined) throw refusal(masked, `not while ${changed} changes`);
     return config;
+  }
+
+  /** A value with a placeholder may have a literal secret beside it, such as in a second header. */
+  #isOnlyReferenced(value: string): boolean {
+    if (!this.#placeholders.some((start) => value.includes(start))) return false;
+    return passwordsIn(value.replace(/\$\{[^}]*\}/g, '$')).every((secret) => secret.includes('$'));
   }
 
   #connectorOf(config: Properties): PluginDescription | undefined {

@@ -79,7 +79,7 @@ export class PluginCatalogue {
     if (!types.includes('source'))
       throw new ConfigError(setting, name, `Class ${name} could not be found. Available are: ${available.join(', ')}`);
     const text = isFileConnector(name)
-      ? `The file connectors are switched off, because they reach all files of the worker. To use ${name}, start the worker with file.connectors.enable=true.`
+      ? `The file connectors are switched off. To use ${name}, start the worker with file.connectors.directory=DIRECTORY, or skarab dev with --connect-files DIRECTORY.`
       : `Failed to find any class that implements Connector and which name matches ${name}, available connectors are: ${available.join(', ')}`;
     throw new ConfigError(setting, name, text, text);
   }

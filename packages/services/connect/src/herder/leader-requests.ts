@@ -37,7 +37,8 @@ export class LeaderRequests {
 
   /** `mustBeSigned` demands a signature even if the group's protocol has none. Errors: ConnectError. */
   async receive(request: WorkerRequest, mustBeSigned: boolean): Promise<void> {
-    const { membership, stores, settings } = this.#parts;
+    const { membership, stores, settings, hosts } = this.#parts;
+    if (hosts.isStandalone) throw new ConnectError(403, 'A standalone worker takes no requests from other workers.');
     if (membership.isSessioned || mustBeSigned)
       checkSignature(request, settings.verificationAlgorithms, stores.config.sessionKey);
     await this.#serve(request.kind, request.connector, request.kind === 'tasks' ? parseTasks(request.body) : []);

@@ -13,9 +13,10 @@ import {
 } from '@skarab/connector';
 import { type ClientKind, clientProperties } from '../core/client-properties.ts';
 import { isTask } from '../core/job.ts';
-import { CONNECTOR_TYPES, type PluginCatalogue } from '../core/plugin-catalogue.ts';
+import { CONNECTOR_TYPES, isFileConnector, type PluginCatalogue } from '../core/plugin-catalogue.ts';
 import { type Failure, failureOf } from '../core/restart-policy.ts';
 import { hiding } from '../core/secrets.ts';
+import { resolveFile } from '../plugins/allowlist.ts';
 import { hidingLogger } from './hiding-logger.ts';
 import type { JobSpec, MetricSample, WorkerLink } from './job-contract.ts';
 import { kafkaOf, type Surroundings } from './surroundings.ts';
@@ -139,6 +140,7 @@ export class JobScope {
         gauge: (name, help, read) => this.addMetric('gauge', name, help, read),
         counter: (name, help, read) => this.addMetric('counter', name, help, read),
       },
+      resolveFile: (path) => resolveFile(path, isFileConnector(plugin.className), this.spec.worker.settings),
       kafka: (properties) => kafkaOf(this.#surroundings, properties),
     };
   }

@@ -6,11 +6,12 @@ import { ConnectError } from '../core/connect-error.ts';
 import { pluginUses, type WorkerProfile } from '../core/connector-config.ts';
 import { connectorJob, type Job } from '../core/job.ts';
 import { LiteralSecrets } from '../core/literal-secrets.ts';
-import { type CatalogueEntry, CONNECTOR_TYPES } from '../core/plugin-catalogue.ts';
+import { type CatalogueEntry, CONNECTOR_TYPES, isFileConnector } from '../core/plugin-catalogue.ts';
 import { addPasswords, resolvePlaceholders } from '../core/secrets.ts';
 import type { JobSpec, PluginHost, WorkerLink } from '../job/job-contract.ts';
 import { LocalHost } from '../job/local-host.ts';
 import type { Surroundings } from '../job/surroundings.ts';
+import { checkAllowlist } from './allowlist.ts';
 import { ThreadHost } from './thread-host.ts';
 
 /** It is shorter than the time for which another worker waits for a forwarded request. */
@@ -47,15 +48,21 @@ export class PluginHosts {
     this.#providers = providers;
   }
 
+  get isStandalone(): boolean {
+    return this.#worker.cluster === undefined;
+  }
+
   connectorOf(config: Properties): CatalogueEntry | undefined {
     return this.surroundings.plugins.find(config['connector.class'], CONNECTOR_TYPES);
   }
 
-  /** Replaces the placeholders, whose values may have changed since the last start. Errors: ConfigError if a provider fails. */
+  /** Replaces the placeholders, whose values may have changed since the last start. Errors: ConfigError if a provider fails, or if a file or URL is not allowed. */
   specOf(job: Job, stored: Properties, storedTask?: Properties): JobSpec {
     const secrets = new Map<string, string>();
     const config = resolvePlaceholders(stored, this.#providers, secrets);
     const properties = storedTask === undefined ? config : resolvePlaceholders(storedTask, this.#providers, secrets);
+    const readsFiles = isFileConnector(this.connectorOf(config)?.className ?? '');
+    for (const all of [config, properties]) checkAllowlist(all, readsFiles, this.#worker.settings);
     const isSecret = this.secrets.testFor(config);
     for (const all of [config, properties, this.#worker.properties]) addPasswords(all, isSecret, secrets);
     return { job, config, properties, secrets, worker: this.#worker };

@@ -79,12 +79,11 @@ export function connectRoutes(parts: ApiParts, parse: (text: string) => unknown 
   return (line, summary, shape, handle) => declare(line, summary, { ...shape, acceptsEndSlash: true }, handle);
 }
 
-/** Without a CORS preflight, a web page can make a browser send only other content types, or none. Browsers add the header `Origin`. */
+/** As on the JVM, a body must be JSON. */
 function checkContentType({ method, headers }: HttpRequest): void {
   const type = headers['content-type'];
-  if (method === 'GET' || method === 'HEAD') return;
-  if (type === undefined ? method === 'POST' && headers.origin !== undefined : !/^application\/json\b/i.test(type))
-    throw new HttpError(415, '');
+  if (method === 'GET' || method === 'HEAD' || type === undefined) return;
+  if (!/^application\/json\b/i.test(type)) throw new HttpError(415, '');
 }
 
 /** A request is forwarded at most twice, to the leader and on to the owner of a task. The parameter `forward` counts that, as on the JVM. */

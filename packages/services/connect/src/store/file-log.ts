@@ -1,6 +1,7 @@
 /** The offsets file of a standalone worker. */
-import { open, readFile, rename } from 'node:fs/promises';
+import { open, readFile, rename, rm } from 'node:fs/promises';
 import { ConcurrencyLimit, StateError } from '@skarab/base';
+import { checkOwnership } from '@skarab/base/private-directory';
 import type { TextRecord } from '../core/config-records.ts';
 import { codeOf, messageOf } from '../core/connect-error.ts';
 import { decodeOffsetFile, encodeOffsetFile } from '../core/offset-file-format.ts';
@@ -20,6 +21,7 @@ export class FileLog implements RecordLog {
   /** Reads the file into `table`. Errors: StateError if it exists but cannot be read. */
   static async open(path: string, table: OffsetTable): Promise<FileLog> {
     try {
+      checkOwnership(path);
       for (const [key, value] of decodeOffsetFile(await readFile(path))) table.apply(key, value);
     } catch (error) {
       if (codeOf(error) !== 'ENOENT') throw new StateError(`cannot read the offsets in ${path}: ${messageOf(error)}`);
@@ -32,7 +34,9 @@ export class FileLog implements RecordLog {
     return this.#writes.run(async () => {
       for (const [key, value] of records) this.#table.apply(key, value);
       const temporary = `${this.#path}.tmp`;
-      const file = await open(temporary, 'w');
+      // In a directory such as /tmp, another user may have put a symbolic link there.
+      await rm(temporary, { force: true });
+      const file = await open(temporary, 'wx', 0o600);
       try {
         await file.writeFile(encodeOffsetFile(this.#table.records()));
         await file.sync();

@@ -50,6 +50,12 @@ export interface ConnectorContext<Table extends PluginSettings> extends PluginCo
   readonly metrics: PluginMetrics;
   /** Returns a Kafka cluster from the properties of Java clients, for connectors whose other system is Kafka. Errors: `ConfigError`. */
   kafka(properties: Properties): Kafka;
+  /**
+   * Returns the path to open for a file that a setting names, with its symbolic links resolved. Call it each time before you open the file.
+   *
+   * @throws ConfigError if the worker's `connector.allowed.paths` does not cover it.
+   */
+  resolveFile(path: string): string;
 }
 
 /** A reason why a configuration cannot work. */

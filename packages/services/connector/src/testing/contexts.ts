@@ -63,6 +63,7 @@ export function connectorContext<Table extends PluginSettings>(
     signal,
     random: options.random ?? seededRandom(1),
     metrics: { gauge: add, counter: add },
+    resolveFile: (path) => path,
     kafka: options.kafka ?? withoutKafka,
   };
 }

@@ -1,5 +1,5 @@
 /** Keeps the passwords of `mm2.properties` out of the config topic: connectors get placeholders, which each process resolves from its own file. */
-import { type ConfigProviderFactory, isSecretName, providerDefinitions } from '@skarab/config';
+import { type ConfigProviderFactory, isSecretSetting, providerDefinitions } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 
 const NAME = 'mm2';
@@ -11,7 +11,7 @@ export function withPlaceholders(file: Properties): Properties {
   const isLiteral = (value: string): boolean => !own.some((start) => value.includes(start));
   const entries = Object.entries(file).map(([name, value]) => [
     name,
-    isSecretName(name) && isLiteral(value) ? `\${${NAME}:${name}}` : value,
+    isSecretSetting(name, value) && isLiteral(value) ? `\${${NAME}:${name}}` : value,
   ]);
   return Object.fromEntries(entries);
 }

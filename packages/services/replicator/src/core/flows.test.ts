@@ -99,18 +99,20 @@ test('replaces passwords with placeholders, and keeps those of the file', () => 
 test('warns of properties of a flow or a cluster that reach nothing, and if no flow is enabled', () => {
   const file = fileOf(`
     A->B.enabled = true # active
-    A->B.topic = orders
-    A->B.topics.blacklist = private
+    A->B.other = 1
     A->B.producer.override.linger.ms = 1
     A->B.transforms.x.type = X
-    A.topics = orders
     A.consumer.isolation.level = read_committed`);
   assert.deepEqual(warningsAbout(file), [
-    'A->B.topic has no effect',
-    'A->B.topics.blacklist has no effect, as in Kafka 4: rename it to A->B.topics.exclude',
-    'A.topics has no effect',
+    'A->B.other has no effect',
     'No flow is enabled, so nothing is copied. Add a line such as: A->B.enabled = true',
   ]);
+});
+
+test('a filter without effect prevents the start, because more would be copied', () => {
+  assert.throws(() => warningsAbout(fileOf('A->B.topics.blacklist = private')), /Rename it to A->B.topics.exclude/);
+  for (const name of ['A->B.topic', 'A.topics', 'A->C.topics.exclude', 'groups.whitelist'])
+    assert.throws(() => warningsAbout(fileOf(`${name} = orders`)), /more would be copied/, name);
 });
 
 test('enables a flow and prevents a cycle by the values of placeholders', () => {

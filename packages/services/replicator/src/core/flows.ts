@@ -22,6 +22,9 @@ const FOR_CONNECTORS =
 const FOR_ONE_FLOW =
   /^(source|target|consumer|producer|admin|transforms|predicates|(key|value|header)\.converter|topic\.creation|exactly\.once(?!\.source)|transaction|offsets\.storage|task\.restart)\./;
 const FOR_PROGRAM = /^(clusters$|dedicated\.mode\.enable\.internal\.rest$|listeners|rest\.advertised\.)/;
+/** The properties of the HTTP server that all services have. */
+export const HTTP_PROPERTY =
+  /^(authentication\.(method|realm|users\.file|roles|scopes)|allowed\.hosts|trusted\.proxies|rest\.extension\.classes)$/;
 const SETTINGS = new Set(plugins.flatMap(({ settings }) => Object.keys(settings)));
 
 const picked = (properties: Properties, isWanted: (name: string) => boolean): Properties =>
@@ -110,7 +113,10 @@ export function workerProperties(file: Properties, flow: Flow): Properties {
     'producer.max.request.size': String(8 * 1024 * 1024),
     ...clusterProperties(file, target),
     ...picked(file, (name) => FOR_WORKERS.test(name)),
-    // As on the JVM, whoever writes the file may override any property of a client.
+    // As on the JVM, whoever writes the file may override any property of a client, and name any file or URL.
+    'connector.allowed.paths': '/',
+    'connector.allowed.urls': '*',
+    'connector.allowed.oauthbearer.urls': '*',
     'connector.client.config.override.policy': 'All',
   };
 }
@@ -170,10 +176,28 @@ export function ignoredProperties(file: Properties): string[] {
   const isKnown = (name: string): boolean =>
     SETTINGS.has(name) ||
     isConnectionProperty(name) ||
-    [FOR_WORKERS, FOR_CONNECTORS, FOR_PROGRAM].some((one) => one.test(name)) ||
+    [FOR_WORKERS, FOR_CONNECTORS, FOR_PROGRAM, HTTP_PROPERTY].some((one) => one.test(name)) ||
     after(flows, name).some((rest) => SETTINGS.has(rest) || FOR_CONNECTORS.test(rest) || FOR_ONE_FLOW.test(rest)) ||
     after(clusters, name).some((rest) => !SETTINGS.has(rest));
   return Object.keys(file).filter((name) => !isKnown(name));
+}
+
+/** A filter without effect would copy what it was meant to keep in its cluster. Errors: ConfigError. */
+function checkExclusion(name: string, value: string): void {
+  const renamed = name.replace(/(topics|groups|config\.properties)\.blacklist$/, '$1.exclude');
+  const isFilter =
+    /(^|[.>])(topics?|groups?)([._-](exclu\w*|(black|white|block|allow|deny)list|include|regex|pattern))?$/i.test(name);
+  if (value.trim() === '' || (!isFilter && renamed === name)) return;
+  const advice =
+    renamed === name
+      ? 'Write SOURCE->TARGET.topics, .topics.exclude, .groups or .groups.exclude'
+      : `Rename it to ${renamed}`;
+  throw new ConfigError(
+    name,
+    null,
+    '',
+    `${name} would have no effect, and more would be copied than it seems. ${advice}.`,
+  );
 }
 
 /** Returns what the user should know about a file that can run. Errors: ConfigError. */
@@ -187,8 +211,8 @@ export function warningsAbout(file: Properties): string[] {
       'Each line of a key or certificate but the last must end with a backslash',
     );
   const warnings = ignoredProperties(file).map((name) => {
-    const renamed = name.replace(/(topics|groups|config\.properties)\.blacklist$/, '$1.exclude');
-    return `${name} has no effect${renamed === name ? '' : `, as in Kafka 4: rename it to ${renamed}`}`;
+    checkExclusion(name, file[name]!);
+    return `${name} has no effect`;
   });
   const aliases = aliasesIn(file);
   if (aliases.some((source) => aliases.some((target) => isEnabled(file, { source, target })))) return warnings;

@@ -25,6 +25,7 @@ services:
         until nc -z kafka 9092; do sleep 1; done
         sed -i s/localhost:9092/kafka:9092/ config/connect-distributed.properties
         echo plugin.path=/opt/kafka/libs/connect-file-4.3.1.jar >>config/connect-distributed.properties
+        echo file.connectors.directory=/tmp >>config/connect-distributed.properties
         echo 'a line' >/tmp/input.txt
         until wget -q -O - --header 'Content-Type: application/json' --post-file /source.json http://localhost:8083/connectors; do sleep 1; done &
         exec bin/connect-distributed.sh config/connect-distributed.properties

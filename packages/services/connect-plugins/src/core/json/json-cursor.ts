@@ -32,6 +32,11 @@ export class JsonCursor {
     this.#text = text;
   }
 
+  /** The length of the whole text. */
+  get textLength(): number {
+    return this.#text.length;
+  }
+
   /** Returns the kind of the next value. */
   peek(): JsonKind {
     return KINDS[this.#skipSpace()] ?? this.#fail('a value');

@@ -1,5 +1,6 @@
 /** Reads values as JsonConverter does, except that a value of the wrong type is an error, where the JVM makes it 0, false or null. */
 import { Buffer } from 'node:buffer';
+import { addDecodedSize, decodedSizeOf, withDecodingBudget } from '@skarab/base';
 import {
   DataError,
   Decimal,
@@ -54,7 +55,9 @@ export class JsonReader {
 
   /** Reads the next value. */
   read(schema: Schema | undefined, cursor: JsonCursor): unknown {
-    return schema === undefined ? schemaless(cursor) : this.#readerOf(schema)(cursor);
+    return schema === undefined
+      ? schemaless(cursor)
+      : withDecodingBudget(cursor.textLength, () => this.#readerOf(schema)(cursor));
   }
 
   #compile(schema: Schema, field: string | undefined): Read {
@@ -125,9 +128,11 @@ export class JsonReader {
       label: [quoted(field.name), ':'].join(''),
       read: this.#compile(field.schema, field.name),
     }));
+    const size = decodedSizeOf(fields);
     const byName = new Map(fields.map((field) => [field.name, field]));
     return (cursor, kind) => {
       if (kind !== 'OBJECT') return undefined;
+      addDecodedSize(size);
       const struct: Fields = {};
       // Fields nearly always come in the order of the schema, and then their names need not be read.
       let next = 0;

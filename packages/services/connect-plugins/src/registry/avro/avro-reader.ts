@@ -1,4 +1,5 @@
 /** Maps an Avro type to the Connect schema that Confluent's converter gives it, and to a function that reads its values. Source: io.confluent.connect.avro.AvroData. */
+import { addDecodedSize, decodedSizeOf } from '@skarab/base';
 import {
   DataError,
   Decimal,
@@ -95,6 +96,14 @@ function mapOf(keys: Mapped, values: Mapped): Mapped {
   };
 }
 
+/** `size` is what the schema adds to each value, in bytes. */
+function sized(size: number, read: Read): Read {
+  return (input) => {
+    addDecodedSize(size);
+    return read(input);
+  };
+}
+
 function choice(reads: readonly Read[]): Read {
   return (input) => {
     const read = reads[input.int()];
@@ -188,7 +197,10 @@ export class AvroTypeMapper {
       [ENUM]: fullName,
       ...textsOf(symbols.map((symbol) => [`${ENUM}.${symbol}`, symbol])),
     };
-    return { schema: schemaOf.string({ parameters }), read: choice(symbols.map((symbol) => () => symbol)) };
+    return {
+      schema: schemaOf.string({ parameters }),
+      read: choice(symbols.map((symbol) => sized(symbol.length, () => symbol))),
+    };
   }
 
   #record(type: AvroRecord): Mapped {
@@ -197,10 +209,12 @@ export class AvroTypeMapper {
       [RECORD_DOC, type.doc] as const,
       ...type.fields.map(({ name, doc }) => [FIELD_DOC + name, doc] as const),
     ];
+    const size = decodedSizeOf(fields);
     const struct = schemaOf.struct(fields.map(({ name, schema }) => ({ name, schema })));
     return {
       schema: this.#mapping.hasMetadata === false ? struct : withDetails(struct, { parameters: textsOf(docs) }),
       read(input) {
+        addDecodedSize(size);
         const value: Fields = {};
         for (const { name, read } of fields) setField(value, name, read(input));
         return value;
@@ -233,12 +247,13 @@ export class AvroTypeMapper {
         'Multiple union schemas map to the Connect union field name. Set enhanced.avro.schema.support=true.',
       );
     const fields = members.map(({ name, schema }) => ({ name, schema: { ...schema, optional: true } }));
+    const size = decodedSizeOf(members);
     const nulls = Object.fromEntries(members.map(({ name }) => [name, null]));
     return {
       schema: withDetails(schemaOf.struct(fields, { name: UNION }), { optional }),
       read: choice(
-        mapped.map(
-          (member) => (input) => (member === undefined ? null : { ...nulls, [member.name]: member.read(input) }),
+        mapped.map((member) =>
+          member === undefined ? () => null : sized(size, (input) => ({ ...nulls, [member.name]: member.read(input) })),
         ),
       ),
     };

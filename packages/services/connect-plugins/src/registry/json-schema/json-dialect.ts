@@ -1,4 +1,5 @@
 /** Where the values of the converter for JSON Schema differ from JsonConverter's: in unions, and in maps whose keys are not required strings. */
+import { addDecodedSize, decodedSizeOf } from '@skarab/base';
 import { DataError, type MapSchema, type Schema, type StructSchema, schemaOf } from '@skarab/connector';
 import { type Entry, inHashOrder } from '../../core/data/hash-order.ts';
 import { type Fields, fieldOf } from '../../core/data/values.ts';
@@ -43,7 +44,9 @@ export const readerDialect: ReaderDialect = (schema, compile) => {
   if (isUnion(schema)) {
     const branches = schema.fields.map((field) => ({ ...field, read: compile(field.schema) }));
     const nulls = Object.fromEntries(branches.map(({ name }) => [name, null]));
+    const size = decodedSizeOf(branches);
     return (cursor, kind) => {
+      addDecodedSize(size);
       const text = cursor.skip();
       const inner = new JsonCursor(text);
       const names = new Set(kind === 'OBJECT' ? members(inner, () => inner.skip()).map(([name]) => name) : []);

@@ -3,6 +3,7 @@ import { Buffer } from 'node:buffer';
 import { type DescEnum, type DescField, type DescMessage, getOption, type ScalarType } from '@bufbuild/protobuf';
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt';
+import { addDecodedSize, decodedSizeOf } from '@skarab/base';
 import { DataError, type Field, LogicalType, type PrimitiveType, type Schema, schemaOf } from '@skarab/connector';
 import { ProtobufSchema } from '@skarab/schemas';
 import { type Entry, inHashOrder } from '../../core/data/hash-order.ts';
@@ -158,10 +159,13 @@ export class MessageMapper {
       return [{ name, schema: { ...schema, optional: true }, pick }];
     });
     const columns = [...unions, ...message.fields.filter((field) => field.oneof === undefined).map(columnOf)];
-    const read = slotsReader(slots);
+    const [read, size] = [slotsReader(slots), decodedSizeOf(message.fields)];
     return {
       schema: structOf(columns, this.#nameOf(message)),
-      read: (reader, end) => structValue(columns, read(reader, end)),
+      read(reader, end) {
+        addDecodedSize(size);
+        return structValue(columns, read(reader, end));
+      },
     };
   }
 
@@ -224,7 +228,9 @@ export class MessageMapper {
       schema: schemaOf.string(details),
       read(reader) {
         const number = reader.int32();
-        return symbols.value[number]?.name ?? `UNKNOWN_ENUM_VALUE_${symbols.name}_${number}`;
+        const name = symbols.value[number]?.name ?? `UNKNOWN_ENUM_VALUE_${symbols.name}_${number}`;
+        addDecodedSize(name.length);
+        return name;
       },
     };
   }

@@ -1,0 +1,118 @@
+/**
+ * The files and URLs that the configuration of a connector may name.
+ *
+ * The author of a connector is not the operator of the worker. Without this check, a key store, an assertion file or a
+ * token endpoint would let him read the worker's files and send them anywhere (CVE-2025-27817).
+ */
+import { fileURLToPath } from 'node:url';
+import { ConfigError } from '@skarab/base';
+import { allowedPath } from '@skarab/config';
+import type { Properties } from '@skarab/connector';
+import { parseJaasConfig } from '@skarab/security';
+import { type TaskSettings, taskSettings } from '../worker-settings.ts';
+
+type Allowlist = keyof Pick<TaskSettings, 'allowedPaths' | 'fileDirectories' | 'allowedUrls' | 'allowedOauthUrls'>;
+
+/** A file or an address that a setting names, and the list that must have it. */
+interface Resource {
+  readonly setting: string;
+  readonly list: Allowlist;
+  readonly value: string;
+}
+
+/** These also match with any prefix, such as that of a converter, a client or a mirrored cluster. */
+const FILE = /\.(location|file|filename)$|(^|\.)(keytab|ticketCache|sslrootcert|sslcert|sslkey)$/i;
+const OAUTH_URL = /(^|\.)sasl\.oauthbearer\.\w+\.endpoint\.url$/;
+const ADDRESS = /(^|[._])(ur[il]s?|endpoint|host(name)?|servers)$/i;
+
+/** Returns the files and addresses that a configuration names. */
+export function resourcesIn(config: Properties, isFileConnector: boolean): Resource[] {
+  return Object.entries(config).flatMap(([setting, text]) => {
+    if (isFileConnector && setting === 'file')
+      return text.trim() ? [{ setting, list: 'fileDirectories', value: text.trim() }] : [];
+    return resourcesOf(setting, text).map(([list, value]) => ({ setting, list, value }));
+  });
+}
+
+function resourcesOf(name: string, text: string): [Allowlist, string][] {
+  const value = text.trim();
+  if (value === '') return [];
+  if (name.endsWith('jaas.config')) return loginOptionsOf(value).flatMap((option) => resourcesOf(...option));
+  // Some readers trim a path and others do not, so both spellings must be allowed.
+  if (FILE.test(name)) return isPath(name, value) ? [...new Set([value, text])].map(asFile) : [];
+  if (OAUTH_URL.test(name)) return [['allowedOauthUrls', value]];
+  if (!ADDRESS.test(name)) return [];
+
+  // A comma separates the addresses of a list, but may also be a part of one URL.
+  const addresses = name.endsWith('servers') ? value.split(',') : value.split(/,(?=\s*\w+:\/\/)/);
+  return [...new Set([value.includes('://') ? value : addresses[0]!, ...addresses])].flatMap(resourcesOfAddress);
+}
+
+function resourcesOfAddress(address: string): [Allowlist, string][] {
+  const url = urlOf(address);
+  if (url?.protocol === 'file:') return [['allowedPaths', url.host === '' ? fileURLToPath(url) : address]];
+  const files = [...(url?.searchParams ?? [])].filter(([name, value]) => /^ssl/.test(name) && FILE.test(name) && value);
+  return [['allowedUrls', address.trim()], ...files.map(([, path]) => asFile(path))];
+}
+
+const asFile = (path: string): [Allowlist, string] => ['allowedPaths', path.replace(/^FILE:/, '')];
+
+/** MirrorMaker has a `location` that names a cluster, and other plugins have switches whose names end in `file`. */
+const isPath = (name: string, value: string): boolean =>
+  !name.endsWith('.topic.location') && !/^(true|false)$/i.test(value);
+
+/** A client refuses a configuration that cannot be parsed, before it reads anything. */
+function loginOptionsOf(text: string): [string, string][] {
+  try {
+    return [...parseJaasConfig(text).options];
+  } catch {
+    return [];
+  }
+}
+
+/** An address without a scheme, such as that of a broker, gets the scheme `tcp`. */
+function urlOf(address: string): URL | null {
+  const text = address.trim().replace(/^jdbc:/, '');
+  return URL.parse(/^(file:|[\w+.-]+:\/\/|https?:)/i.test(text) ? text : `tcp://${text}`);
+}
+
+/** A URL must have the scheme, host and port of an entry, and continue its path. A bare address needs only its host. */
+function isBelow(url: URL | null, entry: string): boolean {
+  const allowed = urlOf(entry);
+  if (entry === '*' || url === null || allowed === null) return entry === '*';
+  if (url.protocol === 'tcp:') return url.hostname === allowed.hostname && ['', allowed.port].includes(url.port);
+  const isInside = `${url.pathname}/`.startsWith(allowed.pathname.replace(/\/?$/, '/'));
+  return url.protocol === allowed.protocol && url.host === allowed.host && isInside;
+}
+
+function isAllowed({ list, value }: Resource, settings: TaskSettings): boolean {
+  const entries = settings[list];
+  if (list === 'allowedPaths' || list === 'fileDirectories') return allowedPath(value, entries) !== undefined;
+  if (list === 'allowedOauthUrls') return entries.includes(value) || entries.includes('*');
+  return entries.length === 0 || entries.some((entry) => isBelow(urlOf(value), entry));
+}
+
+/** The value is not quoted, because a placeholder may have filled it with a secret. */
+function refusalOf({ setting, list }: Pick<Resource, 'setting' | 'list'>): ConfigError {
+  const what = list.endsWith('Urls') ? 'an address' : 'a file';
+  const text = `${setting} names ${what} that is not allowed. Add it to ${taskSettings[list].kafkaName} of the worker.`;
+  return new ConfigError(setting, null, text, text);
+}
+
+/** @throws ConfigError for the first setting that names a file or an address that the worker does not allow. */
+export function checkAllowlist(config: Properties, isFileConnector: boolean, settings: TaskSettings): void {
+  const refused = resourcesIn(config, isFileConnector).find((resource) => !isAllowed(resource, settings));
+  if (refused !== undefined) throw refusalOf(refused);
+}
+
+/**
+ * Returns a path without its symbolic links, which may have changed since the configuration was checked.
+ *
+ * @throws ConfigError if the worker does not allow it.
+ */
+export function resolveFile(path: string, isFileConnector: boolean, settings: TaskSettings): string {
+  const list = isFileConnector ? 'fileDirectories' : 'allowedPaths';
+  const resolved = allowedPath(path, settings[list]);
+  if (resolved === undefined) throw refusalOf({ setting: 'file', list });
+  return resolved;
+}

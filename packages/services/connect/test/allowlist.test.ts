@@ -1,0 +1,144 @@
+/** What the author of a connector can reach through its configuration. */
+import assert from 'node:assert/strict';
+import { mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { resolveSettings } from '@skarab/config/settings';
+import { startBroker } from '@skarab/testing';
+import { clientProperties } from '../src/core/client-properties.ts';
+import { resourcesIn } from '../src/plugins/allowlist.ts';
+import { builtInPlugins } from '../src/plugins/built-in-plugins.ts';
+import { taskSettings } from '../src/worker-settings.ts';
+import { serversOf, statesOf, until } from './workers.ts';
+
+const broker = await startBroker({ topics: ['t'] });
+const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'allowlist-'));
+after(() => broker.close().then(remove));
+const startServer = serversOf(broker);
+
+const [KEYS, DATA, PRIVATE] = [`${root}/keys`, `${root}/data`, `${root}/private`];
+for (const directory of [KEYS, DATA]) {
+  mkdirSync(directory);
+  symlinkSync(PRIVATE, `${directory}/link`);
+}
+writeFileSync(PRIVATE, 'password=of-the-worker\n');
+const CONFINED = { 'connector.allowed.paths': KEYS, 'file.connectors.directory': DATA };
+const HTTP = { name: 'c', 'connector.class': 'HttpSink', topics: 't', 'http.url': 'http://127.0.0.1:1/' };
+
+/** Each way in which a setting can name a file. */
+const settingsFor = (path: string): Record<string, string> => ({
+  'http.ssl.keystore.location': path,
+  'value.converter.schema.registry.ssl.truststore.location': path,
+  'producer.override.sasl.oauthbearer.assertion.file': path,
+  'source.cluster.sasl.oauthbearer.assertion.private.key.file': path,
+  'admin.override.sasl.jaas.config': `Module required keyTab="${path}";`,
+  'consumer.override.sasl.jaas.config': `Module required ticketCache="FILE:${path}";`,
+  'target.cluster.sasl.jaas.config': `Module required ssl.keystore.location="${path}";`,
+  'database.sslrootcert': path,
+  'connection.url': `jdbc:postgresql://db/shop?ssl%6Bey=${encodeURIComponent(path)}`,
+  'any.url': `file://${path}`,
+});
+
+test('a connector names only files within the allowed paths, with symbolic links resolved', async () => {
+  await using server = await startServer(CONFINED);
+  for (const path of [PRIVATE, `${KEYS}/link`, `${KEYS}/../private`, `${DATA}/other`])
+    for (const [name, value] of Object.entries(settingsFor(path)))
+      await assert.rejects(server.herder.validate({ ...HTTP, [name]: value }), /connector.allowed.paths/, value);
+  await server.herder.validate({ ...HTTP, ...settingsFor(`${KEYS}/store`) });
+  for (const file of [PRIVATE, `${DATA}/link`, `${KEYS}/store`])
+    await assert.rejects(
+      server.herder.put('c', { 'connector.class': 'FileStreamSink', topics: 't', file }),
+      /file.connectors.directory/,
+    );
+});
+
+test('each setting of a built-in plugin that is described as a file is checked', () => {
+  const files = builtInPlugins().flatMap(({ settings }) =>
+    Object.entries(settings).flatMap(([name, { documentation }]) => (/^The file\b/.test(documentation) ? name : [])),
+  );
+  assert.ok(files.length > 8);
+  for (const name of files) assert.equal(resourcesIn({ [name]: '/a' }, true).length, 1, name);
+});
+
+test('a file source does not follow a link that appears while it waits for its file', async (t) => {
+  await using server = await startServer(CONFINED);
+  await server.herder.put('late', { 'connector.class': 'FileStreamSource', topic: 't', file: `${DATA}/late` });
+  await until(t, () => statesOf(server.herder, 'late') === 'RUNNING RUNNING');
+  symlinkSync(PRIVATE, `${DATA}/late`);
+  await until(
+    t,
+    async () => statesOf(server.herder, 'late') === 'RUNNING FAILED' || (await broker.messages('t')).length,
+  );
+  assert.deepEqual(await broker.messages('t'), []);
+});
+
+test('a token endpoint must be listed, and other addresses once there is a list', async () => {
+  const token = 'producer.override.sasl.oauthbearer.token.endpoint.url';
+  await using open = await startServer();
+  await assert.rejects(open.herder.validate({ ...HTTP, [token]: 'http://a/' }), /connector.allowed.oauthbearer.urls/);
+  await using server = await startServer({
+    'connector.allowed.urls': 'https://api.example/v1,broker:9092',
+    'connector.allowed.oauthbearer.urls': 'https://login.example/token',
+  });
+  const allowed = { ...HTTP, 'http.url': 'https://api.example/v1/a', [token]: 'https://login.example/token' };
+  await server.herder.validate({ ...allowed, 'a.bootstrap.servers': 'broker:9092' });
+  for (const [name, value] of [
+    ['http.url', 'https://api.example/v10'],
+    ['http.url', 'https://api.example/v1/../admin'],
+    ['http.url', 'https://api.example@evil.example/v1'],
+    ['value.converter.schema.registry.url', 'https://api.example/v1,http://evil.example'],
+    ['a.bootstrap.servers', 'broker:9092,evil:9092'],
+    ['database.hostname', 'evil'],
+  ])
+    await assert.rejects(server.herder.validate({ ...allowed, [name!]: value! }), /connector.allowed.urls/, value);
+});
+
+test('a provider without paths of its own is confined to the allowed ones, and a misplaced restriction stops the start', async () => {
+  const provider = {
+    'config.providers': 'file',
+    'config.providers.file.class': 'org.apache.kafka.common.config.provider.FileConfigProvider',
+  };
+  writeFileSync(`${KEYS}/tasks`, 'password=1\n');
+  await using server = await startServer({ ...CONFINED, ...provider });
+  const errorsWith = async (path: string) =>
+    (await server.herder.validate({ ...HTTP, 'tasks.max': `$\{file:${path}:password}` })).error_count;
+  writeFileSync(`${root}/tasks`, 'password=1\n');
+  assert.deepEqual([await errorsWith(`${KEYS}/tasks`), await errorsWith(`${root}/tasks`)], [0, 1]);
+  for (const name of ['file.allowed.paths', 'files.param.allowed.paths', 'file.param.allowlist'])
+    await assert.rejects(startServer({ ...provider, [`config.providers.${name}`]: KEYS }), /allow/, name);
+  await assert.rejects(startServer({ 'connector.client.config.override.allowlist': 'acks' }), /no effect/);
+});
+
+test("the worker's login is not sent to brokers that a connector chooses", () => {
+  const properties = { 'bootstrap.servers': 'a:1,b:1', 'sasl.jaas.config': 'secret' };
+  const worker = { properties, settings: resolveSettings(taskSettings, {}), cluster: undefined };
+  const loginAt = (servers: string) =>
+    clientProperties('admin', { 'admin.override.bootstrap.servers': servers }, worker)['sasl.jaas.config'];
+  assert.deepEqual([loginAt('b:1'), loginAt('b:1,evil:1')], ['secret', undefined]);
+});
+
+test('a standalone worker takes no configurations of tasks', async () => {
+  await using server = await startServer({}, { offsetFile: `${root}/offsets` });
+  await server.herder.put('c', HTTP);
+  const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body: JSON.stringify([HTTP]) };
+  assert.equal((await fetch(`${server.url}/connectors/c/tasks`, request)).status, 403);
+});
+
+test('keys in headers and tokens in URLs are in no response, and survive an update', async () => {
+  await using server = await startServer();
+  for (const secret of [
+    { 'http.headers.additional': 'Accept:a, X-Tenant:s3cr3t' },
+    { 'http.url': 'http://127.0.0.1:1/hooks/s3cr3t' },
+    { 'http.url': 'http://127.0.0.1:1/?t=s3cr3t' },
+  ]) {
+    const { info } = await server.herder.put('c', { ...HTTP, ...secret });
+    await server.herder.put('c', info.config);
+    const paths = ['', '/config', '/tasks', '/status'].map((path) => `${server.url}/connectors/c${path}`);
+    const texts = await Promise.all(paths.map(async (url) => (await fetch(url)).text()));
+    assert.doesNotMatch(JSON.stringify([info, texts]), /s3cr3t/);
+  }
+  const invalid = await server.herder.validate({ ...HTTP, 'http.headers.additional': 'Bad Name:s3cr3t,X:1' });
+  assert.equal(invalid.error_count, 1);
+  assert.doesNotMatch(JSON.stringify(invalid), /s3cr3t/);
+});
