@@ -16,7 +16,7 @@ test('dev --all --demo has a shop with a group that lags, and the console reache
   const command = ['--', process.execPath, '-e', 'console.log(process.env.CONSOLE_URL); process.stdin.resume()'];
   const child = spawn(
     join(import.meta.dirname, '../../bin/skarab'),
-    ['dev', '--all', '--demo', '--rebalancer', ...command],
+    ['dev', '--all', '--demo', '--rebalancer', '--connect-files', directory.path, ...command],
     { stdio: ['pipe', 'pipe', 'inherit'] },
   );
   t.after(() => child.kill('SIGKILL'));

@@ -6,18 +6,18 @@
  * Commands load the server's packages on demand, and Node caches the compiled code between starts.
  */
 
-import { enableCompileCache } from 'node:module';
 import type { Dialog, Program } from '@skarab/command-line';
 import { KAFKA_TOOLS } from '@skarab/kafka-tools';
 import manifest from '../package.json' with { type: 'json' };
 import { loadCommands } from './commands/load-commands.ts';
+import { enablePrivateCompileCache } from './compile-cache.ts';
 import { endRequest } from './end-request.ts';
 import { reportFault } from './fault-handler.ts';
 import { HOST_NODE_COMMAND } from './host/messages.ts';
 import { splitLines } from './input-lines.ts';
 import { loadStartNode } from './node/load-on-demand.ts';
 
-enableCompileCache();
+enablePrivateCompileCache();
 process.on('uncaughtException', (error) => {
   // A running node has its own listener (stray-faults.ts) and usually survives the error.
   if (process.listenerCount('uncaughtException') > 1) return;

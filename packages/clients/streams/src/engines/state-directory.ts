@@ -8,6 +8,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { DatabaseSync } from 'node:sqlite';
 import { type Random, StorageError } from '@skarab/base';
+import { checkOwnership, privateDirectory } from '@skarab/base/private-directory';
 import type { ProcessIdentity } from './engine.ts';
 import { newIdentity } from './memory-engine.ts';
 import { openSqlite } from './open-sqlite.ts';
@@ -22,9 +23,20 @@ const MAX_DIRECTORIES = 256;
 const SQLITE_BUSY = 5;
 const DAMAGES = [11, 26];
 
+/** Returns the directory for applications that name none. Errors: `StorageError`. */
+export function defaultStateDirectory(): string {
+  try {
+    return privateDirectory('skarab-streams');
+  } catch (error) {
+    const { code = 'EIO', message } = error as NodeJS.ErrnoException;
+    throw new StorageError('', code, `cannot keep state: ${message} (set stateDirectory)`, error);
+  }
+}
+
 /** Errors: `StorageError`. */
 export function lockDirectory(parent: string, random: Random): StateDirectory {
   try {
+    checkOwnership(parent, { claim: true });
     for (let number = 0; number < MAX_DIRECTORIES; number++) {
       const directory = tryLock(join(parent, String(number)), random, true);
       if (directory !== undefined) return directory;

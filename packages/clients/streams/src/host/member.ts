@@ -1,5 +1,4 @@
 /** One process of an application: builds its parts, starts them, and ends them in order. */
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { KafkaError, StorageError, withDeadline } from '@skarab/base';
 import type { ClientMetric, Cluster, ConsumerOptions, ProducerOptions } from '@skarab/client';
@@ -9,6 +8,7 @@ import type { Plan } from '../core/topology/plan.ts';
 import type { Engine } from '../engines/engine.ts';
 import { MemoryEngine } from '../engines/memory-engine.ts';
 import { SqliteEngine } from '../engines/sqlite-engine.ts';
+import { defaultStateDirectory } from '../engines/state-directory.ts';
 import { GlobalTables } from './global-tables.ts';
 import { GroupSession } from './group-session.ts';
 import { InputReader } from './input-reader.ts';
@@ -189,13 +189,10 @@ export class Member {
 
 /** An application without stores uses its directory only to get its tasks back at once after a crash, and also runs where it has none. */
 function openEngine(plan: Plan, config: StreamsConfig, context: ClientContext): Engine {
-  const {
-    engine,
-    applicationId,
-    stateDirectory = join(tmpdir(), `skarab-streams-${process.getuid?.() ?? 'user'}`),
-  } = config;
+  const { engine, applicationId, stateDirectory } = config;
   try {
-    if (engine === 'sqlite') return new SqliteEngine(join(stateDirectory, applicationId), context);
+    if (engine === 'sqlite')
+      return new SqliteEngine(join(stateDirectory ?? defaultStateDirectory(), applicationId), context);
   } catch (error) {
     const hasStores = plan.globalStores.length > 0 || plan.subtopologies.some(({ stores }) => stores.length > 0);
     if (hasStores || !(error instanceof StorageError)) throw error;

@@ -5,6 +5,7 @@ import { mkdtemp, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import { checkOwnership } from '@skarab/base/private-directory';
 import { type Command, type Options, type OptionValues, parseOptions, UsageError } from '@skarab/command-line';
 import type { FormatDirectories } from '@skarab/kafka-tools';
 import type { ServiceDefinition } from '@skarab/service';
@@ -42,6 +43,10 @@ const options = {
     help: "Respond to the first request for a missing topic with an error, like Kafka's brokers, instead of creating it first.",
   },
   ...Object.fromEntries(SERVICES.map((definition) => [definition.name, optionFor(definition)])),
+  'connect-files': {
+    value: 'DIRECTORY',
+    help: 'Give Connect the file source and the file sink, which may then read and write in this directory.',
+  },
   'no-console': { help: 'Leave out the console.' },
   all: { help: `Also run these: ${PLATFORM.join(', ')}.` },
   demo: {
@@ -64,10 +69,15 @@ type Values = OptionValues<typeof options>;
 
 function servicesOf(values: Values, hasCommand: boolean): WantedService[] {
   const isSet = (option: string): boolean => Reflect.get(values, option) === true;
+  const files = values['connect-files'];
   return SERVICES.filter(({ name, isAlwaysInDev }) => {
     const isWanted = isSet(name) || (values.all && PLATFORM.includes(name)) || (isAlwaysInDev && !hasCommand);
     return isWanted && !isSet(`no-${name}`);
-  }).map((definition) => ({ definition, port: hasCommand ? 0 : definition.defaultPort }));
+  }).map((definition) => ({
+    definition,
+    port: hasCommand ? 0 : definition.defaultPort,
+    properties: definition.name === 'connect' && files ? { 'file.connectors.directory': files } : {},
+  }));
 }
 
 export function devCommand(
@@ -138,6 +148,7 @@ async function readSeeds(paths: readonly string[]): Promise<SeedMessage[]> {
 /** Kafka's intervals would let a newcomer wait for minutes to see the first segment leave the disk. */
 function tieringOf(directory: string | undefined): string[] {
   if (directory === undefined) return [];
+  checkOwnership(directory, { claim: true });
   mkdirSync(directory, { recursive: true });
   return [
     `rsm.config.url=${pathToFileURL(directory)}`,

@@ -34,6 +34,10 @@ export const observabilityOptions = {
     value: 'HOST:PORT',
     help: 'Serve /metrics (Prometheus), /healthz and /readyz at this address; off by default.',
   },
+  'metrics-allowed-hosts': {
+    value: 'NAMES',
+    help: 'Host names by which --metrics-addr may be reached besides IP addresses and those of the node, separated by commas, or *.',
+  },
   'client-metrics-url': {
     value: 'URL',
     help: 'Accept the metrics of clients (KIP-714) and send them to this OTLP/HTTP address, such as http://localhost:4318/v1/metrics; off by default.',
@@ -42,17 +46,21 @@ export const observabilityOptions = {
 
 export interface ObservabilityValues {
   readonly 'metrics-addr'?: string | undefined;
+  readonly 'metrics-allowed-hosts'?: string | undefined;
   readonly 'client-metrics-url'?: string | undefined;
 }
 
 /** Returns the addresses that are set. Errors: UsageError. */
 export function observabilityAddresses(values: ObservabilityValues): {
-  observability?: Address;
+  observability?: Address & { readonly allowedHosts?: readonly string[] };
   clientMetricsUrl?: URL;
 } {
   const { 'metrics-addr': address, 'client-metrics-url': url } = values;
+  const allowedHosts = values['metrics-allowed-hosts']?.match(/[^\s,]+/g);
   return {
-    ...(address !== undefined && { observability: parseAddress('metrics-addr', address) }),
+    ...(address !== undefined && {
+      observability: { ...parseAddress('metrics-addr', address), ...(allowedHosts && { allowedHosts }) },
+    }),
     ...(url !== undefined && { clientMetricsUrl: parseHttpUrl('client-metrics-url', url) }),
   };
 }

@@ -1,11 +1,11 @@
 /**
  * The nodes that `skarab dev` runs on this machine, so that a second start can name the first.
  *
- * Each has a file in the temporary directory while its process runs.
+ * Each has a file in a private directory of its user while its process runs.
  */
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
+import { privateDirectory } from '@skarab/base/private-directory';
 
 export interface DevNode {
   /** The address of the listener for clients. */
@@ -13,11 +13,22 @@ export interface DevNode {
   readonly logDir: string;
 }
 
-const FILE = /^skarab-dev-(\d+)\.json$/;
+const FILE = /^(\d+)\.json$/;
+
+/** The files only improve an error message, so a node also runs without them. */
+function directoryOfNodes(): string | undefined {
+  try {
+    return privateDirectory('skarab-dev');
+  } catch {
+    return undefined;
+  }
+}
 
 /** Adds a node of this process. Returns a function that removes it. */
 export function addDevNode({ bootstrapServers, logDir }: DevNode): () => void {
-  const file = join(tmpdir(), `skarab-dev-${process.pid}.json`);
+  const directory = directoryOfNodes();
+  if (directory === undefined) return () => {};
+  const file = join(directory, `${process.pid}.json`);
   writeFileSync(file, JSON.stringify({ bootstrapServers, logDir: resolve(logDir) }));
   return () => rmSync(file, { force: true });
 }
@@ -30,12 +41,14 @@ export function findDevNode(logDir: string, port: number): DevNode | undefined {
 }
 
 function devNodes(): DevNode[] {
-  return readdirSync(tmpdir()).flatMap((file) => {
+  const directory = directoryOfNodes();
+  if (directory === undefined) return [];
+  return readdirSync(directory).flatMap((file) => {
     const pid = FILE.exec(file)?.[1];
     if (pid === undefined) return [];
     try {
       process.kill(Number(pid), 0);
-      return [JSON.parse(readFileSync(join(tmpdir(), file), 'utf8')) as DevNode];
+      return [JSON.parse(readFileSync(join(directory, file), 'utf8')) as DevNode];
     } catch {
       // The process has ended without removing its file.
       return [];

@@ -9,6 +9,8 @@ import { listenForVisitors } from './first-visitor.ts';
 export interface WantedService {
   readonly definition: LoadableService;
   readonly port: number;
+  /** The properties that options of `skarab dev` set. */
+  readonly properties?: Readonly<Record<string, string>>;
 }
 
 export interface DevService {
@@ -25,11 +27,11 @@ export async function startDevServices(
   const running: DevService[] = [];
   const urls = new Map<string, string>();
   try {
-    for (const { definition, port } of wanted) {
+    for (const { definition, port, properties } of wanted) {
       const start = async (port: number): Promise<Service> => {
         const ignored = (await definition.load()).serviceCode.catalogue.ignoredIn(urls);
         const used = [...urls].filter(([name]) => !ignored.includes(name));
-        const overrides = new Map([...Object.entries(definition.devProperties ?? {}), ...used]);
+        const overrides = new Map([...Object.entries({ ...definition.devProperties, ...properties }), ...used]);
         return startService(definition, { bootstrapServers, overrides, clock: systemClock, logger, port });
       };
       const open = definition.isAlwaysInDev ? (port: number) => listenForVisitors(port, () => start(0), logger) : start;

@@ -22,7 +22,11 @@ export async function* checkInstallation(): AsyncGenerator<Finding> {
   yield await checkThreads(hasAddon);
   const cache = getCompileCacheDir();
   yield cache === undefined
-    ? warning('Code cache', 'every start compiles the program', 'Set NODE_COMPILE_CACHE to a writable directory.')
+    ? warning(
+        'Code cache',
+        'every start compiles the program',
+        'Set NODE_COMPILE_CACHE to a directory that only you can write to.',
+      )
     : ok('Code cache', `compiled code is kept in ${cache}`);
 }
 

@@ -46,6 +46,7 @@ export function kafkaServerStart(loadStartNode: () => Promise<StartNode>): Progr
         nodes: env['SKARAB_NODES'],
         'port-step': env['SKARAB_PORT_STEP'],
         'metrics-addr': env['SKARAB_METRICS_ADDR'],
+        'metrics-allowed-hosts': env['SKARAB_METRICS_ALLOWED_HOSTS'],
         'client-metrics-url': env['SKARAB_CLIENT_METRICS_URL'],
       };
       return await serveNode(context, { config, logger, output, loadStartNode, values });

@@ -7,6 +7,7 @@
 
 import { closeSync, fstatSync, mkdirSync, openSync, renameSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { checkOwnership } from '@skarab/base/private-directory';
 import type { Output } from '@skarab/command-line';
 
 const MAX_BYTES = 100 << 20;
@@ -23,6 +24,8 @@ export class LogFile implements Output {
   constructor(path: string, maxBytes = MAX_BYTES) {
     this.#path = path;
     this.#maxBytes = maxBytes;
+    checkOwnership(dirname(path), { claim: true });
+    checkOwnership(path);
     mkdirSync(dirname(path), { recursive: true });
     this.#descriptor = openSync(path, 'a');
     this.#size = fstatSync(this.#descriptor).size;

@@ -1,9 +1,11 @@
 /** Implements `StartNode` with @skarab/broker, on this machine's disks. */
 
+import { unescape as unescapePath } from 'node:querystring';
 import { StateError, systemClock } from '@skarab/base';
+import { checkOwnership } from '@skarab/base/private-directory';
 import { KafkaNode } from '@skarab/broker';
 import { configProviders } from '@skarab/command-line/config-providers';
-import { allowedProviders } from '@skarab/config';
+import { allowedProviders, type BrokerConfig } from '@skarab/config';
 import { systemProperties } from '@skarab/security';
 import type { MessageWriter } from '@skarab/testing/message-writer';
 import { coreShare } from './core-share.ts';
@@ -12,6 +14,7 @@ import { traceSettings } from './trace-settings.ts';
 
 export const startNode: StartNode = async (config, logger, options = {}) => {
   const { observability, clientMetricsUrl, signal, topicsOnDemand = false } = options;
+  for (const path of directoriesOf(config)) checkOwnership(path);
   const node = await KafkaNode.start({
     config,
     logger,
@@ -37,6 +40,17 @@ export const startNode: StartNode = async (config, logger, options = {}) => {
     },
   };
 };
+
+/** Returns the directories in which the node keeps records, with those of tiered storage. */
+function directoriesOf({ logDirs, metadataLogDir, originals }: BrokerConfig): string[] {
+  const ofTiering = [...originals].flatMap(([name, value]) => {
+    if (!/^rsm\.config\.(url|storage\.root|fetch\.chunk\.cache\.path)$/.test(name)) return [];
+    const url = URL.parse(value);
+    if (url === null) return value.trim();
+    return url.protocol === 'file:' ? unescapePath(url.pathname) : [];
+  });
+  return [...logDirs, metadataLogDir, ...ofTiering];
+}
 
 /** Returns a function that loads the writer at its first call. */
 function lazyWriter({ metadata, broker }: KafkaNode, nodeId: number): () => Promise<MessageWriter> {

@@ -1,0 +1,14 @@
+/** Keeps compiled code between starts. */
+import { enableCompileCache } from 'node:module';
+import { privateDirectory } from '@skarab/base/private-directory';
+
+/** Node's default directory has the same name for all users, and Node runs whatever code it finds there. */
+export function enablePrivateCompileCache(): void {
+  // Node has already acted on these.
+  if (process.env['NODE_COMPILE_CACHE'] || process.env['NODE_DISABLE_COMPILE_CACHE']) return;
+  try {
+    enableCompileCache(privateDirectory('skarab-code', { holdsCode: true }));
+  } catch {
+    // The program only starts more slowly, which `skarab doctor` reports.
+  }
+}
