@@ -170,7 +170,9 @@ const STEPS: Record<string, (user: Visitor, scene: Scene) => Promise<void>> = {
 
   async 'dead letters are sent back, and a record is produced with a schema'(user) {
     await user.follow('Topics', 'orders-dlq');
-    await user.change('Send back');
+    await user.press('Send back');
+    await user.dialog.getByText(/records? to payments/).waitFor();
+    await user.confirm();
     await user.follow('Topics', 'payments');
     await user.row('late').waitFor();
     await user.press('Produce');

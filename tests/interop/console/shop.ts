@@ -1,6 +1,7 @@
 /** A cluster with logins and ACLs, the services around it, and something to see in each view of the console. */
 import assert from 'node:assert/strict';
 import { Buffer } from 'node:buffer';
+import { tmpdir } from 'node:os';
 import { Kafka } from '@skarab/client';
 import { ConnectServer } from '@skarab/connect';
 import { ConsoleServer } from '@skarab/console';
@@ -87,7 +88,7 @@ export async function openShop(bootstrapServers: string) {
   const cluster = {
     name: 'shop',
     registryUrl: stack.use(await SchemaRegistryServer.start(options)).url,
-    connectUrl: stack.use(await ConnectServer.start(options)).url,
+    connectUrl: stack.use(await ConnectServer.start({ ...options, fileDirectories: [tmpdir()] })).url,
     rebalancerUrl: stack.use(await RebalancerServer.start(options)).url,
   };
   await register(cluster.registryUrl);

@@ -113,10 +113,11 @@ test('a connector is shown without its secrets, also if its plugin is gone', asy
   assert.deepEqual([known!.config['table'], gone!.config['connector.class']], ['orders', 'Gone']);
 });
 
-test('a hidden setting is not passed to another plugin, which would show it', async () => {
-  const put = (plugin: string) =>
-    visitor.outcome('PUT', 'connectors/Known', { config: { 'connector.class': plugin, pin: '[hidden]' } });
+test('a hidden setting is not passed to another plugin or another address', async () => {
+  const put = (plugin: string, url = '[hidden]') =>
+    visitor.outcome('PUT', 'connectors/Known', { config: { 'connector.class': plugin, pin: '[hidden]', url } });
   assert.match(await put('Other'), /^400.*another plugin/);
+  assert.match(await put('Known', 'http://evil.example'), /^400.*while url changes/);
   assert.match(await put('Known'), /^20/);
 });
 

@@ -244,15 +244,20 @@ test('a masked field is in no response, matches no filter, and cannot be copied 
 
 test('dead letters go back to the topics that their headers name, without these headers, and only once', async () => {
   await admin.createTopics(['dead', 'first', 'second'].map((name) => ({ name, partitions: 1 })));
-  const redrive = async () =>
-    (await Array.fromAsync(visitor.events<RedriveProgress>('POST', 'topics/dead/redrive'))).at(-1)!;
+  const last = async (method: string, body?: object) =>
+    (await Array.fromAsync(visitor.events<RedriveProgress>(method, 'topics/dead/redrive', body))).at(-1)!;
+  const redrive = async () => last('POST', { targets: (await last('GET')).targets });
   await producer.send({
     topic: 'dead',
     value: '1',
     headers: { own: 'x', '__connect.errors.topic': 'first', '__connect.errors.offset': '7' },
   });
   await producer.send({ topic: 'dead', value: '2', headers: { 'kafka_dlt-original-topic': 'second' } });
-  assert.deepEqual(await redrive(), { type: 'end', sent: 2, scanned: 2, total: 2 });
+  const targets = ['first', 'second'].map((topic) => ({ topic, count: 1 }));
+  assert.deepEqual((await last('GET')).targets, targets);
+  for (const unconfirmed of [{}, { targets: targets.slice(1) }])
+    assert.match(JSON.stringify(await last('POST', unconfirmed)), /failure.*offset 0 of dead-0.*not confirmed/);
+  assert.deepEqual(await redrive(), { type: 'end', sent: 2, scanned: 2, total: 2, targets });
   assert.equal((await redrive()).sent, 0);
   const { records } = await visitor.search('first');
   assert.deepEqual(
@@ -261,6 +266,31 @@ test('dead letters go back to the topics that their headers name, without these 
   );
   await producer.send({ topic: 'dead', value: '3' });
   assert.match(JSON.stringify(await redrive()), /failure.*offset 2 of dead-0/);
+});
+
+test('a dead letter that arrives after the preview is not sent, and the next run continues with it', async () => {
+  await Promise.all(['dead-late', 'late'].map((name) => fill(name, [])));
+  for (const value of ['seen', 'unseen'])
+    await producer.send({ topic: 'dead-late', value, headers: { '__connect.errors.topic': 'late' } });
+  const redrive = () => visitor.outcome('POST', 'topics/dead-late/redrive', { targets: [{ topic: 'late', count: 1 }] });
+  assert.match(await redrive(), /offset 1 of dead-late-0.*not confirmed/);
+  assert.deepEqual(await valuesOf('late'), ['seen']);
+  await redrive();
+  assert.deepEqual(await valuesOf('late'), ['unseen', 'seen']);
+});
+
+test("the secrets in Connect's config topic are neither shown nor found, whatever its name", async () => {
+  await fill('any-configs', []);
+  for (const [key, value] of Object.entries({
+    'connector-a': { properties: { 'connector.class': 'A', pin: 'hunter2' } },
+    'task-a-0': { properties: { 'task.class': 'A', pin: 'hunter2' } },
+    'session-key': { key: 'hunter2', algorithm: 'HmacSHA256', 'creation-timestamp': 1 },
+  }))
+    await producer.send({ topic: 'any-configs', key, value: JSON.stringify(value) });
+  const shown = [await visitor.search('any-configs'), await visitor.get('topics/any-configs/records/0/0')];
+  assert.doesNotMatch(JSON.stringify(shown), /hunter2|base64/);
+  for (const query of [{ text: 'hunter' }, { cel: 'value.properties.pin == "hunter2"' }])
+    assert.deepEqual(await valuesOf('any-configs', query), []);
 });
 
 test('two runs at once send each dead letter back only once', async () => {

@@ -94,6 +94,7 @@ test('without a login every route responds with 401, and while read-only every c
   const [stranger, root] = [new Visitor(server), await loggedIn(server, 'root')];
   stranger.cookie = 'skarab-session=guessed';
   assert.deepEqual(await stranger.get<Session>('/api/session'), { login: 'kafka', isReadOnly: true, clusters: [] });
+  assert.match(await stranger.outcome('GET', '/metrics'), /^401/);
   for (const [method, path] of allCalls()) {
     assert.match(await stranger.outcome(method, path), /^401/, `${method} ${path}`);
     if (method !== 'GET') assert.match(await root.outcome(method, path), /^403.*read-only/, `${method} ${path}`);
@@ -111,7 +112,7 @@ test('no change is made without its confirmation, which a page of another origin
     get(`${server.url}/api/clusters/kafka/topics`, { headers: { host: 'evil.example' } }),
     'response',
   )) as [IncomingMessage];
-  assert.match(await text(rebound), /only serves localhost/);
+  assert.match(await text(rebound), /evil.example is not allowed/);
 });
 
 test('the ACLs of the user decide what is shown and done, also in Connect, the rebalancer and the registry', async () => {
@@ -169,9 +170,13 @@ test('a logout ends the session and its live view, and guessing passwords is thr
   assert.match(JSON.stringify((await Array.fromAsync(live)).at(-1)), /login has ended/);
   assert.match(await Object.assign(alice, { cookie }).outcome('GET', 'topics'), /^401/);
   const guesses = await Promise.all(
-    Array.from({ length: 12 }, () => alice.outcome('POST', '/api/session', { username: 'root', password: 'guess' })),
+    Array.from({ length: 12 }, (_, n) =>
+      alice.outcome('POST', '/api/session', { username: 'root', password: `guess${n}` }),
+    ),
   );
   assert.deepEqual(guesses.map((one) => one.slice(0, 3)).sort(), [...Array(10).fill('401'), '429', '429']);
+  // She has logged in from this address before, so the guesser does not lock her out.
+  await loggedIn(server, 'alice');
 });
 
 test('the cookie of a password has no path, so that it stays below the prefix of a proxy', async () => {
@@ -199,6 +204,9 @@ test('each change is in the audit log without its secrets, and none is made whil
   const [alice, root] = [await loggedIn(server, 'alice'), await loggedIn(server, 'root')];
   await root.call('PUT', 'users/bob', { mechanism: 'SCRAM-SHA-512', password: 'hunter2' });
   await alice.outcome('DELETE', 'topics/orders');
+  await alice.search('orders');
+  await alice.call('DELETE', '/api/session');
+  await alice.outcome('POST', '/api/session', { username: 'alice', password: 'hunter2' });
   const lines = readFileSync(file, 'utf8');
   assert.doesNotMatch(lines, /hunter2/);
   assert.deepEqual(
@@ -208,10 +216,15 @@ test('each change is in the audit log without its secrets, and none is made whil
       .map((line) => JSON.parse(line))
       .map(({ user, action, target, outcome }) => `${user}: ${action} ${Object.values(target)} ${outcome}`),
     [
+      'alice: Logs in  succeeded',
+      'root: Logs in  succeeded',
       'root: Sets the password of a user bob attempted',
       'root: Sets the password of a user bob succeeded',
       'alice: Deletes a topic orders attempted',
       'alice: Deletes a topic orders failed',
+      'alice: Searches records orders succeeded',
+      'alice: Logs out  succeeded',
+      'alice: Logs in  failed',
     ],
   );
   rmSync(directory.path, { recursive: true });
@@ -229,8 +242,51 @@ test('settings that would expose the cluster, or give users the rights of the co
     [{ 'login.method': 'OIDC', 'user.mechanism': 'NONE' }, /needs oidc\.issuer\.url/],
     [{ 'mask.field': 'a:b' }, /mask\.fields/],
     [{ 'mask.fields': 'email' }, /TOPIC:NAME/],
+    [{ 'mask.fields': 'a:email phone' }, /TOPIC:NAME/],
+    [{ 'clusters.b.bootstrap.servers': 'b:1', 'clusters.b.readOnly': 'true' }, /no effect/],
+    [{ 'clusters.b.bootstrap.servers': 'b:1', 'clusters.b.login.method': 'OIDC' }, /no effect/],
+    [{ 'oidc.allowed.groups': 'admins' }, /needs login.method=OIDC/],
+    [{ 'oidc.required.role': 'admin' }, /no effect/],
   ] as const)
     await assert.rejects(startConsole(address, properties), message);
+});
+
+test('a further cluster can be read-only and masked on its own', async () => {
+  await using server = await startConsole(broker.bootstrapServers, {
+    'read.only': 'false',
+    'clusters.prod.bootstrap.servers': broker.bootstrapServers,
+    'clusters.prod.read.only': 'true',
+    'clusters.prod.mask.fields': 'visible:email',
+  });
+  const [first, prod] = [new Visitor(server), new Visitor(server, 'prod')];
+  const record = { key: { format: 'null', text: '' }, value: { format: 'text', text: '{"email":"a@b"}' }, headers: [] };
+  assert.match(await prod.outcome('POST', 'topics/visible/records', record), /^403.*read-only/);
+  await first.call('POST', 'topics/visible/records', record);
+  assert.match(JSON.stringify(await first.search('visible')), /a@b/);
+  assert.doesNotMatch(JSON.stringify(await prod.search('visible')), /a@b/);
+});
+
+test('a session ends with its password, also in a cluster that never sees it', async () => {
+  await using admin = (await broker.client()).admin();
+  const setPassword = (password: string | null) =>
+    admin.alterScramCredentials({ user: 'bob', mechanism: 'SCRAM-SHA-256', password });
+  await setPassword('bob-secret');
+  let skippedMs = 0;
+  const clock = Object.create(systemClock, { monotonicMs: { value: () => systemClock.monotonicMs() + skippedMs } });
+  await using server = await ConsoleServer.start({
+    kafka: new Kafka({ bootstrapServers: address }),
+    settings: { login: 'KAFKA' },
+    cluster: { userMechanism: 'SCRAM-SHA-256' },
+    furtherClusters: [{ name: 'second', kafka: await broker.client(), userMechanism: 'NONE' }],
+    port: 0,
+    clock,
+  });
+  const bob = Object.assign(new Visitor(server, 'second'), { cookie: (await loggedIn(server, 'bob')).cookie });
+  skippedMs += 10_000;
+  assert.match(await bob.outcome('GET', 'topics'), /^200/);
+  await setPassword(null);
+  skippedMs += 10_000;
+  assert.match(await bob.outcome('GET', 'topics'), /^401/);
 });
 
 /** Logs everybody in as alice. Its tokens expire at once, so each request of the console renews them. Only a renewed one is valid for the broker. */

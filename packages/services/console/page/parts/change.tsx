@@ -1,6 +1,7 @@
 /** The only way to change something: a button, and a dialog that names the effect and asks for a confirmation. */
 import type { ComponentChildren } from 'preact';
 import { useContext, useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { address } from './address.ts';
 import { events, type Failed, failureOf } from './api.ts';
 import { type Values, valuesOf } from './fields.tsx';
 import { SessionContext } from './session.ts';
@@ -28,7 +29,9 @@ interface ChangeProps {
 
 export function Change(props: ChangeProps) {
   const [isOpen, setOpen] = useState(false);
-  const isOffered = !useContext(SessionContext).isReadOnly && props.isAllowed !== false;
+  const { isReadOnly, clusters } = useContext(SessionContext);
+  const cluster = clusters.find(({ name }) => name === address().cluster);
+  const isOffered = !(cluster?.isReadOnly ?? isReadOnly) && props.isAllowed !== false;
   return (
     <>
       {isOffered && (

@@ -1,6 +1,6 @@
-import { useState } from 'preact/hooks';
-import type { RedriveProgress } from '../../src/api/records.ts';
-import { eventsOf, urlOf } from '../parts/api.ts';
+import { useEffect, useState } from 'preact/hooks';
+import type { RedriveProgress, RedriveTarget } from '../../src/api/records.ts';
+import { eventsOf, type Failed, failureOf, urlOf } from '../parts/api.ts';
 import { Change } from '../parts/change.tsx';
 import { Field, type Values } from '../parts/fields.tsx';
 import { counted } from '../parts/format.ts';
@@ -8,16 +8,14 @@ import { counted } from '../parts/format.ts';
 /** Sends the records of a dead-letter topic back. */
 export function Redrive({ topic }: { readonly topic: string }) {
   const [progress, setProgress] = useState<RedriveProgress>();
+  const [targets, setTargets] = useState<readonly RedriveTarget[]>();
+  const url = urlOf(['topics', topic, 'redrive']);
   const run = async ({ to }: Values, signal: AbortSignal): Promise<string> => {
+    if (!to && targets === undefined) throw new Error('Wait for the list of target topics, or name a topic.');
     let sent = 0;
     signal.addEventListener('abort', () => setProgress(undefined));
     try {
-      for await (const event of eventsOf<RedriveProgress>(
-        'POST',
-        urlOf(['topics', topic, 'redrive']),
-        { to: to || undefined },
-        signal,
-      )) {
+      for await (const event of eventsOf<RedriveProgress>('POST', url, to ? { to } : { targets }, signal)) {
         setProgress(event);
         sent = event.sent;
       }
@@ -32,9 +30,10 @@ export function Redrive({ topic }: { readonly topic: string }) {
       label="Send back"
       title={`Send the dead letters of ${topic} back`}
       run={run}
-      effect="Each record that was not sent back before is copied to the topic that it came from, whatever the search shows. The dead letters stay here. Closing this dialog stops the work."
+      effect="Each record that was not sent back before is copied to the topic that its headers name, whatever the search shows. The dead letters stay here. Closing this dialog stops the work."
     >
-      <Field label="Topic" name="to" placeholder="The one that its headers name" />
+      <Preview url={url} targets={targets} onTargets={setTargets} />
+      <Field label="Topic" name="to" placeholder="The ones listed above" />
       {progress && (
         <div class="progress">
           <progress aria-label="Sending" value={progress.scanned} max={progress.total || 1} />{' '}
@@ -42,5 +41,47 @@ export function Redrive({ topic }: { readonly topic: string }) {
         </div>
       )}
     </Change>
+  );
+}
+
+interface PreviewProps {
+  readonly url: string;
+  /** Undefined until the preview has ended. */
+  readonly targets: readonly RedriveTarget[] | undefined;
+  onTargets(targets: readonly RedriveTarget[] | undefined): void;
+}
+
+/** Lists the topics that the user confirms with the dialog. */
+function Preview({ url, targets, onTargets }: PreviewProps) {
+  const [state, setState] = useState<{ progress?: RedriveProgress; failure?: Failed }>({});
+  useEffect(() => {
+    const closed = new AbortController();
+    const load = async (): Promise<void> => {
+      for await (const progress of eventsOf<RedriveProgress>('GET', url, undefined, closed.signal)) {
+        setState({ progress });
+        if (progress.type === 'end') onTargets(progress.targets);
+      }
+    };
+    load().catch((error: unknown) => setState({ failure: failureOf(error) }));
+    return () => {
+      closed.abort();
+      onTargets(undefined);
+    };
+  }, [url]);
+
+  const { progress, failure } = state;
+  if (failure !== undefined) return <p>{`${failure.message} ${failure.advice ?? ''}`}</p>;
+  if (targets === undefined)
+    return <progress aria-label="Finding the targets" value={progress?.scanned ?? 0} max={progress?.total || 1} />;
+  if (targets.length === 0) return <p>All records have been sent back.</p>;
+  return (
+    <div>
+      <p>The producers of the records can forge these headers. Check each topic:</p>
+      <ul>
+        {targets.map(({ topic, count }) => (
+          <li key={topic}>{`${counted(count, 'record')} to ${topic}`}</li>
+        ))}
+      </ul>
+    </div>
   );
 }

@@ -37,6 +37,7 @@ export interface Logout {
 
 export interface ClusterSummary {
   readonly name: string;
+  readonly isReadOnly: boolean;
   readonly hasRegistry: boolean;
   readonly hasConnect: boolean;
   readonly hasRebalancer: boolean;

@@ -87,7 +87,8 @@ export interface Produced {
 }
 
 /**
- * `POST C/topics/TOPIC/redrive` with `{ to?: TOPIC }` sends the records of a dead-letter topic back, each to `to` or else to the topic that its headers name.
+ * `POST C/topics/TOPIC/redrive` sends the records of a DLQ back: with `{ to: TOPIC }` to that topic, and with `{ targets }` to the topics that their headers name.
+ * `GET` of the same path is the preview, whose last event has these `targets`.
  * It continues after the last record that an earlier call has sent. The response has one of these, or a `failure`, on each line.
  */
 export interface RedriveProgress {
@@ -95,4 +96,11 @@ export interface RedriveProgress {
   readonly sent: number;
   readonly scanned: number;
   readonly total: number;
+  readonly targets: readonly RedriveTarget[];
+}
+
+export interface RedriveTarget {
+  readonly topic: string;
+  /** How many records the topic gets. */
+  readonly count: number;
 }

@@ -8,10 +8,15 @@ const SHORT_LENGTH = 2000;
 // biome-ignore lint/suspicious/noControlCharactersInRegex: text does not have these, but small numbers do.
 const CONTROL = /[\0-\x08\x0e-\x1a\x1c-\x1f]/;
 
+/** A compressed batch of a few kilobytes can have a far larger record, whose parsed form would fill the memory. */
+export const MAX_DECODED_SIZE = 16 << 20;
+
 /** `parse` throws for a text that is not JSON. */
 export function guessField(bytes: Buffer | null, parse: (text: string) => unknown = JSON.parse): Field {
   if (bytes === null) return { format: 'null', text: '', size: 0 };
   const size = bytes.length;
+  if (size > MAX_DECODED_SIZE)
+    return { format: 'hidden', text: MASK, size, note: 'It has more than 16 MiB, which the console does not decode.' };
   const text = isUtf8(bytes) ? bytes.toString() : undefined;
   if (text !== undefined && isJson(text, parse)) return { format: 'json', text, size };
   if (text !== undefined && !CONTROL.test(text)) return { format: 'text', text, size };

@@ -1,17 +1,19 @@
-/** Records who has changed what. */
+/** Records who has logged in, and who has read or changed what. */
 import { appendFile } from 'node:fs/promises';
 import { ConfigError } from '@skarab/base';
+import { checkOwnership } from '@skarab/base/private-directory';
 import type { ServiceContext } from '@skarab/service';
 import { Refusal } from './failure.ts';
 
 export interface Change {
   readonly user: string;
   readonly address: string;
-  readonly cluster: string;
+  /** Undefined for a login or a logout. */
+  readonly cluster?: string;
   readonly action: string;
   /** The names in the path of the request. */
   readonly target: Readonly<Record<string, string>>;
-  /** What the request asks for, without secrets and without the content of records. */
+  /** What the request asks for, without secrets and without the content of records. A function is called for each entry. */
   readonly details?: unknown;
 }
 
@@ -29,6 +31,11 @@ export class AuditLog {
     await this.#append('').catch(({ message }: Error) => {
       throw new ConfigError('audit.log.file', this.#file!, `cannot be written: ${message}`);
     });
+  }
+
+  /** Records an action that changes nothing. If the file cannot be written, the entry goes to the console's log. Never rejects. */
+  note(action: Change, outcome: 'succeeded' | 'failed' = 'succeeded'): Promise<void> {
+    return this.#write(action, outcome).catch(() => {});
   }
 
   /** Makes a change only after its attempt is on record, and then records its outcome. Errors: those of `make`; Refusal 503. */
@@ -53,7 +60,8 @@ export class AuditLog {
 
   async #write(change: Change, outcome: string, error?: string): Promise<void> {
     const { clock, logger } = this.#context;
-    const entry = { ...change, outcome, error };
+    const details: unknown = typeof change.details === 'function' ? change.details() : change.details;
+    const entry = { ...change, details, outcome, error };
     if (this.#file === undefined) return logger.info(entry, 'Audit');
     const line = `${JSON.stringify({ time: new Date(clock.nowMs()).toISOString(), ...entry })}\n`;
     await this.#append(line).catch((cause: Error) => {
@@ -64,6 +72,8 @@ export class AuditLog {
 
   /** The file is opened each time, so that it can be rotated. */
   async #append(text: string): Promise<void> {
-    if (this.#file !== undefined) await appendFile(this.#file, text, { mode: 0o600, flush: true });
+    if (this.#file === undefined) return;
+    checkOwnership(this.#file);
+    await appendFile(this.#file, text, { mode: 0o600, flush: true });
   }
 }

@@ -7,15 +7,21 @@ import { JsonCodec, SchemaRegistry } from '@skarab/serde';
 import type { ServiceContext } from '@skarab/service';
 import { type CallerClient, CallerClients, type CallerClientsOptions } from '@skarab/service/callers';
 import type { ClusterSummary } from '../api/common.ts';
+import { Masks } from '../core/masks.ts';
 import type { clusterSettings, consoleSettings } from '../server/console-settings.ts';
 import { RestService, splitLogin } from './rest-service.ts';
 import { View } from './view.ts';
 
 export interface ClusterOptions extends Omit<OptionsOf<typeof clusterSettings>, 'bootstrapServers'> {
   readonly kafka: Kafka;
+  /** Whether this cluster is read-only although the console is not. Default: false. */
+  readonly isReadOnly?: boolean | undefined;
+  /** The masks of this cluster besides those of the console. Default: none. */
+  readonly masks?: readonly string[] | undefined;
 }
 
-type LoginMethod = SettingsOf<typeof consoleSettings>['login'];
+type ConsoleSettings = SettingsOf<typeof consoleSettings>;
+type LoginMethod = ConsoleSettings['login'];
 
 export class Cluster {
   readonly name: string;
@@ -23,12 +29,14 @@ export class Cluster {
   readonly connect: RestService | undefined;
   readonly rebalancer: RestService | undefined;
   readonly options: ClusterOptions;
+  readonly isReadOnly: boolean;
+  readonly masks: Masks;
   readonly #context: ServiceContext;
   readonly #callers: CallerClients;
   readonly #views = new WeakMap<CallerClient, View>();
 
   /** Errors: ConfigError. */
-  constructor(options: ClusterOptions, login: LoginMethod, context: ServiceContext) {
+  constructor(options: ClusterOptions, { login, isReadOnly, masks }: ConsoleSettings, context: ServiceContext) {
     const { name = 'kafka', kafka, registryUrl, connectUrl, rebalancerUrl } = options;
     const client =
       registryUrl === undefined
@@ -36,6 +44,8 @@ export class Cluster {
         : new SchemaRegistry({ ...splitLogin(registryUrl), timeoutMs: 5000, retries: 0 });
     this.name = name;
     this.options = options;
+    this.isReadOnly = isReadOnly || options.isReadOnly === true;
+    this.masks = new Masks([...masks, ...(options.masks ?? [])]);
     this.registry = client && { client, codec: new JsonCodec(client, { isReadable: true }) };
     this.connect = connectUrl === undefined ? undefined : new RestService('Kafka Connect', connectUrl);
     this.rebalancer = rebalancerUrl === undefined ? undefined : new RestService('The rebalancer', rebalancerUrl);
@@ -49,7 +59,13 @@ export class Cluster {
 
   get summary(): ClusterSummary {
     const { name, registry, connect, rebalancer } = this;
-    return { name, hasRegistry: !!registry, hasConnect: !!connect, hasRebalancer: !!rebalancer };
+    return {
+      name,
+      hasRegistry: !!registry,
+      hasConnect: !!connect,
+      hasRebalancer: !!rebalancer,
+      isReadOnly: this.isReadOnly,
+    };
   }
 
   /** Errors: HttpError 503 if too many users are logged in. */

@@ -1,5 +1,6 @@
 /** A service beside a cluster, such as Kafka Connect. The console calls it with a login of its own. */
 import { Buffer } from 'node:buffer';
+import { redact } from '@skarab/config';
 import { HttpClient } from '@skarab/http-client';
 import { Refusal } from './failure.ts';
 
@@ -49,7 +50,7 @@ export class RestService {
     // The status 401 would ask the user for a login, but it is the console's own that was refused.
     throw new Refusal(
       [400, 404, 409].includes(status) ? status : 502,
-      `${this.#title} responds: ${message ?? errorMessage ?? status}`,
+      `${this.#title} responds: ${redact(String(message ?? errorMessage ?? status))}`,
     );
   }
 

@@ -1,5 +1,5 @@
 /** The routes that need no login, because they lead to one. */
-import { ANONYMOUS_CALLER, type Caller, type HttpResponse, json, type Route } from '@skarab/http';
+import { ANONYMOUS_CALLER, type Caller, type HttpRequest, type HttpResponse, json, type Route } from '@skarab/http';
 import { asIs, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Logout, Session } from '../api/common.ts';
@@ -7,7 +7,7 @@ import { Refusal } from '../host/failure.ts';
 import { type Api, typed } from '../routes/api.ts';
 import { OidcLogin } from './oidc-login.ts';
 import { PasswordLogin } from './password-login.ts';
-import { cookieOf } from './sessions.ts';
+import { cookieOf, type Login } from './sessions.ts';
 
 const ATTEMPT_COOKIE = 'skarab-login';
 const ATTEMPT_MS = 600_000;
@@ -22,6 +22,23 @@ const redirect = (location: string): HttpResponse => ({
   headers: { location, 'cache-control': 'no-store' },
   body: '',
 });
+
+/** Records the outcome of a login. Throttled attempts are left out, so that a guesser cannot fill the disk. */
+async function audited<Result extends Login>(
+  { parts }: Api,
+  request: HttpRequest,
+  claimed: string,
+  attempt: Promise<Result>,
+): Promise<Result> {
+  const entry = { user: claimed, address: request.network, action: 'Logs in', target: {} };
+  const login = await attempt.catch(async (error: unknown) => {
+    if (error instanceof Refusal && (error.status === 403 || (error.status === 401 && claimed !== '')))
+      await parts.audit.note({ ...entry, details: error.message }, 'failed');
+    throw error;
+  });
+  await parts.audit.note({ ...entry, user: login.user });
+  return login;
+}
 
 /** Errors: ConfigError. */
 export function loginRoutes(api: Api): Route[] {
@@ -46,30 +63,40 @@ export function loginRoutes(api: Api): Route[] {
       async (request, { body }) => {
         if (passwords === undefined) throw new Refusal(400, 'This console takes no passwords.');
         const { username, password } = await body();
-        const login = await passwords.logIn(username, password, request.network);
+        const login = await audited(api, request, username, passwords.logIn(username, password, request.network));
         return asIs(withCookie(json(200, sessionOf(await login.caller())), sessions.open(login)));
       },
     ),
     api.open('DELETE /session', 'Logs out', {}, async (request) => {
-      const { cookie, location } = await sessions.close(request);
+      const { cookie, location, user } = await sessions.close(request);
+      if (user !== undefined)
+        await api.parts.audit.note({ user, address: request.network, action: 'Logs out', target: {} });
       return asIs(withCookie(json(200, { location } satisfies Logout), cookie));
     }),
     ...(settings.login === 'OIDC' ? oidcRoutes(api) : []),
   ];
 }
 
-function oidcRoutes({ parts: { settings, sessions, context } }: Api): Route[] {
+function oidcRoutes(api: Api): Route[] {
+  const { settings, sessions, context } = api.parts;
   const oidc = new OidcLogin(settings, context.clock);
   const begin: Route['handle'] = async ({ query }) => {
     const { location, attempt } = await oidc.begin(query.get('return') ?? '');
     return withCookie(redirect(location), sessions.cookie(ATTEMPT_COOKIE, attempt, ATTEMPT_MS));
   };
   const finish: Route['handle'] = async (request) => {
-    const { login, location } = await oidc.finish(request.query, cookieOf(request, ATTEMPT_COOKIE));
+    const { location, ...login } = await audited(
+      api,
+      request,
+      '',
+      oidc
+        .finish(request.query, cookieOf(request, ATTEMPT_COOKIE))
+        .then(({ login, location }) => ({ ...login, location })),
+    );
     return withCookie(redirect(location), sessions.open(login));
   };
   return [
-    { method: 'GET', path: '/login', handle: begin },
-    { method: 'GET', path: '/login/callback', handle: finish },
+    { method: 'GET', path: '/login', isPage: true, handle: begin },
+    { method: 'GET', path: '/login/callback', isPage: true, handle: finish },
   ];
 }

@@ -1,12 +1,12 @@
 /** Logs users in at a provider of OpenID Connect, with the authorization code flow and PKCE. */
 import { Buffer } from 'node:buffer';
 import { type Clock, ConfigError } from '@skarab/base';
-import type { Caller } from '@skarab/http';
+import { type Caller, isLoopback } from '@skarab/http';
 import { USER_TYPE } from '@skarab/security';
-import type { ClientAuth, Configuration, TokenEndpointResponse } from 'openid-client';
-import { isLoopback } from '../core/loopback.ts';
+import type { ClientAuth, Configuration, IDToken, TokenEndpointResponse } from 'openid-client';
 import { Refusal } from '../host/failure.ts';
 import type { Settings } from '../routes/api.ts';
+import { needsUserInfo, userOf } from './oidc-users.ts';
 import type { Login } from './sessions.ts';
 
 /** A token is renewed this long before it expires. */
@@ -75,21 +75,29 @@ export class OidcLogin {
       .catch((error: Error & { error?: string }) => {
         throw new Refusal(401, `The login has failed: ${error.error ?? error.message}`, again);
       });
-    const claim = this.#settings.oidcUserClaim;
     const claims = tokens.claims()!;
-    // Some issuers put nothing but `sub` into the ID token.
-    const lookUp = () => oidc.fetchUserInfo(configuration, tokens.access_token, claims.sub).catch(() => undefined);
-    const user = claims[claim] ?? (await lookUp())?.[claim];
-    if (typeof user !== 'string' || user === '')
-      throw new Refusal(401, `The issuer has sent no claim ${claim}.`, 'Check oidc.user.claim and oidc.scope.');
+    const user = await this.#userOf(claims, tokens.access_token);
     const location = Object.assign(new URL(this.#home), { hash: Buffer.from(view, 'base64url').toString() }).href;
-    return { login: this.#loginOf(user, tokens), location };
+    return { login: this.#loginOf(user, claims, tokens), location };
+  }
+
+  /** Errors: Refusal 401, 403. */
+  async #userOf(claims: IDToken, accessToken: string): Promise<string> {
+    if (!needsUserInfo(claims, this.#settings)) return userOf(claims, this.#settings);
+    const [oidc, configuration] = await Promise.all([library(), this.#discovered()]);
+    const info = await oidc.fetchUserInfo(configuration, accessToken, claims.sub).catch(() => undefined);
+    // An address and its `email_verified` must come from the same source.
+    const email = info?.email !== undefined && {
+      email: info.email,
+      email_verified: info.email_verified ?? (info.email === claims['email'] ? claims['email_verified'] : undefined),
+    };
+    return userOf({ ...info, ...claims, ...email }, this.#settings);
   }
 
   /** The login ends when the issuer no longer renews its token, so a user whom it has blocked is soon logged out. */
-  #loginOf(user: string, first: TokenEndpointResponse): Login {
+  #loginOf(user: string, claims: IDToken, first: TokenEndpointResponse): Login {
     const stateOf = (tokens: TokenEndpointResponse, earlier?: TokenEndpointResponse) => {
-      const lifetimeMs = 1000 * (tokens.expires_in ?? Number.POSITIVE_INFINITY);
+      const lifetimeMs = 1000 * (tokens.expires_in ?? claims.exp - claims.iat);
       const renewAtMs = this.#clock.nowMs() + Math.max(lifetimeMs / 2, lifetimeMs - MARGIN_MS);
       return { tokens: { ...earlier, ...tokens }, renewAtMs };
     };
@@ -98,7 +106,16 @@ export class OidcLogin {
       if (state === undefined || this.#clock.nowMs() < state.renewAtMs) return state;
       const { refresh_token: token } = state.tokens;
       if (token === undefined) return undefined;
-      return stateOf(await (await library()).refreshTokenGrant(await this.#discovered(), token), state.tokens);
+      const tokens = await (await library()).refreshTokenGrant(await this.#discovered(), token);
+      // The user may have left the allowed groups. Without a new ID token, only the user info can show that.
+      const { sub, iss, aud, iat, exp } = claims;
+      const isLimited = this.#settings.oidcGroups.length + this.#settings.oidcDomains.length > 0;
+      if (
+        isLimited &&
+        (await this.#userOf(tokens.claims() ?? { sub, iss, aud, iat, exp }, tokens.access_token)) !== user
+      )
+        return undefined;
+      return stateOf(tokens, state.tokens);
     };
     let current = Promise.resolve<State>(stateOf(first));
     // One renewal follows the other, because an issuer may accept each refresh token only once.

@@ -59,12 +59,14 @@ export class Sessions {
     return caller;
   }
 
-  /** Resolves with the header `set-cookie`, and the address of `Login.end`. */
-  async close(request: HttpRequest): Promise<{ cookie: string; location: string | undefined }> {
+  /** Resolves with the header `set-cookie`, the address of `Login.end`, and the user unless there was no session. */
+  async close(
+    request: HttpRequest,
+  ): Promise<{ cookie: string; location: string | undefined; user: string | undefined }> {
     const id = cookieOf(request, COOKIE) ?? '';
     const session = this.#sessions.get(id);
     this.#sessions.delete(id);
-    return { cookie: this.cookie(COOKIE, '', 0), location: await session?.login.end?.() };
+    return { cookie: this.cookie(COOKIE, '', 0), location: await session?.login.end?.(), user: session?.login.user };
   }
 
   /** `Lax` lets a shared link and the redirect of an issuer arrive with the cookie. Changes are protected by a header instead. */

@@ -1,6 +1,8 @@
 /** Sends stored records again, with the same bytes. They never pass through the browser, so this also works for masked topics. */
+import { reasonInvalidTopicName } from '@skarab/base';
 import type { ConsumerHeader, ConsumerRecord, RecordMetadata } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
+import type { RedriveTarget } from '../api/records.ts';
 import { originalHeaders, sourceOf } from '../core/dead-letter.ts';
 import type { Masks } from '../core/masks.ts';
 import type { Range } from '../core/record-page.ts';
@@ -47,58 +49,112 @@ export class Copier {
   }
 }
 
-/** Sends dead letters back. A group remembers how far it has come, so that a second call repeats at most the records of an interrupted step. */
+/** A DLQ with more source topics than this is more likely forged than real. */
+const MAX_TARGETS = 100;
+
+/**
+ * Sends dead letters back. A group remembers how far it has come, so that a second call repeats at most the records of an interrupted step.
+ *
+ * The author of a record chooses its headers, and the records are sent with the permissions of the console's user. So a
+ * header only proposes a target: `preview` counts the proposals, and `run` sends no more than the user has confirmed.
+ */
 export class Redrive {
   readonly counts = { sent: 0, scanned: 0, total: 0 };
   readonly #view: View;
   readonly #copier: Copier;
   readonly #topic: string;
+  readonly #groupId: string;
   readonly #to: string | undefined;
+  /** How many records each topic gets, or has got so far. */
+  readonly #targets = new Map<string, number>();
 
   constructor(view: View, masks: Masks, topic: string, to: string | undefined) {
     this.#view = view;
     this.#copier = new Copier(view, masks, topic);
     this.#topic = topic;
+    this.#groupId = `skarab-console-redrive-${topic}`;
     this.#to = to;
   }
 
-  /** `ranges` are the whole partitions. Errors: Refusal, KafkaError. */
-  async run(scanner: LogScanner, ranges: readonly Range[]): Promise<void> {
-    const topic = this.#topic;
-    const groupId = `skarab-console-redrive-${topic}`;
-    const { offsets } = await this.#view.admin.listGroupOffsets(groupId);
-    const sent = new Map(offsets.map((one) => [nameOf(one), one.offset]));
-    const left = ranges.map((range) => ({
-      ...range,
-      from: Math.max(range.from, sent.get(nameOf({ topic, ...range })) ?? 0),
-    }));
-    this.counts.total = left.reduce((sum, { from, to }) => sum + Math.max(0, to - from), 0);
-    for (const range of left.filter(({ from, to }) => from < to)) {
+  get targets(): RedriveTarget[] {
+    return Array.from(this.#targets, ([topic, count]) => ({ topic, count }));
+  }
+
+  /** Finds the targets, and changes nothing. `ranges` are the whole partitions. Errors: Refusal, KafkaError. */
+  async preview(scanner: LogScanner, ranges: readonly Range[]): Promise<void> {
+    for (const range of await this.#unsent(ranges))
+      for await (const { records, passed } of scanner.read(this.#topic, range)) {
+        for (const record of records) this.#count(this.#targetOf(record));
+        this.counts.scanned += passed;
+      }
+  }
+
+  /** `confirmed` is the result of a preview. It is not needed if the user has named the topic. Errors: Refusal, KafkaError. */
+  async run(scanner: LogScanner, ranges: readonly Range[], confirmed: readonly RedriveTarget[]): Promise<void> {
+    const [topic, limits] = [this.#topic, new Map(confirmed.map(({ topic, count }) => [topic, count]))];
+    for (const range of await this.#unsent(ranges)) {
       const commit = (offset: number) =>
-        this.#view.admin.alterGroupOffsets(groupId, { topic, partition: range.partition, offset });
+        this.#view.admin.alterGroupOffsets(this.#groupId, { topic, partition: range.partition, offset });
       let position = range.from;
       // A user who may not commit learns that before anything is sent.
       await commit(position);
       for await (const { records, passed } of scanner.read(topic, range)) {
-        await this.#sendAll(records);
-        position += passed;
+        const targets = this.#confirmedTargets(records, limits);
+        await this.#sendAll(records, targets);
+        const unconfirmed = records[targets.length];
+        position = unconfirmed?.offset ?? position + passed;
         await commit(position);
-        this.counts.sent += records.length;
+        this.counts.sent += targets.length;
         this.counts.scanned += passed;
+        if (unconfirmed === undefined) continue;
+        const text = `The record at offset ${unconfirmed.offset} of ${nameOf(unconfirmed)} and its target were not confirmed.`;
+        throw new Refusal(409, text, 'Open the preview again, and confirm its targets.');
       }
     }
   }
 
-  async #sendAll(records: readonly ConsumerRecord[]): Promise<void> {
-    const targets = records.map((record) => {
-      const to = this.#to ?? sourceOf(record.headers);
-      if (to !== undefined && to !== this.#topic) return to;
-      const text = `The record at offset ${record.offset} of ${nameOf(record)} does not say which other topic it has come from.`;
-      throw new Refusal(400, text, 'Name the topic to send the records to.');
-    });
+  async #unsent(ranges: readonly Range[]): Promise<Range[]> {
+    const { offsets } = await this.#view.admin.listGroupOffsets(this.#groupId);
+    const sent = new Map(offsets.map((one) => [nameOf(one), one.offset]));
+    const left = ranges
+      .map((range) => ({
+        ...range,
+        from: Math.max(range.from, sent.get(nameOf({ topic: this.#topic, ...range })) ?? 0),
+      }))
+      .filter(({ from, to }) => from < to);
+    this.counts.total = left.reduce((sum, { from, to }) => sum + to - from, 0);
+    return left;
+  }
+
+  #targetOf(record: ConsumerRecord): string {
+    const to = this.#to ?? sourceOf(record.headers);
+    if (to !== undefined && to !== this.#topic && reasonInvalidTopicName(to) === null) return to;
+    const text = `The record at offset ${record.offset} of ${nameOf(record)} does not say which other topic it has come from.`;
+    throw new Refusal(400, text, 'Name the topic to send the records to.');
+  }
+
+  #count(to: string): void {
+    this.#targets.set(to, (this.#targets.get(to) ?? 0) + 1);
+    if (this.#targets.size > MAX_TARGETS)
+      throw new Refusal(400, `The records name more than ${MAX_TARGETS} topics.`, 'Name the topic to send them to.');
+  }
+
+  /** Returns the targets of the records before the first one that the user has not confirmed. */
+  #confirmedTargets(records: readonly ConsumerRecord[], limits: ReadonlyMap<string, number>): string[] {
+    const targets: string[] = [];
+    for (const record of records) {
+      const to = this.#targetOf(record);
+      if (this.#to === undefined && (this.#targets.get(to) ?? 0) >= (limits.get(to) ?? 0)) break;
+      this.#count(to);
+      targets.push(to);
+    }
+    return targets;
+  }
+
+  async #sendAll(records: readonly ConsumerRecord[], targets: readonly string[]): Promise<void> {
     for (const to of new Set(targets)) await this.#copier.check(to);
     await Promise.all(
-      records.map((record, index) => this.#copier.send(record, targets[index]!, originalHeaders(record.headers))),
+      targets.map((to, index) => this.#copier.send(records[index]!, to, originalHeaders(records[index]!.headers))),
     );
   }
 }

@@ -3,8 +3,17 @@ import type { Buffer } from 'node:buffer';
 import type { ConsumerRecord } from '@skarab/client';
 import { RegistryError, schemaHeader } from '@skarab/serde';
 import type { Field, ShownRecord } from '../api/records.ts';
-import { beginningOf, guessField, hidden, isStructured, schemaIdOf, shortened } from '../core/fields.ts';
-import { type MaskedNames, maskJson, maskTest } from '../core/masks.ts';
+import { isConnectConfig, redactConnectConfig } from '../core/connect-configs.ts';
+import {
+  beginningOf,
+  guessField,
+  hidden,
+  isStructured,
+  MAX_DECODED_SIZE,
+  schemaIdOf,
+  shortened,
+} from '../core/fields.ts';
+import { type MaskedNames, maskJson, maskTest, mentionsMasked } from '../core/masks.ts';
 import type { FilterRecord } from '../filter/record-group.ts';
 import type { Cluster } from '../host/cluster.ts';
 import { segment } from '../host/rest-service.ts';
@@ -18,7 +27,9 @@ const MAX_LISTED_HEADERS = 32;
 const FIELD_OF_JSON = /"\s*:/;
 
 const namesSchema = (record: ConsumerRecord, bytes: Buffer | null, isKey: boolean): boolean =>
-  bytes !== null && (record.header(schemaHeader(isKey)) != null || schemaIdOf(bytes) !== undefined);
+  bytes !== null &&
+  bytes.length <= MAX_DECODED_SIZE &&
+  (record.header(schemaHeader(isKey)) != null || schemaIdOf(bytes) !== undefined);
 
 export class RecordDecoder {
   readonly #registry: Cluster['registry'];
@@ -37,16 +48,18 @@ export class RecordDecoder {
   }
 
   /** Returns whether a text that is in the shown record is also in its bytes, and the other way round. That makes a search much faster. */
-  isVerbatim({ keyBytes, valueBytes, headers }: ConsumerRecord): boolean {
+  isVerbatim(record: ConsumerRecord): boolean {
+    const { keyBytes, valueBytes, headers } = record;
     const mayBeCoded = (bytes: Buffer | null): boolean =>
       bytes !== null && (bytes[0] === 0 || bytes.length === 4 || bytes.length === 8);
-    return this.#masks.size === 0 && headers.length === 0 && !mayBeCoded(keyBytes) && !mayBeCoded(valueBytes);
+    return !this.#hidesParts(record) && headers.length === 0 && !mayBeCoded(keyBytes) && !mayBeCoded(valueBytes);
   }
 
   /** Returns the stored bytes for a filter, whose thread guesses their format, or undefined if the record needs `decode` for a mask or a schema. */
   undecoded(record: ConsumerRecord): FilterRecord | undefined {
     const { partition, offset, timestamp, keyBytes: key, valueBytes: value } = record;
-    if (this.#masks.size > 0 || namesSchema(record, key, true) || namesSchema(record, value, false)) return undefined;
+    if (this.#hidesParts(record) || namesSchema(record, key, true) || namesSchema(record, value, false))
+      return undefined;
     const headers = record.headers.map(({ key: name, value }) => ({ name, value }));
     return { partition, offset, timestamp, key, value, headers };
   }
@@ -74,8 +87,9 @@ export class RecordDecoder {
   /** Like `decode`, but with the stored bytes, unless they would show a masked field. */
   async decodeWithBytes(record: ConsumerRecord): Promise<ShownRecord> {
     const shown = await this.decode(record);
-    if (this.#masks.size > 0) return shown;
-    const withBytes = (field: Field, bytes: Buffer | null): Field => ({ ...field, base64: bytes?.toString('base64') });
+    if (this.#hidesParts(record)) return shown;
+    const withBytes = (field: Field, bytes: Buffer | null): Field =>
+      field.format === 'hidden' ? field : { ...field, base64: bytes?.toString('base64') };
     const headers = record.headers.map(({ key, value }) => ({ name: key, value: withBytes(guessField(value), value) }));
     return {
       ...shown,
@@ -85,11 +99,21 @@ export class RecordDecoder {
     };
   }
 
+  #hidesParts({ keyBytes, valueBytes }: ConsumerRecord): boolean {
+    return this.#masks.size > 0 || isConnectConfig(keyBytes, valueBytes);
+  }
+
   async #part(record: ConsumerRecord, part: Part): Promise<Field> {
     const bytes = part === 'key' ? record.keyBytes : record.valueBytes;
     const field = namesSchema(record, bytes, part === 'key')
       ? await this.#withSchema(bytes!, record.header(schemaHeader(part === 'key')), `${record.topic}-${part}`)
       : guessField(bytes);
+    if (part === 'value' && isConnectConfig(record.keyBytes, bytes)) {
+      const note = 'Kafka Connect stores its secrets here. The page of the connector shows the other settings.';
+      return field.format === 'json'
+        ? this.#masked({ ...field, text: redactConnectConfig(field.text), note }, true)
+        : hidden(field, note);
+    }
     if (part === 'key' && this.#masks.has('key')) return hidden(field, 'It is masked.');
     return this.#masked(field, part === 'value' || field.format === 'bytes' || field.note !== undefined);
   }
@@ -98,7 +122,10 @@ export class RecordDecoder {
   #masked(field: Field, mayHaveFields: boolean): Field {
     if (this.#masks.size === 0) return field;
     const unreadable = hidden(field, 'This topic has masked fields, and the console cannot find them in this format.');
-    if (!isStructured(field)) return mayHaveFields || FIELD_OF_JSON.test(field.text) ? unreadable : field;
+    if (!isStructured(field))
+      return mayHaveFields || FIELD_OF_JSON.test(field.text) || mentionsMasked(field.text, this.#isMasked)
+        ? unreadable
+        : field;
     try {
       return { ...field, text: maskJson(field.text, this.#isMasked) };
     } catch {

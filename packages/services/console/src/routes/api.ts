@@ -13,8 +13,6 @@ import {
 } from '@skarab/http/api';
 import type { ServiceContext } from '@skarab/service';
 import * as v from 'valibot';
-import { isLoopback } from '../core/loopback.ts';
-import type { Masks } from '../core/masks.ts';
 import type { FilterThreads } from '../filter/filter-threads.ts';
 import type { AuditLog } from '../host/audit-log.ts';
 import type { Cluster } from '../host/cluster.ts';
@@ -30,12 +28,9 @@ export interface ConsoleParts {
   readonly settings: Settings;
   readonly context: ServiceContext;
   readonly clusters: ReadonlyMap<string, Cluster>;
-  readonly masks: Masks;
   readonly filterThreads: FilterThreads;
   readonly sessions: Sessions;
   readonly audit: AuditLog;
-  /** Whether only the loopback address protects the console. */
-  readonly isLocalOnly: boolean;
 }
 
 /** A request of a user about one cluster. */
@@ -47,6 +42,8 @@ export interface Visit {
   param(name: string): string;
   /** Makes a change between its two entries in the audit log. `details` must have no secrets. */
   change<Result>(details: unknown, make: () => Promise<Result>): Promise<Result>;
+  /** Adds an entry to the audit log for an action that changes nothing. `details` must have no secrets. */
+  note(details?: unknown): Promise<void>;
 }
 
 /** Gives a route the type of its response. The page and the server share these types, so nothing is checked at run time. */
@@ -105,16 +102,6 @@ export class Api {
 
   async #serve(request: HttpRequest, respond: () => Promise<HttpResponse>): Promise<HttpResponse> {
     const { headers, method } = request;
-    // Any web page can make its own name point to 127.0.0.1.
-    if (this.parts.isLocalOnly && !isLoopback(String(headers[':authority'] ?? headers.host).replace(/:\d+$/, '')))
-      throw new Refusal(
-        403,
-        'Without a login, the console only serves localhost.',
-        'Set login.method, or allow.anonymous=true.',
-      );
-    // It could not read the response, but it could fill all places for searches.
-    if (String(headers['sec-fetch-site']).endsWith('-site'))
-      throw new Refusal(403, 'A page of another origin may not call the console.', "Open the console's own page.");
     // A page of another origin cannot send this header.
     if (isChange(method) && headers['x-skarab-confirmed'] !== 'true')
       throw new Refusal(428, 'A change must be confirmed.', 'Send the header x-skarab-confirmed: true.');
@@ -132,6 +119,8 @@ export class Api {
     const { cluster: name, ...target } = request.params;
     const cluster = clusters.get(name!);
     if (cluster === undefined) throw new Refusal(404, `The console knows no cluster ${name}.`);
+    if (isChange(request.method) && cluster.isReadOnly)
+      throw new Refusal(403, `The cluster ${name} is read-only.`, `See clusters.${name}.read.only of the console.`);
     checkParameters(route.query ?? {}, request.query);
     const view = cluster.viewOf(caller);
     const who = { user: caller.principal.name, address: request.network, cluster: cluster.name };
@@ -140,6 +129,7 @@ export class Api {
       cluster,
       view,
       param: (name) => request.params[name]!,
+      note: (details) => audit.note({ ...who, action: route.summary!, target, details }),
       change: (details, make) =>
         audit.around({ ...who, action: route.summary!, target, details }, make).finally(() => view.forget()),
     };

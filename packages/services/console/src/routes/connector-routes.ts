@@ -1,10 +1,11 @@
 /** Connectors, through the REST API of Kafka Connect. Looking needs the right DESCRIBE on the cluster, and changing needs ALTER. */
-import { HIDDEN, mayBeSecret } from '@skarab/config';
+import { HIDDEN, isAddressName, mayBeSecret, redact } from '@skarab/config';
 import type { Route } from '@skarab/http';
 import { mapOf, object } from '@skarab/http/api';
 import * as v from 'valibot';
 import type { Page } from '../api/common.ts';
 import type { ConnectorDetails, ConnectorRow, Plugin, PluginSetting } from '../api/services.ts';
+import { NEVER_SECRET } from '../core/connect-configs.ts';
 import { pageOf } from '../core/paging.ts';
 import { Refusal } from '../host/failure.ts';
 import { segment } from '../host/rest-service.ts';
@@ -34,8 +35,6 @@ interface Validation {
   }[];
 }
 
-/** Without its plugin, any other setting of a connector might be a password. */
-const NEVER_SECRET = /^(name|connector\.class|tasks\.max|topics)$/;
 const UNDECLARED = {
   type: 'STRING',
   required: false,
@@ -65,7 +64,7 @@ async function call<Result>(
   return (await cluster.connect.call<Result>(method, path, body)).content;
 }
 
-const stateOf = ({ state, worker_id, trace }: State) => ({ state, workerId: worker_id, trace });
+const stateOf = ({ state, worker_id, trace }: State) => ({ state, workerId: worker_id, trace: trace && redact(trace) });
 const rowOf = ({ name, type, connector, tasks }: Status): ConnectorRow => ({
   name,
   type,
@@ -121,9 +120,15 @@ async function withSecrets(visit: Visit, name: string, config: Texts): Promise<T
   const current = await configOf(visit, name);
   if (config['connector.class'] !== current['connector.class'])
     throw new Refusal(400, 'Hidden settings cannot be passed to another plugin.', 'Enter their values again.');
-  return Object.fromEntries(
+  const restored: Texts = Object.fromEntries(
     Object.entries(config).map(([key, value]) => [key, value === HIDDEN ? (current[key] ?? value) : value]),
   );
+  const moved = Object.keys({ ...current, ...restored }).find(
+    (key) => isAddressName(key) && current[key] !== restored[key],
+  );
+  if (moved !== undefined)
+    throw new Refusal(400, `Hidden settings cannot be kept while ${moved} changes.`, 'Enter their values again.');
+  return restored;
 }
 
 async function validated(visit: Visit, config: Texts): Promise<PluginSetting[]> {
@@ -187,7 +192,15 @@ export function pluginRoutes({ route }: Api): Route[] {
       'POST /connector-validation',
       'Validates the settings of a connector',
       { body: CONFIG, returns: settings },
-      async (visit, { body }) => ({ settings: await validated(visit, (await body()).config) }),
+      async (visit, { body }) => {
+        const { config } = await body();
+        // A worker connects to the addresses in the settings.
+        return {
+          settings: await visit.change({ plugin: config['connector.class'], settings: Object.keys(config) }, () =>
+            validated(visit, config),
+          ),
+        };
+      },
     ),
   ];
 }

@@ -40,7 +40,7 @@ async function fileAt(path: string, request: HttpRequest): Promise<HttpResponse>
 
 export function pageRoutes(): Route[] {
   return [
-    { method: 'GET', path: '/', handle: (request) => fileAt('index.html', request) },
+    { method: 'GET', path: '/', isPage: true, handle: (request) => fileAt('index.html', request) },
     { method: 'GET', path: '/assets/:file', handle: (request) => fileAt(`assets/${request.params['file']}`, request) },
   ];
 }

@@ -4,12 +4,13 @@ import type { Route } from '@skarab/http';
 import { asIs, COUNT, maybe, object } from '@skarab/http/api';
 import { parseExactJson, type RegisteredSchema } from '@skarab/serde';
 import * as v from 'valibot';
-import type { NewField, Produced } from '../api/records.ts';
+import type { NewField, Produced, RedriveTarget } from '../api/records.ts';
 import { Refusal } from '../host/failure.ts';
 import { segment } from '../host/rest-service.ts';
 import { Copier, Redrive } from '../records/copies.ts';
 import type { LogScanner } from '../records/log-scanner.ts';
 import { type Api, typed, type Visit } from './api.ts';
+import type { Job } from './jobs.ts';
 import { describedFor, fetching, ONE_RECORD, oneRecord, rangesOf } from './record-routes.ts';
 import { registryOf } from './schema-routes.ts';
 
@@ -21,6 +22,10 @@ const NEW_RECORD = object({
   partition: maybe(COUNT),
 });
 const TARGET = object({ to: maybe(v.string()) });
+const REDRIVE = object({
+  to: maybe(v.string()),
+  targets: maybe(v.pipe(v.array(object({ topic: v.string(), count: COUNT })), v.maxLength(100))),
+});
 
 async function encoded(visit: Visit, part: 'key' | 'value', { format, text }: NewField): Promise<Uint8Array | null> {
   if (format === 'null') return null;
@@ -46,17 +51,7 @@ async function encoded(visit: Visit, part: 'key' | 'value', { format, text }: Ne
 
 const placeOf = ({ topic, partition, offset }: Produced): Produced => ({ topic, partition, offset });
 
-export function produceRoutes({ route, parts, jobs }: Api): Route[] {
-  /** The topics that are being sent back, each after the name of its cluster. A second run would send the same records. */
-  const redriven = new Set<string>();
-  const runAlone = async (visit: Visit, redrive: Redrive, scanner: LogScanner): Promise<void> => {
-    const ranges = await rangesOf(visit, 'earliest', true);
-    const name = `${visit.cluster.name} ${visit.param('topic')}`;
-    if (redriven.has(name))
-      throw new Refusal(409, 'These dead letters are already being sent back.', 'Wait until that has ended.');
-    redriven.add(name);
-    await redrive.run(scanner, ranges).finally(() => redriven.delete(name));
-  };
+export function produceRoutes({ route }: Api): Route[] {
   return [
     route(
       'POST /topics/:topic/records',
@@ -81,22 +76,55 @@ export function produceRoutes({ route, parts, jobs }: Api): Route[] {
       async (visit, { body }) => {
         const { to = visit.param('topic') } = await body();
         return visit.change({ to }, async () => {
-          const [record, copier] = [await oneRecord(visit), new Copier(visit.view, parts.masks, visit.param('topic'))];
+          const [record, copier] = [
+            await oneRecord(visit),
+            new Copier(visit.view, visit.cluster.masks, visit.param('topic')),
+          ];
           await copier.check(to);
           return placeOf(await copier.send(record, to));
         });
       },
     ),
-    route('POST /topics/:topic/redrive', 'Sends dead letters back', { body: TARGET }, async (visit, { body }) => {
-      const { to } = await body();
-      const redrive = new Redrive(visit.view, parts.masks, visit.param('topic'), to);
-      const run = (scanner: LogScanner) => visit.change({ to }, () => runAlone(visit, redrive, scanner));
-      return asIs(
-        jobs.respond(visit, {
-          fetching: fetching(true),
-          run,
-          progress: (hasEnded) => ({ type: hasEnded ? 'end' : 'progress', ...redrive.counts }),
-        }),
+  ];
+}
+
+export function redriveRoutes({ route, jobs }: Api): Route[] {
+  /** The topics that are being sent back, each after the name of its cluster. A second run would send the same records. */
+  const redriven = new Set<string>();
+  const runAlone = async (
+    visit: Visit,
+    redrive: Redrive,
+    scanner: LogScanner,
+    confirmed: readonly RedriveTarget[],
+  ): Promise<void> => {
+    const ranges = await rangesOf(visit, 'earliest', true);
+    const name = `${visit.cluster.name} ${visit.param('topic')}`;
+    if (redriven.has(name))
+      throw new Refusal(409, 'These dead letters are already being sent back.', 'Wait until that has ended.');
+    redriven.add(name);
+    await redrive.run(scanner, ranges, confirmed).finally(() => redriven.delete(name));
+  };
+  const respond = (visit: Visit, redrive: Redrive, run: Job['run']) => {
+    const progress = (hasEnded: boolean) => ({
+      type: hasEnded ? 'end' : 'progress',
+      ...redrive.counts,
+      targets: redrive.targets,
+    });
+    return asIs(jobs.respond(visit, { fetching: fetching(true), run, progress }));
+  };
+  return [
+    route('GET /topics/:topic/redrive', 'Previews where dead letters would go', {}, async (visit) => {
+      const redrive = new Redrive(visit.view, visit.cluster.masks, visit.param('topic'), undefined);
+      const ranges = await rangesOf(visit, 'earliest', true);
+      return respond(visit, redrive, (scanner) => redrive.preview(scanner, ranges));
+    }),
+    route('POST /topics/:topic/redrive', 'Sends dead letters back', { body: REDRIVE }, async (visit, { body }) => {
+      const { to, targets } = await body();
+      const redrive = new Redrive(visit.view, visit.cluster.masks, visit.param('topic'), to);
+      // The first entry in the audit log has what the user has confirmed, and the second also what was sent.
+      const details = () => ({ to, confirmed: targets, sent: redrive.targets });
+      return respond(visit, redrive, (scanner) =>
+        visit.change(details, () => runAlone(visit, redrive, scanner, targets ?? [])),
       );
     }),
   ];

@@ -130,10 +130,13 @@ export async function oneRecord(visit: Visit): Promise<ConsumerRecord> {
 }
 
 export function recordRoutes({ route, parts, jobs }: Api): Route[] {
-  const decoderOf = ({ cluster, param }: Visit) => new RecordDecoder(cluster.registry, parts.masks.of(param('topic')));
+  const decoderOf = ({ cluster, param }: Visit) =>
+    new RecordDecoder(cluster.registry, cluster.masks.of(param('topic')));
   return [
     route('GET /topics/:topic/records', 'Searches records', { query: SEARCH }, async (visit, { query }) => {
       const search = new RecordSearch(await planOf(visit, query, parts.filterThreads), decoderOf(visit));
+      // A filter may quote personal data.
+      await visit.note({ from: query.from, partition: query.partition });
       const options = fetching(!query.uncommitted, query.from === 'live' ? 200 : undefined);
       return asIs(
         jobs.respond(visit, {
@@ -143,8 +146,10 @@ export function recordRoutes({ route, parts, jobs }: Api): Route[] {
         }),
       );
     }),
-    route(`GET ${ONE_RECORD}`, 'Shows a record', { returns: typed<ShownRecord>() }, async (visit) =>
-      decoderOf(visit).decodeWithBytes(await oneRecord(visit)),
-    ),
+    route(`GET ${ONE_RECORD}`, 'Shows a record', { returns: typed<ShownRecord>() }, async (visit) => {
+      const record = await oneRecord(visit);
+      await visit.note();
+      return decoderOf(visit).decodeWithBytes(record);
+    }),
   ];
 }

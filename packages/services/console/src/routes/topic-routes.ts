@@ -64,7 +64,7 @@ function rowOf(
   };
 }
 
-export function topicRoutes({ route, parts }: Api): Route[] {
+export function topicRoutes({ route }: Api): Route[] {
   return [
     route(
       'GET /topics',
@@ -88,20 +88,25 @@ export function topicRoutes({ route, parts }: Api): Route[] {
         return { total, rows: topics.map((topic) => rowOf(topic, partitionsOf(topic), configs.get(topic.name))) };
       },
     ),
-    route('GET /topics/:topic', 'Describes a topic', { returns: typed<TopicDetails>() }, async ({ view, param }) => {
-      const name = param('topic');
-      const topic = await view.topic(name);
-      const configs = (await optional(view.admin.describeConfigs({ type: 'TOPIC', name })))?.configs;
-      const partitions = (await measure(view, [topic], valueIn(configs, TIERING) === 'true'))(topic);
-      return {
-        ...rowOf(topic, partitions, configs),
-        topicId: topic.topicId,
-        partitions,
-        configs: configs && configsOf(configs),
-        operations: topic.authorizedOperations ?? [],
-        maskedFields: [...parts.masks.of(name)],
-      };
-    }),
+    route(
+      'GET /topics/:topic',
+      'Describes a topic',
+      { returns: typed<TopicDetails>() },
+      async ({ cluster, view, param }) => {
+        const name = param('topic');
+        const topic = await view.topic(name);
+        const configs = (await optional(view.admin.describeConfigs({ type: 'TOPIC', name })))?.configs;
+        const partitions = (await measure(view, [topic], valueIn(configs, TIERING) === 'true'))(topic);
+        return {
+          ...rowOf(topic, partitions, configs),
+          topicId: topic.topicId,
+          partitions,
+          configs: configs && configsOf(configs),
+          operations: topic.authorizedOperations ?? [],
+          maskedFields: [...cluster.masks.of(name)],
+        };
+      },
+    ),
     route('POST /topics', 'Creates a topic', { body: NEW_TOPIC }, async ({ view, change }, { body }) => {
       const topic = await body();
       await change(topic, () => view.admin.createTopics(topic));
@@ -112,7 +117,9 @@ export function topicRoutes({ route, parts }: Api): Route[] {
         Object.entries(configs).flatMap(([key, value]) => (value === null ? [] : [[key, value]])),
       );
       const removed = Object.keys(configs).filter((key) => configs[key] === null);
-      await change({ configs, partitions }, async () => {
+      const before = await optional(view.admin.describeConfigs({ type: 'TOPIC', name }));
+      const former = Object.fromEntries(Object.keys(configs).map((key) => [key, valueIn(before?.configs, key)]));
+      await change({ configs, former, partitions }, async () => {
         if (Object.keys(configs).length > 0)
           await view.admin.alterConfigs({ type: 'TOPIC', name, set, delete: removed });
         if (partitions !== undefined) await view.admin.createPartitions({ topic: name, total: partitions });

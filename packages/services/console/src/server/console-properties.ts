@@ -20,13 +20,22 @@ const CLIENT_DEFAULTS = {
   'max.request.size': String(32 << 20),
 };
 
+/** A further cluster can be more restricted than the console as a whole, but not less. */
+const CLUSTER_RESTRICTIONS = {
+  isReadOnly: { ...consoleSettings.isReadOnly, fallback: false },
+  masks: consoleSettings.masks,
+};
+
 const isOfCluster = (name: string): boolean =>
   name.startsWith(CLIENT_PREFIX) || Object.values(clusterSettings).some(({ kafkaName }) => kafkaName === name);
 
 const catalogue = new PropertyCatalogue({
   variablePrefix: 'CONSOLE_',
   tables: [consoleSettings, clusterSettings],
-  isPassedOn: (name) => isOfCluster(FURTHER_CLUSTER.exec(name)?.[2] ?? name),
+  isPassedOn: (name) => {
+    const own = FURTHER_CLUSTER.exec(name)?.[2] ?? name;
+    return isOfCluster(own) || Object.values(CLUSTER_RESTRICTIONS).some(({ kafkaName }) => kafkaName === own);
+  },
 });
 
 function withPrefix(prefix: string, properties: Properties): Map<string, string> {
@@ -61,7 +70,7 @@ function furtherCluster(
   const servers = `${prefix}bootstrap.servers`;
   if (!properties.has(servers)) throw new ConfigError(servers, null, '', `The cluster ${name} needs ${servers}`);
   try {
-    return { ...clusterOf(own, login, environment), name };
+    return { ...clusterOf(own, login, environment), ...readSettings(CLUSTER_RESTRICTIONS, own), name };
   } catch (error) {
     throw withFullName(prefix, error);
   }

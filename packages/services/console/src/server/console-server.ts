@@ -1,14 +1,13 @@
 /** The console as a service: it wires the page, the login and the API to its clusters. */
 import { ConfigError } from '@skarab/base';
 import { type OptionsOf, resolveSettings } from '@skarab/config/settings';
+import { isLoopback, withoutEffect } from '@skarab/http';
 import { Service, type ServiceContext, type ServiceLogic, type ServiceOptions } from '@skarab/service';
-import { isLoopback } from '../core/loopback.ts';
-import { Masks } from '../core/masks.ts';
 import { consoleService } from '../definition.ts';
 import { FilterThreads } from '../filter/filter-threads.ts';
 import { AuditLog } from '../host/audit-log.ts';
 import { Cluster, type ClusterOptions } from '../host/cluster.ts';
-import { renderError } from '../host/failure.ts';
+import { Refusal, renderError } from '../host/failure.ts';
 import { loginRoutes } from '../login/login-routes.ts';
 import { Sessions } from '../login/sessions.ts';
 import { Api, type ConsoleParts } from '../routes/api.ts';
@@ -17,7 +16,7 @@ import { connectorRoutes, pluginRoutes } from '../routes/connector-routes.ts';
 import { groupRoutes } from '../routes/group-routes.ts';
 import { healthRoutes } from '../routes/health-routes.ts';
 import { pageRoutes } from '../routes/page-routes.ts';
-import { produceRoutes } from '../routes/produce-routes.ts';
+import { produceRoutes, redriveRoutes } from '../routes/produce-routes.ts';
 import { rebalanceRoutes } from '../routes/rebalance-routes.ts';
 import { recordRoutes } from '../routes/record-routes.ts';
 import { schemaRoutes } from '../routes/schema-routes.ts';
@@ -53,6 +52,7 @@ const CLUSTER_ROUTES = [
   topicRoutes,
   recordRoutes,
   produceRoutes,
+  redriveRoutes,
   groupRoutes,
   brokerRoutes,
   securityRoutes,
@@ -70,23 +70,36 @@ export function consoleLogic(options: ConsoleOptions, context: ServiceContext): 
     const text = `Everybody who reaches ${host} could read all records. Set login.method to KAFKA or OIDC, or else allow.anonymous=true`;
     throw new ConfigError('login.method', 'NONE', '', text);
   }
-  const all = [{ ...cluster, kafka }, ...furtherClusters].map((one) => new Cluster(one, settings.login, context));
+  const { oidcIssuer, oidcUsers, oidcGroups, oidcDomains } = settings;
+  const hasAllowlist = [oidcUsers, oidcGroups, oidcDomains].some(({ length }) => length > 0);
+  if (settings.login !== 'OIDC' && (hasAllowlist || oidcIssuer !== undefined))
+    throw withoutEffect('oidc.*', 'it needs login.method=OIDC');
+  if (
+    settings.login === 'OIDC' &&
+    !hasAllowlist &&
+    [cluster, ...furtherClusters].some((one) => one?.userMechanism === 'NONE')
+  )
+    context.logger.warn({}, 'Every account of the issuer has the rights of the console: set oidc.allowed.groups');
+
+  const all = [{ ...cluster, kafka }, ...furtherClusters].map((one) => new Cluster(one, settings, context));
   const clusters = new Map(all.map((one) => [one.name, one]));
   if (clusters.size < all.length) throw new ConfigError('cluster.name', null, '', 'Two clusters have the same name');
   const parts: ConsoleParts = {
     settings,
     context,
     clusters,
-    masks: new Masks(settings.masks),
     filterThreads: new FilterThreads(context.clock),
     sessions: new Sessions(settings, context),
     audit: new AuditLog(settings.auditFile, context),
-    isLocalOnly: isOpen && !settings.allowsAnonymous,
   };
   const api = new Api(parts);
   const routes = [...pageRoutes(), ...loginRoutes(api), ...CLUSTER_ROUTES.flatMap((routesOf) => routesOf(api))];
   return {
-    api: { routes, renderError },
+    api: { routes, renderError, publicUrl: settings.publicUrl, hasOwnLogin: settings.login !== 'NONE' },
+    authorizeMetrics: async (request) => {
+      if (!settings.hasPublicMetrics && (await api.callerOf(request)) === undefined)
+        throw new Refusal(401, 'Log in first.', 'For a scraper, set metrics.allow.anonymous=true.');
+    },
     open: () => parts.audit.open(),
     // A console is needed most when its cluster is down.
     reasonNotReady: () => undefined,

@@ -15,16 +15,18 @@ const URL_TEXT = 'an http or https URL';
 
 /** The console. */
 export const consoleSettings = {
-  /** Whether the console refuses every change. */
+  /** Whether the console refuses every change. `clusters.NAME.read.only=true` protects one further cluster. */
   isReadOnly: restricting(flag('read.only', true)),
   /** How users log in: not at all, with the name and password of a Kafka user, or at a provider of OpenID Connect. */
   login: restricting(choice('login.method', 'NONE', ['NONE', 'KAFKA', 'OIDC'])),
   /** Whether the console may listen beyond loopback without a login. Everybody who reaches it then has the rights of its own Kafka login. */
   allowsAnonymous: flag('allow.anonymous', false),
+  /** Whether `/metrics` needs no login of `login.method`. It has the numbers and durations of requests, and no names. */
+  hasPublicMetrics: flag('metrics.allow.anonymous', false),
   /** The address at which browsers reach the console, if a proxy is in front of it. OIDC needs it. With https, cookies are only sent over TLS. */
   publicUrl: checkedText('public.url', URL_TEXT, isHttpUrl),
   /** How long a login lasts. */
-  sessionMs: integer('session.lifetime.ms', 28_800_000, 1000),
+  sessionMs: restricting(integer('session.lifetime.ms', 28_800_000, 1000)),
   /** The issuer of OpenID Connect. Register `PUBLIC-URL/login/callback` there as the address of the redirect. */
   oidcIssuer: checkedText('oidc.issuer.url', URL_TEXT, isHttpUrl),
   /** The console's ID at the issuer. */
@@ -33,11 +35,19 @@ export const consoleSettings = {
   oidcClientSecret: secret(text('oidc.client.secret', undefined)),
   /** The scopes that the console asks for. Some issuers renew a token only with `offline_access`. */
   oidcScope: text('oidc.scope', 'openid'),
-  /** The claim of the ID token, or else of the user info, that has the user's name. Choose one that users cannot change. */
+  /** The claim of the ID token, or else of the user info, that has the user's name. Choose one that users cannot change. With `email_verified: false`, `email` is refused. */
   oidcUserClaim: text('oidc.user.claim', 'sub'),
-  /** The fields and headers to hide, each as `TOPIC:NAME`, in which `*` stands for any part of a topic's name. */
+  /** If it is set, only these users may log in by OIDC. */
+  oidcUsers: restricting(list('oidc.allowed.users', [])),
+  /** If it is set, a user of OIDC needs one of these groups or roles. */
+  oidcGroups: restricting(list('oidc.allowed.groups', [])),
+  /** The claim with the groups or roles. A path such as `realm_access.roles` names a nested one. */
+  oidcGroupsClaim: text('oidc.groups.claim', 'groups'),
+  /** If it is set, a user of OIDC needs an address in one of these domains, with `email_verified: true`. */
+  oidcDomains: restricting(list('oidc.allowed.email.domains', [])),
+  /** The fields and headers to hide in all clusters, each as `TOPIC:NAME`, in which `*` stands for any text. `clusters.NAME.mask.fields` adds more for one further cluster. */
   masks: restricting(list('mask.fields', [])),
-  /** The file to which each change is appended as a line of JSON. Without it, changes are in the console's log. */
+  /** The file to which each change, login and reading of records is appended as a line of JSON. Without it, they are in the console's log. */
   auditFile: restricting(text('audit.log.file', undefined)),
   /** The first page reports a group whose oldest unread record is older than this. */
   lagWarningMs: integer('lag.warning.ms', 60_000),

@@ -1,0 +1,24 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { Masks, maskJson, maskTest, mentionsMasked } from './masks.ts';
+
+const testOf = (rule: string) => maskTest(new Masks([rule]).of('customers'));
+
+test('each spelling of a mask that is accepted hides the field', () => {
+  for (const rule of ['customers: email', 'customers :Email', 'cust*:*mail*', 'customers.*:$.a.email', '*:e_mail'])
+    assert.ok(testOf(rule)('email'), rule);
+  for (const rule of ['customers:email;b:c', 'customers:emails[*]', 'customers:/email', 'customers:a.', 'a|b:c'])
+    assert.throws(() => testOf(rule), /TOPIC:NAME/, rule);
+});
+
+test('a mask finds flattened fields, and fields within texts', () => {
+  const isMasked = testOf('customers:email');
+  const value = { 'a.email': 1, a_email: 2, 'email.work': 3, after: '{"email":"4"}', emailed: true, note: 'no email' };
+  assert.deepEqual(Object.values(JSON.parse(maskJson(JSON.stringify(value), isMasked))), [
+    ...Array(4).fill('***'),
+    true,
+    'no email',
+  ]);
+  assert.ok(mentionsMasked('Struct{id=1,email=a@b}', isMasked));
+  assert.ok(!mentionsMasked('Struct{id=1}', isMasked));
+});

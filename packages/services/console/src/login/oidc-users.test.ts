@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { userOf } from './oidc-users.ts';
+
+const RULES = {
+  oidcUserClaim: 'email',
+  oidcUsers: [],
+  oidcGroups: [],
+  oidcGroupsClaim: 'realm.roles',
+  oidcDomains: [],
+};
+const ALICE = { email: 'alice@example.com', email_verified: true, realm: { roles: ['ops'] } };
+
+test('an address that the issuer has not verified names no user', () => {
+  assert.equal(userOf(ALICE, RULES), ALICE.email);
+  for (const email_verified of [false, 'false'])
+    assert.throws(() => userOf({ ...ALICE, email_verified }, RULES), /not verified/);
+});
+
+test('a user must pass each list that is set', () => {
+  const rules = { ...RULES, oidcGroups: ['ops'], oidcDomains: ['Example.com'] };
+  assert.equal(userOf(ALICE, { ...rules, oidcUsers: [ALICE.email] }), ALICE.email);
+  assert.throws(() => userOf(ALICE, { ...rules, oidcUsers: ['bob'] }), /may not use/);
+  for (const change of [{ realm: undefined }, { email: 'a@example.com@evil.com' }, { email_verified: undefined }])
+    assert.throws(() => userOf({ ...ALICE, ...change }, rules), /may not use/);
+  assert.throws(() => userOf({ email: 'ANONYMOUS' }, RULES), /may not use/);
+});

@@ -1,0 +1,46 @@
+/** Decides who may log in by OpenID Connect, and under which name. */
+import { ANONYMOUS, isUnverified } from '@skarab/security';
+import { Refusal } from '../host/failure.ts';
+import type { Settings } from '../routes/api.ts';
+
+type Claims = Readonly<Record<string, unknown>>;
+type Rules = Pick<Settings, 'oidcUserClaim' | 'oidcUsers' | 'oidcGroups' | 'oidcGroupsClaim' | 'oidcDomains'>;
+
+const claimAt = (claims: Claims, path: string): unknown =>
+  claims[path] ?? path.split('.').reduce<unknown>((inner, name) => (inner as Claims | undefined)?.[name], claims);
+
+/** Returns whether the ID token lacks a claim that `userOf` reads. Some issuers put nothing but `sub` into it. */
+export function needsUserInfo(
+  claims: Claims,
+  { oidcUserClaim, oidcGroups, oidcGroupsClaim, oidcDomains }: Rules,
+): boolean {
+  const usesEmail = oidcUserClaim === 'email' || oidcDomains.length > 0;
+  const names = [
+    oidcUserClaim,
+    ...(usesEmail ? ['email', 'email_verified'] : []),
+    ...(oidcGroups.length > 0 ? [oidcGroupsClaim] : []),
+  ];
+  return names.some((name) => claimAt(claims, name) === undefined);
+}
+
+/** @throws Refusal 401 without a name that the issuer vouches for, and 403 for a user whom the settings do not allow. */
+export function userOf(claims: Claims, rules: Rules): string {
+  const { oidcUserClaim: claim, oidcUsers, oidcGroups, oidcGroupsClaim, oidcDomains } = rules;
+  const user = claims[claim];
+  if (typeof user !== 'string' || user === '')
+    throw new Refusal(401, `The issuer has sent no claim ${claim}.`, 'Check oidc.user.claim and oidc.scope.');
+  if (isUnverified(claims, claim))
+    throw new Refusal(401, `The issuer has not verified the claim ${claim}.`, 'Verify it in your account there.');
+
+  const groups = [claimAt(claims, oidcGroupsClaim)].flat();
+  const domain =
+    String(claims['email_verified']) === 'true' ? /@([^@]+)$/.exec(String(claims['email']))?.[1] : undefined;
+  const isAllowed =
+    // Clusters often give this principal the permissions of an internal listener.
+    user !== ANONYMOUS.name &&
+    (oidcUsers.length === 0 || oidcUsers.includes(user)) &&
+    (oidcGroups.length === 0 || oidcGroups.some((group) => groups.includes(group))) &&
+    (oidcDomains.length === 0 || oidcDomains.some((one) => one.toLowerCase() === domain?.toLowerCase()));
+  if (isAllowed) return user;
+  throw new Refusal(403, `${user} may not use this console.`, 'Ask its administrators; see oidc.allowed.*.');
+}
