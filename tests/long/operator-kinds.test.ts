@@ -85,6 +85,7 @@ async function services(cluster: OperatedCluster): Promise<void> {
     output: { type: 'docker', image: 'none' },
     plugins: [{ name: 'file', artifacts: [{ type: 'maven', artifact: 'connect-file' }] }],
   };
+  const group = groupOf('connect');
   const mirror = {
     source: { alias: 'a', ...withCertificate },
     sourceConnector: {},
@@ -98,7 +99,13 @@ async function services(cluster: OperatedCluster): Promise<void> {
     resourceOf(
       'KafkaConnect',
       'shop',
-      { replicas: 2, build, ...withPassword, ...groupOf('connect') },
+      {
+        replicas: 2,
+        build,
+        ...withPassword,
+        ...group,
+        config: { ...group.config, 'file.connectors.directory': '/etc' },
+      },
       { 'strimzi.io/use-connector-resources': 'true' },
     ),
     resourceOf('KafkaConnector', 'lines', {

@@ -6,6 +6,7 @@ import { startBroker } from '@skarab/testing';
 import { until } from '../../../../tests/harness/eventually.ts';
 import { SECRET } from '../src/core/kinds.ts';
 import { secretData, secretText } from '../src/core/secrets.ts';
+import { checkPasswordSource, checkPrivileges } from '../src/core/user/limits.ts';
 import { USER } from '../src/core/user/resource.ts';
 import { aclSteps, aclsOf } from '../src/core/user/rights.ts';
 import { becomes, NAMESPACE, newSigner, Tenants } from './tenants.ts';
@@ -187,11 +188,13 @@ test('a password comes only from a Secret of the same namespace that belongs to 
   putSecret(site, 'far', { k: 'far' }, {}, 'other');
   putSecret(site, 'authority', { k: 'key' }, { annotations: { 'skarab.io/owner': 'Kafka/c' } });
   putSecret(site, 'c-cluster-ca', { k: 'a key that a user has brought' });
+  putSecret(site, 'eve', { k: 'key' }, { annotations: { 'skarab.io/owner': 'KafkaUser/eve' } });
   putSecret(site, 'own', { k: 'a"b' });
   for (const [name, condition] of [
     ['far', /MissingSecret/],
     ['authority', /belongs to a Kafka/],
     ['c-cluster-ca', /belongs to a Kafka/],
+    ['eve', /credentials of something else/],
     ['own', /^Ready/],
   ] as const) {
     from(name);
@@ -215,4 +218,18 @@ test('a new denial comes before any new permission, and an old one goes last', (
     ]);
   const steps = aclSteps(rules('new'), rules('old')).map(({ type, acls }) => `${type} ${acls[0]?.permissionType}`);
   assert.deepEqual(steps, ['create DENY', 'create ALLOW', 'delete ALLOW', 'delete DENY']);
+});
+
+test('with restrict-users, a user gets no Secret without a label, no name of a super user, and no power over the cluster', () => {
+  const kafka = {
+    metadata: { name: 'c', annotations: { 'skarab.io/restrict-users': 'true' } },
+    spec: { kafka: { authorization: { type: 'simple', superUsers: ['root'] } } },
+  } as never;
+  const secretWith = (labels: object) => ({ metadata: { name: 'any', labels } }) as never;
+  const onCluster = (operation: string) => [{ resourceType: 'CLUSTER', permissionType: 'ALLOW', operation }] as never;
+  checkPasswordSource(secretWith({ 'strimzi.io/cluster': 'c' }), 'dan', kafka);
+  checkPrivileges('dan', onCluster('DESCRIBE'), kafka);
+  assert.throws(() => checkPasswordSource(secretWith({}), 'dan', kafka), /needs the label/);
+  assert.throws(() => checkPrivileges('root', [], kafka), /super user/);
+  assert.throws(() => checkPrivileges('dan', onCluster('ALTER_CONFIGS'), kafka), /only Describe/);
 });

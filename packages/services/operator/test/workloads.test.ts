@@ -50,7 +50,8 @@ async function runWorker(t: TestContext, site: Tenants, name: string): Promise<s
   await until(() => site.find(STATEFUL_SET, name), name);
   const file = propertiesOf(site, name);
   // Only the image has this directory.
-  file.delete('config.providers.strimzidir.param.allowed.paths');
+  assert.match(file.get('connector.allowed.paths')!, /^\/mnt(,.*\/cluster-[^,]*)*$/);
+  if (file.get('file.connectors.directory') === '/mnt') file.set('file.connectors.directory', tmpdir());
   const launch = { file, host: '127.0.0.1', port: 0, clock: systemClock, logger: silentLogger };
   const worker = await startService({ ...connectService, load: () => import('@skarab/connect') }, launch);
   t.after(() => worker.close());

@@ -9,6 +9,7 @@ import { type DataObject, isAnnotated, type Texts } from '../core/objects.ts';
 import { ownerOf } from '../core/ownership.ts';
 import { secretData, secretText } from '../core/secrets.ts';
 import { metadataOf } from '../core/templates.ts';
+import { checkPasswordSource } from '../core/user/limits.ts';
 import type { UserResource } from '../core/user/resource.ts';
 import { quoted } from '../core/workload/client.ts';
 import type { Context } from '../host/controller.ts';
@@ -31,7 +32,7 @@ export async function writeUserSecret(
   const data =
     authentication!.type === 'tls'
       ? await certificateData(user, existing, kafka, signer, context)
-      : await passwordData(user, existing, context);
+      : await passwordData(user, existing, kafka, context);
   const metadata = metadataOf(
     user.metadata.name,
     { 'app.kubernetes.io/name': 'strimzi-user-operator' },
@@ -45,22 +46,29 @@ export async function writeUserSecret(
 async function passwordData(
   { metadata, spec }: UserResource,
   existing: DataObject | undefined,
+  kafka: KafkaResource,
   context: Context,
 ): Promise<Texts> {
   const given = spec?.authentication?.password;
   const password =
     given === undefined
       ? secretText(existing, 'password') || context.pki.password()
-      : await readPassword(given.valueFrom.secretKeyRef, context);
+      : await readPassword(given.valueFrom.secretKeyRef, metadata.name, kafka, context);
   const jaas = `org.apache.kafka.common.security.scram.ScramLoginModule required username="${metadata.name}" password=${quoted(password)};`;
   return secretData({ password, 'sasl.jaas.config': jaas });
 }
 
-async function readPassword({ name = '', key = '' } = {}, { objects, namespace }: Context): Promise<string> {
+async function readPassword(
+  { name = '', key = '' } = {},
+  user: string,
+  kafka: KafkaResource,
+  { objects, namespace }: Context,
+): Promise<string> {
   const source = name === '' ? undefined : await objects.fetch(SECRET, namespace, name);
   // The user's Secret would reveal the key of an authority or a node. An authority that a user or Strimzi has made has no owner here.
   if (source !== undefined && (ownerOf(source)?.kind === 'Kafka' || /-(cluster|clients)-ca$/.test(name)))
     throw new Refusal(`The Secret ${name} belongs to a Kafka. Put the password into one of your own.`);
+  if (source !== undefined) checkPasswordSource(source, user, kafka);
   const password = secretText(source, key);
   if (!password) throw new Refusal(`The password needs the Secret ${name} with the key ${key}.`, 'MissingSecret');
   return password;

@@ -6,6 +6,7 @@ import { SECRET } from '../core/kinds.ts';
 import { labelOf } from '../core/objects.ts';
 import { CLUSTER_LABEL, checkOwner, isFromStrimzi, isOwnedBy } from '../core/ownership.ts';
 import { secretText } from '../core/secrets.ts';
+import { checkPrivileges } from '../core/user/limits.ts';
 import { USER, USER_FATES, type UserResource, usernameOf } from '../core/user/resource.ts';
 import { aclSteps, aclsOf, quotasOf } from '../core/user/rights.ts';
 import type { Context, Controller, Outcome } from '../host/controller.ts';
@@ -63,6 +64,7 @@ async function reconcile(resource: UserResource, context: Context): Promise<Outc
     throw new Refusal(
       `The Kafka ${kafka.metadata.name} checks no ACLs. Give it an authorization of the type simple, or remove the user's.`,
     );
+  checkPrivileges(username, acls, kafka);
   const hasSecret = authentication !== undefined && authentication.type !== 'tls-external';
   const existing = await context.objects.fetch(SECRET, context.namespace, name);
   if (hasSecret && existing !== undefined) checkOwner(existing, resource);

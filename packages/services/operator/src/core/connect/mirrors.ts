@@ -7,7 +7,7 @@ import { CONFIG_PATH, MAIN_FILE, type Workload } from '../workload/render.ts';
 import type { ClientSpec } from '../workload/spec.ts';
 import { type Connector, connectorOf } from './connector.ts';
 import type { Mirror, MirrorResource } from './resources.ts';
-import { allowedConfig, CONNECT_WORKERS, rackOf, workerProperties } from './workers.ts';
+import { allowedConfig, CONNECT_WORKERS, MOUNTS, rackOf, workerProperties } from './workers.ts';
 
 const CLASSES = { sourceConnector: 'MirrorSourceConnector', checkpointConnector: 'MirrorCheckpointConnector' } as const;
 
@@ -74,7 +74,13 @@ export function mirroringOf(
   });
   const all = {
     ...files,
-    [MAIN_FILE]: workerProperties(spec, { ...target, config: { ...AS_BYTES, ...target.config } }, secrets, warnings),
+    [MAIN_FILE]: workerProperties(
+      spec,
+      { ...target, config: { ...AS_BYTES, ...target.config } },
+      secrets,
+      warnings,
+      [MOUNTS, ...Object.keys(files).map((file) => `${CONFIG_PATH}/${file}`)].join(),
+    ),
   };
   const workload = {
     ...CONNECT_WORKERS,

@@ -4,15 +4,17 @@ import { type Notice, Refusal } from '../conditions.ts';
 import { configTexts } from '../config-values.ts';
 import { isAnnotated, type KubeObject, type Texts } from '../objects.ts';
 import { prefixed, type Secrets, securityOf } from '../workload/client.ts';
-import { type Component, MAIN_FILE, type Workload } from '../workload/render.ts';
+import { type Component, hostsOf, MAIN_FILE, type Workload } from '../workload/render.ts';
 import type { Build, ConnectResource, GroupSpec, WorkersSpec } from './resources.ts';
 
 export const CONNECT_WORKERS: Component = { suffix: 'connect', type: 'kafka-connect', command: 'connect', port: 8083 };
 export const USES_RESOURCES = 'strimzi.io/use-connector-resources';
 
 const RESERVED =
-  /^(group\.id$|(config|offset|status)\.storage\.topic$|ssl\.|sasl\.|security\.|listeners|rest\.|host\.name$|bootstrap\.servers$|config\.providers\.strimzi)/;
+  /^(group\.id$|(config|offset|status)\.storage\.topic$|ssl\.|sasl\.|security\.|listeners|rest\.|host\.name$|bootstrap\.servers$|config\.providers\.strimzi\w*\.class$)/;
 const TUNABLE = /^ssl\.(endpoint\.identification\.algorithm|cipher\.suites|protocol|enabled\.protocols)$/;
+/** Where a template mounts its volumes. */
+export const MOUNTS = '/mnt';
 const PROVIDERS = { strimzienv: 'EnvVar', strimzifile: 'File', strimzidir: 'Directory' };
 const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter';
 const FILE_CONNECTORS = /^connect-file\b/;
@@ -24,10 +26,9 @@ export function allowedConfig({ config }: Pick<GroupSpec, 'config'>, warnings: N
   const entries = Object.entries(configTexts(config));
   const reserved = entries.map(([name]) => name).filter((name) => RESERVED.test(name) && !TUNABLE.test(name));
   // Strimzi drops these too, but their author believes that the API has a login.
-  if (reserved.includes('rest.extension.classes'))
-    throw new Refusal(
-      'The API of the workers cannot have a login. Its network policy protects it. Remove rest.extension.classes.',
-    );
+  const login = reserved.find((name) => /^rest\.extension\.classes$|^listeners\..*client\.auth$/.test(name));
+  if (login !== undefined)
+    throw new Refusal(`The API of the workers cannot have a login. Its network policy protects it. Remove ${login}.`);
   if (reserved.length > 0)
     warnings.push({
       reason: 'IgnoredField',
@@ -40,7 +41,13 @@ export const rackOf = ({ rack }: WorkersSpec): Texts =>
   rack?.envVarName ? { 'consumer.client.rack': `\${strimzienv:${rack.envVarName}}` } : {};
 
 /** Errors: those of `securityOf`. */
-export function workerProperties(spec: WorkersSpec, group: GroupSpec, secrets: Secrets, warnings: Notice[]): Texts {
+export function workerProperties(
+  spec: WorkersSpec,
+  group: GroupSpec,
+  secrets: Secrets,
+  warnings: Notice[],
+  paths = MOUNTS,
+): Texts {
   if (spec.version !== undefined && spec.version !== KAFKA_VERSION)
     warnings.push({
       reason: 'KafkaVersion',
@@ -52,13 +59,18 @@ export function workerProperties(spec: WorkersSpec, group: GroupSpec, secrets: S
     `org.apache.kafka.common.config.provider.${type}ConfigProvider`,
   ]);
   return Object.assign(
-    { 'key.converter': JSON_CONVERTER, 'value.converter': JSON_CONVERTER, ...rackOf(spec) },
+    // The providers are confined to these paths too, so that no connector reads the workers' own login.
+    {
+      'connector.allowed.paths': paths,
+      'key.converter': JSON_CONVERTER,
+      'value.converter': JSON_CONVERTER,
+      ...rackOf(spec),
+    },
     ...['', 'producer.', 'consumer.', 'admin.'].map((prefix) => prefixed(prefix, security)),
     config,
     Object.fromEntries(providers),
     {
       'config.providers': [config['config.providers'] || [], Object.keys(PROVIDERS)].flat().join(),
-      'config.providers.strimzidir.param.allowed.paths': '/opt/kafka',
       'bootstrap.servers': group.bootstrapServers,
       'group.id': group.groupId,
       'config.storage.topic': group.configStorageTopic,
@@ -81,7 +93,7 @@ function buildProperties(build: Build | undefined): Texts {
       );
     }),
   );
-  return artifacts.some((file) => FILE_CONNECTORS.test(file)) ? { 'file.connectors.enable': 'true' } : {};
+  return artifacts.some((file) => FILE_CONNECTORS.test(file)) ? { 'file.connectors.directory': MOUNTS } : {};
 }
 
 export const usesConnectorResources = (connect: KubeObject): boolean => isAnnotated(connect, USES_RESOURCES);
@@ -89,7 +101,13 @@ export const usesConnectorResources = (connect: KubeObject): boolean => isAnnota
 /** Errors: those of `securityOf`. */
 export function connectWorkload(resource: ConnectResource, secrets: Secrets): Workload {
   const [spec, warnings] = [resource.spec!, []];
-  const files = { [MAIN_FILE]: { ...buildProperties(spec.build), ...workerProperties(spec, spec, secrets, warnings) } };
+  const files = {
+    [MAIN_FILE]: {
+      ...hostsOf(resource, CONNECT_WORKERS),
+      ...buildProperties(spec.build),
+      ...workerProperties(spec, spec, secrets, warnings),
+    },
+  };
   return {
     ...CONNECT_WORKERS,
     resource,

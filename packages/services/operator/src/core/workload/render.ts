@@ -1,6 +1,7 @@
 /** The objects that run a service. It is a StatefulSet, because a worker of Connect gets its tasks back only at the same address. */
 import { formatProperties } from '@skarab/config';
 import { type Rendered, rendered } from '../cluster/render/rendered.ts';
+import { JWKS_URL } from '../cluster/spec/authentication.ts';
 import { type Notice, Refusal } from '../conditions.ts';
 import type { Installation } from '../installation.ts';
 import { DISRUPTION_BUDGET, NETWORK_POLICY, SERVICE, SERVICE_ACCOUNT } from '../kinds.ts';
@@ -41,6 +42,12 @@ export const nameOf = ({ metadata }: KubeObject, { suffix }: Component): string 
 
 export const urlOf = (resource: KubeObject, component: Component, https = false): string =>
   `${https ? 'https' : 'http'}://${nameOf(resource, component)}-api.${resource.metadata.namespace}.svc:${component.port}`;
+
+/** Returns the names of the Services that lack `.svc`, which a service without a login would refuse in the Host header. */
+export function hostsOf(resource: KubeObject, component: Component): Texts {
+  const [name, { namespace }] = [nameOf(resource, component), resource.metadata];
+  return { 'allowed.hosts': `${name}-api.${namespace},${name}.${namespace},*.${name},*.${name}.${namespace}` };
+}
 
 export const selectorOf = ({ resource, ...component }: Workload): Texts => ({
   [CLUSTER_LABEL]: resource.metadata.name,
@@ -182,7 +189,9 @@ function containerOf(workload: Workload, installation: Installation): object {
   });
   const level = LOG_LEVELS[spec.logging?.loggers?.['rootLogger.level']?.toUpperCase() ?? ''] ?? 'info';
   const host = `$(POD_NAME).${name}.${resource.metadata.namespace}.svc`;
-  const tokenUrls = new Set(propertiesOf(workload).flatMap(([key, url]) => (key.endsWith(TOKEN_URL) ? [url] : [])));
+  const tokenUrls = new Set(
+    propertiesOf(workload).flatMap(([key, url]) => (key.endsWith(TOKEN_URL) || key === JWKS_URL ? [url] : [])),
+  );
   return {
     name,
     image: spec.image === undefined || isStrimziImage(spec.image) ? installation.image : spec.image,

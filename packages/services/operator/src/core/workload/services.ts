@@ -6,7 +6,7 @@ import { STRIMZI_API } from '../kinds.ts';
 import { type Kind, kindOf, type Resource } from '../objects.ts';
 import { CONTAINER_FATES } from '../templates.ts';
 import { prefixed, type Secrets, securityOf } from './client.ts';
-import { type Component, MAIN_FILE, type Workload } from './render.ts';
+import { type Component, hostsOf, MAIN_FILE, type Workload } from './render.ts';
 import { CLIENT_FATES, type ClientSpec, WORKLOAD_FATES, type WorkloadSpec } from './spec.ts';
 
 export type ServiceResource = Resource<
@@ -48,7 +48,7 @@ export const SERVICE_FATES: Fates = {
   ...below('template.container', CONTAINER_FATES),
   config: works('The properties of the service. Pass secret ones as variables in template.container.env.'),
   https: works('It needs ssl.keystore.* in config, and the store in a volume.'),
-  networkPolicyPeers: works('Without it, every pod can reach the service.'),
+  networkPolicyPeers: works('Without it, a service without authentication admits only the pods of its namespace.'),
 };
 
 export const BRIDGE = kindOf<Resource>(STRIMZI_API, 'KafkaBridge');
@@ -70,6 +70,8 @@ export function serviceWorkload(service: ServiceKind, resource: ServiceResource,
   const config = configTexts(spec.config);
   const taken = Object.keys(config).find((name) => name in own || name === 'host.name');
   if (taken !== undefined) throw new Refusal(`The operator sets ${taken}. Remove it from spec.config.`);
-  const files = { [MAIN_FILE]: { ...config, ...own } };
-  return { ...service, resource, spec, files, https: spec.https, peers: spec.networkPolicyPeers, warnings: [] };
+  const hasLogin = !/^\s*(none)?\s*$/i.test(config['authentication.method'] ?? '');
+  const files = { [MAIN_FILE]: { ...(!hasLogin && !spec.https && hostsOf(resource, service)), ...config, ...own } };
+  const peers = spec.networkPolicyPeers ?? (hasLogin ? undefined : [{ podSelector: {} }]);
+  return { ...service, resource, spec, files, https: spec.https, peers, warnings: [] };
 }

@@ -129,13 +129,18 @@ function environmentOf({ spec, ledger }: View, node: LedgerNode, pool: Pool): ob
     .filter(([name]) => name.endsWith(JWKS_URL))
     .map(([, url]) => url);
   const allowed = urls.length === 0 ? [] : [`-Dorg.apache.kafka.sasl.oauthbearer.allowed.urls=${urls.join()}`];
-  const options = [...allowed, ...given.flatMap(({ name, value }) => (name === 'KAFKA_OPTS' ? (value ?? []) : []))];
+  // A KafkaUser can grant itself ALTER_CONFIGS, and could then read the node's keys through a provider of its own.
+  const options = [
+    '-Dorg.apache.kafka.automatic.config.providers=none',
+    ...allowed,
+    ...given.flatMap(({ name, value }) => (name === 'KAFKA_OPTS' ? (value ?? []) : [])),
+  ];
   const values = {
     CLUSTER_ID: ledger.clusterId,
     SKARAB_METRICS_ADDR: `:${METRICS_PORT}`,
     // Kubernetes evicts a pod whose /tmp outgrows its limit.
     NODE_DISABLE_COMPILE_CACHE: '1',
-    ...(options.length > 0 && { KAFKA_OPTS: options.join(' ') }),
+    KAFKA_OPTS: options.join(' '),
     ...logLevels(spec.kafka.logging?.loggers),
   };
   // They only matter for a new volume, so their change must not restart the node.

@@ -45,6 +45,13 @@ export function authenticationConfig({ name, authentication }: Listener, warning
         `The listener ${name} needs the Java class ${value}, which cannot be loaded. Use tls, scram-sha-512 or OAUTHBEARER.`,
       );
   }
+  // A node would not start.
+  const has = (suffix: string): boolean => Object.keys(config).some((key) => key.endsWith(suffix));
+  const unchecked = ['issuer', 'audience'].find(
+    (claim) => !has(`.expected.${claim}`) && !has(`.allow.unverified.${claim}`),
+  );
+  if (has(JWKS_URL) && unchecked !== undefined)
+    throw new Refusal(`The listener ${name} needs sasl.oauthbearer.expected.${unchecked}.`);
   return config;
 }
 
@@ -68,10 +75,15 @@ function oauthConfig(listener: string, jaas: string, warnings: Notice[]): Texts 
   if (audience === '') throw refuse('needs oauth.client.id to check the audience');
   if (options.get('oauth.check.access.token.type') === 'true')
     throw refuse('cannot check the type of a token. Use oauth.check.audience');
-  if (audience === undefined) {
-    const message = `The listener ${listener} rejects every token that has an audience. To accept yours, set oauth.check.audience and oauth.client.id.`;
-    warnings.push({ reason: 'OAuth', message });
-  }
+  // Strimzi checks no audience by default. Here, as in Kafka 4.4, that needs an explicit choice.
+  if (audience === undefined && options.get('oauth.check.audience') !== 'false')
+    throw refuse('needs oauth.check.audience=true and oauth.client.id, or else oauth.check.audience=false');
+  const unverified = [
+    ...(audience === undefined ? ['audience'] : []),
+    ...(options.has('oauth.valid.issuer.uri') ? [] : ['issuer']),
+  ];
+  for (const claim of unverified)
+    warnings.push({ reason: 'OAuth', message: `The listener ${listener} accepts tokens of any ${claim}.` });
   const trust = [...options]
     .filter(([key]) => key.startsWith('oauth.ssl.'))
     .map(([key, value]) => ` ${key.slice('oauth.'.length)}="${value}"`);
@@ -80,6 +92,7 @@ function oauthConfig(listener: string, jaas: string, warnings: Notice[]): Texts 
       [HANDLER]: KAFKA_VALIDATOR,
       [JAAS]: `org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required${trust.join('')};`,
     },
+    ...unverified.map((claim) => ({ [`sasl.oauthbearer.allow.unverified.${claim}`]: 'true' })),
     audience && { 'sasl.oauthbearer.expected.audience': audience },
     ...[...options].map(([key, value]) => OAUTH_OPTIONS[key]?.(value)),
   );

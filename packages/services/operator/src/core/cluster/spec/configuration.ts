@@ -22,6 +22,9 @@ const RESERVED =
   /^(listeners$|advertised\.|broker\.|listener\.|inter\.broker\.listener|sasl\.|ssl\.|security\.|log\.dir|authorizer\.|super\.user|node\.id|process\.roles|controller\.|metadata\.log\.dir|cordoned\.|config\.providers\.strimzi)/;
 const ALLOWED =
   /^(sasl\.server\.max\.receive\.size|ssl\.(cipher\.suites|protocol|enabled\.protocols)|broker\.(session\.timeout|heartbeat\.interval)\.ms|controller\.(socket\.timeout|quorum\.(election\.backoff\.max|election\.timeout|fetch\.timeout))\.ms|listener\.name\.(?!controlplane|replication)[^.]+\.(connections\.max\.reauth\.ms|max\.connections.*|max\.connection\.creation\.rate))$/;
+/** Those of the reserved ones whose author believes that they protect the cluster. */
+const RESTRICTING =
+  /(^|\.)(ssl\.client\.auth|sasl\.oauthbearer\.expected\.\w+)$|^config\.providers\.strimzi.*\.param\./;
 /** While it runs, Kafka lets these only double or halve. */
 const THREAD_COUNT = /threads|fetchers|thread\.pool/;
 /** It only passes tokens on to Strimzi's authorizer. */
@@ -33,6 +36,11 @@ const PROVIDERS = 'org.apache.kafka.common.config.provider';
 export function configurationOf(kafka: KafkaSection, names: Names, warnings: Notice[]): Configuration {
   const given = Object.entries(configTexts(kafka.config)).filter(([name, value]) => {
     const reason = RESERVED.test(name) && !ALLOWED.test(name) ? 'the operator sets it' : inertReason(name);
+    const isUnprotected = name === 'authorizer.class.name' ? kafka.authorization === undefined : RESTRICTING.test(name);
+    if (reason !== undefined && isUnprotected && !/^(none)?$/i.test(value.trim()))
+      throw new Refusal(
+        `The configuration ${name} would have no effect, and access would be less restricted than it seems. Use the fields authorization and listeners.authentication, or remove it.`,
+      );
     if (reason !== undefined)
       warnings.push({ reason: 'IgnoredConfiguration', message: `The configuration ${name} has no effect: ${reason}.` });
     return reason === undefined && value !== OAUTH_PRINCIPALS;

@@ -1,0 +1,42 @@
+/** What the author of a KafkaUser may not get through it. */
+import type { AclBinding } from '@skarab/client';
+import type { KafkaResource } from '../cluster/resources.ts';
+import { Refusal } from '../conditions.ts';
+import { type DataObject, isAnnotated, labelOf } from '../objects.ts';
+import { CLUSTER_LABEL, ownerOf } from '../ownership.ts';
+
+/** The annotation of a Kafka whose KafkaUsers are written by tenants, and not by its administrators. */
+const RESTRICT_USERS = 'skarab.io/restrict-users';
+const HARMLESS_ON_CLUSTER = ['DESCRIBE', 'IDEMPOTENT_WRITE'];
+
+/**
+ * The user's Secret gets a copy of the value, so the source must be meant as a password.
+ *
+ * @throws Refusal
+ */
+export function checkPasswordSource(source: DataObject, user: string, kafka: KafkaResource): void {
+  const { name } = source.metadata;
+  const isManaged = ownerOf(source) !== undefined || labelOf(source, 'strimzi.io/kind') !== undefined;
+  const { type = 'Opaque' } = source as { type?: string };
+  if ((isManaged && name !== user) || !['Opaque', 'kubernetes.io/basic-auth'].includes(type))
+    throw new Refusal(
+      `The Secret ${name} has the credentials of something else. Put the password into one of your own.`,
+    );
+  if (isAnnotated(kafka, RESTRICT_USERS) && labelOf(source, CLUSTER_LABEL) !== kafka.metadata.name)
+    throw new Refusal(
+      `To be used as a password, the Secret ${name} needs the label ${CLUSTER_LABEL}=${kafka.metadata.name}.`,
+    );
+}
+
+/** @throws Refusal if a restricted user would become an administrator of the cluster. */
+export function checkPrivileges(username: string, acls: readonly AclBinding[], kafka: KafkaResource): void {
+  if (!isAnnotated(kafka, RESTRICT_USERS)) return;
+  if (kafka.spec?.kafka.authorization?.superUsers?.includes(username))
+    throw new Refusal(`${username} is a super user, which ${RESTRICT_USERS} forbids. Choose another name.`);
+  const isPrivileged = ({ resourceType, operation, permissionType }: AclBinding): boolean =>
+    resourceType === 'CLUSTER' && permissionType === 'ALLOW' && !HARMLESS_ON_CLUSTER.includes(operation);
+  if (acls.some(isPrivileged))
+    throw new Refusal(
+      `${RESTRICT_USERS} allows only Describe and IdempotentWrite on the cluster. Remove the other ACLs.`,
+    );
+}
