@@ -6,7 +6,8 @@
 #   Connect           http://localhost:8083
 #   rebalancer        http://localhost:9090/kafkacruisecontrol/state
 #
-# Nothing has a login, so the ports are open only to this machine. SKARAB_IMAGE names another image. See docs/deploy/images.md.
+# Nothing has a login, so the ports are open only to this machine, and the services refuse foreign host names.
+# SKARAB_IMAGE names another image. See docs/deploy/images.md.
 name: skarab
 
 x-skarab: &skarab

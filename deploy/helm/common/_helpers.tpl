@@ -63,7 +63,7 @@ The template of pods that meet the Pod Security level `restricted`. It takes a m
 {{- $_ := set $annotations "prometheus.io/scheme" .scheme }}
 {{- end -}}
 metadata:
-  labels: {{- merge (include "skarab.labels" .root | fromYaml) $values.podLabels | toYaml | nindent 4 }}
+  labels: {{- merge (include "skarab.labels" .root | fromYaml) $values.podLabels (dict "skarab.io/client" "true") | toYaml | nindent 4 }}
   annotations: {{- merge $annotations $values.podAnnotations | toYaml | nindent 4 }}
 spec:
   serviceAccountName: {{ $values.serviceAccount.name | default (include "skarab.name" .root) | quote }}

@@ -4,9 +4,20 @@
 {{ ternary "https" "http" .Values.https }}
 {{- end }}
 
+{{/* Empty unless callers must authenticate. */}}
+{{- define "skarab.service.hasLogin" -}}
+{{- range $name := list "authentication.method" "login.method" }}
+{{- if not (has (get $.Values.config $name | default "" | toString | trim | upper) (list "" "NONE")) }}true{{ end }}
+{{- end }}
+{{- if get .Values.config "ssl.client.authentication" | toString | upper | eq "REQUIRED" }}true{{ end }}
+{{- end }}
+
 {{- define "skarab.service.properties" -}}
 {{ .Chart.Annotations.bootstrapProperty }}={{ .Values.bootstrapServers }}
 listeners={{ include "skarab.service.scheme" . }}://0.0.0.0:{{ .Chart.Annotations.port }}
+{{- if not (or (include "skarab.service.hasLogin" .) .Values.https (hasKey .Values.config "allowed.hosts")) }}
+allowed.hosts={{ include "skarab.name" . }}.{{ .Release.Namespace }}
+{{- end }}
 {{- include "skarab.properties" .Values.config }}
 {{ end }}
 

@@ -1,6 +1,9 @@
 {{- include "skarab.refuse" (list .Values.config (dict .Chart.Annotations.bootstrapProperty "bootstrapServers" "listeners" "https" "host.name" "")) -}}
 {{- if and (eq .Chart.Annotations.command "console") (not (or (get .Values.config "login.method") (get .Values.config "authentication.method") (get .Values.config "allow.anonymous"))) }}
 {{- fail "the console would show all records to everybody who reaches it; set login.method in config, or else allow.anonymous" }}
+{{- end }}
+{{- if and (ne .Values.service.type "ClusterIP") (not (include "skarab.service.hasLogin" .)) (not .Values.service.allowAnonymous) }}
+{{- fail (printf "a Service of the type %s would expose an API without authentication; set authentication.method in config, or else service.allowAnonymous" .Values.service.type) }}
 {{- end -}}
 apiVersion: apps/v1
 kind: Deployment

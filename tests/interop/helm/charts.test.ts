@@ -28,6 +28,7 @@ const REFUSED: readonly (readonly [string, object, RegExp])[] = [
   ['skarab-gateway', { config: { 'max.consumer.instances': -1 } }, /\/config\/max\.consumer\.instances': minimum/],
   ['skarab-gateway', { config: { 'bootstrap.servers': 'a:1' } }, /use the value bootstrapServers/],
   ['skarab-schema-registry', { config: { 'schema.compatibility.level': 'back' } }, /schema\.compatibility\.level/],
+  ['skarab-connect', { service: { type: 'LoadBalancer' } }, /would expose an API without authentication/],
   ['skarab-console', {}, /set login\.method in config/],
   ['skarab-connect', { config: { 'task.restart.enable': 'yes' } }, /\/config\/task\.restart\.enable/],
   ['skarab-connect', { config: { group: { id: 'a' } } }, /\/config\/group': got object/],
@@ -51,6 +52,20 @@ test('Helm and the charts', async (t) => {
       const { code, stderr } = await render(chart, values);
       assert.match(stderr, error, JSON.stringify(values));
       assert.equal(code, 1);
+    }
+  });
+
+  await t.test('each chart is closed to other pods by default, and an empty list of peers admits nobody', async () => {
+    for (const chart of charts.keys()) {
+      const config = chart === 'skarab-console' ? { config: { 'allow.anonymous': true } } : {};
+      const closed = chart === 'skarab-operator' ? {} : { networkPolicy: { clients: [] } };
+      for (const values of [config, { ...config, ...closed }]) {
+        const { stdout, stderr } = await render(chart, values);
+        const policy = /^kind: NetworkPolicy.*?(?=^---)/ms.exec(`${stdout}---`)?.[0] ?? assert.fail(chart + stderr);
+        const rules = policy.split('ingress:')[1]!.match(/^ *- .*/gm)!;
+        assert.equal(rules.length, 'networkPolicy' in values || chart === 'skarab-operator' ? 1 : 2, policy);
+        for (const rule of rules) assert.match(rule, /- from: \[\{"podSelector":\{"matchLabels":\{"/);
+      }
     }
   });
 

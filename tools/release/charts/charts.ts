@@ -51,7 +51,7 @@ function operatorChart(): Chart {
 }
 
 function entriesOf({ name, description, annotations, values, files }: Chart, version: string): Entry[] {
-  const common = annotations.kind === 'operator' ? '_helpers.tpl' : '*';
+  const common = annotations.kind === 'operator' ? '{_helpers.tpl,network-policy.yaml}' : '*';
   const templates = globSync([`deploy/helm/common/${common}`, `deploy/helm/${annotations.kind}/*`], { cwd: root });
   const identity = { apiVersion: 'v2', name, description, version, appVersion: version };
   const texts = {

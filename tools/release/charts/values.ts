@@ -26,7 +26,24 @@ const resources = (memory: string): Schema =>
     'The requests and limits of each pod. Skarab sizes its memory by the limit.',
   );
 
+const NETWORK_POLICY: Fields = {
+  enabled: value(flag, true, 'Whether a NetworkPolicy closes the pods to all but the peers below.'),
+  metrics: value(
+    listOf(passedOn()),
+    [],
+    'The peers that may read /metrics, as in a NetworkPolicy. At a service, they reach the API too.',
+  ),
+};
+
 const POD_VALUES: Fields = {
+  networkPolicy: group({
+    ...NETWORK_POLICY,
+    clients: value(
+      listOf(passedOn()),
+      [{ podSelector: { matchLabels: { 'skarab.io/client': 'true' } } }],
+      'The peers that may use the port for clients, as in a NetworkPolicy. The pods of these charts have this label.',
+    ),
+  }),
   image: group({
     repository: value(
       text('^[\\w][\\w./:-]*$'),
@@ -136,6 +153,11 @@ export function serviceValues({ name }: ServiceDefinition, { catalogue }: Servic
     https: value(flag, false, 'Whether the service listens with TLS. That needs ssl.keystore.* in config.'),
     service: group({
       type: value(oneOf('ClusterIP', 'NodePort', 'LoadBalancer'), 'ClusterIP', 'The type of the Service.'),
+      allowAnonymous: value(
+        flag,
+        false,
+        'Whether a type other than ClusterIP may expose a service without authentication.',
+      ),
       sessionAffinity: value(oneOf('None', 'ClientIP'), 'None', 'Whether the requests of a client all go to one pod.'),
       annotations: value(TEXTS, {}, 'Its annotations, such as those for a load balancer.'),
     }),
@@ -164,6 +186,7 @@ export function operatorValues(): Schema {
     replicas: value(integer(0), 2, 'The number of pods. One works, and the others wait for its lease.'),
     watchNamespaces: value(listOf(text(`^${NAME}$`)), [], 'The namespaces that it serves besides its own.'),
     watchAnyNamespace: value(flag, false, 'Whether it serves all namespaces. It can then read all Secrets.'),
+    networkPolicy: group(NETWORK_POLICY),
     readNodes: value(flag, true, 'Whether it may read the nodes of Kubernetes. Racks and node ports need that.'),
     dnsDomain: value(text(`^${NAME}$`), 'cluster.local', 'The domain of the Services.'),
     resources: value(
