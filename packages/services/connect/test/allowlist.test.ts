@@ -6,11 +6,12 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { resolveSettings } from '@skarab/config/settings';
 import { startBroker } from '@skarab/testing';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import { clientProperties } from '../src/core/client-properties.ts';
 import { resourcesIn } from '../src/plugins/allowlist.ts';
 import { builtInPlugins } from '../src/plugins/built-in-plugins.ts';
 import { taskSettings } from '../src/worker-settings.ts';
-import { serversOf, statesOf, until } from './workers.ts';
+import { serversOf, statesOf } from './workers.ts';
 
 const broker = await startBroker({ topics: ['t'] });
 const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'allowlist-'));
@@ -37,6 +38,8 @@ const settingsFor = (path: string): Record<string, string> => ({
   'target.cluster.sasl.jaas.config': `Module required ssl.keystore.location="${path}";`,
   'database.sslrootcert': path,
   'connection.url': `jdbc:postgresql://db/shop?ssl%6Bey=${encodeURIComponent(path)}`,
+  'spaced.url': `jdbc: postgresql://db/shop?sslcert=${path}`,
+  'short.url': `jdbc:postgresql:shop?sslrootcert=${path}`,
   'any.url': `file://${path}`,
 });
 
@@ -61,15 +64,12 @@ test('each setting of a built-in plugin that is described as a file is checked',
   for (const name of files) assert.equal(resourcesIn({ [name]: '/a' }, true).length, 1, name);
 });
 
-test('a file source does not follow a link that appears while it waits for its file', async (t) => {
+test('a file source does not follow a link that appears while it waits for its file', async () => {
   await using server = await startServer(CONFINED);
   await server.herder.put('late', { 'connector.class': 'FileStreamSource', topic: 't', file: `${DATA}/late` });
-  await until(t, () => statesOf(server.herder, 'late') === 'RUNNING RUNNING');
+  await eventually(() => assert.equal(statesOf(server.herder, 'late'), 'RUNNING RUNNING'));
   symlinkSync(PRIVATE, `${DATA}/late`);
-  await until(
-    t,
-    async () => statesOf(server.herder, 'late') === 'RUNNING FAILED' || (await broker.messages('t')).length,
-  );
+  await eventually(() => assert.equal(statesOf(server.herder, 'late'), 'RUNNING FAILED'));
   assert.deepEqual(await broker.messages('t'), []);
 });
 
@@ -89,6 +89,7 @@ test('a token endpoint must be listed, and other addresses once there is a list'
     ['http.url', 'https://api.example@evil.example/v1'],
     ['value.converter.schema.registry.url', 'https://api.example/v1,http://evil.example'],
     ['a.bootstrap.servers', 'broker:9092,evil:9092'],
+    ['a.bootstrap.servers', 'broker:9092#.evil.example:9092'],
     ['database.hostname', 'evil'],
   ])
     await assert.rejects(server.herder.validate({ ...allowed, [name!]: value! }), /connector.allowed.urls/, value);
@@ -141,4 +142,27 @@ test('keys in headers and tokens in URLs are in no response, and survive an upda
   const invalid = await server.herder.validate({ ...HTTP, 'http.headers.additional': 'Bad Name:s3cr3t,X:1' });
   assert.equal(invalid.error_count, 1);
   assert.doesNotMatch(JSON.stringify(invalid), /s3cr3t/);
+});
+
+test('a filter that its plugin would ignore is refused', async () => {
+  await using server = await startServer();
+  const postgres = { name: 'c', 'connector.class': 'PostgresConnector' };
+  const replace = {
+    ...HTTP,
+    transforms: 'r',
+    'transforms.r.type': 'org.apache.kafka.connect.transforms.ReplaceField$Value',
+  };
+  for (const [config, name, isRefused] of [
+    [postgres, 'column.blacklist', true],
+    [postgres, 'columns.exclude.list', true],
+    [postgres, 'column.exlude.list', true],
+    [postgres, 'column.exclude.list', false],
+    [{ name: 'c', 'connector.class': 'MirrorSourceConnector' }, 'topics.blacklist', true],
+    [{ name: 'c', 'connector.class': 'MirrorHeartbeatConnector' }, 'topics.exclude', false],
+    [replace, 'transforms.r.blacklist', true],
+    [replace, 'transforms.r.exclude', false],
+  ] as const) {
+    const result = await server.herder.validate({ ...config, [name]: 'ssn' });
+    assert.equal(JSON.stringify(result).includes('would have no effect'), isRefused, name);
+  }
 });

@@ -1,8 +1,13 @@
 /** Finds the settings of a connector that are accepted, as on the JVM, but have no effect. */
+import { nearest } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { isClientProperty } from './client-properties.ts';
 import { CONVERTER_ROLES } from './connector-config.ts';
 
+const FILTER = /(black|white)list$|(^|\.)(exclude|include)d?([._]lists?)?$/i;
+/** The settings that a connector passes on, or that the worker reads. */
+const OF_OTHERS =
+  /^(transforms|predicates|topic\.creation|(key|value|header)\.converter)\.|(^|\.)(producer|consumer|admin|cluster)\./;
 const OVERRIDE = /^(?:producer|consumer|admin)\.override\./;
 
 /** Returns a sentence for each such setting. `worker` are the worker's properties. */
@@ -10,6 +15,20 @@ export function ignoredSettings(config: Properties, worker: Properties): string[
   return Object.entries(config).flatMap(([name, value]) => {
     const reason = reasonIgnored(name, config);
     return reason === undefined || worker[name] === value ? [] : `${name} has no effect, because ${reason}`;
+  });
+}
+
+/**
+ * Returns the settings that look like filters but that a plugin does not declare, each with a message. Without them, a
+ * connector would copy the columns, fields or topics that they were meant to keep back.
+ */
+export function ignoredFilters(given: Properties, declared: readonly string[]): [name: string, message: string][] {
+  const filters = declared.filter((name) => FILTER.test(name));
+  return Object.entries(given).flatMap(([name, value]) => {
+    if (declared.includes(name) || value.trim() === '' || OF_OTHERS.test(name)) return [];
+    if (!FILTER.test(name) && nearest(name, filters, 2) === undefined) return [];
+    const advice = filters.length === 0 ? 'Remove it' : `Use one of ${filters.join(', ')}`;
+    return [[name, `${name} would have no effect, and more would be copied than it seems. ${advice}.`]];
   });
 }
 

@@ -29,6 +29,7 @@ import {
   stageUse,
   type WorkerProfile,
 } from './connector-config.ts';
+import { ignoredFilters } from './ignored-settings.ts';
 import { type CatalogueEntry, codeOfPlugin, hasVersion, type PluginCatalogue } from './plugin-catalogue.ts';
 import { createsTopics, topicCreation } from './topic-creation.ts';
 import { type Definition, formOf, type ValidationReport } from './validation-report.ts';
@@ -57,10 +58,22 @@ export function checkConfig(subject: Subject): void {
   for (const list of ['transforms', 'predicates'] as const)
     for (const alias of aliasesIn(list, config)) checkStage(subject, list, alias);
   const isValid = report.addAll('', plugin.settings);
+  checkFilters(subject, '', connector);
   if (plugin.kind === 'sink') checkSink(subject);
   else checkSource(subject, plugin, isValid);
   checkOverrides(subject);
   for (const role of CONVERTER_ROLES) checkConverter(subject, role);
+}
+
+/** A plugin from `plugin.path` may read settings that it does not declare. */
+function checkFilters({ config, report, plugins }: Subject, prefix: string, entry: CatalogueEntry): void {
+  if (entry.module !== undefined) return;
+  // The three connectors of MirrorMaker usually share one configuration.
+  const isMirror = ({ className }: CatalogueEntry): boolean => className.includes('.connect.mirror.');
+  const readers = isMirror(entry) ? plugins.ofTypes(['source']).filter(isMirror) : [entry];
+  const declared = new Set(readers.flatMap(({ settings }) => Object.keys(settings)));
+  for (const [name, message] of ignoredFilters(withoutPrefix(config, prefix), [...declared]))
+    report.refuse(prefix + name, message);
 }
 
 function checkVersion(
@@ -108,6 +121,7 @@ function checkStage(subject: Subject, list: StageList, alias: string): void {
   checkVersion(subject, `${prefix}plugin.version`, entry, OPTIONAL_TEXT, () => form(1, 'version'));
   const table = inFormOrder({ ...(list === 'transforms' && conditionConfig), ...entry.plugin!.settings });
   const isValid = report.addAll(prefix, table, (name, i) => ({ group, order_in_group: i + 2, display_name: name }));
+  checkFilters(subject, prefix, entry);
   if (list === 'transforms') {
     report.check(`${prefix}predicate`, () => predicateOf(alias, config));
     if (`${prefix}negate` in config && !(`${prefix}predicate` in config)) {

@@ -23,6 +23,7 @@ interface Resource {
 /** These also match with any prefix, such as that of a converter, a client or a mirrored cluster. */
 const FILE = /\.(location|file|filename)$|(^|\.)(keytab|ticketCache|sslrootcert|sslcert|sslkey)$/i;
 const OAUTH_URL = /(^|\.)sasl\.oauthbearer\.\w+\.endpoint\.url$/;
+const BARE_ADDRESS = /^([\w.-]+|\[[\da-f:.]+\])(:\d+)?$/i;
 const ADDRESS = /(^|[._])(ur[il]s?|endpoint|host(name)?|servers)$/i;
 
 /** Returns the files and addresses that a configuration names. */
@@ -49,7 +50,8 @@ function resourcesOf(name: string, text: string): [Allowlist, string][] {
 }
 
 function resourcesOfAddress(address: string): [Allowlist, string][] {
-  const url = urlOf(address);
+  // Files are looked for with the lenient parser that the connectors use, which skips spaces and needs no slashes.
+  const url = URL.parse(address.trim().replace(/^jdbc:/, ''));
   if (url?.protocol === 'file:') return [['allowedPaths', url.host === '' ? fileURLToPath(url) : address]];
   const files = [...(url?.searchParams ?? [])].filter(([name, value]) => /^ssl/.test(name) && FILE.test(name) && value);
   return [['allowedUrls', address.trim()], ...files.map(([, path]) => asFile(path))];
@@ -73,7 +75,7 @@ function loginOptionsOf(text: string): [string, string][] {
 /** An address without a scheme, such as that of a broker, gets the scheme `tcp`. */
 function urlOf(address: string): URL | null {
   const text = address.trim().replace(/^jdbc:/, '');
-  return URL.parse(/^(file:|[\w+.-]+:\/\/|https?:)/i.test(text) ? text : `tcp://${text}`);
+  return URL.parse(BARE_ADDRESS.test(text) ? `tcp://${text}` : text);
 }
 
 /** A URL must have the scheme, host and port of an entry, and continue its path. A bare address needs only its host. */
