@@ -47,7 +47,7 @@ testOnBoth('clients log in with signed tokens', async (t, start) => {
   await writeFile(keyFile, await exportPKCS8(privateKey));
   provider.clientKey = publicKey;
   const allowed = '-Dorg.apache.kafka.sasl.oauthbearer.allowed';
-  process.env['KAFKA_OPTS'] = `${allowed}.urls=${jwks},${tokens} ${allowed}.files=${keyFile}`;
+  process.env['KAFKA_OPTS'] = `${allowed}.urls=${jwks},${tokens},${provider.issuer}/token ${allowed}.files=${keyFile}`;
   t.after(() => delete process.env['KAFKA_OPTS']);
   const endpoint = {
     'sasl.login.callback.handler.class': `${PACKAGE}.OAuthBearerLoginCallbackHandler`,

@@ -152,4 +152,9 @@ test('a node does not start with a restriction that would have no effect', async
     'sasl.oauthbearer.jwks.endpoint.url': 'https://provider/keys',
   };
   await assert.rejects(start(unverified), /tokens without a signature would be accepted/);
+  const { 'sasl.oauthbearer.jwks.endpoint.url': _, ...unsigned } = unverified;
+  await assert.rejects(
+    start({ ...unsigned, 'sasl.oauthbearer.expected.audience': 'a' }),
+    /audience would have no effect/,
+  );
 });

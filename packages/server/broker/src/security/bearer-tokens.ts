@@ -8,13 +8,19 @@ import { type Clock, ConfigError, type Logger } from '@skarab/base';
 import { type BearerCheck, checkUnsecuredToken, type OAuthConfigs, signedTokens } from '@skarab/security';
 
 const VALIDATOR = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerValidatorCallbackHandler';
+const OF_VALIDATOR = [
+  'sasl.oauthbearer.jwks.endpoint.url',
+  'sasl.oauthbearer.expected.issuer',
+  'sasl.oauthbearer.expected.audience',
+] as const;
 
 /** Errors: `ConfigError`. */
 export function bearerTokens(configs: OAuthConfigs, clock: Clock, logger: Logger): BearerCheck {
   const handler = configs.get('sasl.server.callback.handler.class');
   if (handler === null) {
-    if (configs.get('sasl.oauthbearer.jwks.endpoint.url') !== null) {
-      const text = `sasl.oauthbearer.jwks.endpoint.url would have no effect, and tokens without a signature would be accepted. Set listener.name.LISTENER.oauthbearer.sasl.server.callback.handler.class=${VALIDATOR}`;
+    const ignored = OF_VALIDATOR.find((name) => (configs.get(name)?.length ?? 0) > 0);
+    if (ignored !== undefined) {
+      const text = `${ignored} would have no effect, and tokens without a signature would be accepted. Set listener.name.LISTENER.oauthbearer.sasl.server.callback.handler.class=${VALIDATOR}`;
       throw new ConfigError('sasl.server.callback.handler.class', null, text, text);
     }
     logger.warn({}, 'OAUTHBEARER accepts tokens without a signature, so clients can log in with any name');

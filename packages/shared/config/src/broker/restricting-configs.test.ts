@@ -70,3 +70,8 @@ test('accepts unknown names that restrict nothing, and the listeners of other no
   ])
     check(name);
 });
+
+test('refuses to deny by default without an authorizer', () => {
+  check('allow.everyone.if.no.acl.found', 'true');
+  assert.throws(() => check('allow.everyone.if.no.acl.found', 'false'), /Set authorizer.class.name/);
+});

@@ -9,6 +9,7 @@ import { isBrokerConfig, type ParsedBrokerConfig } from './parsed-broker-config.
 import { refusedReason } from './refused-broker-configs.ts';
 
 const AUTHORIZER = 'authorizer.class.name';
+const ALLOW_EVERYONE = 'allow.everyone.if.no.acl.found';
 /** These have no effect with the prefix of a listener. */
 const OF_WHOLE_NODE = [
   AUTHORIZER,
@@ -66,6 +67,11 @@ const OF_VARIABLE = /^(kafka[._])?(cfg[._])?/i;
 
 /** Errors: ConfigError. */
 export function checkRestrictions(config: ParsedBrokerConfig): void {
+  if (config.originals.get(ALLOW_EVERYONE)?.trim().toLowerCase() === 'false' && !config.originals.get(AUTHORIZER)) {
+    const text = `${ALLOW_EVERYONE}=false would have no effect, and every client could do everything. Set ${AUTHORIZER}, or remove it.`;
+    throw new ConfigError(ALLOW_EVERYONE, null, text, text);
+  }
+
   for (const [name, value] of config.originals) {
     const meant = meantName(config, name) ?? meantDefault(config, name, value);
     if (meant !== undefined && meant !== name) {
