@@ -17,6 +17,8 @@ import { repeat } from './repeated-task.ts';
 const QUOTA_CHECK_MS = 50;
 /** The number of other partitions whose segments may show that the store is the right one. */
 const WITNESSES = 3;
+/** Bounds the search for them, which each of thousands of partitions does before its first copy. */
+const WITNESS_CANDIDATES = 100;
 /** So many deletions of a partition are pending at a time, and as many failures end a round. */
 const DELETIONS_PER_GROUP = 20;
 
@@ -167,11 +169,12 @@ export class SegmentTransfers {
   *#witnesses(at: TopicIdPartition): Generator<RemoteSegment> {
     const own = this.#metadata.partitionFor(at)?.state.tableOf(at).lastFinished;
     if (own !== undefined) yield own;
-    yield* this.#metadata.ready
-      .flatMap(({ state }) => state.tables().flatMap(({ lastFinished }) => lastFinished ?? []))
-      .filter(({ id, topicId }) => id !== own?.id && this.#environment.cluster.hasTopic(topicId))
-      .sort((a, b) => b.maxTimestamp - a.maxTimestamp)
-      .slice(0, WITNESSES);
+    const others = Iterator.from(this.#metadata.ready)
+      .flatMap(({ state }) => state.tables())
+      .map(({ lastFinished }) => lastFinished)
+      .filter((segment) => segment !== undefined)
+      .filter(({ id, topicId }) => id !== own?.id && this.#environment.cluster.hasTopic(topicId));
+    yield* [...others.take(WITNESS_CANDIDATES)].sort((a, b) => b.maxTimestamp - a.maxTimestamp).slice(0, WITNESSES);
   }
 
   /** Returns the custom metadata. */
