@@ -9,6 +9,7 @@ import type { SkippedOffsets } from '../core/consumer/assigned-partition.ts';
 import type { TopicPartition } from '../core/consumer/assignment.ts';
 import type { FetcherSettings } from '../core/consumer/fetcher.ts';
 import type { Stall } from '../core/consumer/stall-watch.ts';
+import type { Topics } from '../core/consumer/topic-selection.ts';
 import type { Deserializer } from '../serde/serde.ts';
 import type { ConnectionOptions, ConnectionSettings } from '../settings/connection-settings.ts';
 import {
@@ -46,8 +47,8 @@ export interface ConsumerOptions<Key = Buffer, Value = Buffer>
   extends SettingOptions,
     ConnectionOptions,
     ConsumerEvents {
-  /** The topics to read, or a regular expression for their names. */
-  readonly topics?: string | readonly string[] | RegExp | undefined;
+  /** The topics to read, a regular expression for their names, or a function that returns whether to read a topic. */
+  readonly topics?: string | readonly string[] | RegExp | ((topic: string) => boolean) | undefined;
   /** The deserializer for keys. By default, keys are buffers. */
   readonly key?: Deserializer<Key> | undefined;
   /** The deserializer for values. By default, values are buffers. */
@@ -68,7 +69,7 @@ export const CONSUMER_OPTIONS = [
   'onSkipped',
 ];
 
-export type Topics = readonly string[] | RegExp;
+export type { Topics };
 
 export interface ConsumerConfig {
   readonly settings: ConsumerSettings;
@@ -92,7 +93,7 @@ export function consumerConfig(
   const settings = resolveSettings(consumerSettings, options);
   const { key, value, signal, topics = [], ...events } = options as ConsumerOptions<unknown, unknown>;
   const { groupId, sessionTimeoutMs, heartbeatIntervalMs } = settings;
-  const isSubscribed = topics instanceof RegExp || topics.length > 0;
+  const isSubscribed = typeof topics === 'function' || topics instanceof RegExp || topics.length > 0;
   if (isSubscribed && groupId === undefined)
     throw new ConfigError('groupId', null, '', 'topics requires a groupId; use assign() to read without a group');
   if (heartbeatIntervalMs >= sessionTimeoutMs)
@@ -123,7 +124,7 @@ export function topicsOf(topics: string | Topics): Topics {
   // With the flags g and y, a regular expression continues where its last match has ended, and misses topics.
   if (topics instanceof RegExp && (topics.global || topics.sticky))
     return new RegExp(topics.source, topics.flags.replace(/[gy]/g, ''));
-  return topics instanceof RegExp ? topics : topicNames(topics);
+  return topics instanceof RegExp || typeof topics === 'function' ? topics : topicNames(topics);
 }
 
 /** Returns a list that the caller cannot change any more. Errors: `ConfigError`. */

@@ -1,6 +1,7 @@
 /**
  * The topics of a consumer and its membership in the group: joins, falls back to the classic protocol, leaves, and joins again.
  */
+
 import { ExponentialBackoff } from '@skarab/base';
 import type { CoordinatorChannel } from '@skarab/connections';
 import { ApiError, ErrorCode, errorName, isRetriable } from '@skarab/protocol';
@@ -8,6 +9,7 @@ import { type ClientError, clientError } from '../client-error.ts';
 import { ClassicMember } from '../core/consumer/classic-member.ts';
 import { ConsumerGroupMember } from '../core/consumer/consumer-group-member.ts';
 import type { ClassicGeneration, GroupMember, MemberIdentity } from '../core/consumer/group-member.ts';
+import { areNames } from '../core/consumer/topic-selection.ts';
 import type { GroupMetadata } from '../producer/transaction.ts';
 import type { ConsumerConfig, Topics } from './consumer-config.ts';
 import { Membership, type MembershipParts } from './membership.ts';
@@ -43,7 +45,7 @@ export class Subscription {
   }
 
   get hasTopics(): boolean {
-    return this.#topics instanceof RegExp || this.#topics.length > 0;
+    return !areNames(this.#topics) || this.#topics.length > 0;
   }
 
   /** True from `join` until the consumer leaves, also while the group has not responded. */
@@ -74,7 +76,7 @@ export class Subscription {
   setTopics(topics: Topics): void {
     this.#topics = topics;
     // Metadata requests for the matches of a regular expression must not create topics again that were deleted.
-    const mayCreate = this.#config.settings.allowAutoTopicCreation && !(topics instanceof RegExp);
+    const mayCreate = this.#config.settings.allowAutoTopicCreation && areNames(topics);
     this.#parts.context.cluster.createsTopics = mayCreate;
     this.#membership?.member.subscribe(topics);
   }
@@ -90,13 +92,17 @@ export class Subscription {
     const ports = { random, backoff, forgetCoordinator: () => coordinator.forget() };
     const member: GroupMember =
       this.#protocol === 'consumer'
-        ? new ConsumerGroupMember(settings, this.#topics, ports)
+        ? new ConsumerGroupMember(
+            { ...settings, metadataMaxAgeMs: context.settings.metadataMaxAgeMs },
+            this.#topics,
+            ports,
+          )
         : new ClassicMember({ ...settings, ...context.settings }, this.#topics, {
             ...ports,
             wake: () => loop.schedule(),
           });
     this.#membership = new Membership(member, { ...this.#parts, coordinator });
-    if (!(this.#topics instanceof RegExp)) void this.#checkTopics(this.#topics);
+    if (areNames(this.#topics)) void this.#checkTopics(this.#topics);
   }
 
   /** Runs the membership, and handles its failure. Returns the time at which to call `step` again. */

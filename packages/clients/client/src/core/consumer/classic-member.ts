@@ -4,6 +4,7 @@
  * Eager members give all partitions back before they join. Cooperative ones keep reading, give up only what moves, and then join once more.
  * Source: org.apache.kafka.clients.consumer.internals.ConsumerCoordinator; KIP-429.
  */
+
 import type { KafkaError } from '@skarab/base';
 import type { Call, MemberCall, MemberStep } from '@skarab/connections';
 import { ClassicMembership, type GroupProtocol } from '@skarab/connections/classic-membership';
@@ -26,6 +27,7 @@ import { assignRanges } from './assignors/range.ts';
 import { assignRoundRobin } from './assignors/round-robin.ts';
 import { decodeAssignment, decodeSubscription, encodeAssignment, encodeSubscription } from './embedded-protocol.ts';
 import type { ClassicGeneration, GroupMember, MemberIdentity, MemberPorts, Rebalance } from './group-member.ts';
+import { areNames, selectTopics, type TopicFilter, type Topics } from './topic-selection.ts';
 
 export interface ClassicSettings {
   readonly groupId: string;
@@ -60,7 +62,7 @@ export class ClassicMember implements GroupMember, GroupProtocol {
   readonly #ports: ClassicPorts;
   readonly #membership: ClassicMembership;
   readonly #isCooperative: boolean;
-  #pattern: RegExp | undefined;
+  #pattern: RegExp | TopicFilter | undefined;
   #topics: readonly string[] = [];
   #owned: readonly TopicPartition[] = [];
   /** The request for the partition counts that the leader needs before it assigns. */
@@ -74,7 +76,7 @@ export class ClassicMember implements GroupMember, GroupProtocol {
   /** Whether the subscription has changed since the last JoinGroup request. */
   #hasNewTopics = false;
 
-  constructor(settings: ClassicSettings, topics: readonly string[] | RegExp, ports: ClassicPorts) {
+  constructor(settings: ClassicSettings, topics: Topics, ports: ClassicPorts) {
     this.#settings = settings;
     this.#ports = ports;
     const group = { ...settings, protocolType: 'consumer', rebalanceTimeoutMs: settings.maxPollIntervalMs };
@@ -93,9 +95,9 @@ export class ClassicMember implements GroupMember, GroupProtocol {
     return this.#membership.lastHeartbeatMs;
   }
 
-  subscribe(topics: readonly string[] | RegExp): void {
-    this.#pattern = topics instanceof RegExp ? topics : undefined;
-    if (!(topics instanceof RegExp)) this.#topics = topics;
+  subscribe(topics: Topics): void {
+    this.#pattern = areNames(topics) ? undefined : topics;
+    if (areNames(topics)) this.#topics = topics;
     this.#knowsTopics = this.#pattern === undefined;
     this.#hasNewTopics = true;
     this.#refreshAtMs = 0;
@@ -218,7 +220,11 @@ export class ClassicMember implements GroupMember, GroupProtocol {
       (counts, nowMs) => {
         this.#isRefreshing = false;
         if (pattern !== undefined && pattern === this.#pattern) {
-          const matches = [...counts.keys()].filter((topic) => pattern.test(topic)).sort();
+          const matches = selectTopics(counts.keys(), pattern);
+          if (!Array.isArray(matches)) {
+            this.error = matches;
+            return;
+          }
           this.#hasNewTopics ||= matches.join() !== this.#topics.join();
           this.#topics = matches;
           this.#knowsTopics = true;

@@ -37,7 +37,11 @@ class Scene {
     const random = seededRandom(1);
     const backoff = new ExponentialBackoff({ initialMs: 100, maxMs: 1000 }, random);
     const ports = { random, backoff, forgetCoordinator: () => {} };
-    this.member = new ConsumerGroupMember({ ...settings, groupInstanceId: instanceId }, ['a', 'b'], ports);
+    this.member = new ConsumerGroupMember(
+      { ...settings, metadataMaxAgeMs: 300_000, groupInstanceId: instanceId },
+      ['a', 'b'],
+      ports,
+    );
   }
 
   /** Responds to metadata requests and returns the heartbeat of the next step, if there is one. */

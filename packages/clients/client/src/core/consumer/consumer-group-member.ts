@@ -26,6 +26,7 @@ import {
   type Rebalance,
 } from './group-member.ts';
 import { TopicNames } from './topic-names.ts';
+import { FilteredTopics, type Topics } from './topic-selection.ts';
 
 export interface ConsumerGroupSettings {
   readonly groupId: string;
@@ -34,6 +35,7 @@ export interface ConsumerGroupSettings {
   readonly clientRack: string;
   readonly maxPollIntervalMs: number;
   readonly sessionTimeoutMs: number;
+  readonly metadataMaxAgeMs: number;
 }
 
 interface OwnedPartition extends TopicPartition {
@@ -55,7 +57,7 @@ export class ConsumerGroupMember implements GroupMember {
   readonly #settings: ConsumerGroupSettings;
   readonly #ports: MemberPorts;
   readonly #memberId: string;
-  #topics: readonly string[] | RegExp;
+  #topics: readonly string[] | RegExp | FilteredTopics = [];
   /** The pattern to send when there is none. Only '' clears an earlier pattern, but brokers that don't support patterns accept only null. */
   #noPattern: '' | null = null;
   /** The member epoch, which is 0 while the member is joining. */
@@ -76,10 +78,10 @@ export class ConsumerGroupMember implements GroupMember {
   /** Which optional fields the next heartbeat contains. */
   #sends: 'all' | 'owned' | 'nothing' = 'all';
 
-  constructor(settings: ConsumerGroupSettings, topics: readonly string[] | RegExp, ports: MemberPorts) {
+  constructor(settings: ConsumerGroupSettings, topics: Topics, ports: MemberPorts) {
     this.#settings = settings;
-    this.#topics = topics;
     this.#ports = ports;
+    this.subscribe(topics);
     this.#topicNames = new TopicNames(ports.backoff, () => this.#reconcile());
     this.#memberId = randomUuid((length) => ports.random.bytes(length));
   }
@@ -89,11 +91,18 @@ export class ConsumerGroupMember implements GroupMember {
     return { memberId: this.#memberId, epoch: this.#epoch, instanceId: groupInstanceId };
   }
 
-  subscribe(topics: readonly string[] | RegExp): void {
+  subscribe(topics: Topics): void {
     if (this.#topics instanceof RegExp) this.#noPattern = '';
-    this.#topics = topics;
-    this.#sends = 'all';
-    this.#heartbeatAtMs = 0;
+    const onChange = (error?: ClientError): void => {
+      this.error ??= error;
+      this.#sends = 'all';
+      this.#heartbeatAtMs = 0;
+    };
+    this.#topics =
+      typeof topics === 'function'
+        ? new FilteredTopics(topics, this.#settings.metadataMaxAgeMs, this.#ports.backoff, onChange)
+        : topics;
+    onChange();
   }
 
   step(nowMs: number): MemberStep {
@@ -105,6 +114,12 @@ export class ConsumerGroupMember implements GroupMember {
     );
     calls.push(...lookup.calls);
     let { wakeAtMs } = lookup;
+    if (this.#topics instanceof FilteredTopics) {
+      const search = this.#topics.step(nowMs);
+      calls.push(...search.calls);
+      wakeAtMs = Math.min(wakeAtMs, search.wakeAtMs);
+      if (this.#topics.names === undefined && this.#epoch === 0) return { calls, wakeAtMs };
+    }
     // A member that has lost its partitions joins again once it has stopped reading them.
     if (this.#isBusy || this.rebalance?.isLost === true) return { calls, wakeAtMs };
     if (nowMs >= this.#heartbeatAtMs) calls.push(this.#heartbeat());
@@ -143,7 +158,7 @@ export class ConsumerGroupMember implements GroupMember {
 
   #heartbeat(): MemberCall {
     const { maxPollIntervalMs: rebalanceTimeoutMs, groupRemoteAssignor, clientRack } = this.#settings;
-    const topics = this.#topics;
+    const topics = this.#topics instanceof FilteredTopics ? (this.#topics.names ?? []) : this.#topics;
     const isPattern = topics instanceof RegExp;
     const request = this.#requestOf({
       memberEpoch: this.#epoch,

@@ -4,11 +4,13 @@
  * The host sends the calls that `step` returns, carries out each `rebalance` and then calls `onRebalanced`. Shape: pure state, with the time as an
  * argument.
  */
+
 import type { Random } from '@skarab/base';
 import type { MemberCall, MemberStep } from '@skarab/connections';
 import type { MembershipPorts } from '@skarab/connections/classic-membership';
 import type { ClientError } from '../../client-error.ts';
 import type { TopicPartition } from './assignment.ts';
+import type { Topics } from './topic-selection.ts';
 
 /** The fields that identify a member in its commits, so that the coordinator can reject commits of former members. */
 export interface MemberIdentity {
@@ -41,7 +43,7 @@ export interface GroupMember {
   step(nowMs: number): MemberStep;
   /** Call this once the consumer has the partitions of `rebalance`. `hasRevoked` says whether it gave up any partitions. */
   onRebalanced(rebalance: Rebalance, hasRevoked: boolean): void;
-  subscribe(topics: readonly string[] | RegExp): void;
+  subscribe(topics: Topics): void;
   /**
    * Returns the call that ends the membership, or undefined if none is needed. `hasCoordinator` says whether a pending join may have reached the coordinator,
    * which would then keep partitions for a member that is gone.
