@@ -112,7 +112,7 @@ export const kipTable: readonly KipRow[] = [
   [1071, 'Streams groups', 'served', 'as in 4.3.1: without static members, warm-up tasks and source patterns'],
   [1073, 'Fenced brokers in DescribeCluster', 'served', ''],
   [1075, 'Delayed remote ListOffsets', 'served', ''],
-  [1152, 'ListTransactions by pattern', 'partly', 'JavaScript regular expressions instead of RE2'],
+  [1152, 'ListTransactions by pattern', 'served', ''],
   [1166, 'High watermark in replica fetches', 'partly', 'for the metadata log'],
   [1186, 'Controllers join the quorum automatically', 'served', ''],
   [1228, 'Transaction version in WriteTxnMarkers', 'served', ''],

@@ -4,7 +4,7 @@
  * Avro has the form of its JSON encoding, Protobuf that of its JSON mapping. Long integers keep all digits; see `parseExactJson`.
  */
 import { Buffer } from 'node:buffer';
-import { withinTime } from '@skarab/base';
+import { withinCpuTime } from '@skarab/base';
 import {
   AvroSchema,
   JsonSchema,
@@ -143,7 +143,7 @@ async function limitedValidator(schema: JsonSchema): Promise<Validator> {
       check(value);
       return true;
     };
-    if (withinTime(run, maxMs) !== undefined) return;
+    if (withinCpuTime(run, maxMs) !== undefined) return;
     const error = new TypeError(`its check takes more than ${maxMs} ms`);
     maxMs = MAX_LATER_CHECK_MS;
     throw error;

@@ -1,5 +1,7 @@
 /** How tools select topics: a regular expression for the whole name, in which a comma means "or". Source: org.apache.kafka.tools.filter.TopicFilter. */
+
 import { StateError } from '@skarab/base';
+import { JavaPattern } from '@skarab/base/java-regex';
 
 /** Errors: `StateError` if the expression is invalid. */
 export function topicPattern(text: string): (topic: string) => boolean {
@@ -9,11 +11,19 @@ export function topicPattern(text: string): (topic: string) => boolean {
     .replaceAll(' ', '')
     .replace(/^["']+|["']+$/g, '');
   try {
-    // Also finds errors that the group around the expression would hide.
-    new RegExp(source);
-    const pattern = new RegExp(`^(?:${source})$`);
+    const pattern = new JavaPattern(source);
     return (topic) => pattern.test(topic);
-  } catch {
-    throw new StateError(`${source} is an invalid regex.`);
+  } catch (cause) {
+    throw new StateError(`${source} is an invalid regex.`, { cause });
+  }
+}
+
+/** Returns the subscription for `--include`. Errors: `StateError` if the expression is invalid. */
+export function includedTopics(source: string): (topic: string) => boolean {
+  try {
+    const pattern = new JavaPattern(source);
+    return (topic) => pattern.test(topic);
+  } catch (error) {
+    throw new StateError(`${source} is an invalid regex: ${(error as Error).message}`);
   }
 }

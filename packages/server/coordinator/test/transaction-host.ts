@@ -55,7 +55,6 @@ export class TransactionHost extends MemoryHost<TransactionCoordinatorEffect> {
       maxBatchBytes: () => 1_000_000,
       takeProducerId: () => (this.nextProducerId === null ? null : this.nextProducerId++),
       transactionVersion: () => this.transactionVersion,
-      compilePattern: (text) => new RegExp(`^(?:${text})$`),
       logger: silentLogger,
     });
   }

@@ -181,7 +181,7 @@ test('a regular expression that would backtrack for years fails only its task', 
   const workers = new Workers(t, broker, { plugins: [sinkOf(() => ({ async put() {} }))] });
   await broker.createTopic({ topic: 'a'.repeat(60) });
   const { herder } = await workers.start();
-  await herder.put('s', { ...SINK, 'topics.regex': '(a+)+b' });
+  await herder.put('s', { ...SINK, 'topics.regex': '(a|a){1,99}b' });
   await until(() => statesOf(herder, 's') === 'RUNNING FAILED');
   assert.match(herder.status('s').tasks[0]!.trace!, /regular expression takes too long/);
 });

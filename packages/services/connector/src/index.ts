@@ -1,4 +1,5 @@
 export { type Clock, ConfigError, type Logger, type Random, sleep } from '@skarab/base';
+export { JavaPattern } from '@skarab/base/java-regex';
 export { DataError, PermanentError, RetriableError } from './contract/errors.ts';
 export type {
   Connector,
@@ -66,7 +67,6 @@ export {
   schemaOf,
 } from './data/schema.ts';
 export { WholeFloat } from './data/whole-float.ts';
-export { javaPattern, javaReplacement, javaSearchPattern } from './settings/java-pattern.ts';
 export {
   type PluginSetting,
   type PluginSettings,

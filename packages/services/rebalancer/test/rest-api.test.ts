@@ -180,7 +180,7 @@ test('describes the cluster, and explains what is wrong with a request', async (
     ['POST remove_broker?brokerid=1,2', 500, /EvacuationGoal cannot be met/],
     ['POST remove_disks?brokerid_and_logdirs=1-/nowhere', 500, /Broker 1 has no disk \/nowhere/],
     ['POST rebalance?goals=RakAwareGoal', 500, /did you mean RackAwareGoal/],
-    ['POST rebalance?excluded_topics=(a*)*b', 500, /takes too long/],
+    ['POST rebalance?excluded_topics=(a|a){1,99}b', 500, /takes too long/],
     ['POST rebalance?dry_run=false', 400, /did you mean dryrun/],
     ['POST rebalance?dryrun=no', 400, /true or false/],
     ['POST rebalance?kafka_assigner=true', 400, /must be false/],

@@ -51,4 +51,4 @@ export { mapSliced, TimeSlice } from './time-slice.ts';
 export { reasonInvalidTopicName } from './topic-name.ts';
 export { isUuid, METADATA_TOPIC_ID, randomUuid, type Uuid, uuidFromBytes, uuidToBytes, ZERO_UUID } from './uuid.ts';
 export { nextTurn, sleep, withDeadline } from './waiting.ts';
-export { withinTime } from './within-time.ts';
+export { withinCpuTime } from './within-cpu-time.ts';

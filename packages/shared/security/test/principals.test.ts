@@ -62,6 +62,8 @@ test('maps subjects like Kafka', async (t) => {
     'RULE:^CN=bob,.*$/b/',
     'RULE:alice/x/,DEFAULT',
     'RULE:.*/x/',
+    'RULE:(?i)^cn=([^\\@\\-,]+),.*$/$1/',
+    'RULE:^CN=(?<user>\\p{Lower}++),\\QOU=\\E.*$/$\u007buser}/',
     'RULE:CN=(.*)/a\\/b$0/',
     'RULE:^CN=(.*?),OU=ServiceUsers.*$/$1/L, , DEFAULT',
     'RULE:^CN=(.*?),OU=ServiceUsers.*$/$1/L DEFAULT',

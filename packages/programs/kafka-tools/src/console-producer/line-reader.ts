@@ -1,5 +1,7 @@
 /** Splits a line into headers, key and value. Pure. Source: org.apache.kafka.tools.LineMessageReader. */
+
 import { StateError } from '@skarab/base';
+import { JavaPattern } from '@skarab/base/java-regex';
 import { isTrue } from '../client-options.ts';
 
 export interface LineRecord {
@@ -14,7 +16,7 @@ export class LineReader {
   readonly #ignoresErrors: boolean;
   readonly #keySeparator: string;
   readonly #headersDelimiter: string;
-  readonly #headersSeparator: RegExp;
+  readonly #headersSeparator: JavaPattern;
   readonly #headerKeySeparator: string;
   readonly #nullMarker: string | undefined;
   #lineNumber = 0;
@@ -40,7 +42,7 @@ export class LineReader {
     this.#ignoresErrors = isTrue(properties.get('ignore.error'));
     this.#keySeparator = separators['key.separator'];
     this.#headersDelimiter = separators['headers.delimiter'];
-    this.#headersSeparator = new RegExp(separators['headers.separator']);
+    this.#headersSeparator = new JavaPattern(separators['headers.separator']);
     this.#headerKeySeparator = separators['headers.key.separator'];
     this.#nullMarker = values['null.marker'];
   }
@@ -71,10 +73,7 @@ export class LineReader {
   }
 
   #headersOf(text: string): [string, string | null][] {
-    const pairs = text.split(this.#headersSeparator);
-    // Java's `split` drops empty strings at the end.
-    while (pairs.length > 1 && pairs.at(-1) === '') pairs.pop();
-    return pairs.map((pair) => {
+    return this.#headersSeparator.split(text).map((pair) => {
       const end = pair.indexOf(this.#headerKeySeparator);
       if (end < 0) {
         if (this.#ignoresErrors) return [pair, null];

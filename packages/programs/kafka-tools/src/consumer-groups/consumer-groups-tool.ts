@@ -1,5 +1,5 @@
 /** `skarab consumer-groups` and `kafka-consumer-groups.sh`. Source: org.apache.kafka.tools.consumer.group.ConsumerGroupCommand. */
-import { errorText, UsageError } from '@skarab/command-line';
+import { UsageError } from '@skarab/command-line';
 import { apiException } from '../client/api-exception.ts';
 import {
   checkDescribe,
@@ -51,7 +51,7 @@ export const consumerGroupsTool: KafkaTool<OptionName> = {
   },
   async run(context) {
     const { args } = context;
-    if (args.has('validate-regex')) validateRegex(context);
+    if (args.has('validate-regex')) await validateRegex(context);
     else if (args.has('list')) await (await import('./list-groups.ts')).listGroups(context);
     else if (args.has('describe')) await (await import('./describe-groups.ts')).describeGroups(context);
     else if (args.has('reset-offsets')) await (await import('./reset-offsets.ts')).resetOffsets(context);
@@ -67,13 +67,10 @@ export const consumerGroupsTool: KafkaTool<OptionName> = {
       : { stdout: `\nError: Executing consumer group command failed due to ${apiException(error)}\n`, code: 0 },
 };
 
-function validateRegex({ args, stdout }: ConsumerGroupsContext): void {
+/** Brokers match subscriptions with RE2. */
+async function validateRegex({ args, stdout }: ConsumerGroupsContext): Promise<void> {
   const regex = args.value('validate-regex')!;
-  let verdict = 'is valid';
-  try {
-    new RegExp(regex);
-  } catch (error) {
-    verdict = `is invalid: ${errorText(error).replace(/^.*\/\w*: /, '')}`;
-  }
+  const compiled = (await import('@skarab/coordinator/topic-regex')).compileTopicRegex(regex);
+  const verdict = typeof compiled === 'string' ? `is invalid: ${compiled}` : 'is valid';
   stdout.write(`The regular expression \`${regex}\` ${verdict}.\n`);
 }

@@ -1,9 +1,11 @@
 /** Reads records as fast as possible and prints the rates. Source: org.apache.kafka.tools.ConsumerPerformance. */
+
 import { type ClientMetric, Kafka } from '@skarab/client';
 import { outputsOf } from '../json-output.ts';
 import { metricsTable } from '../perf-tools/metrics-table.ts';
 import { BYTES_PER_MB, perfRun, timeoutWarning } from '../perf-tools/perf-run.ts';
 import { StopRequest } from '../stop-request.ts';
+import { includedTopics } from '../topic-pattern.ts';
 import type { ConsumerPerfTestContext } from './consumer-perf-test-options.ts';
 import { JoinTime } from './join-time.ts';
 
@@ -26,7 +28,7 @@ export async function measureConsumer(context: ConsumerPerfTestContext): Promise
   const stop = new StopRequest(endRequested);
   const join = new JoinTime(Date.now());
   const consumer = Kafka.fromProperties(withGroup(args, properties)).consumer({
-    topics: include === undefined ? args.value('topic')! : new RegExp(`^(?:${include})$`),
+    topics: include === undefined ? args.value('topic')! : includedTopics(include),
     signal: stop.signal,
     onAssigned: (partitions) => join.onAssigned(partitions.length, Date.now()),
     onRevoked: (partitions) => join.onRemoved(partitions.length, Date.now()),

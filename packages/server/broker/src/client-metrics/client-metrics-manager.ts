@@ -8,11 +8,12 @@
  * Any broker may receive the push, so a subscription ID is a checksum that every broker computes alike, including those of JVM Kafka. Pure.
  * Source: org.apache.kafka.server.ClientMetricsManager, ClientMetricsInstance.
  */
+
 import { METADATA_TOPIC_ID, type Uuid, ZERO_UUID } from '@skarab/base';
+import { JavaPattern, PatternLimitError } from '@skarab/base/java-regex';
 import { type ClientMetricsSubscription, inHashSetOrder } from '@skarab/config';
 import { ErrorCode, type PushTelemetryRequest } from '@skarab/protocol';
 import { compressionTypes } from '@skarab/records';
-import { compileLinearPattern } from '../coordinator/linear-pattern.ts';
 import { subscriptionId } from './subscription-id.ts';
 
 /** Interval of clients that match no subscription, and the longest one of those that do. */
@@ -160,13 +161,16 @@ export class ClientMetricsManager {
 }
 
 function matcher(patterns: ReadonlyMap<string, string>): Subscription['matches'] {
-  // Patterns that need backtracking are slow for some texts, but only an administrator can set them.
-  const expressions = [...patterns].map(
-    ([name, text]) => [name, compileLinearPattern(text) ?? new RegExp(`^(?:${text})$`)] as const,
-  );
+  const expressions = [...patterns].map(([name, text]) => [name, new JavaPattern(text)] as const);
   return (attributes) =>
     expressions.every(([name, expression]) => {
       const value = attributes.get(name);
-      return value !== undefined && expression.test(value);
+      try {
+        return value !== undefined && expression.test(value);
+      } catch (error) {
+        // A client chooses its attributes. If they are too costly to match, it is not asked for these metrics.
+        if (error instanceof PatternLimitError) return false;
+        throw error;
+      }
     });
 }

@@ -1,7 +1,7 @@
 /**
  * ListTransactions (66), versions 0-2: lists the transactional IDs that this broker coordinates, by state and producer ID (KIP-664).
  *
- * v1 KIP-994 filter by duration; v2 KIP-1152 filter by a regular expression, in JavaScript's syntax instead of RE2's.
+ * v1 KIP-994 filter by duration; v2 KIP-1152 filter by a regular expression in the syntax of RE2.
  */
 import { listTransactionsApi, newListTransactionsResponse } from '@skarab/protocol';
 import type { TransactionCoordinatorHost } from '../coordinator/transaction-coordinator-host.ts';

@@ -19,7 +19,6 @@ import { clusterChangeOf, clusterImageOf } from '../coordinator/cluster-image.ts
 import type { CoordinatorDriver } from '../coordinator/coordinator-driver.ts';
 import { groupConfigsOf, groupCoordinatorConfigOf } from '../coordinator/group-configs.ts';
 import { GroupCoordinatorHost } from '../coordinator/group-coordinator-host.ts';
-import { compileLinearPattern } from '../coordinator/linear-pattern.ts';
 import { LocalMarkers } from '../coordinator/local-markers.ts';
 import { MarkerSender } from '../coordinator/marker-sender.ts';
 import { remoteMarkers } from '../coordinator/remote-markers.ts';
@@ -168,7 +167,6 @@ export class BrokerCoordinators {
         current.get('transaction.state.log.num.partitions'),
       maxBatchBytes: () => log.maxBatchBytes(),
       takeProducerId: () => producerIds.takeNow(),
-      compilePattern: compileLinearPattern,
       transactionVersion: () => metadata.image.features.finalizedVersions.get(TRANSACTION_VERSION_FEATURE) ?? 0,
       logger: logger.child({ component: 'transactions' }),
     });

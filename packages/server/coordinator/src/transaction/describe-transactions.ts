@@ -43,7 +43,7 @@ export interface TransactionFilter {
   /** Exclusive lower bound for the time since the transaction began. */
   readonly longerThanMs: number | null;
   /** Must match the whole transactional ID. */
-  readonly pattern: RegExp | null;
+  readonly pattern: { matches(text: string): boolean } | null;
 }
 
 /** Returns the shard's transactions that pass the filter. */
@@ -71,5 +71,5 @@ function passes(
   if (producerIds !== null && !producerIds.has(metadata.producerId)) return false;
   if (states !== null && !states.has(metadata.state)) return false;
   if (longerThanMs !== null && nowMs - metadata.startTimestampMs <= longerThanMs) return false;
-  return pattern === null || pattern.test(transactionalId);
+  return pattern === null || pattern.matches(transactionalId);
 }

@@ -3,6 +3,7 @@
  *
  * Source: kafka.coordinator.transaction.TransactionCoordinator, TransactionStateManager.appendTransactionToLog (error codes).
  */
+
 import {
   ErrorCode,
   type ListTransactionsRequest,
@@ -10,6 +11,7 @@ import {
   newDescribeTransactionsResponseTransactionState,
   newListTransactionsResponse,
 } from '@skarab/protocol';
+import { compileRe2 } from '../group/consumer/topic-regex.ts';
 import type { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts';
 import type { Verdict } from '../runtime/decision.ts';
 import { addPartitions, verifyPartitions } from './add-partitions.ts';
@@ -33,11 +35,7 @@ export interface TransactionFront {
   readonly runtime: CoordinatorRuntime<TransactionShard, TransactionRecord>;
   readonly config: TransactionCoordinatorConfig;
   partitionFor(transactionalId: string): number;
-  readonly compilePattern: CompilePattern;
 }
-
-/** Compiles a regular expression that matches whole strings in linear time; undefined if the text is invalid. */
-export type CompilePattern = (text: string) => RegExp | undefined;
 
 /** Serves one kind of request. `failure` returns the response for a request that cannot be handled. */
 export interface TransactionHandler<K extends TransactionRequestKind> {
@@ -127,7 +125,7 @@ function read<R>(
 }
 
 function list(
-  { runtime, compilePattern }: TransactionFront,
+  { runtime }: TransactionFront,
   request: ListTransactionsRequest,
   nowMs: number,
 ): ListTransactionsResponse {
@@ -136,8 +134,8 @@ function list(
   const unknownStateFilters = [...new Set(stateFilters)].filter((name) => transactionStateNamed(name) === undefined);
   const states = stateFilters.flatMap((name) => transactionStateNamed(name) ?? []);
   const pattern =
-    transactionalIdPattern === null || transactionalIdPattern === '' ? null : compilePattern(transactionalIdPattern);
-  if (pattern === undefined)
+    transactionalIdPattern === null || transactionalIdPattern === '' ? null : compileRe2(transactionalIdPattern);
+  if (typeof pattern === 'string')
     return newListTransactionsResponse({ errorCode: ErrorCode.INVALID_REGULAR_EXPRESSION, unknownStateFilters: [] });
   const filter: TransactionFilter = {
     states: stateFilters.length === 0 ? null : new Set(states),

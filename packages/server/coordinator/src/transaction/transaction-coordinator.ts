@@ -11,7 +11,7 @@ import { partitionForGroup } from '../group/java-string.ts';
 import { Coordinator } from '../runtime/coordinator.ts';
 import { CoordinatorRuntime } from '../runtime/coordinator-runtime.ts';
 import { onMarkersWritten } from './complete-transaction.ts';
-import { type CompilePattern, type TransactionFront, transactionHandlers } from './front.ts';
+import { type TransactionFront, transactionHandlers } from './front.ts';
 import type { TransactionRecord } from './records/transaction-record.ts';
 import { transactionRecordSerde } from './records/transaction-record-serde.ts';
 import type { TransactionCoordinatorConfig } from './transaction-coordinator-config.ts';
@@ -29,8 +29,6 @@ export interface TransactionCoordinatorOptions {
   readonly takeProducerId: () => number | null;
   /** The finalized level of the feature transaction.version; read for each request. */
   readonly transactionVersion: () => number;
-  /** Compiles the transactional ID pattern of ListTransactions. */
-  readonly compilePattern: CompilePattern;
   readonly logger: Logger;
 }
 
@@ -45,7 +43,7 @@ export class TransactionCoordinator extends Coordinator<
 
   constructor(options: TransactionCoordinatorOptions) {
     super();
-    const { config, takeProducerId, transactionVersion, maxBatchBytes, compilePattern, logger } = options;
+    const { config, takeProducerId, transactionVersion, maxBatchBytes, logger } = options;
     this.#partitionCount = options.partitionCount;
     const emit = (effect: TransactionCoordinatorEffect): void => this.emit(effect);
     let lastMarkerAttempt = 0;
@@ -61,7 +59,7 @@ export class TransactionCoordinator extends Coordinator<
       logger,
     });
     const partitionFor = (transactionalId: string): number => this.partitionFor(transactionalId);
-    this.#front = { runtime: this.runtime, config, partitionFor, compilePattern };
+    this.#front = { runtime: this.runtime, config, partitionFor };
   }
 
   /** Returns the partition of `__transaction_state` whose leader coordinates `transactionalId`. */

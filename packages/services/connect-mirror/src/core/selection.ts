@@ -1,5 +1,5 @@
 /** Decides which topics a flow copies. */
-import { javaPattern, type SettingsOf } from '@skarab/connector';
+import { JavaPattern, type SettingsOf } from '@skarab/connector';
 import { Naming } from './naming.ts';
 import { CONFINEMENT, type CommonTable, type SelectingSettings, type SourceSettings } from './settings.ts';
 
@@ -7,7 +7,9 @@ export type Filter = (name: string) => boolean;
 
 /** Returns whether a name matches a pattern of `included` and none of `excluded`. */
 export function filterOf(included: readonly string[], excluded: readonly string[] = []): Filter {
-  const [yes, no] = [included, excluded].map((list) => (list.length === 0 ? undefined : javaPattern(list.join('|'))));
+  const [yes, no] = [included, excluded].map((list) =>
+    list.length === 0 ? undefined : new JavaPattern(list.join('|')),
+  );
   return (name) => yes?.test(name) === true && no?.test(name) !== true;
 }
 

@@ -1,11 +1,11 @@
 /** The settings of the three connectors. Source: MirrorConnectorConfig and its subclasses. */
-import { javaPattern, type SettingsOf, setting } from '@skarab/connector';
+import { JavaPattern, type SettingsOf, setting } from '@skarab/connector';
 
 export const PACKAGE = 'org.apache.kafka.connect.mirror';
 
 function checkPatterns(list: readonly string[]): string | undefined {
   try {
-    javaPattern(list.join('|'));
+    new JavaPattern(list.join('|'));
     return undefined;
   } catch (error) {
     return `Invalid regex: ${(error as Error).message}`;

@@ -1,28 +1,12 @@
 /** The transforms that decide where a record goes: RegexRouter, TimestampRouter and Filter. */
 // biome-ignore-all lint/suspicious/noTemplateCurlyInString: the placeholders are those of the settings.
 import { dateFormat } from '@skarab/base/dates';
-import {
-  ConfigError,
-  DataError,
-  defineTransform,
-  javaReplacement,
-  javaSearchPattern,
-  setting,
-} from '@skarab/connector';
+import { ConfigError, DataError, defineTransform, setting } from '@skarab/connector';
 import { RecentlyUsed } from '../core/data/recently-used.ts';
 import { PACKAGE } from './key-and-value.ts';
 import { datePatternProblem } from './timestamp-converter.ts';
 
 const REMEMBERED_TOPICS = 1000;
-
-/** Returns the first reference of a replacement to a group that the pattern lacks. JavaScript would copy it into the result. */
-function missingGroup(pattern: RegExp, replacement: string): string | undefined {
-  const all = new RegExp(`${pattern.source}|`, pattern.flags).exec('')!;
-  const references = [...replacement.matchAll(/\\.|\$(?:(\d)|\{(\w+)\})?/gs)].filter(([text]) => text.startsWith('$'));
-  return references.find(([, digit, name = '']) =>
-    digit === undefined ? !(name in (all.groups ?? {})) : Number(digit) >= all.length,
-  )?.[0];
-}
 
 export const regexRouter = defineTransform({
   className: `${PACKAGE}.RegexRouter`,
@@ -30,20 +14,18 @@ export const regexRouter = defineTransform({
     regex: setting.pattern('A regular expression. A topic is renamed if all of its name matches.'),
     replacement: setting.string('The new name, in which `$1` or `${name}` stands for a group of the expression.'),
   },
-  create({ settings, properties }) {
-    // The JVM checks the whole name, but replaces the first match, which is shorter if the pattern is reluctant.
-    const [search, replacement] = [
-      javaSearchPattern(properties['regex']!.trim()),
-      javaReplacement(settings.replacement),
-    ];
-    const missing = missingGroup(search, settings.replacement);
-    if (missing !== undefined)
-      throw new ConfigError('replacement', settings.replacement, `The regular expression has no group ${missing}`);
+  create({ settings: { regex, replacement } }) {
+    try {
+      regex.checkReplacement(replacement);
+    } catch (error) {
+      throw new ConfigError('replacement', replacement, (error as Error).message);
+    }
     const names = new RecentlyUsed<string, string>(REMEMBERED_TOPICS);
     return (record) => {
       let topic = names.get(record.topic);
       if (topic === undefined) {
-        topic = settings.regex.test(record.topic) ? record.topic.replace(search, replacement) : record.topic;
+        // The JVM checks the whole name, but replaces the first match, which is shorter if the pattern is reluctant.
+        topic = regex.test(record.topic) ? regex.replaceFirst(record.topic, replacement) : record.topic;
         names.set(record.topic, topic);
       }
       return topic === record.topic ? record : { ...record, topic };

@@ -1,16 +1,16 @@
 /** Debezium's lists of regular expressions. */
-import { javaPattern } from '@skarab/connector';
+import { JavaPattern } from '@skarab/connector';
 
 /** A comma separates patterns, unless it is escaped or stands in braces or brackets. */
 const ONE_PATTERN = /(?:\\.|\{\d*,\d*\}|\[[^\]]*\]|[^,])+/gs;
 
 /** Returns the patterns of a list. Each must match a whole name, in any case. Errors: `SyntaxError`. */
-export function patternsOf(list: string | null | undefined): RegExp[] {
+export function patternsOf(list: string | null | undefined): JavaPattern[] {
   const texts = (list?.match(ONE_PATTERN) ?? []).map((text) => text.trim());
-  return texts.filter((text) => text !== '').map((text) => javaPattern(text, 'i'));
+  return texts.filter((text) => text !== '').map((text) => new JavaPattern(text, { ignoreCase: true }));
 }
 
-export function matchesAny(patterns: readonly RegExp[], name: string): boolean {
+export function matchesAny(patterns: readonly JavaPattern[], name: string): boolean {
   return patterns.some((pattern) => pattern.test(name));
 }
 
@@ -37,4 +37,9 @@ export function entriesOf(list: string | null, separator: string): [pattern: str
     const colon = entry.lastIndexOf(':');
     return colon === -1 ? [entry, ''] : [entry.slice(0, colon).trim(), entry.slice(colon + 1).trim()];
   });
+}
+
+/** Returns undefined unless the pattern matches the whole name. As on the JVM, the first match is replaced, which may be shorter. */
+export function renamed(name: string, pattern: JavaPattern, replacement: string): string | undefined {
+  return pattern.test(name) ? pattern.replaceFirst(name, replacement) : undefined;
 }

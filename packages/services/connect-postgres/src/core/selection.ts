@@ -1,5 +1,5 @@
 /** Which tables and columns are captured, and what their topics are called. */
-import { javaPattern } from '@skarab/connector';
+import { JavaPattern } from '@skarab/connector';
 import { adjustSchemaName } from './name-adjustment.ts';
 import { entriesOf, nameFilter } from './patterns.ts';
 import type { SourceSettings } from './settings.ts';
@@ -20,7 +20,7 @@ export class Selection {
   readonly #settings: SourceSettings;
   readonly #hasSchema: (name: string) => boolean;
   readonly #hasTable: (id: string) => boolean;
-  readonly #keyColumns: readonly RegExp[];
+  readonly #keyColumns: readonly JavaPattern[];
 
   constructor(settings: SourceSettings) {
     this.#settings = settings;
@@ -29,7 +29,7 @@ export class Selection {
     this.hasColumn = nameFilter(settings['column.include.list'], settings['column.exclude.list']);
     this.hasMessage = nameFilter(settings['message.prefix.include.list'], settings['message.prefix.exclude.list']);
     this.#keyColumns = entriesOf(settings['message.key.columns'], ';').flatMap(([table, columns]) =>
-      columns.split(',').map((column) => javaPattern(`${table}.${column.trim()}`, 'i')),
+      columns.split(',').map((column) => new JavaPattern(`${table}.${column.trim()}`, { ignoreCase: true })),
     );
   }
 

@@ -1,5 +1,5 @@
 /** Signals, which are rows of the signal table or records of a topic. */
-import { javaPattern } from '@skarab/connector';
+import { JavaPattern } from '@skarab/connector';
 import type { Tuple } from './pgoutput.ts';
 import { idOf, type TableName } from './selection.ts';
 
@@ -26,7 +26,7 @@ type Data = Readonly<Record<string, unknown>>;
 function matcherOf(pattern: unknown): (table: string) => boolean {
   if (typeof pattern !== 'string') throw new TypeError('a data collection must be a string');
   if (pattern.includes('"')) return (table) => table === pattern.trim().replaceAll('"', '');
-  const compiled = javaPattern(pattern.trim(), 'i');
+  const compiled = new JavaPattern(pattern.trim(), { ignoreCase: true });
   return (table) => compiled.test(table);
 }
 

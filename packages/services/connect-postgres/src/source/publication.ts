@@ -1,5 +1,5 @@
 /** Prepares the publication and the replica identities of the captured tables. */
-import { javaPattern, type Logger, PermanentError } from '@skarab/connector';
+import { JavaPattern, type Logger, PermanentError } from '@skarab/connector';
 import type { Connection } from '../connection/connection.ts';
 import { quoteName, quoteTable } from '../connection/sql.ts';
 import { entriesOf } from '../core/patterns.ts';
@@ -65,7 +65,7 @@ export async function setReplicaIdentities(
   captured: readonly ListedTable[],
 ): Promise<void> {
   const rules = entriesOf(settings['replica.identity.autoset.values'], ',').map(([pattern, identity]) => ({
-    pattern: javaPattern(pattern, 'i'),
+    pattern: new JavaPattern(pattern, { ignoreCase: true }),
     identity,
   }));
   for (const table of captured) {

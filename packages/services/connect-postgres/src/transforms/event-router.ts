@@ -1,11 +1,11 @@
 /** Turns the inserts into an outbox table into the events that they describe. */
+
 import { getOrInsert } from '@skarab/base';
 import {
   type ConnectRecord,
   type Data,
   DataError,
   defineTransform,
-  javaReplacement,
   type Logger,
   LogicalType,
   perSchema,
@@ -16,6 +16,7 @@ import {
   stringifyJson,
 } from '@skarab/connector';
 import { ADJUSTMENT_MODES } from '../core/name-adjustment.ts';
+import { renamed } from '../core/patterns.ts';
 import { type ChangeEvent, fieldOf, fieldValue, isChangeEvent, requireField, type Struct } from './change-event.ts';
 import { expandJson } from './json-payload.ts';
 
@@ -146,7 +147,7 @@ class Outbox {
         : this.#wrapped(payload, placed('envelope'), routedBy, row);
     return {
       ...record,
-      topic: routedBy.replace(given['route.topic.regex'], javaReplacement(given['route.topic.replacement'])),
+      topic: renamed(routedBy, given['route.topic.regex'], given['route.topic.replacement']) ?? routedBy,
       partition: (placed('partition').at(-1)?.value ?? undefined) as number | undefined,
       keySchema: key.schema,
       key: key.value,

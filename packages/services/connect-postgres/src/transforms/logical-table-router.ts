@@ -1,10 +1,10 @@
 /** Sends the changes of several tables, such as shards or partitions, to one topic. */
+
 import { getOrInsert } from '@skarab/base';
 import {
   ConfigError,
   DataError,
   defineTransform,
-  javaReplacement,
   perSchema,
   type SettingsOf,
   type StructSchema,
@@ -12,6 +12,7 @@ import {
   setting,
 } from '@skarab/connector';
 import { ADJUSTMENT_MODES, adjustSchemaName } from '../core/name-adjustment.ts';
+import { renamed } from '../core/patterns.ts';
 import { isChangeEvent } from './change-event.ts';
 
 /** A sink's topics can be many, so the cache is emptied at this size. */
@@ -47,12 +48,10 @@ function routeOf(old: string, settings: SettingsOf<ReturnType<typeof settingsWit
     ? [{ name: settings['key.field.name'], schema: schemaOf.string() }]
     : [];
 
-  const topic = settings['topic.regex'].test(old)
-    ? old.replace(settings['topic.regex'], javaReplacement(settings['topic.replacement']))
-    : '';
+  const topic = renamed(old, settings['topic.regex'], settings['topic.replacement']) ?? '';
   const nameOf = (part: string): string =>
     adjustSchemaName(`${topic}.${part}`, settings['schema.name.adjustment.mode']);
-  const table = keyRegex && keyReplacement ? old.replace(keyRegex, javaReplacement(keyReplacement)) : old;
+  const table = keyRegex && keyReplacement ? (renamed(old, keyRegex, keyReplacement) ?? old) : old;
   return {
     topic,
     keyPart: Object.fromEntries(added.map(({ name }) => [name, table])),

@@ -1,6 +1,6 @@
 /** The settings that the worker reads from the configuration of every connector. Source: ConnectorConfig, SourceConnectorConfig, SinkConnectorConfig. */
 import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
-import { javaPattern, type Properties, setting, withoutPrefix } from '@skarab/connector';
+import { JavaPattern, type Properties, setting, withoutPrefix } from '@skarab/connector';
 import type { TaskSettings } from '../worker-settings.ts';
 import { messageOf } from './connect-error.ts';
 import type { PluginType } from './plugin-catalogue.ts';
@@ -47,7 +47,7 @@ function checkName(name: string): string | undefined {
 
 export function checkPatterns(...patterns: readonly string[]): string | undefined {
   try {
-    for (const pattern of patterns) javaPattern(pattern);
+    for (const pattern of patterns) new JavaPattern(pattern);
     return undefined;
   } catch (error) {
     return `Invalid regex: ${messageOf(error)}`;

@@ -1,6 +1,6 @@
 /** The settings with which a source creates its topics. Source: KIP-158. */
 import type { NewTopic } from '@skarab/client';
-import { javaPattern, type Properties, setting, withoutPrefix } from '@skarab/connector';
+import { JavaPattern, type Properties, setting, withoutPrefix } from '@skarab/connector';
 import { aliasesIn, checkPatterns } from './connector-config.ts';
 
 const PREFIX = 'topic.creation.';
@@ -19,8 +19,8 @@ export function topicCreation(config: Properties): (name: string) => NewTopic {
   const groupOf = (alias: string) => {
     const prefix = `${PREFIX}${alias}.`;
     const { include, exclude, partitions, 'replication.factor': replicas, ...configs } = withoutPrefix(config, prefix);
-    const patterns = (name: string, text: string | undefined): RegExp[] =>
-      PATTERNS.read(prefix + name, text).map((pattern) => javaPattern(pattern));
+    const patterns = (name: string, text: string | undefined): JavaPattern[] =>
+      PATTERNS.read(prefix + name, text).map((pattern) => new JavaPattern(pattern));
     const [included, excluded] = [patterns('include', include), patterns('exclude', exclude)];
     return {
       matches: (name: string) => included.some((one) => one.test(name)) && !excluded.some((one) => one.test(name)),

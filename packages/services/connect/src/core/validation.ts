@@ -1,7 +1,7 @@
 /** Checks the configuration of a connector, as far as that needs no other system. Source: AbstractHerder. */
 import { ConfigError } from '@skarab/base';
 import {
-  javaPattern,
+  JavaPattern,
   type Plugin,
   type PluginSetting,
   type PluginSettings,
@@ -176,7 +176,7 @@ function checkSink({ config, worker, report }: Subject): void {
     report.refuse('topics', `${refusal} list of topics ('topics=[${topics.join(', ')}]') consumed by the connector`);
   if (deadLetters !== '' && report.errorCount === 0)
     report.check('topics.regex', () => {
-      if (javaPattern(pattern).test(deadLetters))
+      if (new JavaPattern(pattern).test(deadLetters))
         throw new Error(`${refusal} regex matching the topics ('topics.regex=${pattern}') consumed by the connector`);
     });
   const name = config['name'] ?? '';

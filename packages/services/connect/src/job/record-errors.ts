@@ -85,7 +85,7 @@ export class RecordErrors<Item> {
   /** Reports a record, and returns if it may be skipped. Errors: KafkaError TOLERANCE, with `error` as its cause. */
   giveUp(item: Item, stage: Stage, error: unknown): void {
     // Such an error would hit every record, as when a registry refuses the converter's login.
-    if (error instanceof PermanentError) throw error;
+    if (error instanceof PermanentError || (error as Error | undefined)?.name === 'PatternLimitError') throw error;
     const { logger, clock } = this.#scope;
     const where = { stage: stage.name, class: stage.className };
     const isLogged = this.#settings['errors.log.enable'];

@@ -2,7 +2,7 @@
 import { backoffMs, ConcurrencyLimit, sleep, TimeSlice } from '@skarab/base';
 import type { Consumer, ConsumerBatch, ConsumerRecord } from '@skarab/client';
 import {
-  javaPattern,
+  JavaPattern,
   type PartitionOffset,
   readSettings,
   type SinkConnector,
@@ -72,7 +72,7 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   const task = await plugin.start({ ...context, taskId: job.task, reject, requestCommit: timer.request });
   scope.defer(() => task.close?.());
   scope.finishesWork = true;
-  const topics = settings.topics.length > 0 ? settings.topics : subscriptionOf(scope, settings['topics.regex']);
+  const topics = settings.topics.length > 0 ? settings.topics : subscriptionOf(settings['topics.regex']);
   const pump = new SinkPump({ scope, task, decode, deadLetters }, (events) =>
     kafka.consumer({ ...events, topics, autoCommit: false, signal: scope.signal }),
   );
@@ -81,18 +81,9 @@ export async function runSinkTask(scope: JobScope, plugin: SinkConnector): Promi
   await pump.finish();
 }
 
-/** A match that takes too long fails the task. The consumer expects no error from it. */
-function subscriptionOf(scope: JobScope, text: string): RegExp {
-  const pattern = javaPattern(text);
-  const test = (topic: string): boolean => {
-    try {
-      return pattern.test(topic);
-    } catch (error) {
-      scope.fail(error);
-      return false;
-    }
-  };
-  return Object.assign(new RegExp(pattern), { test });
+function subscriptionOf(text: string): (topic: string) => boolean {
+  const pattern = new JavaPattern(text);
+  return (topic) => pattern.test(topic);
 }
 
 interface SinkParts {

@@ -1,7 +1,8 @@
 /** The settings of plugins, which document and validate themselves. Types, rules and error messages are those of Kafka's ConfigDef. */
+
 import { ConfigError, reasonInvalidTopicName } from '@skarab/base';
+import { JavaPattern } from '@skarab/base/java-regex';
 import { type ConfigType, parseConfigValue, type Validator } from '@skarab/config/config-def';
-import { javaPattern } from './java-pattern.ts';
 
 /** A configuration: texts by the names of settings. */
 export type Properties = Readonly<Record<string, string>>;
@@ -94,9 +95,9 @@ const numeric =
     return declare<number, Default>(type, documentation, options, { kind: 'range', min, max, text: '' }, Number);
   };
 
-function patternOf(text: string, name: string): RegExp {
+function patternOf(text: string, name: string): JavaPattern {
   try {
-    return javaPattern(text);
+    return new JavaPattern(text);
   } catch (error) {
     throw new ConfigError(name, text, `Invalid regex: ${(error as Error).message}`);
   }

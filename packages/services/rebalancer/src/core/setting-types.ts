@@ -1,6 +1,6 @@
 /** The kinds of settings that only the rebalancer has. */
 import { integer, type Setting, text } from '@skarab/config/settings';
-import { javaPattern } from '@skarab/connector';
+import { JavaPattern } from '@skarab/connector';
 
 /** A number with a fraction, from `min` to `max`. */
 export function ratio(kafkaName: string, fallback: number, min: number, max: number): Setting<number> {
@@ -21,10 +21,9 @@ export function pattern(kafkaName: string): Setting<string> {
 }
 
 /** Reads Java's syntax. Returns undefined if `source` is no regular expression. The caller limits the time of its matches. */
-export function wholeName(source: string): RegExp | undefined {
+export function wholeName(source: string): JavaPattern | undefined {
   try {
-    const translated = javaPattern(source);
-    return new RegExp(translated.source, translated.flags);
+    return new JavaPattern(source);
   } catch {
     return undefined;
   }

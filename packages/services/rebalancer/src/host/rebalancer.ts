@@ -1,4 +1,5 @@
 /** The rebalancer as a library, on which the command, the service and other programs stand. */
+
 import {
   type Clock,
   ConcurrencyLimit,
@@ -8,8 +9,9 @@ import {
   sleep,
   systemClock,
   systemRandom,
-  withinTime,
+  withinCpuTime,
 } from '@skarab/base';
+import { type JavaPattern, PatternLimitError } from '@skarab/base/java-regex';
 import type { Kafka } from '@skarab/client';
 import { AdminCluster } from '@skarab/client/admin';
 import { type OptionsOf, resolveSettings, type SettingsOf } from '@skarab/config/settings';
@@ -188,8 +190,18 @@ export function topicMatcher({ topics }: ClusterSnapshot): TopicMatcher {
     if (pattern === '') return new Set();
     const expression = wholeName(pattern);
     if (expression === undefined) throw invalidRequest(`${pattern} is not a regular expression`);
-    const names = withinTime(() => topics.map(({ name }) => name).filter((name) => expression.test(name)), MATCH_MS);
+    const names = matchingNames(expression, topics);
     if (names === undefined) throw invalidRequest(`The regular expression ${pattern} takes too long`);
     return new Set(names);
   };
+}
+
+/** Returns undefined if one name takes too many steps, or all together too much CPU time. */
+function matchingNames(pattern: JavaPattern, topics: ClusterSnapshot['topics']): string[] | undefined {
+  try {
+    return withinCpuTime(() => topics.map(({ name }) => name).filter((name) => pattern.test(name)), MATCH_MS);
+  } catch (error) {
+    if (error instanceof PatternLimitError) return undefined;
+    throw error;
+  }
 }

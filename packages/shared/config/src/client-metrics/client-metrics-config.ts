@@ -3,6 +3,7 @@
  *
  * Source: ClientMetricsConfigs, ConfigHelper.createClientMetricsConfigEntry.
  */
+import { JavaPattern } from '@skarab/base/java-regex';
 import { ruleError } from '../broker/requirement.ts';
 import {
   type ConfigProblem,
@@ -101,14 +102,14 @@ function parsePattern(pattern: string): [string, string] {
   // Java's split drops empty strings at the end: "client_id=" has only one part.
   const parts = pattern.replace(/=+$/, '').split('=');
   const [name = '', value = ''] = parts.map((part) => part.trim());
-  const isValid = parts.length === 2 && matchParameters.has(name) && isRegExp(value);
+  const isValid = parts.length === 2 && matchParameters.has(name) && isPattern(value);
   if (!isValid) throw ruleError('match', `Illegal client matching pattern: ${pattern}`);
   return [name, value];
 }
 
-function isRegExp(pattern: string): boolean {
+function isPattern(pattern: string): boolean {
   try {
-    new RegExp(pattern, 's');
+    new JavaPattern(pattern);
     return true;
   } catch {
     return false;

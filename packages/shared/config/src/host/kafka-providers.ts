@@ -12,6 +12,7 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, isAbsolute, join, normalize, sep } from 'node:path';
 import { ConfigError } from '@skarab/base';
+import { JavaPattern } from '@skarab/base/java-regex';
 import type { ConfigProvider, ConfigProviderFactory } from '../config-variables.ts';
 import { misspelledName } from '../misspelled-name.ts';
 import { parseProperties } from '../properties.ts';
@@ -48,9 +49,9 @@ function restriction(parameters: ReadonlyMap<string, string>, name: string): str
 }
 
 function envProvider(env: Environment, pattern = '.*'): ConfigProvider {
-  let allowed: RegExp;
+  let allowed: JavaPattern;
   try {
-    allowed = new RegExp(`^(?:${pattern})$`, 's');
+    allowed = new JavaPattern(pattern);
   } catch (cause) {
     throw providerError(`Invalid allowlist.pattern '${pattern}': ${(cause as Error).message}`);
   }

@@ -19,6 +19,8 @@ test('patterns of JavaScript and of Java match what they match there', () => {
     ['^[a-c[x-z]]$', 'y', 'd'],
     ['^[[\\]]+$', '[]', 'a'],
     ['^[^[]+\\[[0-9]\\]$', 'a[1]', '[[1]'],
+    ['^[a-z&&[^b]]$', 'a', 'b'],
+    ['^(?P<first>a)$', 'a', 'b'],
     ['^\\++$', '++', ''],
   ];
   for (const [pattern, match, other] of samples)
@@ -33,7 +35,7 @@ test('a new schema with a pattern that cannot be run is invalid', () => {
   for (const schema of [
     { pattern: '(' },
     { patternProperties: { '[': {} } },
-    { propertyNames: { pattern: '[a-z&&[^b]]' } },
+    { propertyNames: { pattern: '\\p{InGreek}' } },
   ])
     assert.throws(() => new JsonSchema(JSON.stringify(schema)).validate(), /The pattern .* is invalid/);
 });

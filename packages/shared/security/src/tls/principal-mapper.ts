@@ -3,7 +3,9 @@
  *
  * Source: org.apache.kafka.common.security.ssl.SslPrincipalMapper, KIP-371.
  */
+
 import { ConfigError } from '@skarab/base';
+import { JavaPattern } from '@skarab/base/java-regex';
 
 /** Returns the name of a subject; undefined if no rule applies to it. */
 export type PrincipalMapper = (distinguishedName: string) => string | undefined;
@@ -18,11 +20,15 @@ const separator = /\s*(?:,\s*|$)/y;
 export function parsePrincipalMapper(text: string): PrincipalMapper {
   const rules = parseRules(text.trim());
   return (name) => {
-    for (const rule of rules) {
-      const mapped = rule(name);
-      if (mapped !== undefined) return mapped;
+    try {
+      return rules
+        .values()
+        .map((rule) => rule(name))
+        .find((mapped) => mapped !== undefined);
+    } catch {
+      // The name is too costly to match, or the replacement is invalid. A later rule must not apply instead.
+      return undefined;
     }
-    return undefined;
   };
 }
 
@@ -46,40 +52,29 @@ function parseRules(text: string): PrincipalMapper[] {
   return rules;
 }
 
-function newRule(pattern: string, replacement: string, letterCase: string): PrincipalMapper {
-  const whole = compile(`^(?:${pattern})$`, pattern);
-  const part = compile(pattern, pattern, 'g');
+function newRule(source: string, given: string, letterCase: string): PrincipalMapper {
+  const pattern = compile(source);
+  const replacement = withLiteralReferences(given, pattern.groupCount);
   return (name) => {
-    if (!whole.test(name)) return undefined;
-    const mapped = name.replace(part, (...match) => expand(replacement, groupsOf(match)));
+    if (!pattern.test(name)) return undefined;
+    const mapped = pattern.replaceAll(name, replacement);
     if (letterCase === 'L') return mapped.toLowerCase();
     return letterCase === 'U' ? mapped.toUpperCase() : mapped;
   };
 }
 
-/** The arguments of a replacer are the match, its groups, the position and the text, and an object if there are named groups. */
-function groupsOf(match: unknown[]): (string | undefined)[] {
-  const position = match.findLastIndex((one) => typeof one === 'number');
-  return match.slice(0, position) as (string | undefined)[];
+/** Kafka leaves references to missing groups as they are, where Java would fail. */
+function withLiteralReferences(replacement: string, groupCount: number): string {
+  return replacement.replace(/\\.|\$(\d)/gs, (found, digit?: string) =>
+    Number(digit) > groupCount ? `\\${found}` : found,
+  );
 }
 
-/** Replaces `$1` by a group, as Java does. References to missing groups remain as they are. */
-function expand(replacement: string, groups: readonly (string | undefined)[]): string {
-  return replacement.replace(/\\(.)|\$(\d+)/gs, (reference, escaped: string | undefined, digits = '') => {
-    if (escaped !== undefined) return escaped;
-    for (let length = digits.length; length > 0; length--) {
-      const group = Number(digits.slice(0, length));
-      if (group < groups.length) return (groups[group] ?? '') + digits.slice(length);
-    }
-    return reference;
-  });
-}
-
-function compile(source: string, pattern: string, flags = ''): RegExp {
+function compile(source: string): JavaPattern {
   try {
-    return new RegExp(source, `u${flags}`);
+    return new JavaPattern(source);
   } catch (error) {
-    throw new ConfigError(OPTION, pattern, `not a valid pattern: ${(error as Error).message}`);
+    throw new ConfigError(OPTION, source, `not a valid pattern: ${(error as Error).message}`);
   }
 }
 

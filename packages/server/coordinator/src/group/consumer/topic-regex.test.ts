@@ -36,3 +36,15 @@ test('large expressions do not block the event loop', () => {
     if (typeof regex !== 'string') quickly(() => Array.from({ length: 1000 }, () => regex.matches(name)));
   }
 });
+
+test('whether an expression is too large depends only on its text', () => {
+  const tooLarge = [
+    '(a?){999}'.repeat(30),
+    '((ab){30}){30}'.repeat(30),
+    `(?i)${'[\\x{100}-\\x{ffff}]'.repeat(21)}`,
+    '\\pL'.repeat(1000),
+  ];
+  for (const text of tooLarge) assert.equal(compileTopicRegex(text), 'expression is too large');
+  for (const text of ['[a-z0-9{(]{1,249}', '\\Q(a){999}\\E'.repeat(100), 'a'.repeat(32_767)])
+    assert.equal(typeof compileTopicRegex(text), 'object');
+});

@@ -4,8 +4,9 @@
  * Source: com.google.re2j.Pattern, as Kafka uses it.
  */
 import { createRequire } from 'node:module';
-import { withinTime } from '@skarab/base';
+import { withinCpuTime } from '@skarab/base';
 import type { RE2JS } from 're2js';
+import { expandedSize } from './regex-size.ts';
 
 type Re2 = typeof import('re2js');
 
@@ -24,21 +25,24 @@ export interface TopicRegex {
   readonly isGivenUp: boolean;
 }
 
-/** An expression has up to 32,767 characters, and may expand to a thousand times as much. These limits protect the event loop. */
-const MAX_COMPILE_MS = 250;
-const MAX_MATCH_MS = 50;
-/** An expression that is shorter and has no counted repetitions compiles quickly. A time limit would refuse it when the machine is busy. */
-const SHORT_EXPRESSION = 200;
+/** Compiling takes some microseconds for each unit of `expandedSize`. This lets an expression list a thousand names. */
+const MAX_EXPANDED_SIZE = 40_000;
+const MAX_MATCH_CPU_MS = 50;
 /** An expression with at most this number of instructions matches any name without delay. */
 const SMALL_PROGRAM = 500;
 
 /** Returns the compiled expression, or a description of what is wrong with it. */
 export function compileTopicRegex(regex: string): TopicRegex | string {
+  const compiled = compileRe2(regex);
+  return typeof compiled === 'string' ? compiled : topicRegexOf(compiled);
+}
+
+/** Like `compileTopicRegex`, without a limit on the time of a match. */
+export function compileRe2(regex: string): RE2JS | string {
+  if (expandedSize(regex) > MAX_EXPANDED_SIZE) return 'expression is too large';
   const { RE2JS, RE2JSSyntaxException } = re2();
   try {
-    const isSimple = regex.length < SHORT_EXPRESSION && !regex.includes('{');
-    const compiled = isSimple ? RE2JS.compile(regex) : withinTime(() => RE2JS.compile(regex), MAX_COMPILE_MS);
-    return compiled === undefined ? 'expression is too large' : topicRegexOf(compiled);
+    return RE2JS.compile(regex);
   } catch (error) {
     if (error instanceof RE2JSSyntaxException) return error.getDescription() ?? error.message;
     throw error;
@@ -51,7 +55,7 @@ function topicRegexOf(compiled: RE2JS): TopicRegex {
     isGivenUp: false,
     matches(topic: string): boolean {
       if (regex.isGivenUp) return false;
-      const isMatch = withinTime(() => compiled.matches(topic), MAX_MATCH_MS);
+      const isMatch = withinCpuTime(() => compiled.matches(topic), MAX_MATCH_CPU_MS);
       regex.isGivenUp = isMatch === undefined;
       return isMatch === true;
     },

@@ -2,6 +2,7 @@
  * `/consumers`: instances, what they read, their records and offsets.
  */
 
+import { JavaPattern } from '@skarab/base/java-regex';
 import type { HttpRequest, Route } from '@skarab/http';
 import { COUNT, INTEGER, maybe, noted, object, orDigits } from '@skarab/http/api';
 import { formatPrincipal } from '@skarab/security';
@@ -114,10 +115,10 @@ function ownerOf({ caller }: HttpRequest): string {
   return formatPrincipal(caller.principal);
 }
 
-/** The pattern applies to whole names, as in Java. Errors: RestError 422. */
+/** The pattern has Java's syntax and applies to whole names. The brokers match its translation. Errors: RestError 422. */
 function expressionOf(pattern: string): RegExp {
   try {
-    return new RegExp(`^(?:${pattern})$`);
+    return new RegExp(`^(?:${new JavaPattern(pattern).toTopicRe2()})$`);
   } catch (error) {
     throw new RestError(422, `topic_pattern is invalid: ${(error as Error).message}`);
   }

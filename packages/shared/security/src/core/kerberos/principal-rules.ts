@@ -5,6 +5,7 @@
  */
 
 import { StateError } from '@skarab/base';
+import { JavaPattern, PatternLimitError } from '@skarab/base/java-regex';
 
 /** Returns the user name for the realm and the one or two components of a principal; undefined if the rule does not apply. */
 type Rule = (realm: string, ...components: readonly string[]) => string | undefined;
@@ -23,7 +24,8 @@ export function principalRules(
     if (service === '') return undefined;
     const components = host === undefined ? [service] : [service, host];
     for (const rule of parsed) {
-      const user = rule(realm, ...components);
+      const user = applied(rule, realm, components);
+      if (user === null) return undefined;
       if (user !== undefined) return /^$|[/@]/.test(user) ? undefined : user;
     }
     return undefined;
@@ -35,14 +37,35 @@ function parseRule(defaultRealm: string, text: string): Rule {
   if (match === null) throw new StateError(`Invalid rule: ${text}`);
   if (text === 'DEFAULT') return (realm, service) => (realm === defaultRealm ? service : undefined);
   const [, count, format = '', accepted, from, to = '', isRepeated, letters] = match;
-  const condition = accepted === undefined ? undefined : new RegExp(`^(?:${accepted})$`);
-  const pattern = from === undefined ? undefined : new RegExp(from, isRepeated === undefined ? '' : 'g');
+  const condition = accepted === undefined ? undefined : compile(accepted, text);
+  const pattern = from === undefined ? undefined : compile(from, text, to);
   return (...parameters) => {
     if (parameters.length - 1 !== Number(count)) return undefined;
     const base = format.replace(/\$(\d+)/g, (_, index: string) => parameters[Number(index)] ?? '');
     if (condition?.test(base) === false) return undefined;
-    const user = pattern === undefined ? base : base.replace(pattern, to);
+    const user =
+      pattern === undefined ? base : pattern[isRepeated === undefined ? 'replaceFirst' : 'replaceAll'](base, to);
     if (letters === undefined) return user;
     return letters === 'L' ? user.toLowerCase() : user.toUpperCase();
   };
+}
+
+/** Returns null if the name is too costly to match. A later rule must not apply instead. */
+function applied(rule: Rule, realm: string, components: readonly string[]): string | undefined | null {
+  try {
+    return rule(realm, ...components);
+  } catch (error) {
+    if (error instanceof PatternLimitError) return null;
+    throw error;
+  }
+}
+
+function compile(source: string, rule: string, replacement = ''): JavaPattern {
+  try {
+    const pattern = new JavaPattern(source);
+    pattern.checkReplacement(replacement);
+    return pattern;
+  } catch (error) {
+    throw new StateError(`Invalid rule: ${rule}: ${(error as Error).message}`);
+  }
 }

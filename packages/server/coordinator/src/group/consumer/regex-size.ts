@@ -1,0 +1,45 @@
+/**
+ * Estimates the work of compiling an expression in the syntax of RE2 from its text alone, so that the same expression is
+ * accepted or rejected on every machine. A count multiplies what it repeats: `(ab){100}` has the size of 200 characters.
+ */
+
+/** A quotation, a class, an escape, a count, or one character. */
+const TOKEN =
+  /\\Q.*?(?:\\E|$)|\[\^?\]?(?:\[:\^?[a-z]+:\]|\\.|[^\]\\])*\]?|\\[pPx]\{[^}]*\}?|\\[pP].|\\.|\{(\d+)(?:,(\d*))?\}|./gs;
+
+/** A Unicode property has hundreds of ranges, and ignoring the case of a wide range visits thousands of characters. */
+const PROPERTY_SIZE = 50;
+const WIDE_RANGE_SIZE = 2000;
+
+export function expandedSize(regex: string): number {
+  /** The size of each open group so far, and of its last element. */
+  const groups = [{ total: 0, last: 0 }];
+  const add = (size: number): void => {
+    const group = groups.at(-1)!;
+    group.total += size;
+    group.last = size;
+  };
+
+  for (const [token, least, most] of regex.matchAll(TOKEN)) {
+    const group = groups.at(-1)!;
+    if (least !== undefined) {
+      const repeated = group.last * Math.max(1, Math.min(Number(most || least), 1000));
+      group.total += repeated - group.last;
+      group.last = repeated;
+    } else if (token === '(') groups.push({ total: 1, last: 0 });
+    else if (token === ')' && groups.length > 1) add(groups.pop()!.total);
+    else if (/^[*+?]$/.test(token)) {
+      group.total++;
+      group.last++;
+    } else add(sizeOf(token));
+    // No group is repeated less than once, and this keeps the numbers finite.
+    if (group.total > Number.MAX_SAFE_INTEGER) return group.total;
+  }
+  return groups.reduce((sum, { total }) => sum + total, 0);
+}
+
+function sizeOf(token: string): number {
+  if (token.startsWith('\\Q')) return token.length;
+  const count = (pattern: RegExp): number => token.match(pattern)?.length ?? 0;
+  return 1 + PROPERTY_SIZE * count(/\\[pP]/g) + WIDE_RANGE_SIZE * count(/-(?:\\x\{|[^\0-\x7f])/g);
+}

@@ -1,0 +1,33 @@
+/**
+ * Translates a pattern for the names of topics into the syntax of RE2, so that brokers can match it (KIP-848).
+ *
+ * Names consist of 65 characters, so each set is written out. The result means the same in JavaScript.
+ */
+import type { PatternNode } from './parser.ts';
+import { PatternSyntaxError } from './pattern-reader.ts';
+
+const NAME_CHARACTERS = [...'0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz._-'];
+
+/** @throws PatternSyntaxError if the pattern needs backtracking. */
+export function toRe2(node: PatternNode): string {
+  switch (node.kind) {
+    case 'character': {
+      const members = NAME_CHARACTERS.filter((character) => node.set(character.charCodeAt(0)));
+      return members.length === NAME_CHARACTERS.length ? '.' : `[${members.join('') || ' '}]`;
+    }
+    case 'anchor':
+      return node.re2;
+    case 'sequence':
+      return node.parts.map(toRe2).join('');
+    case 'alternatives':
+      return `(?:${node.parts.map(toRe2).join('|')})`;
+    case 'capture':
+      return toRe2(node.body);
+    case 'repetition':
+      return `(?:${toRe2(node.body)}){${node.min},${Number.isFinite(node.max) ? node.max : ''}}`;
+    default:
+      throw new PatternSyntaxError(
+        'Lookaround, backreferences, atomic groups and possessive quantifiers are not supported',
+      );
+  }
+}

@@ -1,0 +1,47 @@
+/**
+ * Stops a synchronous computation that takes too long.
+ *
+ * For libraries that cannot pause: V8 interrupts the computation from outside. Its objects may be left in an invalid state and must not be reused.
+ */
+import type { Context, Script } from 'node:vm';
+
+/** Even on an idle machine, a computation does not get all of the time before its timeout. */
+const MIN_CPU_SHARE = 0.8;
+
+/** Created on first use, because few processes need their memory. */
+let script: Script | undefined;
+let context: Context | undefined;
+
+/**
+ * Returns the result of `run`, or undefined if it needs more than `maxMs` of CPU time. `run` must have no side effects,
+ * because it starts again if it was interrupted while the process waited for a CPU. Adds about 0.1 ms to the call.
+ */
+export function withinCpuTime<Result>(run: () => Result, maxMs: number): Result | undefined {
+  for (let timeoutMs = maxMs; ; timeoutMs *= 2) {
+    const startMs = cpuTimeMs();
+    const result = withinWallTime(run, timeoutMs);
+    if (result !== undefined) return result.value;
+    if (cpuTimeMs() - startMs >= MIN_CPU_SHARE * maxMs) return undefined;
+  }
+}
+
+/** Node before 22.19 knows only the time of the whole process. */
+function cpuTimeMs(): number {
+  const { user, system } = process.threadCpuUsage?.() ?? process.cpuUsage();
+  return (user + system) / 1000;
+}
+
+function withinWallTime<Result>(run: () => Result, timeoutMs: number): { readonly value: Result } | undefined {
+  const vm = process.getBuiltinModule('node:vm');
+  script ??= new vm.Script('run()');
+  context ??= vm.createContext({ run: null });
+  context['run'] = run;
+  try {
+    return { value: script.runInContext(context, { timeout: timeoutMs }) as Result };
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ERR_SCRIPT_EXECUTION_TIMEOUT') return undefined;
+    throw error;
+  } finally {
+    context['run'] = null;
+  }
+}
