@@ -17,7 +17,7 @@ export interface Requirements {
 
 /** Hooks and top-level awaits, mocks, global state, and measurements of the process. */
 const USES_PROCESS =
-  /^(before|after)(Each)?\(|^(const .* = )?await |\b(process\.(?!execPath)|globalThis|mock\.|processorTimer|node:(v8|perf_hooks))/m;
+  /^(before|after)(Each)?\(|^(const .* = )?await |\b(process\.(?!execPath)|globalThis|mock\.|processorTimer|node:(v8|perf_hooks|module))/m;
 
 /** Returns a function that finds the requirements of a test file. It reads each file once. */
 export function requirementsFinder(root: string): (file: string) => Requirements {
