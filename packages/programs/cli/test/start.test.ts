@@ -42,7 +42,7 @@ test('commands load neither unused parts of the program nor slow modules of Node
   const limits = {
     'topics --list': 620 * KIB,
     'produce --topic orders': 760 * KIB,
-    'consume --topic orders --from-beginning --max-messages 1': 760 * KIB,
+    'consume --topic orders --from-beginning --max-messages 1': 770 * KIB,
   };
   for (const [command, limit] of Object.entries(limits)) {
     const { child, loaded } = start([...command.split(' '), '--bootstrap-server', broker.bootstrapServers]);

@@ -5,7 +5,6 @@ import { errorText } from '@skarab/command-line';
 import type { MessageFormatter } from '../console-tools/message-formatter.ts';
 import { messageFormatter } from '../console-tools/message-formatters.ts';
 import { printRecords } from '../console-tools/print-records.ts';
-import { includedTopics } from '../topic-pattern.ts';
 import type { ConsoleConsumerContext } from './console-consumer-options.ts';
 import { consumerProperties } from './consumer-properties.ts';
 
@@ -22,7 +21,7 @@ export async function consume(context: ConsoleConsumerContext): Promise<number> 
   };
   const kafka = Kafka.fromProperties(consumerProperties(args));
   const [topic, include, partition] = [args.value('topic'), args.value('include'), args.integer('partition')];
-  const topics = include === undefined ? topic! : includedTopics(include);
+  const topics = include === undefined ? topic! : (await import('../topic-pattern.ts')).includedTopics(include);
   return printRecords(
     context,
     (signal) => {
