@@ -1,6 +1,7 @@
 /** Calls the REST API of Kafka Connect, for tests of either implementation. */
 import assert from 'node:assert/strict';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../eventually.ts';
 
 export interface RestResponse {
   readonly status: number;
@@ -47,13 +48,13 @@ export class ConnectClient {
 
   /** Waits until a connector and its `taskCount` tasks are in a state. Errors: rejects with the trace if one fails. */
   async reaches(name: string, state: string, taskCount = 1): Promise<void> {
-    for (;;) {
+    await until(async () => {
       const { status, body } = await this.request('GET', `/connectors/${name}/status`);
       const parts: { state: string; trace?: string }[] = status === 200 ? [body.connector, ...body.tasks] : [];
-      if (parts.length === taskCount + 1 && parts.every((part) => part.state === state)) return;
+      if (parts.length === taskCount + 1 && parts.every((part) => part.state === state)) return true;
       const failed = parts.find((part) => part.state === 'FAILED');
       assert.equal(failed, undefined, `${name} has failed: ${failed?.trace}`);
-      await sleep(50);
-    }
+      return false;
+    }, `${name} to be ${state}`);
   }
 }

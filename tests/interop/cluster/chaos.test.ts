@@ -6,7 +6,8 @@ import { test } from 'node:test';
 import { skarab } from '../../harness/raw-client/brokers.ts';
 import { SEED } from '../../harness/seeds.ts';
 import { runChaos } from '../../system/durability/chaos/chaos.ts';
-import { CLIENT_NAMES, findClients } from '../../system/durability/chaos/clients.ts';
+import { findClients } from '../../system/durability/chaos/clients.ts';
+import { CLIENT_NAMES } from '../../system/durability/chaos/options.ts';
 
 test('no acknowledged record is lost when nodes are killed, paused and restarted', async (t) => {
   t.diagnostic(`SEED=${SEED}`);

@@ -1,7 +1,7 @@
 /**
  * Creates topics, changes a configuration and commits offsets, and verifies that all acknowledged changes survive a restart.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import {
   ApiKey,
   type CreateTopicsResponse,
@@ -25,12 +25,12 @@ import {
   type OffsetCommitResponse,
   type OffsetFetchResponse,
 } from '@skarab/protocol';
+import { until } from '../../harness/eventually.ts';
 import { waitForTopics } from '../../harness/raw-client/brokers.ts';
 import { ConnectionClosed, RawClient } from '../../harness/raw-client/raw-client.ts';
 import type { LoadControl } from './load.ts';
 
 const TOPIC_RESOURCE = 2;
-const TIMEOUT_MS = 15_000;
 /** Kafka's default of retention.ms; the altered values are larger. */
 const DEFAULT_RETENTION_MS = 604_800_000;
 
@@ -148,30 +148,27 @@ export class AcknowledgedChanges {
       generationIdOrMemberEpoch: -1,
       topics: [newOffsetCommitRequestTopic({ name: this.#topic, partitions: [partition] })],
     });
-    const deadline = Date.now() + TIMEOUT_MS;
-    for (;;) {
+    await until(async () => {
       const { topics } = await client.call<OffsetCommitResponse>(ApiKey.OFFSET_COMMIT, 8, request);
       const errorCode = topics[0]?.partitions[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
-      if (errorCode === ErrorCode.NONE) break;
-      if (!isLoading(errorCode) || Date.now() > deadline)
-        throw new Error(`commit of ${groupId}: ${errorName(errorCode)}`);
-      await sleep(50);
-    }
+      if (errorCode === ErrorCode.NONE) return true;
+      if (!isLoading(errorCode)) throw new Error(`commit of ${groupId}: ${errorName(errorCode)}`);
+      return false;
+    }, `the commit of ${groupId}`);
     value.acknowledged = offset;
   }
 
   async #committed(client: RawClient, groupId: string): Promise<number> {
     const topics = [newOffsetFetchRequestTopics({ name: this.#topic, partitionIndexes: [0] })];
     const request = newOffsetFetchRequest({ groups: [newOffsetFetchRequestGroup({ groupId, topics })] });
-    const deadline = Date.now() + TIMEOUT_MS;
-    for (;;) {
+    const { offset } = await until(async () => {
       const { groups } = await client.call<OffsetFetchResponse>(ApiKey.OFFSET_FETCH, 8, request);
       const errorCode = groups[0]?.errorCode ?? ErrorCode.UNKNOWN_SERVER_ERROR;
-      if (errorCode === ErrorCode.NONE) return Number(groups[0]?.topics[0]?.partitions[0]?.committedOffset);
-      if (!isLoading(errorCode) || Date.now() > deadline)
-        throw new Error(`offsets of ${groupId}: ${errorName(errorCode)}`);
-      await sleep(50);
-    }
+      if (errorCode === ErrorCode.NONE) return { offset: Number(groups[0]?.topics[0]?.partitions[0]?.committedOffset) };
+      if (!isLoading(errorCode)) throw new Error(`offsets of ${groupId}: ${errorName(errorCode)}`);
+      return false;
+    }, `the offsets of ${groupId}`);
+    return offset;
   }
 }
 

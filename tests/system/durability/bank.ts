@@ -3,7 +3,6 @@
  * all accounts is always 0.
  */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   ApiKey,
   newOffsetFetchRequest,
@@ -11,6 +10,7 @@ import {
   newOffsetFetchRequestTopics,
   type OffsetFetchResponse,
 } from '@skarab/protocol';
+import { until } from '../../harness/eventually.ts';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
 import { ACCOUNT_COUNT, ACCOUNTS_TOPIC, Clerk } from './clerk.ts';
 import { readCommitted, waitUntilStable } from './committed-reader.ts';
@@ -79,11 +79,10 @@ async function committedOffset(client: RawClient, groupId: string): Promise<numb
   const topics = [newOffsetFetchRequestTopics({ name: ACCOUNTS_TOPIC, partitionIndexes: [0] })];
   const groups = [newOffsetFetchRequestGroup({ groupId, memberId: null, memberEpoch: -1, topics })];
   const request = newOffsetFetchRequest({ groups, requireStable: true });
-  for (const deadline = Date.now() + 20_000; ; await sleep(20)) {
+  const { committedOffset } = await until(async () => {
     const response = await client.call<OffsetFetchResponse>(ApiKey.OFFSET_FETCH, 9, request);
     const partition = response.groups[0]?.topics[0]?.partitions[0];
-    if (response.groups[0]?.errorCode === 0 && partition?.errorCode === 0) return Number(partition.committedOffset);
-    if (Date.now() > deadline)
-      throw new Error(`offset of ${groupId}: ${JSON.stringify(response.groups[0]?.errorCode)} ${partition?.errorCode}`);
-  }
+    return response.groups[0]?.errorCode === 0 && partition?.errorCode === 0 && partition;
+  }, `the offset of ${groupId}`);
+  return Number(committedOffset);
 }

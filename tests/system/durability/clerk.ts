@@ -4,7 +4,7 @@
  * Each transfer is one transaction with two records and a committed offset. A clerk uses transaction version 0 or 2, and records the expected outcome
  * of each transfer.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import { type Random, seededRandom } from '@skarab/base';
 import {
   ApiKey,
@@ -24,6 +24,7 @@ import {
   newTxnOffsetCommitRequestPartition,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
+import { until } from '../../harness/eventually.ts';
 import { ConnectionClosed, RawClient } from '../../harness/raw-client/raw-client.ts';
 import type { LoadControl } from './load.ts';
 
@@ -44,7 +45,6 @@ const TRANSIENT = new Set<number>([
   ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   ErrorCode.LEADER_NOT_AVAILABLE,
 ]);
-const TIMEOUT_MS = 20_000;
 
 export class Clerk {
   readonly name: string;
@@ -182,13 +182,14 @@ export class Clerk {
 
   /** Sends a request and retries transient errors. */
   async #call<R extends object>(client: RawClient, apiKey: number, version: number, request: object): Promise<R> {
-    for (const deadline = Date.now() + TIMEOUT_MS; ; await sleep(5)) {
+    return await until(async () => {
       const response = await client.call<R>(apiKey, version, request);
       const errors = errorsIn(response);
       if (errors.length === 0) return response;
-      if (errors.some((error) => !TRANSIENT.has(error)) || Date.now() > deadline)
+      if (errors.some((error) => !TRANSIENT.has(error)))
         throw new Error(`${this.name}: API ${apiKey} responded with ${errors.map(errorName).join(', ')}`);
-    }
+      return false;
+    }, `${this.name}: API ${apiKey}`);
   }
 }
 

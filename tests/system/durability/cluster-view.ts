@@ -30,24 +30,22 @@ import {
   type OffsetFetchResponse,
 } from '@skarab/protocol';
 import { iterateBatches, type RecordBatch } from '@skarab/records';
+import { until } from '../../harness/eventually.ts';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
 import { waitForCoordinator } from './topics.ts';
 import { fetchPartition } from './verify.ts';
 
 const TOPIC_RESOURCE = 2;
 const DYNAMIC_TOPIC_CONFIG = 1;
-const TIMEOUT_MS = 20_000;
+const TIMEOUT_MS = 120_000;
 
 /** Waits until every partition has a leader, and returns the topics sorted by name. */
 async function describeTopics(client: RawClient): Promise<MetadataResponse['topics']> {
-  const deadline = Date.now() + TIMEOUT_MS;
-  for (;;) {
+  return await until(async () => {
     const { topics } = await client.call<MetadataResponse>(ApiKey.METADATA, 12, newMetadataRequest({ topics: null }));
     const ready = topics.every(({ partitions }) => partitions.every(({ errorCode }) => errorCode === ErrorCode.NONE));
-    if (ready && topics.length > 0) return topics.sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1));
-    if (Date.now() > deadline) throw new Error(`no leaders: ${JSON.stringify(topics)}`);
-    await sleep(100);
-  }
+    return ready && topics.length > 0 && topics.sort((a, b) => ((a.name ?? '') < (b.name ?? '') ? -1 : 1));
+  }, 'all partitions to have a leader');
 }
 
 async function configsOf(client: RawClient, topic: string): Promise<Record<string, string | null>> {

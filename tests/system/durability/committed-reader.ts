@@ -1,11 +1,10 @@
 /**
  * Reads partitions like a consumer with `read_committed`: up to the last stable offset, without aborted records and markers.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import {
   ApiKey,
   ErrorCode,
-  errorName,
   type FetchResponse,
   type FetchResponsePartitionData,
   newFetchRequest,
@@ -13,9 +12,9 @@ import {
   newFetchRequestFetchTopic,
 } from '@skarab/protocol';
 import { ControlRecordType, iterateBatches, parseControlRecordType } from '@skarab/records';
+import { until } from '../../harness/eventually.ts';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
 
-const TIMEOUT_MS = 20_000;
 const READ_COMMITTED = 1;
 
 /** Fetches from a partition; retries until it has a leader. */
@@ -33,22 +32,19 @@ async function fetchCommitted(
     isolationLevel: READ_COMMITTED,
     topics: [newFetchRequestFetchTopic({ topic, partitions: [at] })],
   });
-  for (const deadline = Date.now() + TIMEOUT_MS; ; await sleep(50)) {
+  return await until(async () => {
     const response = await client.call<FetchResponse>(ApiKey.FETCH, 12, request);
     const result = response.responses[0]?.partitions[0];
-    if (result?.errorCode === ErrorCode.NONE) return result;
-    if (Date.now() > deadline) throw new Error(`fetch of ${topic}-${partition}: ${errorName(result?.errorCode ?? -1)}`);
-  }
+    return result?.errorCode === ErrorCode.NONE && result;
+  }, `a fetch of ${topic}-${partition}`);
 }
 
 /** Waits until no transaction of a partition is open. Errors: rejects after a timeout. */
 export async function waitUntilStable(client: RawClient, topic: string, partition: number): Promise<void> {
-  for (const deadline = Date.now() + TIMEOUT_MS; ; await sleep(20)) {
+  await until(async () => {
     const { lastStableOffset, highWatermark } = await fetchCommitted(client, topic, partition, 0);
-    if (lastStableOffset === highWatermark) return;
-    if (Date.now() > deadline)
-      throw new Error(`${topic}-${partition}: the last stable offset stays at ${lastStableOffset} of ${highWatermark}`);
-  }
+    return lastStableOffset === highWatermark;
+  }, `all transactions in ${topic}-${partition} to end`);
 }
 
 /** Returns the values of all committed records of a partition, in order. */

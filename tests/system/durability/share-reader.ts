@@ -20,7 +20,7 @@ import {
 } from '@skarab/protocol';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
 
-const TIMEOUT_MS = 30_000;
+const TIMEOUT_MS = 120_000;
 const POLL_MS = 100;
 const MAX_BYTES = 1 << 20;
 

@@ -1,7 +1,7 @@
 /**
  * Content for a log directory that Skarab and JVM Kafka share. It covers everything that Kafka stores on disk.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import {
   ApiKey,
   type ConsumerGroupHeartbeatResponse,
@@ -29,6 +29,7 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { type BatchOptions, buildBatch, compressionTypes } from '@skarab/records';
+import { until } from '../../harness/eventually.ts';
 import { waitForTopics } from '../../harness/raw-client/brokers.ts';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
 import { createTopics, type TopicPlan, waitForCoordinator } from './topics.ts';
@@ -191,13 +192,11 @@ export class SwapContent {
       groupId,
       topics: [newOffsetCommitRequestTopic({ name: 'codec-none', partitions })],
     });
-    for (let tries = 0; ; tries++) {
+    await until(async () => {
       const { topics } = await client.call<OffsetCommitResponse>(ApiKey.OFFSET_COMMIT, 8, request);
       const errorCode = topics[0]?.partitions[0]?.errorCode;
-      if (errorCode === ErrorCode.NONE) return;
-      if (tries === 100) expectNone(errorCode, `commit of ${groupId}`);
-      await sleep(100);
-    }
+      return errorCode === ErrorCode.NONE;
+    }, `the commit of ${groupId}`);
   }
 }
 

@@ -1,7 +1,7 @@
 /**
  * Creates topics for the tests in this directory.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import {
   ApiKey,
   type CreateTopicsResponse,
@@ -13,6 +13,7 @@ import {
   newCreateTopicsRequest,
   newFindCoordinatorRequest,
 } from '@skarab/protocol';
+import { until } from '../../harness/eventually.ts';
 import { waitForTopics } from '../../harness/raw-client/brokers.ts';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
 
@@ -45,10 +46,9 @@ export async function createTopics(client: RawClient, plans: readonly TopicPlan[
 
 /** Waits until the group has a coordinator, which also creates the topic of committed offsets. */
 export async function waitForCoordinator(client: RawClient, group: string): Promise<void> {
-  for (;;) {
+  await until(async () => {
     const request = newFindCoordinatorRequest({ coordinatorKeys: [group] });
     const { coordinators } = await client.call<FindCoordinatorResponse>(ApiKey.FIND_COORDINATOR, 4, request);
-    if (coordinators[0]?.errorCode === ErrorCode.NONE) return;
-    await sleep(50);
-  }
+    return coordinators[0]?.errorCode === ErrorCode.NONE;
+  }, `the coordinator of ${group}`);
 }

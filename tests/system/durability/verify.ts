@@ -1,7 +1,7 @@
 /**
  * Reads a partition and compares it with its ledger.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import {
   ApiKey,
   ErrorCode,
@@ -12,11 +12,11 @@ import {
   newFetchRequestFetchTopic,
 } from '@skarab/protocol';
 import { iterateBatches, type RecordBatch } from '@skarab/records';
+import { until } from '../../harness/eventually.ts';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
 import type { PartitionLedger } from './ledger.ts';
 
 const FETCH_VERSION = 12;
-const TIMEOUT_MS = 15_000;
 
 /** Fetches from a partition; retries until it has a leader. Errors: rejects with any other error, or after a timeout. */
 export async function fetchPartition(
@@ -38,8 +38,7 @@ export async function fetchPartition(
       }),
     ],
   });
-  const deadline = Date.now() + TIMEOUT_MS;
-  for (;;) {
+  return await until(async () => {
     const response = await client.call<FetchResponse>(ApiKey.FETCH, FETCH_VERSION, request);
     const result = response.responses[0]?.partitions[0];
     const errorCode = result?.errorCode ?? response.errorCode;
@@ -52,9 +51,9 @@ export async function fetchPartition(
     }
     const mayPass =
       errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER;
-    if (!mayPass || Date.now() > deadline) throw new Error(`fetch of ${topic}-${partition}: ${errorName(errorCode)}`);
-    await sleep(50);
-  }
+    if (!mayPass) throw new Error(`fetch of ${topic}-${partition}: ${errorName(errorCode)}`);
+    return false;
+  }, `a fetch of ${topic}-${partition}`);
 }
 
 /**

@@ -5,12 +5,10 @@ import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { requireKafkaJvm } from '../../../harness/kafka-jvm/jvm.ts';
 import { requireForeign } from '../../../interop/harness.ts';
+import type { ClientName } from './options.ts';
 import { programClient } from './program-client.ts';
 import { rawClient } from './raw-client.ts';
 import type { Client } from './writer.ts';
-
-export const CLIENT_NAMES = ['raw', 'java', 'franz-go'] as const;
-export type ClientName = (typeof CLIENT_NAMES)[number];
 
 /** Called with the reason why a client is not available. */
 type Skip = (why: string) => void;

@@ -4,7 +4,9 @@
 import { parseArgs } from 'node:util';
 import { parseInteger, parseMinutes, parseNames } from '../../../../tools/options/option-values.ts';
 import type { ChaosOptions } from './chaos.ts';
-import { CLIENT_NAMES, type ClientName } from './clients.ts';
+
+export const CLIENT_NAMES = ['raw', 'java', 'franz-go'] as const;
+export type ClientName = (typeof CLIENT_NAMES)[number];
 
 export interface ChaosArguments
   extends Omit<ChaosOptions, 'distribution' | 'clients' | 'properties' | 'shape' | 'say'> {

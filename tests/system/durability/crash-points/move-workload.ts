@@ -1,7 +1,7 @@
 /**
  * Moves replicas between the two log directories. Every accepted move must complete, even after a crash.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
+
 import {
   type AlterReplicaLogDirsResponse,
   ApiKey,
@@ -13,10 +13,9 @@ import {
   newAlterReplicaLogDirTopic,
   newDescribeLogDirsRequest,
 } from '@skarab/protocol';
+import { until } from '../../../harness/eventually.ts';
 import type { RawClient } from '../../../harness/raw-client/raw-client.ts';
 import type { Workload } from './workload.ts';
-
-const TIMEOUT_MS = 15_000;
 
 export class MoveWorkload implements Workload {
   readonly name = 'moves';
@@ -49,13 +48,16 @@ export class MoveWorkload implements Workload {
 
   /** A disk error may abort a move, but no move may stay incomplete. */
   async check(client: RawClient, hasFailed: boolean): Promise<void> {
-    for (const deadline = Date.now() + TIMEOUT_MS; ; await sleep(20)) {
-      const { current, future } = await this.#where(client);
-      const late = [...this.#targets].filter(([name, path]) => !hasFailed && current.get(name) !== path);
-      if (late.length === 0 && future.size === 0) return;
-      if (Date.now() > deadline)
-        throw new Error(`incomplete moves: ${late.map(([name]) => name)}; copies: ${[...future.keys()]}`);
-    }
+    let incomplete = '';
+    await until(
+      async () => {
+        const { current, future } = await this.#where(client);
+        const late = [...this.#targets].filter(([name, path]) => !hasFailed && current.get(name) !== path);
+        incomplete = `moves of ${late.map(([name]) => name)}; copies: ${[...future.keys()]}`;
+        return late.length === 0 && future.size === 0;
+      },
+      { what: () => incomplete },
+    );
   }
 
   async #where(client: RawClient): Promise<{ current: Map<string, string>; future: Map<string, string> }> {

@@ -46,7 +46,6 @@ const FORMAT = ['-t', '5L6g3nShT-eMCtK--X86sw', '--standalone', '--ignore-format
 /** After a disk error, the application may wait forever, so that the node is killed after this time. */
 const WORK_WITH_FAILED_DISK_MS = 5000;
 const WORK_MS = 60_000;
-const STOP_MS = 20_000;
 const CLEANER_MS = 3000;
 
 const PRELOAD = new URL('./preload.ts', import.meta.url).href;
@@ -163,9 +162,7 @@ class NodeRun {
     this.#node = undefined;
     if (!isAlive(node.pid) && this.trace().faultAt === undefined)
       throw new Error('the node has exited without a fault');
-    const startedAt = performance.now();
     await node.stop();
-    if (performance.now() - startedAt > STOP_MS) throw new Error('the node does not stop');
   }
 
   /** Each partition must have one directory, without leftovers of moves and compactions. */

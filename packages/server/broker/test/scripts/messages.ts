@@ -25,6 +25,7 @@ import {
   type ProduceRequest,
 } from '@skarab/protocol';
 import { type BatchOptions, buildBatch } from '@skarab/records';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import { RawClient } from '../../../../../tests/harness/raw-client/raw-client.ts';
 import { T0 } from '../transcript/normalise.ts';
 import type { Recorder } from '../transcript/recorder.ts';
@@ -155,9 +156,8 @@ export function byVersion(version: number, topic: string, topicId: string): { to
 export async function groupsReady(port: number): Promise<void> {
   using client = await RawClient.connect(port);
   const request = newFindCoordinatorRequest({ coordinatorKeys: ['ready'] });
-  for (;;) {
+  await until(async () => {
     const { coordinators } = await client.call<FindCoordinatorResponse>(ApiKey.FIND_COORDINATOR, 4, request);
-    if (coordinators[0]?.errorCode === 0) return;
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
+    return coordinators[0]?.errorCode === 0;
+  });
 }

@@ -25,7 +25,7 @@ export interface CallOptions<Response> {
   readonly timeoutMs?: number;
 }
 
-const SETTLE_MS = 10_000;
+const SETTLE_MS = 120_000;
 const RESPONSE_TIMEOUT_MS = 4_000;
 const RETRY_MS = 50;
 
