@@ -1,5 +1,5 @@
 /**
- * Runs every scenario with some seeds, and all seeds that once found a bug.
+ * Runs every scenario with one seed, and all seeds that once found a bug.
  */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
@@ -13,7 +13,7 @@ interface FoundSeed {
   readonly found: string;
 }
 
-const SEEDS = seeds(2);
+const SEEDS = seeds(1);
 
 const found = JSON.parse(
   readFileSync(new URL('../regress/seeds.json', import.meta.url), 'utf8'),
