@@ -1,3 +1,4 @@
+import { boundedJson } from '@skarab/base';
 import type { Serde } from '@skarab/client';
 import type { SchemaReference } from '@skarab/schemas';
 import { isPlainJson, parseJsonWithBigints, stringifyExactly } from './core/exact-json.ts';
@@ -45,7 +46,7 @@ export function jsonSchema<T = unknown>(options: JsonSchemaOptions): Serde<T> {
       const check = await jsonValidator(ofType('JSON', written));
       return (bytes, at) => {
         const value = read(bytes, at);
-        check(isPlainJson(value) ? value : JSON.parse(textAt(bytes, at)));
+        check(isPlainJson(value) ? value : JSON.parse(boundedJson(textAt(bytes, at))));
         return value;
       };
     },

@@ -137,6 +137,8 @@ function resolvingReader(written: DescMessage, own: DescMessage): PayloadReader<
   };
 }
 
+const LARGE_SIZE = 1 << 20;
+
 /** Returns a reader that copies the payload if necessary. Bytes fields and unknown fields are views, which would keep the whole response in memory. */
 function readerOf(message: DescMessage): PayloadReader<Message> {
   const { fromBinary, ScalarType } = protobufRuntime();
@@ -146,6 +148,8 @@ function readerOf(message: DescMessage): PayloadReader<Message> {
   };
   if (message.fields.some((field) => field.message !== undefined || field.scalar === ScalarType.BYTES)) return readCopy;
   return (bytes, at) => {
+    // Without nested messages, only a large payload can have too many items.
+    if (bytes.length > LARGE_SIZE) return readCopy(bytes, at);
     const found = fromBinary(message, new Uint8Array(bytes.buffer, bytes.byteOffset + at, bytes.length - at));
     return found.$unknown === undefined ? found : readCopy(bytes, at);
   };

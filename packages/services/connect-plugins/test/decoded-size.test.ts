@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { after, test } from 'node:test';
-import { avro, JsonCodec, SchemaRegistry } from '@skarab/serde';
+import { avro, JsonCodec, parseExactJson, SchemaRegistry } from '@skarab/serde';
 import { RegistryStub } from '@skarab/serde/testing';
 import { converterOf } from './comparison/run-case.ts';
 import { type Format, registryConverter } from './registry-harness.ts';
@@ -89,4 +89,17 @@ test('JsonConverter refuses a schema that adds its fields to each of many empty 
   const items = { type: 'struct', fields: [{ field: LONG, type: 'string', optional: true }] };
   const text = `{"schema":${arrayOf(items)},"payload":${manyOf('{}')}}`;
   assert.throws(() => converterOf(['json.JsonConverter', {}]).decode('t', Buffer.from(text)), TOO_LARGE);
+});
+
+test('a value of millions of tiny parts, as a small compressed batch can hold it, is refused', async () => {
+  const text = `[${'[],'.repeat(2_100_000)}[]]`;
+  const schemaless = converterOf(['json.JsonConverter', { 'schemas.enable': 'false' }]);
+  assert.throws(() => schemaless.decode('t', Buffer.from(text)), /more than 2000000 values/);
+  assert.throws(() => parseExactJson(text), /more than 2000000 values/);
+  assert.equal(parseExactJson(JSON.stringify(text)), text);
+
+  const { id } = await registry.register('ints-value', { schema: arrayOf({ type: 'int' }) });
+  // A block of 2^25 items.
+  const bytes = Buffer.concat([Buffer.from([0, 0, 0, 0, id, 0x80, 0x80, 0x80, 0x20]), Buffer.alloc(2 ** 25 + 1)]);
+  await assert.rejects(new JsonCodec(registry).read(bytes), TOO_LARGE);
 });

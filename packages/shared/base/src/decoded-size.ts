@@ -12,6 +12,8 @@ const BUDGET_PER_BYTE = 32;
 /** Estimates of the memory that V8 needs, in bytes. */
 const OBJECT_SIZE = 32;
 const FIELD_SIZE = 8;
+const MAX_JSON_VALUES = 2_000_000;
+const [QUOTE, COMMA, OPEN_ARRAY, BACKSLASH, OPEN_OBJECT] = [0x22, 0x2c, 0x5b, 0x5c, 0x7b];
 
 /** Undefined while nothing is decoded. */
 let leftBytes: number | undefined;
@@ -32,6 +34,30 @@ export function addDecodedSize(bytes: number): void {
   if (leftBytes === undefined) return;
   leftBytes -= bytes;
   if (leftBytes < 0) throw new CorruptDataError('The value would be far larger when decoded than its bytes allow');
+}
+
+/** Reports the items of a list, each of which may have a single byte. It throws as `addDecodedSize` does. */
+export const addDecodedItems = (count: number): void => addDecodedSize(count * FIELD_SIZE);
+
+/**
+ * Returns a JSON text that is safe to parse. A small compressed batch can hold a text with a hundred million empty arrays.
+ *
+ * @throws CorruptDataError if it has more than two million values.
+ */
+export function boundedJson(text: string): string {
+  if (text.length <= MAX_JSON_VALUES) return text;
+  let values = 0;
+  let isInString = false;
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at);
+    if (code === QUOTE) isInString = !isInString;
+    else if (isInString) at += code === BACKSLASH ? 1 : 0;
+    else if (code === COMMA) values++;
+    // The first value of an array or object follows no comma. In ASCII, a closing bracket is its opening one plus 2.
+    else if ((code === OPEN_ARRAY || code === OPEN_OBJECT) && text.charCodeAt(at + 1) !== code + 2) values++;
+    if (values > MAX_JSON_VALUES) throw new CorruptDataError(`The JSON has more than ${MAX_JSON_VALUES} values`);
+  }
+  return text;
 }
 
 /** Returns the size to report for an object with these fields, in bytes. Names count, because JSON repeats them. */

@@ -14,7 +14,7 @@ export { type ByteSource, type FileRegion, readBytes, releaseBytes, toBytes } fr
 export { type Clock, foregroundClock, systemClock, type Timer } from './clock.ts';
 export { ConcurrencyLimit, ConcurrencyLimits } from './concurrency-limit.ts';
 export { copyBytes } from './copy-bytes.ts';
-export { addDecodedSize, decodedSizeOf, withDecodingBudget } from './decoded-size.ts';
+export { addDecodedItems, addDecodedSize, boundedJson, decodedSizeOf, withDecodingBudget } from './decoded-size.ts';
 export { doubleToText } from './double-to-text.ts';
 export { type Duration, durationMs } from './duration.ts';
 export {

@@ -1,6 +1,7 @@
 /**
  * JSON whose long numbers keep all digits, which `JSON.parse` alone would round.
  */
+import { boundedJson } from '@skarab/base';
 
 /** `rawJSON` is written by `JSON.stringify` as it is. Not in TypeScript's library yet. */
 const { rawJSON, isRawJSON } = JSON as unknown as {
@@ -34,7 +35,7 @@ export function parseJsonWithBigints(text: string): unknown {
 }
 
 function parseWith(text: string, longNumber: (source: string) => unknown): unknown {
-  if (!LONG_NUMBER.test(text)) return JSON.parse(text);
+  if (!LONG_NUMBER.test(boundedJson(text))) return JSON.parse(text);
   const revive = (_name: string, value: unknown, { source }: { readonly source: string }): unknown => {
     if (typeof value !== 'number') return value;
     const fits = INTEGER.test(source)

@@ -1,6 +1,13 @@
 /** Bounds the decoded size of a Protobuf message before the library, which has no such limit, decodes it. */
 import type { DescEnum, DescField, DescMessage, Registry } from '@bufbuild/protobuf';
-import { addDecodedSize, CorruptDataError, decodedSizeOf, getOrInsert, withDecodingBudget } from '@skarab/base';
+import {
+  addDecodedItems,
+  addDecodedSize,
+  CorruptDataError,
+  decodedSizeOf,
+  getOrInsert,
+  withDecodingBudget,
+} from '@skarab/base';
 
 const [VARINT, FIXED_64, LENGTH_DELIMITED, START_GROUP, END_GROUP] = [0, 1, 2, 3, 4];
 
@@ -8,7 +15,13 @@ type FieldType =
   | DescMessage
   | DescEnum
   | { readonly kind: 'entry'; readonly value: DescMessage | DescEnum }
+  | typeof PACKED
   | undefined;
+
+/** A list of numbers. Its length is only estimated, because most numbers have two bytes or more. */
+const PACKED = { kind: 'packed' } as const;
+/** The scalar types string and bytes, whose lists are never packed. */
+const TEXT_TYPES: readonly number[] = [9, 12];
 
 const fieldsByNumber = new WeakMap<DescMessage, Map<number, DescField>>();
 const sizes = new WeakMap<DescMessage | DescEnum, number>();
@@ -48,6 +61,7 @@ class Scan {
       const tag = this.#varint();
       const [type, wireType] = [typeOf(Math.floor(tag / 8)), tag % 8];
       if (wireType === END_GROUP) return;
+      addDecodedItems(1);
       if (wireType === VARINT) {
         this.#varint();
         if (type?.kind === 'enum') addDecodedSize(sizeOf(type));
@@ -64,6 +78,7 @@ class Scan {
     if (type === undefined) this.#fields(end, () => undefined);
     else if (type.kind === 'message') this.message(type, end);
     else if (type.kind === 'entry') this.#fields(end, (number) => (number === 2 ? type.value : undefined));
+    else if (type.kind === 'packed') addDecodedItems((end - this.#at) / 2);
     else addDecodedSize((end - this.#at) * sizeOf(type));
   }
 
@@ -76,6 +91,7 @@ class Scan {
   #typeOf(message: DescMessage, number: number): FieldType {
     const fields = getOrInsert(fieldsByNumber, message, () => new Map(message.fields.map((one) => [one.number, one])));
     const field = fields.get(number) ?? this.#types?.getExtensionFor(message, number);
+    if (field?.fieldKind === 'list' && field.scalar !== undefined && !TEXT_TYPES.includes(field.scalar)) return PACKED;
     const type = field?.message ?? field?.enum;
     if (field?.fieldKind !== 'map' || type === undefined) return type;
     // An entry without a value gets an empty one.

@@ -1,5 +1,7 @@
 /** Turns the bytes of keys, values and headers into texts, without a registry. */
+
 import { type Buffer, isUtf8 } from 'node:buffer';
+import { boundedJson } from '@skarab/base';
 import type { Field } from '../api/records.ts';
 import { MASK } from './masks.ts';
 
@@ -29,7 +31,7 @@ export function guessField(bytes: Buffer | null, parse: (text: string) => unknow
 function isJson(text: string, parse: (text: string) => unknown): boolean {
   if (!/^\s*[[{]/.test(text)) return false;
   try {
-    parse(text);
+    parse(boundedJson(text));
     return true;
   } catch {
     return false;

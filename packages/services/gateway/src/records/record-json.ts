@@ -8,6 +8,7 @@
  */
 
 import { type Buffer, isUtf8 } from 'node:buffer';
+import { boundedJson } from '@skarab/base';
 import type { ConsumerRecord } from '@skarab/client';
 
 /** Matches the characters with which JSON can begin. This check avoids an expensive exception for most other texts. */
@@ -41,7 +42,7 @@ function valueFields(value: Buffer | null): string {
 export function isJson(text: string): boolean {
   if (!JSON_START.test(text)) return false;
   try {
-    JSON.parse(text);
+    JSON.parse(boundedJson(text));
     return true;
   } catch {
     return false;

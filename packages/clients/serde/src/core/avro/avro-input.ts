@@ -2,7 +2,7 @@
  * Reads the primitives of Avro's binary encoding. Errors: CorruptDataError at the end of the bytes.
  */
 import { Buffer } from 'node:buffer';
-import { CorruptDataError } from '@skarab/base';
+import { addDecodedItems, CorruptDataError } from '@skarab/base';
 
 /** Seven bytes of seven bits fit into a number. */
 const MAX_FACTOR = 2 ** 49;
@@ -48,6 +48,7 @@ export class AvroInput {
     // Each item that is not empty has a byte of its own.
     if (this.#items > this.#buffer.length + MAX_EMPTY_ITEMS)
       throw new CorruptDataError(`The record has ${this.#items} items, more than its bytes allow`);
+    addDecodedItems(length);
     return length;
   }
 

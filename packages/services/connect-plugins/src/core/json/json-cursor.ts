@@ -1,4 +1,5 @@
 /** A position in a JSON text. `JSON.parse` cannot do its job, because it rounds numbers and does not tell `1.0` from `1`. */
+import { boundedJson } from '@skarab/base';
 import { DataError } from '@skarab/connector';
 import { MAX_DEPTH } from '../data/values.ts';
 
@@ -29,7 +30,7 @@ export class JsonCursor {
   #depth = 0;
 
   constructor(text: string) {
-    this.#text = text;
+    this.#text = boundedJson(text);
   }
 
   /** The length of the whole text. */

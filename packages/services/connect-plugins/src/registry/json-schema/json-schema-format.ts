@@ -1,5 +1,7 @@
 /** JSON Schema for the converter with a registry. */
+
 import { Buffer } from 'node:buffer';
+import { boundedJson } from '@skarab/base';
 import { DataError, type Logger, type Schema } from '@skarab/connector';
 import type { JsonSchema, ParsedSchema } from '@skarab/schemas';
 import { jsonValidator } from '@skarab/serde/format';
@@ -53,7 +55,7 @@ export function jsonSchemaFormat(settings: JsonSchemaSettings, logger: Logger): 
       return (bytes, at) => {
         const payload = asBuffer(bytes).subarray(at);
         const value = reader.read(schema, cursorOf(payload));
-        validate?.(JSON.parse(payload.toString()));
+        validate?.(JSON.parse(boundedJson(payload.toString())));
         return { schema, value };
       };
     },

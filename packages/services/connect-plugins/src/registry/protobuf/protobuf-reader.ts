@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { type DescEnum, type DescField, type DescMessage, getOption, type ScalarType } from '@bufbuild/protobuf';
 import { BinaryReader, WireType } from '@bufbuild/protobuf/wire';
 import { FeatureSet_FieldPresence as Presence } from '@bufbuild/protobuf/wkt';
-import { addDecodedSize, decodedSizeOf } from '@skarab/base';
+import { addDecodedItems, addDecodedSize, decodedSizeOf } from '@skarab/base';
 import { DataError, type Field, LogicalType, type PrimitiveType, type Schema, schemaOf } from '@skarab/connector';
 import { ProtobufSchema } from '@skarab/schemas';
 import { type Entry, inHashOrder } from '../../core/data/hash-order.ts';
@@ -273,10 +273,14 @@ function list(number: number, expected: WireType, item: MappedValue, schema: Sch
     schema,
     read(reader, wireType, earlier = []) {
       const items = earlier as unknown[];
-      if (wireType === expected) items.push(item.read(reader));
+      const add = (): void => {
+        addDecodedItems(1);
+        items.push(item.read(reader));
+      };
+      if (wireType === expected) add();
       else {
         expect(wireType, WireType.LengthDelimited, number);
-        for (const end = endOf(reader); reader.pos < end; ) items.push(item.read(reader));
+        for (const end = endOf(reader); reader.pos < end; ) add();
       }
       return items;
     },
