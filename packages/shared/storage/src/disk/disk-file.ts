@@ -37,6 +37,8 @@ export class DiskFile implements StorageFile, DescriptorOwner {
   readonly #stalls: WriteStalls;
   #path: string;
   #fd = -1;
+  /** Why the descriptor is read-only, if it is. */
+  #writeRefusal: unknown;
   #retainCount = 0;
   /** True if `close` was called while the file was retained: the last release closes the descriptor. */
   #isClosing = false;
@@ -206,17 +208,25 @@ export class DiskFile implements StorageFile, DescriptorOwner {
     this.#cache.remove(this);
   }
 
-  #descriptor(create: boolean): number {
-    if (this.#fd >= 0) {
-      this.#cache.touch(this);
-      return this.#fd;
-    }
-    const flags = modes.O_RDWR | (create ? modes.O_CREAT : 0);
-    this.#fd = onDisk('open', this.#path, () =>
-      this.#cache.withRoom(() => openSync(this.#path, flags, fileModeOf(this.#path))),
-    );
-    this.#cache.add(this);
+  #descriptor(isWriting: boolean): number {
+    if (this.#fd < 0) {
+      this.#fd = onDisk('open', this.#path, () => this.#cache.withRoom(() => this.#open(isWriting)));
+      this.#cache.add(this);
+    } else this.#cache.touch(this);
+    if (isWriting && this.#writeRefusal !== undefined) throw toStorageError('write to', this.#path, this.#writeRefusal);
     return this.#fd;
+  }
+
+  /** A writer creates the file. A reader also accepts a read-only file, such as a metadata snapshot of JVM Kafka. */
+  #open(isWriting: boolean): number {
+    this.#writeRefusal = undefined;
+    try {
+      return openSync(this.#path, modes.O_RDWR | (isWriting ? modes.O_CREAT : 0), fileModeOf(this.#path));
+    } catch (error) {
+      if (isWriting || !['EACCES', 'EPERM'].includes((error as NodeJS.ErrnoException).code ?? '')) throw error;
+      this.#writeRefusal = error;
+      return openSync(this.#path, modes.O_RDONLY);
+    }
   }
 }
 
