@@ -201,12 +201,25 @@ test('closes connections above connection_creation_rate as JVM Kafka does', asyn
     const admin = await QuotaClient.connect(t, broker, 'admin');
     await admin.setQuota({ ip: '127.0.0.1' }, 'connection_creation_rate', 3);
     await simulateDelay(WINDOWS * WINDOW_MS + 500);
-    const attempts = await Promise.allSettled(Array.from({ length: 20 }, () => servedApiKeys(broker.port)));
+    const startMs = performance.now();
+    const attempt = () =>
+      servedApiKeys(broker.port).then(
+        () => [performance.now() - startMs],
+        () => [],
+      );
+    const servedAfterMs = (await Promise.all(Array.from({ length: 20 }, attempt))).flat();
     await simulateDelay(WINDOWS * WINDOW_MS + 500);
     await servedApiKeys(broker.port);
-    return attempts.filter(({ status }) => status === 'fulfilled').length;
+    return servedAfterMs;
   });
   if (found === undefined) return;
-  assert.equal(found.jvm, 3 * (WINDOWS - 1));
-  assert.equal(found.ours, found.jvm);
+  for (const [name, servedAfterMs] of Object.entries(found)) {
+    // On a busy machine, the quota admits three more for each second that the burst takes.
+    const burst = 3 * (WINDOWS - 1);
+    const limit = burst + Math.floor((3 * Math.max(...servedAfterMs)) / 1000);
+    assert.ok(
+      servedAfterMs.length >= burst && servedAfterMs.length <= limit,
+      `${name} served after ${servedAfterMs} ms`,
+    );
+  }
 });

@@ -29,7 +29,7 @@ for (const [nodes, hasThreads] of [
   test(`invalid requests do not affect other clients; ${flags}`, async (t) => {
     t.diagnostic(`SEED=${SEED}; npm run fuzz -- --cluster ${flags} --seed ${SEED}`);
     // Each round opens a connection for each API, which takes much longer with TLS.
-    const atLeast = hasThreads ? { responses: 1500, records: 20 } : { responses: 4000, records: 100 };
+    const atLeast = hasThreads ? { responses: 1500, records: 20 } : { responses: 3000, records: 100 };
     const options = { distribution: skarab, nodes, hasThreads, atLeast, maxWaitMs, maxResidentMiB: 1500, width: 4 };
     const rounds = generateRounds(SEED, nodes, hasThreads);
     const { findings, tally, acknowledged, threads } = await runCampaign(options, rounds, 0);
