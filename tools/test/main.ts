@@ -175,8 +175,9 @@ async function run(files: readonly string[]): Promise<JobResult[]> {
     await Promise.all(Array.from({ length: concurrency }, work));
   };
 
-  // Tests often wait, so one more process than cores keeps the cores busy.
-  const concurrency = isVerbose || options.timed ? 1 : Number(options.jobs ?? availableParallelism() + 1);
+  // Tests often wait, so spare processes keep the cores busy. Those of the slower tiers start several servers each.
+  const spare = files.every((file) => tierOf(file) === 'quick') ? 3 : 1;
+  const concurrency = isVerbose || options.timed ? 1 : Number(options.jobs ?? availableParallelism() + spare);
   if (jobs === undefined) {
     const endMs = performance.now() + Number(options.minutes) * 60_000;
     await runAll(
