@@ -15,9 +15,9 @@ export interface TieredReplica {
   readonly log: PartitionLog;
   readonly isLeader: boolean;
   readonly leaderEpoch: number;
-  /** True for a leader whose empty log may be the result of a lost directory. It serves nothing until `resumeAfter`. */
+  /** True for a leader that may have lost its directory, or got it back with old data. It serves nothing until `resumeAfter`. */
   readonly isAwaitingHistory: boolean;
-  /** Lets that log continue after its remote records, or at offset 0 if it has none. */
+  /** Replaces that log by one that continues after `history`, or lets it continue at its own end. */
   resumeAfter(history: LogHistory | null): Promise<void>;
   /** Raises the log start offset, if the high watermark and the disk allow it. */
   deleteRecordsBefore(offset: number): unknown;

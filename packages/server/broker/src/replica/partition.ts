@@ -14,7 +14,7 @@ import type {
   TimestampAndOffset,
   VerificationGuard,
 } from '@skarab/log';
-import type { LocalReplica, PartitionRegistration } from '@skarab/metadata';
+import { LeaderRecoveryState, type LocalReplica, type PartitionRegistration } from '@skarab/metadata';
 import { ErrorCode } from '@skarab/protocol';
 import { DurableLogStart } from './durable-log-start.ts';
 import { FetchWatchers } from './fetch-watchers.ts';
@@ -59,8 +59,8 @@ export class Partition {
   #leaderHighWatermark = 0;
   #durableLogStart: DurableLogStart;
   #isOffline = false;
-  /** Whether an empty log is known to be the whole partition. See `isAwaitingHistory`. */
-  #history: 'unknown' | 'restoring' | 'known' = 'unknown';
+  /** Whether the log is known to be the whole partition. See `isAwaitingHistory`. */
+  #history: 'unknown' | 'doubted' | 'restoring' | 'known' = 'unknown';
   /** Size of the log after the last append. */
   #lastSize: number;
   /** `min.insync.replicas` of the topic. */
@@ -116,18 +116,23 @@ export class Partition {
   }
 
   /**
-   * True for the leader of a tiered partition whose log is empty without a known reason. It may have lost its directory,
-   * so it serves nothing until tiered storage has called `resumeAfter`.
+   * True for the leader of a tiered partition that may have lost its directory, or got it back with old data. It serves
+   * nothing until tiered storage has called `resumeAfter`.
    */
   get isAwaitingHistory(): boolean {
     if (this.#history === 'known' || this.#leadership === undefined || !this.log.config.isTiered) return false;
-    return this.#history === 'restoring' || (this.log.stagedEndOffset === 0 && this.remote !== undefined);
+    return this.remote !== undefined && (this.#history !== 'unknown' || this.log.stagedEndOffset === 0);
   }
 
-  /** Lets the empty log continue after its remote records, or at offset 0 if it has none. Errors: `StorageError`. */
+  /** Replaces the log by one that continues after `history`, or lets it continue at its own end. Errors: `StorageError`. */
   async resumeAfter(history: LogHistory | null): Promise<void> {
     const { log } = this;
     this.#history = 'restoring';
+    if (history !== null && log.stagedEndOffset > 0) {
+      log.truncateFullyAndStartAt(0);
+      await new Promise((resolve) => log.flush(resolve));
+      if (!this.isLeader || this.log !== log) return;
+    }
     if (history !== null) log.startAfter(history);
     log.startLeaderEpoch(this.leaderEpoch);
     // Records must not follow before a crash would keep the epochs and the producers.
@@ -388,8 +393,13 @@ export class Partition {
   #lead(isElected: boolean): void {
     const isNewLeader = this.#leadership === undefined;
     this.#leadership ??= new Leadership(this.topicId, this.index, this.#environment);
+    // A sole replica is elected uncleanly unless its disk is as a clean shutdown has left it.
+    const { replicas, leaderRecoveryState } = this.#registration;
+    const mayBeOld = replicas.length === 1 && leaderRecoveryState === LeaderRecoveryState.RECOVERING;
+    if (this.#history === 'unknown' && mayBeOld) this.#history = 'doubted';
     // The first leader has no predecessor, and a log with an epoch has kept its directory since that epoch began.
-    if (this.leaderEpoch === 0 || this.log.latestEpoch !== null || !this.isAwaitingHistory) this.#history = 'known';
+    const hasKeptLog = this.#history !== 'doubted' && this.log.latestEpoch !== null;
+    if (this.leaderEpoch === 0 || hasKeptLog || !this.isAwaitingHistory) this.#history = 'known';
     const startsEpoch = isElected && !this.isAwaitingHistory;
     const epochStartOffset = startsEpoch ? this.log.startLeaderEpoch(this.leaderEpoch) : this.log.stagedEndOffset;
     this.#leadership.apply(this.#registration, epochStartOffset, isNewLeader);

@@ -197,12 +197,70 @@ test('continues after its remote segments as a sole replica that has lost its di
   );
 
   tiered.store.script = () => undefined;
-  await tiered.until(() => hasWarned(tiered, 'an empty log continues after its remote segments'));
+  await tiered.until(() => hasWarned(tiered, 'an empty or outdated log continues after its remote segments'));
   assert.deepEqual(await tiered.offsets(EARLIEST, LATEST), [0, 10]);
   await tiered.produce(PER_SEGMENT + 1);
   await tiered.untilRemote(15);
   await tiered.restart(1);
   assert.deepEqual(await tiered.consume(), valuesUpTo(16));
+});
+
+/** Returns a function that kills broker 1, and starts it with the partition's files as they are now. */
+async function backUp(tiered: TieredCluster): Promise<() => Promise<void>> {
+  const { directory } = tiered.log();
+  const files = new Map<string, Uint8Array>();
+  await whileDown(tiered, 1, (disk) => {
+    for (const { name } of disk.list(directory)) files.set(name, disk.readFile(`${directory}/${name}`)!);
+  });
+  return async () => {
+    await tiered.run(tiered.cluster.broker(1).kill());
+    const disk = diskOf(tiered, 1);
+    await tiered.run(disk.remove(directory));
+    disk.makeDirectory(directory);
+    for (const [name, bytes] of files) disk.replaceFile(`${directory}/${name}`, bytes);
+    await tiered.run(tiered.cluster.broker(1).start());
+    await tiered.until(() => tiered.cluster.broker(1).server.replicas.get(TOPIC, 0)?.isLeader === true);
+    await tiered.untilServing();
+  };
+}
+
+test('continues after its remote segments as a sole replica whose disk returns with old data', async (t) => {
+  const tiered = await TieredCluster.start(t, { configs: { 'local.retention.bytes': '1' } });
+  await tiered.produce(PER_SEGMENT + 2);
+  await tiered.untilRemote(5);
+  const restore = await backUp(tiered);
+  await tiered.produce(2 * PER_SEGMENT);
+  await tiered.untilRemote(15);
+  await restore();
+  assert.deepEqual(await tiered.offsets(EARLIEST, LATEST), [0, 15]);
+  await tiered.produce(PER_SEGMENT + 1);
+  await tiered.untilRemote(20);
+  await tiered.restart(1);
+  assert.deepEqual(await tiered.consume(), valuesUpTo(21));
+});
+
+test('keeps an old log whose last records the history in the store has replaced', async (t) => {
+  const tiered = await TieredCluster.start(t, { configs: { 'local.retention.bytes': '1' } });
+  await tiered.produce(2);
+  const restoreOlder = await backUp(tiered);
+  await tiered.produce(2);
+  const restoreNewer = await backUp(tiered);
+  await restoreOlder();
+  await tiered.produce(PER_SEGMENT, { prefix: 'other' });
+  await tiered.until(() => tiered.log().localStartOffset > 0);
+  await restoreNewer();
+  assert.deepEqual(await tiered.consume(), valuesUpTo(4));
+});
+
+test('takes records after a crash while the store is down', async (t) => {
+  const tiered = await TieredCluster.start(t, { configs: { 'local.retention.bytes': '1' } });
+  await tiered.produce(PER_SEGMENT + 2);
+  await tiered.untilRemote(5);
+  const crash = await backUp(tiered);
+  tiered.store.script = () => 'error';
+  await crash();
+  await tiered.produce(1);
+  assert.deepEqual(await tiered.consume(5), valuesUpTo(8, 5));
 });
 
 test('stays closed as an empty leader while the store has segments that the metadata lacks', async (t) => {

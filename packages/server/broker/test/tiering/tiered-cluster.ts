@@ -134,6 +134,7 @@ export class TieredCluster {
     count: number,
     { prefix = 'v', partition = 0, timestampOf = (_: number) => this.simulation.clock.nowMs() } = {},
   ): Promise<void> {
+    await this.untilServing();
     const start = this.log(this.leader, partition).logEndOffset;
     const batches = Array.from({ length: count }, (_, index) =>
       this.send([valueAt(start + index, prefix)], { partition, timestamp: timestampOf(start + index) }),
@@ -176,6 +177,7 @@ export class TieredCluster {
 
   /** Reads the committed values from an offset on, like a consumer. Fails on errors that are not retriable. */
   async consume(from = 0, id = this.leader): Promise<string[]> {
+    await this.untilServing();
     const values: string[] = [];
     const deadlineMs = this.simulation.clock.monotonicMs() + 60_000;
     for (let offset = from; offset < this.log(id).lastStableOffset; ) {
@@ -226,6 +228,12 @@ export class TieredCluster {
     await this.run(this.cluster.broker(id).kill());
     await this.run(this.cluster.broker(id).start());
     await this.until(() => this.leader >= 0 && this.cluster.registration(TOPIC, 0)!.isr.includes(id));
+    await this.untilServing();
+  }
+
+  /** After a crash, a sole replica first compares its log with the metadata of its remote segments. */
+  untilServing(): Promise<void> {
+    return this.until(() => this.cluster.broker(this.leader).server.replicas.get(TOPIC, 0)?.isAwaitingHistory !== true);
   }
 
   #topicId(name: string): string {

@@ -4,6 +4,7 @@
  * Two logs that have records of the same epoch are equal up to the earlier of those records, because one leader wrote both.
  */
 import type { EpochEntry } from '@skarab/log';
+import type { Lineage } from './remote-log.ts';
 import { type RemoteSegment, SegmentState } from './remote-segment.ts';
 import type { SegmentTable } from './segment-table.ts';
 
@@ -57,6 +58,14 @@ export function newestOf(segments: Iterable<RemoteSegment>): RemoteSegment | und
 
 export function lastEpochOf(segment: RemoteSegment): number {
   return epochAt(segment, segment.nextOffset - 1);
+}
+
+/** Returns whether the history with this index of epochs has come from the log, and has never replaced a record of it. */
+export function continues({ epochEntries, logEndOffset }: Lineage, history: readonly EpochEntry[]): boolean {
+  if (logEndOffset === 0) return true;
+  const [own, last] = [epochEntries.at(-1), history.at(-1)];
+  if (own === undefined || last === undefined || last.epoch < own.epoch) return false;
+  return history.every(({ epoch, startOffset }) => epoch <= own.epoch || startOffset >= logEndOffset);
 }
 
 /**

@@ -2,12 +2,20 @@
  * Reconciles a log with remote storage where the two disagree. Each step waits for evidence, and reports its absence.
  *
  * - An empty leader continues after its remote segments, or at offset 0 once the store has shown that there are none.
+ * - So does a sole replica whose disk has returned with old data, if its remote segments continue its log.
  * - A log that has lost the epochs of its remote records gets them from the indexes of its segments.
  * - A leader raises its log start offset over records that neither the metadata nor the store has.
  */
 import { ConcurrencyLimit, StateError } from '@skarab/base';
 import { decodeEpochs, decodeSnapshot, type EpochEntry, encodeSnapshot, type LogHistory } from '@skarab/log';
-import { anchorsBefore, lastEpochOf, newestOf, resumedStartOffset, withEarlierEpochs } from '../core/lost-history.ts';
+import {
+  anchorsBefore,
+  continues,
+  lastEpochOf,
+  newestOf,
+  resumedStartOffset,
+  withEarlierEpochs,
+} from '../core/lost-history.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
 import type { RemoteSegment, TopicIdPartition } from '../core/remote-segment.ts';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
@@ -72,21 +80,25 @@ export class LogRepair {
     const { leaderEpoch } = replica;
     const isUnchanged = (): boolean =>
       !signal.aborted && replica.leaderEpoch === leaderEpoch && replica.isAwaitingHistory && this.isNeeded(partition);
-    await this.#requireAllListed(partition, Number.POSITIVE_INFINITY, signal);
+    const { log } = replica;
+    // An epoch shows that the directory was not lost. After a mere crash, producers then need not wait for the store.
+    if (log.latestEpoch === null) await this.#requireAllListed(partition, Number.POSITIVE_INFINITY, signal);
     if (!isUnchanged()) return;
     const { remote } = partition;
     const newest = newestOf(remote?.table.all() ?? []);
-    if (remote === undefined || newest === undefined) return replica.resumeAfter(null);
+    if (remote === undefined || newest === undefined || newest.nextOffset <= log.logEndOffset)
+      return replica.resumeAfter(null);
     if (lastEpochOf(newest) >= leaderEpoch)
-      throw new StateError(`The log is empty, but the store has records of the leader epoch ${lastEpochOf(newest)}`);
+      throw new StateError(`The store has later records than the log, of the leader epoch ${lastEpochOf(newest)}`);
 
     const history = await this.historyAfter(newest, 0);
-    const logStartOffset = resumedStartOffset(remote.table, history.epochs);
     if (!isUnchanged()) return;
+    if (!continues(log, history.epochs)) return replica.resumeAfter(null);
+    const logStartOffset = Math.max(log.logStartOffset, resumedStartOffset(remote.table, history.epochs));
     await replica.resumeAfter({ ...history, logStartOffset });
     this.#environment.logger.warn(
       { topic: at.topic, partition: at.partition, logStartOffset, logEndOffset: history.endOffset },
-      'an empty log continues after its remote segments; later records are lost, and their offsets are used again',
+      'an empty or outdated log continues after its remote segments; later records are lost, and their offsets are used again',
     );
   }
 
