@@ -146,25 +146,53 @@ for (const [what, remedy] of Object.entries(remedies)) {
   });
 }
 
-/** Stops all nodes cleanly, node 1 last, and starts it first and without its log. It is the only voter. */
-async function restartAllWithoutOneLog({ simulation, run }: Awaited<ReturnType<typeof filledCluster>>): Promise<void> {
+type FilledCluster = Awaited<ReturnType<typeof filledCluster>>;
+
+/** Stops all nodes cleanly, node 1 last, and starts it first and with a damaged log. It is the only voter. */
+async function restartAllWith({ simulation, run }: FilledCluster, damage: (node: SimNode) => void): Promise<void> {
   for (const node of simulation.nodes.toReversed()) await run(node.stop());
-  simulation.node(1).storage.delete(`/more/${TOPIC}-0`);
+  damage(simulation.node(1));
   for (const node of simulation.nodes) {
     node.start();
     await simulation.pass(5000);
   }
 }
 
-test('does not elect a replica whose log was removed after a clean shutdown', async (t) => {
-  const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '2' }, 1);
-  await restartAllWithoutOneLog(cluster);
-  assert.deepEqual(cluster.simulation.nodes.map(endOn), Array(3).fill(cluster.records));
-});
+const damages: Readonly<Record<string, (node: SimNode) => void>> = {
+  removed: ({ storage }) => void storage.delete(`/more/${TOPIC}-0`),
+  cut: ({ storage }) => {
+    const segment = storage.list(`/more/${TOPIC}-0`).findLast(({ name }) => name.endsWith('.log'))!;
+    const path = `/more/${TOPIC}-0/${segment.name}`;
+    storage.file(path).truncate(storage.status(path)!.size - 10);
+  },
+};
 
-test('quarantines committed records if the only eligible leader has lost them', async (t) => {
+for (const [what, damage] of Object.entries(damages)) {
+  test(`does not elect a replica whose log was ${what} after a clean shutdown`, async (t) => {
+    const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '2' }, 1);
+    await restartAllWith(cluster, damage);
+    assert.deepEqual(cluster.simulation.nodes.map(endOn), Array(3).fill(cluster.records));
+  });
+
+  test(`waits for the election of another replica if the log of the only eligible leader was ${what}`, async (t) => {
+    const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);
+    const { simulation, admin, run, node, restart, records } = cluster;
+    await restartAllWith(cluster, damage);
+    if (what === 'removed') await restart(node, () => {});
+    assert.equal(registrations(simulation, TOPIC)[0]!.leader, -1);
+
+    await run(admin.electUncleanly(TOPIC, 0));
+    await simulation.pass(5000);
+    assert.deepEqual(simulation.nodes.map(endOn), Array(3).fill(records));
+  });
+}
+
+test('quarantines committed records if the only eligible leader has lost them without a trace', async (t) => {
   const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);
-  await restartAllWithoutOneLog(cluster);
+  await restartAllWith(cluster, (node) => {
+    damages['removed']!(node);
+    node.storage.delete('/more/replication-offset-checkpoint');
+  });
   const { nodes } = cluster.simulation;
   assert.deepEqual(nodes.map(endOn), [0, 0, 0]);
   assert.deepEqual(

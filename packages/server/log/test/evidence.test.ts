@@ -59,6 +59,11 @@ describe('retention by time', () => {
       storage.delete(fileOf('.timeindex'));
       storage.setModifiedMs(fileOf('.log'), OLD);
     },
+    'has a plausible but old last timestamp': (storage) => {
+      const timestamp = Buffer.alloc(8);
+      timestamp.writeBigInt64BE(BigInt(OLD + 500));
+      storage.file(fileOf('.timeindex')).write([timestamp], storage.status(fileOf('.timeindex'))!.size - 12);
+    },
     'has a wrong last timestamp': (storage) =>
       storage.file(fileOf('.timeindex')).write([Buffer.alloc(4)], storage.status(fileOf('.timeindex'))!.size - 12),
   };

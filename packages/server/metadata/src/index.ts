@@ -29,7 +29,7 @@ export { describeScramCredentials } from './core/controller/scram-control.ts';
 export { type LocalPartition, type LocalReplica, localReplicaChanges } from './core/delta/local-replica-changes.ts';
 export { MetadataDelta } from './core/delta/metadata-delta.ts';
 // Directory IDs and features
-export { isReservedDirectory, UNASSIGNED_DIRECTORY } from './core/directory-id.ts';
+export { isReservedDirectory, LOST_DIRECTORY, UNASSIGNED_DIRECTORY } from './core/directory-id.ts';
 export {
   defaultLevel,
   KRAFT_VERSION_FEATURE,

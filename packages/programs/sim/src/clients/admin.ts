@@ -50,6 +50,10 @@ export class Admin {
     return this.#untilDone(() => this.#admin.alterPartitionReassignments({ topic, partition, replicas }));
   }
 
+  electUncleanly(topic: string, partition: number): Promise<void> {
+    return this.#untilDone(() => this.#admin.electLeaders('UNCLEAN', [{ topic, partition }]));
+  }
+
   /** Adds a controller to the voters. */
   addVoter(nodeId: number, directoryId: string): Promise<void> {
     const endpoints = [{ name: 'CONTROLLER', host: '127.0.0.1', port: portOf(nodeId, 1) }];

@@ -16,7 +16,12 @@ import { logSettingsOf, upkeepIntervalsOf } from '../config/log-settings.ts';
 import { applyBrokerConfigs } from '../metadata/dynamic-config-publisher.ts';
 import { canBeTiered } from '../metadata/internal-topics.ts';
 import { MetadataCache } from '../metadata/metadata-cache.ts';
-import { assignedDirectory, lacksCommittedLog } from '../replica/missing-logs.ts';
+import {
+  assignedDirectory,
+  findShortenedReplicas,
+  lacksCommittedLog,
+  type ShortenedReplica,
+} from '../replica/missing-logs.ts';
 import { KEEP_ALL } from '../tiering/metadata-topic-rules.ts';
 import { type CurrentMetadataOptions, currentMetadata } from './current-metadata.ts';
 import type { NodeIdentity } from './node-identity.ts';
@@ -37,6 +42,7 @@ export interface BrokerLogs {
   readonly topicConfig: (topic: string) => TopicConfig;
   /** True if a log is missing that the controller counts on. The last shutdown then does not count as clean. */
   readonly hasLostLogs: boolean;
+  readonly shortened: readonly ShortenedReplica[];
 }
 
 const TIERED = 'remote.storage.enable';
@@ -83,7 +89,11 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
       if (directory === metadataLogDir) onFatal(error);
     },
   });
-  return { metadata, logs, topicConfig, hasLostLogs: lacksCommittedLog(metadata.newestImage.topics, logs, nodeId) };
+  const { topics } = metadata.newestImage;
+  const shortened = findShortenedReplicas(topics, logs, nodeId);
+  for (const one of shortened) logger.error({ ...one }, 'a log has lost committed records since its clean shutdown');
+  const hasLostLogs = shortened.length > 0 || lacksCommittedLog(topics, logs, nodeId);
+  return { metadata, logs, topicConfig, hasLostLogs, shortened };
 }
 
 /** Without tiered storage, the remote records of a topic would seem lost. Errors: `ConfigError`. */

@@ -15,6 +15,7 @@ import type { MetadataCache } from '../metadata/metadata-cache.ts';
 import { AlterPartitionManager } from '../replica/alter-partition-manager.ts';
 import { DirectoryAssignments } from '../replica/directory-assignments.ts';
 import { DirectoryMover } from '../replica/directory-mover.ts';
+import type { ShortenedReplica } from '../replica/missing-logs.ts';
 import { ReplicaManager } from '../replica/replica-manager.ts';
 import { ReplicaSet } from '../replica/replica-set.ts';
 import type { IsrUpdate, ReplicationEnvironment } from '../replica/replication-environment.ts';
@@ -29,6 +30,7 @@ interface BrokerReplicationOptions {
   readonly topicConfig: (topic: string) => TopicConfig;
   /** See `NodeIdentity`. */
   readonly isNewNode: boolean;
+  readonly shortened: readonly ShortenedReplica[];
   readonly controller: ControllerApi;
   readonly requests: BrokerRequests;
   readonly lifecycle: BrokerLifecycle;
@@ -95,6 +97,7 @@ export class BrokerReplication implements LogListener {
     this.manager = new ReplicaManager({
       nodeId,
       isReplacement: options.isNewNode,
+      shortened: options.shortened,
       environment: this.#environment(),
       fetchers: this.#fetchers,
       isShuttingDown: () => lifecycle.state === 'shuttingDown',

@@ -24,8 +24,10 @@ interface DirectoryAssignmentsOptions {
   readonly logger: Logger;
 }
 
+type AssignedPartition = Pick<Partition, 'topicId' | 'index'>;
+
 interface Assignment {
-  readonly partition: Partition;
+  readonly partition: AssignedPartition;
   readonly directoryId: Uuid;
   readonly onAssigned: (() => void) | undefined;
 }
@@ -49,7 +51,7 @@ export class DirectoryAssignments {
    * Reports that a replica is, or will be, in a directory. Calls `onAssigned` once the controller has accepted it, but never if another directory
    * is assigned first.
    */
-  assign(partition: Partition, directoryId: Uuid, onAssigned?: () => void): void {
+  assign(partition: AssignedPartition, directoryId: Uuid, onAssigned?: () => void): void {
     this.#queued.set(keyOf(partition), { partition, directoryId, onAssigned });
     this.#sendAfter(0);
   }
@@ -99,7 +101,7 @@ export class DirectoryAssignments {
   }
 }
 
-function keyOf({ topicId, index }: Partition): string {
+function keyOf({ topicId, index }: AssignedPartition): string {
   return `${topicId}:${index}`;
 }
 

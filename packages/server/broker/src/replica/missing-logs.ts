@@ -1,5 +1,5 @@
 /**
- * Recognizes replicas whose log is missing, so that a broker does not take the absence of a log for an empty one.
+ * Recognizes replicas whose log is missing or has been cut, so that a broker does not take what is left for the whole log.
  *
  * Suppose that a broker has `orders-0` on its second disk, and starts while that disk is not mounted. A start script
  * formats the mount point, or the operator removes it from `log.dirs`. The metadata still names the ID of the old
@@ -8,7 +8,13 @@
  */
 import type { Uuid } from '@skarab/base';
 import type { LogManager } from '@skarab/log';
-import { isReservedDirectory, type LocalReplica, type PartitionRegistration, type TopicsImage } from '@skarab/metadata';
+import {
+  isReservedDirectory,
+  LOST_DIRECTORY,
+  type LocalReplica,
+  type PartitionRegistration,
+  type TopicsImage,
+} from '@skarab/metadata';
 
 type Logs = Pick<LogManager, 'get' | 'directories'>;
 
@@ -27,6 +33,48 @@ export function lacksCommittedLog({ byId }: TopicsImage, logs: Logs, nodeId: num
   return false;
 }
 
+/** A replica that has lost committed records while its broker was shut down cleanly. */
+export interface ShortenedReplica {
+  readonly topic: string;
+  readonly topicId: Uuid;
+  readonly partition: number;
+  /** The offset after the records that it had. */
+  readonly committedOffset: number;
+  /** Null if the whole log is missing. */
+  readonly logEndOffset: number | null;
+}
+
+/** Compares the logs that have just been loaded with their checkpoints. */
+export function findShortenedReplicas({ byId }: TopicsImage, logs: Logs, nodeId: number): ShortenedReplica[] {
+  const committedOffsetOf = logs.directories.takeCommittedOffsets();
+  const found: ShortenedReplica[] = [];
+  for (const { name: topic, id: topicId, partitions } of byId.values()) {
+    for (const [partition, { replicas }] of partitions.entries()) {
+      if (!replicas.includes(nodeId)) continue;
+      const committedOffset = committedOffsetOf({ topic, partition });
+      const logEndOffset = logs.get({ topic, partition })?.logEndOffset ?? null;
+      if ((logEndOffset ?? 0) < committedOffset)
+        found.push({ topic, topicId, partition, committedOffset, logEndOffset });
+    }
+  }
+  return found;
+}
+
+/** True if the controller knows of no other replica that has all committed records. */
+function isLastCopy({ isr, elr }: PartitionRegistration, nodeId: number): boolean {
+  return [...isr, ...elr].every((id) => id === nodeId);
+}
+
+/**
+ * True if a replica has lost records, and would be elected although other replicas may have more of them. The loss is
+ * known from this start, or from an earlier one that has reported it. A sole replica has nothing to wait for.
+ */
+export function isDamagedLastCopy(replica: LocalReplica, logs: Logs, nodeId: number, isShortened: boolean): boolean {
+  const { replicas, directories } = replica.registration;
+  if (replicas.length === 1 || !isLastCopy(replica.registration, nodeId)) return false;
+  return isShortened || (directories[replicas.indexOf(nodeId)] === LOST_DIRECTORY && logs.get(replica) === undefined);
+}
+
 /** True if a replica has no log, its directory is not among those of the broker, and no other replica is complete. */
 export function isLastCopyOnMissingDisk(replica: LocalReplica, logs: Logs, nodeId: number): boolean {
   const { registration } = replica;
@@ -35,5 +83,5 @@ export function isLastCopyOnMissingDisk(replica: LocalReplica, logs: Logs, nodeI
     return false;
   // An offline directory may be the assigned one. No log is created in that case anyway.
   if (logs.directories.firstOffline() !== undefined) return false;
-  return [...registration.isr, ...registration.elr].every((id) => id === nodeId);
+  return isLastCopy(registration, nodeId);
 }

@@ -9,6 +9,7 @@ test('notifies partitions of changed brokers, even if no topic changes', () => {
   let calls = 0;
   const partition = { onBrokersChanged: () => calls++ };
   const manager = new ReplicaManager({
+    shortened: [],
     replicas: { all: () => [partition, partition] },
   } as unknown as ReplicaManagerOptions);
   for (const step of manager.stepsOf({ topics: null, cluster: null })) step();
@@ -24,6 +25,7 @@ test('creates a log as new only if the replica cannot be in an offline directory
   const isNew = (directory: string, leaderEpoch: number, isr: number[], hasCopy = false): boolean | undefined => {
     let options: CreateLogOptions | undefined;
     const manager = new ReplicaManager({
+      shortened: [],
       nodeId: 1,
       replicas: { get: () => undefined },
       logs: {
@@ -37,7 +39,14 @@ test('creates a log as new only if the replica cannot be in an offline directory
       },
       logger: silentLogger,
     } as unknown as ReplicaManagerOptions);
-    const registration = { replicas: [1, 2], directories: [directory, directory], isr, leader: 2, leaderEpoch };
+    const registration = {
+      replicas: [1, 2],
+      directories: [directory, directory],
+      isr,
+      elr: [],
+      leader: 2,
+      leaderEpoch,
+    };
     const topic = { image: { name: 't', id: 'id', partitions: [] }, partitionChanges: new Map([[0, registration]]) };
     const topics = { changedTopics: new Map([['id', topic]]), deletedTopicIds: new Set() };
     const delta = { topics, cluster: null } as unknown as Parameters<ReplicaManager['stepsOf']>[0];

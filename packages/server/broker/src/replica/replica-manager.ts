@@ -9,6 +9,7 @@ import type { TopicConfig } from '@skarab/config';
 import type { LogManager, PartitionLog } from '@skarab/log';
 import {
   isReservedDirectory,
+  LOST_DIRECTORY,
   type LocalPartition,
   type LocalReplica,
   localReplicaChanges,
@@ -16,7 +17,7 @@ import {
   NO_LEADER,
   UNASSIGNED_DIRECTORY,
 } from '@skarab/metadata';
-import { isLastCopyOnMissingDisk } from './missing-logs.ts';
+import { isDamagedLastCopy, isLastCopyOnMissingDisk, type ShortenedReplica } from './missing-logs.ts';
 import { Partition } from './partition.ts';
 import type { ReplicaSet } from './replica-set.ts';
 import type { ReplicationEnvironment } from './replication-environment.ts';
@@ -52,7 +53,8 @@ export interface ReplicaManagerOptions {
   readonly logs: LogManager;
   readonly configFor: (topic: string) => TopicConfig;
   /** Called when a replica is in a different directory than the metadata says, or the metadata has none yet. */
-  readonly onDirectoryChosen: (partition: Partition, directoryId: string) => void;
+  readonly onDirectoryChosen: (partition: Pick<Partition, 'topicId' | 'index'>, directoryId: string) => void;
+  readonly shortened: readonly ShortenedReplica[];
   /** Called for a future log: a restart has interrupted the replica's move to another directory. */
   readonly onFutureFound: (partition: Partition, future: PartitionLog) => void;
   readonly clock: Clock;
@@ -61,20 +63,29 @@ export interface ReplicaManagerOptions {
 
 /** Longest time that one slice of changes may block the event loop. */
 const SLICE_MS = 4;
+const REMEDIES =
+  'Or elect another replica with kafka-leader-election.sh --election-type unclean. If there is none, set ' +
+  'unclean.leader.election.enable=true for the topic to give up the missing records';
 const MISSING_DISK =
-  'a partition stays offline because its last copy is on a disk that this node no longer has. Mount that disk and ' +
-  'restart the node; or set unclean.leader.election.enable=true for the topic to give up its records';
+  'a partition stays offline because its last complete copy is on a disk that this node no longer has. ' +
+  `Mount that disk and restart the node. ${REMEDIES}`;
+const DAMAGED_LOG =
+  'a partition stays offline because its last complete copy has lost records. ' +
+  `Restore its files and restart the node. ${REMEDIES}`;
 
 export class ReplicaManager {
   readonly #options: ReplicaManagerOptions;
   /** By topic. Only the coordinators' internal topics have listeners. */
   readonly #listeners = new Map<string, PartitionListener>();
-  /** The replicas that stay offline because their disk is missing, by topic and partition. */
+  /** The replicas that stay offline because their records are missing, by topic and partition. */
   readonly #missing = new Map<string, Map<number, LocalReplica>>();
+  /** The topic IDs and indexes of the shortened replicas that have not been created yet. */
+  readonly #shortened: Set<string>;
   #isrTimer: Timer | undefined;
 
   constructor(options: ReplicaManagerOptions) {
     this.#options = options;
+    this.#shortened = new Set(options.shortened.map(({ topicId, partition }) => `${topicId}:${partition}`));
   }
 
   /** Starts checking periodically for lagging followers. */
@@ -127,7 +138,9 @@ export class ReplicaManager {
     const { logs, replicas } = this.#options;
     for (const log of logs.logs()) {
       const { topic, partition } = log.topicPartition;
-      if (replicas.get(topic, partition) !== undefined || !logs.isOnline(log.logDir)) continue;
+      const hasReplica =
+        replicas.get(topic, partition) !== undefined || this.#missing.get(topic)?.has(partition) === true;
+      if (hasReplica || !logs.isOnline(log.logDir)) continue;
       try {
         logs.setAsideStray(log);
       } catch (error) {
@@ -208,7 +221,8 @@ export class ReplicaManager {
     const found = logs.get({ topic, partition: index });
     // The topic was deleted and recreated while this broker was down.
     if (found !== undefined && found.topicId !== null && found.topicId !== topicId) logs.setAsideStray(found);
-    if (this.#waitsForDisk(replica)) return;
+    if (this.#waitsForRecords(replica)) return;
+    this.#shortened.delete(`${topicId}:${index}`);
     const isNew = this.#isCertainlyNew(replica, assigned);
     const log = logs.getOrCreate({ topic, partition: index }, { topicId, directory, isNew });
     log.assignTopicId(topicId);
@@ -228,22 +242,23 @@ export class ReplicaManager {
     this.#fetch(partition, true);
   }
 
-  /** Returns true if a replica must stay offline, because an empty log would replace the last copy of its records. */
-  #waitsForDisk(replica: LocalReplica): boolean {
-    const { logs, nodeId, isReplacement, configFor, logger } = this.#options;
-    const { topic, partition } = replica;
+  /** Returns true if a replica must stay offline, because what is left of its log would replace the committed records. */
+  #waitsForRecords(replica: LocalReplica): boolean {
+    const { logs, nodeId, isReplacement, configFor, onDirectoryChosen, logger } = this.#options;
+    const { topic, topicId, partition } = replica;
     const wasWaiting = this.#forgetMissing(replica);
-    if (!isLastCopyOnMissingDisk(replica, logs, nodeId)) return false;
+    const isDamaged = isDamagedLastCopy(replica, logs, nodeId, this.#shortened.has(`${topicId}:${partition}`));
+    if (!isDamaged && !isLastCopyOnMissingDisk(replica, logs, nodeId)) return false;
 
     if (isReplacement || configFor(topic).uncleanLeaderElectionEnable) {
-      logger.warn(
-        { topic, partition },
-        'the last copy of a partition is lost with its disk, starting with an empty log',
-      );
+      logger.warn({ topic, partition }, 'the last complete copy of a partition is lost, starting without its records');
       return false;
     }
     getOrInsert(this.#missing, topic, () => new Map()).set(partition, replica);
-    if (!wasWaiting) logger.error({ topic, partition }, MISSING_DISK);
+    if (wasWaiting) return true;
+    logger.error({ topic, partition }, isDamaged ? DAMAGED_LOG : MISSING_DISK);
+    // The controller then knows that the replica is offline, also after a restart of this broker.
+    if (isDamaged) onDirectoryChosen({ topicId, index: partition }, LOST_DIRECTORY);
     return true;
   }
 

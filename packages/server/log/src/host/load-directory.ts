@@ -48,6 +48,7 @@ export async function loadDirectory(
   const toLoad = directories.filter(({ state }) => state === 'current' || state === 'future');
   const offsetsOf = await finishInTurns(directory.readCheckpoints(), host.clock);
   directory.unmarkClean();
+  if (directory.wasClean) directory.closedOffsets = offsetsOf;
   const logs: PartitionLog[] = [];
   // Shared by all partitions of a topic.
   const configs = new Map<string, LogConfig>();

@@ -81,6 +81,20 @@ export class LogDirectories {
     return candidates.reduce((a, b) => (countIn(b.path) < countIn(a.path) ? b : a));
   }
 
+  /**
+   * Returns a function that tells up to which offset a log had committed and durable records at a clean shutdown, as two
+   * checkpoints agree. It gives 0 without such evidence. Only the first call has the checkpoints.
+   */
+  takeCommittedOffsets(): (topicPartition: TopicPartition) => number {
+    const lookups = this.online().flatMap(({ closedOffsets }) => closedOffsets ?? []);
+    for (const directory of this.all) directory.closedOffsets = undefined;
+    return (topicPartition) =>
+      lookups.reduce((highest, offsetsOf) => {
+        const { recoveryPoint, highWatermark } = offsetsOf(logDirectoryName(topicPartition));
+        return Math.max(highest, Math.min(recoveryPoint, highWatermark ?? 0));
+      }, 0);
+  }
+
   /** The broker epoch of the last clean shutdown if all log directories have the same one, otherwise null. */
   get previousBrokerEpoch(): number | null {
     const epochs = this.all.map(({ path, previousBrokerEpoch }) => (this.#isOnline(path) ? previousBrokerEpoch : null));

@@ -55,6 +55,8 @@ export class LogDirectory {
   mayHaveLostPower = false;
   /** The broker epoch of the previous process, if it was recorded. */
   previousBrokerEpoch: number | null = null;
+  /** Looks up the checkpoints of a clean shutdown. It is set only from the loading of the logs until `takeCommittedOffsets`. */
+  closedOffsets: ((log: string) => CheckpointedOffsets) | undefined;
   /** True once all logs have been loaded, so that the next shutdown can be marked as clean. */
   isLoaded = false;
   readonly #storage: Storage;

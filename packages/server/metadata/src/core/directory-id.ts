@@ -10,7 +10,7 @@ export const MIGRATING_DIRECTORY: Uuid = ZERO_UUID;
 /** The broker has not yet chosen a directory for the replica. */
 export const UNASSIGNED_DIRECTORY: Uuid = 'AAAAAAAAAAAAAAAAAAAAAQ';
 /** The replica is in an unknown directory that is offline. */
-const LOST_DIRECTORY: Uuid = 'AAAAAAAAAAAAAAAAAAAAAg';
+export const LOST_DIRECTORY: Uuid = 'AAAAAAAAAAAAAAAAAAAAAg';
 
 const scratch = new Uint8Array(16);
 const scratchView = new DataView(scratch.buffer);
