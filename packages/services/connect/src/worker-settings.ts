@@ -59,7 +59,7 @@ export const taskSettings = {
   fileDirectories: restricting(list('file.connectors.directory', [])),
   /** The directories and files that other settings of connectors may name, such as key stores, certificates and keytabs. */
   allowedPaths: restricting(list('connector.allowed.paths', [])),
-  /** The addresses that connectors may name, such as `https://api.example.com/v1`, `postgresql://db:5432` or `broker:9092`. By default, all are allowed. */
+  /** The addresses that connectors may name, such as `https://api.example.com/v1`, `postgresql://db:5432` or `broker:9092`. A bucket at AWS is `https://s3.amazonaws.com/BUCKET`. By default, all are allowed. */
   allowedUrls: restricting(list('connector.allowed.urls', [])),
   /** The exact URLs that connectors may name in `sasl.oauthbearer.*`, or `*`. Those that `KAFKA_OPTS` allows are added. */
   allowedOauthUrls: restricting(list('connector.allowed.oauthbearer.urls', [])),

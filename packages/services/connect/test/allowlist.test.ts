@@ -78,7 +78,7 @@ test('a token endpoint must be listed, and other addresses once there is a list'
   await using open = await startServer();
   await assert.rejects(open.herder.validate({ ...HTTP, [token]: 'http://a/' }), /connector.allowed.oauthbearer.urls/);
   await using server = await startServer({
-    'connector.allowed.urls': 'https://api.example/v1,broker:9092',
+    'connector.allowed.urls': 'https://api.example/v1,broker:9092,https://s3.amazonaws.com/lake',
     'connector.allowed.oauthbearer.urls': 'https://login.example/token',
   });
   const allowed = { ...HTTP, 'http.url': 'https://api.example/v1/a', [token]: 'https://login.example/token' };
@@ -91,8 +91,15 @@ test('a token endpoint must be listed, and other addresses once there is a list'
     ['a.bootstrap.servers', 'broker:9092,evil:9092'],
     ['a.bootstrap.servers', 'broker:9092#.evil.example:9092'],
     ['database.hostname', 'evil'],
+    ['http.url', 'https://api.example/v1/..%2fadmin'],
+    ['s3.bucket.name', 'lake2'],
   ])
     await assert.rejects(server.herder.validate({ ...allowed, [name!]: value! }), /connector.allowed.urls/, value);
+
+  const parts = { 'database.hostname': 'broker', 'database.port': '9092', 's3.bucket.name': 'lake' };
+  await server.herder.validate({ ...allowed, ...parts, 's3.region': 'eu-west-1' });
+  for (const other of [{ 'database.port': '22' }, { 's3.region': 'evil.example/#' }])
+    await assert.rejects(server.herder.validate({ ...allowed, ...parts, ...other }), /connector.allowed.urls/);
 });
 
 test('a provider without paths of its own is confined to the allowed ones, and a misplaced restriction stops the start', async () => {

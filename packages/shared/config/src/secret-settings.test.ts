@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isSecretSetting, redact } from './secret-settings.ts';
+import { isAddressName, isSecretSetting, passwordsIn, redact } from './secret-settings.ts';
 
 test('headers and URLs that can carry a key are secrets, and plain addresses are not', () => {
   for (const [name, value] of [
@@ -24,4 +24,14 @@ test('redact keeps a message except for its secrets', () => {
     redact('GET https://u:p1@a/b?sig=p2&x=1&api_key=p3 failed with X-Api-Key: p4, Authorization: Bearer p5'),
     'GET https://u:[hidden]@a/b?sig=[hidden]&x=1&api_key=[hidden] failed with X-Api-Key: [hidden], Authorization: Bearer [hidden]',
   );
+});
+
+test('finds a password with slashes, but takes no port and path for one', () => {
+  assert.deepEqual(passwordsIn('http://u:a/b@h/ http://h:8080/@me'), ['a/b']);
+  for (const name of ['a.secret.key', 'a.access.key', 'a.credentials', 'db.pwd']) assert.ok(isSecretSetting(name, 'x'));
+});
+
+test('counts a weaker protection of the connection as another address', () => {
+  for (const name of ['consumer.override.security.protocol', 'http.ssl.trust.all.certs', 'database.sslmode'])
+    assert.ok(isAddressName(name), name);
 });

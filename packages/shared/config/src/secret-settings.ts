@@ -4,7 +4,7 @@
 export const HIDDEN = '[hidden]';
 
 const SECRET_NAME =
-  /(password|passphrase|secret|token|authorization|jaas\.config|user\.info|(keystore|private|api|account|secret\.access)[._-]?key)$/i;
+  /(password|passphrase|pwd|secret|token|credentials|authorization|jaas\.config|user\.info|(keystore|private|api|account|secret|access)[._-]?key)$/i;
 const SUSPECT_NAME =
   /password|passwd|passphrase|authorization|secret|jaas|credential|token|user\.info|(private|api|access|keystore)[._-]?key/i;
 const SUSPECT_VALUE = /(password|pwd|secret|token|(api|access|account)[_-]?key)=|authorization.?:/i;
@@ -13,11 +13,12 @@ const HEADERS_NAME = /(^|[._])headers(\.(additional|custom|extra|static))?$/i;
 /** The path of a webhook's URL is often its only protection. */
 const WEBHOOK_NAME = /(^|\.)(http(\.api)?|webhook)\.ur[il]$/i;
 const ADDRESS_NAME = /(^|[._])(host(name)?|port|ur[il]s?|servers|endpoint)$/i;
+const PROTECTION_NAME = /security\.protocol|sasl\.mechanism|trust|sslmode|sslrootcert|identification\.algorithm/i;
 
 /** The first group that takes part in a match has the secret. */
 const SECRET_PARTS = [
-  // The login in a URL, or a token in its place.
-  /:\/\/[^\s/:@]*:([^\s/@]+)@|https?:\/\/([^\s/:@]+):?@/gi,
+  // The login in a URL, or a token in its place. Passwords in base64 often have slashes that nobody has escaped.
+  /:\/\/[^\s/:@]*:(?:([^\s/@]+)|(?!\d+[/?#,])([^\s@]{1,512}))@|https?:\/\/([^\s/:@]+):?@/gi,
   // An option of a login module, or a parameter of a connection string.
   /(?:password|pwd|secret|token|(?:api|access|account)[_-]?key)=(?:"([^"]+)"|'([^']+)'|([^\s&;"']+))/gi,
   /[?&](?:key|sig|signature|code|auth)=([^\s&#"']+)/gi,
@@ -25,8 +26,8 @@ const SECRET_PARTS = [
   /(?:authorization|cookie|-token|-secret|api-?key)"?: ?"?(?:(?:Bearer|Basic) )?([^\s,"]+)/gi,
 ];
 
-/** Returns whether a setting says to whom a connector sends its secrets. */
-export const isAddressName = (name: string): boolean => ADDRESS_NAME.test(name);
+/** Returns whether a setting says to whom a connector sends its secrets, or who else could read them on their way. */
+export const isAddressName = (name: string): boolean => ADDRESS_NAME.test(name) || PROTECTION_NAME.test(name);
 
 /** Returns the passwords and tokens within a URL, a header, or the configuration of a login module. */
 export function passwordsIn(value: string): string[] {

@@ -24,6 +24,9 @@ interface Resource {
 const FILE = /\.(location|file|filename)$|(^|\.)(keytab|ticketCache|sslrootcert|sslcert|sslkey)$/i;
 const OAUTH_URL = /(^|\.)sasl\.oauthbearer\.\w+\.endpoint\.url$/;
 const BARE_ADDRESS = /^([\w.-]+|\[[\da-f:.]+\])(:\d+)?$/i;
+const HOST = /(^|[._])host(name)?$/i;
+/** A server may decode `..%2f` before it resolves the path. */
+const HIDDEN_PARENT = /(\.|%2e){2}(%2f|%5c|;)|(%2f|%5c)(\.|%2e){2}/i;
 const ADDRESS = /(^|[._])(ur[il]s?|endpoint|host(name)?|servers)$/i;
 
 /** Returns the files and addresses that a configuration names. */
@@ -31,9 +34,17 @@ export function resourcesIn(config: Properties, isFileConnector: boolean): Resou
   return Object.entries(config).flatMap(([setting, text]) => {
     if (isFileConnector && setting === 'file')
       return text.trim() ? [{ setting, list: 'fileDirectories', value: text.trim() }] : [];
-    return resourcesOf(setting, text).map(([list, value]) => ({ setting, list, value }));
+    if (setting === 's3.bucket.name' && !config['store.url']?.trim())
+      return [{ setting, list: 'allowedUrls', value: awsUrlOf(text.trim(), config['s3.region']?.trim()) }];
+    const port = HOST.test(setting) ? config[setting.replace(HOST, '$1port')]?.trim() : undefined;
+    const whole = port && text.trim() ? `${text.trim()}:${port}` : text;
+    return resourcesOf(setting, whole).map(([list, value]) => ({ setting, list, value }));
   });
 }
+
+/** One URL stands for a bucket in any region. A region becomes a part of the host name, so a malformed one has no URL. */
+const awsUrlOf = (bucket: string, region = ''): string =>
+  /^[a-z\d-]*$/.test(region) ? `https://s3.amazonaws.com/${bucket}` : '';
 
 function resourcesOf(name: string, text: string): [Allowlist, string][] {
   const value = text.trim();
@@ -84,7 +95,9 @@ function isBelow(url: URL | null, entry: string): boolean {
   if (entry === '*' || url === null || allowed === null) return entry === '*';
   if (url.protocol === 'tcp:') return url.hostname === allowed.hostname && ['', allowed.port].includes(url.port);
   const isInside = `${url.pathname}/`.startsWith(allowed.pathname.replace(/\/?$/, '/'));
-  return url.protocol === allowed.protocol && url.host === allowed.host && isInside;
+  return (
+    url.protocol === allowed.protocol && url.host === allowed.host && isInside && !HIDDEN_PARENT.test(url.pathname)
+  );
 }
 
 function isAllowed({ list, value }: Resource, settings: TaskSettings): boolean {

@@ -32,6 +32,10 @@ for (const [text, message] of [
     assert.throws(() => parseJaasConfig(text), { message }));
 }
 
+test('does not quote the rest of a password that has an unescaped quote', () => {
+  assert.throws(() => parseJaasConfig(`${PLAIN} required password="ab"rest";`), /key '\[hidden\]'/);
+});
+
 test('reads the login contexts of a file', () => {
   const contexts = parseJaasFile(`
     KafkaServer { ${PLAIN} required user_a="1"; Other optional user_a="2" x=y; };

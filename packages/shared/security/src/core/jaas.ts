@@ -80,6 +80,8 @@ export function isKnownModule({ name }: LoginModule): boolean {
   return [...Object.values(MODULES), SCRAM_MODULE].some((known) => name.endsWith(`.${known}`));
 }
 
+const HIDDEN_KEY = '[hidden]';
+
 function parseModule(tokens: Tokens): LoginModule {
   const name = tokens.next()?.text ?? '';
   const flag = tokens.next();
@@ -91,7 +93,11 @@ function parseModule(tokens: Tokens): LoginModule {
   while (!tokens.isAtEnd && !tokens.isSymbol(';')) {
     const key = tokens.next()!.text;
     const value = tokens.next()?.text === '=' ? tokens.next() : undefined;
-    if (value?.kind !== 'text') throw new StateError(`Value not specified for key '${key}' in JAAS config`);
+    if (value?.kind !== 'text') {
+      // After an unescaped quote, the rest of a password looks like a key.
+      const what = options.keys().some((name) => /password|secret|^user_/i.test(name)) ? HIDDEN_KEY : key;
+      throw new StateError(`Value not specified for key '${what}' in JAAS config`);
+    }
     options.set(key, value.text);
   }
   if (tokens.next() === undefined) throw new StateError('JAAS config entry not terminated by semi-colon');
