@@ -135,7 +135,7 @@ for (const [what, remedy] of Object.entries(remedies)) {
     const { simulation, admin, run, node, restart } = await filledCluster(t, 1);
     await restart(node, withoutDisk(node));
     await run(admin.configureTopic(TOPIC, { 'unclean.leader.election.enable': 'true' }));
-    await simulation.until('a leader', () => registrations(simulation, TOPIC)[0]!.leader === 1, 600_000);
+    await simulation.until('a leader', () => registrations(simulation, TOPIC)[0]!.leader === 1, 5000);
     assert.equal(endOn(node), 0);
   });
 

@@ -16,7 +16,9 @@ export function reasonToRefuseConfigs(configs: Configs, existing: Configs): stri
     );
     // JVM Kafka may create the topic with a retention. It has no effect here, but would keep those brokers from starting.
     const isCreation = existing.size === 0 && name === 'retention.ms';
-    if (after !== before && after !== safe && !isCreation)
+    // After the loss of its last copy, an operator needs this to bring a partition back and to rebuild it.
+    const isConsent = name in NO_UNCLEAN_ELECTION && configs.has(name);
+    if (after !== before && after !== safe && !isCreation && !isConsent)
       return `The topic ${REMOTE_LOG_METADATA_TOPIC} must have ${name}=${safe}, or brokers would no longer find their remote segments.`;
   }
   return null;

@@ -87,8 +87,12 @@ test('refuses configurations that would shorten the metadata topic, also by fall
     'retention.ms': '1',
     'retention.bytes': '1',
     'cleanup.policy': 'delete,compact',
-    'unclean.leader.election.enable': 'true',
   };
+  const unclean = 'unclean.leader.election.enable';
+  assert.deepEqual(
+    [await alter(unclean, 'true'), await alter(unclean, null), await alter(unclean, 'false')],
+    [ErrorCode.NONE, ErrorCode.INVALID_CONFIG, ErrorCode.NONE],
+  );
   for (const [name, value] of Object.entries(shortening))
     assert.deepEqual(
       [await alter(name, value), await alter(name, null)],

@@ -6,7 +6,7 @@
 import type { MetadataImage } from '../image/metadata-image.ts';
 import type { TopicIdPartition, TopicImage } from '../image/topics-image.ts';
 import type { MetadataRecord } from '../record/metadata-record.ts';
-import { type PartitionRegistration, replicaDirectory } from '../registration/partition-registration.ts';
+import { NO_LEADER, type PartitionRegistration, replicaDirectory } from '../registration/partition-registration.ts';
 import { without } from '../replicas.ts';
 import type { ClusterControl } from './cluster-control.ts';
 import type { ConfigurationControl } from './configuration-control.ts';
@@ -46,11 +46,17 @@ export class Leadership {
     isActive: (brokerId: number) => boolean = (brokerId) => this.#cluster.isActive(brokerId),
   ): MetadataRecord | null {
     const partition = topic.partitions[partitionId]!;
+    // A partition without a leader need not wait for the next election after its replica has got an online directory.
+    const { directory } = targets;
+    const isBack = (id: number): boolean =>
+      partition.leader === NO_LEADER &&
+      directory?.brokerId === id &&
+      this.#cluster.hasOnlineDirectory(id, directory.id);
     return buildPartitionChange(partition, targets, {
       topicId: topic.id,
       partitionId,
       ...this.#terms(topic),
-      isAcceptableLeader: (id) => isActive(id) && this.#isReplicaOnline(partition, id),
+      isAcceptableLeader: (id) => isActive(id) && (this.#isReplicaOnline(partition, id) || isBack(id)),
       defaultDirectory: (id) => this.#cluster.defaultDirectory(id),
     });
   }
