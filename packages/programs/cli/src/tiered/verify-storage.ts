@@ -16,7 +16,8 @@ export function verifyStorage(request: VerifyRequest, context: ProgramContext): 
   const { stdout } = context;
   return withInspection(request, context, async ({ store, cluster, progress, signal }) => {
     const onListed = (done: number, total: number): void => progress.update('Listing the store', done, total);
-    const audit = await auditStore({ store, cluster, onListed, signal });
+    const onChecked = (done: number, total: number): void => progress.update('Reading manifests', done, total);
+    const audit = await auditStore({ store, cluster, onListed, onChecked, signal });
     const orphans = [...new Map(audit.orphaned.map(({ segment }) => [segment.id, segment])).values()];
     for (const [index, segment] of request.deletesOrphans ? orphans.entries() : []) {
       progress.update('Deleting orphans', index, orphans.length);
@@ -24,7 +25,8 @@ export function verifyStorage(request: VerifyRequest, context: ProgramContext): 
     }
     progress.clear();
     const isConsistent =
-      audit.missing.length + audit.unlisted.length === 0 && (request.deletesOrphans || audit.orphaned.length === 0);
+      audit.missing.length + audit.damaged.length + audit.unlisted.length === 0 &&
+      (request.deletesOrphans || audit.orphaned.length === 0);
     const result = { isConsistent, hasDeletedOrphans: request.deletesOrphans, ...audit };
     stdout.write(request.isJson ? `${JSON.stringify(result, null, 2)}\n` : textOf(audit, request.deletesOrphans));
     return isConsistent ? 0 : 1;
@@ -32,11 +34,12 @@ export function verifyStorage(request: VerifyRequest, context: ProgramContext): 
 }
 
 function textOf(audit: StoreAudit, hasDeletedOrphans: boolean): string {
-  const { segmentCount, segmentBytes, unfinishedCount, missing, orphaned, unlisted, foreign } = audit;
+  const { segmentCount, segmentBytes, unfinishedCount, missing, damaged, orphaned, unlisted, foreign } = audit;
+  const where = (one: StoreAudit['missing'][number]): string =>
+    `${one.key} (${one.topic}-${one.partition}, offsets ${one.startOffset} to ${one.endOffset})`;
   const lines = [
-    ...missing.map(
-      (one) => `missing   ${one.key} (${one.topic}-${one.partition}, offsets ${one.startOffset} to ${one.endOffset})`,
-    ),
+    ...missing.map((one) => `missing   ${where(one)}`),
+    ...damaged.map((one) => `damaged   ${where(one)}`),
     ...orphaned.map(({ key, size }) => `${hasDeletedOrphans ? 'deleted ' : 'orphaned'}  ${key} (${size} bytes)`),
     ...unlisted.map(({ key, size }) => `unlisted  ${key} (${size} bytes)`),
     ...foreign.slice(0, MAX_FOREIGN_LINES).map(({ key }) => `foreign   ${key}`),
@@ -49,6 +52,8 @@ function textOf(audit: StoreAudit, hasDeletedOrphans: boolean): string {
     );
   else if (missing.length > 0)
     lines.push('Consumers stop at a missing object. Restore it, or pass it over with kafka-delete-records.sh.');
+  if (damaged.length > 0)
+    lines.push(`Damaged objects: ${damaged.length}. Restore them, or pass them over with kafka-delete-records.sh.`);
   if (orphaned.length > 0 && !hasDeletedOrphans)
     lines.push('Nothing refers to orphaned objects; --delete-orphans deletes them.');
   if (!audit.isMetadataWhole) lines.push('The metadata topic does not start at offset 0, so it may lack segments.');

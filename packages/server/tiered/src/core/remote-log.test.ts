@@ -6,19 +6,19 @@ import { CorruptDataError, randomUuid, seededRandom } from '@skarab/base';
 import { buildBatch } from '@skarab/records';
 import { scanWindow } from './batch-window.ts';
 import { RemoteLog } from './remote-log.ts';
-import { SegmentState } from './remote-segment.ts';
+import { type RemoteSegment, SegmentState } from './remote-segment.ts';
 import { SegmentTable } from './segment-table.ts';
 
 const random = seededRandom(1);
 const at = { topic: 't', topicId: randomUuid(random.bytes), partition: 0 };
 
 /** A log whose epoch 2 starts at offset 15, and whose local part at 10. Its segments all have epoch 0. */
-function remoteLog(ranges: readonly (readonly [number, number])[]) {
+function remoteLog(ranges: readonly (readonly [number, number, Partial<RemoteSegment>?])[]) {
   const table = new SegmentTable(at);
-  const ids = ranges.map(([startOffset, nextOffset]) => {
+  const ids = ranges.map(([startOffset, nextOffset, more]) => {
     const id = randomUuid(random.bytes);
     const rest = { size: 1, maxTimestamp: 0, hasAborts: false, customMetadata: null, state: SegmentState.COPY_STARTED };
-    table.add({ ...at, ...rest, id, startOffset, nextOffset, epochs: [{ epoch: 0, startOffset }] });
+    table.add({ ...at, ...rest, id, startOffset, nextOffset, epochs: [{ epoch: 0, startOffset }], ...more });
     return id;
   });
   const epochEntries = [
@@ -42,6 +42,32 @@ test('reads only the prefix of a segment that has the epochs of the log, and doe
   ]);
   for (const index of [0, 1]) move(index, SegmentState.COPY_FINISHED);
   assert.deepEqual([remote.pieceAt(10)?.nextOffset, remote.pieceAt(15), remote.highestOffset], [15, undefined, 9]);
+});
+
+test('relies on a rebuilt segment only for offsets that neither the log nor the copy of a broker has', () => {
+  const rebuilt = { isRebuilt: true, hasAborts: true };
+  const ranges = [
+    [0, 6, rebuilt],
+    [3, 8],
+    [6, 8, rebuilt],
+    [7, 12, rebuilt],
+    [10, 15, rebuilt],
+  ] as const;
+  const { remote, move } = remoteLog(ranges);
+  for (const index of ranges.keys()) move(index, SegmentState.COPY_FINISHED);
+  assert.deepEqual(
+    [...remote.piecesFrom(0)].map(({ segment, nextOffset }) => [segment.startOffset, nextOffset]),
+    [
+      [0, 3],
+      [3, 8],
+      [7, 10],
+    ],
+  );
+  assert.equal(remote.highestOffset, 9);
+  assert.deepEqual(
+    [...remote.withAbortsFrom(0)].map(({ startOffset }) => startOffset),
+    [0, 7],
+  );
 });
 
 test('counts a segment as copied if compaction has left the log no record of its last epoch before the next segment', () => {

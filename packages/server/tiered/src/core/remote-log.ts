@@ -4,6 +4,9 @@
  * Segments overlap, because replicas roll at different offsets. After an unclean election, a segment may also contain records that the log has lost.
  * Two logs that have the same epoch at an offset are equal up to there, so the valid part of a segment is always a prefix.
  *
+ * That proof fails for a segment that was rebuilt from the store: a cluster that is restored from a backup hands out the same
+ * epochs again. So such a segment serves only the offsets that neither the log nor a copy by a broker has.
+ *
  * ```
  *  log       │ epoch 0            │ epoch 2          │
  *  segments  ├── A ──┼── B ───────┼╌╌╌╌┤                  B ends in the lost epoch 1
@@ -83,7 +86,7 @@ export class RemoteLog {
   pieceAt(offset: number): Piece | undefined {
     let best: Piece | undefined;
     for (const segment of this.table.containing(offset)) {
-      const nextOffset = this.validEnd(segment);
+      const nextOffset = segment.isRebuilt === true ? this.#rebuiltEnd(segment, offset) : this.validEnd(segment);
       if (nextOffset > (best?.nextOffset ?? offset)) best = { segment, startOffset: offset, nextOffset };
     }
     return best;
@@ -115,18 +118,39 @@ export class RemoteLog {
     for (let reached = -1; reached !== next; ) {
       reached = next;
       for (const segment of this.table.containing(reached))
-        if (this.validEnd(segment) === segment.nextOffset) next = Math.max(next, segment.nextOffset);
+        if (segment.isRebuilt !== true && this.validEnd(segment) === segment.nextOffset)
+          next = Math.max(next, segment.nextOffset);
     }
     return next > localStartOffset || this.pieceAt(next - 1) !== undefined ? next - 1 : -1;
   }
 
   /** Yields the segments that may have abort markers from `offset` on, in the order of their start offsets. Each is looked up when it is needed. */
   *withAbortsFrom(offset: number): Generator<RemoteSegment> {
-    yield* this.table
-      .containing(offset)
-      .filter(({ hasAborts }) => hasAborts)
-      .reverse();
+    const counts = (segment: RemoteSegment): boolean => segment.hasAborts && !this.#isSuperseded(segment);
+    yield* this.table.containing(offset).filter(counts).reverse();
     for (let at = this.table.startAbove(offset, true); at !== undefined; at = this.table.startAbove(at, true))
-      yield* this.table.containing(at).filter(({ hasAborts, startOffset }) => hasAborts && startOffset === at);
+      yield* this.table.containing(at).filter((segment) => segment.startOffset === at && counts(segment));
+  }
+
+  /** Returns the offset up to which a rebuilt segment is the only source of the records from `offset` on. */
+  #rebuiltEnd(segment: RemoteSegment, offset: number): number {
+    const end = Math.min(this.validEnd(segment), this.#lineage.localStartOffset);
+    for (let at: number | undefined = offset; at !== undefined && at < end; at = this.table.startAbove(at))
+      if (this.#copiedEnd(at) > at) return at;
+    return end;
+  }
+
+  /** True for a rebuilt segment that serves no offset. */
+  #isSuperseded({ isRebuilt, startOffset, nextOffset }: RemoteSegment): boolean {
+    if (isRebuilt !== true) return false;
+    const end = Math.min(nextOffset, this.#lineage.localStartOffset);
+    for (let at = startOffset; at < end; at = this.#copiedEnd(at)) if (this.#copiedEnd(at) === at) return false;
+    return true;
+  }
+
+  /** Returns the offset up to which one segment that a broker has copied has the records from `offset` on. */
+  #copiedEnd(offset: number): number {
+    const copied = this.table.containing(offset).filter(({ isRebuilt }) => isRebuilt !== true);
+    return Math.max(offset, ...copied.map((segment) => this.validEnd(segment)));
   }
 }

@@ -88,8 +88,13 @@ export class LogRepair {
     const newest = newestOf(remote?.table.all() ?? []);
     if (remote === undefined || newest === undefined || newest.nextOffset <= log.logEndOffset)
       return replica.resumeAfter(null);
+    // The epochs of a rebuilt segment do not prove that it has the records of the log.
+    if (newest.isRebuilt === true && log.logEndOffset > 0) return replica.resumeAfter(null);
     if (lastEpochOf(newest) >= leaderEpoch)
-      throw new StateError(`The store has later records than the log, of the leader epoch ${lastEpochOf(newest)}`);
+      throw new StateError(
+        `The store has later records than the log, of the leader epoch ${lastEpochOf(newest)}. ` +
+          `Restart the broker until the partition's epoch, now ${leaderEpoch}, is higher`,
+      );
 
     const history = await this.historyAfter(newest, 0);
     if (!isUnchanged()) return;

@@ -117,7 +117,9 @@ export class RemoteLogManager {
   startingPoints(replica: TieredReplica, offset: number): RemoteSegment[] {
     const { table } = this.#tiersOf(replica).remote;
     const starting = table.containing(offset).filter(({ startOffset }) => startOffset === offset);
-    return [...table.containing(offset - 1), ...starting].sort((a, b) => a.nextOffset - b.nextOffset);
+    return [...table.containing(offset - 1), ...starting].sort(
+      (a, b) => Number(a.isRebuilt === true) - Number(b.isRebuilt === true) || a.nextOffset - b.nextOffset,
+    );
   }
 
   /** Returns the epochs and the producers of a log as of the end of a segment. Errors: `KafkaError`. */

@@ -20,6 +20,23 @@ interface Situation {
   readonly localStartOffset?: number;
 }
 
+/** A cluster whose metadata has these events of one topic. */
+function clusterWith(
+  events: Parameters<typeof encodeSegmentEvent>[0][],
+  extent: Situation['extent'] = 'whole',
+): InspectedCluster {
+  const { topic: name, topicId } = sampleSegment(10).segment;
+  return {
+    async readMetadata(apply) {
+      for (const event of events.splice(0)) apply(encodeSegmentEvent(event, 1, 0));
+      return extent;
+    },
+    topics: async () => [{ name, topicId }],
+    isTiered: async () => true,
+    offsets: async () => 'unknown',
+  };
+}
+
 /** The metadata has a segment with the offsets 0 to 9. The store has a second copy of it, whose class is returned. */
 async function classOf({
   isComplete = false,
@@ -37,16 +54,8 @@ async function classOf({
     ...[COPY_STARTED, COPY_FINISHED].map((state) => ({ ...segment, state })),
     ...states.map((state) => ({ ...suspect, state })),
   ];
-  const cluster: InspectedCluster = {
-    async readMetadata(apply) {
-      for (const event of events.splice(0)) apply(encodeSegmentEvent(event, 1, 0));
-      return extent;
-    },
-    topics: async () => [{ name: segment.topic, topicId: segment.topicId }],
-    isTiered: async () => true,
-    offsets: async () => [{ startOffset: 0, localStartOffset, endOffset: 30 }],
-    ...rest.cluster,
-  };
+  const offsets = async () => [{ startOffset: 0, localStartOffset, endOffset: 30 }];
+  const cluster = { ...clusterWith(events, extent), offsets, ...rest.cluster };
   const audit = await auditStore({ store, cluster, onListed() {}, signal });
   return (['orphaned', 'unlisted', 'foreign'] as const).filter((name) => audit[name].length > 0).join();
 }
@@ -65,4 +74,20 @@ test('calls the remains of a copy orphaned only if the whole metadata has all re
   assert.equal(await classOf({ localStartOffset: 20 }), 'unlisted');
   assert.equal(await classOf({ cluster: { offsets: async () => 'unknown' } }), 'unlisted');
   assert.equal(await classOf({ cluster: { topics: async () => [] } }), 'unlisted');
+});
+
+test('reports each object of a finished segment that has been cut', async () => {
+  for (const cut of [undefined, 0, 1, 2]) {
+    const { store, bucket } = await openTestStore({});
+    const { segment, files } = sampleSegment(10);
+    await store.copy(segment, files, unpaced);
+    const keys = cut === undefined ? [] : [store.keysOf(segment)[cut]!];
+    for (const key of keys) await bucket.put(key, [new Uint8Array(1)], { signal });
+    const events = [COPY_STARTED, COPY_FINISHED].map((state) => ({ ...segment, state }));
+    const { damaged } = await auditStore({ store, cluster: clusterWith(events), onListed() {}, signal });
+    assert.deepEqual(
+      damaged.map(({ key }) => key),
+      keys,
+    );
+  }
 });

@@ -11,7 +11,12 @@
 import { getOrInsert, type Uuid } from '@skarab/base';
 import type { MetadataState } from '../core/metadata-state.ts';
 import { type RemoteSegment, SegmentState } from '../core/remote-segment.ts';
-import type { NamedSegment, SegmentObject, SegmentStore } from '../objects/segment-store.ts';
+import {
+  DamagedSegmentError,
+  type NamedSegment,
+  type SegmentObject,
+  type SegmentStore,
+} from '../objects/segment-store.ts';
 import { type InspectedCluster, MetadataHistory } from './inspected-cluster.ts';
 
 export interface AuditOptions {
@@ -19,10 +24,26 @@ export interface AuditOptions {
   readonly cluster: InspectedCluster;
   /** Called for each listed object, with the number of objects that the metadata names. */
   onListed(done: number, total: number): void;
+  /** Called after each segment whose objects were compared with its manifest. */
+  onChecked?(done: number, total: number): void;
   readonly signal: AbortSignal;
 }
 
 type OwnObject = SegmentObject & { readonly segment: NamedSegment };
+
+interface FaultyObject {
+  readonly key: string;
+  readonly topic: string;
+  readonly partition: number;
+  readonly startOffset: number;
+  /** The offset of the segment's last record. */
+  readonly endOffset: number;
+}
+
+interface Finding {
+  readonly key: string;
+  readonly segment: RemoteSegment;
+}
 
 export interface StoreAudit {
   /** The finished segments, and their size in bytes before any compression by the store. */
@@ -30,14 +51,10 @@ export interface StoreAudit {
   readonly segmentBytes: number;
   /** The segments that are being copied or deleted, or that wait for the clean-up of a broker. */
   readonly unfinishedCount: number;
-  /** The objects of finished segments that do not exist. `endOffset` is the offset of the segment's last record. */
-  readonly missing: readonly {
-    key: string;
-    topic: string;
-    partition: number;
-    startOffset: number;
-    endOffset: number;
-  }[];
+  /** The objects of finished segments that do not exist. */
+  readonly missing: readonly FaultyObject[];
+  /** The unreadable manifests of finished segments, and the objects that are shorter than their manifest says. */
+  readonly damaged: readonly FaultyObject[];
   /** The objects of deleted segments, and the remains of copies whose records other segments have. */
   readonly orphaned: readonly OwnObject[];
   /** The other objects of this cluster's topics that the metadata does not name. They may be the only copy of their records. */
@@ -49,28 +66,31 @@ export interface StoreAudit {
 }
 
 export const OBJECTS_PER_SEGMENT = 3;
+const CONCURRENT_CHECKS = 32;
 
 /** Changes nothing. Errors: `ObjectStoreError`, and those of `cluster`. */
-export async function auditStore({ store, cluster, onListed, signal }: AuditOptions): Promise<StoreAudit> {
+export async function auditStore({ store, cluster, onListed, onChecked, signal }: AuditOptions): Promise<StoreAudit> {
   const metadata = new MetadataHistory(cluster);
   const { state } = metadata;
   await metadata.update();
 
-  // By the ID of each finished segment: the number of its objects that the listing has shown.
-  const listed = new Map<Uuid, number>();
-  for (const { id, state: reached } of segmentsOf(state)) if (reached === SegmentState.COPY_FINISHED) listed.set(id, 0);
+  // By the ID of each finished segment: the sizes of the objects that the listing has shown, by the suffixes of their keys.
+  const listed = new Map<Uuid, Record<string, number>>();
+  for (const { id, state: reached } of segmentsOf(state))
+    if (reached === SegmentState.COPY_FINISHED) listed.set(id, {});
   const suspects: SegmentObject[] = [];
   let done = 0;
   for await (const object of store.list(signal)) {
-    const count = object.segment && listed.get(object.segment.id);
-    if (count === undefined) suspects.push(object);
-    else listed.set(object.segment!.id, count + 1);
+    const sizes = object.segment && listed.get(object.segment.id);
+    if (sizes === undefined) suspects.push(object);
+    else sizes[suffixOf(object.key)] = object.size;
     onListed(++done, Math.max(done, listed.size * OBJECTS_PER_SEGMENT));
   }
 
   await metadata.update();
   const audit = { segmentCount: 0, segmentBytes: 0, unfinishedCount: 0 };
-  const absent: { readonly key: string; readonly segment: RemoteSegment }[] = [];
+  const absent: Finding[] = [];
+  const complete: RemoteSegment[] = [];
   for (const segment of segmentsOf(state)) {
     if (segment.state !== SegmentState.COPY_FINISHED) {
       audit.unfinishedCount++;
@@ -78,9 +98,19 @@ export async function auditStore({ store, cluster, onListed, signal }: AuditOpti
     }
     audit.segmentCount++;
     audit.segmentBytes += segment.size;
+    const sizes = listed.get(segment.id);
+    if (sizes === undefined) continue;
     // Custom metadata may put the objects below another prefix, which was not listed.
-    if ((listed.get(segment.id) ?? OBJECTS_PER_SEGMENT) < OBJECTS_PER_SEGMENT)
-      for (const key of store.keysOf(segment)) if (!(await store.has(key, signal))) absent.push({ key, segment });
+    if (Object.keys(sizes).length >= OBJECTS_PER_SEGMENT) complete.push(segment);
+    else for (const key of store.keysOf(segment)) if (!(await store.has(key, signal))) absent.push({ key, segment });
+  }
+
+  const short: Finding[] = [];
+  for (let index = 0; index < complete.length; index += CONCURRENT_CHECKS) {
+    signal.throwIfAborted();
+    const segments = complete.slice(index, index + CONCURRENT_CHECKS);
+    short.push(...(await Promise.all(segments.map((one) => findDamage(store, one, listed.get(one.id)!)))).flat());
+    onChecked?.(index + segments.length, complete.length);
   }
 
   const unknown: SegmentObject[] = [];
@@ -92,13 +122,35 @@ export async function auditStore({ store, cluster, onListed, signal }: AuditOpti
   const classes = await classify(unknown, metadata, cluster);
 
   // A deletion may have begun since.
-  if (absent.length > 0) await metadata.update();
-  const missing = absent
-    .filter(({ segment }) => state.tableOf(segment).get(segment.id)?.state === SegmentState.COPY_FINISHED)
-    .map(({ key, segment: { topic, partition, startOffset, nextOffset } }) => {
-      return { key, topic, partition, startOffset, endOffset: nextOffset - 1 };
-    });
-  return { ...audit, missing, ...classes, isMetadataWhole: metadata.extent === 'whole' };
+  if (absent.length + short.length > 0) await metadata.update();
+  const confirmed = (findings: readonly Finding[]): FaultyObject[] =>
+    findings
+      .filter(({ segment }) => state.tableOf(segment).get(segment.id)?.state === SegmentState.COPY_FINISHED)
+      .map(({ key, segment: { topic, partition, startOffset, nextOffset } }) => {
+        return { key, topic, partition, startOffset, endOffset: nextOffset - 1 };
+      });
+  const isMetadataWhole = metadata.extent === 'whole';
+  return { ...audit, missing: confirmed(absent), damaged: confirmed(short), ...classes, isMetadataWhole };
+}
+
+const suffixOf = (key: string): string => key.slice(key.lastIndexOf('.'));
+
+/** Compares the listed sizes of a segment's objects with its manifest. */
+async function findDamage(
+  store: SegmentStore,
+  segment: RemoteSegment,
+  sizes: Record<string, number>,
+): Promise<Finding[]> {
+  const keys = store.keysOf(segment);
+  try {
+    const expected = await store.sizesOf(segment);
+    return expected.flatMap((size, index) =>
+      sizes[suffixOf(keys[index]!)]! < size ? { key: keys[index]!, segment } : [],
+    );
+  } catch (error) {
+    if (!(error instanceof DamagedSegmentError)) throw error;
+    return [{ key: keys.at(-1)!, segment }];
+  }
 }
 
 /** Sorts the objects that the metadata does not name. */

@@ -88,6 +88,11 @@ export class Catalogue {
     );
   }
 
+  async sizesOf(segment: StoredSegment): Promise<[number, number]> {
+    const { positions, fileSize, indexes } = await this.open(segment);
+    return [positions?.at(-1) ?? fileSize, INDEX_KINDS.reduce((sum, kind) => sum + (indexes[kind]?.size ?? 0), 0)];
+  }
+
   async index(segment: StoredSegment, kind: IndexKind): Promise<Uint8Array> {
     const open = await this.open(segment);
     if (!open.indexes[kind]?.size) return EMPTY;

@@ -67,6 +67,7 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
     read: (segment, position, target, following) => masked(reader.read(segment, position, target, following)),
     check: (signal, name = randomUuid(random.bytes)) => masked(checkStore(objects, prefix + PROBE + name, signal)),
     summaryOf: (segment) => masked(catalogue.summaryOf(segment)),
+    sizesOf: (segment) => masked(catalogue.sizesOf(segment)),
     has: async (key, signal) => (await masked(objects.describe(key, signal))) !== undefined,
     async delete(segment, signal) {
       // Its pages are left to age, because retention may delete thousands of segments at once.
