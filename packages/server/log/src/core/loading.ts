@@ -162,13 +162,16 @@ function* openSegments(
       storage.delete(`${state.directory}/${name}`);
     }
     if (!name.endsWith(LOG_SUFFIX)) continue;
-    const segment = openSegment(state, offset, names.has(segmentFileName(offset, TXN_INDEX_SUFFIX)));
+    const hasTxnIndex = names.has(segmentFileName(offset, TXN_INDEX_SUFFIX));
+    const segment = openSegment(state, offset, hasTxnIndex);
     const isDamaged =
-      !names.has(segmentFileName(offset, INDEX_SUFFIX)) || !isIntact(() => segment.txnIndex.check(offset));
+      !names.has(segmentFileName(offset, INDEX_SUFFIX)) ||
+      (hasTxnIndex && !isIntact(() => segment.txnIndex.check(offset)));
     if (!names.has(segmentFileName(offset, TIME_INDEX_SUFFIX))) segment.timeIndex.reset();
     // The remaining segments will be recovered anyway.
     if (isDamaged && (options.isClean || offset < options.recoveryPoint)) {
       logger.warn({ log: state.name, baseOffset: offset }, 'rebuilding missing or damaged segment indexes');
+      if (hasTxnIndex) segment.txnIndex.entries.reset();
       yield* recoverOne(state, segment, { logStartOffset: options.logStartOffset, isLast: false, damaged });
     }
     state.segments.add(segment);

@@ -65,11 +65,14 @@ export class TransactionIndex {
     this.entries.truncate(this.entries.lastSlotWhere((slot) => this.#lastOffset(slot) < offset) + 1);
   }
 
-  /** Errors: `CorruptDataError` if an entry cannot belong to a segment with this base offset. */
+  /** The file must exist. Errors: `CorruptDataError` if an entry is incomplete, or cannot belong to a segment with this base offset. */
   check(baseOffset: number): void {
-    for (let slot = 0; slot < this.entries.count; slot++) {
-      if (this.#lastOffset(slot) >= (slot === 0 ? baseOffset : this.#lastOffset(slot - 1) + 1)) continue;
-      throw new CorruptDataError(`Aborted transaction is out of order in the segment at ${baseOffset}`, {
+    const { count, file } = this.entries;
+    const slots = Math.ceil(file.size() / ENTRY_SIZE);
+    for (let slot = 0; slot < slots; slot++) {
+      const least = slot === 0 ? baseOffset : this.#lastOffset(slot - 1) + 1;
+      if (slot < count && this.#lastOffset(slot) >= Math.max(least, this.entries.int64(slot, 10) + 1)) continue;
+      throw new CorruptDataError(`Aborted transaction is incomplete or out of order in the segment at ${baseOffset}`, {
         file: this.entries.file.path,
         position: slot * ENTRY_SIZE,
       });

@@ -2,10 +2,18 @@
  * Builds the offset map from the dirty section of a log.
  *
  * Ignores data of aborted transactions. If the map is full, stops in the middle of a batch and leaves the rest dirty.
+ * Nothing has been removed at this point, so this is where the transaction index is compared with the markers.
  * Source: org.apache.kafka.storage.internals.log.Cleaner (buildOffsetMapForSegment).
  */
-import { readSaturatedInt64 } from '@skarab/base';
-import { MAGIC_V2, nextBatchSize, RecordBatch, readMessageSet } from '@skarab/records';
+import { CorruptDataError, readSaturatedInt64 } from '@skarab/base';
+import {
+  ControlRecordType,
+  MAGIC_V2,
+  nextBatchSize,
+  parseControlRecordType,
+  RecordBatch,
+  readMessageSet,
+} from '@skarab/records';
 import { CleanedTransactions } from './cleaned-transactions.ts';
 import type { CleanerStats } from './cleaner-stats.ts';
 import type { CleaningTask } from './cleaning-task.ts';
@@ -22,6 +30,8 @@ export class MapBuilder {
   readonly #firstDirtyOffset: number;
   readonly #batchBytes: number;
   readonly #transactions: CleanedTransactions;
+  /** The producers whose transactional records are in the map, and whose marker has not been read yet. */
+  readonly #unconfirmed = new Set<number>();
 
   constructor({ firstDirtyOffset, abortedTransactions, limits }: CleaningTask, map: OffsetMap, stats: CleanerStats) {
     this.#map = map;
@@ -54,15 +64,28 @@ export class MapBuilder {
     batch.ensureValid();
     const { lastOffset } = batch;
     if (batch.isControlBatch) {
+      this.#confirm(batch);
       this.#transactions.onControl(batch);
       this.#stats.mapRecordsRead++;
     } else if (this.#transactions.onData(batch)) {
       this.#stats.mapRecordsRead += batch.recordCount;
     } else if (lastOffset >= this.#firstDirtyOffset) {
+      if (batch.isTransactional && batch.recordCount > 0) this.#unconfirmed.add(batch.producerId);
       const records = new RecordKeys(batch, this.#batchBytes);
       while (!this.isFull && records.next()) this.#put(records.key, records.offset);
     }
     return lastOffset;
+  }
+
+  /** Errors: `CorruptDataError` if the marker aborts records that would supersede committed ones. */
+  #confirm(marker: RecordBatch): void {
+    if (!this.#unconfirmed.delete(marker.producerId)) return;
+    const { value: record } = marker.records().next();
+    if (!record || parseControlRecordType(record.key) !== ControlRecordType.ABORT) return;
+    throw new CorruptDataError(
+      `The transaction index lacks the abort at offset ${marker.lastOffset}. ` +
+        "Stop the broker and delete the .index of that offset's segment; the next start rebuilds its indexes",
+    );
   }
 
   #addLegacy(bytes: Uint8Array): number {
