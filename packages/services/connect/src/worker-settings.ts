@@ -21,6 +21,14 @@ const policy: typeof policies = {
   parse: (name) => policies.parse(name.trim().replace(POLICY_CLASS, '$1')),
 };
 
+// Without the setting all addresses are allowed, which is the opposite of what an empty list seems to say.
+const anyUrls = list('connector.allowed.urls', []);
+const urls: typeof anyUrls = {
+  ...anyUrls,
+  exactValues: 'a list of at least one address',
+  parse: (value) => (/^[\s,]*$/.test(value) ? value : anyUrls.parse(value)),
+};
+
 const MIN_KEY_LENGTH = 32;
 const anyKeys = list('connector.secrets.key', []);
 const keys: typeof anyKeys = {
@@ -60,7 +68,7 @@ export const taskSettings = {
   /** The directories and files that other settings of connectors may name, such as key stores, certificates and keytabs. */
   allowedPaths: restricting(list('connector.allowed.paths', [])),
   /** The addresses that connectors may name, such as `https://api.example.com/v1`, `postgresql://db:5432` or `broker:9092`. A bucket at AWS is `https://s3.amazonaws.com/BUCKET`. By default, all are allowed. */
-  allowedUrls: restricting(list('connector.allowed.urls', [])),
+  allowedUrls: restricting(urls),
   /** The exact URLs that connectors may name in `sasl.oauthbearer.*`, or `*`. Those that `KAFKA_OPTS` allows are added. */
   allowedOauthUrls: restricting(list('connector.allowed.oauthbearer.urls', [])),
   /** The time between two commits of a task's offsets. */

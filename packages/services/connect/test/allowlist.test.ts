@@ -115,6 +115,7 @@ test('a provider without paths of its own is confined to the allowed ones, and a
   assert.deepEqual([await errorsWith(`${KEYS}/tasks`), await errorsWith(`${root}/tasks`)], [0, 1]);
   for (const name of ['file.allowed.paths', 'files.param.allowed.paths', 'file.param.allowlist'])
     await assert.rejects(startServer({ ...provider, [`config.providers.${name}`]: KEYS }), /allow/, name);
+  await assert.rejects(startServer({ 'connector.allowed.urls': '' }), /at least one address/);
   await assert.rejects(startServer({ 'connector.client.config.override.allowlist': 'acks' }), /no effect/);
 });
 

@@ -75,3 +75,23 @@ test('refuses to deny by default without an authorizer', () => {
   check('allow.everyone.if.no.acl.found', 'true');
   assert.throws(() => check('allow.everyone.if.no.acl.found', 'false'), /Set authorizer.class.name/);
 });
+
+test('refuses authentication for a listener that would not use it', () => {
+  const checkListener = (protocol: string, name: string) => (): void => {
+    const properties = minimalProperties({
+      listeners: 'EXT://localhost:9092,CONTROLLER://localhost:9093',
+      'inter.broker.listener.name': 'EXT',
+      'listener.security.protocol.map': `EXT:${protocol},CONTROLLER:PLAINTEXT`,
+      'sasl.mechanism.inter.broker.protocol': 'GSSAPI',
+      [name]: 'required',
+    });
+    checkRestrictions(BrokerConfig.fromProperties(properties));
+  };
+  const own = 'listener.name.ext.ssl.client.auth';
+  assert.throws(checkListener('SSL', 'listener.name.ssl.ssl.client.auth'), new RegExp(`Write ${own},`));
+  assert.throws(checkListener('SASL_SSL', 'ssl.client.auth'), new RegExp(`Write ${own},`));
+  assert.throws(checkListener('PLAINTEXT', own), /another protocol than PLAINTEXT/);
+  assert.throws(checkListener('SSL', 'listener.name.ext.plain.sasl.jaas.config'), /another protocol than SSL/);
+  checkListener('SSL', 'ssl.client.auth')();
+  checkListener('SASL_SSL', own)();
+});

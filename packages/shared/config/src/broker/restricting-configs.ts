@@ -5,6 +5,7 @@
 import { ConfigError, nearest } from '@skarab/base';
 import { misspelledName } from '../misspelled-name.ts';
 import { brokerConfigDef } from '../resource-defs.ts';
+import { ignoredAuthentication } from './ignored-authentication.ts';
 import { isBrokerConfig, type ParsedBrokerConfig } from './parsed-broker-config.ts';
 import { refusedReason } from './refused-broker-configs.ts';
 
@@ -74,16 +75,21 @@ export function checkRestrictions(config: ParsedBrokerConfig): void {
 
   for (const [name, value] of config.originals) {
     const meant = meantName(config, name) ?? meantDefault(config, name, value);
-    if (meant !== undefined && meant !== name) {
-      const text = `${name} would have no effect, and access would be less restricted than it seems. Write ${meant}, or remove it.`;
-      throw new ConfigError(name, null, text, text);
-    }
+    if (meant !== undefined && meant !== name) refuse(name, `Write ${meant}`);
     // Those without the prefix of a listener were checked with all other values.
     const base = OF_LISTENER.exec(name)?.[4] ?? '';
     const reason = refusedReason(base);
     if (reason !== undefined && value.trim() !== (brokerConfigDef.get(base)?.default ?? ''))
       throw new ConfigError(name, value, reason);
   }
+
+  const ignored = ignoredAuthentication(config);
+  if (ignored !== undefined) refuse(...ignored);
+}
+
+function refuse(name: string, advice: string): never {
+  const text = `${name} would have no effect, and access would be less restricted than it seems. ${advice}, or remove it.`;
+  throw new ConfigError(name, null, text, text);
 }
 
 /** Returns the right spelling of a name; undefined unless it is meant to restrict access. */
