@@ -1,4 +1,4 @@
-# Untested: actionlint checks this file, but only the gate has run as an ordinary user, and nothing has been published.
+# Untested: actionlint checks this file, but the steps after the gate have not run on a runner or without root.
 # It needs the secret NPM_TOKEN in the environment `release`.
 name: Release
 on:
