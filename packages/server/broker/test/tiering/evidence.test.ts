@@ -297,6 +297,22 @@ test('copies nothing to a store that lacks the earlier segments, such as an empt
   assert.deepEqual(await tiered.consume(), valuesUpTo(10));
 });
 
+test('keeps the local segments of finished copies while the store lacks them', async (t) => {
+  const tiered = await TieredCluster.start(t, { configs: { 'local.retention.bytes': '-2' } });
+  await tiered.produce(PER_SEGMENT + 1);
+  await tiered.until(() => tiered.log().tier.highestRemoteOffset === 4);
+  const { objects } = tiered.store.memory;
+  const mounted = [...objects];
+  objects.clear();
+  await tiered.produce(PER_SEGMENT);
+  await tiered.until(() => hasWarned(tiered, 'Check its mount'));
+  await tiered.alter({ 'local.retention.bytes': '1' });
+  await tiered.simulation.pass(1000);
+  assert.equal(tiered.log().localStartOffset, 0);
+  for (const [key, object] of mounted) objects.set(key, object);
+  await tiered.untilRemote(10);
+});
+
 test('copies other partitions while one waits for its partition of the metadata topic', async (t) => {
   const replicas = Array.from({ length: 8 }, () => [1]);
   const tiered = await TieredCluster.start(t, {

@@ -59,6 +59,11 @@ export class LogTier {
   }
 
   /** See `LogState`. */
+  set isStoreInDoubt(isInDoubt: boolean) {
+    this.#state.isStoreInDoubt = isInDoubt;
+  }
+
+  /** See `LogState`. */
   get disabledRemoteEnd(): number {
     return this.#state.disabledRemoteEnd;
   }

@@ -105,6 +105,7 @@ function isSafeInRemote(state: LogState, endOffset: number, isActive: boolean): 
   // Only closed segments are copied.
   if (isActive) roll(state);
   if (isActive || endOffset > state.pendingUploadOffset) return false;
+  if (state.isStoreInDoubt && endOffset > state.logStartOffset) return false;
   // Without durable epochs and producers after it, a power loss would leave a log that knows nothing of its remote records.
   if (endOffset > state.logStartOffset) snapshotAt(state, endOffset);
   if (state.snapshots.unsynced.has(endOffset)) state.durableBaseOffset = 0;

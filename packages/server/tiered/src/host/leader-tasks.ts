@@ -59,6 +59,8 @@ export class LeaderTasks {
 
   stop(): void {
     this.#stopping.abort();
+    // Only a leader's next copy could end the doubt.
+    this.#partition.replica.log.tier.isStoreInDoubt = false;
     this.#transfers.settle([...this.#failed.values()]);
   }
 

@@ -59,7 +59,7 @@ export class SegmentTransfers {
     };
 
     // A copy has no slot while it waits for the metadata topic, or one partition of that topic would stop all copies.
-    await this.copies.run(() => this.#requireOwnStore(segment, signal));
+    await this.copies.run(() => this.#requireOwnStore(segment, log, signal));
     requireUnchanged();
     await this.#metadata.append([segment], signal);
     attempt.phase = 'storing';
@@ -151,14 +151,18 @@ export class SegmentTransfers {
    * An empty mount point or a wrong prefix accepts objects too, and the local segment would then be deleted for a copy that
    * is gone once the mistake is corrected. Errors: `StateError` if the store has none of the segments that it should have.
    */
-  async #requireOwnStore(at: TopicIdPartition, signal: AbortSignal): Promise<void> {
+  async #requireOwnStore(at: TopicIdPartition, { tier }: PartitionLog, signal: AbortSignal): Promise<void> {
     const { store } = this.#environment;
     const keys: string[] = [];
+    let isOwn = true;
     for (const segment of this.#witnesses(at)) {
       keys.push(store.keysOf(segment)[0]!);
-      if (await store.has(keys.at(-1)!, signal)) return;
+      isOwn = await store.has(keys.at(-1)!, signal);
+      if (isOwn) break;
     }
-    if (keys.length === 0) return;
+    signal.throwIfAborted();
+    tier.isStoreInDoubt = !isOwn;
+    if (isOwn) return;
     throw new StateError(
       `The store lacks ${keys[0]} and other segments that were copied to it. Check its mount, bucket and prefix. ` +
         'If the objects are lost, skip their records with kafka-delete-records.sh',

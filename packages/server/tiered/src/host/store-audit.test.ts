@@ -13,6 +13,8 @@ const { signal } = unpaced;
 
 interface Situation {
   readonly isComplete?: boolean;
+  /** Whether the segment in the metadata was rebuilt. */
+  readonly isRebuilt?: boolean;
   /** The records about the suspect. */
   readonly states?: readonly SegmentState[];
   readonly cluster?: Partial<InspectedCluster>;
@@ -28,7 +30,7 @@ function clusterWith(
   const { topic: name, topicId } = sampleSegment(10).segment;
   return {
     async readMetadata(apply) {
-      for (const event of events.splice(0)) apply(encodeSegmentEvent(event, 1, 0));
+      for (const event of events.splice(0)) apply(encodeSegmentEvent(event, event.isRebuilt ? -1 : 1, 0));
       return extent;
     },
     topics: async () => [{ name, topicId }],
@@ -40,6 +42,7 @@ function clusterWith(
 /** The metadata has a segment with the offsets 0 to 9. The store has a second copy of it, whose class is returned. */
 async function classOf({
   isComplete = false,
+  isRebuilt = false,
   states = [],
   extent = 'whole',
   localStartOffset = 10,
@@ -51,7 +54,7 @@ async function classOf({
   for (const one of [segment, suspect]) await store.copy(one, files, unpaced);
   if (!isComplete) await bucket.delete(store.keysOf(suspect)[2]!, signal);
   const events = [
-    ...[COPY_STARTED, COPY_FINISHED].map((state) => ({ ...segment, state })),
+    ...[COPY_STARTED, COPY_FINISHED].map((state) => ({ ...segment, state, isRebuilt })),
     ...states.map((state) => ({ ...suspect, state })),
   ];
   const offsets = async () => [{ startOffset: 0, localStartOffset, endOffset: 30 }];
@@ -71,6 +74,7 @@ test('calls a complete segment orphaned only if the metadata has recorded its de
 test('calls the remains of a copy orphaned only if the whole metadata has all remote records of a known log', async () => {
   assert.equal(await classOf({}), 'orphaned');
   assert.equal(await classOf({ extent: 'shortened' }), 'unlisted');
+  assert.equal(await classOf({ isRebuilt: true }), 'unlisted');
   assert.equal(await classOf({ localStartOffset: 20 }), 'unlisted');
   assert.equal(await classOf({ cluster: { offsets: async () => 'unknown' } }), 'unlisted');
   assert.equal(await classOf({ cluster: { topics: async () => [] } }), 'unlisted');

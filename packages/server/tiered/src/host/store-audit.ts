@@ -168,6 +168,8 @@ async function classify(
     const log = all === 'unknown' ? undefined : all[segment.partition];
     if (log === undefined) return false;
     const table = metadata.state.tableOf(segment);
+    // After a rebuild, the start of the log is a guess, and the same offsets may have other records than before.
+    if (table.all().some(({ isRebuilt }) => isRebuilt)) return false;
     return table.firstGap(log.startOffset, Math.max(log.localStartOffset, segment.startOffset + 1)) === undefined;
   };
 
