@@ -72,6 +72,13 @@ const refusals: readonly (readonly [string, RegExp, (node: SimNode) => void])[] 
     ({ storage }) => storage.replaceFile('/more/meta.properties', storage.readFile('/data/meta.properties')!),
   ],
   [
+    'with the only metadata log is removed from log.dirs',
+    /__cluster_metadata-0 does not exist, although this node is the only controller/,
+    (node) => {
+      node.overrides = { 'log.dirs': '/more', 'controller.quorum.voters': '1@127.0.0.1:9093' };
+    },
+  ],
+  [
     'has changed places with the one that holds the metadata log',
     /Found unexpected metadata location in data directory `\/data\/__cluster_metadata-0`/,
     (node) => {

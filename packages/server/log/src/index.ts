@@ -6,6 +6,7 @@ export { collectAbortedIn, offsetIn, positionIn } from './core/copied-indexes.ts
 export {
   canHaveFuture,
   META_PROPERTIES,
+  PARTITION_METADATA,
   RECOVERY_POINT_CHECKPOINT,
   type TopicPartition,
 } from './core/file-names.ts';

@@ -20,6 +20,7 @@ import {
   encodeMetaProperties,
   META_PROPERTIES,
   type MetaProperties,
+  PARTITION_METADATA,
   RECOVERY_POINT_CHECKPOINT,
 } from '@skarab/log';
 import { isReservedDirectory } from '@skarab/metadata';
@@ -74,6 +75,7 @@ export async function identifyDirectories(
     }
   }
 
+  checkMetadataLog(storage, [...found.keys()], config);
   const clusterId = found.values().find((properties) => properties.clusterId !== null)?.clusterId;
   if (!clusterId)
     throw new StateError(`no cluster ID in ${config.metadataLogDir}/${META_PROPERTIES}: format the directory`);
@@ -129,6 +131,26 @@ function checkAgainst(
       throw new StateError(
         `Duplicate directory ID Optional[${directoryId}] found. It was the ID of ${path}, but also of ${directory}`,
       );
+  }
+}
+
+/** The only voter would start a cluster without topics, users and ACLs, and quarantine all its logs. */
+function checkMetadataLog(storage: Storage, directories: readonly string[], config: BrokerConfig): void {
+  const { quorumVoters, nodeId, metadataLogDir } = config;
+  const metadataLog = raftLogDirectory(metadataLogDir);
+  if (quorumVoters.size !== 1 || !quorumVoters.has(nodeId) || storage.status(metadataLog) !== null) return;
+  for (const directory of directories) {
+    const log = storage
+      .list(directory)
+      .find(
+        ({ name, isDirectory }) =>
+          isDirectory && storage.status(`${directory}/${name}/${PARTITION_METADATA}`) !== null && /-\d+$/.test(name),
+      );
+    if (log === undefined) continue;
+    throw new StateError(
+      `${metadataLog} does not exist, although this node is the only controller and has the partition ${directory}/${log.name}. ` +
+        'Check log.dirs and metadata.log.dir. To start a new cluster, move the directories of the partitions away.',
+    );
   }
 }
 
