@@ -6,11 +6,20 @@ import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { type Clock, type LogFields, type Logger, StorageError, silentLogger } from '@skarab/base';
 import type { LogConfig } from '@skarab/config';
+import { buildBatch } from '@skarab/records';
 import type { CleaningOutcome, CleaningTask } from '../src/core/cleaner/cleaning-task.ts';
 import { LoopRunner } from '../src/host/cleaner/loop-runner.ts';
 import type { CleaningRunner, CommitCleaned } from '../src/host/cleaner/run-cleaning.ts';
 import type { PartitionLog } from '../src/index.ts';
-import { appendValues, LOG_DIR, LogFixture, namesIn, readValues } from '../src/testing/log-fixture.ts';
+import {
+  appendValues,
+  LOG_DIR,
+  LogFixture,
+  namesIn,
+  readAll,
+  readValues,
+  START_MS,
+} from '../src/testing/log-fixture.ts';
 import { cleanerOf } from './cleaner-fixture.ts';
 
 const compacted: Partial<LogConfig> = { compact: true, delete: false, minCleanableDirtyRatio: 0 };
@@ -340,4 +349,23 @@ test('throttles input and output, and stops waiting when the cleaning is cancell
   assert.ok(maxCleanTimeSecs > 0);
   // 74 + 87 of 174 bytes are retained.
   assert.equal(cleanerRecopyPercent, 92);
+});
+
+test('removes no tombstone before the value of its key, although the checkpoint calls both clean', async () => {
+  const fixture = new LogFixture({ config: { ...compacted, deleteRetentionMs: 0 } });
+  const log = fixture.open();
+  for (const value of [Buffer.from('deleted'), null]) {
+    const records = [{ timestamp: START_MS, key: Buffer.from('k'), value }];
+    log.appendAsLeader(buildBatch({ records }), { leaderEpoch: 0 });
+    fixture.endTurn();
+  }
+  fixture.storage.replaceFile(`${LOG_DIR}/cleaner-offset-checkpoint`, Buffer.from('0\n1\nt 0 2\n'));
+  const cleaner = cleanerOf(fixture, [log]);
+  for (let round = 0; round < 4; round++) {
+    appendValues(fixture, log, ['a']);
+    log.roll();
+    log.updateHighWatermark(log.logEndOffset);
+    await cleaner.cleanDirtiest();
+  }
+  assert.deepEqual(readAll(log), ['5:a']);
 });

@@ -123,6 +123,24 @@ describe('checkpoints', () => {
     });
   }
 
+  test('ignores a log start offset within the log if no leader epochs confirm it', async () => {
+    const fixture = await closedLog(rising(FRESH, 10), 3 * BATCH_BYTES);
+    fixture.storage.delete('/data/t-0/leader-epoch-checkpoint');
+    assert.equal(fixture.open({ logStartOffset: 7 }).logStartOffset, 0);
+  });
+
+  test('finds an open transaction although a cleanly closed log has lost its snapshots', async () => {
+    const fixture = new LogFixture();
+    const log = fixture.open();
+    const producer = { producerId: 1, producerEpoch: 0, isTransactional: true };
+    appendValues(fixture, log, ['a'], producer, { origin: 'coordinator' });
+    await closePartitionLog(fixture.host, log);
+    fixture.storage.delete(fileOf('.snapshot', 1));
+    const loaded = fixture.open();
+    loaded.updateHighWatermark(1);
+    assert.equal(loaded.lastStableOffset, 0);
+  });
+
   test('does not take the epochs that it has recovered for the start of the log', async () => {
     const fixture = await closedLog(rising(FRESH, 10), 3 * BATCH_BYTES);
     for (const path of ['/data/t-0/leader-epoch-checkpoint', fileOf('.index', 3)]) fixture.storage.delete(path);

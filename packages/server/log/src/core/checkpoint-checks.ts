@@ -17,7 +17,7 @@ interface FoundOffsets {
 }
 
 /**
- * Returns the start offset of a log that was closed cleanly: the checkpointed one, unless other files contradict it.
+ * Returns the start offset of a log that was closed cleanly: the checkpointed one, if the leader epochs confirm it.
  *
  * A clean shutdown leaves the start offset at or before the log end, and in the first entry of the leader epochs.
  */
@@ -26,11 +26,11 @@ export function confirmedStartOffset(state: LogState, found: FoundOffsets): numb
   const { checkpointed, firstEpochOffset, endOffset } = found;
   if (segments.sizeInBytes === 0 || checkpointed <= segments.first!.baseOffset) return checkpointed;
 
-  const confirmed = firstEpochOffset ?? (checkpointed > endOffset ? 0 : checkpointed);
+  const confirmed = firstEpochOffset ?? 0;
   if (confirmed >= checkpointed) return checkpointed;
   environment.logger.warn(
     { log: name, checkpointed, confirmed, endOffset },
-    'ignoring a checkpointed log start offset that the other files of the log contradict',
+    'ignoring a checkpointed log start offset that the other files of the log do not confirm',
   );
   return confirmed;
 }

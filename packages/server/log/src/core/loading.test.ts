@@ -105,10 +105,8 @@ describe('after a clean shutdown', () => {
 
   test('does not recognize batches from before the producer expired, since new records may reuse their sequences', async () => {
     const { fixture, log } = await tenRecords();
+    log.state.producers.removeExpired(Number.MAX_SAFE_INTEGER, 1);
     log.complete();
-    for (const name of namesIn(fixture.storage, log.directory)) {
-      if (name.endsWith('.snapshot')) fixture.storage.delete(file(name));
-    }
     const forgetful = fixture.open();
     assert.deepEqual(forgetful.activeProducers(), []);
     for (const i of [6, 7]) appendValues(fixture, forgetful, [`w${i}`], { ...producer, baseSequence: i });

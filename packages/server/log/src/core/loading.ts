@@ -83,7 +83,9 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   epochs.truncateFromStart(logStartOffset);
   state.setEnd(nextOffset);
   state.snapshots.deleteStray(segments.all().map((segment) => segment.baseOffset));
-  rebuildProducers(state, nextOffset, { isCleanReload: options.isClean, removesExpired: !options.isClean });
+  // A clean shutdown leaves a snapshot, unless the log is empty or older than leader epochs and producer IDs.
+  const isCleanReload = options.isClean && (segments.sizeInBytes === 0 || epochs.earliest === null);
+  rebuildProducers(state, nextOffset, { isCleanReload, removesExpired: !options.isClean });
   state.setHighWatermark(state.logStartOffset);
 }
 

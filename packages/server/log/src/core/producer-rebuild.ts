@@ -22,7 +22,7 @@ interface RebuildTarget {
 }
 
 interface RebuildOptions extends Partial<RebuildTarget> {
-  /** True after a clean shutdown: a log without snapshots then has no producers. */
+  /** True if a log without snapshots is known to have no producers. */
   readonly isCleanReload?: boolean;
   /** True to remove expired producers whether they come from a snapshot or from the batches; otherwise only those from a snapshot are removed. */
   readonly removesExpired?: boolean;

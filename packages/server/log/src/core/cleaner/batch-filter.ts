@@ -34,6 +34,9 @@ interface Retained {
 export class BatchFilter {
   /** True to retain tombstones of older formats, which cannot store a delete horizon. Set for each segment. */
   retainsLegacyTombstones = true;
+  /** True if the checkpoint has called a tombstone clean that no cleaning has seen. Its key may still have earlier values. */
+  hasFoundUncleaned = false;
+  readonly #firstDirtyOffset: number;
   readonly #map: OffsetMap;
   readonly #transactions: CleanedTransactions;
   readonly #stats: CleanerStats;
@@ -44,6 +47,7 @@ export class BatchFilter {
   readonly #batchBytes: number;
 
   constructor(task: CleaningTask, map: OffsetMap, transactions: CleanedTransactions, stats: CleanerStats) {
+    this.#firstDirtyOffset = task.firstDirtyOffset;
     this.#map = map;
     this.#transactions = transactions;
     this.#stats = stats;
@@ -65,7 +69,10 @@ export class BatchFilter {
     const retained = isControlBatch ? this.#retainAll(batch) : this.#retain(batch);
     if (retained.indexes.length === 0) return this.#withoutRecords(batch);
     this.#stats.recordsWritten += retained.indexes.length;
-    const needsHorizon = deleteHorizonMs === null && (retained.hasTombstones || (isControlBatch && isObsolete));
+    const isUncleaned = deleteHorizonMs === null && retained.hasTombstones && batch.lastOffset < this.#firstDirtyOffset;
+    this.hasFoundUncleaned ||= isUncleaned;
+    const needsHorizon =
+      deleteHorizonMs === null && !isUncleaned && (retained.hasTombstones || (isControlBatch && isObsolete));
     if (retained.isAll && !needsHorizon) return batch.view;
     return rewriteBatch(batch, retained.indexes, needsHorizon ? this.#newHorizonMs : deleteHorizonMs);
   }

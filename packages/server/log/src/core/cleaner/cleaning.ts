@@ -51,6 +51,11 @@ export class Cleaning {
     return Math.max(this.#map.latestOffset + 1, this.#task.firstDirtyOffset);
   }
 
+  /** The offset for the checkpoint. If the former one has turned out to be wrong, the whole log is dirty again. */
+  get checkpointOffset(): number {
+    return this.#filter.hasFoundUncleaned ? this.#task.segments[0]!.baseOffset : this.endOffset;
+  }
+
   /** Reads the dirty section until the map is full. */
   *buildMap(): Steps<void> {
     const { segments, firstDirtyOffset, firstDirtyPosition, upperBoundOffset } = this.#task;

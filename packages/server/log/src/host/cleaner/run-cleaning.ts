@@ -90,7 +90,7 @@ class CleaningRun {
   }
 
   outcome(isComplete: boolean): CleaningOutcome {
-    const { stats, endOffset } = this.#cleaning;
+    const { stats, checkpointOffset: endOffset } = this.#cleaning;
     stats.elapsedMs = this.#nowMs() - this.#startMs;
     return { isComplete, endOffset, stats };
   }
