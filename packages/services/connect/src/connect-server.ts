@@ -1,4 +1,5 @@
 /** A worker of Kafka Connect with its REST API. */
+import { checkOwnership } from '@skarab/base/private-directory';
 import type { Properties } from '@skarab/connector';
 import {
   type HttpError,
@@ -118,6 +119,8 @@ const schemeOf = ({ certificates }: HttpSecurity = {}): string => (certificates 
 
 /** The connectors on the command line are the operator's own, so their files and URLs are allowed, and no others beside them. */
 function allowlistsFor({ connectors = [], ...options }: ConnectServerOptions): WorkerOptions {
+  // Another local user could otherwise choose the confinement with a link in a shared directory.
+  for (const path of options.fileDirectories ?? []) checkOwnership(path, { claim: true });
   const isOfFiles = ({ config }: InitialConnector): boolean => isFileConnector(config['connector.class'] ?? '');
   const named = connectors.flatMap((connector) => resourcesIn(connector.config, isOfFiles(connector)));
   const extended = (name: 'fileDirectories' | 'allowedOauthUrls'): string[] => [
