@@ -265,6 +265,23 @@ describe('log directories', () => {
     assert.deepEqual([manager.get(at('t'))!.logDir, manager.quarantined()], ['/a', []]);
   });
 
+  for (const cut of logDirs) {
+    test(`keeps the complete one of two logs with the same end if that in ${cut} lacks a segment`, async () => {
+      const fixture = new ManagerFixture();
+      for (const logDir of logDirs) {
+        const writer = await fixture.open({ logDirs: [logDir] });
+        const log = writer.getOrCreate(at('t'));
+        for (const value of ['a', 'b']) {
+          log.roll();
+          log.appendAsLeader(batchOf([value]), { leaderEpoch: 0 });
+        }
+        await writer.close();
+      }
+      fixture.storage.delete(`${cut}/t-0/${segmentFileName(0, '.log')}`);
+      assert.deepEqual(readAll((await fixture.open({ logDirs })).get(at('t'))!), ['0:a', '1:b']);
+    });
+  }
+
   test('does not serve an incomplete copy when the disk of the log is gone', async () => {
     const fixture = new ManagerFixture();
     await write(fixture, '/a', [0, 0, 0]);

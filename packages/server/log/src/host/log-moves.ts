@@ -167,20 +167,27 @@ export class LogMoves {
 
   /** Resolves interrupted moves after loading; `duplicates` are logs whose partition also has one in another log directory. Errors: `StateError`. */
   async resolveLoaded(duplicates: readonly PartitionLog[], isAssigned: IsAssigned): Promise<void> {
-    for (const log of duplicates) await this.#resolveDuplicate(log);
+    for (const log of duplicates) await this.#resolveDuplicate(log, isAssigned);
     for (const future of [...this.#parts.future.values()]) await this.#resolveFuture(future, isAssigned);
   }
 
   /** Keeps the more recent of two logs of a partition. An interrupted move can leave them, and so can a disk that returns. */
-  async #resolveDuplicate(log: PartitionLog): Promise<void> {
-    const { host, current, future } = this.#parts;
+  async #resolveDuplicate(log: PartitionLog, isAssigned: IsAssigned): Promise<void> {
+    const { host, directories, current, future } = this.#parts;
     if (!host.isOnline(log.logDir)) return;
     const logs = log.isFuture ? future : current;
     const other = logs.get(log.name);
     if (other !== undefined) checkSameTopic(log, other);
-    const [kept, replaced] = other === undefined || isAhead(log, other) ? [log, other] : [other, log];
+    // Of two logs with the same end, one may be an incomplete copy by hand.
+    const isBetter = (rival: PartitionLog): boolean =>
+      isAhead(log, rival) ||
+      (!isAhead(rival, log) &&
+        (log.size > rival.size || (log.size === rival.size && !isAssigned(rival, directories.get(rival.logDir)!.id))));
+    const [kept, replaced] = other === undefined || isBetter(other) ? [log, other] : [other, log];
     const isRedundant = replaced !== undefined && includes(kept, replaced);
-    if (isRedundant) keepBounds(kept, replaced);
+    // A start that only follows from missing segments is no deletion.
+    if (isRedundant && replaced.logStartOffset > replaced.localStartOffset) keepBounds(kept, replaced);
+    else if (isRedundant) kept.updateHighWatermark(Math.max(kept.highWatermark, replaced.highWatermark));
     // The kept log must be at least as durable as the deleted one was.
     if (!(await this.#isFlushed(kept))) return;
     logs.set(log.name, kept);
