@@ -14,7 +14,7 @@ import type {
   TimestampAndOffset,
   VerificationGuard,
 } from '@skarab/log';
-import { LeaderRecoveryState, type LocalReplica, type PartitionRegistration } from '@skarab/metadata';
+import type { LocalReplica, PartitionRegistration } from '@skarab/metadata';
 import { ErrorCode } from '@skarab/protocol';
 import { DurableLogStart } from './durable-log-start.ts';
 import { FetchWatchers } from './fetch-watchers.ts';
@@ -393,10 +393,8 @@ export class Partition {
   #lead(isElected: boolean): void {
     const isNewLeader = this.#leadership === undefined;
     this.#leadership ??= new Leadership(this.topicId, this.index, this.#environment);
-    // A sole replica is elected uncleanly unless its disk is as a clean shutdown has left it.
-    const { replicas, leaderRecoveryState } = this.#registration;
-    const mayBeOld = replicas.length === 1 && leaderRecoveryState === LeaderRecoveryState.RECOVERING;
-    if (this.#history === 'unknown' && mayBeOld) this.#history = 'doubted';
+    // Nothing but the store can show that the disk of a sole replica has returned with old data.
+    if (this.#history === 'unknown' && this.#registration.replicas.length === 1) this.#history = 'doubted';
     // The first leader has no predecessor, and a log with an epoch has kept its directory since that epoch began.
     const hasKeptLog = this.#history !== 'doubted' && this.log.latestEpoch !== null;
     if (this.leaderEpoch === 0 || hasKeptLog || !this.isAwaitingHistory) this.#history = 'known';

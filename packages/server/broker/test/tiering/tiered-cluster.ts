@@ -231,7 +231,7 @@ export class TieredCluster {
     await this.untilServing();
   }
 
-  /** After a crash, a sole replica first compares its log with the metadata of its remote segments. */
+  /** After a start, a sole replica first compares its log with the metadata of its remote segments. */
   untilServing(): Promise<void> {
     return this.until(() => this.cluster.broker(this.leader).server.replicas.get(TOPIC, 0)?.isAwaitingHistory !== true);
   }
