@@ -79,6 +79,14 @@ const refusals: readonly (readonly [string, RegExp, (node: SimNode) => void])[] 
     },
   ],
   [
+    'has damage in the middle of the only metadata log',
+    /The metadata log ends at offset \d+, but it was committed up to/,
+    ({ storage }) => {
+      const file = storage.file('/data/__cluster_metadata-0/00000000000000000000.log');
+      file.write([new Uint8Array(100)], file.size() >> 1);
+    },
+  ],
+  [
     'has changed places with the one that holds the metadata log',
     /Found unexpected metadata location in data directory `\/data\/__cluster_metadata-0`/,
     (node) => {

@@ -256,7 +256,12 @@ test('a snapshot replaces the log before it', async () => {
   await before.node.close();
   assert.deepEqual(
     before.storage.list(DIRECTORY).map(({ name }) => name),
-    ['00000000000000000000-0000000000.checkpoint', '00000000000000000005-0000000001.checkpoint', 'quorum-state'],
+    [
+      '00000000000000000000-0000000000.checkpoint',
+      '00000000000000000005-0000000001.checkpoint',
+      'committed-offset',
+      'quorum-state',
+    ],
   );
   const { node, listener } = await started(before.log, before.storage);
   assert.deepEqual(listener.take(), [

@@ -16,6 +16,7 @@ import type { RaftApiKey, RaftApis, RaftRequest, RequestContext } from '../core/
 import type { RoleKind } from '../core/roles/role.ts';
 import { MAX_BATCH_SIZE_BYTES } from '../core/snapshot-batches.ts';
 import type { VoterSet } from '../core/voter-set.ts';
+import { CommittedOffsetFile } from './committed-offset-file.ts';
 import { CoreRunner } from './core-runner.ts';
 import { EffectExecutor } from './effect-executor.ts';
 import { FlushBatcher } from './flush-batcher.ts';
@@ -75,6 +76,9 @@ export class RaftNode {
   readonly #flusher: FlushBatcher;
   readonly #progress: Progress;
   readonly #requests = new IncomingRequests();
+  readonly #committed: CommittedOffsetFile;
+  /** The log is durable up to this offset, as far as flushes of this process have shown. */
+  #durableOffset = 0;
   #isFailed = false;
   #onShutdown: () => void = () => {};
   #cleanupTimer: Timer | null = null;
@@ -84,6 +88,7 @@ export class RaftNode {
     this.#options = options;
     this.#history = new ControlHistory(options.staticVoters);
     this.#snapshots = new SnapshotFiles(storage, directory, random);
+    this.#committed = new CommittedOffsetFile(storage, directory);
     this.#replica = new ReplicaLog(log, this.#snapshots, this.#history);
     this.#core = new RaftCore(replicaOptions(options), this.#history, this.#replica);
     this.#runner = new CoreRunner(
@@ -93,8 +98,9 @@ export class RaftNode {
       (error) => this.#fail(error),
     );
     this.#flusher = new FlushBatcher(log, clock, (error, endOffset) => {
-      if (error !== null) this.#fail(error);
-      else this.#runner.submit({ kind: 'flushed', endOffset });
+      if (error !== null) return this.#fail(error);
+      this.#durableOffset = endOffset;
+      this.#runner.submit({ kind: 'flushed', endOffset });
     });
     const delivery = new LogDelivery(log, this.#snapshots, listener, logger);
     this.#progress = new Progress({
@@ -183,6 +189,7 @@ export class RaftNode {
     await finishInTurns(this.#progress.delivery.deliverSnapshot(), this.#options.clock);
     const { canBecomeVoter, nodeId, logger } = this.#options;
     const isAlone = this.voters.size === 1 && this.voters.ids[0] === nodeId;
+    this.#committed.load(log.endOffset, isAlone);
     const election = this.#effects.election.read(isAlone || canBecomeVoter === false, logger);
     const caughtUp = this.#progress.catchUp();
     this.#runner.start({ kind: 'start', election });
@@ -313,6 +320,7 @@ export class RaftNode {
       this.#runner.submit({ kind: 'shutdown', deadlineMs: this.#runner.nowMs() + shutdownTimeoutMs });
       await this.#waitAtMost(2 * shutdownTimeoutMs, done);
     }
+    if (!this.#isFailed) this.#storeCommittedOffset();
     this.#stop(new StateError('The raft node has been closed'));
     await log.close();
   }
@@ -320,6 +328,10 @@ export class RaftNode {
   #execute(effect: RaftEffect): Promise<void> | null {
     const { log, clock } = this.#options;
     const endOffset = log.endOffset;
+    if (effect.kind === 'truncate') {
+      this.#committed.checkTruncation(effect.offset);
+      this.#durableOffset = Math.min(this.#durableOffset, effect.offset);
+    }
     const done = this.#effects.execute(effect);
     this.statistics.onExecuted(effect, log.endOffset - endOffset, clock.monotonicMs());
     return done;
@@ -351,8 +363,13 @@ export class RaftNode {
   #scheduleCleanup(): void {
     this.#cleanupTimer = this.#options.clock.after(CLEANUP_INTERVAL_MS, () => {
       this.cleanUp();
+      this.#storeCommittedOffset();
       this.#scheduleCleanup();
     });
+  }
+
+  #storeCommittedOffset(): void {
+    this.#committed.advanceTo(Math.min(this.highWatermark ?? 0, this.#durableOffset));
   }
 
   /** Waits until the promise settles, but at most `timeoutMs`. */
