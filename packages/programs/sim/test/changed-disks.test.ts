@@ -202,6 +202,17 @@ for (const [what, damage] of Object.entries(damages)) {
   });
 }
 
+test('prefers a replica with a log to an empty one, also if the topic accepts a loss', async (t) => {
+  const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);
+  const { simulation, admin, run, records } = cluster;
+  await restartAllWith(cluster, damages['removed']!);
+  await run(admin.configureTopic(TOPIC, { 'unclean.leader.election.enable': 'true' }));
+  await simulation.pass(2000);
+  await run(admin.electUncleanly(TOPIC, 0));
+  await simulation.pass(5000);
+  assert.deepEqual(simulation.nodes.map(endOn), Array(3).fill(records));
+});
+
 test('quarantines committed records if the only eligible leader has lost them without a trace', async (t) => {
   const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);
   await restartAllWith(cluster, (node) => {

@@ -244,13 +244,17 @@ export class ReplicaManager {
 
   /** Returns true if a replica must stay offline, because what is left of its log would replace the committed records. */
   #waitsForRecords(replica: LocalReplica): boolean {
-    const { logs, nodeId, isReplacement, configFor, onDirectoryChosen, logger } = this.#options;
+    const { logs, nodeId, isReplacement, environment, configFor, onDirectoryChosen, logger } = this.#options;
     const { topic, topicId, partition } = replica;
     const wasWaiting = this.#forgetMissing(replica);
     const isDamaged = isDamagedLastCopy(replica, logs, nodeId, this.#shortened.has(`${topicId}:${partition}`));
     if (!isDamaged && !isLastCopyOnMissingDisk(replica, logs, nodeId)) return false;
 
-    if (isReplacement || configFor(topic).uncleanLeaderElectionEnable) {
+    // An unclean election should choose a replica that still has its log.
+    const hasRival = replica.registration.replicas.some(
+      (id) => id !== nodeId && environment.aliveBrokerEpoch(id) !== undefined,
+    );
+    if (isReplacement || (configFor(topic).uncleanLeaderElectionEnable && !hasRival)) {
       logger.warn({ topic, partition }, 'the last complete copy of a partition is lost, starting without its records');
       return false;
     }
