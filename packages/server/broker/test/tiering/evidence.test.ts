@@ -313,6 +313,26 @@ test('keeps the local segments of finished copies while the store lacks them', a
   await tiered.untilRemote(10);
 });
 
+for (const [what, size] of [
+  ['a wrong checksum', 0],
+  ['an incomplete batch', 10],
+] as const) {
+  test(`copies no segment that has ${what}`, async (t) => {
+    const tiered = await TieredCluster.start(t, { configs: { 'local.retention.bytes': '1' } });
+    tiered.store.script = () => 'error';
+    await tiered.produce(PER_SEGMENT + 1);
+    const path = `${tiered.log().directory}/${'0'.repeat(20)}.log`;
+    await whileDown(tiered, 1, (disk) => {
+      const bytes = disk.readFile(path)!.slice();
+      if (size === 0) bytes[100]! ^= 1;
+      disk.replaceFile(path, bytes.subarray(0, bytes.length - size));
+      tiered.store.script = () => undefined;
+    });
+    await tiered.until(() => hasWarned(tiered, 'The segment at offset 0 is damaged'));
+    assert.equal(tiered.log().localStartOffset, 0);
+  });
+}
+
 test('copies other partitions while one waits for its partition of the metadata topic', async (t) => {
   const replicas = Array.from({ length: 8 }, () => [1]);
   const tiered = await TieredCluster.start(t, {

@@ -7,12 +7,13 @@
  * ```
  * Source: RemoteLogManager (copyLogSegment, deleteRemoteLogSegment).
  */
-import { ConcurrencyLimit, readBytes, StateError, sleep } from '@skarab/base';
+import { ConcurrencyLimit, CorruptDataError, readBytes, StateError, sleep } from '@skarab/base';
 import type { PartitionLog } from '@skarab/log';
 import { type RemoteSegment, SegmentState, type TopicIdPartition } from '../core/remote-segment.ts';
 import type { TieringEnvironment } from '../ports.ts';
 import type { MetadataTopic } from './metadata-topic.ts';
 import { repeat } from './repeated-task.ts';
+import { checkBatches } from './segment-check.ts';
 
 const QUOTA_CHECK_MS = 50;
 /** The number of other partitions whose segments may show that the store is the right one. */
@@ -60,6 +61,10 @@ export class SegmentTransfers {
 
     // A copy has no slot while it waits for the metadata topic, or one partition of that topic would stop all copies.
     await this.copies.run(() => this.#requireOwnStore(segment, log, signal));
+    await this.copies.run(async () => {
+      requireUnchanged();
+      await this.#requireIntact(segment, log, signal);
+    });
     requireUnchanged();
     await this.#metadata.append([segment], signal);
     attempt.phase = 'storing';
@@ -181,12 +186,25 @@ export class SegmentTransfers {
     yield* [...others.take(WITNESS_CANDIDATES)].sort((a, b) => b.maxTimestamp - a.maxTimestamp).slice(0, WITNESSES);
   }
 
+  async #requireIntact(segment: RemoteSegment, log: PartitionLog, signal: AbortSignal): Promise<void> {
+    const files = filesOf(segment, log);
+    try {
+      await checkBatches(files.log, this.#environment.clock, signal);
+    } catch (error) {
+      if (!(error instanceof CorruptDataError)) throw error;
+      throw new StateError(
+        `The segment at offset ${segment.startOffset} is damaged (${error.message}). ` +
+          'Make another replica the leader, or skip its records with kafka-delete-records.sh',
+      );
+    } finally {
+      for (const file of [files.log, files.offsetIndex, files.timeIndex, files.txnIndex]) file.release();
+    }
+  }
+
   /** Returns the custom metadata. */
   async #store(segment: RemoteSegment, log: PartitionLog, signal: AbortSignal): Promise<Uint8Array | null> {
     const { store, counts } = this.#environment;
-    if (!log.segmentBaseOffsets.includes(segment.startOffset))
-      throw new StateError('The segment was deleted before its copy');
-    const files = log.tier.open(segment);
+    const files = filesOf(segment, log);
     try {
       const [offset, timestamp, transaction] = await Promise.all([
         readBytes(files.offsetIndex),
@@ -218,4 +236,10 @@ export class SegmentTransfers {
     }
     quotas.copy.record(size, clock.monotonicMs());
   }
+}
+
+function filesOf(segment: RemoteSegment, log: PartitionLog): ReturnType<PartitionLog['tier']['open']> {
+  if (!log.segmentBaseOffsets.includes(segment.startOffset))
+    throw new StateError('The segment was deleted before its copy');
+  return log.tier.open(segment);
 }
