@@ -20,6 +20,7 @@ export { SnapshotBatches } from './core/snapshot-batches.ts';
 export { SUPPORTED_KRAFT_VERSIONS, VoterSet } from './core/voter-set.ts';
 
 // Host
+export { markLogAsLost } from './host/committed-offset-file.ts';
 export type { LeaderAndEpoch, RaftListener, SnapshotContents } from './host/listener.ts';
 export { openRaftLog, raftLogDirectory } from './host/partition-raft-log.ts';
 export { type AppendedBatch, type QuorumState, type QuorumView, RaftNode } from './host/raft-node.ts';

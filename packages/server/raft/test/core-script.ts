@@ -41,7 +41,11 @@ export class CoreScript {
         return this.#quorum(args);
       case 'start':
         this.#log.start(args);
-        return this.#step({ kind: 'start', election: args.has('epoch') ? electionOf(args) : null });
+        return this.#step({
+          kind: 'start',
+          election: args.has('epoch') ? electionOf(args) : null,
+          hasLostRecords: args.has('lost'),
+        });
       case 'append':
         this.#log.append(args.number('count', 1), this.#core.epoch);
         return this.#step({ kind: 'appended' });

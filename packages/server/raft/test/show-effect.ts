@@ -31,6 +31,9 @@ export function showEffect(effect: RaftEffect): string {
       return `${effect.kind} ${showPlace(effect.id)}`;
     case 'appendSnapshot':
       return `appendSnapshot ${effect.bytes.length} bytes at ${effect.position}`;
+    case 'reportOtherHistory':
+      return `reportOtherHistory from=${effect.offset} committed=${effect.committedOffset}`;
+    case 'reportCaughtUp':
     case 'abortSnapshot':
     case 'completeShutdown':
       return effect.kind;

@@ -14,7 +14,7 @@ import {
   StorageError,
   type Uuid,
 } from '@skarab/base';
-import type { BrokerConfig } from '@skarab/config';
+import { type BrokerConfig, FURTHER_NODES_DIRECTORY } from '@skarab/config';
 import {
   decodeMetaProperties,
   encodeMetaProperties,
@@ -24,7 +24,7 @@ import {
   RECOVERY_POINT_CHECKPOINT,
 } from '@skarab/log';
 import { isReservedDirectory } from '@skarab/metadata';
-import { raftLogDirectory } from '@skarab/raft';
+import { markLogAsLost, raftLogDirectory } from '@skarab/raft';
 import type { Storage } from '@skarab/storage';
 
 export interface NodeIdentity {
@@ -33,7 +33,7 @@ export interface NodeIdentity {
   readonly directoryIds: ReadonlyMap<string, Uuid>;
   /** The log directories that cannot be read, by path. */
   readonly failedDirectories: ReadonlyMap<string, StorageError>;
-  /** True if no process has run on any of the directories since they were formatted. */
+  /** True if an operator has formatted all directories, and no process has run on any of them since. */
   readonly isNewNode: boolean;
 }
 
@@ -56,7 +56,8 @@ export async function identifyDirectories(
   const { storage } = environment;
   const found = new Map<string, MetaProperties>();
   const failedDirectories = new Map<string, StorageError>();
-  let isNewNode = true;
+  // The launcher of a host formats the directories of further nodes by itself, also if they are only missing.
+  let isNewNode = !config.metadataLogDir.endsWith(`/${FURTHER_NODES_DIRECTORY}/${config.nodeId}`);
 
   for (const directory of new Set([config.metadataLogDir, ...config.logDirs])) {
     try {
@@ -75,7 +76,7 @@ export async function identifyDirectories(
     }
   }
 
-  checkMetadataLog(storage, [...found.keys()], config);
+  await checkMetadataLog(storage, [...found.keys()], config);
   const clusterId = found.values().find((properties) => properties.clusterId !== null)?.clusterId;
   if (!clusterId)
     throw new StateError(`no cluster ID in ${config.metadataLogDir}/${META_PROPERTIES}: format the directory`);
@@ -134,28 +135,35 @@ function checkAgainst(
   }
 }
 
-/** The only voter would start a cluster without topics, users and ACLs, and quarantine all its logs. */
-function checkMetadataLog(storage: Storage, directories: readonly string[], config: BrokerConfig): void {
-  const { quorumVoters, nodeId, metadataLogDir } = config;
+/**
+ * Recognizes a controller that has partitions, but has lost its metadata log. The only voter would start a cluster without
+ * topics, users and ACLs, and quarantine all its logs. One of several could help to elect a voter that lags.
+ */
+async function checkMetadataLog(storage: Storage, directories: readonly string[], config: BrokerConfig): Promise<void> {
+  const { quorumVoters, processRoles, metadataLogDir } = config;
   const metadataLog = raftLogDirectory(metadataLogDir);
-  if (quorumVoters.size !== 1 || !quorumVoters.has(nodeId) || storage.status(metadataLog) !== null) return;
-  for (const directory of directories) {
-    const log = storage
-      .list(directory)
-      .find(
-        ({ name, isDirectory }) =>
-          isDirectory && storage.status(`${directory}/${name}/${PARTITION_METADATA}`) !== null && /-\d+$/.test(name),
-      );
-    if (log === undefined) continue;
-    throw new StateError(
-      `${metadataLog} does not exist, although this node is the only controller and has the partition ${directory}/${log.name}. ` +
-        'Check log.dirs and metadata.log.dir. To start a new cluster, move the directories of the partitions away.',
+  if (!processRoles.has('controller') || hasMetadataLog(storage, metadataLogDir)) return;
+  const partition = directories
+    .values()
+    .flatMap((directory) => storage.list(directory).map((entry) => ({ ...entry, path: `${directory}/${entry.name}` })))
+    .find(
+      ({ path, isDirectory }) =>
+        isDirectory && /-\d+$/.test(path) && storage.status(`${path}/${PARTITION_METADATA}`) !== null,
     );
-  }
+  if (partition === undefined) return;
+
+  if (quorumVoters.size !== 1) return markLogAsLost(storage, metadataLog);
+  throw new StateError(
+    `${metadataLog} is missing or empty, although this node is the only controller and has the partition ${partition.path}. ` +
+      'Check log.dirs and metadata.log.dir. To start a new cluster, move the directories of the partitions away.',
+  );
 }
 
 function hasBeenUsed(storage: Storage, directory: string): boolean {
-  if (storage.status(`${directory}/${RECOVERY_POINT_CHECKPOINT}`) !== null) return true;
+  return storage.status(`${directory}/${RECOVERY_POINT_CHECKPOINT}`) !== null || hasMetadataLog(storage, directory);
+}
+
+function hasMetadataLog(storage: Storage, directory: string): boolean {
   const metadataLog = raftLogDirectory(directory);
   return storage.status(metadataLog) !== null && storage.list(metadataLog).some(({ name }) => name.endsWith('.log'));
 }

@@ -55,6 +55,13 @@ export class Quorum {
   durableOffset = 0;
   /** Offset up to which the log is known to be committed; null until known. */
   highWatermark: number | null = null;
+  /**
+   * True from a start without committed records, such as on a new disk, until the replica has caught up with a leader.
+   *
+   * Suppose that voters 1 and 2 have committed a record while 3 was down, and that 1 then loses its disk. If it voted for 3,
+   * that record would be rolled back on all nodes. So it takes no part in elections in the meantime.
+   */
+  hasLostRecords = false;
   /** When a graceful shutdown must be complete; null if none was requested. */
   shutdownDeadlineMs: number | null = null;
   readonly #onLeadershipEnded: (role: LeaderRole) => void;
@@ -96,6 +103,7 @@ export class Quorum {
    * the only replica with that record, and then no replica with a shorter log can win an election either.
    */
   get mayStartElection(): boolean {
+    if (this.hasLostRecords) return false;
     if (this.isVoter) return true;
     const { votersOffset, previousVoters } = this.history;
     const isCommitted = this.highWatermark !== null && (votersOffset ?? -1) < this.highWatermark;
@@ -114,9 +122,11 @@ export class Quorum {
     return !this.options.canBecomeVoter || this.durableOffset >= this.log.endOffset;
   }
 
-  /** Whether another replica's log, with this last epoch and end offset, is at least as long as this one. */
+  /** Whether another replica's log, with this last epoch and end offset, is at least as long as this one, or as it was. */
   isUpToDate(lastEpoch: number, endOffset: number): boolean {
     const { log } = this;
+    // Of two voters, both have acknowledged each committed record, so the other one is complete unless it is empty too.
+    if (this.hasLostRecords && (this.history.voters.size !== 2 || endOffset === 0)) return false;
     return lastEpoch > log.lastEpoch || (lastEpoch === log.lastEpoch && endOffset >= log.endOffset);
   }
 

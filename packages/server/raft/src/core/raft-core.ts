@@ -74,6 +74,7 @@ export class RaftCore {
     this.#deadlineMs = nowMs;
     switch (input.kind) {
       case 'start':
+        quorum.hasLostRecords = input.hasLostRecords ?? false;
         this.#start(input.election);
         break;
       case 'appended':

@@ -24,6 +24,10 @@ export type RaftEffect =
   | { readonly kind: 'appendFetched'; readonly epoch: number; readonly records: Uint8Array }
   /** Remove all records from `offset` on; they are not in the leader's log. */
   | { readonly kind: 'truncate'; readonly offset: number }
+  /** The leader's log differs from `offset` on, which is before `committedOffset`. It has another history, so the node must stop. */
+  | { readonly kind: 'reportOtherHistory'; readonly offset: number; readonly committedOffset: number }
+  /** A replica that had lost committed records has all of them again. */
+  | { readonly kind: 'reportCaughtUp' }
   /** Start writing a snapshot from the leader; an unfinished one is aborted. */
   | { readonly kind: 'beginSnapshot'; readonly id: OffsetAndEpoch }
   /** Write a chunk of the snapshot. */

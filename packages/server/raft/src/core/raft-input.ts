@@ -11,8 +11,8 @@ import type { NodeAddress, RaftRequest, RaftResponse, RequestContext } from './r
 export type RequestFailure = 'refused' | 'broken';
 
 export type RaftInput =
-  /** The node starts with the current log and this stored election state. */
-  | { readonly kind: 'start'; readonly election: ElectionState | null }
+  /** The node starts with the current log and this stored election state. See `Quorum.hasLostRecords`. */
+  | { readonly kind: 'start'; readonly election: ElectionState | null; readonly hasLostRecords?: boolean }
   /** The log has grown; the new batches are not durable yet. */
   | { readonly kind: 'appended' }
   /** The log is durable up to `endOffset`. */

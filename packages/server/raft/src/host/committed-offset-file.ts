@@ -3,53 +3,92 @@
  *
  * A replica does not know the high watermark after a start. Without this file, it could not tell damage from an append that
  * a crash has interrupted, nor another history from a divergence. It would then apply old configurations, such as a
- * retention that has long been extended. The file may be out of date, because committed records stay committed.
+ * retention that has long been extended.
+ *
+ * The file is overwritten in place after each commit, and never synced: committed records stay committed, so an old value
+ * is still true. Shape: the offset twice, so that a torn write is recognized; or `unknown` after the whole log was lost.
  */
 import { Buffer } from 'node:buffer';
-import { StateError, StorageError } from '@skarab/base';
-import type { Storage } from '@skarab/storage';
+import { StateError } from '@skarab/base';
+import type { Storage, StorageFile } from '@skarab/storage';
+
+const UNKNOWN = 'unknown\n';
+const DIGITS = 15;
+
+const pathIn = (directory: string): string => `${directory}/committed-offset`;
+
+/**
+ * Records that the metadata log in `directory` replaces one that was lost, so that its voter first catches up.
+ *
+ * @throws StorageError
+ */
+export async function markLogAsLost(storage: Storage, directory: string): Promise<void> {
+  storage.makeDirectory(directory);
+  await storage.replaceFileDurably(pathIn(directory), Buffer.from(UNKNOWN));
+}
 
 export class CommittedOffsetFile {
   readonly #storage: Storage;
   readonly #directory: string;
-  readonly #path: string;
+  readonly #file: StorageFile;
+  /** The log has all committed records before this offset. */
   #offset = 0;
+  /** True while the file describes records that the log lacks. It must then stay as it is, for the next start. */
+  #isAhead = false;
 
   constructor(storage: Storage, directory: string) {
     this.#storage = storage;
     this.#directory = directory;
-    this.#path = `${directory}/committed-offset`;
+    this.#file = storage.file(pathIn(directory));
   }
 
-  /** Errors: `StateError` if the only voter has lost committed records. Other replicas fetch them again. */
-  load(logEndOffset: number, isOnlyVoter: boolean): void {
-    const text = Buffer.from(this.#storage.readFile(this.#path) ?? []).toString();
-    const stored = /^\d{1,15}\n$/.test(text) ? Number(text) : 0;
-    this.#offset = Math.min(stored, logEndOffset);
-    if (stored <= logEndOffset || !isOnlyVoter) return;
+  get path(): string {
+    return this.#file.path;
+  }
+
+  /**
+   * Returns true if the log has lost committed records.
+   *
+   * @throws StateError if the only voter has lost committed records. Other replicas fetch them again.
+   */
+  load(logEndOffset: number, isOnlyVoter: boolean): boolean {
+    const text = Buffer.from(this.#storage.readFile(this.path) ?? []).toString();
+    const stored = text === UNKNOWN ? 'unknown' : Number(/^(\d{15}) \1\n$/.exec(text)?.[1] ?? 0);
+    this.#offset = stored === 'unknown' ? 0 : Math.min(stored, logEndOffset);
+    this.#isAhead = stored === 'unknown' || stored > logEndOffset;
+    if (!this.#isAhead || !isOnlyVoter) return this.#isAhead;
+
+    const loss = stored === 'unknown' ? 'it replaces one that was lost' : `it was committed up to ${stored}`;
     throw new StateError(
-      `The metadata log ends at offset ${logEndOffset}, but it was committed up to ${stored}, and no other voter has it. ` +
-        `Restore ${this.#directory} from a backup. To go on with the older topics, configurations and ACLs, delete ${this.#path}.`,
+      `The metadata log ends at offset ${logEndOffset}, but ${loss}, and no other voter has it. ` +
+        `Restore ${this.#directory} from a backup. To go on with the older topics, configurations and ACLs, delete ${this.path}.`,
     );
   }
 
-  /** Errors: `StateError` if the truncation would remove committed records. */
-  checkTruncation(offset: number): void {
-    if (offset >= this.#offset) return;
+  /** @throws StateError if the log would lose committed records by ending at `offset`. */
+  checkTruncation(offset: number, knownCommittedOffset = 0): void {
+    const committed = Math.max(this.#offset, knownCommittedOffset);
+    if (offset >= committed) return;
     throw new StateError(
-      `The leader's metadata log differs from offset ${offset} on, but this node's was committed up to ${this.#offset}. ` +
+      `The leader's metadata log differs from offset ${offset} on, but this node's was committed up to ${committed}. ` +
         `If the controllers were formatted or restored on purpose, delete ${this.#directory} on this node.`,
     );
   }
 
-  /** A failure is ignored: the next append to the log reports a broken disk. */
+  /** Call it when the log has all committed records again. */
+  onCaughtUp(): void {
+    this.#isAhead = false;
+  }
+
+  /** @throws StorageError */
   advanceTo(offset: number): void {
-    if (offset <= this.#offset) return;
-    try {
-      this.#storage.replaceFile(this.#path, Buffer.from(`${offset}\n`));
-      this.#offset = offset;
-    } catch (error) {
-      if (!(error instanceof StorageError)) throw error;
-    }
+    if (offset <= this.#offset || this.#isAhead) return;
+    const digits = String(offset).padStart(DIGITS, '0');
+    this.#file.write([Buffer.from(`${digits} ${digits}\n`)], 0);
+    this.#offset = offset;
+  }
+
+  close(): void {
+    this.#file.close();
   }
 }

@@ -291,7 +291,7 @@ for (const [limit, retention] of [
     assert.equal(log.startOffset, 5);
     assert.deepEqual(
       storage.list(DIRECTORY).map(({ name }) => name),
-      ['00000000000000000005-0000000001.checkpoint', 'quorum-state'],
+      ['00000000000000000005-0000000001.checkpoint', 'committed-offset', 'quorum-state'],
     );
     assert.equal(node.createSnapshot({ offset: 4, epoch: 1 }, NOW_MS), null, 'the log has moved on');
   });
@@ -319,7 +319,7 @@ test('start deletes unfinished snapshots', async () => {
   await started(new MemoryRaftLog(), storage);
   assert.deepEqual(
     storage.list(DIRECTORY).map(({ name }) => name),
-    ['00000000000000000000-0000000000.checkpoint', 'quorum-state'],
+    ['00000000000000000000-0000000000.checkpoint', 'committed-offset', 'quorum-state'],
   );
 });
 

@@ -4,7 +4,7 @@
  * Appends of one event-loop turn are staged, flushed together, and then committed. A failure of the log is final: it is reported once, and
  * nothing more is appended. Source: org.apache.kafka.raft.KafkaRaftClient.
  */
-import { finishInTurns, nextTurn, StateError, type Timer, withDeadline } from '@skarab/base';
+import { finishInTurns, nextTurn, StateError, StorageError, type Timer, withDeadline } from '@skarab/base';
 import type { DescribeQuorumRequest, DescribeQuorumResponse } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
 import { ControlHistory } from '../core/control-history.ts';
@@ -37,6 +37,9 @@ import { firstToKeep } from './snapshot-retention.ts';
 const CLEANUP_INTERVAL_MS = 60_000;
 /** Default of `shutdownTimeoutMs`. */
 const SHUTDOWN_TIMEOUT_MS = 5000;
+const LOST_RECORDS =
+  'this controller has lost committed metadata, and does not vote until it has caught up with a leader. Start the other ' +
+  'voters. If too few of them are left, stop this node and delete this file; the latest changes may then be rolled back';
 
 /** Position of an appended batch. */
 export interface AppendedBatch {
@@ -101,6 +104,7 @@ export class RaftNode {
       if (error !== null) return this.#fail(error);
       this.#durableOffset = endOffset;
       this.#runner.submit({ kind: 'flushed', endOffset });
+      this.#storeCommittedOffset();
     });
     const delivery = new LogDelivery(log, this.#snapshots, listener, logger);
     this.#progress = new Progress({
@@ -189,10 +193,11 @@ export class RaftNode {
     await finishInTurns(this.#progress.delivery.deliverSnapshot(), this.#options.clock);
     const { canBecomeVoter, nodeId, logger } = this.#options;
     const isAlone = this.voters.size === 1 && this.voters.ids[0] === nodeId;
-    this.#committed.load(log.endOffset, isAlone);
+    const hasLostRecords = this.#committed.load(log.endOffset, isAlone);
+    if (hasLostRecords && canBecomeVoter !== false) logger.warn({ file: this.#committed.path }, LOST_RECORDS);
     const election = this.#effects.election.read(isAlone || canBecomeVoter === false, logger);
     const caughtUp = this.#progress.catchUp();
-    this.#runner.start({ kind: 'start', election });
+    this.#runner.start({ kind: 'start', election, hasLostRecords });
     await caughtUp;
     this.#scheduleCleanup();
     await this.#progress.leaderNotifier.known;
@@ -320,7 +325,6 @@ export class RaftNode {
       this.#runner.submit({ kind: 'shutdown', deadlineMs: this.#runner.nowMs() + shutdownTimeoutMs });
       await this.#waitAtMost(2 * shutdownTimeoutMs, done);
     }
-    if (!this.#isFailed) this.#storeCommittedOffset();
     this.#stop(new StateError('The raft node has been closed'));
     await log.close();
   }
@@ -328,13 +332,33 @@ export class RaftNode {
   #execute(effect: RaftEffect): Promise<void> | null {
     const { log, clock } = this.#options;
     const endOffset = log.endOffset;
-    if (effect.kind === 'truncate') {
-      this.#committed.checkTruncation(effect.offset);
-      this.#durableOffset = Math.min(this.#durableOffset, effect.offset);
-    }
+    this.#protectCommitted(effect);
     const done = this.#effects.execute(effect);
     this.statistics.onExecuted(effect, log.endOffset - endOffset, clock.monotonicMs());
     return done;
+  }
+
+  /** Called before an effect is executed. Errors: `StateError` if it would remove committed records. */
+  #protectCommitted(effect: RaftEffect): void {
+    switch (effect.kind) {
+      case 'truncate':
+      case 'beginSnapshot': {
+        const offset = effect.kind === 'truncate' ? effect.offset : effect.id.offset;
+        this.#committed.checkTruncation(offset);
+        this.#durableOffset = Math.min(this.#durableOffset, offset);
+        break;
+      }
+      case 'reportOtherHistory':
+        this.#committed.checkTruncation(effect.offset, effect.committedOffset);
+        break;
+      case 'reportCaughtUp':
+        this.#committed.onCaughtUp();
+        this.#storeCommittedOffset();
+        break;
+      case 'advanceHighWatermark':
+        this.#storeCommittedOffset();
+        break;
+    }
   }
 
   #checkLeads(epoch: number): void {
@@ -356,6 +380,7 @@ export class RaftNode {
     this.#runner.stop();
     this.#flusher.stop();
     this.#effects.stop();
+    this.#committed.close();
     this.#requests.close();
     this.#progress.fail(error);
   }
@@ -363,13 +388,17 @@ export class RaftNode {
   #scheduleCleanup(): void {
     this.#cleanupTimer = this.#options.clock.after(CLEANUP_INTERVAL_MS, () => {
       this.cleanUp();
-      this.#storeCommittedOffset();
       this.#scheduleCleanup();
     });
   }
 
   #storeCommittedOffset(): void {
-    this.#committed.advanceTo(Math.min(this.highWatermark ?? 0, this.#durableOffset));
+    try {
+      if (!this.#isFailed) this.#committed.advanceTo(Math.min(this.#core.highWatermark ?? 0, this.#durableOffset));
+    } catch (error) {
+      if (!(error instanceof StorageError)) throw error;
+      this.#fail(error);
+    }
   }
 
   /** Waits until the promise settles, but at most `timeoutMs`. */

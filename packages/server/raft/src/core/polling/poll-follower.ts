@@ -17,8 +17,8 @@ import { findLeader, sendWhenReady } from './sending.ts';
 
 /** Returns when to poll next. */
 export function pollFollower(quorum: Quorum, role: FollowerRole): number {
-  const { nowMs, log, mayStartElection } = quorum;
-  if (role.leaderHighWatermark !== null) quorum.advanceHighWatermark(Math.min(role.leaderHighWatermark, log.endOffset));
+  if (role.leaderHighWatermark !== null) followHighWatermark(quorum, role.leaderHighWatermark);
+  const { nowMs, mayStartElection } = quorum;
   if (quorum.shutdownDeadlineMs !== null) return quorum.shutdownDeadlineMs;
   if (mayStartElection && role.startsElectionAtMs <= nowMs) {
     quorum.becomeProspective();
@@ -39,6 +39,13 @@ export function pollFollower(quorum: Quorum, role: FollowerRole): number {
     role.onVotersUpdated(nowMs);
   }
   return Math.min(fetch(quorum, role, leader), startsElectionAtMs, role.updateVotersAtMs);
+}
+
+function followHighWatermark(quorum: Quorum, leaderHighWatermark: number): void {
+  quorum.advanceHighWatermark(Math.min(leaderHighWatermark, quorum.log.endOffset));
+  if (!quorum.hasLostRecords || quorum.durableOffset < leaderHighWatermark) return;
+  quorum.hasLostRecords = false;
+  quorum.emit({ kind: 'reportCaughtUp' });
 }
 
 /** Returns the request that would correct this replica's entry in the voter set, or null. */

@@ -179,18 +179,26 @@ function followLeaderLog(quorum: Quorum, role: FollowerRole, partition: FetchRes
   return true;
 }
 
-/** Truncates the log where it diverges from the leader's. Ignores a response that would truncate committed records. */
+/** Truncates the log where it diverges from the leader's. */
 function truncate(quorum: Quorum, end: { readonly epoch: number; readonly offset: number }): boolean {
   const offset = truncationOffset(quorum.log, end);
-  if (offset < committedOffset(quorum)) return false;
+  if (!keepsCommitted(quorum, offset)) return false;
   quorum.durableOffset = Math.min(quorum.durableOffset, offset);
   quorum.emit({ kind: 'truncate', offset });
   return true;
 }
 
-/** Returns an offset up to which the log is certainly committed: everything before the log's start is in a snapshot. */
-function committedOffset({ highWatermark, log }: Quorum): number {
-  return Math.max(highWatermark ?? 0, log.startOffset);
+/**
+ * True if the leader's log agrees with all that is committed here, given that it agrees up to `offset` at most.
+ *
+ * Otherwise the quorum has been formatted or restored. Waiting would not help: once that log has grown beyond this one in the
+ * same epoch, nothing would show the difference any more.
+ */
+function keepsCommitted(quorum: Quorum, offset: number): boolean {
+  // Everything before the start of the log is in a snapshot.
+  const committedOffset = Math.max(quorum.highWatermark ?? 0, quorum.log.startOffset);
+  if (offset < committedOffset) quorum.emit({ kind: 'reportOtherHistory', offset, committedOffset });
+  return offset >= committedOffset;
 }
 
 function fetchSnapshot(
@@ -199,7 +207,7 @@ function fetchSnapshot(
   id: { readonly epoch: number; readonly offset: number },
 ): boolean {
   const { latestSnapshot } = quorum.log;
-  if (id.offset < committedOffset(quorum)) return false;
+  if (!keepsCommitted(quorum, id.offset)) return false;
   if (latestSnapshot !== null && compareOffsetAndEpoch(latestSnapshot, id) === 0) return false;
   role.fetchingSnapshot = { id, position: 0 };
   quorum.emit({ kind: 'beginSnapshot', id });
