@@ -73,7 +73,7 @@ const refusals: readonly (readonly [string, RegExp, (node: SimNode) => void])[] 
   ],
   [
     'with the only metadata log is removed from log.dirs',
-    /__cluster_metadata-0 does not exist, although this node is the only controller/,
+    /__cluster_metadata-0 is missing or empty, although this node is the only controller/,
     (node) => {
       node.overrides = { 'log.dirs': '/more', 'controller.quorum.voters': '1@127.0.0.1:9093' };
     },
@@ -201,6 +201,119 @@ for (const [what, damage] of Object.entries(damages)) {
     assert.deepEqual(simulation.nodes.map(endOn), Array(3).fill(records));
   });
 }
+
+/** Returns the paths of the segments, without a suffix. */
+const segmentsOn = ({ storage }: SimNode): string[] =>
+  storage
+    .list(`/more/${TOPIC}-0`)
+    .filter(({ name }) => name.endsWith('.log'))
+    .map(({ name }) => `/more/${TOPIC}-0/${name.slice(0, -'.log'.length)}`)
+    .sort();
+
+const removeSegment = (
+  node: SimNode,
+  index: number,
+  suffixes = ['.log', '.index', '.timeindex', '.snapshot'],
+): void => {
+  const segment = segmentsOn(node)[index]!;
+  for (const suffix of suffixes) node.storage.delete(`${segment}${suffix}`);
+};
+
+const gaps: Readonly<Record<string, (node: SimNode) => void>> = {
+  'its first segment': (node) => removeSegment(node, 0),
+  'a segment in the middle': (node) => removeSegment(node, 1),
+  'the content of a closed segment': (node) => node.storage.file(`${segmentsOn(node)[1]}.log`).truncate(0),
+  'its first and its last segment': (node) => {
+    removeSegment(node, 0);
+    removeSegment(node, segmentsOn(node).length - 1);
+  },
+  'its first .log file after a crash': (node) => {
+    node.storage.delete('/more/.kafka_cleanshutdown');
+    removeSegment(node, 0, ['.log']);
+  },
+};
+
+const SHORT_SEGMENTS = { 'log.roll.ms': '100', 'min.insync.replicas': '2' };
+const sizeOn = ({ kafka }: SimNode): number | undefined => kafka?.broker?.replicas.get(TOPIC, 0)?.log.size;
+
+for (const [what, damage] of Object.entries(gaps)) {
+  test(`keeps a replica that has lost ${what} offline until it is copied again`, async (t) => {
+    const cluster = await filledCluster(t, 3, SHORT_SEGMENTS, 1);
+    const { simulation, node, restart } = cluster;
+    const size = sizeOn(node);
+    await restartAllWith(cluster, damage);
+    await restart(node, () => {});
+    await simulation.pass(15_000);
+    assert.deepEqual(simulation.nodes.map(sizeOn), [undefined, size, size]);
+    assert.deepEqual(registrations(simulation, TOPIC)[0]!.isr.toSorted(), [2, 3]);
+
+    await restart(node, () => node.storage.delete(`/more/${TOPIC}-0`));
+    await simulation.until('the replica is complete', () => sizeOn(node) === size, RECOVERY_MS);
+  });
+}
+
+test('serves the last copy without its first segment once the marker is deleted', async (t) => {
+  const cluster = await filledCluster(t, 3, { ...SHORT_SEGMENTS, 'min.insync.replicas': '1' }, 1);
+  const { simulation, node, restart } = cluster;
+  await restartAllWith(cluster, gaps['its first segment']!);
+  assert.equal(registrations(simulation, TOPIC)[0]!.leader, -1);
+
+  await restart(node, () => node.storage.delete(`/more/${TOPIC}-0/missing-records`));
+  await simulation.until('a leader', () => registrations(simulation, TOPIC)[0]!.leader === 1, RECOVERY_MS);
+});
+
+test('serves what is left of a sole replica', async (t) => {
+  const { node, restart, records } = await filledCluster(t, 1, { 'log.roll.ms': '100' });
+  await restart(node, () => removeSegment(node, 0));
+  assert.deepEqual([endOn(node), node.storage.status(`/more/${TOPIC}-0/missing-records`)], [records, null]);
+});
+
+test('does not start if the last commit in the only metadata log was damaged after a crash', async (t) => {
+  const { simulation, admin, run, node } = await filledCluster(t, 1);
+  const file = node.storage.file('/data/__cluster_metadata-0/00000000000000000000.log');
+  const position = file.size();
+  await run(admin.configureTopic(TOPIC, { 'retention.ms': '-1' }));
+  node.kill();
+  file.write([new Uint8Array(40)], position + 30);
+
+  simulation.mayFail = true;
+  node.start();
+  await simulation.until('the start ends', () => node.isServing || simulation.failures.length > 0, RECOVERY_MS);
+  assert.match(String(simulation.failures[0]?.error), /but it was committed up to/);
+});
+
+test('lets no voter that has lost its metadata log elect one that lags', async (t) => {
+  const { simulation, admin, run } = await filledCluster(t, 3);
+  const [lost, complete, lagging] = [simulation.node(1), simulation.node(2), simulation.node(3)];
+  await run(lagging.stop());
+  await run(admin.createTopic('late', { partitions: 1, replicationFactor: 2 }, {}));
+  for (const node of [lost, complete]) node.kill();
+  lost.storage.delete('/data/__cluster_metadata-0');
+
+  for (const node of [lost, lagging]) node.start();
+  await simulation.pass(20_000);
+  complete.start();
+  await simulation.until('all serve', () => simulation.nodes.every((node) => node.isServing), 2 * RECOVERY_MS);
+  assert.equal(registrations(simulation, 'late').length, 1);
+
+  // It votes again.
+  complete.kill();
+  await simulation.pass(20_000);
+  await run(admin.createTopic('later', { partitions: 1, replicationFactor: 2 }, {}));
+});
+
+test('stops a running broker when the only controller returns with an earlier metadata log', async (t) => {
+  const { simulation, node, restart } = await filledCluster(t, 2, {}, 1);
+  simulation.mayFail = true;
+  // The test itself breaks the invariant that committed metadata stays.
+  simulation.invariants.check = () => {};
+  await restart(node, () => {
+    const file = node.storage.file('/data/__cluster_metadata-0/00000000000000000000.log');
+    file.truncate(file.size() >> 1);
+    node.storage.delete('/data/__cluster_metadata-0/committed-offset');
+  });
+  assert.match(String(simulation.failures[0]?.error), /The leader's metadata log differs from offset/);
+});
 
 test('prefers a replica with a log to an empty one, also if the topic accepts a loss', async (t) => {
   const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);

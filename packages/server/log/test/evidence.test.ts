@@ -123,6 +123,43 @@ describe('checkpoints', () => {
     });
   }
 
+  test('ignores a log start offset that the leader epochs do not confirm after a crash', async () => {
+    const fixture = await closedLog(rising(FRESH, 10), 3 * BATCH_BYTES);
+    assert.equal(fixture.open({ logStartOffset: 7, isClean: false }).logStartOffset, 0);
+  });
+
+  for (const startOffset of [1, 2]) {
+    test(`keeps an acknowledged deletion up to ${startOffset} of 2 across a crash and a restart`, async () => {
+      const fixture = new ManagerFixture();
+      const crashing = await fixture.open();
+      fixture.append(crashing, 't', 0, 'a', 'b');
+      await crashing.host.flushed(crashing.get(at('t'))!);
+      crashing.get(at('t'))!.updateHighWatermark(2);
+      crashing.get(at('t'))!.maybeIncrementLogStartOffset(startOffset);
+      await crashing.persistLogStart(at('t'));
+      fixture.storage.crash();
+
+      for (let start = 0; start < 2; start++) {
+        const manager = await fixture.open();
+        assert.equal(manager.get(at('t'))!.logStartOffset, startOffset);
+        await manager.close();
+      }
+    });
+  }
+
+  test('ignores the sizes of an earlier shutdown, since JVM Kafka may have run afterwards', async () => {
+    const fixture = new ManagerFixture();
+    const manager = await fixture.open();
+    fixture.append(manager, 't', 0, 'a');
+    manager.get(at('t'))!.roll();
+    fixture.append(manager, 't', 0, 'b');
+    await manager.close(5);
+    for (const suffix of ['.log', '.index', '.timeindex'])
+      fixture.storage.delete(`/a/t-0/${segmentFileName(0, suffix)}`);
+    fixture.storage.replaceFile('/a/.kafka_cleanshutdown', Buffer.from('{"version":0,"brokerEpoch":6}'));
+    assert.equal((await fixture.open()).get(at('t'))!.hasMissingRecords, false);
+  });
+
   test('ignores a log start offset within the log if no leader epochs confirm it', async () => {
     const fixture = await closedLog(rising(FRESH, 10), 3 * BATCH_BYTES);
     fixture.storage.delete('/data/t-0/leader-epoch-checkpoint');
@@ -263,6 +300,19 @@ describe('log directories', () => {
     await write(fixture, '/b', [0, 0]);
     const manager = await fixture.open({ logDirs });
     assert.deepEqual([manager.get(at('t'))!.logDir, manager.quarantined()], ['/a', []]);
+  });
+
+  test('keeps a deletion that only the older of two logs has', async () => {
+    const fixture = new ManagerFixture();
+    await write(fixture, '/a', [0, 0, 0]);
+    await write(fixture, '/b', [0, 0]);
+    const deleting = await fixture.open({ logDirs: ['/b'] });
+    deleting.get(at('t'))!.updateHighWatermark(2);
+    deleting.get(at('t'))!.maybeIncrementLogStartOffset(1);
+    await deleting.close();
+
+    const { logDir, logStartOffset } = (await fixture.open({ logDirs })).get(at('t'))!;
+    assert.deepEqual([logDir, logStartOffset], ['/a', 1]);
   });
 
   for (const cut of logDirs) {

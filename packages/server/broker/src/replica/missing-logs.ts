@@ -24,11 +24,13 @@ export function assignedDirectory({ directories, replicas }: PartitionRegistrati
   return id === undefined || isReservedDirectory(id) ? undefined : id;
 }
 
-/** True if the broker has no log for a replica that the controller could elect without a loss of records. */
+/** True if the broker has no log, or one with a gap, for a replica that the controller could elect without a loss of records. */
 export function lacksCommittedLog({ byId }: TopicsImage, logs: Logs, nodeId: number): boolean {
   for (const { name: topic, partitions } of byId.values()) {
-    for (const [partition, { isr, elr }] of partitions.entries())
-      if ((isr.includes(nodeId) || elr.includes(nodeId)) && logs.get({ topic, partition }) === undefined) return true;
+    for (const [partition, { isr, elr }] of partitions.entries()) {
+      const isEligible = isr.includes(nodeId) || elr.includes(nodeId);
+      if (isEligible && logs.get({ topic, partition })?.hasMissingRecords !== false) return true;
+    }
   }
   return false;
 }
@@ -73,6 +75,11 @@ export function isDamagedLastCopy(replica: LocalReplica, logs: Logs, nodeId: num
   const { replicas, directories } = replica.registration;
   if (replicas.length === 1 || !isLastCopy(replica.registration, nodeId)) return false;
   return isShortened || (directories[replicas.indexOf(nodeId)] === LOST_DIRECTORY && logs.get(replica) === undefined);
+}
+
+/** True if the log of a replica has a gap that another replica may fill. Fetching does not repair it. */
+export function hasGapThatOthersMayFill(replica: LocalReplica, logs: Logs): boolean {
+  return replica.registration.replicas.length > 1 && logs.get(replica)?.hasMissingRecords === true;
 }
 
 /** True if a replica has no log, its directory is not among those of the broker, and no other replica is complete. */

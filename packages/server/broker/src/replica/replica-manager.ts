@@ -17,7 +17,12 @@ import {
   NO_LEADER,
   UNASSIGNED_DIRECTORY,
 } from '@skarab/metadata';
-import { isDamagedLastCopy, isLastCopyOnMissingDisk, type ShortenedReplica } from './missing-logs.ts';
+import {
+  hasGapThatOthersMayFill,
+  isDamagedLastCopy,
+  isLastCopyOnMissingDisk,
+  type ShortenedReplica,
+} from './missing-logs.ts';
 import { Partition } from './partition.ts';
 import type { ReplicaSet } from './replica-set.ts';
 import type { ReplicationEnvironment } from './replication-environment.ts';
@@ -72,6 +77,10 @@ const MISSING_DISK =
 const DAMAGED_LOG =
   'a partition stays offline because its last complete copy has lost records. ' +
   `Restore its files and restart the node. ${REMEDIES}`;
+const LOG_WITH_GAP =
+  'a replica stays offline because its log has lost records that other replicas may still have. Stop the node. ' +
+  "To copy the replica again, move its directory out of the log directory. If you have restored the files, or don't " +
+  'need the records, delete the file missing-records in it';
 
 export class ReplicaManager {
   readonly #options: ReplicaManagerOptions;
@@ -226,6 +235,7 @@ export class ReplicaManager {
     const isNew = this.#isCertainlyNew(replica, assigned);
     const log = logs.getOrCreate({ topic, partition: index }, { topicId, directory, isNew });
     log.assignTopicId(topicId);
+    log.acceptMissingRecords();
     const config = configFor(topic);
     // A log that was loaded at startup has the configuration of that time.
     if (log === found) logs.updateConfig(log.topicPartition, config);
@@ -236,7 +246,7 @@ export class ReplicaManager {
     const chosen = logs.directoryId(log.logDir);
     if (chosen !== null && chosen !== assigned) onDirectoryChosen(partition, chosen);
     const future = logs.getFuture(log.topicPartition);
-    if (future?.assignTopicId(topicId) === true) onFutureFound(partition, future);
+    if (future?.assignTopicId(topicId) === true && !future.hasMissingRecords) onFutureFound(partition, future);
     else logs.moves.delete(log.topicPartition);
     if (partition.isLeader) listener?.onElected?.(partition);
     this.#fetch(partition, true);
@@ -247,20 +257,22 @@ export class ReplicaManager {
     const { logs, nodeId, isReplacement, environment, configFor, onDirectoryChosen, logger } = this.#options;
     const { topic, topicId, partition } = replica;
     const wasWaiting = this.#forgetMissing(replica);
-    const isDamaged = isDamagedLastCopy(replica, logs, nodeId, this.#shortened.has(`${topicId}:${partition}`));
+    const hasGap = hasGapThatOthersMayFill(replica, logs);
+    const isDamaged =
+      hasGap || isDamagedLastCopy(replica, logs, nodeId, this.#shortened.has(`${topicId}:${partition}`));
     if (!isDamaged && !isLastCopyOnMissingDisk(replica, logs, nodeId)) return false;
 
     // An unclean election should choose a replica that still has its log.
     const hasRival = replica.registration.replicas.some(
       (id) => id !== nodeId && environment.aliveBrokerEpoch(id) !== undefined,
     );
-    if (isReplacement || (configFor(topic).uncleanLeaderElectionEnable && !hasRival)) {
+    if (!hasGap && (isReplacement || (configFor(topic).uncleanLeaderElectionEnable && !hasRival))) {
       logger.warn({ topic, partition }, 'the last complete copy of a partition is lost, starting without its records');
       return false;
     }
     getOrInsert(this.#missing, topic, () => new Map()).set(partition, replica);
     if (wasWaiting) return true;
-    logger.error({ topic, partition }, isDamaged ? DAMAGED_LOG : MISSING_DISK);
+    logger.error({ topic, partition }, hasGap ? LOG_WITH_GAP : isDamaged ? DAMAGED_LOG : MISSING_DISK);
     // The controller then knows that the replica is offline, also after a restart of this broker.
     if (isDamaged) onDirectoryChosen({ topicId, index: partition }, LOST_DIRECTORY);
     return true;

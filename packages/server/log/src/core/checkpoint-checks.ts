@@ -5,6 +5,7 @@
  * Yet a log start offset deletes the records before it, and leader epochs decide what followers truncate.
  */
 import { BatchScan } from './batch-scan.ts';
+import { LEADER_EPOCH_CHECKPOINT } from './file-names.ts';
 import type { LogState } from './log-state.ts';
 import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 
@@ -13,26 +14,36 @@ interface FoundOffsets {
   readonly checkpointed: number;
   /** From `leader-epoch-checkpoint`, before recovery has added entries; undefined if it has none. */
   readonly firstEpochOffset: number | undefined;
+  /** True if that file is unreadable. */
+  readonly hasLostEpochs: boolean;
   readonly endOffset: number;
 }
 
 /**
- * Returns the start offset of a log that was closed cleanly: the checkpointed one, if the leader epochs confirm it.
+ * Returns the start offset of a log: the checkpointed one, if the leader epochs confirm it.
  *
- * A clean shutdown leaves the start offset at or before the log end, and in the first entry of the leader epochs.
+ * A deletion is acknowledged only once both files have it, so one that is ignored here may be requested again.
  */
 export function confirmedStartOffset(state: LogState, found: FoundOffsets): number {
-  const { segments, environment, name } = state;
+  const { segments, environment, name, config } = state;
   const { checkpointed, firstEpochOffset, endOffset } = found;
-  if (segments.sizeInBytes === 0 || checkpointed <= segments.first!.baseOffset) return checkpointed;
+  const deletesLocal = segments.sizeInBytes > 0 && checkpointed > segments.first!.baseOffset;
+  const deletesRemote = config.isTiered && firstEpochOffset !== undefined;
+  if (!deletesLocal && !deletesRemote) return checkpointed;
 
-  const confirmed = firstEpochOffset ?? 0;
+  const confirmed =
+    firstEpochOffset ?? (checkpointed <= endOffset && wereEpochsEmptied(state, found) ? checkpointed : 0);
   if (confirmed >= checkpointed) return checkpointed;
   environment.logger.warn(
     { log: name, checkpointed, confirmed, endOffset },
     'ignoring a checkpointed log start offset that the other files of the log do not confirm',
   );
   return confirmed;
+}
+
+/** True if the checkpoint has been written without entries. That happens when all records of the log have been deleted. */
+function wereEpochsEmptied({ environment, directory }: LogState, { hasLostEpochs }: FoundOffsets): boolean {
+  return !hasLostEpochs && (environment.storage.status(`${directory}/${LEADER_EPOCH_CHECKPOINT}`)?.size ?? 0) > 0;
 }
 
 /** True if the leader epochs agree with the first and the last batch. A missing or outdated checkpoint does not. */

@@ -100,3 +100,7 @@ export function isIndexFileName(name: string): boolean {
 export const STALE_CHECKPOINTS_MARKER = `stale-checkpoints${DELETED_SUFFIX}`;
 /** In a log directory, until a clean shutdown: when Skarab opened it, in milliseconds since the epoch. */
 export const OPENED_FILE = '.skarab_opened';
+/** In a log directory: the sizes of its logs at the last clean shutdown. */
+export const SUMMARIES_FILE = '.skarab_logs';
+/** In a partition directory: the log has lost records before its end. */
+export const MISSING_RECORDS_MARKER = 'missing-records';

@@ -28,6 +28,7 @@ import {
 } from './file-names.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
+import { checkIndexesHaveSegments, checkSize, type FoundFiles } from './missing-records.ts';
 import { rebuildProducers } from './producer-rebuild.ts';
 import { ProducerState } from './producer-state.ts';
 import { Quarantine } from './quarantine.ts';
@@ -36,15 +37,7 @@ import { isTornWrite, type RecoveredSegment, recoverSegment } from './segment-re
 import type { Steps } from './steps.ts';
 import { isIntact, unlessCorrupt } from './unless-corrupt.ts';
 
-interface LoadOptions {
-  /** The files in the partition directory; empty for a new log. */
-  readonly fileNames: readonly string[];
-  /** True if the previous process shut down cleanly. */
-  readonly isClean: boolean;
-  /** From `log-start-offset-checkpoint`; 0 if missing. */
-  readonly logStartOffset: number;
-  /** From `recovery-point-offset-checkpoint`; 0 if missing. */
-  readonly recoveryPoint: number;
+interface LoadOptions extends FoundFiles {
   /** True if the log has been compacted or may have been, whatever the topic's configuration is now. */
   readonly wasCompacted: boolean;
   /** False if everything that the previous process wrote is in the files, even without a sync. */
@@ -64,6 +57,7 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   const { segments, epochs } = state;
   const firstEpochOffset = epochs.earliest?.startOffset;
   const damaged = new Quarantine(state, 'recovery found a damaged or missing batch before them');
+  checkIndexesHaveSegments(state, options);
   yield* openSegments(state, finishSwaps(state, options.fileNames), options, damaged);
   if (options.mayHaveLostPower && hasLostProducers(state, options)) epochs.clear();
   if (options.isClean) yield* truncateIncompleteTail(state, options, damaged);
@@ -80,8 +74,9 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   // The epoch of an empty tiered log shows that it has never had records, and has not lost its directory.
   epochs.truncateFromEnd(Math.max(nextOffset, state.config.isTiered ? 1 : 0));
   state.logStartOffset = Math.max(logStartOffset, state.config.isTiered ? 0 : segments.first!.baseOffset);
-  epochs.truncateFromStart(logStartOffset);
+  epochs.truncateFromStart(state.logStartOffset);
   state.setEnd(nextOffset);
+  checkSize(state, options, firstEpochOffset);
   state.snapshots.deleteStray(segments.all().map((segment) => segment.baseOffset));
   // A clean shutdown leaves a snapshot, unless the log is empty or older than leader epochs and producer IDs.
   const isCleanReload = options.isClean && (segments.sizeInBytes === 0 || epochs.earliest === null);
@@ -147,7 +142,7 @@ function nextOffsetOf(segment: LogSegment): number {
   return unlessCorrupt(() => Math.max(segment.readNextOffset(), least), least);
 }
 
-/** Opens all segments. Recovers those whose offset index is missing or whose transaction index is damaged. */
+/** Opens all segments. Recovers those whose offset index is missing or whose transaction index may be damaged. */
 function* openSegments(
   state: LogState,
   fileNames: readonly string[],
@@ -156,6 +151,7 @@ function* openSegments(
 ): Steps<void> {
   const { storage, logger } = state.environment;
   const names = new Set(fileNames);
+  const hasLostAborts = txnIndexBytes(state, fileNames) < (options.summary?.[1] ?? 0);
   for (const name of names) {
     const offset = offsetOfFileName(name);
     if (offset === null) continue;
@@ -167,6 +163,7 @@ function* openSegments(
     const hasTxnIndex = names.has(segmentFileName(offset, TXN_INDEX_SUFFIX));
     const segment = openSegment(state, offset, hasTxnIndex);
     const isDamaged =
+      hasLostAborts ||
       !names.has(segmentFileName(offset, INDEX_SUFFIX)) ||
       (hasTxnIndex && !isIntact(() => segment.txnIndex.check(offset)));
     if (!names.has(segmentFileName(offset, TIME_INDEX_SUFFIX))) segment.timeIndex.reset();
@@ -178,6 +175,12 @@ function* openSegments(
     }
     state.segments.add(segment);
   }
+}
+
+function txnIndexBytes({ environment, directory }: LogState, fileNames: readonly string[]): number {
+  return fileNames
+    .filter((name) => name.endsWith(TXN_INDEX_SUFFIX))
+    .reduce((sum, name) => sum + (environment.storage.status(`${directory}/${name}`)?.size ?? 0), 0);
 }
 
 function openSegment(state: LogState, baseOffset: number, hasTxnIndex: boolean, transition = ''): LogSegment {
@@ -320,9 +323,11 @@ function findBounds(
 
   const { active } = segments;
   const endOffset = active.size === 0 ? active.baseOffset : active.readNextOffset();
-  const logStartOffset = options.isClean
-    ? confirmedStartOffset(state, { checkpointed: options.logStartOffset, firstEpochOffset, endOffset })
-    : options.logStartOffset;
+  const { logStartOffset: checkpointed, isClean, hasLostEpochs } = options;
+  const logStartOffset =
+    isClean || checkpointed <= endOffset
+      ? confirmedStartOffset(state, { checkpointed, firstEpochOffset, hasLostEpochs, endOffset })
+      : checkpointed;
   if (endOffset >= logStartOffset) return { logStartOffset, endOffset };
 
   environment.logger.warn({ log: state.name, endOffset, logStartOffset }, 'emptying a log that ends before its start');

@@ -92,6 +92,8 @@ export class LogState {
   /** True if files were created or renamed since the partition directory was last synced. */
   isDirectoryDirty = false;
   isClosed = false;
+  /** See missing-records.ts. */
+  hasMissingRecords = false;
   /** True during the last step of a move to another log directory. No further records become visible, so that the copy can catch up. */
   isPaused = false;
   /** Positions of the upper bounds of recent reads. */

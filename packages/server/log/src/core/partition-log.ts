@@ -15,6 +15,7 @@ import type { EpochEndOffset, EpochEntry } from './leader-epochs.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 import { LogTier } from './log-tier.ts';
+import { acceptMissingRecords } from './missing-records.ts';
 import { planRead } from './reading.ts';
 import type { AppendOptions, AppendResult, ProducerDescription, ReadOptions, ReadResult } from './results.ts';
 import { deleteOldSegments, endTiering, maybeIncrementLogStartOffset } from './retention.ts';
@@ -132,6 +133,16 @@ export class PartitionLog {
   /** Size of all segments in bytes. */
   get size(): number {
     return this.state.segments.sizeInBytes;
+  }
+
+  /** True if records before the end of the log were lost while it was closed, and nobody has accepted that yet. */
+  get hasMissingRecords(): boolean {
+    return this.state.hasMissingRecords;
+  }
+
+  /** Errors: `StorageError`. */
+  acceptMissingRecords(): void {
+    this.state.onStorage(() => acceptMissingRecords(this.state));
   }
 
   get segmentCount(): number {

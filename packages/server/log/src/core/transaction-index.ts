@@ -27,6 +27,10 @@ export class TransactionIndex {
     this.entries = new EntryFile(file, ENTRY_SIZE, isNew);
   }
 
+  get sizeInBytes(): number {
+    return this.entries.count * ENTRY_SIZE;
+  }
+
   append(txn: AbortedTxn): void {
     const { count } = this.entries;
     assert(count === 0 || this.#lastOffset(count - 1) < txn.lastOffset, 'aborted transactions out of order');

@@ -59,12 +59,12 @@ export async function loadDirectory(
   const checkpointed = (path: string, log: string): CheckpointedOffsets =>
     directory.wasClean || host.storage.status(markerOf(path)) === null ? offsetsOf(log) : NOT_CHECKPOINTED;
   const prepare = ({ path, topic, partition }: PartitionDirectory) => {
-    const { recoveryPoint, logStartOffset, wasCompacted } = checkpointed(path, `${topic}-${partition}`);
+    const { recoveryPoint, logStartOffset, wasCompacted, summary } = checkpointed(path, `${topic}-${partition}`);
     const onProgress = (segmentsLeft: number): void =>
       options.onProgress?.({ logDir: directory.path, logsLoaded: logs.length, logCount: toLoad.length, segmentsLeft });
     const config = configOf(topic);
     const { wasClean: isClean, mayHaveLostPower } = directory;
-    const found = { recoveryPoint, logStartOffset, wasCompacted, isClean, mayHaveLostPower };
+    const found = { recoveryPoint, logStartOffset, wasCompacted, summary, isClean, mayHaveLostPower };
     return { path, options: { ...found, config, onProgress, allowsBackgroundWrites: true } };
   };
   const add = (log: PartitionLog): void => {

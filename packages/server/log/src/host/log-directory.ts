@@ -15,8 +15,10 @@ import {
   OPENED_FILE,
   RECOVERY_POINT_CHECKPOINT,
   REPLICATION_OFFSET_CHECKPOINT,
+  SUMMARIES_FILE,
   type TopicPartition,
 } from '../core/file-names.ts';
+import { decodeSummaries, encodeSummaries, type LogSummary, summarize } from '../core/log-summary.ts';
 import { decodeMetaProperties } from '../core/meta-properties.ts';
 import type { PartitionLog } from '../core/partition-log.ts';
 import { OffsetCheckpoint } from './offset-checkpoint.ts';
@@ -29,6 +31,8 @@ export interface CheckpointedOffsets {
   readonly highWatermark: number | null;
   /** True if the log has been compacted, or if that is unknown. */
   readonly wasCompacted: boolean;
+  /** Only after a clean shutdown of Skarab. */
+  readonly summary?: LogSummary | undefined;
 }
 
 /** The state of a log that no checkpoint describes. */
@@ -127,7 +131,9 @@ export class LogDirectory {
   }
 
   /** Marks the directory as cleanly shut down. Errors: rejects with `StorageError`. */
-  async markClean(brokerEpoch: number): Promise<void> {
+  async markClean(brokerEpoch: number, logs: readonly PartitionLog[]): Promise<void> {
+    const summaries = new Map(logs.map(({ name, state }) => [name, summarize(state)]));
+    await this.#storage.replaceFileDurably(`${this.path}/${SUMMARIES_FILE}`, encodeSummaries(brokerEpoch, summaries));
     this.#storage.delete(`${this.path}/${OPENED_FILE}`);
     await this.#storage.replaceFileDurably(`${this.path}/${CLEAN_SHUTDOWN_FILE}`, encodeCleanShutdown(brokerEpoch));
   }
@@ -144,7 +150,10 @@ export class LogDirectory {
     const cleaned = this.#read(
       new OffsetCheckpoint(this.#storage, `${this.path}/${CLEANER_OFFSET_CHECKPOINT}`, () => []),
     );
+    if (isLong) yield;
+    const summaries = this.#readSummaries();
     return (log) => ({
+      summary: summaries?.get(log),
       recoveryPoint: recoveryPoints?.get(log)?.offset ?? 0,
       logStartOffset: logStartOffsets?.get(log)?.offset ?? 0,
       highWatermark: highWatermarks?.get(log)?.offset ?? null,
@@ -161,6 +170,12 @@ export class LogDirectory {
   release(): void {
     this.#release?.();
     this.#release = null;
+  }
+
+  #readSummaries(): ReadonlyMap<string, LogSummary> | null {
+    // Every process that stops before its registration writes -1, so that identifies no shutdown.
+    const epoch = this.previousBrokerEpoch ?? -1;
+    return epoch < 0 ? null : decodeSummaries(this.#storage.readFile(`${this.path}/${SUMMARIES_FILE}`), epoch);
   }
 
   /** Returns null if the checkpoint is unreadable. */

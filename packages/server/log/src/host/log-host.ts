@@ -113,6 +113,11 @@ export class LogHost implements LogEnvironment {
     this.#epochs.onChanged(log);
   }
 
+  /** Resolves once `leader-epoch-checkpoint` is up to date, or its log directory has failed. */
+  async persistEpochs(log: PartitionLog): Promise<void> {
+    await this.#epochs.settled(log);
+  }
+
   /** Abandons a log that could not be loaded. Resolves once it no longer writes its leader epochs, so that the directory can be loaded again. */
   async discard(log: PartitionLog): Promise<void> {
     log.abandon();

@@ -234,8 +234,9 @@ export class LogManager implements UpkeepOwner {
     await this.#upkeep?.removeExpiredProducers();
   }
 
-  /** Writes the checkpoints of all directories now. */
+  /** Writes the checkpoints of all logs and directories now. */
   async checkpoint(): Promise<void> {
+    await Promise.all(this.logs().map((log) => this.host.persistEpochs(log)));
     await Promise.all(this.onlineLogDirectories().map((directory) => directory.writeCheckpoints()));
   }
 
@@ -310,7 +311,7 @@ export class LogManager implements UpkeepOwner {
       });
       await Promise.all(closing);
       await directory.writeCheckpoints();
-      if (directory.wasClean || directory.isLoaded) await directory.markClean(brokerEpoch);
+      if (directory.wasClean || directory.isLoaded) await directory.markClean(brokerEpoch, this.logsIn(directory.path));
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;
       this.onStorageError(directory.path, error);

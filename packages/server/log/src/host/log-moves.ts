@@ -186,7 +186,7 @@ export class LogMoves {
     const [kept, replaced] = other === undefined || isBetter(other) ? [log, other] : [other, log];
     const isRedundant = replaced !== undefined && includes(kept, replaced);
     // A start that only follows from missing segments is no deletion.
-    if (isRedundant && replaced.logStartOffset > replaced.localStartOffset) keepBounds(kept, replaced);
+    if (isRedundant && replaced.logStartOffset > replaced.segmentBaseOffsets[0]!) keepBounds(kept, replaced);
     else if (isRedundant) kept.updateHighWatermark(Math.max(kept.highWatermark, replaced.highWatermark));
     // The kept log must be at least as durable as the deleted one was.
     if (!(await this.#isFlushed(kept))) return;

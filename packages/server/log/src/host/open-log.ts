@@ -9,6 +9,7 @@ import { LEADER_EPOCH_CHECKPOINT, PARTITION_METADATA, parseLogDirectoryName } fr
 import { type EpochEntry, LeaderEpochs } from '../core/leader-epochs.ts';
 import { fileNamesIn, loadLog } from '../core/loading.ts';
 import { LogState } from '../core/log-state.ts';
+import type { LogSummary } from '../core/log-summary.ts';
 import { PartitionLog } from '../core/partition-log.ts';
 import { ProducerSnapshots } from '../core/producer-snapshots.ts';
 import { ProducerState } from '../core/producer-state.ts';
@@ -25,6 +26,7 @@ export interface OpenLogOptions {
   /** From the checkpoints of the log directory; default 0. */
   readonly logStartOffset?: number;
   readonly recoveryPoint?: number;
+  readonly summary?: LogSummary | undefined;
   /** True if the log has been compacted or may have been; default false. */
   readonly wasCompacted?: boolean;
   /** False if the machine has not been restarted since the previous process opened the log; default true. */
@@ -122,6 +124,7 @@ function prepare(host: LogHost, directory: string, options: OpenLogOptions): { l
     isClean: options.isClean ?? true,
     logStartOffset: options.logStartOffset ?? 0,
     recoveryPoint: options.recoveryPoint ?? 0,
+    summary: options.summary,
     wasCompacted: options.wasCompacted ?? false,
     mayHaveLostPower: options.mayHaveLostPower ?? true,
     hasLostEpochs: stored === null,

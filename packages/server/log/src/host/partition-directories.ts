@@ -126,7 +126,10 @@ export class PartitionDirectories {
 
   /** Resolves once the start offset of a log survives a crash, or its log directory has failed. */
   async persistStart(log: PartitionLog): Promise<void> {
-    await this.#write(log.logDir, (directory) => directory.logStartOffsets.write());
+    await Promise.all([
+      this.#write(log.logDir, (directory) => directory.logStartOffsets.write()),
+      this.#parts.host.persistEpochs(log),
+    ]);
     await this.#stale.settled(log);
   }
 

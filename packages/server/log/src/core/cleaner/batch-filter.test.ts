@@ -45,6 +45,7 @@ function filterOf(given: Given) {
     firstDirtyPosition: 0,
     upperBoundOffset: given.upperBoundOffset ?? 2000,
     segments: [],
+    laterSegments: [],
     abortedTransactions: given.aborted ?? [],
     lastRecords: given.lastRecords ?? [],
     limits: { dedupeBufferBytes: 0, loadFactor: 0, readBufferBytes: 0, batchBytes: 1_000_000, maxIoBytesPerSecond: 0 },

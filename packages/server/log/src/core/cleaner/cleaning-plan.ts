@@ -45,6 +45,10 @@ export class CleaningPlan {
       upperBoundOffset,
       firstDirtyPosition: firstDirty?.scanFrom(firstDirtyOffset).end ?? 0,
       segments: segments.map(describe),
+      laterSegments: state.segments
+        .all()
+        .slice(segments.length)
+        .map(({ baseOffset, size }) => ({ baseOffset, size })),
       abortedTransactions: collectAborted(state, segments[0]!, segments[0]!.baseOffset, upperBoundOffset),
       lastRecords: lastRecordsOf(state),
       ...options,

@@ -49,6 +49,8 @@ export interface CleaningTask {
   readonly upperBoundOffset: number;
   /** All segments below the upper bound, oldest first. */
   readonly segments: readonly SegmentToClean[];
+  /** The other segments. They are read only as far as the markers of transactions that begin before them. */
+  readonly laterSegments: readonly Pick<SegmentToClean, 'baseOffset' | 'size'>[];
   /** All aborted transactions that overlap these segments. */
   readonly abortedTransactions: readonly AbortedTxn[];
   readonly lastRecords: readonly LastRecord[];

@@ -25,6 +25,8 @@ import { groupSegments } from './segment-groups.ts';
 
 const MAGIC_POSITION = 16;
 
+type SegmentToRead = CleaningTask['laterSegments'][number];
+
 export class Cleaning {
   readonly stats = new CleanerStats();
   readonly #storage: Storage;
@@ -56,9 +58,9 @@ export class Cleaning {
     return this.#filter.hasFoundUncleaned ? this.#task.segments[0]!.baseOffset : this.endOffset;
   }
 
-  /** Reads the dirty section until the map is full. */
+  /** Reads the dirty section until the map is full, and then on to the markers of the transactions in the map. */
   *buildMap(): Steps<void> {
-    const { segments, firstDirtyOffset, firstDirtyPosition, upperBoundOffset } = this.#task;
+    const { segments, laterSegments, firstDirtyOffset, firstDirtyPosition, upperBoundOffset } = this.#task;
     const builder = new MapBuilder(this.#task, this.#map, this.stats);
     for (const [index, segment] of segments.entries()) {
       const nextBaseOffset = segments[index + 1]?.baseOffset ?? upperBoundOffset;
@@ -66,10 +68,12 @@ export class Cleaning {
       const isFirst = segment.baseOffset <= firstDirtyOffset;
       const start = isFirst ? firstDirtyPosition : 0;
       yield* this.#read(segment, start, (piece) => builder.add(piece));
-      if (builder.isFull) break;
+      if (builder.isFull && !builder.awaitsMarkers) break;
       // Offsets missing at the end of a segment have no records to map.
-      this.#map.latestOffset = nextBaseOffset - 1;
+      if (!builder.isFull) this.#map.latestOffset = nextBaseOffset - 1;
     }
+    for (const segment of laterSegments)
+      if (builder.awaitsMarkers) yield* this.#read(segment, 0, (piece) => builder.findMarkers(piece));
     this.stats.bufferUtilization = this.#map.utilization;
   }
 
@@ -121,7 +125,7 @@ export class Cleaning {
     this.stats.bytesWritten += target.size - before;
   }
 
-  *#read(segment: SegmentToClean, start: number, visit: (piece: Uint8Array) => boolean): Steps<void> {
+  *#read(segment: SegmentToRead, start: number, visit: (piece: Uint8Array) => boolean): Steps<void> {
     const file = this.#fileOf(segment);
     try {
       yield* this.#reader.read(file, start, segment.size, visit);
@@ -130,7 +134,7 @@ export class Cleaning {
     }
   }
 
-  #fileOf({ baseOffset }: SegmentToClean): StorageFile {
+  #fileOf({ baseOffset }: SegmentToRead): StorageFile {
     return this.#storage.file(`${this.#task.directory}/${segmentFileName(baseOffset, LOG_SUFFIX)}`);
   }
 }

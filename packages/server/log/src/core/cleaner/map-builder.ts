@@ -44,8 +44,14 @@ export class MapBuilder {
     );
   }
 
-  /** Adds complete batches; returns false once the map is full. Errors: `CorruptDataError`. */
+  /** True if the map has records of a transaction whose marker has not been read yet. */
+  get awaitsMarkers(): boolean {
+    return this.#unconfirmed.size > 0;
+  }
+
+  /** Adds complete batches; returns false once no more are needed. Errors: `CorruptDataError`. */
   add(piece: Uint8Array): boolean {
+    if (this.isFull) return this.findMarkers(piece);
     this.#stats.mapBytesRead += piece.length;
     for (let at = 0; at < piece.length; ) {
       const size = nextBatchSize(piece, at);
@@ -53,11 +59,20 @@ export class MapBuilder {
       const lastOffset = isBatch
         ? this.#addBatch(new RecordBatch(piece, at))
         : this.#addLegacy(piece.subarray(at, at + size));
-      if (this.isFull) return false;
+      if (this.isFull) return this.findMarkers(piece.subarray(at + size));
       if (lastOffset >= this.#firstDirtyOffset) this.#map.latestOffset = lastOffset;
       at += size;
     }
     return true;
+  }
+
+  /** Reads batches after the end of the map; returns false once no more are needed. Errors: `CorruptDataError`. */
+  findMarkers(piece: Uint8Array): boolean {
+    for (let at = 0; at < piece.length && this.awaitsMarkers; at += nextBatchSize(piece, at)) {
+      const batch = piece[at + MAGIC_POSITION]! >= MAGIC_V2 ? new RecordBatch(piece, at) : null;
+      if (batch?.isControlBatch) this.#confirm(batch);
+    }
+    return this.awaitsMarkers;
   }
 
   #addBatch(batch: RecordBatch): number {

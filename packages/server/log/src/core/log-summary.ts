@@ -1,0 +1,42 @@
+/**
+ * `.skarab_logs`: what each log of a directory held at a clean shutdown, so that the next start notices files that are gone.
+ *
+ * A segment or a `.txnindex` that has disappeared leaves a log that looks valid: compaction leaves gaps too, and most
+ * segments have no aborted transactions. JVM Kafka ignores the file and does not renew it, so it counts only together with
+ * the broker epoch of `.kafka_cleanshutdown`.
+ *
+ * Shape: `{"version":0,"brokerEpoch":17,"logs":{"orders-0":[1048576,34]}}`.
+ */
+import { Buffer } from 'node:buffer';
+import type { LogState } from './log-state.ts';
+
+const VERSION = 0;
+
+/** The total sizes in bytes of the `.log` files and of the `.txnindex` files of a log. */
+export type LogSummary = readonly [logBytes: number, txnIndexBytes: number];
+
+export function summarize({ segments }: LogState): LogSummary {
+  return [segments.sizeInBytes, segments.all().reduce((sum, { txnIndex }) => sum + txnIndex.sizeInBytes, 0)];
+}
+
+export function encodeSummaries(brokerEpoch: number, logs: ReadonlyMap<string, LogSummary>): Uint8Array {
+  return Buffer.from(JSON.stringify({ version: VERSION, brokerEpoch, logs: Object.fromEntries(logs) }));
+}
+
+/** Returns the summaries by the names of the logs. There are none if the file is damaged or belongs to another shutdown. */
+export function decodeSummaries(bytes: Uint8Array | null, brokerEpoch: number): ReadonlyMap<string, LogSummary> {
+  try {
+    const found = JSON.parse(Buffer.from(bytes ?? []).toString());
+    if (found?.version !== VERSION || found.brokerEpoch !== brokerEpoch) return new Map();
+    return new Map(
+      Object.entries(found.logs ?? {}).filter((entry): entry is [string, LogSummary] => isSummary(entry[1])),
+    );
+  } catch (error) {
+    if (error instanceof SyntaxError) return new Map();
+    throw error;
+  }
+}
+
+function isSummary(value: unknown): boolean {
+  return Array.isArray(value) && value.length === 2 && value.every(Number.isSafeInteger);
+}

@@ -1,0 +1,98 @@
+/**
+ * Recognizes a log that has lost records before its end, and marks it until an operator has decided what to do.
+ *
+ * Suppose that a file system check removes the first segment of a replica. Kafka starts that log at the next segment. Once
+ * the replica leads, its followers adopt the new log start offset, and delete the only copies that were left:
+ *
+ * ```
+ *  leader                            10.log ══════   20.log ═══
+ *  follower        0.log ══════      10.log ══════   20.log ═══       deletes 0.log
+ * ```
+ * A lost end is a different matter: the replica fetches it again. So only a gap is marked, with the file `missing-records`
+ * in the partition directory. The evidence is gone after one start, but the marker stays.
+ */
+import { Buffer } from 'node:buffer';
+import {
+  DELETED_SUFFIX,
+  isIndexFileName,
+  LOG_SUFFIX,
+  MISSING_RECORDS_MARKER,
+  offsetOfFileName,
+  SWAP_SUFFIX,
+  segmentFileName,
+} from './file-names.ts';
+import type { LogState } from './log-state.ts';
+import type { LogSummary } from './log-summary.ts';
+
+/** What the files said before the log was loaded. */
+export interface FoundFiles {
+  /** The files in the partition directory; empty for a new log. */
+  readonly fileNames: readonly string[];
+  /** True if the previous process shut down cleanly. */
+  readonly isClean: boolean;
+  /** From `log-start-offset-checkpoint`; 0 if missing. */
+  readonly logStartOffset: number;
+  /** From `recovery-point-offset-checkpoint`; 0 if missing. */
+  readonly recoveryPoint: number;
+  /** Undefined unless Skarab has shut the log down cleanly. */
+  readonly summary: LogSummary | undefined;
+}
+
+/**
+ * Marks the log if an index has lost its segment. Call it before such indexes are removed.
+ *
+ * @throws StorageError
+ */
+export function checkIndexesHaveSegments(state: LogState, found: FoundFiles): void {
+  const names = new Set(found.fileNames);
+  state.hasMissingRecords = names.has(MISSING_RECORDS_MARKER);
+
+  // A deletion or a swap that a crash has interrupted leaves the segment under another name.
+  const hasSegment = (offset: number): boolean =>
+    ['', DELETED_SUFFIX, SWAP_SUFFIX].some((suffix) => names.has(segmentFileName(offset, LOG_SUFFIX, suffix)));
+  const offsetsOf = (matches: (name: string) => boolean): number[] =>
+    found.fileNames.filter(matches).flatMap((name) => offsetOfFileName(name) ?? []);
+  const orphans = offsetsOf(isIndexFileName).filter((offset) => !hasSegment(offset));
+  if (orphans.length === 0 || found.fileNames.some((name) => name.endsWith(SWAP_SUFFIX))) return;
+
+  // Beyond the recovery point, a power loss explains a missing file, and recovery truncates the log there.
+  const segments = offsetsOf((name) => name.endsWith(LOG_SUFFIX)).sort((a, b) => a - b);
+  const lost = orphans.find((offset) => {
+    const next = segments.find((other) => other > offset);
+    return next !== undefined && next > found.logStartOffset && (found.isClean || offset < found.recoveryPoint);
+  });
+  if (lost !== undefined) mark(state, `${segmentFileName(lost, LOG_SUFFIX)} is gone, but its index is there`);
+}
+
+/**
+ * Marks a loaded log if it has lost bytes since its clean shutdown, other than at its end.
+ *
+ * @throws StorageError
+ */
+export function checkSize(state: LogState, found: FoundFiles, firstEpochOffset: number | undefined): void {
+  const { segments, config, writtenEndOffset } = state;
+  const lostBytes = (found.summary?.[0] ?? 0) - segments.sizeInBytes;
+  if (lostBytes <= 0) return;
+
+  const hasItsEnd = writtenEndOffset >= found.recoveryPoint;
+  const hasItsStart = config.isTiered || (firstEpochOffset ?? Number.POSITIVE_INFINITY) >= segments.first!.baseOffset;
+  if (hasItsEnd || !hasItsStart) mark(state, `its segments have lost ${lostBytes} bytes since the last shutdown`);
+}
+
+/**
+ * Removes the marker: the log is served without those records.
+ *
+ * @throws StorageError
+ */
+export function acceptMissingRecords(state: LogState): void {
+  if (!state.hasMissingRecords) return;
+  state.environment.storage.delete(`${state.directory}/${MISSING_RECORDS_MARKER}`);
+  state.hasMissingRecords = false;
+}
+
+function mark(state: LogState, reason: string): void {
+  const { storage, logger } = state.environment;
+  logger.error({ log: state.name, reason }, 'a log has lost records before its end');
+  storage.replaceFile(`${state.directory}/${MISSING_RECORDS_MARKER}`, Buffer.from(`${reason}\n`));
+  state.hasMissingRecords = true;
+}
