@@ -36,3 +36,4 @@ export { LogManager } from './host/log-manager.ts';
 export type { CreateLogOptions, LogManagerOptions } from './host/log-manager-options.ts';
 export type { UpkeepIntervals } from './host/log-upkeep.ts';
 export { closePartitionLog, openPartitionLog, openPartitionLogNow } from './host/open-log.ts';
+export { runSteps } from './host/run-steps.ts';

@@ -15,6 +15,7 @@ export interface TieredReplica {
   readonly log: PartitionLog;
   readonly isLeader: boolean;
   readonly leaderEpoch: number;
+  readonly registration: { readonly replicas: readonly number[] };
   /** True for a leader that may have lost its directory, or got it back with old data. It serves nothing until `resumeAfter`. */
   readonly isAwaitingHistory: boolean;
   /** Replaces that log by one that continues after `history`, or lets it continue at its own end. */
@@ -32,6 +33,8 @@ export interface TieringCluster {
   hasTopic(id: Uuid): boolean;
   /** Resolves once this broker knows all that the controller had committed at the time of the call. */
   catchUp(): Promise<void>;
+  /** Returns the offset up to which the cleaner has compacted a replica; null unless its topic was ever compacted here. */
+  cleanedOffset(replica: TieredReplica): number | null;
   /** Resolves once the log start offset of a replica is durable. */
   persistLogStart(replica: TieredReplica): Promise<void>;
 }

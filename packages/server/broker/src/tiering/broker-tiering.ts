@@ -218,6 +218,7 @@ export class BrokerTiering {
       topicIds: () => metadata.newestImage.topics.byId,
       hasTopic: (id) => metadata.newestImage.topics.byId.has(id),
       catchUp: async () => this.#broker?.catchUp(),
+      cleanedOffset: ({ log }) => logs.cleaner?.firstDirtyOffset(log) ?? null,
       persistLogStart: ({ log }) => logs.persistLogStart(log.topicPartition),
     };
   }

@@ -19,6 +19,11 @@ export function addTieringMetrics(metrics: MetricsRegistry, parts: TieringMetric
   addCounters(metrics, parts);
   addPartitionGauges(metrics, parts);
   addPools(metrics, parts);
+  metrics.gauge(
+    'skarab_tiered_blocked_replicas',
+    'Replicas that keep segments beyond local retention, because the store has not confirmed their copies.',
+    () => parts.manager.blockedCount,
+  );
   addStore(metrics, parts);
 }
 

@@ -25,7 +25,6 @@ import {
   valuesUpTo,
 } from './tiered-cluster.ts';
 
-const hasWarned = (tiered: TieredCluster, text: string): boolean => tiered.warnings.some((line) => line.includes(text));
 const diskOf = (tiered: TieredCluster, id: number) => tiered.simulation.storages.get(id)!.openForProcess();
 
 /** Stops a broker cleanly, changes its disk, and starts it again. */
@@ -108,7 +107,7 @@ test('serves and deletes neither branch if nothing shows which one is its own', 
   await tiered.untilRemote(17, 2);
   const [{ directory }, { stored }] = [tiered.log(2), tiered];
   await whileDown(tiered, 2, (disk) => DAMAGES.damaged(disk, `${directory}/leader-epoch-checkpoint`));
-  await tiered.until(() => hasWarned(tiered, 'the store has several histories'));
+  await tiered.until(() => tiered.hasWarned('the store has several histories'));
   assert.equal((await tiered.fetch(10, { maxWaitMs: 1000 })).errorCode, ErrorCode.KAFKA_STORAGE_ERROR);
   assert.deepEqual([await tiered.offsets(EARLIEST), tiered.stored], [[0], stored]);
 });
@@ -119,7 +118,7 @@ test('keeps its log start offset and its objects after the metadata is lost, and
   await tiered.untilRemote(10);
   const logs = metadataLogs(tiered);
   await whileDown(tiered, 1, (disk) => Promise.all(logs.map(({ directory }) => disk.remove(directory))));
-  await tiered.until(() => hasWarned(tiered, 'run skarab rebuild-tiered'));
+  await tiered.until(() => tiered.hasWarned('run skarab rebuild-tiered'));
   await tiered.produce(PER_SEGMENT);
   await tiered.untilRemote(15);
   await tiered.simulation.pass(1000);
@@ -156,7 +155,7 @@ test('relies on no segment of a snapshot if later metadata was deleted unread', 
   await tiered.untilRemote(10);
   for (const log of metadataLogs(tiered)) log.maybeIncrementLogStartOffset(log.highWatermark);
   await whileDown(tiered, 1, (disk) => disk.replaceFile(path, snapshot));
-  await tiered.until(() => hasWarned(tiered, 'run skarab rebuild-tiered'));
+  await tiered.until(() => tiered.hasWarned('run skarab rebuild-tiered'));
   assert.deepEqual([tiered.segments(), await tiered.offsets(EARLIEST), tiered.stored.length], [[], [0], 2]);
 });
 
@@ -197,7 +196,7 @@ test('continues after its remote segments as a sole replica that has lost its di
   );
 
   tiered.store.script = () => undefined;
-  await tiered.until(() => hasWarned(tiered, 'an empty or outdated log continues after its remote segments'));
+  await tiered.until(() => tiered.hasWarned('an empty or outdated log continues after its remote segments'));
   assert.deepEqual(await tiered.offsets(EARLIEST, LATEST), [0, 10]);
   await tiered.produce(PER_SEGMENT + 1);
   await tiered.untilRemote(15);
@@ -269,7 +268,7 @@ test('stays closed as an empty leader while the store has segments that the meta
   await tiered.untilRemote(5);
   const logs = [tiered.log(), ...metadataLogs(tiered)];
   await whileDown(tiered, 1, (disk) => Promise.all(logs.map(({ directory }) => disk.remove(directory))));
-  await tiered.until(() => hasWarned(tiered, 'run skarab rebuild-tiered'));
+  await tiered.until(() => tiered.hasWarned('run skarab rebuild-tiered'));
   assert.equal((await tiered.run(tiered.send([valueAt(0)]))).errorCode, ErrorCode.KAFKA_STORAGE_ERROR);
 });
 
@@ -291,7 +290,7 @@ test('copies nothing to a store that lacks the earlier segments, such as an empt
   objects.clear();
   for (const partition of [0, 1]) await tiered.produce(PER_SEGMENT, { partition });
   await tiered.simulation.pass(1000);
-  assert.deepEqual([objects.size, tiered.log().localStartOffset, hasWarned(tiered, 'Check its mount')], [0, 5, true]);
+  assert.deepEqual([objects.size, tiered.log().localStartOffset, tiered.hasWarned('Check its mount')], [0, 5, true]);
   for (const [key, object] of mounted) objects.set(key, object);
   await tiered.untilRemote(10);
   assert.deepEqual(await tiered.consume(), valuesUpTo(10));
@@ -305,7 +304,7 @@ test('keeps the local segments of finished copies while the store lacks them', a
   const mounted = [...objects];
   objects.clear();
   await tiered.produce(PER_SEGMENT);
-  await tiered.until(() => hasWarned(tiered, 'Check its mount'));
+  await tiered.until(() => tiered.hasWarned('Check its mount'));
   await tiered.alter({ 'local.retention.bytes': '1' });
   await tiered.simulation.pass(1000);
   assert.equal(tiered.log().localStartOffset, 0);
@@ -328,7 +327,7 @@ for (const [what, size] of [
       disk.replaceFile(path, bytes.subarray(0, bytes.length - size));
       tiered.store.script = () => undefined;
     });
-    await tiered.until(() => hasWarned(tiered, 'The segment at offset 0 is damaged'));
+    await tiered.until(() => tiered.hasWarned('The segment at offset 0 is damaged'));
     assert.equal(tiered.log().localStartOffset, 0);
   });
 }
@@ -399,7 +398,7 @@ test('reports no failure of the store after one failed request at the start, and
   });
   await tiered.until(() => deletions === 2);
   await tiered.simulation.pass(100);
-  assert.deepEqual([tiered.store.memory.objects.size, hasWarned(tiered, 'does not work')], [0, false]);
+  assert.deepEqual([tiered.store.memory.objects.size, tiered.hasWarned('does not work')], [0, false]);
 });
 
 test('keeps fresh remote records with remote.log.copy.disable although a later local segment has expired', async (t) => {

@@ -94,6 +94,10 @@ export class TieredCluster {
     return [...this.store.memory.objects.keys()].filter((key) => key.endsWith('.log')).sort();
   }
 
+  hasWarned(text: string): boolean {
+    return this.warnings.some((line) => line.includes(text));
+  }
+
   log(id = this.leader, partition = 0) {
     return this.cluster.broker(id).server.replicas.get(TOPIC, partition)!.log;
   }
@@ -219,7 +223,7 @@ export class TieredCluster {
   async reassign(replicas: number[]): Promise<void> {
     const topics = [{ name: TOPIC, partitions: [{ partitionIndex: 0, replicas }] }];
     await this.call(alterPartitionReassignmentsApi, newAlterPartitionReassignmentsRequest({ topics }));
-    await this.until(() => String(this.cluster.registration(TOPIC, 0)!.isr.toSorted()) === String(replicas));
+    await this.until(() => String(this.cluster.registration(TOPIC, 0)!.isr.toSorted()) === String(replicas.toSorted()));
     await this.until(() => this.cluster.broker(this.leader).server.replicas.get(TOPIC, 0)?.isLeader === true);
   }
 

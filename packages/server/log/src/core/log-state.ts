@@ -76,8 +76,8 @@ export class LogState {
   logStartOffset = 0;
   /** The local records up to this offset are also in remote storage; -1 if none is. */
   highestRemoteOffset: number | 'unknown' = 'unknown';
-  /** True while the store is known to lack segments that were copied to it. The local ones may be the only copy. */
-  isStoreInDoubt = false;
+  /** Local retention deletes the segments below this offset as soon as the store has confirmed their copies. */
+  dueOffset = 0;
   /** If tiering was disabled since the log was loaded: the offset after the remote records that this has deleted. */
   disabledRemoteEnd = 0;
   /** The segment at this offset and its producer snapshot survive a power loss. The recovery point does not say that of a segment that begins there. */

@@ -14,6 +14,7 @@ const config = {
   localRetentionMs: -1,
   segmentBytes: 200,
 };
+const CONFIRMED = Number.POSITIVE_INFINITY;
 const epochs = [
   { epoch: 0, startOffset: 0 },
   { epoch: 3, startOffset: 7 },
@@ -33,12 +34,21 @@ test('deletes a local segment only once it is copied and the next segment is dur
   completeFlush(log.state, planFlush(log.state)!);
   appendValues(fixture, log, ['v2']);
   log.tier.highestRemoteOffset = 1;
-  assert.deepEqual([log.segmentBaseOffsets, log.recoveryPoint, log.deleteOldSegments()], [[0, 2], 2, 0]);
+  assert.deepEqual([log.segmentBaseOffsets, log.recoveryPoint, log.deleteOldSegments(CONFIRMED)], [[0, 2], 2, 0]);
   await new Promise((resolve) => log.flush(resolve));
   log.tier.highestRemoteOffset = 0;
-  assert.equal(log.deleteOldSegments(), 0);
+  assert.equal(log.deleteOldSegments(CONFIRMED), 0);
   log.tier.highestRemoteOffset = 1;
-  assert.deepEqual([log.deleteOldSegments(), log.logStartOffset, log.localStartOffset], [1, 0, 2]);
+  assert.deepEqual([log.deleteOldSegments(CONFIRMED), log.logStartOffset, log.localStartOffset], [1, 0, 2]);
+});
+
+test('deletes only the local segments that the store has confirmed, and asks for 100 at a time', async () => {
+  const { log } = tieredLog(211);
+  log.tier.highestRemoteOffset = 209;
+  await new Promise((resolve) => log.flush(resolve));
+  assert.deepEqual([log.deleteOldSegments(), log.tier.dueOffset], [0, 200]);
+  assert.deepEqual([log.deleteOldSegments(5), log.localStartOffset, log.tier.dueOffset], [2, 4, 204]);
+  assert.equal(log.deleteOldSegments(), 0);
 });
 
 test('syncs the producer snapshots of all segments that were rolled since the last flush', async () => {
@@ -92,9 +102,9 @@ test('writes a missing producer snapshot again before it copies or deletes the s
   assert.deepEqual(producersIn(files.producerSnapshot), [0, 1, 2, 3]);
   await new Promise((resolve) => log.flush(resolve));
   snapshots.delete(2);
-  assert.deepEqual([log.deleteOldSegments(), producersIn(snapshots.readIntact(2))], [0, [0, 1]]);
+  assert.deepEqual([log.deleteOldSegments(CONFIRMED), producersIn(snapshots.readIntact(2))], [0, [0, 1]]);
   await new Promise((resolve) => log.flush(resolve));
-  assert.equal(log.deleteOldSegments(), 1);
+  assert.equal(log.deleteOldSegments(CONFIRMED), 1);
 });
 
 test('syncs the producer snapshots that recovery has written', () => {

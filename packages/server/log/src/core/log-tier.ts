@@ -8,9 +8,12 @@ import { FileSlice } from '@skarab/storage';
 import { encodeEpochs } from './checkpoint-text.ts';
 import type { EntryFile } from './entry-file.ts';
 import type { EpochEntry } from './leader-epochs.ts';
+import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
 import { snapshotAt } from './producer-rebuild.ts';
 import { collectAborted } from './reading.ts';
+import { inspectSegment, type SegmentContent } from './segment-content.ts';
+import type { Steps } from './steps.ts';
 import type { AbortedTxn } from './transaction-index.ts';
 import { hasVerifiedTimestamps } from './verified-timestamps.ts';
 
@@ -58,9 +61,10 @@ export class LogTier {
     this.#state.highestRemoteOffset = offset;
   }
 
-  /** See `LogState`. */
-  set isStoreInDoubt(isInDoubt: boolean) {
-    this.#state.isStoreInDoubt = isInDoubt;
+  /** See `LogState`. `deleteOldSegments` takes the confirmation. */
+  get dueOffset(): number {
+    const { isClosed, config, dueOffset } = this.#state;
+    return isClosed || !config.copiesToRemote ? 0 : dueOffset;
   }
 
   /** See `LogState`. */
@@ -95,6 +99,23 @@ export class LogTier {
   }
 
   /**
+   * Returns the exact size in bytes of the local batches that end in [from, to).
+   *
+   * Errors: `StorageError`, `CorruptDataError`.
+   */
+  sizeBetween(from: number, to: number): number {
+    const { segments, writtenEndOffset } = this.#state;
+    const positionIn = (segment: LogSegment, offset: number): number => {
+      if (offset <= segment.baseOffset) return 0;
+      const isInside = offset < (segments.higher(segment.baseOffset)?.baseOffset ?? writtenEndOffset);
+      return (isInside ? segment.findBatch(offset)?.position : undefined) ?? segment.size;
+    };
+    return this.#state.onStorage(() =>
+      segments.range(from, to).reduce((sum, segment) => sum + positionIn(segment, to) - positionIn(segment, from), 0),
+    );
+  }
+
+  /**
    * Returns whether the log can tell where an epoch ends. After the loss of its checkpoint, it knows only the epochs
    * of its local records, until `restoreEpochs` has added the earlier ones.
    */
@@ -116,10 +137,10 @@ export class LogTier {
     return this.#state.segments.all().reduce((max, { maxTimestamp }) => Math.max(max, maxTimestamp.timestamp), -1);
   }
 
-  /** Returns the next segment to copy: a closed one without undecided transactions. Errors: `StorageError`. */
-  nextToCopy(): ClosedSegment | undefined {
+  /** Returns the segment with this local offset, if it is closed and has no undecided transactions. Errors: `StorageError`. */
+  nextToCopy(offset = this.pendingOffset): ClosedSegment | undefined {
     const { segments, epochs, lastStableOffset } = this.#state;
-    const segment = segments.floor(this.pendingOffset)!;
+    const segment = segments.floor(offset)!;
     const startOffset = segment.baseOffset;
     const nextOffset = segments.higher(startOffset)?.baseOffset;
     if (nextOffset === undefined || nextOffset > lastStableOffset) return undefined;
@@ -136,6 +157,11 @@ export class LogTier {
       epochs: firstEpoch === null ? later : [{ epoch: firstEpoch, startOffset }, ...later],
       hasAborts: segment.txnIndex.entries.count > 0,
     }));
+  }
+
+  /** Reads all batches of the segment that `nextToCopy` has just returned. Errors: see `inspectSegment`. */
+  inspect({ startOffset }: ClosedSegment, onBatch: () => void): Steps<SegmentContent> {
+    return inspectSegment(this.#state.segments.get(startOffset)!, onBatch);
   }
 
   /** Opens the segment that `nextToCopy` has just returned. Errors: `StorageError`. */

@@ -272,9 +272,12 @@ export class PartitionLog {
     this.state.onStorage(() => roll(this.state));
   }
 
-  /** Deletes segments according to retention; returns their number. Errors: `StorageError`. */
-  deleteOldSegments(): number {
-    const count = this.state.onStorage(() => deleteOldSegments(this.state));
+  /**
+   * Deletes segments according to retention; returns their number. Local retention of a tiered log stops at
+   * `confirmedOffset`, below which the store has just shown that it has all records. Errors: `StorageError`.
+   */
+  deleteOldSegments(confirmedOffset = 0): number {
+    const count = this.state.onStorage(() => deleteOldSegments(this.state, confirmedOffset));
     if (count > 0) this.#onFuture((future) => future.followStart(this));
     return count;
   }

@@ -2,8 +2,8 @@
  * Deletes old segments: those before the log start offset, in excess of `retention.bytes`, or older than `retention.ms`.
  *
  * Never deletes records above the high watermark, nor an empty last segment. A log that copies to remote storage applies `local.retention.*`
- * instead, deletes only segments that have been copied, and keeps its log start offset. Source: org.apache.kafka.storage.internals.log.UnifiedLog
- * (deleteOldSegments).
+ * instead, deletes only segments whose copies the store has just confirmed, and keeps its log start offset.
+ * Source: org.apache.kafka.storage.internals.log.UnifiedLog (deleteOldSegments).
  */
 import { ErrorCode } from '@skarab/protocol';
 import type { LogSegment } from './log-segment.ts';
@@ -15,8 +15,12 @@ import { hasVerifiedTimestamps } from './verified-timestamps.ts';
 /** The reason for a deletion, as logged. */
 type Reason = 'log start offset' | 'retention size' | 'retention time';
 
+/** The store confirms at most this many segments at a time, so that its evidence is recent. */
+const MAX_DUE_SEGMENTS = 100;
+
 /** Deletes the segments that the configuration no longer retains; returns their number. */
-export function deleteOldSegments(state: LogState): number {
+export function deleteOldSegments(state: LogState, confirmedOffset: number): number {
+  state.dueOffset = 0;
   const deleted = deleteBeforeLogStart(state);
   // A future log has no retention of its own: it follows the start offset of the current log.
   const { config } = state;
@@ -26,7 +30,8 @@ export function deleteOldSegments(state: LogState): number {
     : [config.retentionBytes, config.retentionMs];
   // Without copying, a deletion raises the log start offset. The age of a local segment says nothing about the remote ones.
   const passesRemote = !config.copiesToRemote && state.localStartOffset > state.logStartOffset;
-  return deleted + deleteBeyondSize(state, bytes) + (passesRemote ? 0 : deleteOlder(state, ms));
+  const bySize = deleteBeyondSize(state, bytes, confirmedOffset);
+  return deleted + bySize + (passesRemote ? 0 : deleteOlder(state, ms, confirmedOffset));
 }
 
 /** Removes the remote records from a log whose tiering is being disabled. */
@@ -54,21 +59,22 @@ function deleteBeforeLogStart(state: LogState): number {
   return deleteWhile(
     state,
     'log start offset',
+    state.logStartOffset,
     (_segment, next) => next !== undefined && next.baseOffset <= state.logStartOffset,
   );
 }
 
-function deleteBeyondSize(state: LogState, retentionBytes: number): number {
+function deleteBeyondSize(state: LogState, retentionBytes: number, confirmedOffset: number): number {
   let excess = state.segments.sizeInBytes - retentionBytes;
   if (retentionBytes < 0 || excess < 0) return 0;
-  return deleteWhile(state, 'retention size', (segment) => {
+  return deleteWhile(state, 'retention size', confirmedOffset, (segment) => {
     if (excess - segment.size < 0) return false;
     excess -= segment.size;
     return true;
   });
 }
 
-function deleteOlder(state: LogState, retentionMs: number): number {
+function deleteOlder(state: LogState, retentionMs: number, confirmedOffset: number): number {
   if (retentionMs < 0) return 0;
   const nowMs = state.environment.clock.nowMs();
   // One timestamp in the future would keep all later segments on disk, although they are in remote storage (KAFKA-20609).
@@ -78,12 +84,13 @@ function deleteOlder(state: LogState, retentionMs: number): number {
   // The verification may find a later timestamp.
   const isDeletable = (segment: LogSegment): boolean =>
     isExpired(segment) && hasVerifiedTimestamps(state, segment) && isExpired(segment);
-  return deleteWhile(state, 'retention time', isDeletable);
+  return deleteWhile(state, 'retention time', confirmedOffset, isDeletable);
 }
 
 function deleteWhile(
   state: LogState,
   reason: Reason,
+  confirmedOffset: number,
   isDeletable: (segment: LogSegment, next: LogSegment | undefined) => boolean,
 ): number {
   const all = state.segments.all();
@@ -95,17 +102,18 @@ function deleteWhile(
     if (state.highWatermark < endOffset || !isDeletable(segment, next)) break;
     if (next === undefined && segment.size === 0) break;
     if (state.config.copiesToRemote && !isSafeInRemote(state, endOffset, next === undefined)) break;
-    deletable.push(segment);
+    if (!state.config.copiesToRemote || endOffset <= confirmedOffset) deletable.push(segment);
+    else state.dueOffset = Math.max(state.dueOffset, endOffset);
+    if (index + 1 - deletable.length >= MAX_DUE_SEGMENTS) break;
   }
   return deletable.length > 0 && deleteSegments(state, deletable, reason) ? deletable.length : 0;
 }
 
-/** Returns whether the local segment that ends at `endOffset` is needless. If it is not, takes the next step towards that. */
+/** Returns whether the local segment that ends at `endOffset` is needless according to the metadata. If it is not, takes the next step towards that. */
 function isSafeInRemote(state: LogState, endOffset: number, isActive: boolean): boolean {
   // Only closed segments are copied.
   if (isActive) roll(state);
   if (isActive || endOffset > state.pendingUploadOffset) return false;
-  if (state.isStoreInDoubt && endOffset > state.logStartOffset) return false;
   // Without durable epochs and producers after it, a power loss would leave a log that knows nothing of its remote records.
   if (endOffset > state.logStartOffset) snapshotAt(state, endOffset);
   if (state.snapshots.unsynced.has(endOffset)) state.durableBaseOffset = 0;

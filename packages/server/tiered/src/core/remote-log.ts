@@ -14,6 +14,7 @@
  * ```
  * Source: RemoteLogManager (isRemoteSegmentWithinLeaderEpochs, findHighestRemoteOffset, findLogStartOffset).
  */
+import type { Uuid } from '@skarab/base';
 import type { EpochEntry } from '@skarab/log';
 import type { RemoteSegment } from './remote-segment.ts';
 import type { SegmentTable } from './segment-table.ts';
@@ -80,6 +81,23 @@ export class RemoteLog {
   /** Returns whether finished segments have all records of the log in [from, to). */
   covers(from: number, to: number): boolean {
     return from >= to || this.piecesFrom(from).some(({ nextOffset }) => nextOffset >= to);
+  }
+
+  /** Returns the offset, at most `to`, up to which copies by brokers have all records from `from` on. */
+  copiedUntil(from: number, to: number, ignored?: { has(id: Uuid): boolean }): number {
+    let reached = from;
+    for (let before = -1; reached < to && reached > before; )
+      [before, reached] = [reached, this.#copiedEnd(reached, ignored)];
+    return Math.min(reached, to);
+  }
+
+  /** Returns the copies by brokers that have records of the log in [from, to), in the order of their start offsets. */
+  copiesOf(from: number, to: number): RemoteSegment[] {
+    const { table } = this;
+    const found = table.containing(from).reverse();
+    for (let at = table.startAbove(from); at !== undefined && at < to; at = table.startAbove(at))
+      found.push(...table.containing(at).filter(({ startOffset }) => startOffset === at));
+    return found.filter((one) => one.isRebuilt !== true && this.validEnd(one) > Math.max(from, one.startOffset));
   }
 
   /** Returns the piece that starts at `offset` and reaches furthest; undefined if no segment has that offset. */
@@ -149,8 +167,8 @@ export class RemoteLog {
   }
 
   /** Returns the offset up to which one segment that a broker has copied has the records from `offset` on. */
-  #copiedEnd(offset: number): number {
-    const copied = this.table.containing(offset).filter(({ isRebuilt }) => isRebuilt !== true);
+  #copiedEnd(offset: number, ignored?: { has(id: Uuid): boolean }): number {
+    const copied = this.table.containing(offset).filter(({ id, isRebuilt }) => isRebuilt !== true && !ignored?.has(id));
     return Math.max(offset, ...copied.map((segment) => this.validEnd(segment)));
   }
 }

@@ -47,6 +47,7 @@ const LEADER: Leader = {
   leaderEpoch: 2,
   isNew: false,
   highestRemoteOffset: 29,
+  faulty: new Set(),
   failed: new Set(),
   isBeingCopied: () => false,
 };

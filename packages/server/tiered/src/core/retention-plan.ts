@@ -28,6 +28,8 @@ export interface Leader {
   readonly highestRemoteOffset: number;
   /** The copies of this leader that have failed for certain. */
   readonly failed: ReadonlySet<Uuid>;
+  /** The finished copies that the store has lost, or that lack records of the log. */
+  readonly faulty: { has(id: Uuid): boolean };
   readonly isBeingCopied: (id: Uuid) => boolean;
 }
 
@@ -101,10 +103,11 @@ function isGarbage(segment: RemoteSegment, remote: RemoteLog, log: RetainedLog, 
   if (leader.isBeingCopied(id) || epochs.some(({ epoch }) => epoch > leader.leaderEpoch)) return false;
   if (state === SegmentState.COPY_STARTED && leader.isNew) return false;
   if (nextOffset <= log.logStartOffset) return true;
+  const from = Math.max(startOffset, log.logStartOffset);
+  // Readers may choose a faulty copy for as long as the metadata has it. But it may be restored, so it needs a replacement.
+  if (leader.faulty.has(id) && remote.copiedUntil(from, nextOffset, leader.faulty) === nextOffset) return true;
   // A former leader may still finish its copy, and followers would then rely on it. So it goes only when other segments have its records.
-  const isReplaced = (): boolean =>
-    nextOffset <= leader.highestRemoteOffset + 1 &&
-    remote.covers(Math.max(startOffset, log.logStartOffset), nextOffset);
+  const isReplaced = (): boolean => nextOffset <= leader.highestRemoteOffset + 1 && remote.covers(from, nextOffset);
   if (state === SegmentState.COPY_STARTED && isReplaced()) return true;
   // Lost records stay until they expire, because another unclean election may bring back the replica that had them.
   return log.config.delete && isExpired(segment, log) && remote.hasLost(segment);

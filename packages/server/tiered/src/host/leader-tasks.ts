@@ -4,8 +4,9 @@
  * Source: RemoteLogManager.RLMCopyTask, RLMExpirationTask.
  */
 import { finishInTurns, randomUuid, type Uuid } from '@skarab/base';
+import type { ClosedSegment } from '@skarab/log';
 import type { RemoteLog } from '../core/remote-log.ts';
-import { SegmentState } from '../core/remote-segment.ts';
+import { type RemoteSegment, SegmentState } from '../core/remote-segment.ts';
 import { garbageOf, type RetainedLog, retainedFrom } from '../core/retention-plan.ts';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
 import { repeat } from './repeated-task.ts';
@@ -15,6 +16,8 @@ interface LedPartition {
   readonly replica: TieredReplica;
   /** Undefined until the metadata has been read. */
   readonly remote: RemoteLog | undefined;
+  /** The finished copies that local retention has found faulty. */
+  readonly faulty: ReadonlyMap<Uuid, RemoteSegment>;
   /** Brings the offsets of the replica's log up to date with the metadata. */
   refresh(): void;
 }
@@ -59,8 +62,6 @@ export class LeaderTasks {
 
   stop(): void {
     this.#stopping.abort();
-    // Only a leader's next copy could end the doubt.
-    this.#partition.replica.log.tier.isStoreInDoubt = false;
     this.#transfers.settle([...this.#failed.values()]);
   }
 
@@ -88,7 +89,7 @@ export class LeaderTasks {
     const { log, topic, topicId, index: partition } = replica;
     if (remote === undefined || !this.#isCurrent || !log.config.copiesToRemote) return false;
     this.#partition.refresh();
-    const closed = log.tier.nextToCopy();
+    const closed = log.tier.nextToCopy() ?? this.#nextToReplace(remote);
     if (closed === undefined) return false;
     const { random, counts, logger } = this.#environment;
     const { signal } = this.#stopping;
@@ -98,7 +99,7 @@ export class LeaderTasks {
     const attempt: CopyAttempt = { segment, phase: 'starting' };
     this.#copying = id;
     try {
-      await this.#transfers.copy(attempt, log, signal);
+      await this.#transfers.copy(attempt, replica, signal);
     } catch (error) {
       if (!signal.aborted) counts.add(topic, 'copyErrors');
       this.#giveUp(attempt);
@@ -109,7 +110,17 @@ export class LeaderTasks {
     const { startOffset, nextOffset, size } = closed;
     logger.info({ topic, partition, startOffset, nextOffset, size }, 'copied a segment to remote storage');
     // A segment that does not count for this log would otherwise be copied again at once, for ever.
-    return log.tier.pendingOffset >= nextOffset;
+    return log.tier.pendingOffset >= nextOffset && this.#nextToReplace(remote)?.startOffset !== startOffset;
+  }
+
+  /** Returns the first local segment with records that only faulty copies have. */
+  #nextToReplace(remote: RemoteLog): ClosedSegment | undefined {
+    const { faulty, replica } = this.#partition;
+    for (const { startOffset, nextOffset } of faulty.values()) {
+      const offset = remote.copiedUntil(Math.max(startOffset, replica.log.localStartOffset), nextOffset, faulty);
+      if (offset < nextOffset) return replica.log.tier.nextToCopy(offset);
+    }
+    return undefined;
   }
 
   #giveUp(attempt: CopyAttempt): void {
@@ -140,6 +151,7 @@ export class LeaderTasks {
       isNew: startMs - this.#sinceMs < store.timeoutMs,
       highestRemoteOffset: remote.highestOffset,
       failed: new Set(this.#failed.keys()),
+      faulty: this.#partition.faulty,
       isBeingCopied: (id: Uuid) => id === this.#copying,
     };
     const { segments, count, bytes, storedBytes } = await finishInTurns(garbageOf(remote, log, leader), clock);

@@ -9,6 +9,7 @@ import type { ErrorCode } from '@skarab/protocol';
 import { keyOf, type RemoteSegment, type TopicIdPartition } from '../core/remote-segment.ts';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
 import { DeletedTopics } from './deleted-topics.ts';
+import { LocalRetention } from './local-retention.ts';
 import { LogRepair } from './log-repair.ts';
 import { MetadataTopic, type MetadataTopicOptions } from './metadata-topic.ts';
 import { type PendingRead, PreparedReads, type ReadyRead, type RemoteReadRequest } from './prepared-reads.ts';
@@ -27,6 +28,7 @@ export class RemoteLogManager {
   readonly #reader: RemoteReader;
   readonly #deletedTopics: DeletedTopics;
   readonly #repair: LogRepair;
+  readonly #retention: LocalRetention;
   readonly #partitions = new Map<string, TieredPartition>();
   readonly #searches = new ConcurrencyLimit(1);
 
@@ -36,6 +38,7 @@ export class RemoteLogManager {
     this.#reader = new RemoteReader(environment.store, environment.clock);
     this.transfers = new SegmentTransfers(environment, this.#metadata);
     this.#repair = new LogRepair(environment);
+    this.#retention = new LocalRetention(environment, this.#reader, this.transfers.copies);
     this.reads = new PreparedReads(environment);
     this.#deletedTopics = new DeletedTopics(environment, this.#metadata, this.transfers);
     this.onConfigChanged();
@@ -50,11 +53,17 @@ export class RemoteLogManager {
     return [...this.partitions].filter(({ replica }) => replica.isLeader);
   }
 
+  /** The number of replicas whose local retention waits for the store. */
+  get blockedCount(): number {
+    return [...this.partitions].filter(({ isBlocked }) => isBlocked).length;
+  }
+
   /** Starts the periodic tasks. `setReplicas` must follow. */
   start(): void {
     const { clock, signal } = this.#environment;
     this.#deletedTopics.start();
     // The log of a follower may reach the end of a segment only after it has read that segment's metadata.
+    // This also finds the segments that local retention has found due.
     const run = () => mapSliced(clock, this.partitions, (partition) => partition.refresh()).then(() => false);
     void repeat(this.#environment, signal, { failure: 'cannot update the offsets of tiered logs', fields: {}, run });
   }
@@ -66,6 +75,7 @@ export class RemoteLogManager {
       metadata: this.#metadata,
       transfers: this.transfers,
       repair: this.#repair,
+      retention: this.#retention,
     };
     this.#metadata.onClusterChanged();
     this.#deletedTopics.onClusterChanged();

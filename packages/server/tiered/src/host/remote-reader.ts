@@ -46,6 +46,7 @@ interface Batches {
 }
 
 const SEARCH_BYTES = 256 * 1024;
+const LOOKUP_BYTES = 16 * 1024;
 /** The number of readers that can go on where they stopped, without the offset index. */
 const MAX_CURSORS = 4096;
 
@@ -126,6 +127,24 @@ export class RemoteReader {
       );
     }
     return largest;
+  }
+
+  /** Returns the exact size in bytes of the batches of a segment that end in [from, to). Errors: `KafkaError`. */
+  async sizeBetween(segment: RemoteSegment, from: number, to: number): Promise<number> {
+    const positionOf = async (offset: number): Promise<number> =>
+      offset <= segment.startOffset ? 0 : ((await this.#batchesAt(segment, offset))?.position ?? segment.size);
+    return (await positionOf(to)) - (await positionOf(from));
+  }
+
+  /** Returns the batch that contains `offset` or else the next one, and perhaps some more; undefined if there is none. */
+  async #batchesAt(segment: RemoteSegment, offset: number): Promise<Batches | undefined> {
+    const { nextOffset } = segment;
+    if (offset >= nextOffset) return undefined;
+    return this.#batches(
+      { segment, startOffset: offset, nextOffset },
+      nextOffset,
+      Buffer.allocUnsafeSlow(LOOKUP_BYTES),
+    );
   }
 
   /** Returns the largest timestamp in a piece by reading all of it. */

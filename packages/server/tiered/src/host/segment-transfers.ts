@@ -7,13 +7,12 @@
  * ```
  * Source: RemoteLogManager (copyLogSegment, deleteRemoteLogSegment).
  */
-import { ConcurrencyLimit, CorruptDataError, readBytes, StateError, sleep } from '@skarab/base';
-import type { PartitionLog } from '@skarab/log';
+import { ConcurrencyLimit, readBytes, StateError, sleep } from '@skarab/base';
+import { type PartitionLog, runSteps } from '@skarab/log';
 import { type RemoteSegment, SegmentState, type TopicIdPartition } from '../core/remote-segment.ts';
-import type { TieringEnvironment } from '../ports.ts';
+import type { TieredReplica, TieringEnvironment } from '../ports.ts';
 import type { MetadataTopic } from './metadata-topic.ts';
 import { repeat } from './repeated-task.ts';
-import { checkBatches } from './segment-check.ts';
 
 const QUOTA_CHECK_MS = 50;
 /** The number of other partitions whose segments may show that the store is the right one. */
@@ -50,9 +49,9 @@ export class SegmentTransfers {
   }
 
   /** Copies the segment that `nextToCopy` of the log has just returned. Errors: those of the disk, the store and the metadata topic. */
-  async copy(attempt: CopyAttempt, log: PartitionLog, signal: AbortSignal): Promise<void> {
+  async copy(attempt: CopyAttempt, replica: TieredReplica, signal: AbortSignal): Promise<void> {
     const { counts, config } = this.#environment;
-    const { segment } = attempt;
+    const [{ segment }, { log }] = [attempt, replica];
     const { version } = log.tier;
     const requireUnchanged = (): void => {
       signal.throwIfAborted();
@@ -60,10 +59,10 @@ export class SegmentTransfers {
     };
 
     // A copy has no slot while it waits for the metadata topic, or one partition of that topic would stop all copies.
-    await this.copies.run(() => this.#requireOwnStore(segment, log, signal));
+    await this.copies.run(() => this.#requireOwnStore(segment, signal));
     await this.copies.run(async () => {
       requireUnchanged();
-      await this.#requireIntact(segment, log, signal);
+      await this.#requireIntact(segment, replica, requireUnchanged);
     });
     requireUnchanged();
     await this.#metadata.append([segment], signal);
@@ -156,28 +155,27 @@ export class SegmentTransfers {
    * An empty mount point or a wrong prefix accepts objects too, and the local segment would then be deleted for a copy that
    * is gone once the mistake is corrected. Errors: `StateError` if the store has none of the segments that it should have.
    */
-  async #requireOwnStore(at: TopicIdPartition, { tier }: PartitionLog, signal: AbortSignal): Promise<void> {
+  async #requireOwnStore(at: TopicIdPartition, signal: AbortSignal): Promise<void> {
     const { store } = this.#environment;
     const keys: string[] = [];
-    let isOwn = true;
     for (const segment of this.#witnesses(at)) {
       keys.push(store.keysOf(segment)[0]!);
-      isOwn = await store.has(keys.at(-1)!, signal);
-      if (isOwn) break;
+      if (await store.has(keys.at(-1)!, signal)) return;
     }
-    signal.throwIfAborted();
-    tier.isStoreInDoubt = !isOwn;
-    if (isOwn) return;
+    if (keys.length === 0) return;
     throw new StateError(
       `The store lacks ${keys[0]} and other segments that were copied to it. Check its mount, bucket and prefix. ` +
         'If the objects are lost, skip their records with kafka-delete-records.sh',
     );
   }
 
-  /** Yields the last segment of a partition, and then the newest ones of other partitions. */
+  /** Yields the last and the first segment of a partition, and then the newest ones of other partitions. */
   *#witnesses(at: TopicIdPartition): Generator<RemoteSegment> {
-    const own = this.#metadata.partitionFor(at)?.state.tableOf(at).lastFinished;
+    const table = this.#metadata.partitionFor(at)?.state.tableOf(at);
+    const own = table?.lastFinished;
     if (own !== undefined) yield own;
+    const first = table?.all().find(({ state }) => state === SegmentState.COPY_FINISHED);
+    if (first !== undefined && first.id !== own?.id) yield first;
     const others = Iterator.from(this.#metadata.ready)
       .flatMap(({ state }) => state.tables())
       .map(({ lastFinished }) => lastFinished)
@@ -186,25 +184,33 @@ export class SegmentTransfers {
     yield* [...others.take(WITNESS_CANDIDATES)].sort((a, b) => b.maxTimestamp - a.maxTimestamp).slice(0, WITNESSES);
   }
 
-  async #requireIntact(segment: RemoteSegment, log: PartitionLog, signal: AbortSignal): Promise<void> {
-    const files = filesOf(segment, log);
-    try {
-      await checkBatches(files.log, this.#environment.clock, signal);
-    } catch (error) {
-      if (!(error instanceof CorruptDataError)) throw error;
-      throw new StateError(
-        `The segment at offset ${segment.startOffset} is damaged (${error.message}). ` +
-          'Make another replica the leader, or skip its records with kafka-delete-records.sh',
-      );
-    } finally {
-      for (const file of [files.log, files.offsetIndex, files.timeIndex, files.txnIndex]) file.release();
-    }
+  /**
+   * The other replicas may have what this one has lost. The check precedes the upload, because each retry would otherwise
+   * send the segment again, and add records to the metadata topic. Errors: `StateError`, and those of `requireUnchanged`.
+   */
+  async #requireIntact(segment: RemoteSegment, replica: TieredReplica, requireUnchanged: () => void): Promise<void> {
+    const { cluster, logger } = this.#environment;
+    const { topic, partition, startOffset } = segment;
+    requireLocal(segment, replica.log);
+    const { intactSize, nextOffset, isDense } = await runSteps(replica.log.tier.inspect(segment, requireUnchanged));
+    const advice = 'Make another replica the leader, or skip its records with kafka-delete-records.sh';
+    if (intactSize < segment.size)
+      throw new StateError(`The segment at offset ${startOffset} is damaged at position ${intactSize}. ${advice}`);
+
+    // A file that was cut between two batches, or the loss of the next file, leaves a gap at the end and no other.
+    const mayBeCompacted = !isDense || segment.nextOffset <= (cluster.cleanedOffset(replica) ?? 0);
+    if (nextOffset >= segment.nextOffset || mayBeCompacted) return;
+    const gap = `lacks the offsets ${nextOffset} to ${segment.nextOffset - 1}, and compaction does not explain that`;
+    if (replica.registration.replicas.length > 1)
+      throw new StateError(`The segment at offset ${startOffset} ${gap}. ${advice}`);
+    logger.warn({ topic, partition, startOffset }, `a segment ${gap}; it is copied, because no other replica has them`);
   }
 
   /** Returns the custom metadata. */
   async #store(segment: RemoteSegment, log: PartitionLog, signal: AbortSignal): Promise<Uint8Array | null> {
     const { store, counts } = this.#environment;
-    const files = filesOf(segment, log);
+    requireLocal(segment, log);
+    const files = log.tier.open(segment);
     try {
       const [offset, timestamp, transaction] = await Promise.all([
         readBytes(files.offsetIndex),
@@ -238,8 +244,7 @@ export class SegmentTransfers {
   }
 }
 
-function filesOf(segment: RemoteSegment, log: PartitionLog): ReturnType<PartitionLog['tier']['open']> {
+function requireLocal(segment: RemoteSegment, log: PartitionLog): void {
   if (!log.segmentBaseOffsets.includes(segment.startOffset))
     throw new StateError('The segment was deleted before its copy');
-  return log.tier.open(segment);
 }

@@ -1,8 +1,10 @@
 /** A replica whose topic is tiered, or still has remote segments to delete. It keeps the offsets of its log in step with the remote metadata. */
+import type { Uuid } from '@skarab/base';
 import { RemoteLog } from '../core/remote-log.ts';
-import type { TopicIdPartition } from '../core/remote-segment.ts';
+import type { RemoteSegment, TopicIdPartition } from '../core/remote-segment.ts';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
 import { INITIAL_STATUS, LeaderTasks } from './leader-tasks.ts';
+import type { LocalRetention } from './local-retention.ts';
 import type { LogRepair } from './log-repair.ts';
 import type { MetadataTopic } from './metadata-topic.ts';
 import { repeat } from './repeated-task.ts';
@@ -13,16 +15,28 @@ interface TieredPartitionParts {
   readonly metadata: MetadataTopic;
   readonly transfers: SegmentTransfers;
   readonly repair: LogRepair;
+  readonly retention: LocalRetention;
 }
+
+/** Work that a replica does only while it is needed, and what is logged when a step of it fails. */
+const FAILURES = {
+  repair: 'a log and its remote segments disagree; nothing is deleted, and the records in doubt are not served',
+  retention: 'local retention waits, because the store has not confirmed the copy of a segment',
+} as const;
+type JobName = keyof typeof FAILURES;
+
+const NO_SEGMENTS: ReadonlyMap<Uuid, RemoteSegment> = new Map();
 
 export class TieredPartition {
   readonly replica: TieredReplica;
   readonly at: TopicIdPartition;
+  /** The finished copies that local retention has found faulty. A leader replaces them. */
+  faulty = NO_SEGMENTS;
   readonly #parts: TieredPartitionParts;
   #tasks: LeaderTasks | undefined;
   #leaderEpoch: number | undefined;
-  /** Set while the log is being repaired. */
-  #repairing: AbortController | undefined;
+  /** The jobs that are running. */
+  readonly #jobs = new Map<JobName, { readonly stopping: AbortController; hasFailed: boolean }>();
 
   constructor(replica: TieredReplica, parts: TieredPartitionParts) {
     this.replica = replica;
@@ -41,6 +55,11 @@ export class TieredPartition {
     return this.#tasks?.status ?? INITIAL_STATUS;
   }
 
+  /** True if segments stay on disk, because the last attempt to confirm their copies has failed. */
+  get isBlocked(): boolean {
+    return this.#jobs.get('retention')?.hasFailed === true;
+  }
+
   /** Starts or stops the tasks of a leader. */
   applyRole(): void {
     const { isLeader, leaderEpoch } = this.replica;
@@ -55,11 +74,10 @@ export class TieredPartition {
   stop(): void {
     this.#tasks?.stop();
     this.#tasks = undefined;
-    this.#repairing?.abort();
-    this.#repairing = undefined;
+    for (const name of this.#jobs.keys()) this.#end(name);
   }
 
-  /** Tells the log which of its records are in remote storage, and starts its repair if the two disagree. */
+  /** Tells the log which of its records are in remote storage, and starts the jobs that it needs. */
   refresh(): void {
     const { remote } = this;
     const { tier, config, logStartOffset } = this.replica.log;
@@ -69,24 +87,33 @@ export class TieredPartition {
     const known = tier.highestRemoteOffset;
     const deleted = known === 'unknown' ? -1 : Math.min(known, logStartOffset - 1);
     tier.highestRemoteOffset = remote === undefined ? 'unknown' : Math.max(remote.highestOffset, deleted);
-    if (this.#repairing === undefined && this.#parts.repair.isNeeded(this)) this.#startRepair();
+    for (const name of ['repair', 'retention'] as const)
+      if (!this.#jobs.has(name) && this.#parts[name].isNeeded(this)) this.#start(name);
   }
 
-  #startRepair(): void {
-    const { environment, repair } = this.#parts;
-    const repairing = new AbortController();
-    this.#repairing = repairing;
+  #start(name: JobName): void {
+    const { environment, [name]: worker } = this.#parts;
+    const job = { stopping: new AbortController(), hasFailed: false };
+    const { signal } = job.stopping;
+    this.#jobs.set(name, job);
     const run = async (): Promise<boolean> => {
-      await repair.step(this, repairing.signal);
-      if (repairing.signal.aborted || repair.isNeeded(this)) return true;
-      repairing.abort();
-      this.#repairing = undefined;
+      await worker.step(this, signal).catch((error: unknown) => {
+        job.hasFailed = true;
+        throw error;
+      });
+      job.hasFailed = false;
+      if (signal.aborted || worker.isNeeded(this)) return true;
+      this.#end(name);
       this.refresh();
       return true;
     };
     const fields = { topic: this.at.topic, partition: this.at.partition };
-    const failure =
-      'a log and its remote segments disagree; nothing is deleted, and the records in doubt are not served';
-    void repeat(environment, repairing.signal, { failure, fields, run });
+    void repeat(environment, signal, { failure: FAILURES[name], fields, run });
+  }
+
+  #end(name: JobName): void {
+    this.#jobs.get(name)?.stopping.abort();
+    this.#jobs.delete(name);
+    if (name === 'retention') this.faulty = NO_SEGMENTS;
   }
 }

@@ -37,6 +37,13 @@ export class Bucket {
     if (count < size) throw this.damaged(key, `it has fewer than ${position + size} bytes`);
   }
 
+  /** Errors: `DamagedSegmentError` if the object is missing, or has fewer than `size` bytes. */
+  async requireSize(key: string, size: number, signal: AbortSignal): Promise<void> {
+    const found = await this.#counted(this.#store.describe(key, signal));
+    if (found === undefined) throw this.#error(`The object ${key} is missing`);
+    if (found.size < size) throw this.damaged(key, `it has ${found.size} of ${size} bytes`);
+  }
+
   async put(key: string, parts: readonly Uint8Array[], signal: AbortSignal): Promise<number> {
     this.#stats.uploads++;
     const { size } = await this.#counted(this.#store.put(key, parts, { signal }));

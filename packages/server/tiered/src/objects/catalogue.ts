@@ -89,7 +89,7 @@ export class Catalogue {
   }
 
   async sizesOf(segment: StoredSegment): Promise<[number, number]> {
-    const { positions, fileSize, indexes } = await this.open(segment);
+    const { positions, fileSize, indexes } = await this.#manifestLoads.run(() => this.#loadManifest(segment));
     return [positions?.at(-1) ?? fileSize, INDEX_KINDS.reduce((sum, kind) => sum + (indexes[kind]?.size ?? 0), 0)];
   }
 

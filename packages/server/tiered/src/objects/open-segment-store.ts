@@ -69,6 +69,10 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
     summaryOf: (segment) => masked(catalogue.summaryOf(segment)),
     sizesOf: (segment) => masked(catalogue.sizesOf(segment)),
     has: async (key, signal) => (await masked(objects.describe(key, signal))) !== undefined,
+    async confirm(segment, signal) {
+      const [keys, sizes] = [keysOf(segment), await masked(catalogue.sizesOf(segment))];
+      for (const [index, size] of sizes.entries()) await masked(bucket.requireSize(keys[index]!, size, signal));
+    },
     async delete(segment, signal) {
       // Its pages are left to age, because retention may delete thousands of segments at once.
       catalogue.forget(segment);

@@ -105,8 +105,10 @@ export interface SegmentStore {
   ): AsyncIterable<SegmentObject>;
   /** Reads the manifest of a segment without the help of its metadata. */
   summaryOf(segment: NamedSegment): Promise<SegmentSummary>;
-  /** Returns the sizes in bytes that the objects of the log and of the indexes must have, according to the manifest. */
+  /** Returns the sizes in bytes that the objects of the log and of the indexes must have. It reads the manifest again. */
   sizesOf(segment: StoredSegment): Promise<readonly [number, number]>;
+  /** Checks, without any cache, that the manifest of a segment is valid and that its other objects have their sizes. */
+  confirm(segment: StoredSegment, signal: AbortSignal): Promise<void>;
   /** Returns the keys of the objects that a finished copy has: log, indexes and manifest. Custom metadata can put them below another prefix. */
   keysOf(segment: StoredSegment): readonly string[];
   /** Returns whether an object exists. */

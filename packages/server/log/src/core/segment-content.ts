@@ -1,0 +1,32 @@
+/** Reads a closed segment to its end, and finds out whether it can stand in for the segments of other replicas. */
+import type { LogSegment } from './log-segment.ts';
+import type { Steps } from './steps.ts';
+import { eachWholeBatch } from './whole-batches.ts';
+
+export interface SegmentContent {
+  /** The size in bytes of the whole batches with valid checksums at its start. */
+  readonly intactSize: number;
+  /** The offset after those batches. */
+  readonly nextOffset: number;
+  /** True if they have a record at every offset from the base offset on, so that they show no sign of compaction. */
+  readonly isDense: boolean;
+}
+
+/** The segment may be deleted meanwhile. Errors: `StorageError`, and those with which `onBatch` ends the work. */
+export function* inspectSegment({ log, size, baseOffset }: LogSegment, onBatch: () => void): Steps<SegmentContent> {
+  let [nextOffset, isDense] = [baseOffset, true];
+  log.retain();
+  try {
+    const intactSize = yield* eachWholeBatch(log, 0, size, (batch) => {
+      onBatch();
+      if (batch?.isValidCrc() === false) return false;
+      // The header of a message in an older format does not say how many records it has.
+      isDense &&= batch !== null && batch.nextOffset === nextOffset + batch.recordCount;
+      nextOffset = batch?.nextOffset ?? nextOffset;
+      return true;
+    });
+    return { intactSize, nextOffset, isDense };
+  } finally {
+    log.release();
+  }
+}

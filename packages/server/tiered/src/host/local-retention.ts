@@ -1,0 +1,101 @@
+/**
+ * Lets a replica delete the local segments that retention has found due, once the store has shown that it has their records.
+ *
+ * The metadata only says that a copy was once finished. Since then the store may have lost it, and the leader that made it
+ * may have lacked records that this replica has. So each replica checks every copy from which those offsets could be read,
+ * right before the deletion. The evidence is not kept.
+ */
+import { type ConcurrencyLimit, StateError, type Uuid } from '@skarab/base';
+import type { RemoteLog } from '../core/remote-log.ts';
+import type { RemoteSegment } from '../core/remote-segment.ts';
+import { DamagedSegmentError } from '../objects/segment-store.ts';
+import type { TieredReplica, TieringEnvironment } from '../ports.ts';
+import type { RemoteReader } from './remote-reader.ts';
+
+interface RetainedPartition {
+  readonly replica: TieredReplica;
+  /** Undefined until the metadata has been read. */
+  readonly remote: RemoteLog | undefined;
+  /** Takes the result of each check: the faulty copies that the local log could replace. */
+  faulty: ReadonlyMap<Uuid, RemoteSegment>;
+}
+
+export class LocalRetention {
+  readonly #environment: TieringEnvironment;
+  readonly #reader: RemoteReader;
+  readonly #limit: ConcurrencyLimit;
+
+  /** `limit` is shared with the copies. */
+  constructor(environment: TieringEnvironment, reader: RemoteReader, limit: ConcurrencyLimit) {
+    this.#environment = environment;
+    this.#reader = reader;
+    this.#limit = limit;
+  }
+
+  /** Returns whether `step` has something to do. */
+  isNeeded({ replica: { log }, remote }: RetainedPartition): boolean {
+    return log.tier.dueOffset > log.localStartOffset && remote !== undefined;
+  }
+
+  /** Deletes the due segments before the first faulty copy. Errors: `StateError` for that copy; those of store and disk. */
+  step(partition: RetainedPartition, signal: AbortSignal): Promise<void> {
+    return this.#limit.run(async () => {
+      if (signal.aborted || !this.isNeeded(partition)) return;
+      const [{ replica }, remote] = [partition, partition.remote!];
+      const { log } = replica;
+      const [from, { dueOffset, version }] = [log.localStartOffset, log.tier];
+      const to = remote.copiedUntil(from, dueOffset);
+
+      const faults: { segment: RemoteSegment; reason: string }[] = [];
+      for (const segment of remote.copiesOf(from, to)) {
+        const reason = await this.#faultOf(segment, replica, remote, signal);
+        if (signal.aborted || replica.log !== log || log.tier.version !== version) return;
+        if (reason !== undefined) faults.push({ segment, reason });
+      }
+
+      // Remote retention may have deleted a segment during its check.
+      const current = faults.filter(({ segment }) => segment.nextOffset > log.logStartOffset);
+      const replaceable = current
+        .map(({ segment }) => segment)
+        .filter(
+          ({ startOffset, nextOffset, size }) =>
+            startOffset < log.localStartOffset || log.tier.sizeBetween(startOffset, nextOffset) >= size,
+        );
+      partition.faulty = new Map(replaceable.map((segment) => [segment.id, segment]));
+      const [first] = current;
+      log.deleteOldSegments(first?.segment.startOffset ?? to);
+      if (first !== undefined)
+        throw new StateError(
+          `${first.reason}. Check the mount, bucket and prefix of the store. If they are right, make a replica the ` +
+            'leader that has all those records, and it copies them again',
+        );
+      if (to < dueOffset && log.tier.dueOffset > to) throw new StateError(`No remote segment has the offset ${to}`);
+    });
+  }
+
+  /** Returns why a copy cannot stand in for the local records at its offsets; undefined if it can. */
+  async #faultOf(
+    segment: RemoteSegment,
+    replica: TieredReplica,
+    remote: RemoteLog,
+    signal: AbortSignal,
+  ): Promise<string | undefined> {
+    const { store, cluster } = this.#environment;
+    const { log } = replica;
+    try {
+      await store.confirm(segment, signal);
+      // Replicas have the same batches, unless each has been compacted by its own cleaner.
+      if (cluster.cleanedOffset(replica) !== null) return undefined;
+      const [from, to] = [Math.max(segment.startOffset, log.localStartOffset), remote.validEnd(segment)];
+      if (from >= to) return undefined;
+      const localSize = log.tier.sizeBetween(from, to);
+      const size = await this.#reader.sizeBetween(segment, from, to);
+      if (size >= localSize) return undefined;
+      const sizes = `${size} bytes for the offsets ${from} to ${to - 1}, and this replica has ${localSize}`;
+      return `The remote segment ${segment.id} lacks records: it has ${sizes}`;
+    } catch (error) {
+      if (error instanceof DamagedSegmentError) return error.message;
+      throw error;
+    }
+  }
+}
