@@ -193,7 +193,7 @@ for (const [what, damage] of Object.entries(damages)) {
     const cluster = await filledCluster(t, 3, { 'min.insync.replicas': '1' }, 1);
     const { simulation, admin, run, node, restart, records } = cluster;
     await restartAllWith(cluster, damage);
-    if (what === 'removed') await restart(node, () => {});
+    await restart(node, () => {});
     assert.equal(registrations(simulation, TOPIC)[0]!.leader, -1);
 
     await run(admin.electUncleanly(TOPIC, 0));

@@ -91,7 +91,10 @@ export async function openBrokerLogs(options: BrokerLogsOptions): Promise<Broker
   });
   const { topics } = metadata.newestImage;
   const shortened = findShortenedReplicas(topics, logs, nodeId);
-  for (const one of shortened) logger.error({ ...one }, 'a log has lost committed records since its clean shutdown');
+  for (const one of shortened) {
+    logger.error({ ...one }, 'a log has lost committed records since its clean shutdown');
+    logs.get(one)?.rememberLostEnd(one.committedOffset);
+  }
   const hasLostLogs = shortened.length > 0 || lacksCommittedLog(topics, logs, nodeId);
   return { metadata, logs, topicConfig, hasLostLogs, shortened };
 }

@@ -94,6 +94,8 @@ export class LogState {
   isClosed = false;
   /** See missing-records.ts. */
   hasMissingRecords = false;
+  /** If the log has lost its end and nobody has accepted that yet: the offset after the committed records. Otherwise 0. */
+  lostEndOffset = 0;
   /** True during the last step of a move to another log directory. No further records become visible, so that the copy can catch up. */
   isPaused = false;
   /** Positions of the upper bounds of recent reads. */

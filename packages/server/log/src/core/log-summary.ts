@@ -5,18 +5,19 @@
  * segments have no aborted transactions. JVM Kafka ignores the file and does not renew it, so it counts only together with
  * the broker epoch of `.kafka_cleanshutdown`.
  *
- * Shape: `{"version":0,"brokerEpoch":17,"logs":{"orders-0":[1048576,34]}}`.
+ * Shape: `{"version":0,"brokerEpoch":17,"logs":{"orders-0":[1048576,34,0]}}`.
  */
 import { Buffer } from 'node:buffer';
 import type { LogState } from './log-state.ts';
 
 const VERSION = 0;
 
-/** The total sizes in bytes of the `.log` files and of the `.txnindex` files of a log. */
-export type LogSummary = readonly [logBytes: number, txnIndexBytes: number];
+/** The total sizes of the `.log` files and of the `.txnindex` files of a log, and its `lostEndOffset`. */
+export type LogSummary = readonly [logBytes: number, txnIndexBytes: number, lostEndOffset: number];
 
-export function summarize({ segments }: LogState): LogSummary {
-  return [segments.sizeInBytes, segments.all().reduce((sum, { txnIndex }) => sum + txnIndex.sizeInBytes, 0)];
+export function summarize({ segments, lostEndOffset }: LogState): LogSummary {
+  const txnIndexBytes = segments.all().reduce((sum, { txnIndex }) => sum + txnIndex.sizeInBytes, 0);
+  return [segments.sizeInBytes, txnIndexBytes, lostEndOffset];
 }
 
 export function encodeSummaries(brokerEpoch: number, logs: ReadonlyMap<string, LogSummary>): Uint8Array {
@@ -38,5 +39,5 @@ export function decodeSummaries(bytes: Uint8Array | null, brokerEpoch: number): 
 }
 
 function isSummary(value: unknown): boolean {
-  return Array.isArray(value) && value.length === 2 && value.every(Number.isSafeInteger);
+  return Array.isArray(value) && value.length === 3 && value.every(Number.isSafeInteger);
 }

@@ -80,11 +80,12 @@ export function checkSize(state: LogState, found: FoundFiles, firstEpochOffset: 
 }
 
 /**
- * Removes the marker: the log is served without those records.
+ * Forgets all losses: the log is served as it is.
  *
  * @throws StorageError
  */
 export function acceptMissingRecords(state: LogState): void {
+  state.lostEndOffset = 0;
   if (!state.hasMissingRecords) return;
   state.environment.storage.delete(`${state.directory}/${MISSING_RECORDS_MARKER}`);
   state.hasMissingRecords = false;

@@ -140,6 +140,11 @@ export class PartitionLog {
     return this.state.hasMissingRecords;
   }
 
+  /** Keeps the knowledge that the log should reach `offset` for the next start, until `acceptMissingRecords`. */
+  rememberLostEnd(offset: number): void {
+    this.state.lostEndOffset = offset;
+  }
+
   /** Errors: `StorageError`. */
   acceptMissingRecords(): void {
     this.state.onStorage(() => acceptMissingRecords(this.state));

@@ -90,8 +90,8 @@ export class LogDirectories {
     for (const directory of this.all) directory.closedOffsets = undefined;
     return (topicPartition) =>
       lookups.reduce((highest, offsetsOf) => {
-        const { recoveryPoint, highWatermark } = offsetsOf(logDirectoryName(topicPartition));
-        return Math.max(highest, Math.min(recoveryPoint, highWatermark ?? 0));
+        const { recoveryPoint, highWatermark, summary } = offsetsOf(logDirectoryName(topicPartition));
+        return Math.max(highest, Math.min(recoveryPoint, highWatermark ?? 0), summary?.[2] ?? 0);
       }, 0);
   }
 
