@@ -25,7 +25,7 @@ import { type ConsumerMember, newConsumerMember } from './consumer-member.ts';
 import { assignmentByIds, readAssignment, readSubscription } from './embedded-protocol.ts';
 import { isUpgradeEnabled } from './migration-policy.ts';
 import { newConsumerGroup } from './new-consumer-group.ts';
-import { type MemberTimerParts, renewConsumerSession } from './sessions.ts';
+import { endTimers, type MemberTimerParts, renewConsumerSession } from './sessions.ts';
 
 /** The parts of a shard that the conversion of a classic group needs. */
 export type UpgradeParts = MemberTimerParts & Pick<ShardParts, 'config' | 'topics' | 'logger'>;
@@ -48,8 +48,11 @@ export function upgradeClassicGroup(
   const group = convert(parts, classic);
   if ('kind' in group) return group;
   records.push(...classic.tombstones(), ...recordsOf(group));
-  for (const { memberId, classic: metadata } of group.orderedMembers())
+  for (const { memberId, classic: metadata } of group.orderedMembers()) {
+    // A downgrade leaves the timers running, because a failed write restores the consumer group.
+    endTimers(parts, groupId, memberId);
     renewConsumerSession(parts, groupId, memberId, metadata!.sessionTimeoutMs, nowMs);
+  }
   parts.logger.info({ groupId }, 'converted the classic group to a consumer group');
   return group;
 }
