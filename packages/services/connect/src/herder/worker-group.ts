@@ -45,6 +45,8 @@ export class WorkerGroup implements Membership {
   #plan: Plan | undefined;
   #delay: Timer | undefined;
   #watch: Timer | undefined;
+  /** Whether the last JoinGroup request claims jobs that this worker has given up since. */
+  #isClaimStale = false;
   #isClosed = false;
 
   constructor(parts: GroupParts) {
@@ -114,6 +116,7 @@ export class WorkerGroup implements Membership {
     const { settings, url, stores } = this.#parts;
     const newest = ['eager', 'compatible', 'sessioned'].indexOf(settings.protocol);
     const assignment = this.#assignment && { ...this.#assignment, jobs: this.#jobs, revoked: [] };
+    this.#isClaimStale = false;
     const offered = PROTOCOL_NAMES.slice(0, newest + 1).map((name, version) => {
       return { name, metadata: encodeMetadata({ version, url, offset: stores.config.offset, assignment }) };
     });
@@ -169,7 +172,8 @@ export class WorkerGroup implements Membership {
     this.offset = offset;
     this.#parts.onRebalanced();
     // The others get the revoked jobs only after this worker has stopped them and joined again.
-    if (revoked.length > 0) this.#worker.rejoin();
+    // The leader assigns no job that a worker has claimed, so a stale claim needs another rebalance too.
+    if (revoked.length > 0 || this.#isClaimStale) this.#worker.rejoin();
     else this.onConfigChanged();
   }
 
@@ -187,6 +191,7 @@ export class WorkerGroup implements Membership {
         'stopping all connectors and tasks, because the group cannot be reached',
       );
       this.#jobs = [];
+      this.#isClaimStale = true;
       void this.#parts.settle();
       this.#worker.rejoin();
     }
