@@ -9,7 +9,7 @@ export type { OpaAuthorizerSettings } from './broker/opa-authorizer-settings.ts'
 export { isBrokerConfig, otherBrokerConfigs } from './broker/parsed-broker-config.ts';
 export { refusedReason } from './broker/refused-broker-configs.ts';
 // Brokers
-export { checkRestrictions } from './broker/restricting-configs.ts';
+export { checkRestrictions, validateRestrictionNames } from './broker/restricting-configs.ts';
 export { FURTHER_NODES_DIRECTORY, NODE_ID_STEP, sharedHosts, sharesHost } from './broker/shared-hosts.ts';
 export { validateBrokerResource } from './broker/validate-broker-resource.ts';
 // Groups and client metrics
@@ -20,6 +20,7 @@ export {
   validateClientMetricsConfigs,
 } from './client-metrics/client-metrics-config.ts';
 export type { ConfigKey } from './config-key.ts';
+export type { ConfigProblem } from './config-problem.ts';
 export { defaultConfigText, isListConfig, isSensitiveConfig } from './config-resource.ts';
 export { ConfigResourceType } from './config-resource-type.ts';
 export { formatValue } from './config-value.ts';

@@ -4,7 +4,13 @@
  * The controller cannot tell whether this broker can run with its own new configuration, so the broker tries it here.
  * Pure. Source: kafka.server.ConfigAdminManager.preprocess.
  */
-import { brokerConfigDef, ConfigResourceType, type DynamicBrokerConfig } from '@skarab/config';
+import {
+  brokerConfigDef,
+  type ConfigProblem,
+  ConfigResourceType,
+  type DynamicBrokerConfig,
+  validateRestrictionNames,
+} from '@skarab/config';
 import { ErrorCode } from '@skarab/protocol';
 
 /** Operations of an alteration (KIP-339). */
@@ -95,7 +101,7 @@ function checkResource(parts: AlterationCheck, resource: ResourceAlteration): Al
   if (nulls.length > 0) return invalid(`Null value not supported for : ${nulls.map(({ name }) => name).join(', ')}`);
   switch (resourceType) {
     case ConfigResourceType.BROKER:
-      return parts.isController === true ? undefined : checkBroker(parts, resource);
+      return parts.isController === true ? checkOnController(parts, resource) : checkBroker(parts, resource);
     case ConfigResourceType.BROKER_LOGGER:
       return parts.alterLoggers?.(resource) ?? invalid(`Unknown resource type ${resourceType}`);
     case ConfigResourceType.TOPIC:
@@ -122,8 +128,23 @@ function checkBroker(
     const refusal = alter(altered, alteration);
     if (refusal !== undefined) return refusal;
   }
-  const problem = broker.validate(altered, name !== '');
-  return problem === undefined ? undefined : { errorCode: problem.errorCode, errorMessage: problem.message };
+  const perBroker = name !== '';
+  return outcomeOf(
+    broker.validate(altered, perBroker) ?? broker.validateRestrictions(altered, perBroker, namesSetBy(resource)),
+  );
+}
+
+/** With `--bootstrap-controller`, no broker has seen the alteration. The controller refuses a client without rights. */
+function checkOnController(parts: AlterationCheck, resource: ResourceAlteration): AlterationOutcome | undefined {
+  return parts.mayAlterCluster() ? outcomeOf(validateRestrictionNames(namesSetBy(resource))) : undefined;
+}
+
+function namesSetBy({ configs }: ResourceAlteration): string[] {
+  return configs.filter(({ configOperation }) => configOperation !== AlterationKind.DELETE).map(({ name }) => name);
+}
+
+function outcomeOf(problem: ConfigProblem | undefined): AlterationOutcome | undefined {
+  return problem && { errorCode: problem.errorCode, errorMessage: problem.message };
 }
 
 function alter(

@@ -14,6 +14,7 @@ import { brokerConfigType, synonymsOf } from './broker-synonyms.ts';
 import { clampDynamicConfigs } from './clamp-dynamic-configs.ts';
 import { inertAmong, inertWarning } from './inert-broker-configs.ts';
 import { ruleError } from './requirement.ts';
+import { checkAlteredRestrictions } from './restricting-configs.ts';
 import { applicableConfigs, checkDynamicConfigs, dropStaleCordons } from './validate-dynamic.ts';
 import { reconfigurationFault, reconfigurationMessage } from './validate-reconfiguration.ts';
 
@@ -112,16 +113,29 @@ export class DynamicBrokerConfig {
 
   /** Checks whether a layer can be replaced with `configs`. Returns the problem, or undefined if it can. */
   validate(configs: Configs, perBroker: boolean): ConfigProblem | undefined {
-    const check = (resolved: Configs): void => {
+    const check = (next: BrokerConfig): void => {
+      const fault = this.#check(next) ?? reconfigurationFault(this.#current, next);
+      if (fault !== undefined) throw ruleError('', reconfigurationMessage(fault));
+    };
+    return configProblemOf(() => this.#tryLayer(configs, perBroker, check), invalidRequest);
+  }
+
+  /** Returns a problem if one of `names`, which an alteration sets in the valid layer `configs`, is a restriction without effect. */
+  validateRestrictions(configs: Configs, perBroker: boolean, names: readonly string[]): ConfigProblem | undefined {
+    return configProblemOf(() =>
+      this.#tryLayer(configs, perBroker, (next) => checkAlteredRestrictions(next, names, perBroker)),
+    );
+  }
+
+  /** Calls `check` with the configuration that a new layer would give. Errors: `ConfigError`. */
+  #tryLayer(configs: Configs, perBroker: boolean, check: (next: BrokerConfig) => void): void {
+    withResolvedVariables(configs, this.#providerFor, (resolved) => {
       checkDynamicConfigs(resolved, perBroker, this.#fixedPrefixes);
       const layers = perBroker ? [this.#clusterConfigs, resolved] : [resolved, this.#brokerConfigs];
-      withResolvedVariables(this.#merge(layers), this.#providerFor, (merged) => {
-        const next = BrokerConfig.fromProperties(merged);
-        const fault = this.#check(next) ?? reconfigurationFault(this.#current, next);
-        if (fault !== undefined) throw ruleError('', reconfigurationMessage(fault));
-      });
-    };
-    return configProblemOf(() => withResolvedVariables(configs, this.#providerFor, check), invalidRequest);
+      withResolvedVariables(this.#merge(layers), this.#providerFor, (merged) =>
+        check(BrokerConfig.fromProperties(merged)),
+      );
+    });
   }
 
   /** A readable layer is kept even if the resulting configuration is invalid, because a change of the other layer may make it valid. */

@@ -3,8 +3,8 @@ import type { ParsedBrokerConfig } from './parsed-broker-config.ts';
 
 const CLIENT_AUTH = 'ssl.client.auth';
 
-/** Returns a configuration that would have no effect, and what to do instead; undefined if there is none. */
-export function ignoredAuthentication({ listeners, originals }: ParsedBrokerConfig): [string, string] | undefined {
+/** Yields each configuration that would have no effect, and what to do instead. */
+export function* ignoredAuthentication({ listeners, originals }: ParsedBrokerConfig): Generator<[string, string]> {
   const isRequired = (name: string): boolean => originals.get(name)?.trim().toLowerCase() === 'required';
   const prefixOf = (listener: string): string => `listener.name.${listener.toLowerCase()}.`;
   const has = (protocol: string): boolean =>
@@ -13,19 +13,18 @@ export function ignoredAuthentication({ listeners, originals }: ParsedBrokerConf
   for (const { listener, securityProtocol } of listeners.all) {
     const own = prefixOf(listener) + CLIENT_AUTH;
     const otherProtocol = `Give the listener ${listener} another protocol than ${securityProtocol}`;
-    const login = [...originals.keys()].find(
+    const logins = [...originals.keys()].filter(
       (name) => name.startsWith(prefixOf(listener)) && name.endsWith('jaas.config'),
     );
-    if (login !== undefined && !securityProtocol.startsWith('SASL')) return [login, otherProtocol];
-    if (!securityProtocol.endsWith('SSL') && isRequired(own)) return [own, otherProtocol];
+    if (!securityProtocol.startsWith('SASL')) for (const login of logins) yield [login, otherProtocol];
+    if (!securityProtocol.endsWith('SSL') && isRequired(own)) yield [own, otherProtocol];
     if (!securityProtocol.endsWith('SSL') || originals.has(own)) continue;
 
     // As in Kafka, the name without a prefix applies only to listeners without SASL.
-    if (isRequired(CLIENT_AUTH) && !has('SSL')) return [CLIENT_AUTH, `Write ${own}`];
+    if (isRequired(CLIENT_AUTH) && !has('SSL')) yield [CLIENT_AUTH, `Write ${own}`];
     if (isRequired(CLIENT_AUTH) && securityProtocol === 'SSL') continue;
     const byProtocol = prefixOf(securityProtocol) + CLIENT_AUTH;
     if (isRequired(byProtocol) && !listeners.all.some((other) => other.listener === securityProtocol))
-      return [byProtocol, `Write ${own}`];
+      yield [byProtocol, `Write ${own}`];
   }
-  return undefined;
 }

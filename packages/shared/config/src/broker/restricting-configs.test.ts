@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { minimalProperties } from '../testing/minimal-properties.ts';
 import { BrokerConfig } from './broker-config.ts';
 import { checkRestrictions } from './restricting-configs.ts';
+import { STANDARD_AUTHORIZER } from './standard-authorizer-settings.ts';
 
 const check = (name: string, value = 'required'): void =>
   checkRestrictions(BrokerConfig.fromProperties(minimalProperties({ [name]: value })));
@@ -94,4 +95,12 @@ test('refuses authentication for a listener that would not use it', () => {
   assert.throws(checkListener('SSL', 'listener.name.ext.plain.sasl.jaas.config'), /another protocol than SSL/);
   checkListener('SSL', 'ssl.client.auth')();
   checkListener('SASL_SSL', own)();
+});
+
+test('warns of restrictions that only other nodes with the same file can apply', () => {
+  const warningsOf = (properties: Record<string, string>): string =>
+    BrokerConfig.fromProperties(minimalProperties(properties)).warnings.join();
+  assert.match(warningsOf({ 'ssl.client.auth': 'required' }), /no TLS listener/);
+  assert.match(warningsOf({ 'super.users': 'User:a' }), /no effect without authorizer.class.name/);
+  assert.doesNotMatch(warningsOf({ 'super.users': 'User:a', 'authorizer.class.name': STANDARD_AUTHORIZER }), /effect/);
 });

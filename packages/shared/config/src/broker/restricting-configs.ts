@@ -1,8 +1,9 @@
 /**
- * Refuses a file in which a configuration that restricts access would have no effect. Kafka starts with such a file, and is then more open than its
- * operator thinks.
+ * Refuses a file or an alteration in which a configuration that restricts access would have no effect. Kafka accepts
+ * it, and is then more open than its operator thinks.
  */
 import { ConfigError, nearest } from '@skarab/base';
+import { type ConfigProblem, configProblemOf } from '../config-problem.ts';
 import { misspelledName } from '../misspelled-name.ts';
 import { brokerConfigDef } from '../resource-defs.ts';
 import { ignoredAuthentication } from './ignored-authentication.ts';
@@ -73,9 +74,40 @@ export function checkRestrictions(config: ParsedBrokerConfig): void {
     throw new ConfigError(ALLOW_EVERYONE, null, text, text);
   }
 
-  for (const [name, value] of config.originals) {
-    const meant = meantName(config, name) ?? meantDefault(config, name, value);
-    if (meant !== undefined && meant !== name) refuse(name, `Write ${meant}`);
+  checkNames(config, [...config.originals.keys()]);
+}
+
+/**
+ * Checks only the names that an alteration sets, so that a stored one prevents no other change. `next` is the result.
+ *
+ * @throws ConfigError
+ */
+export function checkAlteredRestrictions(next: ParsedBrokerConfig, names: readonly string[], perBroker: boolean): void {
+  checkNames(next, names);
+  if (!perBroker) return;
+
+  // Unlike a file, the configuration of one broker is not shared with nodes that have other listeners.
+  const { all, controllerNames } = next.listeners;
+  const own = new Set([...all.map(({ listener }) => listener), ...controllerNames].map((one) => one.toLowerCase()));
+  for (const name of names) {
+    const [, , listener = '', , base = ''] = OF_LISTENER.exec(name) ?? [];
+    if (RESTRICTING.includes(base) && !own.has(listener))
+      refuse(name, `Name one of this broker's listeners (${[...own].join(', ')})`);
+  }
+}
+
+/** Checks what a controller can check of a broker's configuration, whose listeners it does not know. */
+export function validateRestrictionNames(names: readonly string[]): ConfigProblem | undefined {
+  return configProblemOf(() => {
+    for (const name of names) checkSpelling(name, meantName(name, [], new Map()));
+  });
+}
+
+function checkNames(config: ParsedBrokerConfig, names: readonly string[]): void {
+  const listeners = [...config.listeners.securityProtocols.keys()].map((one) => one.toLowerCase());
+  for (const name of names) {
+    const value = config.originals.get(name) ?? '';
+    checkSpelling(name, meantName(name, listeners, config.originals) ?? meantDefault(config, name, value));
     // Those without the prefix of a listener were checked with all other values.
     const base = OF_LISTENER.exec(name)?.[4] ?? '';
     const reason = refusedReason(base);
@@ -83,8 +115,11 @@ export function checkRestrictions(config: ParsedBrokerConfig): void {
       throw new ConfigError(name, value, reason);
   }
 
-  const ignored = ignoredAuthentication(config);
-  if (ignored !== undefined) refuse(...ignored);
+  for (const [name, advice] of ignoredAuthentication(config)) if (names.includes(name)) refuse(name, advice);
+}
+
+function checkSpelling(name: string, meant: string | undefined): void {
+  if (meant !== undefined && meant !== name) refuse(name, `Write ${meant}`);
 }
 
 function refuse(name: string, advice: string): never {
@@ -93,8 +128,11 @@ function refuse(name: string, advice: string): never {
 }
 
 /** Returns the right spelling of a name; undefined unless it is meant to restrict access. */
-function meantName(config: ParsedBrokerConfig, name: string): string | undefined {
-  const listeners = [...config.listeners.securityProtocols.keys()].map((one) => one.toLowerCase());
+function meantName(
+  name: string,
+  listeners: readonly string[],
+  originals: ReadonlyMap<string, string>,
+): string | undefined {
   const bare = withWholePrefix(name.replace(OF_VARIABLE, ''), listeners);
   const [, prefix, listener = '', given = '', base = bare] = OF_LISTENER.exec(withWholeListener(bare, listeners)) ?? [];
   const meant = isBrokerConfig(base)
@@ -106,7 +144,7 @@ function meantName(config: ParsedBrokerConfig, name: string): string | undefined
     `listener.name.${one}.${mechanism.toLowerCase().replace(/[._](?!$)/g, '-')}${meant}`;
   // Files may configure listeners that only other nodes have, or that are added later.
   const near = nearest(listener.toLowerCase(), listeners, 2);
-  const isMeant = near !== undefined && !config.originals.has(nameFor(near));
+  const isMeant = near !== undefined && !originals.has(nameFor(near));
   return nameFor(isMeant ? near : listener.toLowerCase());
 }
 
