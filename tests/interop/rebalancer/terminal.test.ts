@@ -42,14 +42,14 @@ test('Ctrl+C after a typed yes takes a throttled move between disks back, and a 
   const config = join(directory, 'rebalancer.properties');
   writeFileSync(
     config,
-    `bootstrap.servers=${bootstrapServers}\ndisk.capacity.threshold=1\nmetric.first.sample.ms=0\nhard.goal=x`,
+    `bootstrap.servers=${bootstrapServers}\ndisk.capacity.threshold=1\nmetric.first.sample.ms=0\ndefault.goal=x`,
   );
   const args = ['rebalance', 'remove-disks', `1:${(await logDirs())[emptied]!.path}`, '--config', config];
 
   const line = `stty cols 80; exec ${[PROGRAM, ...args].map((word) => `'${word}'`).join(' ')} --throttle 100`;
   const terminal = new ProgramProcess(t, SCRIPT, ['-qefc', line, '/dev/null']);
   await terminal.until(async () => terminal.output.includes('Type yes'), 'the prompt', 60_000);
-  assert.match(terminal.output, /hard.goal has no effect; did you mean hard.goals/);
+  assert.match(terminal.output, /default.goal has no effect; did you mean default.goals/);
   terminal.send('yes');
   await terminal.until(async () => /Running: .* left/.test(terminal.output), 'the time left', 60_000);
   await pollUntil(rates, (configs) => configs.some(({ name }) => name.includes('alter.log.dirs')), 'the throttle');

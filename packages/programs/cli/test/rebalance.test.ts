@@ -1,4 +1,7 @@
 import assert from 'node:assert/strict';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { test } from 'node:test';
 import { runProgram } from '@skarab/command-line/testing';
 import { startCluster } from '@skarab/testing';
@@ -71,4 +74,13 @@ test('skarab rebalance explains mistakes in its arguments before it connects', a
     assert.match(stderr, expected);
     assert.equal(code, 2);
   }
+});
+
+test('skarab rebalance refuses a file with a misspelled limit', async () => {
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'rebalance-'));
+  const file = join(directory.path, 'rebalancer.properties');
+  writeFileSync(file, 'topics.excluded.from.partition.movements=orders');
+  const { code, stderr } = await runProgram(program, ['rebalance', '--config', file]);
+  assert.match(stderr, /its name should be topics.excluded.from.partition.movement/);
+  assert.notEqual(code, 0);
 });

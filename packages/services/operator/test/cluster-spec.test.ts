@@ -69,6 +69,7 @@ test('what is wrong, or would weaken security if it were dropped, is refused wit
     [/KAFKA_SUPER_USERS/, {}, { template: { kafkaContainer: { env: [{ name: 'KAFKA_SUPER_USERS' }] } } }],
     [/needs a size/, {}, { storage: { type: 'persistent-claim' } }],
     [/renewalDays/, {}, {}, { clientsCa: { validityDays: 10 } }],
+    [/should be hard\.goals/, {}, {}, { cruiseControl: { config: { 'hard.goal': 'RackAwareGoal' } } }],
     [/disk\.capacity\.threshold/, {}, {}, { cruiseControl: { config: { 'disk.capacity.threshold': 2 } } }],
   ];
   for (const [message, ...fields] of cases)

@@ -9,5 +9,6 @@ export { RebalanceError } from './core/rebalance-error.ts';
 export { clientProperties } from './host/client-properties.ts';
 export { finishInSlices } from './host/context.ts';
 export type { RunningExecution } from './host/executions.ts';
+export { checkIgnoredSettings } from './host/ignored-settings.ts';
 export { engineSettings, Rebalancer } from './host/rebalancer.ts';
 export { optimizationJson } from './rest/proposal-json.ts';

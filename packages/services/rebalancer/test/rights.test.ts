@@ -68,12 +68,18 @@ test('names each right that the login lacks, and starts no execution without it'
   assert.equal((await (await until(start, 'it may start')).ended).state, 'succeeded');
 });
 
-test("does not start with Cruise Control's properties for security, which would have no effect", async () => {
+test("does not start with Cruise Control's properties for security, or with a misspelled limit", async () => {
   const refused = {
     'webserver.security.enable=true': /use authentication.method/,
     'webserver.ssl.enable=true': /use listeners=https/,
     'two.step.verification.enabled=true': /lacks that feature/,
     'security.protocol=SASL_SSL': /the prefix client\./,
+    'webserver.security.enabled=true': /use authentication.method/,
+    'topic.excluded.from.partition.movements=a': /should be topics.excluded.from.partition.movement/,
+    'excluded.topics=a': /no such setting/,
+    'self.healing.broker.failure.enable=false': /should be self.healing.broker.failure.enabled/,
+    'default.replication.throtle=1': /should be default.replication.throttle/,
+    'hard.goal=RackAwareGoal': /should be hard.goals/,
   };
   for (const [line, expected] of Object.entries(refused)) {
     const launch = {

@@ -8,9 +8,9 @@ export const registrySettings = {
   /** The group in which the nodes of a registry elect their leader. */
   groupId: text('schema.registry.group.id', 'schema-registry'),
   /** The compatibility level of subjects and contexts that have no level of their own. */
-  compatibilityLevel: choice('schema.compatibility.level', 'BACKWARD', COMPATIBILITY_LEVELS),
+  compatibilityLevel: restricting(choice('schema.compatibility.level', 'BACKWARD', COMPATIBILITY_LEVELS)),
   /** Whether changes that may make records unreadable are refused, even if Confluent's registry accepts them. A subject's own setting overrides this. */
-  failOnWarnings: flag('schema.compatibility.fail.on.warnings', false),
+  failOnWarnings: restricting(flag('schema.compatibility.fail.on.warnings', false)),
   /** Whether this node may become the leader. At least one node must be eligible. */
   isEligible: flag('leader.eligibility', true),
 };

@@ -52,6 +52,10 @@ test('does not start with a restriction that would have no effect', () => {
     'confluent.schema.registry.authorizer.class': 'io.confluent.Authorizer',
     'rest.servlet.initializor.classes': 'my.Filter',
     'mode.mutability': 'False',
+    'mode.mutabilty': 'false',
+    'schema.registry.mode.mutability': 'false',
+    'resource.extention.class': 'io.confluent.SecurityExtension',
+    'schema.compatability.level': 'FULL',
     'Authentication.Method': 'BASIC',
     'subject.acess.file': 'rights',
     'ssl.client.authentification': 'REQUIRED',
@@ -62,7 +66,12 @@ test('does not start with a restriction that would have no effect', () => {
       assert.throws(() => parseRegistryProperties(properties, environment), /would have no effect/, name);
   }
   const harmless = new Map(
-    Object.entries({ 'mode.mutability': 'true', 'resource.extension.class': '', debug: 'true' }),
+    Object.entries({
+      'mode.mutability': 'true',
+      'mode.mutabilty': 'true',
+      'resource.extension.class': '',
+      debug: 'true',
+    }),
   );
-  assert.equal(parseRegistryProperties(harmless, environment).ignored.length, 3);
+  assert.equal(parseRegistryProperties(harmless, environment).ignored.length, 4);
 });

@@ -19,7 +19,7 @@ const UNSUPPORTED: readonly (readonly [name: RegExp, harmless: RegExp, reason: s
   [/^ssl\.engine\.factory\.class$|^sasl\.server\.callback\.handler\.class$/, /^$/, CLASSES],
   [/(^|\.)authorizer(\.|$)|^confluent\.schema\.registry\.(auth|acl)\./, /^$/, CLASSES],
   [/^api\.endpoints\.(allow|block)list$/, /^$/, MISSING],
-  [/^api\.v[23]\.enable$|^mode\.mutability$/, /^(true)?$/, MISSING],
+  [/^api\.v[23]\.enable$|(^|\.)mode\.mutability$/, /^(true)?$/, MISSING],
   [/(^|\.)rate\.limit\.enabled?$|^csrf\.prevention\.enable$|^sni\.(host\.)?check\.enabled$/, /^(false)?$/, MISSING],
   [/^auth(entication)?(\.(method|type|mode|mechanism))?$/, /^(none)?$/, 'its name should be authentication.method'],
   [/^(kafka.?rest|schema.registry)[._]authentication[._](method|roles)$/, /^(none)?$/, 'its name needs no prefix'],
@@ -28,6 +28,22 @@ const UNSUPPORTED: readonly (readonly [name: RegExp, harmless: RegExp, reason: s
   [/^two\.step\.verification\.enabled$/, /^(false)?$/, MISSING],
   [/^connector\.connection\.limit$/, /^0?$/, 'use server.connection.limit'],
   [/^listener\.name\.[^.]+\.(ssl|authentication)\./, /^$/, 'there is one listener, whose properties need no prefix'],
+];
+
+/** The usual names among those. A misspelling of one counts like the name itself. */
+const UNSUPPORTED_NAMES = [
+  'api.endpoints.allowlist',
+  'api.endpoints.blocklist',
+  'api.v2.enable',
+  'api.v3.enable',
+  'csrf.prevention.enable',
+  'mode.mutability',
+  'rate.limit.enable',
+  'resource.extension.class',
+  'rest.servlet.initializor.classes',
+  'two.step.verification.enabled',
+  'webserver.security.enable',
+  'webserver.ssl.enable',
 ];
 
 /** Words that show a restriction in a name that somebody has guessed, each with the values that restrict nothing. */
@@ -39,6 +55,7 @@ const GUESSED: readonly (readonly [name: RegExp, harmless: RegExp])[] = [
     /(^|\.)(oidc|login|auth[nz]?|authentication|authorization)\.(enabled?|required?|\w*(group|domain|user|email)s?)(\.|$)/,
     /^(false)?$/,
   ],
+  [/(^|\.)(topics?\.excluded|excluded\.topics?)($|\.from\.(partition|move|rebalanc))/, /^$/],
   [/(^|\.)required?\.(oidc|login|auth\w*|ssl|tls)(\.|$)/, /^(false)?$/],
 ];
 /** What remains of the variables that Kubernetes sets for each Service, such as CONSOLE_AUDIT_SERVICE_HOST. */
@@ -46,7 +63,8 @@ const SERVICE_LINK = /\.(service\.(host|port.*)|port(\.\d+\..*)?)$/;
 
 /** Returns why a property without effect prevents the start, or undefined if it does not. `own` names the service's restricting settings. */
 export function reasonRefused(name: string, value: string, own: readonly string[]): string | undefined {
-  const unsupported = UNSUPPORTED.find(([pattern]) => pattern.test(name.toLowerCase()));
+  const spelled = misspelledName(name, UNSUPPORTED_NAMES) ?? name.toLowerCase();
+  const unsupported = UNSUPPORTED.find(([pattern]) => pattern.test(spelled));
   if (unsupported !== undefined) return unsupported[1].test(value.trim().toLowerCase()) ? undefined : unsupported[2];
   const meant = misspelledName(name, [...RESTRICTING, ...own]);
   if (meant !== undefined) return `its name should be ${meant}`;

@@ -26,7 +26,7 @@ export interface Setting<T> {
   readonly parse: (text: string) => unknown;
   /** Whether the value must not appear in errors and logs. */
   readonly isSecret?: true;
-  /** Whether the setting restricts access. A service does not start if such a name is misspelled. */
+  /** Whether the setting restricts access, or what the service may change. A service does not start if such a name is misspelled. */
   readonly isRestricting?: true;
 }
 

@@ -7,6 +7,7 @@ import { readClientProperties } from '@skarab/command-line/client-properties';
 import { misspelledName } from '@skarab/config';
 import { readSettings } from '@skarab/config/settings';
 import {
+  checkIgnoredSettings,
   clientProperties,
   type ExecutionStatus,
   engineSettings,
@@ -59,6 +60,7 @@ function openRebalancer(values: Values, { stderr }: ProgramContext): Rebalancer 
     throw new UsageError(`unknown setting '${name}'${similar === undefined ? '' : `; did you mean ${similar}?`}`);
   }
   const file = readClientProperties(values.config);
+  checkIgnoredSettings(file);
   for (const name of file.keys()) {
     const meant = misspelledName(name, names);
     if (meant !== undefined) stderr.write(`${name} has no effect; did you mean ${meant}?\n`);

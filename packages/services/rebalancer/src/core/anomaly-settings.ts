@@ -1,4 +1,4 @@
-import { flag, integer, list, type SettingsOf } from '@skarab/config/settings';
+import { flag, integer, list, restricting, type SettingsOf } from '@skarab/config/settings';
 import { ratio } from './setting-types.ts';
 
 /** What the service reports as an anomaly, and what it heals. */
@@ -18,15 +18,15 @@ export const anomalySettings = {
   /** Whether the service moves partitions on its own to heal anomalies. The five settings that follow can exclude some kinds. */
   heals: flag('self.healing.enabled', false),
   /** Whether healing moves the replicas off dead brokers. */
-  healsDeadBrokers: flag('self.healing.broker.failure.enabled', true),
+  healsDeadBrokers: restricting(flag('self.healing.broker.failure.enabled', true)),
   /** Whether healing moves replicas off full and failed disks. */
-  healsDisks: flag('self.healing.disk.failure.enabled', true),
+  healsDisks: restricting(flag('self.healing.disk.failure.enabled', true)),
   /** Whether healing demotes slow brokers. */
-  healsSlowBrokers: flag('self.healing.metric.anomaly.enabled', true),
+  healsSlowBrokers: restricting(flag('self.healing.metric.anomaly.enabled', true)),
   /** Whether healing raises the replication factor of topics. */
-  healsTopics: flag('self.healing.topic.anomaly.enabled', true),
+  healsTopics: restricting(flag('self.healing.topic.anomaly.enabled', true)),
   /** Whether healing rebalances the cluster when a goal is violated. */
-  healsGoals: flag('self.healing.goal.violation.enabled', true),
+  healsGoals: restricting(flag('self.healing.goal.violation.enabled', true)),
   /** The goals that follow the hard goals in healing. If it is empty, these are the default goals. */
   healingGoals: list('self.healing.goals', []),
   /** How long a broker must be dead before its replicas are moved. It should exceed the time of a restart. */
@@ -34,7 +34,7 @@ export const anomalySettings = {
   /** How long any other anomaly must last before it is healed, and the time between two attempts for the same anomaly. */
   healingMs: integer('self.healing.threshold.ms', 600_000),
   /** If a larger share of the brokers is dead, nothing is healed, because the cause is more likely an outage that will end. */
-  maxDeadShare: ratio('fixable.failed.broker.percentage.threshold', 0.4, 0, 1),
+  maxDeadShare: restricting(ratio('fixable.failed.broker.percentage.threshold', 0.4, 0, 1)),
 };
 
 export type AnomalySettings = SettingsOf<typeof anomalySettings>;

@@ -1,4 +1,4 @@
-import { integer, type SettingsOf, text } from '@skarab/config/settings';
+import { integer, restricting, type SettingsOf, text } from '@skarab/config/settings';
 import { bytes } from './setting-types.ts';
 
 /** The execution of proposals. */
@@ -6,15 +6,15 @@ export const executionSettings = {
   /** The topic that holds the latest execution and the lease on it. The first execution creates it. All rebalancers of a cluster must use the same one. */
   stateTopic: text('state.topic', '__skarab_rebalancer'),
   /** How many partitions one broker sends or receives at a time. */
-  movesPerBroker: integer('num.concurrent.partition.movements.per.broker', 10, 1),
+  movesPerBroker: restricting(integer('num.concurrent.partition.movements.per.broker', 10, 1)),
   /** How many partitions move between brokers at a time. */
-  movesInCluster: integer('max.num.cluster.partition.movements', 1250, 1),
+  movesInCluster: restricting(integer('max.num.cluster.partition.movements', 1250, 1)),
   /** How many replicas move between the disks of one broker at a time. */
-  diskMovesPerBroker: integer('num.concurrent.intra.broker.partition.movements', 2, 1),
+  diskMovesPerBroker: restricting(integer('num.concurrent.intra.broker.partition.movements', 2, 1)),
   /** How many leaders change at a time. */
-  leaderMoves: integer('num.concurrent.leader.movements', 1000, 1),
+  leaderMoves: restricting(integer('num.concurrent.leader.movements', 1000, 1)),
   /** The most bytes per second that a broker copies. An execution begins at half of it. */
-  maxThrottle: bytes('default.replication.throttle', 104_857_600, 1),
+  maxThrottle: restricting(bytes('default.replication.throttle', 104_857_600, 1)),
   /** The rate below which the throttle does not fall, however slow the clients' requests are. */
   minThrottle: bytes('min.replication.throttle', 1_048_576, 1),
   /** The throttle is halved while a broker's latency is more than twice what it was before the execution, and also higher by this much. */

@@ -1,19 +1,21 @@
-import { integer, list, type SettingsOf } from '@skarab/config/settings';
+import { integer, list, restricting, type SettingsOf } from '@skarab/config/settings';
 import { bytes, pattern, ratio } from './setting-types.ts';
 
 /** The goals, and what counts as full and as even. */
 export const goalSettings = {
   /** The goals that every proposal must meet. If one cannot be met, nothing moves. */
-  hardGoals: list('hard.goals', [
-    'RackAwareDistributionGoal',
-    'MinTopicLeadersPerBrokerGoal',
-    'ReplicaCapacityGoal',
-    'DiskCapacityGoal',
-    'NetworkInboundCapacityGoal',
-    'NetworkOutboundCapacityGoal',
-    'CpuCapacityGoal',
-    'IntraBrokerDiskCapacityGoal',
-  ]),
+  hardGoals: restricting(
+    list('hard.goals', [
+      'RackAwareDistributionGoal',
+      'MinTopicLeadersPerBrokerGoal',
+      'ReplicaCapacityGoal',
+      'DiskCapacityGoal',
+      'NetworkInboundCapacityGoal',
+      'NetworkOutboundCapacityGoal',
+      'CpuCapacityGoal',
+      'IntraBrokerDiskCapacityGoal',
+    ]),
+  ),
   /** The goals that follow the hard goals unless a request names others, most important first. No goal is improved at the cost of an earlier one. */
   defaultGoals: list('default.goals', [
     'ReplicaDistributionGoal',
@@ -28,21 +30,21 @@ export const goalSettings = {
     'PreferredLeaderElectionGoal',
   ]),
   /** Topics that stay as they are, except for replicas on brokers and disks that are being emptied. */
-  excludedTopics: pattern('topics.excluded.from.partition.movement'),
+  excludedTopics: restricting(pattern('topics.excluded.from.partition.movement')),
   /** Topics of which every broker must lead some partitions. */
   minLeaderTopics: pattern('topics.with.min.leaders.per.broker'),
   /** How many partitions of each such topic every broker must lead. With 0, it is the topic's partitions divided by the brokers. */
   minTopicLeaders: integer('min.topic.leaders.per.broker', 1),
   /** The most replicas on one broker. */
-  maxReplicas: integer('max.replicas.per.broker', 10_000, 1),
+  maxReplicas: restricting(integer('max.replicas.per.broker', 10_000, 1)),
   /** The share of a volume that may be used, by Kafka and other programs together. It also holds during an execution. */
-  diskCapacityThreshold: ratio('disk.capacity.threshold', 0.8, 0.01, 1),
+  diskCapacityThreshold: restricting(ratio('disk.capacity.threshold', 0.8, 0.01, 1)),
   /** The share of a broker's inbound network that may be used. */
-  networkInCapacityThreshold: ratio('network.inbound.capacity.threshold', 0.8, 0.01, 1),
+  networkInCapacityThreshold: restricting(ratio('network.inbound.capacity.threshold', 0.8, 0.01, 1)),
   /** The share of a broker's outbound network that may be used. */
-  networkOutCapacityThreshold: ratio('network.outbound.capacity.threshold', 0.8, 0.01, 1),
+  networkOutCapacityThreshold: restricting(ratio('network.outbound.capacity.threshold', 0.8, 0.01, 1)),
   /** The share of a broker's processor that may be used. For a Skarab broker, that is its event loop. */
-  cpuCapacityThreshold: ratio('cpu.capacity.threshold', 0.7, 0.01, 1),
+  cpuCapacityThreshold: restricting(ratio('cpu.capacity.threshold', 0.7, 0.01, 1)),
   /** How many bytes per second a broker's network can receive. The default is 10 Gbit/s. */
   networkInCapacity: bytes('network.inbound.capacity.bytes.per.second', 1_250_000_000, 1),
   /** How many bytes per second a broker's network can send. */

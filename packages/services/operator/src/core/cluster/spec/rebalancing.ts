@@ -1,7 +1,7 @@
 /** Turns `spec.cruiseControl.config` into the settings of the built-in rebalancer, which has Cruise Control's names. */
 import { ConfigError } from '@skarab/base';
 import { readSettings } from '@skarab/config/settings';
-import { engineSettings } from '@skarab/rebalancer/engine';
+import { checkIgnoredSettings, engineSettings } from '@skarab/rebalancer/engine';
 import { type Notice, Refusal } from '../../conditions.ts';
 import { configTexts } from '../../config-values.ts';
 import type { KafkaResource } from '../resources.ts';
@@ -21,6 +21,7 @@ export function rebalancerSettingsOf(resource: KafkaResource | undefined, warnin
       message: `The rebalancer has no use for ${unknown.join(', ')} of spec.cruiseControl.config.`,
     });
   try {
+    checkIgnoredSettings(new Map(given));
     return readSettings(engineSettings, new Map(given.filter(([name]) => NAMES.has(name))));
   } catch (error) {
     throw error instanceof ConfigError ? new Refusal(`In spec.cruiseControl.config: ${error.message}`) : error;
