@@ -4,6 +4,7 @@ import { after, type TestContext, test } from 'node:test';
 import { createSecureContext } from 'node:tls';
 import { startBroker } from '@skarab/testing';
 import { until } from '../../../../tests/harness/eventually.ts';
+import { Names, OPERATOR_NAME } from '../src/core/cluster/names.ts';
 import { SECRET } from '../src/core/kinds.ts';
 import { secretData, secretText } from '../src/core/secrets.ts';
 import { checkPasswordSource, checkPrivileges } from '../src/core/user/limits.ts';
@@ -218,6 +219,17 @@ test('a new denial comes before any new permission, and an old one goes last', (
     ]);
   const steps = aclSteps(rules('new'), rules('old')).map(({ type, acls }) => `${type} ${acls[0]?.permissionType}`);
   assert.deepEqual(steps, ['create DENY', 'create ALLOW', 'delete ALLOW', 'delete DENY']);
+});
+
+test("no user becomes one of the operator's own super users, whatever its name", async (t) => {
+  const site = await start(t);
+  // Their names have an organization, and Kubernetes allows neither a comma nor an equals sign in the name of a resource.
+  for (const name of [new Names(NAMESPACE, 'c').component, OPERATOR_NAME]) {
+    site.put(USER, name, { authentication: { type: 'tls' } });
+    const { status } = await site.reaches(USER, name);
+    const { subject } = new X509Certificate(secretText(site.find(SECRET, name), 'user.crt')!);
+    assert.deepEqual([subject, status?.username], [`CN=${name}`, `CN=${name}`]);
+  }
 });
 
 test('with restrict-users, a user gets no Secret without a label, no name of a super user, and no power over the cluster', () => {

@@ -101,6 +101,7 @@ function authorization({ authorization }: KafkaSection, names: Names): Texts {
   const { type, authorizerClass, superUsers = [] } = authorization;
   if (type === 'custom' && !authorizerClass)
     throw new Refusal('The authorization of the type custom needs authorizerClass.');
+  // No KafkaUser can have these names, because its own has no organization.
   const own = [names.component, OPERATOR_NAME].map((name) => `CN=${name},O=${ORGANIZATION}`);
   return {
     'authorizer.class.name': type === 'custom' ? authorizerClass! : STANDARD_AUTHORIZER,
