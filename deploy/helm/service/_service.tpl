@@ -12,11 +12,31 @@
 {{- if get .Values.config "ssl.client.authentication" | toString | upper | eq "REQUIRED" }}true{{ end }}
 {{- end }}
 
+{{/* The mounts that connectors may read. Those that the worker's own settings name may have its credentials. */}}
+{{- define "skarab.service.connectorPaths" -}}
+{{- $own := list .Values.config .Values.env | toJson }}
+{{- $mounts := list }}
+{{- range .Values.secrets }}{{ $mounts = append $mounts (printf "/mnt/secrets/%s" .) }}{{ end }}
+{{- range .Values.volumeMounts }}{{ $mounts = append $mounts (clean .mountPath) }}{{ end }}
+{{- $paths := list }}
+{{- range $mounts }}
+{{- if and (hasPrefix "/mnt/" .) (not (regexMatch (printf "%s[^\\w.-]" (regexQuoteMeta .)) $own)) }}
+{{- $paths = append $paths . }}
+{{- end }}
+{{- end }}
+{{- join "," $paths }}
+{{- end }}
+
 {{- define "skarab.service.properties" -}}
 {{ .Chart.Annotations.bootstrapProperty }}={{ .Values.bootstrapServers }}
 listeners={{ include "skarab.service.scheme" . }}://0.0.0.0:{{ .Chart.Annotations.port }}
 {{- if not (or (include "skarab.service.hasLogin" .) .Values.https (hasKey .Values.config "allowed.hosts")) }}
 allowed.hosts={{ include "skarab.name" . }}.{{ .Release.Namespace }}
+{{- end }}
+{{- if and (eq .Chart.Annotations.command "connect") (not (hasKey .Values.config "connector.allowed.paths")) }}
+{{- with include "skarab.service.connectorPaths" . }}
+connector.allowed.paths={{ . }}
+{{- end }}
 {{- end }}
 {{- include "skarab.properties" .Values.config }}
 {{ end }}

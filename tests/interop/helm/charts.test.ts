@@ -92,6 +92,21 @@ test('Helm and the charts', async (t) => {
     assert.deepEqual([properties.get('node.id'), properties.get('process.roles')], ['3', 'broker']);
   });
 
+  await t.test("connectors may read the mounts, except those that the worker's own settings name", async () => {
+    const pathsOf = async (config: object): Promise<string | undefined> => {
+      const { stdout, stderr } = await render('skarab-connect', {
+        config: { 'ssl.keystore.location': '/mnt/secrets/db-tls/store.p12', ...config },
+        env: [{ name: 'KAFKA_OPTS', value: '-Djava.security.auth.login.config=/mnt/secrets/login/jaas.conf' }],
+        secrets: ['db', 'db-tls', 'login'],
+        volumeMounts: ['/mnt/external/', '/var/run/token'].map((mountPath) => ({ name: 'any', mountPath })),
+      });
+      const file = /service\.properties: (\S+)/.exec(stdout)?.[1] ?? assert.fail(stderr);
+      return parseProperties(Buffer.from(file, 'base64').toString()).get('connector.allowed.paths');
+    };
+    assert.equal(await pathsOf({}), '/mnt/secrets/db,/mnt/external');
+    assert.equal(await pathsOf({ 'connector.allowed.paths': '/data' }), '/data');
+  });
+
   await t.test("the operator's rights end at its namespaces, and include none over roles or definitions", async () => {
     const { stdout } = await render('skarab-operator', { watchNamespaces: ['shop'], readNodes: false });
     assert.doesNotMatch(stdout, /kind: ClusterRole|^rules: .*(\*|rolebindings|customresourcedefinitions)/m);

@@ -11,7 +11,7 @@ import {
   systemRandom,
 } from '@skarab/base';
 import type { Kafka } from '@skarab/client';
-import { allowedPath, type ConfigProviderFactory, configuredProviders, kafkaProviders } from '@skarab/config';
+import { type ConfigProviderFactory, configuredProviders, kafkaProviders } from '@skarab/config';
 import { type OptionsOf, resolveSettings } from '@skarab/config/settings';
 import { type Plugin, type Properties, withoutPrefix } from '@skarab/connector';
 import { withoutEffect } from '@skarab/http';
@@ -31,6 +31,7 @@ import { addWorkerMetrics } from './herder/worker-metrics.ts';
 import type { LeaderPort } from './herder/worker-request.ts';
 import { clientErrors } from './job/client-errors.ts';
 import type { Surroundings } from './job/surroundings.ts';
+import { confinedProviders } from './plugins/allowlist.ts';
 import { builtInPlugins } from './plugins/built-in-plugins.ts';
 import { PluginHosts } from './plugins/plugin-hosts.ts';
 import { pluginsIn } from './plugins/plugin-path.ts';
@@ -48,7 +49,7 @@ export interface WorkerOptions extends OptionsOf<typeof taskSettings>, OptionsOf
   readonly properties?: Properties | undefined;
   /** Plugins besides the built-in ones, which they replace if they have the same class name. They run on the worker's thread. */
   readonly plugins?: readonly Plugin[] | undefined;
-  /** Files that connectors may name besides `allowedPaths`, such as those that `KAFKA_OPTS` allows. They do not confine providers. */
+  /** Files that connectors may name besides `allowedPaths`, such as those that `KAFKA_OPTS` allows. Providers cannot read them. */
   readonly ownPaths?: readonly string[] | undefined;
   /** Makes the worker standalone: it has no group and no topics, and stores the offsets of sources in this file. */
   readonly offsetFile?: string | undefined;
@@ -247,7 +248,7 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
   const hosts = new PluginHosts(
     surroundings,
     profile,
-    configuredProviders(new Map(Object.entries(properties)), confined(providers, settings, logger)),
+    configuredProviders(new Map(Object.entries(properties)), confinedProviders(providers, settings)),
   );
   const { promise: failed, reject: fail } = Promise.withResolvers<never>();
   failed.catch(() => {});
@@ -258,24 +259,6 @@ async function openFoundation(options: ConnectWorkerOptions): Promise<Foundation
     throw error;
   });
   return { settings, stores, hosts, failed, root };
-}
-
-/** A provider without `allowed.paths` of its own reads only the files that connectors may name, if the worker lists any. */
-function confined(
-  providers: ConfigProviderFactory,
-  { allowedPaths }: WorkerSettings,
-  logger: Logger,
-): ConfigProviderFactory {
-  return (className, parameters) => {
-    const provider = providers(className, parameters);
-    if (!/\.(File|Directory)ConfigProvider$/.test(className) || parameters.get('allowed.paths')) return provider;
-    if (provider === undefined || allowedPaths.length === 0) {
-      logger.warn({ className }, 'connectors can read all files of the worker: set the parameter allowed.paths');
-      return provider;
-    }
-    const fileOf = (path: string, key: string): string => (className.includes('Directory') ? `${path}/${key}` : path);
-    return { get: (path, key) => allowedPath(fileOf(path, key), allowedPaths) && provider.get(path, key) };
-  };
 }
 
 function checkProfile({ properties, cluster }: WorkerProfile, settings: WorkerSettings): void {

@@ -1,17 +1,18 @@
 /** What the author of a connector can reach through its configuration. */
 import assert from 'node:assert/strict';
-import { mkdirSync, mkdtempDisposableSync, symlinkSync, writeFileSync } from 'node:fs';
+import { chmodSync, lchownSync, mkdirSync, mkdtempDisposableSync, statSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { resolveSettings } from '@skarab/config/settings';
 import { startBroker } from '@skarab/testing';
 import { eventually } from '../../../../tests/harness/eventually.ts';
+import { needsPosix } from '../../../../tests/harness/platforms.ts';
 import { clientProperties } from '../src/core/client-properties.ts';
-import { resourcesIn } from '../src/plugins/allowlist.ts';
+import { checkAllowlist, resourcesIn } from '../src/plugins/allowlist.ts';
 import { builtInPlugins } from '../src/plugins/built-in-plugins.ts';
 import { taskSettings } from '../src/worker-settings.ts';
-import { serversOf, statesOf } from './workers.ts';
+import { serversOf, sinkOf, statesOf } from './workers.ts';
 
 const broker = await startBroker({ topics: ['t'] });
 const { path: root, remove } = mkdtempDisposableSync(join(tmpdir(), 'allowlist-'));
@@ -25,6 +26,7 @@ for (const directory of [KEYS, DATA]) {
 }
 writeFileSync(PRIVATE, 'password=of-the-worker\n');
 const CONFINED = { 'connector.allowed.paths': KEYS, 'file.connectors.directory': DATA };
+const PROVIDERS = 'org.apache.kafka.common.config.provider';
 const HTTP = { name: 'c', 'connector.class': 'HttpSink', topics: 't', 'http.url': 'http://127.0.0.1:1/' };
 
 /** Each way in which a setting can name a file. */
@@ -105,26 +107,128 @@ test('a token endpoint must be listed, and other addresses once there is a list'
 test('a provider without paths of its own is confined to the allowed ones, and a misplaced restriction stops the start', async () => {
   const provider = {
     'config.providers': 'file',
-    'config.providers.file.class': 'org.apache.kafka.common.config.provider.FileConfigProvider',
+    'config.providers.file.class': `${PROVIDERS}.FileConfigProvider`,
   };
   writeFileSync(`${KEYS}/tasks`, 'password=1\n');
   await using server = await startServer({ ...CONFINED, ...provider });
   const errorsWith = async (path: string) =>
     (await server.herder.validate({ ...HTTP, 'tasks.max': `$\{file:${path}:password}` })).error_count;
   writeFileSync(`${root}/tasks`, 'password=1\n');
-  assert.deepEqual([await errorsWith(`${KEYS}/tasks`), await errorsWith(`${root}/tasks`)], [0, 1]);
+  assert.equal(await errorsWith(`${KEYS}/tasks`), 0);
+  await assert.rejects(errorsWith(`${root}/tasks`), /connector.allowed.paths/);
   for (const name of ['file.allowed.paths', 'files.param.allowed.paths', 'file.param.allowlist'])
     await assert.rejects(startServer({ ...provider, [`config.providers.${name}`]: KEYS }), /allow/, name);
   await assert.rejects(startServer({ 'connector.allowed.urls': '' }), /at least one address/);
   await assert.rejects(startServer({ 'connector.client.config.override.allowlist': 'acks' }), /no effect/);
 });
 
-test("the worker's login is not sent to brokers that a connector chooses", () => {
-  const properties = { 'bootstrap.servers': 'a:1,b:1', 'sasl.jaas.config': 'secret' };
-  const worker = { properties, settings: resolveSettings(taskSettings, {}), cluster: undefined };
-  const loginAt = (servers: string) =>
-    clientProperties('admin', { 'admin.override.bootstrap.servers': servers }, worker)['sasl.jaas.config'];
-  assert.deepEqual([loginAt('b:1'), loginAt('b:1,evil:1')], ['secret', undefined]);
+test('by default, providers read any file for the worker, and none for a connector', async () => {
+  writeFileSync(`${root}/worker`, 'ms=1');
+  writeFileSync(`${KEYS}/count`, '1');
+  const providers = {
+    'config.providers': 'file,dir,own',
+    'config.providers.file.class': `${PROVIDERS}.FileConfigProvider`,
+    'config.providers.dir.class': `${PROVIDERS}.DirectoryConfigProvider`,
+    'config.providers.own.class': `${PROVIDERS}.DirectoryConfigProvider`,
+    'config.providers.own.param.allowed.paths': KEYS,
+    'task.restart.backoff.ms': `$\{file:${root}/worker:ms}`,
+  };
+  await using server = await startServer(providers);
+  for (const placeholder of [`file:${root}/worker:ms`, `file:${root}/absent:ms`, `dir:${KEYS}:count`])
+    await assert.rejects(
+      server.herder.put('c', { ...HTTP, 'tasks.max': `$\{${placeholder}}` }),
+      /Add it to connector.allowed.paths/,
+    );
+  assert.equal((await server.herder.validate({ ...HTTP, 'tasks.max': `$\{own:${KEYS}:count}` })).error_count, 0);
+
+  // For the kernel, this path stays inside, but the provider removes `..` first.
+  mkdirSync(`${KEYS}/a/b`, { recursive: true });
+  symlinkSync(`${KEYS}/a/b`, `${KEYS}/deep`);
+  await using listed = await startServer({ ...providers, ...CONFINED });
+  for (const placeholder of [`dir:${KEYS}:link`, `dir:${KEYS}/deep/../..:private`])
+    await assert.rejects(listed.herder.validate({ ...HTTP, a: `$\{${placeholder}}` }), /connector.allowed.paths/);
+});
+
+const workerWith = (properties: Record<string, string>, allowedUrls: string[] = []) => ({
+  properties: { 'bootstrap.servers': 'a:1,b:1', ...properties },
+  settings: resolveSettings(taskSettings, { allowedUrls }),
+  cluster: undefined,
+});
+
+test("the worker's login and TLS key go only to its own brokers, and to those that it lists", () => {
+  const secrets = { 'sasl.jaas.config': 'secret', 'ssl.keystore.key': 'secret', 'ssl.key.password': 'secret' };
+  const countAt = (servers: string, allowedUrls?: string[]): number => {
+    const client = clientProperties(
+      'admin',
+      { 'admin.override.bootstrap.servers': servers },
+      workerWith(secrets, allowedUrls),
+    );
+    return Object.values(client).filter((value) => value === 'secret').length;
+  };
+  assert.deepEqual([countAt('b:1'), countAt('c:1', ['*', 'c:1'])], [3, 3]);
+  assert.deepEqual([countAt('b:1,evil:1'), countAt('evil:1', ['*', 'c:1'])], [0, 0]);
+});
+
+test('a client for other brokers uses neither the JAAS file nor the default ticket cache of the process', () => {
+  const loginAt = (servers: string, options: string | undefined, allowedUrls?: string[]) => () => {
+    const config = {
+      'admin.override.bootstrap.servers': servers,
+      ...(options && { 'admin.override.sasl.jaas.config': `Module required ${options};` }),
+    };
+    clientProperties('admin', config, workerWith({ 'security.protocol': 'sasl_ssl' }, allowedUrls));
+  };
+  for (const options of [undefined, 'useTicketCache=TRUE']) {
+    assert.throws(loginAt('evil:1', options), /connector.allowed.urls/);
+    loginAt('a:1', options)();
+    loginAt('c:1', options, ['c:1'])();
+  }
+  for (const options of ['username=a password=b', 'useTicketCache=true ticketCache="/own"'])
+    loginAt('evil:1', options)();
+});
+
+test("a plugin's own Kafka client does not get the login of the process either", async () => {
+  const client = { 'bootstrap.servers': 'evil:1', 'security.protocol': 'SASL_PLAINTEXT', 'sasl.mechanism': 'PLAIN' };
+  const sink = sinkOf(({ kafka }) => assert.fail(String(kafka(client))));
+  await using server = await startServer({}, { plugins: [sink] });
+  await server.herder.put('c', { 'connector.class': 'test.Sink', topics: 't' });
+  await eventually(() => assert.equal(statesOf(server.herder, 'c'), 'RUNNING FAILED'));
+  assert.match(server.herder.status('c').tasks[0]!.trace!, /must not get the worker's credentials/);
+});
+
+test("the S3 sink signs with the worker's credentials only for AWS, and for a server that the worker lists", () => {
+  const check = (config: Record<string, string>, allowedUrls?: string[]) => () =>
+    checkAllowlist({ 's3.bucket.name': 'lake', ...config }, false, workerWith({}, allowedUrls).settings);
+  const store = { 'store.url': 'http://store:9000' };
+  for (const refused of [
+    check(store),
+    check(store, ['*']),
+    check({ ...store, 'aws.access.key.id': ' ' }),
+    check({ 's3.region': 'evil.example/#' }),
+  ])
+    assert.throws(refused, /must not get the worker's AWS credentials/);
+  check({ 's3.region': 'eu-west-1' })();
+  check({ ...store, 'aws.access.key.id': 'own' })();
+  check(store, ['*', 'http://store:9000'])();
+});
+
+test('a worker does not start if another user has planted its directory for files', needsPosix, async (t) => {
+  const shared = `${root}/shared`;
+  mkdirSync(shared);
+  chmodSync(shared, 0o1777);
+  symlinkSync(root, `${shared}/planted`);
+  // Only root can give files away. Any other user pretends to be somebody else.
+  const uid = process.geteuid!();
+  if (uid === 0) lchownSync(`${shared}/planted`, 65_534, 65_534);
+  else t.mock.method(process as { geteuid(): number }, 'geteuid', () => uid + 1);
+  await assert.rejects(startServer({ 'file.connectors.directory': `${shared}/planted` }), /belongs to another user/);
+});
+
+test('a worker claims its directory for files in a shared directory', needsPosix, async () => {
+  const shared = `${root}/claimed`;
+  mkdirSync(shared);
+  chmodSync(shared, 0o1777);
+  await using _ = await startServer({ 'file.connectors.directory': `${shared}/files` });
+  assert.equal(statSync(`${shared}/files`).mode & 0o777, 0o700);
 });
 
 test('a standalone worker takes no configurations of tasks', async () => {

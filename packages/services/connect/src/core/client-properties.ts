@@ -2,8 +2,10 @@
 import { ConfigError } from '@skarab/base';
 import { Kafka } from '@skarab/client';
 import { type Properties, withoutPrefix } from '@skarab/connector';
+import { parseJaasConfig, usesTicketCache } from '@skarab/security';
 import type { TaskSettings } from '../worker-settings.ts';
 import type { WorkerProfile } from './connector-config.ts';
+import { isListed } from './listed-addresses.ts';
 
 export const CLIENT_KINDS = ['producer', 'admin', 'consumer'] as const;
 export type ClientKind = (typeof CLIENT_KINDS)[number];
@@ -11,7 +13,7 @@ export type ClientKind = (typeof CLIENT_KINDS)[number];
 const PRINCIPAL = ['security.protocol', 'sasl.mechanism', 'sasl.jaas.config'];
 /** These properties of a worker concern its group, although clients have properties of the same names. */
 const OF_GROUP = ['group.id', 'session.timeout.ms', 'heartbeat.interval.ms', 'transactional.id'];
-const CREDENTIAL = /^sasl\.(jaas\.config|oauthbearer\.)/;
+const CREDENTIAL = /^(sasl\.(jaas\.config|oauthbearer\.)|ssl\.(keystore|key)\.)/;
 export const MAX_INT = 0x7fffffff;
 
 /** Providers are left out, because a connector could read any file with them. */
@@ -37,13 +39,14 @@ export function reasonForbidden(name: string, { overridePolicy, overrideAllowlis
   return `The '${overridePolicy}' policy does not allow '${name}' to be overridden in the connector configuration.`;
 }
 
-/** As on the JVM, only an admin client inherits the worker's own login. Errors: ConfigError for a forbidden override. */
+/** As on the JVM, only an admin client inherits the worker's own login. Errors: ConfigError for a forbidden override or login. */
 export function clientProperties(
   kind: ClientKind,
   config: Properties,
-  { properties, settings }: WorkerProfile,
+  worker: WorkerProfile,
   defaults: Properties = {},
 ): Properties {
+  const { properties, settings } = worker;
   const overrides = withoutPrefix(config, `${kind}.override.`);
   for (const name of Object.keys(overrides)) {
     const reason = reasonForbidden(name, settings);
@@ -53,16 +56,39 @@ export function clientProperties(
   const address = servers === undefined ? {} : { 'bootstrap.servers': servers };
   const inherited = kind === 'admin' ? ownClientProperties(properties) : address;
   const ofWorker: Properties = { ...inherited, ...defaults, ...withoutPrefix(properties, `${kind}.`) };
-  // A connector that names other brokers must not get the worker's password or token sent to them.
-  const isRedirected =
-    isElsewhere(overrides['bootstrap.servers'], ofWorker['bootstrap.servers']) && settings.allowedUrls.length === 0;
-  const kept = Object.entries(ofWorker).filter(([name]) => !isRedirected || !CREDENTIAL.test(name));
-  return knownToClients({ ...Object.fromEntries(kept), ...overrides });
+  const isOwn = mayGetCredentials(overrides['bootstrap.servers'], worker);
+  const kept = Object.entries(ofWorker).filter(([name]) => isOwn || !CREDENTIAL.test(name));
+  return checkedLogin(knownToClients({ ...Object.fromEntries(kept), ...overrides }), worker);
 }
 
-function isElsewhere(servers: string | undefined, own = ''): boolean {
-  const addressesIn = (text: string): string[] => text.match(/[^\s,]+/g) ?? [];
-  return servers !== undefined && addressesIn(servers).some((address) => !addressesIn(own).includes(address));
+/**
+ * Returns the properties of a connector's client.
+ *
+ * @throws ConfigError if it would log in to other brokers with the JAAS file or the ticket cache of the process.
+ */
+export function checkedLogin(client: Properties, worker: WorkerProfile): Properties {
+  const usesSasl = /^\s*SASL/i.test(client['security.protocol'] ?? '');
+  const jaas = client['sasl.jaas.config'];
+  if (!usesSasl || mayGetCredentials(client['bootstrap.servers'], worker)) return client;
+  if (jaas !== undefined && !usesDefaultTickets(jaas)) return client;
+
+  const text =
+    "The connector names brokers that must not get the worker's credentials. Give its client a sasl.jaas.config " +
+    'with a password, keyTab or ticketCache of its own, or add the brokers to connector.allowed.urls of the worker.';
+  throw new ConfigError('sasl.jaas.config', null, text, text);
+}
+
+function usesDefaultTickets(jaas: string): boolean {
+  const module = parseJaasConfig(jaas);
+  return usesTicketCache(module) && !module.options.has('ticketCache');
+}
+
+/** The worker's credentials are only for its own brokers, and for those that it lists. */
+function mayGetCredentials(servers: string | undefined, { properties, settings }: WorkerProfile): boolean {
+  const addressesIn = (text = ''): string[] => text.match(/[^\s,]+/g) ?? [];
+  const prefixes = ['', ...CLIENT_KINDS.map((kind) => `${kind}.`)];
+  const own = prefixes.flatMap((prefix) => addressesIn(properties[`${prefix}bootstrap.servers`]));
+  return addressesIn(servers).every((address) => own.includes(address) || isListed(address, settings.allowedUrls));
 }
 
 /** Returns the consumer group of a sink. */

@@ -11,7 +11,7 @@ import {
   readSettings,
   type Sample,
 } from '@skarab/connector';
-import { type ClientKind, clientProperties } from '../core/client-properties.ts';
+import { type ClientKind, checkedLogin, clientProperties } from '../core/client-properties.ts';
 import { isTask } from '../core/job.ts';
 import { CONNECTOR_TYPES, isFileConnector, type PluginCatalogue } from '../core/plugin-catalogue.ts';
 import { type Failure, failureOf } from '../core/restart-policy.ts';
@@ -141,7 +141,7 @@ export class JobScope {
         counter: (name, help, read) => this.addMetric('counter', name, help, read),
       },
       resolveFile: (path) => resolveFile(path, isFileConnector(plugin.className), this.spec.worker.settings),
-      kafka: (properties) => kafkaOf(this.#surroundings, properties),
+      kafka: (properties) => kafkaOf(this.#surroundings, checkedLogin(properties, this.spec.worker)),
     };
   }
 

@@ -4,11 +4,13 @@
  * The author of a connector is not the operator of the worker. Without this check, a key store, an assertion file or a
  * token endpoint would let him read the worker's files and send them anywhere (CVE-2025-27817).
  */
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { ConfigError } from '@skarab/base';
-import { allowedPath } from '@skarab/config';
+import { allowedPath, type ConfigProviderFactory } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
 import { parseJaasConfig } from '@skarab/security';
+import { isListed } from '../core/listed-addresses.ts';
 import { type TaskSettings, taskSettings } from '../worker-settings.ts';
 
 type Allowlist = keyof Pick<TaskSettings, 'allowedPaths' | 'fileDirectories' | 'allowedUrls' | 'allowedOauthUrls'>;
@@ -23,10 +25,8 @@ interface Resource {
 /** These also match with any prefix, such as that of a converter, a client or a mirrored cluster. */
 const FILE = /\.(location|file|filename)$|(^|\.)(keytab|ticketCache|sslrootcert|sslcert|sslkey)$/i;
 const OAUTH_URL = /(^|\.)sasl\.oauthbearer\.\w+\.endpoint\.url$/;
-const BARE_ADDRESS = /^([\w.-]+|\[[\da-f:.]+\])(:\d+)?$/i;
+const AWS_REGION = /^[a-z\d-]*$/;
 const HOST = /(^|[._])host(name)?$/i;
-/** A server may decode `..%2f` before it resolves the path. */
-const HIDDEN_PARENT = /(\.|%2e){2}(%2f|%5c|;)|(%2f|%5c)(\.|%2e){2}/i;
 const ADDRESS = /(^|[._])(ur[il]s?|endpoint|host(name)?|servers)$/i;
 
 /** Returns the files and addresses that a configuration names. */
@@ -44,7 +44,7 @@ export function resourcesIn(config: Properties, isFileConnector: boolean): Resou
 
 /** One URL stands for a bucket in any region. A region becomes a part of the host name, so a malformed one has no URL. */
 const awsUrlOf = (bucket: string, region = ''): string =>
-  /^[a-z\d-]*$/.test(region) ? `https://s3.amazonaws.com/${bucket}` : '';
+  AWS_REGION.test(region) ? `https://s3.amazonaws.com/${bucket}` : '';
 
 function resourcesOf(name: string, text: string): [Allowlist, string][] {
   const value = text.trim();
@@ -83,28 +83,11 @@ function loginOptionsOf(text: string): [string, string][] {
   }
 }
 
-/** An address without a scheme, such as that of a broker, gets the scheme `tcp`. */
-function urlOf(address: string): URL | null {
-  const text = address.trim().replace(/^jdbc:/, '');
-  return URL.parse(BARE_ADDRESS.test(text) ? `tcp://${text}` : text);
-}
-
-/** A URL must have the scheme, host and port of an entry, and continue its path. A bare address needs only its host. */
-function isBelow(url: URL | null, entry: string): boolean {
-  const allowed = urlOf(entry);
-  if (entry === '*' || url === null || allowed === null) return entry === '*';
-  if (url.protocol === 'tcp:') return url.hostname === allowed.hostname && ['', allowed.port].includes(url.port);
-  const isInside = `${url.pathname}/`.startsWith(allowed.pathname.replace(/\/?$/, '/'));
-  return (
-    url.protocol === allowed.protocol && url.host === allowed.host && isInside && !HIDDEN_PARENT.test(url.pathname)
-  );
-}
-
 function isAllowed({ list, value }: Resource, settings: TaskSettings): boolean {
   const entries = settings[list];
   if (list === 'allowedPaths' || list === 'fileDirectories') return allowedPath(value, entries) !== undefined;
   if (list === 'allowedOauthUrls') return entries.includes(value) || entries.includes('*');
-  return entries.length === 0 || entries.some((entry) => isBelow(urlOf(value), entry));
+  return entries.length === 0 || entries.includes('*') || isListed(value, entries);
 }
 
 /** The value is not quoted, because a placeholder may have filled it with a secret. */
@@ -118,6 +101,39 @@ function refusalOf({ setting, list }: Pick<Resource, 'setting' | 'list'>): Confi
 export function checkAllowlist(config: Properties, isFileConnector: boolean, settings: TaskSettings): void {
   const refused = resourcesIn(config, isFileConnector).find((resource) => !isAllowed(resource, settings));
   if (refused !== undefined) throw refusalOf(refused);
+  checkAwsCredentials(config, settings);
+}
+
+/** Without a key of its own, the S3 sink signs with the worker's credentials, and sends their session token. */
+function checkAwsCredentials(config: Properties, { allowedUrls }: TaskSettings): void {
+  if (config['s3.bucket.name'] === undefined || config['aws.access.key.id']?.trim()) return;
+  const url = config['store.url']?.trim();
+  if (url ? isListed(url, allowedUrls) : AWS_REGION.test(config['s3.region']?.trim() ?? '')) return;
+
+  const setting = url ? 'store.url' : 's3.region';
+  const text =
+    `${setting} names a server that must not get the worker's AWS credentials. Set aws.access.key.id and ` +
+    `aws.secret.access.key, or add store.url to ${taskSettings.allowedUrls.kafkaName} of the worker.`;
+  throw new ConfigError(setting, null, text, text);
+}
+
+/**
+ * Confines the file providers that have no `allowed.paths` of their own to the files that connectors may name. Their
+ * `get` throws a ConfigError for any other file, whether it exists or not.
+ */
+export function confinedProviders(providers: ConfigProviderFactory, settings: TaskSettings): ConfigProviderFactory {
+  return (className, parameters) => {
+    const provider = providers(className, parameters);
+    const kind = /\.(File|Directory)ConfigProvider$/.exec(className)?.[1];
+    if (provider === undefined || kind === undefined || parameters.get('allowed.paths')) return provider;
+    const get = (path: string, key: string): string | undefined => {
+      // The directory provider normalizes its path before it follows links.
+      const file = kind === 'Directory' ? join(path, key) : path;
+      if (allowedPath(file, settings.allowedPaths) !== undefined) return provider.get(path, key);
+      throw refusalOf({ setting: `The placeholder for ${file}`, list: 'allowedPaths' });
+    };
+    return { get };
+  };
 }
 
 /**

@@ -67,6 +67,11 @@ test('gives each client the properties of its cluster, and lets the more specifi
   );
 });
 
+test('lists the brokers of all clusters, so that their clients may use the login of the process', () => {
+  const file = { 'A.bootstrap.servers': 'a:1,a:2', 'B.bootstrap.servers': 'b:1' };
+  assert.equal(workerProperties(file, FLOW)['connector.allowed.urls'], '*,a:1,a:2,b:1');
+});
+
 test('takes the patterns of older files, and their way of keeping names', () => {
   const settings = settingsOf(String.raw`
     topics.exclude = .*[\-\.]internal, .*\.replica, mm2.*[.]x, __consumer_offsets

@@ -114,8 +114,12 @@ export function workerProperties(file: Properties, flow: Flow): Properties {
     ...clusterProperties(file, target),
     ...picked(file, (name) => FOR_WORKERS.test(name)),
     // As on the JVM, whoever writes the file may override any property of a client, and name any file or URL.
+    // The brokers are listed, so that their clients may use the JAAS file and the ticket cache of the process.
     'connector.allowed.paths': '/',
-    'connector.allowed.urls': '*',
+    'connector.allowed.urls': [
+      '*',
+      ...Object.values(picked(file, (name) => name.endsWith('bootstrap.servers'))),
+    ].join(),
     'connector.allowed.oauthbearer.urls': '*',
     'connector.client.config.override.policy': 'All',
   };
