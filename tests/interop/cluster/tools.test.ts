@@ -32,9 +32,9 @@ test('topics, configurations and groups work on any node like in JVM Kafka', (t)
       await s.via(id, 'topics', '--create --topic wide --replication-factor 4');
       await s.via(id, 'topics', '--delete --topic nowhere');
       await s.via(id, 'topics', '--alter --topic t --partitions 2');
-      await s.via(id, 'configs', `--alter --entity-type topics --entity-name t --add-config retention.ms=${id}000`);
+      await s.via(id, 'configs', `--alter --entity-type topics --entity-name t --add-config retention.ms=${id}000000`);
       await s.untilVia(id, 'configs', '--describe --entity-type topics --entity-name t', (text) =>
-        text.includes(`retention.ms=${id}000`),
+        text.includes(`retention.ms=${id}000000`),
       );
       await s.via(id, 'configs', '--alter --entity-type topics --entity-name t --add-config retention.ms=often');
       await s.via(id, 'configs', '--alter --entity-type topics --entity-name t --add-config no.such=1');
