@@ -13,7 +13,7 @@ import { requireForeign } from '../../interop/harness.ts';
 import { until } from '../eventually.ts';
 import { freePort } from '../ports.ts';
 
-/** Debian's version, and the newest of conda-forge. */
+/** The version of Debian 12, and the newest one. */
 export const POSTGRES_VERSIONS = ['15', 'newest'] as const;
 
 export interface PostgresOptions {

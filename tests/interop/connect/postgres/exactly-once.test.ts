@@ -27,7 +27,8 @@ function statementsOf(id: number, other: number): string[] {
 }
 
 test('a worker that is killed in the first snapshot, again and again, neither loses nor doubles a row', async (t) => {
-  const postgres = await startPostgres(t);
+  // The build of version 15 has no ICU collations.
+  const postgres = await startPostgres(t, { version: 'newest' });
   const topics = ['once.public.named', 'once.public.numbered'];
   await using broker = await startBroker({ topics, config: { 'group.min.session.timeout.ms': 1000 } });
   const properties = {
