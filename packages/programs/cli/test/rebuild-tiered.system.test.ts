@@ -1,6 +1,6 @@
-/** A real node with two log directories and the cache on disk loses its metadata topic, and then also a sole replica. */
+/** The procedures of the manual on a real node: after the loss of directories, and after the restore of a backup. */
 import assert from 'node:assert/strict';
-import { existsSync, readdirSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ProcessCluster } from '../../../../tests/harness/cluster/process-cluster.ts';
@@ -52,4 +52,43 @@ test('serves the same records at the same offsets after the loss of the metadata
   await clients.untilRemote(4);
   assert.deepEqual(await clients.consume(4), ['0 a', '1 b', '2 c', '3 e', '4 f']);
   assert.equal((await clients.run('verify-storage')).code, 0);
+});
+
+test('continues after the store when a whole node is restored from a backup, with no step but the rebuild', async (t) => {
+  const bucket = newBucket(t);
+  const [logDir, backup] = [join(bucket.directory, 'logs'), join(bucket.directory, 'backup')];
+  const cluster = await ProcessCluster.start({
+    nodes: [{ id: 1, roles: 'broker,controller', distribution: skarab }],
+    properties: { ...bucket.config, 'log.dirs': logDir },
+  });
+  bucket.closers.push(() => cluster.end());
+  const restart = async (whileDown = (): void => {}): Promise<void> => {
+    await cluster.node(1).stop();
+    whileDown();
+    await cluster.node(1).start();
+  };
+  const clients = await connect(bucket, cluster.bootstrapServers);
+  await clients.admin.createTopics({ name: TOPIC, configs: TIERED });
+  await clients.produce(['a', 'b']);
+  await clients.untilRemote(1);
+  await restart(() => cpSync(logDir, backup, { recursive: true }));
+  await clients.produce(['c']);
+  // The store gets records of leader epochs that the backup has never seen.
+  await restart();
+  await restart();
+  await clients.produce(['d', 'not copied']);
+  await clients.untilRemote(4);
+  await clients.close();
+
+  await restart(() => {
+    rmSync(logDir, { recursive: true });
+    cpSync(backup, logDir, { recursive: true });
+  });
+  const restored = await connect(bucket, cluster.bootstrapServers);
+  const produced = restored.produce(['e', 'f']);
+  const { code, stdout } = await restored.run('rebuild-tiered');
+  assert.deepEqual([code, /offsets 0 to 3 in 4 segments, 3 added/.test(stdout), await produced], [0, true, [4, 5]]);
+  await restored.untilRemote(5);
+  assert.deepEqual(await restored.consume(5), ['0 a', '1 b', '2 c', '3 d', '4 e', '5 f']);
+  assert.equal((await restored.run('verify-storage')).code, 0);
 });

@@ -15,6 +15,7 @@ export {
 } from './core/controller/delegation-token-control.ts';
 export { describeDelegationTokens } from './core/controller/delegation-token-descriptions.ts';
 export { ElectionType } from './core/controller/elections.ts';
+export { withMinLeaderEpoch } from './core/controller/min-leader-epoch.ts';
 export { reasonToKeepRecords } from './core/controller/remote-metadata-guard.ts';
 export {
   type AlterConfigsAccess,

@@ -20,6 +20,8 @@ export interface TieredReplica {
   readonly isAwaitingHistory: boolean;
   /** Replaces that log by one that continues after `history`, or lets it continue at its own end. */
   resumeAfter(history: LogHistory | null): Promise<void>;
+  /** Asks the controller for a leader epoch of at least `epoch`. Resolves once it has responded, in whatever way. */
+  requestLeaderEpoch(epoch: number): Promise<void>;
   /** Raises the log start offset, if the high watermark and the disk allow it. */
   deleteRecordsBefore(offset: number): unknown;
 }

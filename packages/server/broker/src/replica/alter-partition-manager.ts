@@ -6,6 +6,7 @@
  * Source: org.apache.kafka.server.AlterPartitionManager (DefaultAlterPartitionManager); KIP-497.
  */
 import type { Clock, Logger, Timer } from '@skarab/base';
+import { withMinLeaderEpoch } from '@skarab/metadata';
 import {
   type AlterPartitionRequest,
   type AlterPartitionResponse,
@@ -114,6 +115,7 @@ export class AlterPartitionManager {
             brokerId: member.brokerId,
             brokerEpoch: BigInt(member.brokerEpoch),
           })),
+          ...(proposal.minLeaderEpoch !== undefined && withMinLeaderEpoch(proposal.minLeaderEpoch)),
         }),
       );
     }

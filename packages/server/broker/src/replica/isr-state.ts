@@ -21,6 +21,8 @@ export interface IsrProposal {
   readonly leaderEpoch: number;
   readonly partitionEpoch: number;
   readonly isr: readonly IsrMember[];
+  /** Asks for a new leader epoch of at least this value, and changes nothing else. */
+  readonly minLeaderEpoch?: number;
 }
 
 /** The controller's decision on a proposal: the new state of the partition, or an error code. */

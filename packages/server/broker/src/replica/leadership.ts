@@ -176,6 +176,11 @@ export class Leadership {
     return proposal;
   }
 
+  /** Returns a request for a leader epoch of at least `minLeaderEpoch`. The new epoch arrives with the metadata. */
+  proposeEpoch(minLeaderEpoch: number): IsrProposal {
+    return { ...this.#proposal(this.#isr.isr), minLeaderEpoch };
+  }
+
   /** Applies the controller's decision on a proposal. */
   onResult(proposal: IsrProposal, result: IsrProposalResult): ProposalOutcome {
     if (this.#isr.pending !== proposal) return 'superseded';

@@ -140,6 +140,12 @@ export class Partition {
     this.#history = 'known';
   }
 
+  /** Asks the controller for a leader epoch of at least `epoch`. Resolves once it has responded, in whatever way. */
+  async requestLeaderEpoch(epoch: number): Promise<void> {
+    const proposal = this.leadership?.proposeEpoch(epoch);
+    if (proposal !== undefined) await new Promise((resolve) => this.#environment.proposeIsr(proposal, resolve));
+  }
+
   /** The latest metadata of the partition. */
   get registration(): PartitionRegistration {
     return this.#registration;

@@ -116,6 +116,19 @@ export class LogTier {
   }
 
   /**
+   * Returns the checksum of the local batch with this offset; undefined if there is none in the current format.
+   *
+   * Errors: `StorageError`, `CorruptDataError`.
+   */
+  checksumAt(offset: number): number | undefined {
+    return this.#state.onStorage(() => {
+      const scan = this.#state.segments.floor(offset)?.scanFrom(offset);
+      while (scan?.next() === true) if (scan.lastOffset >= offset) return scan.header?.crc;
+      return undefined;
+    });
+  }
+
+  /**
    * Returns whether the log can tell where an epoch ends. After the loss of its checkpoint, it knows only the epochs
    * of its local records, until `restoreEpochs` has added the earlier ones.
    */

@@ -2,12 +2,21 @@
  * Reconciles a log with remote storage where the two disagree. Each step waits for evidence, and reports its absence.
  *
  * - An empty leader continues after its remote segments, or at offset 0 once the store has shown that there are none.
- * - So does a sole replica whose disk has returned with old data, if its remote segments continue its log.
+ * - So does a sole replica whose disk has returned with old data, if its remote segments continue its log. If the
+ *   metadata is as old, only a listing of the store shows them, and the replica waits until the metadata is rebuilt.
  * - A log that has lost the epochs of its remote records gets them from the indexes of its segments.
  * - A leader raises its log start offset over records that neither the metadata nor the store has.
  */
 import { ConcurrencyLimit, StateError } from '@skarab/base';
-import { decodeEpochs, decodeSnapshot, type EpochEntry, encodeSnapshot, type LogHistory } from '@skarab/log';
+import {
+  decodeEpochs,
+  decodeSnapshot,
+  type EpochEntry,
+  encodeSnapshot,
+  type LogHistory,
+  type PartitionLog,
+} from '@skarab/log';
+import { ObjectStoreError } from '@skarab/object-store';
 import {
   anchorsBefore,
   continues,
@@ -18,7 +27,10 @@ import {
 } from '../core/lost-history.ts';
 import type { RemoteLog } from '../core/remote-log.ts';
 import type { RemoteSegment, TopicIdPartition } from '../core/remote-segment.ts';
+import type { SegmentTable } from '../core/segment-table.ts';
+import type { SegmentObject } from '../objects/segment-store.ts';
 import type { TieredReplica, TieringEnvironment } from '../ports.ts';
+import type { RemoteReader } from './remote-reader.ts';
 
 interface RepairedPartition {
   readonly at: TopicIdPartition;
@@ -28,14 +40,22 @@ interface RepairedPartition {
 }
 
 const CONCURRENCY = 16;
+/** How long a log that has kept its directory waits for a store that fails, before it is served without its evidence. */
+const STORE_WAIT_MS = 10_000;
 const REBUILD = 'run skarab rebuild-tiered, or see skarab verify-storage';
 
 export class LogRepair {
   readonly #environment: TieringEnvironment;
+  readonly #reader: RemoteReader;
   readonly #limit = new ConcurrencyLimit(CONCURRENCY);
+  /** Since when each log has waited for its first listing; Infinity after it, because what it has shown must not be overruled. */
+  readonly #waitingSinceMs = new WeakMap<PartitionLog, number>();
+  /** True if the last listing has failed. Thousands of partitions must not each wait for their own timeout. */
+  #isStoreDown = false;
 
-  constructor(environment: TieringEnvironment) {
+  constructor(environment: TieringEnvironment, reader: RemoteReader) {
     this.#environment = environment;
+    this.#reader = reader;
   }
 
   /** Returns whether `step` has something to do. */
@@ -47,6 +67,8 @@ export class LogRepair {
 
   /** Takes the next step. Errors: `StateError` while the evidence is missing, and those of the store. */
   step(partition: RepairedPartition, signal: AbortSignal): Promise<void> {
+    const { log } = partition.replica;
+    if (!this.#waitingSinceMs.has(log)) this.#waitingSinceMs.set(log, this.#environment.clock.monotonicMs());
     return this.#limit.run(async () => {
       const { replica, remote } = partition;
       if (signal.aborted || !this.isNeeded(partition)) return;
@@ -81,29 +103,66 @@ export class LogRepair {
     const isUnchanged = (): boolean =>
       !signal.aborted && replica.leaderEpoch === leaderEpoch && replica.isAwaitingHistory && this.isNeeded(partition);
     const { log } = replica;
-    // An epoch shows that the directory was not lost. After a mere crash, producers then need not wait for the store.
+    // An epoch shows that the directory was not lost.
     if (log.latestEpoch === null) await this.#requireAllListed(partition, Number.POSITIVE_INFINITY, signal);
+    else await this.#requireEndListed(partition, signal);
     if (!isUnchanged()) return;
     const { remote } = partition;
     const newest = newestOf(remote?.table.all() ?? []);
     if (remote === undefined || newest === undefined || newest.nextOffset <= log.logEndOffset)
       return replica.resumeAfter(null);
-    // The epochs of a rebuilt segment do not prove that it has the records of the log.
-    if (newest.isRebuilt === true && log.logEndOffset > 0) return replica.resumeAfter(null);
-    if (lastEpochOf(newest) >= leaderEpoch)
+    const hasDiverged =
+      newest.isRebuilt === true && log.logEndOffset > 0 && (await this.#hasDiverged(log, remote.table));
+    if (!isUnchanged()) return;
+    if (hasDiverged) return replica.resumeAfter(null);
+
+    if (lastEpochOf(newest) >= leaderEpoch) {
+      await replica.requestLeaderEpoch(lastEpochOf(newest) + 1);
+      await this.#environment.cluster.catchUp();
+      if (!isUnchanged()) return;
       throw new StateError(
-        `The store has later records than the log, of the leader epoch ${lastEpochOf(newest)}. ` +
-          `Restart the broker until the partition's epoch, now ${leaderEpoch}, is higher`,
+        `The store has later records than the log, of the leader epoch ${lastEpochOf(newest)}, and the controller has ` +
+          `not raised the partition's epoch from ${leaderEpoch}. If it is JVM Kafka, restart this broker until it has`,
       );
+    }
 
     const history = await this.historyAfter(newest, 0);
     if (!isUnchanged()) return;
     if (!continues(log, history.epochs)) return replica.resumeAfter(null);
+    // The local records are about to be deleted.
+    for (let offset = log.localStartOffset; offset < log.logEndOffset; ) {
+      const [segment] = remote.table.containing(offset);
+      if (segment !== undefined) await this.#environment.store.confirm(segment, signal);
+      offset = segment?.nextOffset ?? remote.table.startAbove(offset) ?? log.logEndOffset;
+    }
+    if (!isUnchanged()) return;
     const logStartOffset = Math.max(log.logStartOffset, resumedStartOffset(remote.table, history.epochs));
     await replica.resumeAfter({ ...history, logStartOffset });
     this.#environment.logger.warn(
       { topic: at.topic, partition: at.partition, logStartOffset, logEndOffset: history.endOffset },
       'an empty or outdated log continues after its remote segments; later records are lost, and their offsets are used again',
+    );
+  }
+
+  /**
+   * Returns whether the log has other records than the rebuilt segments. Their epochs do not show that, because a restored
+   * controller hands out the same ones again. Errors: `StateError` if the segments do not adjoin the log; those of the store.
+   */
+  async #hasDiverged(log: PartitionLog, table: SegmentTable): Promise<boolean> {
+    const lastOffset = log.logEndOffset - 1;
+    const all = table.containing(lastOffset);
+    const rebuilt = all.filter(({ isRebuilt }) => isRebuilt === true);
+    const checksum = log.tier.checksumAt(lastOffset);
+    // If the last record is remote only, a rebuilt segment beside its copy comes from another history.
+    if (checksum === undefined && rebuilt.length > 0 && rebuilt.length < all.length) return true;
+    for (const segment of checksum === undefined ? [] : rebuilt)
+      if ((await this.#reader.checksumAt(segment, lastOffset)) !== checksum) return true;
+
+    const gap = table.firstGap(log.localStartOffset, log.logEndOffset + 1);
+    if (gap === undefined) return false;
+    throw new StateError(
+      `The store has later records than the log, but not the offset ${gap}. To continue after them, stop the broker ` +
+        `and move its directory ${log.directory} out of the log directory`,
     );
   }
 
@@ -147,16 +206,62 @@ export class LogRepair {
 
   /** Errors: `StateError` if the store has a complete segment that begins below `offset` and is not in the metadata. */
   async #requireAllListed(partition: RepairedPartition, offset: number, signal: AbortSignal): Promise<void> {
-    const { store } = this.#environment;
-    for await (const { key, segment, isManifest } of store.list(signal, partition.at)) {
-      if (segment === undefined || !isManifest || segment.startOffset >= offset) continue;
-      // The listing may be older than the deletion of the segment.
-      if (partition.remote?.table.get(segment.id) !== undefined || !(await store.has(key, signal))) continue;
-      const { logStartOffset } = partition.replica.log;
-      if (segment.startOffset < logStartOffset && (await store.summaryOf(segment)).nextOffset <= logStartOffset)
-        continue;
-      throw new StateError(`The store has the segment ${key}, which the metadata lacks; ${REBUILD}`);
+    for await (const object of this.#environment.store.list(signal, partition.at))
+      if (object.isManifest && object.segment !== undefined && object.segment.startOffset < offset)
+        await this.#requireListed(partition, object, partition.replica.log.logStartOffset, signal);
+  }
+
+  /**
+   * Errors: `StateError` if the last segment of the store ends after the log, and is not in the metadata. Those of the
+   * store only for a while, because an outage must not take all local records offline after each start.
+   */
+  async #requireEndListed(partition: RepairedPartition, signal: AbortSignal): Promise<void> {
+    const { clock, logger } = this.#environment;
+    const [{ at }, { log }] = [partition, partition.replica];
+    const isOverdue = (): boolean => clock.monotonicMs() - this.#waitingSinceMs.get(log)! >= STORE_WAIT_MS;
+    let last: SegmentObject[] | undefined;
+    try {
+      if (!(this.#isStoreDown && isOverdue())) last = await this.#lastManifests(at, signal);
+    } catch (error) {
+      if (!(error instanceof ObjectStoreError) || signal.aborted) throw error;
+      this.#isStoreDown = true;
+      if (!isOverdue()) throw error;
     }
+    if (last === undefined)
+      return logger.warn(
+        { topic: at.topic, partition: at.partition, logEndOffset: log.logEndOffset },
+        'cannot list the store, so the log is served as it is; if it comes from a backup, its later offsets are used again',
+      );
+
+    this.#isStoreDown = false;
+    this.#waitingSinceMs.set(log, Number.POSITIVE_INFINITY);
+    for (const manifest of last) await this.#requireListed(partition, manifest, log.logEndOffset, signal);
+  }
+
+  /** Returns the manifests of a partition that have the highest start offset. */
+  async #lastManifests(at: TopicIdPartition, signal: AbortSignal): Promise<SegmentObject[]> {
+    let last: SegmentObject[] = [];
+    for await (const object of this.#environment.store.list(signal, at)) {
+      if (!object.isManifest || object.segment === undefined) continue;
+      const lead = object.segment.startOffset - (last[0]?.segment?.startOffset ?? 0);
+      if (lead >= 0) last = lead > 0 ? [object] : [...last, object];
+    }
+    return last;
+  }
+
+  /** Errors: `StateError` if the segment of a manifest has records from `offset` on, and is not in the metadata. */
+  async #requireListed(
+    partition: RepairedPartition,
+    manifest: SegmentObject,
+    offset: number,
+    signal: AbortSignal,
+  ): Promise<void> {
+    const { store } = this.#environment;
+    const [{ key }, segment] = [manifest, manifest.segment!];
+    // The listing may be older than the deletion of the segment.
+    if (partition.remote?.table.get(segment.id) !== undefined || !(await store.has(key, signal))) return;
+    if (segment.startOffset < offset && (await store.summaryOf(segment)).nextOffset <= offset) return;
+    throw new StateError(`The store has the segment ${key}, which the metadata lacks; ${REBUILD}`);
   }
 }
 

@@ -37,7 +37,7 @@ export class RemoteLogManager {
     this.#metadata = new MetadataTopic({ ...environment, ...metadata, onChanged: (at) => this.#onSegmentsChanged(at) });
     this.#reader = new RemoteReader(environment.store, environment.clock);
     this.transfers = new SegmentTransfers(environment, this.#metadata);
-    this.#repair = new LogRepair(environment);
+    this.#repair = new LogRepair(environment, this.#reader);
     this.#retention = new LocalRetention(environment, this.#reader, this.transfers.copies);
     this.reads = new PreparedReads(environment);
     this.#deletedTopics = new DeletedTopics(environment, this.#metadata, this.transfers);

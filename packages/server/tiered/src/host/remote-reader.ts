@@ -136,6 +136,12 @@ export class RemoteReader {
     return (await positionOf(to)) - (await positionOf(from));
   }
 
+  /** Returns the checksum of the batch with this offset, or else of the next one. Errors: `KafkaError`. */
+  async checksumAt(segment: RemoteSegment, offset: number): Promise<number | undefined> {
+    const [batch] = iterateBatches((await this.#batchesAt(segment, offset))?.records ?? EMPTY_BYTES);
+    return batch?.crc;
+  }
+
   /** Returns the batch that contains `offset` or else the next one, and perhaps some more; undefined if there is none. */
   async #batchesAt(segment: RemoteSegment, offset: number): Promise<Batches | undefined> {
     const { nextOffset } = segment;

@@ -27,11 +27,14 @@ import type { ClusterControl } from './cluster-control.ts';
 import type { ControllerState } from './controller-state.ts';
 import { type Decision, decide } from './decision.ts';
 import type { Leadership } from './leadership.ts';
+import { minLeaderEpochOf } from './min-leader-epoch.ts';
 
 /** First version of AlterPartition with broker epochs. */
 const BROKER_EPOCHS_VERSION = 3;
 /** Epoch of a member that is not checked. */
 const NO_BROKER_EPOCH = -1n;
+/** Each epoch takes a record. A leader that needs more asks again. */
+const MAX_SKIPPED_EPOCHS = 100;
 
 /** Decider of AlterPartition. */
 export class IsrChanges {
@@ -72,6 +75,13 @@ export class IsrChanges {
     if (partition === undefined) return failed(proposal, ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     const error = this.#validate(brokerId, partition, proposal, members);
     if (error !== ErrorCode.NONE) return failed(proposal, error);
+    const skipped = Math.min(minLeaderEpochOf(proposal) - partition.leaderEpoch, MAX_SKIPPED_EPOCHS);
+    if (skipped > 0) {
+      const record = this.#leadership.change(topic, proposal.partitionIndex, { startsEpoch: true })!;
+      for (let count = 0; count < skipped; count++) records.push(record);
+      return failed(proposal, ErrorCode.NEW_LEADER_ELECTED);
+    }
+
     const record = this.#leadership.change(topic, proposal.partitionIndex, {
       isr: members.map((member) => member.brokerId),
       leaderRecoveryState: proposal.leaderRecoveryState as LeaderRecoveryState,

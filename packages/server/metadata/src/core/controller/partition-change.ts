@@ -37,6 +37,8 @@ export interface PartitionTargets {
   readonly uncleanShutdown?: readonly number[];
   /** The new directory of one replica. */
   readonly directory?: { readonly brokerId: number; readonly id: Uuid };
+  /** Increments the leader epoch even if the leader stays. */
+  readonly startsEpoch?: boolean;
   /** Default `online`. */
   readonly election?: Election;
 }
@@ -109,6 +111,7 @@ class PartitionChange {
   build(): PartitionChangeRecord {
     this.#completeReassignment();
     if (this.#context.elrEnabled) this.#populateElr();
+    if (this.#targets.startsEpoch === true) this.#record.leader = this.#partition.leader;
     this.#elect();
     this.#bumpEpochWhenReplicasLeave();
     this.#recordElr();
