@@ -5,6 +5,7 @@ import { strict as assert } from 'node:assert';
 import { Buffer } from 'node:buffer';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
+import { SEED } from '../../../../tests/harness/seeds.ts';
 import { processorTimer } from '../../../../tests/harness/time-limits.ts';
 import { decodeProduceRequest } from '../src/generated/00-produce.ts';
 import { ApiError, decodeRequestFrame, ProtocolError, Reader, Writer } from '../src/index.ts';
@@ -59,10 +60,8 @@ test('invalid lengths at any position are rejected or harmless', () => {
   }
 });
 
-test('damaged messages are rejected with a typed error, or valid', (t) => {
-  const seed = Date.now() % 1_000_000;
-  t.diagnostic(`seed ${seed}`);
-  const random = seededRandom(seed);
+test('damaged messages are rejected with a typed error, or valid', () => {
+  const random = seededRandom(SEED);
   for (let i = 0; i < 20_000; i++) {
     const { name, version, bytes, codec } = corpus[random.int(corpus.length)]!;
     const input = mutate(bytes, random);

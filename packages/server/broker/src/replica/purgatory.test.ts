@@ -2,11 +2,11 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
+import { SEED } from '../../../../../tests/harness/seeds.ts';
 import { Purgatory } from './purgatory.ts';
 
 test('expires operations in the order of their deadlines, except completed ones', () => {
-  const seed = Date.now() >>> 0;
-  const random = seededRandom(seed);
+  const random = seededRandom(SEED);
   const clock = new ManualClock(0);
   const purgatory = new Purgatory(clock);
   const expired: number[] = [];
@@ -22,7 +22,7 @@ test('expires operations in the order of their deadlines, except completed ones'
   assert.deepEqual(
     expired,
     expected.sort((a, b) => a - b),
-    `seed ${seed}`,
+    `seed ${SEED}`,
   );
   assert.equal(purgatory.size, 0);
 });

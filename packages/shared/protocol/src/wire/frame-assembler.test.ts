@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
+import { SEED } from '../../../../../tests/harness/seeds.ts';
 import { FrameAssembler, type FrameMemory } from './frame-assembler.ts';
 
 const memory: FrameMemory = { acquire: (length) => Buffer.alloc(length), release: () => {} };
@@ -13,8 +14,7 @@ function frame(payload: Uint8Array): Buffer {
 }
 
 test('returns complete frames however the stream is divided', () => {
-  const seed = Date.now() >>> 0;
-  const random = seededRandom(seed);
+  const random = seededRandom(SEED);
   for (let round = 0; round < 200; round++) {
     const sent = Array.from({ length: random.int(6) }, () => Buffer.from(random.bytes(random.int(300))));
     const stream = Buffer.concat(sent.map(frame));
@@ -28,7 +28,7 @@ test('returns complete frames however the stream is divided', () => {
       chunk.fill(0xee);
       position += length;
     }
-    assert.deepEqual(received, sent, `seed ${seed}`);
+    assert.deepEqual(received, sent, `seed ${SEED}`);
     assert.equal(assembler.isMidFrame, false);
   }
 });
