@@ -40,6 +40,8 @@ const NAMES_VERSION = 12;
 /** The result of a request, as far as it concerns quotas. */
 export interface TimedResponse {
   readonly throttleMs: number;
+  /** When the request was sent, by `performance.now()`. */
+  readonly startMs: number;
   /** Time from the request to the response. */
   readonly tookMs: number;
   readonly bytes: number;
@@ -161,6 +163,6 @@ export class QuotaClient {
     const startMs = performance.now();
     const response = await this.#client.call<Response>(apiKey, version, request, TIMEOUT_MS);
     const tookMs = performance.now() - startMs;
-    return { throttleMs: response.throttleTimeMs, tookMs, bytes: 0, errorCodes: [], ...look(response) };
+    return { throttleMs: response.throttleTimeMs, startMs, tookMs, bytes: 0, errorCodes: [], ...look(response) };
   }
 }
