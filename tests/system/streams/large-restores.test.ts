@@ -3,8 +3,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { Kafka, text } from '@skarab/client';
 import { type Streams, type StreamsOptions, startStreams, Topology, topic } from '@skarab/streams';
-import { simulateDelay } from '../../harness/delays.ts';
-import { eventually } from '../../harness/eventually.ts';
+import { eventually, until } from '../../harness/eventually.ts';
 import { QUICK_GROUPS } from '../../harness/streams/member-process.ts';
 import { scratchDirectory, skarab, startBroker } from '../../interop/harness.ts';
 
@@ -86,7 +85,10 @@ test('no turn of the event loop takes 50 ms of processor time while 64 large tas
   observer.observe({ entryTypes: ['gc'] });
   await untilRunning(streams, 64);
   await streams.close();
-  await simulateDelay(10);
+  // The observer reports a garbage collection up to two turns later.
+  const count = turns.length + 1;
+  await until(() => turns.length > count + 2);
+  turns.length = count;
   // On a busy machine, V8 leaves the work of its helper threads to this one.
   for (const { startTime, duration } of collections) {
     const turn = turns.find(({ endMs }) => endMs > startTime);

@@ -315,10 +315,14 @@ testOnBoth(
 
 testOnBoth('disconnect ends the retries of connect', async (broker) => {
   let address = '127.0.0.1:1';
-  const brokers = () => [address];
+  let attempts = 0;
+  const brokers = () => {
+    attempts++;
+    return [address];
+  };
   const producer = new ours.Kafka({ brokers, logLevel: ours.logLevel.NOTHING }).producer();
   const connecting = assert.rejects(producer.connect());
-  await simulateDelay(20);
+  await until(() => attempts > 1);
   await producer.disconnect();
   address = broker.bootstrapServers;
   await connecting;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { type AddressInfo, connect } from 'node:net';
 import { connect as connectSecurely, createServer } from 'node:tls';
 import { Kafka as Client } from '@skarab/client';
-import { CompressionTypes, Kafka, logLevel } from '@skarab/kafkajs';
+import { CompressionTypes, type ICustomPartitioner, Kafka, logLevel, Partitioners } from '@skarab/kafkajs';
 import { CertificateAuthority } from '@skarab/network/testing';
 import type { AnyBroker } from '../../../../tests/harness/client-tests/any-broker.ts';
 import { limitMs, testOnBoth, testWithFaults } from '../../../../tests/harness/client-tests/both-brokers.ts';
@@ -216,26 +216,36 @@ testOnBoth('commits and aborts transactions with the offsets of a group', (broke
 testOnBoth('only the first messages wait for partitions that a topic has lost', async (broker) => {
   const topic = 'narrowed';
   const messages = ['a', 'b', 'c', 'd'].map((key) => ({ key, value: key }));
-  const kafka = new ours.Kafka({
-    brokers: [broker.bootstrapServers],
-    requestTimeout: 3000,
-    logLevel: ours.logLevel.NOTHING,
-  });
-  const [admin, producer] = [kafka.admin(), kafka.producer({ retry: { retries: 2 } })];
-  await Promise.all([admin.connect(), producer.connect()]);
+  const open = (requestTimeout: number) =>
+    new Kafka({ brokers: [broker.bootstrapServers], requestTimeout, logLevel: logLevel.NOTHING });
+  // A message without a value is not sent; its error shows how many partitions the producer knows.
+  const createPartitioner: ICustomPartitioner = () => {
+    const partitioner = Partitioners.DefaultPartitioner();
+    return (args) =>
+      args.message.value === null ? assert.fail(`${args.partitionMetadata.length} known`) : partitioner(args);
+  };
+  const admin = open(3_600_000).admin();
+  const producer = open(3_600_000).producer({ createPartitioner });
+  const impatient = open(3000).producer({ retry: { retries: 2 } });
+  await Promise.all([admin, producer, impatient].map((client) => client.connect()));
   await broker.createTopic({ topic, partitions: 10 });
   await producer.send({ topic, messages });
+  await impatient.send({ topic, messages });
+
   await deleteTopic(broker, topic);
   await admin.createTopics({ topics: [{ topic, numPartitions: 1 }] });
   await untilPartitions(broker, topic, 1);
   const first = producer.send({ topic, messages });
-  const isLate = simulateDelay(2000).then(() => producer.send({ topic, messages }));
+  await assert.rejects(impatient.send({ topic, messages }), { name: 'KafkaJSNumberOfRetriesExceeded' });
+  await eventually(() => assert.rejects(producer.send({ topic, messages: [{ value: null }] }), { message: '1 known' }));
   assert.deepEqual(
-    (await isLate).map(({ partition }) => partition),
+    (await producer.send({ topic, messages })).map(({ partition }) => partition),
     [0],
   );
-  await assert.rejects(first, { name: 'KafkaJSNumberOfRetriesExceeded' });
-  await Promise.all([admin.disconnect(), producer.disconnect()]);
+
+  await admin.createPartitions({ topicPartitions: [{ topic, count: 10 }] });
+  await first;
+  await Promise.all([admin, producer, impatient].map((client) => client.disconnect()));
 });
 
 testWithFaults('messages wait for the end of an outage', async (broker) => {

@@ -3,6 +3,8 @@
  * Skarab continues it again.
  */
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
 import { mkdtemp, readdir, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -17,7 +19,7 @@ import {
 } from '@skarab/protocol';
 import { raftLogDirectory } from '@skarab/raft';
 import { DiskStorage } from '@skarab/storage';
-import { simulateDelay } from '../../../../tests/harness/delays.ts';
+import { until } from '../../../../tests/harness/eventually.ts';
 import { type KafkaJvm, requireKafkaJvm } from '../../../../tests/harness/kafka-jvm/jvm.ts';
 import type { MetadataImage } from '../src/core/image/metadata-image.ts';
 import { access, DIRECTORY_ID, format, joinBroker, startNode, type TestNode } from './test-node.ts';
@@ -30,7 +32,7 @@ test('Skarab and the JVM can continue each other’s cluster', async (t) => {
   const logDir = await mkdtemp(join(tmpdir(), 'skarab-exchange-'));
   t.after(() => rm(logDir, { recursive: true, force: true }));
   await format(new DiskStorage(), logDir);
-  await writeMetadata(await start(logDir));
+  await writeMetadata(logDir);
 
   await t.test('kafka-dump-log reads the files', () => dumpFiles(jvm, raftLogDirectory(logDir)));
 
@@ -73,7 +75,8 @@ function start(logDir: string): Promise<TestNode> {
   return startNode({ storage: new DiskStorage(), logDir, snapshots: { maxBytes: 1500 } });
 }
 
-async function writeMetadata(running: TestNode): Promise<void> {
+async function writeMetadata(logDir: string): Promise<void> {
+  const running = await start(logDir);
   const { node } = running;
   await joinBroker(running, 1, DIRECTORY_ID);
   const topics = ['gone', 'ours'].map((name) =>
@@ -98,7 +101,9 @@ async function writeMetadata(running: TestNode): Promise<void> {
   );
   const dropped = newCreatableTopic({ name: 'dropped', numPartitions: 40, replicationFactor: 1 });
   await node.controller.createTopics(v(7), newCreateTopicsRequest({ topics: [dropped] }), access);
-  for (let turn = 0; turn < 100; turn++) await simulateDelay(1);
+  // A shutdown aborts a snapshot that is being written.
+  const isSnapshot = (name: string): boolean => /^0*[1-9]\d*-\d+\.checkpoint$/.test(name);
+  await until(async () => (await readdir(raftLogDirectory(logDir))).some(isSnapshot), 'a snapshot');
   const request = newDeleteTopicsRequest({
     timeoutMs: 5_000,
     topics: [{ name: 'dropped', topicId: 'AAAAAAAAAAAAAAAAAAAAAA' }],
@@ -107,23 +112,35 @@ async function writeMetadata(running: TestNode): Promise<void> {
   await node.close();
 }
 
-/** Checks the image that the metadata shell shows. The shell doesn't always wait until it is loaded, so the command is retried. */
+/** Checks the image that the metadata shell shows. The shell runs commands while it is still loading, so they are repeated. */
 async function walkFiles(jvm: KafkaJvm, directory: string): Promise<void> {
   const names = (await readdir(directory)).filter((name) => /^0+\.log$|[1-9]-\d+\.checkpoint$/.test(name));
   assert.ok(names.length >= 2, `expected a log and a snapshot: ${names}`);
   for (const name of names) {
-    const look = async (wanted: RegExp, ...command: string[]): Promise<void> => {
-      const args = ['--snapshot', join(directory, name), ...command];
-      let shown = '';
-      for (let attempts = 0; attempts < 10 && !wanted.test(shown); attempts++) {
-        const { stdout, stderr, code } = await jvm.run('metadata-shell', args);
-        assert.equal(code, 0, stderr);
-        shown = stdout;
-      }
-      assert.match(shown, wanted);
+    const shell = spawn(jvm.bin('metadata-shell'), ['--snapshot', join(directory, name)]);
+    const closed = once(shell, 'close');
+    let shown = '';
+    for (const output of [shell.stdout, shell.stderr])
+      output.on('data', (chunk: Buffer) => {
+        shown += chunk;
+      });
+    const look = (wanted: RegExp, command: string): Promise<boolean> => {
+      const isShown = (): boolean => {
+        assert.equal(shell.exitCode, null, shown);
+        if (wanted.test(shown)) return true;
+        shell.stdin.write(`${command}\n`);
+        return false;
+      };
+      return until(isShown, { what: () => `${wanted} in ${name}:\n${shown.slice(-2000)}` });
     };
-    await look(/^ours$/m, 'ls', '/image/topics/byName');
-    await look(/PartitionRegistration\(replicas=\[1\]/, 'tree', '/image/topics/byName/ours');
+
+    try {
+      await look(/\bours\b/, 'ls /image/topics/byName');
+      await look(/PartitionRegistration\(replicas=\[1\]/, 'tree /image/topics/byName/ours');
+    } finally {
+      shell.stdin.end('exit\n');
+    }
+    assert.deepEqual(await closed, [0, null], shown);
   }
 }
 

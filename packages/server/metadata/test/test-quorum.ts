@@ -13,6 +13,7 @@ import {
   type RaftTransport,
 } from '@skarab/raft';
 import { MemoryStorage } from '@skarab/storage';
+import { simulateDelay } from '../../../../tests/harness/delays.ts';
 import type { MetadataNode } from '../src/host/metadata-node.ts';
 import { format, startNode, type TestNode, type TestNodeOptions } from './test-node.ts';
 
@@ -97,7 +98,7 @@ export class TestQuorum {
   #transportOf(from: number): RaftTransport {
     return {
       send: async (destination: NodeAddress, request: RaftRequest) => {
-        await new Promise((resolve) => setTimeout(resolve, 1));
+        await simulateDelay(1);
         const node = this.#reachable.get(destination.port - FIRST_PORT);
         if (node === undefined || !this.#reachable.has(from)) throw new TransportError('REFUSED', 'refused');
         const response = await receive(node, throughBytes(request, 'request'));

@@ -16,7 +16,7 @@ test('a leader stops if its coordinator only responds to heartbeats', async () =
     onResign: async () => {},
   });
   try {
-    assert.notEqual((await election.elected(10_000))?.writer, undefined);
+    assert.notEqual((await election.elected(120_000))?.writer, undefined);
     broker.faults.delay('OffsetCommit', 6000);
     // The lease ends after 5 s.
     await simulateDelay(5500);

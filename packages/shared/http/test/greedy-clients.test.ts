@@ -6,7 +6,6 @@ import { type TestContext, test } from 'node:test';
 import { silentLogger, systemClock } from '@skarab/base';
 import { healthRoutes, json, type Route } from '@skarab/http';
 import { MetricsRegistry } from '@skarab/telemetry';
-import { simulateDelay } from '../../../../tests/harness/delays.ts';
 import { until } from '../../../../tests/harness/eventually.ts';
 import { start } from './test-server.ts';
 
@@ -67,12 +66,18 @@ test('a body in chunks of one byte arrives unchanged, as few objects', async (t)
 
 test('unfinished bodies at a public route keep out neither callers nor small public requests', async (t) => {
   const limits = { maxBodyBytes: 10_000, maxTotalBodyBytes: 40_000 };
-  const { server, url } = await start(t, { routes: [sizeRoute('/public', true), sizeRoute('/private')], limits });
+  const route = sizeRoute('/public', true);
+  let begun = 0;
+  const handle: Route['handle'] = (request) => {
+    begun++;
+    return route.handle(request);
+  };
+  const { server, url } = await start(t, { routes: [{ ...route, handle }, sizeRoute('/private')], limits });
   for (let i = 0; i < 4; i++)
     (await open(t, server.port)).write(
       `POST /public HTTP/1.1\r\nhost: a\r\ncontent-length: 10000\r\n\r\n${'x'.repeat(9999)}`,
     );
-  await simulateDelay(100);
+  await until(() => begun === 4);
   for (const [path, size] of [
     ['/private', 10_000],
     ['/public', 100],

@@ -4,7 +4,6 @@ import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
 import { silentLogger } from '@skarab/base';
 import { HttpError, HttpServer, type HttpServerOptions, json, type Route, text } from '@skarab/http';
-import { simulateDelay } from '../../../../tests/harness/delays.ts';
 import { type Running, start as startServer } from './test-server.ts';
 
 const start = (t: TestContext, routes: Route[], options: Partial<HttpServerOptions> = {}): Promise<Running> =>
@@ -134,10 +133,15 @@ test('a connection is still usable after a body that was read in part', async (t
 });
 
 test('a client that disconnects in the middle of a body causes no error', async (t) => {
-  const { server, logged } = await start(t, [echo]);
+  const reading = Promise.withResolvers<void>();
+  const handle: Route['handle'] = (request) => {
+    reading.resolve();
+    return echo.handle(request);
+  };
+  const { server, logged } = await start(t, [{ ...echo, handle }]);
   const socket = connect(server.port, '127.0.0.1');
   socket.write('POST /echo HTTP/1.1\r\nhost: a\r\ncontent-length: 10\r\n\r\n12');
-  await simulateDelay(20);
+  await reading.promise;
   socket.destroy();
   await server.stop(10_000);
   assert.deepEqual(logged, []);

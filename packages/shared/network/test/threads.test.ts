@@ -11,7 +11,7 @@ import type { TLSSocket, TlsOptions } from 'node:tls';
 import { type ByteSource, type LogFields, seededRandom, silentLogger } from '@skarab/base';
 import { type FrameHandler, NetworkThreads, silentProbe } from '@skarab/network';
 import { CertificateAuthority } from '@skarab/network/testing';
-import { quietPeriod, simulateDelay } from '../../../../tests/harness/delays.ts';
+import { quietPeriod } from '../../../../tests/harness/delays.ts';
 import { until } from '../../../../tests/harness/eventually.ts';
 import { bindListener, closed, openSecureSocket, openSocket } from './test-listener.ts';
 
@@ -138,15 +138,18 @@ test('handles the requests that arrive during a pause before the end of the stre
     if (handled++ === 0) first.resolve(() => respond(null));
     else respond(null);
   });
+  counts.threads = 1;
   const socket = await connect();
   const frames = Buffer.concat(Array.from({ length: 50 }, () => frameOf(Buffer.of(1))));
   socket.write(frames);
   await until(() => counts.bytesIn >= frames.length);
   await once(socket.resume().end(frames), 'finish');
-  await simulateDelay(100);
+  // The thread has read all that it will of the first connection when it passes on a request of a later one.
+  (await connect()).resume().end(frameOf(Buffer.of(2)));
+  await until(() => handled === 2);
   (await first.promise)();
   await until(() => listener.connectionCount === 0);
-  assert.equal(handled, 100);
+  assert.equal(handled, 101);
 });
 
 test('keeps a file open as long as the thread may read from it', async (t) => {

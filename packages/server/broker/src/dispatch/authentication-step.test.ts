@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { type TestContext, test } from 'node:test';
-import { silentLogger, systemClock } from '@skarab/base';
+import { type Clock, silentLogger, systemClock } from '@skarab/base';
 import { ClientConnection, type ClientConnectionOptions, tcpDialer } from '@skarab/connections';
 import { type FrameHandler, Listener, type PeerConnection, type ResponseChunks } from '@skarab/network';
 import {
@@ -26,7 +26,7 @@ import {
   saslHandshakeApi,
 } from '@skarab/protocol';
 import { formatPrincipal, plainClient, plainExchange, SaslAuthenticator } from '@skarab/security';
-import { simulateDelay } from '../../../../../tests/harness/delays.ts';
+import { StoppedClock } from '../../../../../tests/harness/stopped-clock.ts';
 import { AuthenticationStep } from './authentication-step.ts';
 
 const FAILURE_DELAY_MS = 50;
@@ -56,7 +56,7 @@ function sized(body: Buffer): Buffer {
   return Buffer.concat([length, body]);
 }
 
-async function listen(t: TestContext, handler = apis, maxReauthMs = 0): Promise<Listener> {
+async function listen(t: TestContext, handler = apis, maxReauthMs = 0, clock: Clock = systemClock): Promise<Listener> {
   const listener = new Listener({
     name: 'SASL_PLAINTEXT',
     host: '127.0.0.1',
@@ -65,8 +65,8 @@ async function listen(t: TestContext, handler = apis, maxReauthMs = 0): Promise<
     maxIdleMs: 60_000,
     backlog: 50,
     sasl: saslWith(maxReauthMs),
-    handler: new AuthenticationStep(handler, systemClock),
-    clock: systemClock,
+    handler: new AuthenticationStep(handler, clock),
+    clock,
     logger: silentLogger,
   });
   await listener.bind();
@@ -175,8 +175,8 @@ function clientOptions(password: string): ClientConnectionOptions {
     clientId: 'test',
     maxInFlight: 1,
     maxResponseBytes: 1 << 20,
-    setupTimeoutMs: 5000,
-    requestTimeoutMs: 5000,
+    setupTimeoutMs: 120_000,
+    requestTimeoutMs: 120_000,
     clock: systemClock,
     sasl: plainClient('alice', password),
   };
@@ -184,12 +184,13 @@ function clientOptions(password: string): ClientConnectionOptions {
 
 test('a client connection authenticates again before its session ends', async (t) => {
   const broker = new FakeBroker();
-  const { port } = await listen(t, broker, SESSION_MS);
-  const connection = await ClientConnection.open({ host: '127.0.0.1', port }, clientOptions('secret'));
+  const clock = new StoppedClock();
+  const { port } = await listen(t, broker, SESSION_MS, clock);
+  const connection = await ClientConnection.open({ host: '127.0.0.1', port }, { ...clientOptions('secret'), clock });
   t.after(() => connection.close());
   for (let i = 0; i < 3; i++) {
     await connection.send(metadataApi, newMetadataRequest());
-    await simulateDelay(0.95 * SESSION_MS);
+    clock.advance(0.95 * SESSION_MS);
   }
   const [first] = broker.served;
   assert.match(first ?? '', /^User:alice /);

@@ -10,7 +10,7 @@ import {
   newIncrementalAlterConfigsRequest,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
-import { simulateDelay } from '../../../../../tests/harness/delays.ts';
+import { quietPeriod } from '../../../../../tests/harness/delays.ts';
 import { BrokerCluster } from '../../src/testing/index.ts';
 import { connect } from './test-producer.ts';
 
@@ -27,7 +27,7 @@ function logOf(cluster: BrokerCluster, id = 1) {
   return cluster.broker(id).server.replicas.get(TOPIC, 0)!.log;
 }
 
-/** Appends a record that is a month old, and restarts the broker. */
+/** Appends a record that is a month old, restarts the broker, and gives retention the time to run. */
 async function restartWithOldRecord(t: TestContext, cluster: BrokerCluster): Promise<void> {
   t.after(() => cluster.close());
   const records = [{ key: Buffer.from('k'), value: Buffer.from('v'), timestamp: Date.now() - MONTH_MS }];
@@ -36,7 +36,7 @@ async function restartWithOldRecord(t: TestContext, cluster: BrokerCluster): Pro
   await cluster.until(() => logOf(cluster).highWatermark === 1);
   await cluster.broker(1).stop();
   await cluster.broker(1).start();
-  await simulateDelay(50);
+  await quietPeriod(50);
 }
 
 test('loads logs with the configuration of their topic after a restart', async (t) => {

@@ -11,6 +11,7 @@ import {
   newFetchRequestForgottenTopic,
   newFetchRequestReplicaState,
 } from '@skarab/protocol';
+import { simulateDelay } from '../../../../../tests/harness/delays.ts';
 import type { Recorder } from '../transcript/recorder.ts';
 import type { Script } from '../transcript/script.ts';
 import { batch, byVersion, fetch, makeTopic, produce } from './messages.ts';
@@ -99,18 +100,19 @@ async function waits(r: Recorder): Promise<void> {
     // A timer may be early by a millisecond.
     return { responses, responded: elapsedMs < request.maxWaitMs - 1 ? 'before max wait' : 'at max wait' };
   };
-  const settle = (): Promise<void> => new Promise((resolve) => setTimeout(resolve, 60));
+  const long = { topic, minBytes: 1, maxWaitMs: 50_000 };
   r.note('no records: responds at max wait', await timed(fetch({ topic, minBytes: 1, maxWaitMs: 300 })));
-  r.note('no records, min bytes 0: responds at once', await timed(fetch({ topic, minBytes: 0, maxWaitMs: 4_000 })));
+  r.note('no records, min bytes 0: responds at once', await timed(fetch({ ...long, minBytes: 0 })));
   const arrives = async (): Promise<void> => {
-    await settle();
+    // No response shows that a fetch is parked. One that is not parked yet has the same result.
+    await simulateDelay(60);
     await append(r, topic, ['arrived']);
   };
-  r.note('records arrive: responds at once', await timed(fetch({ topic, minBytes: 1, maxWaitMs: 4_000 }), arrives));
-  r.note('enough records: responds at once', await timed(fetch({ topic, minBytes: 1, maxWaitMs: 4_000 })));
+  r.note('records arrive: responds at once', await timed(fetch(long), arrives));
+  r.note('enough records: responds at once', await timed(fetch(long)));
   r.note('too few records: responds at max wait', await timed(fetch({ topic, minBytes: 10_000, maxWaitMs: 300 })));
-  r.note('an error does not wait', await timed(fetch({ topic, offset: 99, minBytes: 1, maxWaitMs: 4_000 })));
-  r.note('an unknown topic does not wait', await timed(fetch({ topic: 'fetch-none', minBytes: 1, maxWaitMs: 4_000 })));
+  r.note('an error does not wait', await timed(fetch({ ...long, offset: 99 })));
+  r.note('an unknown topic does not wait', await timed(fetch({ ...long, topic: 'fetch-none' })));
 }
 
 async function epochs(r: Recorder, topicId: string): Promise<void> {

@@ -1,7 +1,7 @@
 /** A script of requests about tiered storage, which notes every response. The broker must tier to `root`. */
 import assert from 'node:assert/strict';
 import { readdirSync } from 'node:fs';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { inspect } from 'node:util';
 import {
   ApiKey,
   type CreateTopicsResponse,
@@ -19,6 +19,7 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch, iterateBatches } from '@skarab/records';
+import { eventually } from '../../../../../tests/harness/eventually.ts';
 import { waitForTopics } from '../../../../../tests/harness/raw-client/brokers.ts';
 import type { RawClient } from '../../../../../tests/harness/raw-client/raw-client.ts';
 import { fetch, produce } from '../scripts/messages.ts';
@@ -250,22 +251,24 @@ export class TieringScript {
     await this.#until(poll, (keys) => keys.filter(isLog).length === count);
   }
 
-  /** A broker applies a configuration a little after it can describe it. */
+  /** A broker applies a configuration a little after it can describe it, but before it describes the next change. */
   async #untilConfigured(topic: string, flag: string): Promise<void> {
-    const poll = async () => (await this.#configsOf([TOPIC, topic])).find(({ name }) => name === flag)!.value;
-    await this.#until(poll, (value) => value === 'true');
-    await sleep(300);
+    const poll = (key: string) => async () =>
+      (await this.#configsOf([TOPIC, topic])).find(({ name }) => name === key)!.value;
+    await this.#until(poll(flag), (value) => value === 'true');
+    await this.#alter([TOPIC, topic], 'min.compaction.lag.ms=1');
+    await this.#until(poll('min.compaction.lag.ms'), (value) => value === '1');
   }
 
-  async #until<Result>(poll: () => Promise<Result>, isDone: (result: Result) => boolean): Promise<Result> {
-    for (const deadlineMs = Date.now() + 60_000; ; await sleep(50)) {
-      // A directory may vanish while it is listed.
-      const result = await poll().catch((error: NodeJS.ErrnoException) =>
-        error.code === 'ENOENT' ? undefined : Promise.reject(error),
-      );
-      if (result !== undefined && isDone(result)) return result;
-      const text = JSON.stringify(result, (_, value) => (typeof value === 'bigint' ? Number(value) : value));
-      assert.ok(Date.now() < deadlineMs, `gave up after "${Object.keys(this.notes).at(-1)}" at ${text}`);
-    }
+  /** Also repeats `poll` after an error, because a directory may vanish while it is listed. */
+  #until<Result>(poll: () => Promise<Result>, isDone: (result: Result) => boolean): Promise<Result> {
+    return eventually(
+      async () => {
+        const result = await poll();
+        assert.ok(isDone(result), inspect(result));
+        return result;
+      },
+      `the step after "${Object.keys(this.notes).at(-1)}"`,
+    );
   }
 }

@@ -5,6 +5,7 @@
  * closed connection, or a timeout.
  */
 import { ApiError, apiInfo } from '@skarab/protocol';
+import { until } from '../../../../../tests/harness/eventually.ts';
 import { ConnectionClosed, RawClient, ResponseTimeout } from '../../../../../tests/harness/raw-client/raw-client.ts';
 import type { Normaliser } from './normalise.ts';
 import { render } from './render.ts';
@@ -25,9 +26,8 @@ export interface CallOptions<Response> {
   readonly timeoutMs?: number;
 }
 
-const SETTLE_MS = 120_000;
-const RESPONSE_TIMEOUT_MS = 4_000;
-const RETRY_MS = 50;
+/** A script that expects no response sets a shorter `timeoutMs`. */
+const RESPONSE_TIMEOUT_MS = 60_000;
 
 export class Recorder {
   readonly #ports: { readonly port: number; readonly controllerPort: number };
@@ -93,7 +93,7 @@ export class Recorder {
     on: string,
   ): Promise<Response> {
     const client = await this.client(on);
-    return client.call<Response>(apiKey, version, request);
+    return client.call<Response>(apiKey, version, request, RESPONSE_TIMEOUT_MS);
   }
 
   /** Records a value that the script has computed. */
@@ -120,12 +120,11 @@ export class Recorder {
     apiKey: number,
     version: number,
     message: object,
-    { until, on = 'main', timeoutMs = RESPONSE_TIMEOUT_MS }: CallOptions<Response>,
+    { until: isSettled, on = 'main', timeoutMs = RESPONSE_TIMEOUT_MS }: CallOptions<Response>,
   ): Promise<{ response?: Response; failure?: string }> {
-    const deadline = Date.now() + SETTLE_MS;
-    for (;;) {
+    let response: Response;
+    const attempt = async () => {
       const client = await this.client(on);
-      let response: Response;
       try {
         response = await client.call<Response>(apiKey, version, message, timeoutMs);
       } catch (error) {
@@ -138,11 +137,9 @@ export class Recorder {
         }
         throw error;
       }
-      if (until === undefined || until(response)) return { response };
-      if (Date.now() > deadline)
-        throw new Error(`condition was never met: ${render(this.#normaliser.normalise(response))}`);
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
-    }
+      return (isSettled?.(response) ?? true) && { response };
+    };
+    return until(attempt, { what: () => `a response other than ${render(this.#normaliser.normalise(response))}` });
   }
 
   #record(title: string, api: string, results: readonly { version: number; text: string }[]): void {

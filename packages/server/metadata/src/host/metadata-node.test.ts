@@ -12,8 +12,8 @@ import {
   newUpdateFeaturesRequest,
 } from '@skarab/protocol';
 import { MemoryStorage } from '@skarab/storage';
-import { simulateDelay } from '../../../../../tests/harness/delays.ts';
 import { until } from '../../../../../tests/harness/eventually.ts';
+import { StoppedClock } from '../../../../../tests/harness/stopped-clock.ts';
 import {
   access,
   directoryOf,
@@ -154,7 +154,8 @@ test('a response is sent once the records it depends on are committed and publis
 });
 
 test('a controlled shutdown moves leadership; without heartbeats the session expires', async () => {
-  const running = await startNewNode({ times: { brokerSessionTimeoutMs: 40 } });
+  const clock = new StoppedClock();
+  const running = await startNewNode({ clock, times: { brokerSessionTimeoutMs: 40 } });
   const { node } = running;
   const epoch = await joinBroker(running);
   await node.controller.createTopics(v(7), topicsRequest(['a']), access);
@@ -185,7 +186,7 @@ test('a controlled shutdown moves leadership; without heartbeats the session exp
   await assert.rejects(node.controller.registerBroker(v(4), registration(1, 'INCARNATION000000000BA')), {
     errorCode: ErrorCode.DUPLICATE_BROKER_REGISTRATION,
   });
-  await simulateDelay(50);
+  clock.advance(50);
   const { brokerEpoch } = await node.controller.registerBroker(v(4), registration(1, 'INCARNATION000000000BA'));
   await node.controller.processBrokerHeartbeat(
     v(1),
@@ -193,6 +194,7 @@ test('a controlled shutdown moves leadership; without heartbeats the session exp
   );
   assert.equal(node.image.cluster.brokers.get(1)?.fenced, false);
   assert.deepEqual(leadership(), [1, [1], []]);
+  clock.advance(50);
   await until(() => node.image.cluster.brokers.get(1)?.fenced === true);
   await node.close();
 });
@@ -240,7 +242,8 @@ test('writes idle records', async () => {
 });
 
 test('writes snapshots after the configured time, however little has changed', async () => {
-  const running = await startNewNode({ snapshots: { maxBytes: 1 << 30, maxIntervalMs: 20 } });
+  const clock = new StoppedClock();
+  const running = await startNewNode({ clock, snapshots: { maxBytes: 1 << 30, maxIntervalMs: 20 } });
   await joinBroker(running);
   const { node, storage } = running;
   // Older snapshots are deleted.
@@ -252,21 +255,21 @@ test('writes snapshots after the configured time, however little has changed', a
       .sort()
       .at(-1);
   const before = newest();
-  for (let i = 0; i < 100 && newest() === before; i++) {
-    await simulateDelay(30);
-    await node.controller.createTopics(v(7), topicsRequest([`t${i}`], 1), access);
-  }
+  clock.advance(20);
+  await node.controller.createTopics(v(7), topicsRequest(['a'], 1), access);
+  await until(() => newest() !== before);
   await node.close();
-  assert.notEqual(newest(), before);
 });
 
 test('deletes expired delegation tokens at each interval', async () => {
   const delegationTokens = { hmac: tokenHmac('secret'), maxLifetimeMs: 1000, expiryTimeMs: 400 };
-  const { node } = await startNewNode({ delegationTokens, times: { tokenExpiryCheckIntervalMs: 30 } });
+  const clock = new StoppedClock();
+  const { node } = await startNewNode({ clock, delegationTokens, times: { tokenExpiryCheckIntervalMs: 30 } });
   const origin = { principal: { type: 'User', name: 'alice' }, host: '127.0.0.1', clientId: null };
   await node.controller.createDelegationToken({ requestVersion: 3, origin }, newCreateDelegationTokenRequest());
   const count = (): number => [...node.image.delegationTokens.tokens.keys()].length;
   assert.equal(count(), 1);
+  clock.advance(401);
   await until(() => count() <= 0);
   await node.close();
 });
