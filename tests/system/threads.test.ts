@@ -18,7 +18,6 @@ import { ClusterWatch } from '../harness/cluster/cluster-watch.ts';
 import type { NodeProcess } from '../harness/cluster/node-process.ts';
 import { ProcessCluster } from '../harness/cluster/process-cluster.ts';
 import { kindsOfThreads } from '../harness/cluster/threads.ts';
-import { simulateDelay } from '../harness/delays.ts';
 import { until } from '../harness/eventually.ts';
 import { needsLinux } from '../harness/platforms.ts';
 import { connectTo, scratchDirectory, skarab, waitForTopics } from '../harness/raw-client/brokers.ts';
@@ -62,7 +61,8 @@ test('serves its clients and stops cleanly although connections have used up its
   // One after the other, because a burst would overflow the listener's backlog.
   for (let count = descriptors(); count < MAX_DESCRIPTORS; count = descriptors()) {
     open(node.controllerPort!);
-    for (let wait = 0; wait < 100 && descriptors() === count; wait++) await simulateDelay(2);
+    // The node may close another descriptor meanwhile, so a timeout only leads to the next connection.
+    await until(() => descriptors() !== count, { timeoutMs: 200 }).catch(() => {});
   }
   // With one descriptor, a connection can be accepted but not moved. With a few more, a thread begins to start.
   for (let free = 0; free < 16; free++) {

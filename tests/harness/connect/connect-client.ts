@@ -1,6 +1,5 @@
 /** Calls the REST API of Kafka Connect, for tests of either implementation. */
 import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { until } from '../eventually.ts';
 
 export interface RestResponse {
@@ -31,13 +30,14 @@ export class ConnectClient {
 
   /** Sends a request, and repeats it while the group is rebalancing. Errors: rejects unless it succeeds. */
   async call(method: string, path: string, body?: unknown): Promise<RestResponse['body']> {
-    for (;;) {
+    const attempt = async (): Promise<RestResponse | false> => {
       const response = await this.request(method, path, body);
-      if (response.status < 300) return response.body;
+      if (response.status < 300) return response;
       const text = JSON.stringify(response.body);
       assert.ok(response.status === 409 || NOT_CARRIED_OUT.test(text), `${method} ${path}: ${response.status} ${text}`);
-      await sleep(100);
-    }
+      return false;
+    };
+    return (await until(attempt, { what: `the worker to accept ${method} ${path}`, timeoutMs: 600_000 })).body;
   }
 
   /** Creates or changes a connector, and waits until it runs with `taskCount` tasks. Errors: rejects with the trace if it fails. */

@@ -5,7 +5,7 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../eventually.ts';
 import { type Distribution, writeProperties } from '../kafka-jvm/jvm.ts';
 import { keepLogFile } from '../logs.ts';
 import { freePort } from '../ports.ts';
@@ -74,10 +74,11 @@ export async function startWorkerProcess(
   });
   const log = (): string => finalLog ?? readFileSync(logFile, 'utf8');
   const rest = new ConnectClient(all.listeners);
-  while ((await rest.request('GET', '/health').catch(() => undefined))?.status !== 200) {
+  const isHealthy = async (): Promise<boolean> => {
     if (finalLog !== undefined) throw new Error(`the worker did not start:\n${finalLog.slice(-4000)}`);
-    await sleep(50);
-  }
+    return (await rest.request('GET', '/health').catch(() => undefined))?.status === 200;
+  };
+  await until(isHealthy, { what: () => `the worker to start:\n${log().slice(-4000)}`, timeoutMs: 600_000 });
   const stop = (signal: NodeJS.Signals = 'SIGTERM'): Promise<void> => {
     child.kill(signal);
     return ended;

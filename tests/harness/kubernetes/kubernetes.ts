@@ -9,9 +9,9 @@ import { spawnSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { delimiter, join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { requireForeign } from '../../interop/harness.ts';
 import { builtImage, IMAGE_NAMES } from '../containers/image.ts';
+import { until } from '../eventually.ts';
 import { runProgram, type ToolResult } from '../kafka-jvm/jvm.ts';
 
 const LOCAL_CLUSTER = join(import.meta.dirname, 'local-cluster');
@@ -101,10 +101,15 @@ export class Kubernetes {
 
   /** Waits until `problem` returns undefined. Errors: the last problem, if that takes very long. */
   async untilNo(problem: () => Promise<string | undefined>): Promise<void> {
-    const endMs = performance.now() + PATIENCE_SECONDS * 1000;
-    for (let found = await problem(); found !== undefined; found = await problem()) {
-      if (performance.now() > endMs) assert.fail(found + (await this.#state()));
-      await sleep(1000);
+    let found: string | undefined;
+    const isGone = async (): Promise<boolean> => {
+      found = await problem();
+      return found === undefined;
+    };
+    try {
+      await until(isGone, { what: () => `the end of this problem: ${found}`, timeoutMs: PATIENCE_SECONDS * 1000 });
+    } catch (cause) {
+      throw new Error(`${cause}${await this.#state()}`, { cause });
     }
   }
 

@@ -6,7 +6,6 @@ import { chown, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import pg from 'pg';
 import { requireForeign } from '../../interop/harness.ts';
@@ -104,10 +103,10 @@ export class Postgres implements AsyncDisposable {
       process.off('exit', quit);
       this.#child = undefined;
     });
-    while ((await this.query('select 1').catch(() => undefined)) === undefined) {
+    await until(() => {
       if (this.#child === undefined) throw new Error(`PostgreSQL did not start:\n${this.log().slice(-4000)}`);
-      await sleep(20);
-    }
+      return this.query('select 1').catch(() => undefined);
+    }, 'PostgreSQL to accept connections');
   }
 
   /** Shuts the server down as `pg_ctl stop -m fast` does. */

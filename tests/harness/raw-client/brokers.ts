@@ -16,6 +16,7 @@ import {
   newMetadataRequest,
   newMetadataRequestTopic,
 } from '@skarab/protocol';
+import { until } from '../eventually.ts';
 import {
   type BrokerProcess,
   type Distribution,
@@ -79,18 +80,10 @@ export async function connectTo(t: CleaningTest, port: number): Promise<RawClien
   return client;
 }
 
-const TIMEOUT_MS = 10_000;
-
-/**
- * Waits until the broker leads every partition of the topics, which are given with their numbers of partitions. Errors: rejects after ten
- * seconds.
- */
+/** Waits until the broker leads every partition of the topics, which are given with their numbers of partitions. */
 export async function waitForTopics(client: RawClient, topics: Readonly<Record<string, number>>): Promise<void> {
-  const deadline = Date.now() + TIMEOUT_MS;
-  while (!((await areInMetadata(client, topics)) && (await areLed(client, topics)))) {
-    if (Date.now() > deadline) throw new Error(`topics are not ready: ${JSON.stringify(topics)}`);
-    await new Promise((resolve) => setTimeout(resolve, 50));
-  }
+  const areReady = async () => (await areInMetadata(client, topics)) && areLed(client, topics);
+  await until(areReady, `the topics ${JSON.stringify(topics)}`);
 }
 
 async function areInMetadata(client: RawClient, topics: Readonly<Record<string, number>>): Promise<boolean> {

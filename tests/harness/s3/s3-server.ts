@@ -4,7 +4,6 @@ import { once } from 'node:events';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   CreateBucketCommand,
   ListMultipartUploadsCommand,
@@ -12,6 +11,7 @@ import {
   PutObjectCommand,
   S3Client,
 } from '@aws-sdk/client-s3';
+import { until } from '../eventually.ts';
 import { freePorts } from '../ports.ts';
 
 export interface S3Server {
@@ -53,11 +53,12 @@ export async function startS3Server(weed: string): Promise<S3Server> {
   const ended = once(child, 'close').then(() => rm(directory, { recursive: true, force: true }));
   const [endpoint, bucket] = [`http://127.0.0.1:${ports[0]}`, 'data'];
   const client = new S3Client({ endpoint, credentials, region: 'us-east-1', forcePathStyle: true, maxAttempts: 1 });
-  const persist = async (send: () => Promise<unknown>): Promise<void> => {
-    while ((await send().catch(() => undefined)) === undefined) {
+  const persist = (send: () => Promise<object>): Promise<object> => {
+    const attempt = () => {
       if (child.exitCode !== null) throw new Error(`SeaweedFS did not start:\n${log}`);
-      await sleep(100);
-    }
+      return send().catch(() => undefined);
+    };
+    return until(attempt, { what: () => `SeaweedFS to start:\n${log}`, timeoutMs: 600_000 });
   };
   await persist(() => client.send(new CreateBucketCommand({ Bucket: bucket })));
   await persist(() => client.send(new PutObjectCommand({ Bucket: bucket, Key: 'ready', Body: 'yes' })));

@@ -1,9 +1,6 @@
 /** Waits for an application by the offsets of its group, whichever library it uses. */
-import assert from 'node:assert/strict';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { Admin, TopicPartition } from '@skarab/client';
-
-const POLL_MS = 50;
+import { until } from '../eventually.ts';
 
 /** Returns the partitions of the inputs, and of the internal topics that the application reads. */
 async function partitionsOf(admin: Admin, applicationId: string, inputs: readonly string[]): Promise<TopicPartition[]> {
@@ -24,17 +21,16 @@ export async function untilDrained(
   timeoutMs = 240_000,
 ): Promise<void> {
   const partitions = await partitionsOf(admin, applicationId, inputs);
-  const deadlineMs = performance.now() + timeoutMs;
-  for (;;) {
+  let behind: TopicPartition[] = [];
+  const isDrained = async (): Promise<boolean> => {
     const committed = (await admin.listGroupOffsets({ groupId: applicationId })).offsets;
     const ends = await admin.listOffsets(partitions);
-    const behind = ends.filter(({ topic, partition, offset }) => {
+    behind = ends.filter(({ topic, partition, offset }) => {
       const found = committed.find((one) => one.topic === topic && one.partition === partition)?.offset ?? 0;
       // Java's library does not always pass the marker at the end of an internal topic.
       return found < offset - (inputs.includes(topic) ? 0 : 1);
     });
-    if (behind.length === 0) return;
-    assert.ok(performance.now() < deadlineMs, `${applicationId} has not reached ${JSON.stringify(behind)}`);
-    await sleep(POLL_MS);
-  }
+    return behind.length === 0;
+  };
+  await until(isDrained, { what: () => `${applicationId} to reach ${JSON.stringify(behind)}`, timeoutMs });
 }

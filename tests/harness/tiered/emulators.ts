@@ -2,8 +2,8 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { tmpdir } from 'node:os';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { BlobServiceClient, type ContainerClient, StorageSharedKeyCredential } from '@azure/storage-blob';
+import { until } from '../eventually.ts';
 import { freePort } from '../ports.ts';
 
 export interface Emulator {
@@ -68,10 +68,13 @@ async function start(
     log = (log + chunk).slice(-4000);
   });
   const ended = once(child, 'close');
-  while ((await prepare().catch(() => undefined)) === undefined) {
+  await until(() => {
     if (child.exitCode !== null) throw new Error(`${program} did not start:\n${log}`);
-    await sleep(200);
-  }
+    return prepare().then(
+      () => true,
+      () => false,
+    );
+  }, `${program} to start`);
   return async () => {
     kill();
     process.off('exit', kill);

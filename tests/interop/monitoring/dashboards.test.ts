@@ -6,6 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { type TestContext, test } from 'node:test';
 import { Admin, Consumer, Producer, stringDeserializers, stringSerializers } from '@platformatic/kafka';
 import { simulateDelay } from '../../harness/delays.ts';
+import { until } from '../../harness/eventually.ts';
 import { startBrokerProcess } from '../../harness/kafka-jvm/broker.ts';
 import { freePort } from '../../harness/ports.ts';
 import { requireForeign, scratchDirectory, skarab } from '../harness.ts';
@@ -19,7 +20,6 @@ const TARGET_LABELS = {
   env: 'dev',
   cluster_name: 'test',
 };
-const PATIENCE_MS = 60_000;
 
 /** Produces and consumes a little, over a quota and with errors, until `signal` aborts. */
 async function load(t: TestContext, bootstrapServers: string, signal: AbortSignal): Promise<void> {
@@ -75,13 +75,11 @@ test('expressions of public dashboards, of alert rules and of our dashboard have
   const loaded = load(t, broker.bootstrapServers, running.signal);
 
   let missing = await expressions();
-  const deadline = Date.now() + PATIENCE_MS;
-  while (missing.length > 0 && Date.now() < deadline) {
-    await Promise.race([simulateDelay(1000), loaded]);
+  const haveData = async (): Promise<boolean> => {
     const results = await Promise.all(missing.map((expression) => prometheus.query(expression)));
     missing = missing.filter((_, i) => results[i]!.length === 0);
-  }
-  running.abort();
-  await loaded;
-  assert.deepEqual(missing, []);
+    return missing.length === 0;
+  };
+  const what = (): string => `data of these expressions:\n${missing.join('\n')}`;
+  await Promise.all([loaded, until(haveData, { what }).finally(() => running.abort())]);
 });

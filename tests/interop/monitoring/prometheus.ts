@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../harness/eventually.ts';
 import { freePort } from '../../harness/ports.ts';
 import { scratchDirectory } from '../harness.ts';
 
@@ -44,10 +44,10 @@ export class Prometheus {
       await ended;
     });
     const server = new Prometheus(port);
-    while (!(await server.#isReady())) {
+    await until(() => {
       if (child.exitCode !== null) throw new Error(`Prometheus did not start:\n${log}`);
-      await sleep(100);
-    }
+      return server.#isReady();
+    }, 'Prometheus to start');
     return server;
   }
 

@@ -4,6 +4,7 @@ import { type TestContext, test } from 'node:test';
 import { Kafka } from '@skarab/client';
 import { simulateDelay } from '../../harness/delays.ts';
 import { startDistantLink } from '../../harness/distant-link.ts';
+import { until } from '../../harness/eventually.ts';
 import { type KafkaJvm, requireKafkaJvm, startBrokerProcess } from '../../harness/kafka-jvm/jvm.ts';
 import { DistantStore } from '../../harness/tiered/distant-store.ts';
 import { pollUntil } from '../cluster/harness.ts';
@@ -76,9 +77,13 @@ test('consumers miss nothing while records leave the disk and while the store is
   const committed = () => topic.appended.filter(({ isAborted }) => !isAborted).map(({ offset }) => offset);
   const catchUp = async (): Promise<void> => {
     // The border moves until each consumer has passed the end that the topic has now.
-    const [count, deadlineMs] = [committed().length, Date.now() + PATIENCE_MS];
-    while (lists.some(([, read]) => read.length < count) && Date.now() < deadlineMs)
+    const count = committed().length;
+    const appendUntilPassed = async (): Promise<boolean> => {
+      if (lists.every(([, read]) => read.length >= count)) return true;
       await topic.append(1).then(() => simulateDelay(100));
+      return false;
+    };
+    await until(appendUntilPassed, `each consumer to read ${count} records`);
     const isAtEnd = async () => lists.every(([, read]) => read.at(-1) === committed().at(-1));
     await pollUntil(isAtEnd, (holds) => holds, 'the consumers to reach the end', PATIENCE_MS);
     for (const [name, read] of lists) assert.deepEqual(read, committed(), name);

@@ -4,7 +4,6 @@
  *
  * Excludes what a restart changes, such as ports and the current leader epochs.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   ApiKey,
   type ConsumerGroupDescribeResponse,
@@ -30,14 +29,13 @@ import {
   type OffsetFetchResponse,
 } from '@skarab/protocol';
 import { iterateBatches, type RecordBatch } from '@skarab/records';
-import { until } from '../../harness/eventually.ts';
+import { eventually, until } from '../../harness/eventually.ts';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
 import { waitForCoordinator } from './topics.ts';
 import { fetchPartition } from './verify.ts';
 
 const TOPIC_RESOURCE = 2;
 const DYNAMIC_TOPIC_CONFIG = 1;
-const TIMEOUT_MS = 120_000;
 
 /** Waits until every partition has a leader, and returns the topics sorted by name. */
 async function describeTopics(client: RawClient): Promise<MetadataResponse['topics']> {
@@ -66,13 +64,12 @@ const specialTimestamps = { earliest: -2n, latest: -1n, largest: -3n };
 async function offsetsOf(client: RawClient, topic: string, partitionIndex: number): Promise<Record<string, unknown>> {
   const found: Record<string, unknown> = {};
   for (const [what, timestamp] of Object.entries(specialTimestamps)) {
-    const deadline = Date.now() + TIMEOUT_MS;
-    do {
+    const { result } = await until(async () => {
       const result = await listOffset(client, topic, partitionIndex, timestamp);
-      if (result?.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER) await sleep(50);
-      // The epoch at the end of a log is the leader's, which changes with a restart.
-      else found[what] = what === 'largest' ? result : { ...result, leaderEpoch: 'any' };
-    } while (found[what] === undefined && Date.now() < deadline);
+      return result?.errorCode !== ErrorCode.NOT_LEADER_OR_FOLLOWER && { result };
+    }, `the leader of ${topic}-${partitionIndex}`);
+    // The epoch at the end of a log is the leader's, which changes with a restart.
+    found[what] = what === 'largest' ? result : { ...result, leaderEpoch: 'any' };
   }
   return found;
 }
@@ -126,13 +123,11 @@ async function fetchFrom(client: RawClient, topic: string, partition: number, of
 
 async function groupsOf(client: RawClient): Promise<unknown[]> {
   await waitForCoordinator(client, 'any');
-  const deadline = Date.now() + TIMEOUT_MS;
-  let listed = await client.call<ListGroupsResponse>(ApiKey.LIST_GROUPS, 5, newListGroupsRequest());
-  while (listed.errorCode !== ErrorCode.NONE) {
-    if (Date.now() > deadline) throw new Error(`groups: ${errorName(listed.errorCode)}`);
-    await sleep(100);
-    listed = await client.call<ListGroupsResponse>(ApiKey.LIST_GROUPS, 5, newListGroupsRequest());
-  }
+  const listed = await eventually(async () => {
+    const response = await client.call<ListGroupsResponse>(ApiKey.LIST_GROUPS, 5, newListGroupsRequest());
+    if (response.errorCode !== ErrorCode.NONE) throw new Error(errorName(response.errorCode));
+    return response;
+  }, 'the list of groups');
   const ids = listed.groups.map(({ groupId }) => groupId).sort();
   const described = await client.call<DescribeGroupsResponse>(
     ApiKey.DESCRIBE_GROUPS,

@@ -10,6 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { seededRandom } from '@skarab/base';
 import { Kafka, text } from '@skarab/client';
 import { simulateDelay } from '../../harness/delays.ts';
+import { until } from '../../harness/eventually.ts';
 import { freePorts } from '../../harness/ports.ts';
 import { startBroker } from '../../harness/raw-client/brokers.ts';
 import { SEED } from '../../harness/seeds.ts';
@@ -112,7 +113,7 @@ test(`requests with idempotency keys are written once while gateways are killed 
   const count = (): number => clients.reduce((sum, { written }) => sum + written.size, 0);
   for (let kills = 0; ; kills++) {
     const before = count();
-    while (count() < before + PROGRESS) await Promise.race([simulateDelay(PAUSE_MS), load]);
+    await Promise.race([until(() => count() >= before + PROGRESS), load]);
     if (kills === KILLS) break;
     await simulateDelay(random.int(200));
     const victim = random.int(gateways.length);

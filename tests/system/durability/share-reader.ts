@@ -2,7 +2,6 @@
  * A member of a share group that reads one partition: joins the group, acquires records and acknowledges them.
  */
 import { randomUUID } from 'node:crypto';
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   ApiKey,
   ErrorCode,
@@ -18,10 +17,9 @@ import {
   type ShareFetchResponse,
   type ShareGroupHeartbeatResponse,
 } from '@skarab/protocol';
+import { until } from '../../harness/eventually.ts';
 import type { RawClient } from '../../harness/raw-client/raw-client.ts';
 
-const TIMEOUT_MS = 120_000;
-const POLL_MS = 100;
 const MAX_BYTES = 1 << 20;
 
 /** Kafka's acknowledgement types. */
@@ -45,7 +43,7 @@ export class ShareReader {
   /** Joins the group and waits until partition 0 of the topic is assigned. Errors: rejects after a timeout. */
   async join(topic: string): Promise<void> {
     let memberEpoch = 0;
-    for (const deadlineMs = Date.now() + TIMEOUT_MS; Date.now() < deadlineMs; await sleep(POLL_MS)) {
+    this.#topicId = await until(async () => {
       const request = newShareGroupHeartbeatRequest({
         groupId: this.#group,
         memberId: this.#memberId,
@@ -53,29 +51,25 @@ export class ShareReader {
         subscribedTopicNames: memberEpoch === 0 ? [topic] : null,
       });
       const response = await this.#client.call<ShareGroupHeartbeatResponse>(ApiKey.SHARE_GROUP_HEARTBEAT, 1, request);
-      if (response.errorCode !== ErrorCode.NONE) continue;
+      if (response.errorCode !== ErrorCode.NONE) return undefined;
       memberEpoch = response.memberEpoch;
-      const assigned = response.assignment?.topicPartitions[0];
-      if (assigned === undefined) continue;
-      this.#topicId = assigned.topicId;
-      return;
-    }
-    throw new Error('no partition was assigned to the member');
+      return response.assignment?.topicPartitions[0]?.topicId;
+    }, 'the assignment of the partition');
   }
 
   /** Fetches until `count` records are acquired. Errors: rejects after a timeout. */
   async acquire(count: number): Promise<Acquired[]> {
     const all: Acquired[] = [];
     let total = 0;
-    for (const deadlineMs = Date.now() + TIMEOUT_MS; Date.now() < deadlineMs; ) {
+    const hasEnough = async (): Promise<boolean> => {
       for (const [first, last, deliveries] of await this.#fetch()) {
         all.push([first, last, deliveries]);
         total += last - first + 1;
       }
-      if (total >= count) return all.sort(([a], [b]) => a - b);
-      await sleep(POLL_MS);
-    }
-    throw new Error(`only ${total} of ${count} records were acquired`);
+      return total >= count;
+    };
+    await until(hasEnough, { what: () => `${count} records, of which ${total} were acquired` });
+    return all.sort(([a], [b]) => a - b);
   }
 
   async acknowledge(offset: number, type: number): Promise<void> {

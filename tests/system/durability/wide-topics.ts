@@ -1,7 +1,6 @@
 /**
  * Topics with thousands of partitions. `write` appends one record to each of them through their leaders.
  */
-import { setTimeout as sleep } from 'node:timers/promises';
 import {
   ApiKey,
   type CreateTopicsResponse,
@@ -18,10 +17,9 @@ import {
   type ProduceResponse,
 } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
+import { until } from '../../harness/eventually.ts';
 import { RawClient } from '../../harness/raw-client/raw-client.ts';
 
-const TIMEOUT_MS = 120_000;
-const POLL_MS = 200;
 const PARTITIONS_PER_REQUEST = 250;
 
 export class WideTopics {
@@ -50,18 +48,17 @@ export class WideTopics {
 
   /** Appends a record to every partition with acks=all. `ports` contains the running nodes by ID. Errors: rejects after a timeout. */
   async write(ports: ReadonlyMap<number, number>): Promise<void> {
-    const deadline = Date.now() + TIMEOUT_MS;
     const clients = new Map<number, RawClient>();
     try {
       for (const [id, port] of ports) clients.set(id, await RawClient.connect(port));
       for (const name of this.#names) {
         const missing = new Set(Array.from({ length: this.#partitions }, (_, index) => index));
-        while (missing.size > 0) {
-          if (Date.now() > deadline) throw new Error(`${missing.size} partitions of ${name} did not accept a record`);
+        const writeMissing = async (): Promise<boolean> => {
           const led = await ledBy(clients.values().next().value!, name, missing);
           await Promise.all([...led].map(([id, all]) => writeTo(clients.get(id), name, all, missing)));
-          if (missing.size > 0) await sleep(POLL_MS);
-        }
+          return missing.size === 0;
+        };
+        await until(writeMissing, { what: () => `${missing.size} partitions of ${name} to accept a record` });
       }
     } finally {
       for (const client of clients.values()) client.close();
@@ -70,14 +67,10 @@ export class WideTopics {
 
   /** Waits until `condition` is true for every partition in the metadata of the node at `port`. Errors: rejects after a timeout. */
   async until(port: number, condition: (partition: PartitionMetadata) => boolean): Promise<void> {
-    const deadline = Date.now() + TIMEOUT_MS;
     const client = await RawClient.connect(port);
     try {
       for (const name of this.#names) {
-        while (!(await partitionsOf(client, name)).every(condition)) {
-          if (Date.now() > deadline) throw new Error(`partitions of ${name} did not reach the expected state`);
-          await sleep(POLL_MS);
-        }
+        await until(async () => (await partitionsOf(client, name)).every(condition), `${name} to meet ${condition}`);
       }
     } finally {
       client.close();

@@ -3,10 +3,10 @@ import assert from 'node:assert/strict';
 import { cp, glob, mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Kafka } from '@skarab/client';
 import { startBroker } from '@skarab/testing';
 import { startWorkerProcess, workerProperties } from '../../harness/connect/worker-process.ts';
+import { until } from '../../harness/eventually.ts';
 import { runProgram, scratchDirectory } from '../../interop/harness.ts';
 import { install, nodePackage, root, select, type Tarballs } from './packed-packages.ts';
 
@@ -39,9 +39,8 @@ export async function testConnectorPackage(t: TestContext, tarballs: Tarballs, l
     const worker = await startWorkerProcess({ bin: () => script }, properties, { NODE_OPTIONS: '' });
     t.after(() => worker.stop('SIGKILL'));
     await worker.rest.run('copy', { 'connector.class': 'DirectorySink', topics: 'orders', directory: output });
-    let files: string[] = [];
-    for (; files.length === 0; await sleep(50)) files = await Array.fromAsync(glob(join(output, '**/*.json')));
-    assert.match(await readFile(files[0]!, 'utf8'), /"product": ?"tea"/);
+    const file = await until(async () => (await Array.fromAsync(glob(join(output, '**/*.json'))))[0]);
+    assert.match(await readFile(file, 'utf8'), /"product": ?"tea"/);
     await worker.stop();
   });
 }

@@ -14,6 +14,7 @@ import {
   shareFetchApi,
   shareGroupHeartbeatApi,
 } from '@skarab/protocol';
+import { until } from '../../../../tests/harness/eventually.ts';
 
 export class ShareConsumer {
   readonly #groupId: string;
@@ -44,7 +45,7 @@ export class ShareConsumer {
   async join(topic: string): Promise<void> {
     // Creates the topic that the coordinator needs.
     await this.#channel.send(findCoordinatorApi, newFindCoordinatorRequest({ coordinatorKeys: [this.#groupId] }));
-    while (this.#topicId === '') {
+    this.#topicId = await until(async () => {
       const { errorCode, memberEpoch, assignment } = await this.#channel.send(
         shareGroupHeartbeatApi,
         newShareGroupHeartbeatRequest({
@@ -55,9 +56,8 @@ export class ShareConsumer {
         }),
       );
       if (errorCode === ErrorCode.NONE) this.#memberEpoch = memberEpoch;
-      this.#topicId = assignment?.topicPartitions[0]?.topicId ?? '';
-      await new Promise((resolve) => setTimeout(resolve, 10));
-    }
+      return assignment?.topicPartitions[0]?.topicId;
+    }, 'the assignment of a partition');
   }
 
   /** Returns the number of records received from partition 0, after accepting the offsets `accepted`. */

@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { type Logger, silentLogger, systemClock } from '@skarab/base';
 import type { Service } from '@skarab/service';
 import { startService } from '@skarab/service/start';
+import { eventually } from '../../../../tests/harness/eventually.ts';
 import type { SearchEvent, SearchProgress, SearchQuery } from '../src/api/records.ts';
 import { consoleService } from '../src/definition.ts';
 
@@ -61,14 +62,7 @@ export class Visitor {
 
   /** Asks again until `check` passes, because the console shares its results for a moment. */
   async until<Result>(path: string, check: (result: Result) => void): Promise<void> {
-    for (let attempt = 0; ; attempt++) {
-      try {
-        return check(await this.get<Result>(path));
-      } catch (error) {
-        if (attempt === 1200) throw error;
-        await new Promise((resolve) => setTimeout(resolve, 100));
-      }
-    }
+    await eventually(async () => void check(await this.get<Result>(path)), path);
   }
 
   async *events<Event = SearchEvent>(method: string, path: string, body?: unknown): AsyncGenerator<Event> {

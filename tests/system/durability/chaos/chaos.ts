@@ -9,6 +9,7 @@ import { seededRandom } from '@skarab/base';
 import { ClusterWatch } from '../../../harness/cluster/cluster-watch.ts';
 import { ProcessCluster } from '../../../harness/cluster/process-cluster.ts';
 import { differingReplicas } from '../../../harness/cluster/replicas.ts';
+import { until } from '../../../harness/eventually.ts';
 import type { Distribution } from '../../../harness/raw-client/brokers.ts';
 import { RawClient } from '../../../harness/raw-client/raw-client.ts';
 import type { PartitionAccount } from './account.ts';
@@ -217,15 +218,10 @@ class ChaosRun {
 
   /** Waits for a condition. A timeout is a violation; returns immediately if there already is one. */
   async #until(what: string, condition: () => Promise<boolean>): Promise<void> {
-    const deadlineMs = performance.now() + RECOVERY_MS;
-    while (this.#violations.length === 0 && !(await condition())) {
-      if (performance.now() > deadlineMs) {
-        const view = JSON.stringify([...this.#watch.partitions]);
-        this.#violate(new Violation(`waited more than ${RECOVERY_MS} ms for ${what}: ${view}`));
-        return;
-      }
-      await sleep(50);
-    }
+    await until(() => this.#violations.length > 0 || condition(), {
+      what: () => `${what}: ${JSON.stringify([...this.#watch.partitions])}`,
+      timeoutMs: RECOVERY_MS,
+    }).catch((error: unknown) => this.#violate(error));
   }
 
   async #verify(): Promise<void> {

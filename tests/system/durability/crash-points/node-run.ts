@@ -6,7 +6,7 @@
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
+import { until } from '../../../harness/eventually.ts';
 import { startBrokerProcess } from '../../../harness/kafka-jvm/jvm.ts';
 import { type BrokerProcess, type Distribution, skarab } from '../../../harness/raw-client/brokers.ts';
 import { isAlive, wrapped } from '../limits.ts';
@@ -147,7 +147,7 @@ class NodeRun {
       const limitMs = this.trace().faultAt === undefined ? WORK_MS : WORK_WITH_FAILED_DISK_MS;
       return performance.now() - startedAt > limitMs;
     };
-    while (!isDone && !isLate()) await Promise.race([work, sleep(500)]);
+    await Promise.race([work, until(() => isDone || isLate())]);
     if (!isDone) {
       if (this.trace().faultAt === undefined) errors.push('the application is stuck although there was no fault');
       await node.kill();
@@ -179,8 +179,8 @@ class NodeRun {
 
   async #cleaned(): Promise<void> {
     if (this.#intervals === 'default') return;
-    for (const deadline = Date.now() + CLEANER_MS; Date.now() < deadline; await sleep(20))
-      if (this.#directories.some((directory) => isCleaned(directory))) return;
+    // After a fault, the cleaner may never run.
+    await until(() => this.#directories.some(isCleaned), { timeoutMs: CLEANER_MS }).catch(() => {});
   }
 
   get #directories(): [string, string] {

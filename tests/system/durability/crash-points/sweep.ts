@@ -42,7 +42,7 @@ export interface SweepReport {
 /** Errors: rejects if a run without faults fails. */
 export async function sweep(options: SweepOptions): Promise<SweepReport> {
   const { only, maxMs = Number.POSITIVE_INFINITY, parallel = availableParallelism(), say } = options;
-  const deadline = performance.now() + maxMs;
+  const endMs = performance.now() + maxMs;
   const points = only === undefined ? await countPoints(options) : [only];
   const tallies = new Map<string, Tally>();
   const failures: Failure[] = [];
@@ -54,7 +54,7 @@ export async function sweep(options: SweepOptions): Promise<SweepReport> {
       record(point, report);
       done++;
       if (done % PROGRESS_RUNS === 0) say(`${done} of ${points.length} runs, ${failures.length} failures`);
-      if (performance.now() > deadline) return;
+      if (performance.now() > endMs) return;
     }
   };
   const record = (point: Point, { faultAt, violation }: RunReport): void => {

@@ -9,6 +9,7 @@ import { seededRandom } from '@skarab/base';
 import { ClusterWatch } from '../../../harness/cluster/cluster-watch.ts';
 import type { NodeProcess } from '../../../harness/cluster/node-process.ts';
 import { ProcessCluster } from '../../../harness/cluster/process-cluster.ts';
+import { until } from '../../../harness/eventually.ts';
 import type { Distribution } from '../../../harness/raw-client/brokers.ts';
 import { GapMeter } from '../chaos/gap-meter.ts';
 import { PartitionProducer } from '../chaos/partition-producer.ts';
@@ -31,7 +32,6 @@ const TOPIC = 'failover';
 const PARTITIONS = 6;
 const NODES = [1, 2, 3];
 const RECOVERY_MS = 90_000;
-const POLL_MS = 50;
 /** Duration of the load before each fault. */
 const SETTLE_MS = 3000;
 
@@ -146,11 +146,7 @@ class Failover {
   }
 
   async #until(what: string, condition: () => Promise<boolean>): Promise<void> {
-    const deadlineMs = performance.now() + RECOVERY_MS;
-    while (!(await condition())) {
-      if (this.#failure !== undefined) throw this.#failure;
-      if (performance.now() > deadlineMs) throw new Error(`waited more than ${RECOVERY_MS} ms for ${what}`);
-      await sleep(POLL_MS);
-    }
+    const holds = (): Promise<boolean> => (this.#failure === undefined ? condition() : Promise.reject(this.#failure));
+    await until(holds, { what, timeoutMs: RECOVERY_MS });
   }
 }

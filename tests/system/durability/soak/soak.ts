@@ -4,10 +4,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { type Consumer, Kafka, text } from '@skarab/client';
+import { simulateDelay } from '../../../harness/delays.ts';
 import { until } from '../../../harness/eventually.ts';
 import { type BrokerProcess, startBrokerProcess } from '../../../harness/kafka-jvm/jvm.ts';
 import { freePorts } from '../../../harness/ports.ts';
@@ -127,7 +127,7 @@ export class Soak {
     const every = async (fullIntervalMs: number, work: () => Promise<void>): Promise<void> => {
       const intervalMs = this.#paced(fullIntervalMs);
       for (let next = Date.now() + intervalMs; next < endMs; next += intervalMs) {
-        await sleep(Math.max(0, next - Date.now()));
+        await simulateDelay(Math.max(0, next - Date.now()));
         await work();
       }
     };
@@ -155,7 +155,7 @@ export class Soak {
 
   async #write(endMs: number): Promise<void> {
     await using producer = this.#kafka.producer();
-    for (let i = 0; Date.now() < endMs; await sleep(TURN_MS))
+    for (let i = 0; Date.now() < endMs; await simulateDelay(TURN_MS))
       for (let left = RECORDS_PER_TURN; left > 0; left--, i++) {
         const partition = i % PARTITIONS;
         const number = this.#ends[partition]!;
