@@ -32,6 +32,29 @@ const needs = (...names: string[]): Manifest => ({
   dependencies: Object.fromEntries(names.map((name) => [name, '*'])),
 });
 
+test('finds polling loops and seeds from the clock in the helpers of tests, but not paced loads', () => {
+  const findingsIn = (text: string) => findingLines(tree({ 'tests/harness/helper.ts': `${text}\n` })).join();
+  for (const loop of [
+    'while (!isReady()) await sleep(10);',
+    'while (!isDone) await Promise.race([work, sleep(500)]);',
+    'for (let turn = 0; turn < 100; turn++) await simulateDelay(1);',
+    'for (; files.length === 0; await sleep(50)) files = list();',
+    'while (!(await isReady())) {\n  check();\n  await sleep(10);\n}',
+    'while (!(await isReady())) {\n  await new Promise((resolve) => setTimeout(resolve, 10));\n}',
+    'while (isMissing() && Date.now() < deadline) await ask();',
+    'for (;;) if (performance.now() > deadlineMs) break;',
+    'function waitFor(condition) {}',
+  ])
+    assert.match(findingsIn(loop), /helper.ts:1: polls/, loop);
+  assert.match(findingsIn('const seed = Date.now() >>> 0;'), /helper.ts:1: has randomness/);
+
+  for (const load of [
+    'while (!signal.aborted) {\n  await write();\n  await sleep(10);\n}',
+    'for (; !signal.aborted; await simulateDelay(200)) await write();',
+  ])
+    assert.equal(findingsIn(load), '', load);
+});
+
 test('a valid workspace has no findings', () => {
   const workspace = tree(
     {

@@ -9,6 +9,20 @@ interface Pattern {
   readonly advice: string;
 }
 
+const PAUSE = /await (?:sleep|quietPeriod|simulateDelay|Promise\.race\(.*\bsleep|new Promise\(.*\bsetTimeout)\(/.source;
+
+/** The shapes of a loop that waits for a state. A loop that paces a load has none of them. */
+const POLLING_LOOPS = [
+  // Its body is only a pause.
+  String.raw`\b(?:while|for) \(.*\)\s+${PAUSE}`,
+  // Its condition asks something, and its body soon pauses.
+  String.raw`\bwhile \(.*\bawait\b.*\{\n(?:.*\n){0,4}? *${PAUSE}`,
+  // It sleeps in its head, has a deadline, or is a function like ours.
+  String.raw`\bfor \(.*; await sleep\(`,
+  String.raw`\bnow\(\) [<>]=? deadline`,
+  String.raw`\b(?:function|const) (?:eventually|until|waitFor)(?:[(<]| = async)`,
+];
+
 /** Helpers may sleep, because they generate load and inject faults. */
 const PATTERNS: readonly Pattern[] = [
   {
@@ -17,20 +31,20 @@ const PATTERNS: readonly Pattern[] = [
     advice: 'sleeps: wait with tests/harness/eventually.ts, or name the purpose with tests/harness/delays.ts',
   },
   {
-    pattern:
-      /\bwhile \(.*\)\s+await (?:sleep|quietPeriod|simulateDelay)\(|\b(?:function|const) (?:eventually|until|waitFor)(?:[(<]| = async)/g,
+    pattern: new RegExp(POLLING_LOOPS.join('|'), 'g'),
     inHelpers: true,
     advice: 'polls: use tests/harness/eventually.ts',
   },
   {
-    pattern: /\bMath\.random\b|\bseededRandom\(Date\b|\benv\['\w*SEEDS?'\]/g,
+    pattern: /\bMath\.random\b|\bseededRandom\(Date\b|\b(?:\w*[sS]eed|SEED) = Date\b|\benv\['\w*SEEDS?'\]/g,
     inHelpers: true,
     advice: 'has randomness or a seed of its own: use seededRandom with tests/harness/seeds.ts',
   },
 ];
 
-/** Tools are not tests, examples stand alone, and benchmarks have no verdict. */
-const EXEMPT = /^(?:tools|examples)\/|\/speed\/|^tests\/harness\/eventually\.ts$/;
+/** Tools are not tests, examples and users of the published packages stand alone, and benchmarks have no verdict. */
+const EXEMPT =
+  /^(?:tools|examples)\/|\/speed\/|^tests\/(?:harness\/eventually|system\/published\/(?:kafkajs|libraries))\.ts$/;
 
 export function checkDeterministicTests(workspace: Workspace): Finding[] {
   const files = typeScriptFiles(workspace).filter(({ path }) => isTest(path) && !EXEMPT.test(path));
