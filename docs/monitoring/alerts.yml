@@ -139,6 +139,14 @@ groups:
         annotations:
           summary: "At least {{ $value }} segments of {{ $labels.topic }} have been waiting for remote storage for an hour"
           runbook: docs/monitoring/README.md#kafkaremotecopylagging
+      - alert: KafkaLocalRetentionBlocked
+        expr: sum by (cluster) (skarab_tiered_blocked_replicas) > 0
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $value }} replicas keep their segments, because remote storage has not confirmed the copies"
+          runbook: docs/monitoring/README.md#kafkalocalretentionblocked
       - alert: KafkaRemoteStorageFailing
         expr: >-
           sum by (cluster) (

@@ -23,6 +23,7 @@ const healthy: Situation = {
   kafka_log_logmanager_offlinelogdirectorycount: '0x90',
   skarab_partitions_on_one_host: '0x90',
   skarab_log_quarantined_directories: '0x90',
+  skarab_tiered_blocked_replicas: '0x90',
   skarab_log_directory_size_bytes: '1000x90',
   skarab_log_directory_available_bytes: '500x90',
   kafka_network_socketserver_networkprocessoravgidle_percent: '0.5x90',
@@ -60,6 +61,7 @@ const situations: Readonly<Record<string, Situation>> = {
     'kafka_network_requestmetrics_errors_total{request="Produce", error="NOT_LEADER_OR_FOLLOWER"}': '0+100x90',
   },
   KafkaRemoteCopyLagging: { 'kafka_server_brokertopicmetrics_remotecopylagsegments{topic="t"}': '3x90' },
+  KafkaLocalRetentionBlocked: { skarab_tiered_blocked_replicas: '1x90' },
   KafkaRemoteStorageFailing: { kafka_server_brokertopicmetrics_remotefetcherrors_total: '0+1x90' },
   KafkaConsumerLagging: { 'kafka_consumergroup_group_max_lag_seconds{group="g"}': '1000x90' },
 };
