@@ -17,6 +17,9 @@ export interface ThreadLoad {
   readonly busySeconds: number;
 }
 
+/** Node's module loader gives only the text of these errors, without their code. */
+const NO_DESCRIPTORS = /\bE[MN]FILE\b|too many open files|file table overflow/;
+
 interface ThreadOptions<Received> {
   /** The name in `top -H` and in errors, at most 15 characters. */
   readonly name: string;
@@ -56,7 +59,7 @@ export class Thread<Sent, Received> implements ThreadLoad {
       if (this.#isStopping) return;
       const reason = cause === undefined ? `exit code ${code}` : stackOf(cause);
       onEnded();
-      if (/\bE[MN]FILE\b/.test(reason)) return;
+      if (NO_DESCRIPTORS.test(reason)) return;
       const advice = 'Start the node again, with SKARAB_CORES=1 if this repeats, and please report it';
       onFailed(new StateError(`The thread ${name} has ended, so the node stops. ${advice}: ${reason}`));
     });

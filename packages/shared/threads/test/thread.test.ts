@@ -72,3 +72,18 @@ for (const [message, fault] of [
       messages = (await untilReceived(messages.length + 1)).map((each) => each.message);
     assert.deepEqual(messages.slice(-2), ['with it', 'after it']);
   });
+
+test('does not fail if the thread has ended only for a lack of descriptors', async () => {
+  for (const reason of ['EMFILE: open', 'Cannot read package config /package.json: too many open files.']) {
+    const [ended, failures] = [Promise.withResolvers<void>(), [] as Error[]];
+    const thread = new Thread<string, string>('echo-thread', import.meta.url, {
+      name: 'echo',
+      onMessage: () => {},
+      onEnded: ended.resolve,
+      onFailed: (error) => failures.push(error),
+    });
+    thread.mailbox.post(`throw ${reason}`);
+    await ended.promise;
+    assert.deepEqual(failures, []);
+  }
+});
