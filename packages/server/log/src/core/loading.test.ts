@@ -281,7 +281,8 @@ describe('after an unclean shutdown', () => {
   test('removes everything after a corrupt batch', async () => {
     const { fixture } = await tenRecords();
     fixture.storage.file(file('00000000000000000004.log')).write([Buffer.from([0xff])], 70);
-    const reopened = fixture.open({ isClean: false });
+    // After a power loss, the gap alone would end the log.
+    const reopened = fixture.open({ isClean: false, mayHaveLostPower: false });
     assert.deepEqual([reopened.logEndOffset, reopened.segmentBaseOffsets], [4, [0, 2, 4]]);
     assert.deepEqual(readAll(reopened), allValues.slice(0, 4));
     assert.equal(appendValues(fixture, reopened, ['again'], { ...producer, baseSequence: 4 }).firstOffset, 4);

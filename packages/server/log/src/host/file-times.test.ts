@@ -52,9 +52,10 @@ for (const [name, times] of Object.entries(TIMES)) {
     storage.replaceFileDurably = () => new Promise(() => {});
     manager.delete(at('t'));
     manager.getOrCreate(at('t'), { topicId: IDS.b });
-    fixture.append(manager, 't', 0, 'new', 'newer', 'newest');
+    // The log ends before the checkpointed start, as if it had lost records.
+    fixture.append(manager, 't', 0, 'new');
     setTimes(fixture, times);
-    for (let kill = 0; kill < 2; kill++) assert.deepEqual(await afterKill(fixture), ['0:new', '1:newer', '2:newest']);
+    for (let kill = 0; kill < 2; kill++) assert.deepEqual(await afterKill(fixture), ['0:new']);
     assert.ok(!namesIn(fixture.storage, '/a/t-0').includes(STALE_CHECKPOINTS_MARKER));
   });
 
