@@ -67,7 +67,7 @@ export async function formatAlone(
 /** Returns the error for an unformatted directory that the command may not format. */
 export function notFormatted(config: BrokerConfig): StateError {
   return new StateError(
-    `log directory ${config.metadataLogDir} is not formatted; pass --cluster-id to format it now, or run: ` +
-      `skarab format --log-dir ${config.metadataLogDir}`,
+    `log directory ${config.metadataLogDir} is not formatted. If this node has run before, do not format it: mount ` +
+      `its disk. For a new node, pass --cluster-id, or run: skarab format --log-dir ${config.metadataLogDir}`,
   );
 }
