@@ -66,8 +66,8 @@ export class LocalRetention {
       log.deleteOldSegments(first?.segment.startOffset ?? to);
       if (first !== undefined)
         throw new StateError(
-          `${first.reason}. Check the mount, bucket and prefix of the store. If they are right, make a replica the ` +
-            'leader that has all those records, and it copies them again',
+          `${first.reason}. Check the mount, bucket and prefix of the store. If they are right, a leader that has all ` +
+            'those records copies them again, unless it logs why it cannot. If this replica is a follower, make it the leader',
         );
       if (to < dueOffset && log.tier.dueOffset > to) throw new StateError(`No remote segment has the offset ${to}`);
     });
@@ -92,7 +92,7 @@ export class LocalRetention {
       const size = await this.#reader.sizeBetween(segment, from, to);
       if (size >= localSize) return undefined;
       const sizes = `${size} bytes for the offsets ${from} to ${to - 1}, and this replica has ${localSize}`;
-      return `The remote segment ${segment.id} lacks records: it has ${sizes}`;
+      return `The remote segment ${segment.id} lacks records, which its leader has lost or compacted: it has ${sizes}`;
     } catch (error) {
       if (error instanceof DamagedSegmentError) return error.message;
       throw error;
