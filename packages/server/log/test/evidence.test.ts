@@ -302,6 +302,18 @@ describe('log directories', () => {
     assert.deepEqual([manager.get(at('t'))!.logDir, manager.quarantined()], ['/a', []]);
   });
 
+  test('does not expect the records of a quarantined log from a new topic of its name', async () => {
+    const committedAfter = async (isStray: boolean): Promise<number> => {
+      const fixture = new ManagerFixture();
+      const writer = await fixture.open();
+      fixture.append(writer, 't', 0, 'a', 'b');
+      writer.get(at('t'))!.updateHighWatermark(2);
+      await writer.close();
+      return (await fixture.open({ isStray: () => isStray })).directories.takeCommittedOffsets()(at('t'));
+    };
+    assert.deepEqual([await committedAfter(false), await committedAfter(true)], [2, 0]);
+  });
+
   test('keeps a deletion that only the older of two logs has', async () => {
     const fixture = new ManagerFixture();
     await write(fixture, '/a', [0, 0, 0]);

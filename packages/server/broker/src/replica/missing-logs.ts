@@ -77,9 +77,11 @@ export function isDamagedLastCopy(replica: LocalReplica, logs: Logs, nodeId: num
   return isShortened || (directories[replicas.indexOf(nodeId)] === LOST_DIRECTORY && logs.get(replica) === undefined);
 }
 
-/** True if the log of a replica has a gap that another replica may fill. Fetching does not repair it. */
+/** True if the log of a replica has a gap that another replica or remote storage may fill. Fetching does not repair it. */
 export function hasGapThatOthersMayFill(replica: LocalReplica, logs: Logs): boolean {
-  return replica.registration.replicas.length > 1 && logs.get(replica)?.hasMissingRecords === true;
+  const log = logs.get(replica);
+  if (log?.hasMissingRecords !== true) return false;
+  return replica.registration.replicas.length > 1 || (log.config.isTiered && log.tier.hasLocalGap());
 }
 
 /** True if a replica has no log, its directory is not among those of the broker, and no other replica is complete. */

@@ -78,9 +78,9 @@ const DAMAGED_LOG =
   'a partition stays offline because its last complete copy has lost records. ' +
   `Restore its files and restart the node. ${REMEDIES}`;
 const LOG_WITH_GAP =
-  'a replica stays offline because its log has lost records that other replicas may still have. Stop the node. ' +
-  "To copy the replica again, move its directory out of the log directory. If you have restored the files, or don't " +
-  'need the records, delete the file missing-records in it';
+  'a replica stays offline because its log has lost records that may still exist elsewhere. Stop the node. If another ' +
+  'replica has them, move the directory of this one out of the log directory. If you have restored the files, or give up ' +
+  'those records on all replicas, delete the file missing-records in it. See "Missing segments" in docs/data-safety.md';
 
 export class ReplicaManager {
   readonly #options: ReplicaManagerOptions;

@@ -180,3 +180,23 @@ test('tiers a formerly compacted topic whose replicas were cleaned to different 
   await tiered.until(() => String(localStarts(tiered)) === '15,15');
   assert.deepEqual(await tiered.consume(), valuesUpTo(COUNT).toSpliced(8, 2));
 });
+
+for (const [baseOffset, isServed] of [
+  [0, true],
+  [5, false],
+] as const) {
+  test(`${isServed ? 'serves' : 'keeps offline'} a sole replica that has lost its copied segment at ${baseOffset}`, async (t) => {
+    const tiered = await TieredCluster.start(t, { configs: { 'local.retention.bytes': '-2' } });
+    const broker = tiered.cluster.broker(1);
+    await tiered.produce(COUNT);
+    await tiered.until(() => tiered.log().tier.highestRemoteOffset === 14);
+    const { path } = tiered.log().state.segments.get(baseOffset)!.log;
+    await tiered.run(broker.stop());
+    tiered.simulation.storages.get(1)!.openForProcess().delete(path);
+
+    await tiered.run(broker.start());
+    await tiered.simulation.pass(5000);
+    if (isServed) assert.deepEqual(await tiered.consume(), valuesUpTo(COUNT));
+    else assert.equal(broker.server.replicas.get(TOPIC, 0), undefined);
+  });
+}

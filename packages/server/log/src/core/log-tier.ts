@@ -10,6 +10,7 @@ import type { EntryFile } from './entry-file.ts';
 import type { EpochEntry } from './leader-epochs.ts';
 import type { LogSegment } from './log-segment.ts';
 import type { LogState } from './log-state.ts';
+import { hasGapBetweenSegments } from './missing-records.ts';
 import { snapshotAt } from './producer-rebuild.ts';
 import { collectAborted } from './reading.ts';
 import { inspectSegment, type SegmentContent } from './segment-content.ts';
@@ -96,6 +97,11 @@ export class LogTier {
       if (nextOffset <= Math.max(offset, baseOffset)) return sum;
       return sum + Math.floor((size * (nextOffset - Math.max(offset, baseOffset))) / (nextOffset - baseOffset));
     }, 0);
+  }
+
+  /** True if the local segments have a gap. Reads of those offsets would pass over remote records. Errors: `StorageError`. */
+  hasLocalGap(): boolean {
+    return this.#state.onStorage(() => hasGapBetweenSegments(this.#state));
   }
 
   /**

@@ -23,6 +23,7 @@ import {
 } from './file-names.ts';
 import type { LogState } from './log-state.ts';
 import type { LogSummary } from './log-summary.ts';
+import { unlessCorrupt } from './unless-corrupt.ts';
 
 /** What the files said before the log was loaded. */
 export interface FoundFiles {
@@ -77,6 +78,18 @@ export function checkSize(state: LogState, found: FoundFiles, firstEpochOffset: 
   const hasItsEnd = writtenEndOffset >= found.recoveryPoint;
   const hasItsStart = config.isTiered || (firstEpochOffset ?? Number.POSITIVE_INFINITY) >= segments.first!.baseOffset;
   if (hasItsEnd || !hasItsStart) mark(state, `its segments have lost ${lostBytes} bytes since the last shutdown`);
+}
+
+/**
+ * True if offsets are missing between two segments. It reads the end of each segment.
+ *
+ * @throws StorageError
+ */
+export function hasGapBetweenSegments({ segments }: LogState): boolean {
+  const all = segments.all();
+  return all
+    .slice(1)
+    .some(({ baseOffset }, index) => unlessCorrupt(() => all[index]!.readNextOffset() < baseOffset, true));
 }
 
 /**

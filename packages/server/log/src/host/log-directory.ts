@@ -161,6 +161,12 @@ export class LogDirectory {
     });
   }
 
+  /** Removes logs from `closedOffsets`. Checkpoints have only names, which a new topic may have taken since. */
+  forgetClosed(names: ReadonlySet<string>): void {
+    const offsetsOf = this.closedOffsets;
+    this.closedOffsets = offsetsOf && ((log) => (names.has(log) ? NOT_CHECKPOINTED : offsetsOf(log)));
+  }
+
   /** Writes all three checkpoints. Errors: rejects with `StorageError`. */
   async writeCheckpoints(): Promise<void> {
     await Promise.all([this.recoveryPoints.write(), this.logStartOffsets.write(), this.highWatermarks.write()]);

@@ -290,6 +290,7 @@ export class LogManager implements UpkeepOwner {
     }
     // Setting a log aside writes the checkpoints of all known logs, so the others must be known first.
     for (const log of strays) this.setAsideStray(log);
+    directory.forgetClosed(new Set(Array.from(strays, ({ name }) => name)));
     for (const path of found.quarantined) this.host.quarantined.add(path);
     if (found.quarantined.length > 0) {
       const fields = { logDir: directory.path, count: found.quarantined.length };
