@@ -320,11 +320,14 @@ for (const [what, size] of [
     const tiered = await TieredCluster.start(t, { configs: { 'local.retention.bytes': '1' } });
     tiered.store.script = () => 'error';
     await tiered.produce(PER_SEGMENT + 1);
-    const path = `${tiered.log().directory}/${'0'.repeat(20)}.log`;
+    const { directory, logDir } = tiered.log();
+    const path = `${directory}/${'0'.repeat(20)}.log`;
     await whileDown(tiered, 1, (disk) => {
       const bytes = disk.readFile(path)!.slice();
       if (size === 0) bytes[100]! ^= 1;
       disk.replaceFile(path, bytes.subarray(0, bytes.length - size));
+      // As after a crash, the start does not notice that the log has shrunk.
+      disk.delete(`${logDir}/.skarab_logs`);
       tiered.store.script = () => undefined;
     });
     await tiered.until(() => tiered.hasWarned('The segment at offset 0 is damaged'));
