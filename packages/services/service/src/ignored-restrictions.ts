@@ -55,11 +55,15 @@ const GUESSED: readonly (readonly [name: RegExp, harmless: RegExp])[] = [
     /(^|\.)(oidc|login|auth[nz]?|authentication|authorization)\.(enabled?|required?|\w*(group|domain|user|email)s?)(\.|$)/,
     /^(false)?$/,
   ],
-  [/(^|\.)(topics?\.excluded|excluded\.topics?)($|\.from\.(partition|move|rebalanc))/, /^$/],
+  [/(^|\.)(topics?\.excluded|excluded\.topics?)($|\.from\.(partitions?\.mov|move|rebalanc))/, /^$/],
   [/(^|\.)required?\.(oidc|login|auth\w*|ssl|tls)(\.|$)/, /^(false)?$/],
 ];
 /** What remains of the variables that Kubernetes sets for each Service, such as CONSOLE_AUDIT_SERVICE_HOST. */
 const SERVICE_LINK = /\.(service\.(host|port.*)|port(\.\d+\..*)?)$/;
+
+/** Names of Cruise Control, Strimzi and other programs that have one of those words, but restrict no access. */
+const HARMLESS =
+  /\.extrapolations\.|\.capacity\.estimation(\.|$)|metrics\.reporter\.allowlist$|\.user\.info$|(^|\.)((db|database|aws|iam)\.role|role\.(arn|session))(\.|$)/;
 
 /** Returns why a property without effect prevents the start, or undefined if it does not. `own` names the service's restricting settings. */
 export function reasonRefused(name: string, value: string, own: readonly string[]): string | undefined {
@@ -75,5 +79,7 @@ export function reasonRefused(name: string, value: string, own: readonly string[
   const isGuessed = GUESSED.some(
     ([pattern, harmless]) => pattern.test(dotted) && !harmless.test(value.trim().toLowerCase()),
   );
-  return isGuessed && !SERVICE_LINK.test(dotted) ? 'the service has no such setting' : undefined;
+  return isGuessed && !SERVICE_LINK.test(dotted) && !HARMLESS.test(dotted)
+    ? 'the service has no such setting'
+    : undefined;
 }
