@@ -119,3 +119,24 @@ test('a log whose start offset lies within its first batch moves, and keeps that
   await manager.moves.copy(at('healthy'), 1 << 20);
   assert.deepEqual([future.logStartOffset, future.logEndOffset], [2, 3]);
 });
+
+test('deletes a log at any step of its cleaning without a failure of the directory', async () => {
+  for (let steps = 0, isCleaned = false; !isCleaned; steps++) {
+    assert.ok(steps < 1000, 'the cleaning does not end');
+    const config = { compact: true, minCleanableDirtyRatio: 0, segmentBytes: 100 };
+    const { fixture, manager, slow } = await twoDisks(config);
+    fixture.append(manager, 'slow', 0, 'a', 'a', 'a');
+    await fixture.settle();
+    slow.updateHighWatermark(3);
+
+    const cleaning = manager.cleaner!.cleanDirtiest().then((isComplete) => {
+      isCleaned = isComplete;
+    });
+    for (let step = 0; step < steps; step++) await Promise.resolve(fixture.clock.runSoon());
+    manager.delete(at('slow'));
+    await fixture.settle();
+    await cleaning;
+    await manager.close();
+    assert.deepEqual(fixture.failures, [], `after ${steps} steps`);
+  }
+});

@@ -79,6 +79,7 @@ class CleaningRun {
     await this.#drive(this.#cleaning.buildMap());
     this.#cleaning.stats.mapMs = this.#nowMs() - this.#startMs;
     for (const group of this.#cleaning.groups()) {
+      this.#checkWanted();
       const target = this.#cleaning.newSegment(group);
       try {
         await this.#cleanGroup(group, target, commit);
@@ -101,7 +102,9 @@ class CleaningRun {
     commit: CommitCleaned,
   ): Promise<void> {
     await this.#drive(this.#cleaning.clean(group, target));
+    this.#checkWanted();
     await Promise.all(target.files.map((file) => file.sync()));
+    this.#checkWanted();
     target.setModifiedMs(group.at(-1)!.modifiedMs);
     target.closeFiles();
     const { size, hasTxnIndex } = target;
@@ -117,7 +120,9 @@ class CleaningRun {
         assert(!('sync' in step.value), 'compaction syncs its segments only when they are complete');
         const { file, target, position } = step.value;
         const { readsSynchronously } = this.#environment;
-        step = steps.next(readsSynchronously ? file.read(target, position) : await file.readAsync(target, position));
+        const length = readsSynchronously ? file.read(target, position) : await file.readAsync(target, position);
+        this.#checkWanted();
+        step = steps.next(length);
       }
       await this.#pause();
     } finally {
@@ -139,6 +144,14 @@ class CleaningRun {
       await nextTurn(clock);
       this.#sliceStartMs = this.#nowMs();
     }
+    this.#checkWanted();
+  }
+
+  /**
+   * Must be called between each `await` and the next change of a file. The directory of a deleted log has been renamed, and
+   * a storage that writes later would take the missing path for a failure of the disk.
+   */
+  #checkWanted(): void {
     if (this.#signal.aborted) throw new CleaningAborted();
   }
 
