@@ -11,6 +11,7 @@ const root = resolve(import.meta.dirname, '../..');
 
 const SUITES: Record<string, { seconds: number; software?: Software[]; isSeeded?: boolean }> = {
   'packages/server/log/test/files.jvm.test.ts': { seconds: 10, isSeeded: true },
+  'packages/server/broker/test/random.jvm.test.ts': { seconds: 10, isSeeded: true },
   'tests/interop/cluster/chaos.test.ts': { seconds: 10, isSeeded: true },
   'tests/interop/cluster/images.test.ts': { seconds: 10, software: ['podman'] },
   'tests/interop/cluster/roles.test.ts': { seconds: 10 },

@@ -85,7 +85,8 @@ export function gateFiles(all: readonly string[], { commits, durations, requirem
 
 /** A seed does not replay real processes, so random tests with third-party programs belong to the exploration. */
 function isScripted(file: string, { software, isSeeded }: Requirements): boolean {
-  return !(isSeeded && file.startsWith('tests/')) && !software.some((name) => HEAVY.includes(name));
+  const startsServers = file.startsWith('tests/') || groupOf(file) === 'packages/server/broker';
+  return !(isSeeded && startsServers) && !software.some((name) => HEAVY.includes(name));
 }
 
 /** Returns the changed tests, and then those of the changed code in an order that differs from commit to commit. */
