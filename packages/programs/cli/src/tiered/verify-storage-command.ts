@@ -17,7 +17,7 @@ export const verifyStorageCommand: Command = {
   usage: 'FILE --bootstrap-server HOST:PORT [options]',
   description: [
     'Reads the topic __remote_log_metadata, lists the object store, and reports the objects that a segment lacks and those that belong to no ' +
-      "segment. The cluster may go on working meanwhile, and may be a JVM cluster with Aiven's plugin. The exit code is 1 if an object is missing, damaged, orphaned or unlisted.",
+      "segment. The cluster may go on working meanwhile, and may be a JVM cluster with Aiven's plugin. The exit code is 1 if an object is missing, damaged, orphaned or unlisted, or if no segment has some remote offsets.",
     'The user must be allowed to read __remote_log_metadata, and to describe the tiered topics.',
   ],
   options,

@@ -25,7 +25,7 @@ export function verifyStorage(request: VerifyRequest, context: ProgramContext): 
     }
     progress.clear();
     const isConsistent =
-      audit.missing.length + audit.damaged.length + audit.unlisted.length === 0 &&
+      audit.missing.length + audit.damaged.length + audit.gaps.length + audit.unlisted.length === 0 &&
       (request.deletesOrphans || audit.orphaned.length === 0);
     const result = { isConsistent, hasDeletedOrphans: request.deletesOrphans, ...audit };
     stdout.write(request.isJson ? `${JSON.stringify(result, null, 2)}\n` : textOf(audit, request.deletesOrphans));
@@ -40,6 +40,9 @@ function textOf(audit: StoreAudit, hasDeletedOrphans: boolean): string {
   const lines = [
     ...missing.map((one) => `missing   ${where(one)}`),
     ...damaged.map((one) => `damaged   ${where(one)}`),
+    ...audit.gaps.map(
+      (one) => `gap       ${one.topic}-${one.partition}, offsets ${one.startOffset} to ${one.endOffset}`,
+    ),
     ...orphaned.map(({ key, size }) => `${hasDeletedOrphans ? 'deleted ' : 'orphaned'}  ${key} (${size} bytes)`),
     ...unlisted.map(({ key, size }) => `unlisted  ${key} (${size} bytes)`),
     ...foreign.slice(0, MAX_FOREIGN_LINES).map(({ key }) => `foreign   ${key}`),
@@ -54,6 +57,11 @@ function textOf(audit: StoreAudit, hasDeletedOrphans: boolean): string {
     lines.push('Consumers stop at a missing object. Restore it, or pass it over with kafka-delete-records.sh.');
   if (damaged.length > 0)
     lines.push(`Damaged objects: ${damaged.length}. Restore them, or pass them over with kafka-delete-records.sh.`);
+  if (audit.gaps.length > 0 && unlisted.length === 0)
+    lines.push(
+      'Consumers stop at a gap, which no segment has. Move their offsets past it with kafka-consumer-groups.sh, or give ' +
+        'up all records before its end with kafka-delete-records.sh.',
+    );
   if (orphaned.length > 0 && !hasDeletedOrphans)
     lines.push('Nothing refers to orphaned objects; --delete-orphans deletes them.');
   if (!audit.isMetadataWhole) lines.push('The metadata topic does not start at offset 0, so it may lack segments.');

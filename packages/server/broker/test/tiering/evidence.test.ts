@@ -43,11 +43,14 @@ function metadataLogs(tiered: TieredCluster) {
 }
 
 test('deletes nothing below retention.bytes after a clean restart with many partitions in both tiers', async (t) => {
-  const replicas = Array.from({ length: 16 }, () => [1]);
+  // A sole replica would first compare itself with the store, and learn its remote offsets meanwhile.
+  const replicas = Array.from({ length: 16 }, () => [1, 2]);
   const configs = { 'local.retention.bytes': '-2', 'retention.bytes': '4500' };
-  const tiered = await TieredCluster.start(t, { replicas, configs });
+  const properties = { 'rlmm.config.remote.log.metadata.topic.min.isr': '1' };
+  const tiered = await TieredCluster.start(t, { brokers: 2, replicas, configs, properties });
   for (const partition of replicas.keys()) await tiered.produce(4 * PER_SEGMENT + 1, { partition });
   await tiered.until(() => tiered.stored.length === 16 * 4);
+  await tiered.run(tiered.cluster.broker(2).stop());
   await whileDown(tiered, 1, () => {});
   await tiered.simulation.pass(1000);
   assert.deepEqual(

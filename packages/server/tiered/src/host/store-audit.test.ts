@@ -95,3 +95,20 @@ test('reports each object of a finished segment that has been cut', async () => 
     );
   }
 });
+
+test('reports remote offsets that no segment has', async () => {
+  const { store } = await openTestStore({});
+  const { segment, files } = sampleSegment(10);
+  await store.copy(segment, files, unpaced);
+  const gapsUpTo = async (localStartOffset: number) => {
+    const events = [COPY_STARTED, COPY_FINISHED].map((state) => ({ ...segment, state }));
+    const log = { startOffset: 0, localStartOffset, endOffset: 30 };
+    const logs = Array.from({ length: segment.partition + 1 }, (_, index) =>
+      index === segment.partition ? log : { ...log, localStartOffset: 0 },
+    );
+    const cluster = { ...clusterWith(events), offsets: async () => logs };
+    const { gaps } = await auditStore({ store, cluster, onListed() {}, signal });
+    return gaps.map(({ startOffset, endOffset }) => [startOffset, endOffset]);
+  };
+  assert.deepEqual([await gapsUpTo(10), await gapsUpTo(20)], [[], [[10, 19]]]);
+});

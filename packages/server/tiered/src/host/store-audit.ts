@@ -55,6 +55,8 @@ export interface StoreAudit {
   readonly missing: readonly FaultyObject[];
   /** The unreadable manifests of finished segments, and the objects that are shorter than their manifest says. */
   readonly damaged: readonly FaultyObject[];
+  /** For each partition that has one: the first range of its remote offsets that no finished segment has. */
+  readonly gaps: readonly Omit<FaultyObject, 'key'>[];
   /** The objects of deleted segments, and the remains of copies whose records other segments have. */
   readonly orphaned: readonly OwnObject[];
   /** The other objects of this cluster's topics that the metadata does not name. They may be the only copy of their records. */
@@ -130,7 +132,8 @@ export async function auditStore({ store, cluster, onListed, onChecked, signal }
         return { key, topic, partition, startOffset, endOffset: nextOffset - 1 };
       });
   const isMetadataWhole = metadata.extent === 'whole';
-  return { ...audit, missing: confirmed(absent), damaged: confirmed(short), ...classes, isMetadataWhole };
+  const faults = { missing: confirmed(absent), damaged: confirmed(short) };
+  return { ...audit, ...faults, ...classes, gaps: await findGaps(metadata, cluster), isMetadataWhole };
 }
 
 const suffixOf = (key: string): string => key.slice(key.lastIndexOf('.'));
@@ -151,6 +154,28 @@ async function findDamage(
     if (!(error instanceof DamagedSegmentError)) throw error;
     return [{ key: keys.at(-1)!, segment }];
   }
+}
+
+/** Compares the segments with the offsets that the leaders have only in remote storage. */
+async function findGaps(metadata: MetadataHistory, cluster: InspectedCluster): Promise<StoreAudit['gaps']> {
+  const topics = (await cluster.topics()).filter(({ topicId }) => metadata.topicIds.has(topicId));
+  const offsetsOf = async (topic: string) => cluster.offsets(topic).then((all) => (all === 'unknown' ? [] : all));
+  const before = [];
+  for (const { name } of topics) before.push(await offsetsOf(name));
+  await metadata.update();
+
+  const gaps: StoreAudit['gaps'][number][] = [];
+  for (const [index, { name: topic, topicId }] of topics.entries()) {
+    for (const [partition, log] of before[index]!.entries()) {
+      const table = metadata.state.tableOf({ topic, topicId, partition });
+      const startOffset = table.firstGap(log.startOffset, log.localStartOffset);
+      // Retention may have deleted the segment since the offsets were read.
+      if (startOffset === undefined || startOffset < ((await offsetsOf(topic))[partition]?.startOffset ?? 0)) continue;
+      const nextOffset = Math.min(table.startAbove(startOffset) ?? log.localStartOffset, log.localStartOffset);
+      gaps.push({ topic, partition, startOffset, endOffset: nextOffset - 1 });
+    }
+  }
+  return gaps;
 }
 
 /** Sorts the objects that the metadata does not name. */
