@@ -252,6 +252,19 @@ for (const [what, damage] of Object.entries(gaps)) {
   });
 }
 
+test('is not ready at once with a marked replica, and deletes it with its topic', async (t) => {
+  const cluster = await filledCluster(t, 3, SHORT_SEGMENTS, 1);
+  const { simulation, admin, run, restart } = cluster;
+  const node = simulation.node(2);
+  await restart(node, () => removeSegment(node, 0));
+  assert.match(String(node.kafka!.reasonNotReady), /not yet in the ISR of orders-0/);
+  assert.equal(node.kafka!.broker!.missingReplicas.length, 1);
+
+  await run(admin.deleteTopic(TOPIC));
+  await simulation.until('the log is deleted', () => node.storage.status(`/more/${TOPIC}-0`) === null, RECOVERY_MS);
+  assert.deepEqual(node.kafka!.broker!.missingReplicas, []);
+});
+
 test('serves the last copy without its first segment once the marker is deleted', async (t) => {
   const cluster = await filledCluster(t, 3, { ...SHORT_SEGMENTS, 'min.insync.replicas': '1' }, 1);
   const { simulation, node, restart } = cluster;

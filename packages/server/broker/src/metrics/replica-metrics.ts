@@ -18,7 +18,7 @@ const FETCHER = { clientId: 'Replica', clientid: 'Replica' };
 export function addReplicaMetrics(
   metrics: MetricsRegistry,
   replicas: ReplicaSet,
-  replication: Pick<BrokerReplication, 'isrUpdates' | 'maxLag' | 'minFetchRate'>,
+  replication: Pick<BrokerReplication, 'isrUpdates' | 'maxLag' | 'minFetchRate' | 'manager'>,
 ): void {
   const counted = (name: string, help: string, isCounted: (partition: Partition) => boolean): void =>
     metrics.gauge(`kafka_server_replicamanager_${name}`, help, () => {
@@ -28,7 +28,11 @@ export function addReplicaMetrics(
     });
   counted('partitioncount', 'Replicas on this broker (PartitionCount).', () => true);
   counted('leadercount', 'Partitions that this broker leads (LeaderCount).', (one) => one.isLeader);
-  counted('offlinereplicacount', 'Replicas in failed log directories (OfflineReplicaCount).', (one) => one.isOffline);
+  metrics.gauge(
+    'kafka_server_replicamanager_offlinereplicacount',
+    'Replicas in failed log directories, or with missing records (OfflineReplicaCount).',
+    () => [...replicas.all()].filter(({ isOffline }) => isOffline).length + replication.manager.missing.length,
+  );
   counted(
     'underreplicatedpartitions',
     'Partitions that this broker leads with replicas out of sync (UnderReplicatedPartitions).',

@@ -7,8 +7,10 @@
  * ```
  * Source: kafka.server.BrokerServer.
  */
+
 import { randomUuid, StateError, sleep } from '@skarab/base';
 import { cleanerSettingsOf, type LogManager } from '@skarab/log';
+import type { LocalReplica } from '@skarab/metadata';
 import { logSettingsOf } from '../config/log-settings.ts';
 import type { LocalClient } from '../dispatch/local-client.ts';
 import { brokerRegistration } from '../lifecycle/broker-registration.ts';
@@ -53,6 +55,11 @@ export class BrokerServer {
   /** Undefined unless tiered storage is enabled. */
   get tiering(): BrokerParts['tiering'] {
     return this.#parts.tiering;
+  }
+
+  /** The replicas that stay offline because their records are missing. They are not among `replicas`. */
+  get missingReplicas(): LocalReplica[] {
+    return this.#parts.replication.manager.missing;
   }
 
   /** The reason why clients are not served now; undefined if they are. */

@@ -1,7 +1,7 @@
 /**
  * Connects the conditions of readiness to the parts of a started node.
  */
-import type { MetadataNode } from '@skarab/metadata';
+import type { LocalReplica, MetadataNode } from '@skarab/metadata';
 import { type NameService, OwnNames, systemNameService } from '../readiness/own-names.ts';
 import { rejoining } from '../readiness/rejoining.ts';
 import type { BrokerServer } from './broker-server.ts';
@@ -29,8 +29,13 @@ export function nodeReadiness(
     nodeId,
     isAlone: () => [...metadata.voterIds, ...metadata.image.cluster.brokers.keys()].every((id) => id === nodeId),
     names,
-    replicas: () => broker?.replicas.all() ?? [],
+    replicas: () => (broker === undefined ? [] : [...broker.replicas.all(), ...broker.missingReplicas.map(asLagging)]),
     clock,
   });
   return () => broker?.reasonNotReady ?? reasonToWait();
+}
+
+/** A replica that has lost its records cannot take over either. */
+function asLagging({ topic, partition, registration }: LocalReplica) {
+  return { topic, index: partition, registration, isOffline: false, log: { logEndOffset: 0 } };
 }

@@ -110,6 +110,11 @@ export class ReplicaManager {
     this.#isrTimer?.cancel();
   }
 
+  /** The replicas that stay offline because their records are missing. */
+  get missing(): LocalReplica[] {
+    return [...this.#missing.values()].flatMap((partitions) => [...partitions.values()]);
+  }
+
   /** Registers the listener for the partitions of a topic. */
   listen(topic: string, listener: PartitionListener): void {
     this.#listeners.set(topic, listener);
@@ -299,13 +304,15 @@ export class ReplicaManager {
   #remove(removed: LocalPartition): void {
     const { replicas, logs, logger } = this.#options;
     const { topic, partition: index } = removed;
-    this.#forgetMissing(removed);
+    const wasMissing = this.#forgetMissing(removed);
     const partition = replicas.get(topic, index);
-    if (partition === undefined) return;
-    replicas.remove(partition);
-    this.#options.fetchers.unfollow(partition);
-    this.#listeners.get(topic)?.onResigned?.(partition);
-    partition.close();
+    if (partition !== undefined) {
+      replicas.remove(partition);
+      this.#options.fetchers.unfollow(partition);
+      this.#listeners.get(topic)?.onResigned?.(partition);
+      partition.close();
+    } else if (!wasMissing) return;
+
     try {
       logs.delete({ topic, partition: index });
     } catch (error) {
