@@ -22,7 +22,7 @@ export interface BrokerMetricsParts extends RequestPathParts {
   readonly nodeId: number;
   readonly metadata: MetadataCache;
   readonly replicas: ReplicaSet;
-  readonly replication: Pick<BrokerReplication, 'isrUpdates' | 'maxLag' | 'minFetchRate' | 'quotas'>;
+  readonly replication: Pick<BrokerReplication, 'isrUpdates' | 'manager' | 'maxLag' | 'minFetchRate' | 'quotas'>;
   readonly lifecycle: BrokerLifecycle;
   readonly logs: LogManager;
   readonly coordinators: Pick<BrokerCoordinators, 'groups' | 'transactions' | 'endOffsets'>;
