@@ -160,6 +160,40 @@ describe('checkpoints', () => {
     assert.equal((await fixture.open()).get(at('t'))!.hasMissingRecords, false);
   });
 
+  test('quarantines old segments that have been restored beside the one that replaced them', async () => {
+    const fixture = new ManagerFixture();
+    const manager = await fixture.open();
+    for (const value of ['a', 'b', 'c']) fixture.append(manager, 't', 0, value);
+    manager.get(at('t'))!.roll();
+    fixture.append(manager, 't', 0, 'd');
+    await manager.close(5);
+    const pathOf = (offset: number): string => `/a/t-0/${segmentFileName(offset, '.log')}`;
+    const merged = fixture.storage.readFile(pathOf(0))!;
+    const old = Buffer.from(merged.subarray(merged.length / 3, (2 * merged.length) / 3));
+    fixture.storage.replaceFile(pathOf(1), old);
+
+    const log = (await fixture.open()).get(at('t'))!;
+    assert.deepEqual(
+      log.state.segments.all().map(({ baseOffset }) => baseOffset),
+      [0, 3],
+    );
+    assert.deepEqual(readAll(log), ['0:a', '1:b', '2:c', '3:d']);
+    assert.deepEqual(quarantinedBytes(fixture.storage, '/a'), old);
+  });
+
+  test('warns if a log has lost the start offset that its leader epochs have', async () => {
+    const fixture = await closedLog(rising(FRESH, 10));
+    const log = fixture.open();
+    log.updateHighWatermark(10);
+    log.maybeIncrementLogStartOffset(5);
+    await closePartitionLog(fixture.host, log);
+    await closePartitionLog(fixture.host, fixture.open({ logStartOffset: 5 }));
+    assert.equal(fixture.warnings.length, 0);
+
+    assert.equal(fixture.open().logStartOffset, 0);
+    assert.match(fixture.warnings.join(), /delete them again/);
+  });
+
   test('ignores a log start offset within the log if no leader epochs confirm it', async () => {
     const fixture = await closedLog(rising(FRESH, 10), 3 * BATCH_BYTES);
     fixture.storage.delete('/data/t-0/leader-epoch-checkpoint');

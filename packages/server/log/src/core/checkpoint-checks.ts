@@ -41,6 +41,16 @@ export function confirmedStartOffset(state: LogState, found: FoundOffsets): numb
   return confirmed;
 }
 
+/** Warns if a loaded log starts before its checkpointed leader epochs, as after a move to another log directory by hand. */
+export function warnOfLostStartOffset(state: LogState, firstEpochOffset: number | undefined): void {
+  const { epochs, environment, name, logStartOffset } = state;
+  if ((epochs.earliest?.startOffset ?? Number.POSITIVE_INFINITY) >= (firstEpochOffset ?? 0)) return;
+  environment.logger.warn(
+    { log: name, logStartOffset, firstEpochOffset },
+    'serving records from before the first checkpointed leader epoch; if they had been deleted, delete them again',
+  );
+}
+
 /** True if the checkpoint has been written without entries. That happens when all records of the log have been deleted. */
 function wereEpochsEmptied({ environment, directory }: LogState, { hasLostEpochs }: FoundOffsets): boolean {
   return !hasLostEpochs && (environment.storage.status(`${directory}/${LEADER_EPOCH_CHECKPOINT}`)?.size ?? 0) > 0;

@@ -11,7 +11,12 @@
 
 import { CorruptDataError } from '@skarab/base';
 import type { Storage } from '@skarab/storage';
-import { areEpochsConfirmed, confirmedStartOffset, readEpochsFromBatches } from './checkpoint-checks.ts';
+import {
+  areEpochsConfirmed,
+  confirmedStartOffset,
+  readEpochsFromBatches,
+  warnOfLostStartOffset,
+} from './checkpoint-checks.ts';
 import {
   CHECKPOINT_DELETED_SUFFIX,
   CLEANED_SUFFIX,
@@ -59,6 +64,7 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   const damaged = new Quarantine(state, 'recovery found a damaged or missing batch before them');
   checkIndexesHaveSegments(state, options);
   yield* openSegments(state, finishSwaps(state, options.fileNames), options, damaged);
+  if (segments.sizeInBytes > (options.summary?.[0] ?? Number.POSITIVE_INFINITY)) quarantineCoveredSegments(state);
   if (options.mayHaveLostPower && hasLostProducers(state, options)) epochs.clear();
   if (options.isClean) yield* truncateIncompleteTail(state, options, damaged);
   else yield* recover(state, options, damaged);
@@ -75,6 +81,7 @@ export function* loadLog(state: LogState, options: LoadOptions): Steps<void> {
   epochs.truncateFromEnd(Math.max(nextOffset, state.config.isTiered ? 1 : 0));
   state.logStartOffset = Math.max(logStartOffset, state.config.isTiered ? 0 : segments.first!.baseOffset);
   epochs.truncateFromStart(state.logStartOffset);
+  warnOfLostStartOffset(state, firstEpochOffset);
   state.setEnd(nextOffset);
   checkSize(state, options, firstEpochOffset);
   state.snapshots.deleteStray(segments.all().map((segment) => segment.baseOffset));
@@ -175,6 +182,22 @@ function* openSegments(
     }
     state.segments.add(segment);
   }
+}
+
+/**
+ * Quarantines each segment whose offsets all lie within an earlier one. These are old files that have been restored beside
+ * the segment that compaction made of them. Reads would skip the records that only the merged segment has.
+ */
+function quarantineCoveredSegments(state: LogState): void {
+  let endOffset = 0;
+  const covered = state.segments.all().filter((segment) => {
+    const nextOffset = unlessCorrupt(() => segment.readNextOffset(), null);
+    const isCovered = nextOffset !== null && segment.baseOffset < endOffset && nextOffset <= endOffset;
+    endOffset = Math.max(endOffset, nextOffset ?? 0);
+    return isCovered;
+  });
+  new Quarantine(state, 'an earlier segment covers their offsets').take(covered);
+  removeSegments(state, covered);
 }
 
 function txnIndexBytes({ environment, directory }: LogState, fileNames: readonly string[]): number {

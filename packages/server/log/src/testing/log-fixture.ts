@@ -2,7 +2,7 @@
  * An in-memory log with a manual clock, for the unit tests of this package.
  */
 import { Buffer } from 'node:buffer';
-import { type Clock, type StorageError, seededRandom, toBytes } from '@skarab/base';
+import { type Clock, type StorageError, seededRandom, silentLogger, toBytes } from '@skarab/base';
 import { ManualClock } from '@skarab/base/testing';
 import { defaultLogConfig, type LogConfig } from '@skarab/config';
 import { type BatchOptions, batchAt, buildBatch, type SimpleRecord } from '@skarab/records';
@@ -35,6 +35,8 @@ export class LogFixture {
   /** `name:logEndOffset` for each call of `onAppended`. */
   readonly appended: string[] = [];
   readonly failures: { readonly logDir: string; readonly errno: string }[] = [];
+  /** The message of each logged warning. */
+  readonly warnings: string[] = [];
   readonly #options: LogFixtureOptions;
 
   constructor(options: LogFixtureOptions = {}) {
@@ -46,6 +48,7 @@ export class LogFixture {
       storage: this.storage,
       clock: this.clock as Clock,
       random: seededRandom(1),
+      logger: { ...silentLogger, warn: (_fields, message) => this.warnings.push(message) },
       settings: { transactionPartitionVerificationEnable: false, ...options.settings },
       tailCacheBytes: options.tailCacheBytes ?? 0,
       listener: { onAppended: (log) => this.appended.push(`${log.name}:${log.logEndOffset}`) },
