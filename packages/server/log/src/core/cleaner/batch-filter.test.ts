@@ -28,6 +28,7 @@ interface Given {
   readonly nowMs?: number;
   readonly aborted?: readonly AbortedTxn[];
   readonly lastRecords?: readonly LastRecord[];
+  readonly firstDirtyOffset?: number;
   readonly upperBoundOffset?: number;
 }
 
@@ -41,7 +42,7 @@ function filterOf(given: Given) {
     directory: '/data/t-0',
     config: { ...defaultLogConfig, deleteRetentionMs: RETENTION_MS },
     nowMs: given.nowMs ?? NOW_MS,
-    firstDirtyOffset: 0,
+    firstDirtyOffset: given.firstDirtyOffset ?? 0,
     firstDirtyPosition: 0,
     upperBoundOffset: given.upperBoundOffset ?? 2000,
     segments: [],
@@ -150,6 +151,13 @@ test('keeps a tombstone until the delete horizon that the first cleaning sets', 
     horizonMs: NOW_MS + RETENTION_MS,
     records: ['11 -99 b 1'],
   });
+});
+
+test('sets no delete horizon for a tombstone before the dirty section, since no cleaning has mapped it', () => {
+  const { filter } = filterOf({ firstDirtyOffset: 500 });
+  const batch = batchOf([['a', null]]);
+  assert.deepEqual(filter.filter(batch), batch.view);
+  assert.equal(filter.hasFoundUncleaned, true);
 });
 
 test('removes a superseded tombstone immediately', () => {
