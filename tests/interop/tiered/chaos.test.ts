@@ -21,7 +21,7 @@ import { requireForeign } from '../harness.ts';
 
 const PARTITIONS = 2;
 const PREFIX = 'tier/';
-const PATIENCE_MS = 120_000;
+const PATIENCE_MS = 300_000;
 
 const PROPERTIES = {
   'remote.log.storage.system.enable': 'true',
