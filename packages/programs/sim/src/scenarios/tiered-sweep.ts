@@ -42,8 +42,15 @@ function sweepRun(name: string, fault: TieredFault, isStruck: () => boolean): Sc
     nodes,
     properties: { ...ARCHIVE_PROPERTIES, ...(isAlone && { ...ONE_BROKER, 'log.flush.interval.messages': '1' }) },
     workload(simulation, ...rest) {
-      simulation.bucket.onStep = (id, { change }) =>
-        !change.includes('skarab-check') && isStruck() ? strike(simulation, simulation.node(id), fault) : undefined;
+      let stepsWithoutTopic = 0;
+      simulation.bucket.onStep = (id, { change }) => {
+        if (change.includes('skarab-check')) return undefined;
+        if (isAlone && logsOf(simulation, 'brief', 0).size === 0) stepsWithoutTopic++;
+        if (!isStruck()) return undefined;
+        // After its restart, the broker merely does not know the topic, and must keep the segments.
+        if (stepsWithoutTopic === 1) simulation.bucket.abandonObjects();
+        return strike(simulation, simulation.node(id), fault);
+      };
       return new Archive(simulation, ...rest, { topics: ['brief'], replicationFactor: nodes });
     },
     async disrupt({ simulation }) {

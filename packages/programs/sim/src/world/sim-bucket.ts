@@ -32,6 +32,7 @@ export class SimBucket {
   readonly #deleters = new Map<string, Set<number>>();
   /** The keys that were still being written when another node deleted their segment. */
   readonly #late = new Set<string>();
+  #abandoned = new Set<string>();
   #faults = NO_FAULTS;
 
   constructor(random: Random) {
@@ -58,9 +59,17 @@ export class SimBucket {
     for (const writer of this.#writers.values()) if (writer.node === node) writer.isDead = true;
   }
 
-  /** True if a former leader wrote the object after its successor had deleted the segment, and then died. No broker can know of such an object. */
+  /** Call it when the only broker that has seen the deletion of the topics dies before it has recorded that. */
+  abandonObjects(): void {
+    this.#abandoned = new Set(this.memory.objects.keys());
+  }
+
+  /**
+   * True if no broker has evidence to delete the object: it was abandoned, or a former leader wrote it after its successor
+   * had deleted the segment, and then died.
+   */
   isForgotten(key: string): boolean {
-    return this.#late.has(key) && this.#writers.get(key)!.isDead;
+    return this.#abandoned.has(key) || (this.#late.has(key) && this.#writers.get(key)!.isDead);
   }
 
   #watchedStore(node: number, client: FaultyObjectStore): ObjectStore {
