@@ -7,6 +7,9 @@ export const isFullRun = process.env['SKARAB_TEST_FULL'] === '1';
 /** True with `--timed`, which has the machine for itself. Only then do limits on wall time count. */
 export const isTimedRun = process.env['SKARAB_TEST_TIMED'] === '1';
 
+/** The `timeout` of a test whose work is bounded, but long. With Infinity, it would inherit the runner's ten minutes. */
+export const LONG_TIMEOUT_MS = 24 * 3_600_000;
+
 /** In a timed run, asserts that something took less than `limitMs` of wall time. The test must also fail without it. */
 export function assertFasterThan(limitMs: number, tookMs: number, what: string): void {
   if (isTimedRun) assert.ok(tookMs < limitMs, `${what} took ${Math.round(tookMs)} ms; the limit is ${limitMs} ms`);

@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SEED } from '../../../../tests/harness/seeds.ts';
+import { LONG_TIMEOUT_MS } from '../../../../tests/harness/time-limits.ts';
 import { run, sweeps } from '../src/index.ts';
 import { countSteps, SWEEP_FAULTS, sweepAt } from '../src/scenarios/sweep.ts';
 
@@ -11,7 +12,7 @@ export function testSweeps(choose: (steps: number, share: number) => number[]): 
     let counting: ReturnType<typeof countSteps> | undefined;
     const faults = SWEEP_FAULTS.filter((fault) => fault !== 'kill-database' || sweep.hasOtherSystems !== false);
     for (const [j, fault] of faults.entries())
-      test(`${sweep.name} loses no record after ${fault}`, { timeout: Number.POSITIVE_INFINITY }, async (t) => {
+      test(`${sweep.name} loses no record after ${fault}`, { timeout: LONG_TIMEOUT_MS }, async (t) => {
         counting ??= countSteps(sweep, SEED);
         const steps = (await counting)[fault]!;
         assert.ok(steps > 0, 'the run has no steps');

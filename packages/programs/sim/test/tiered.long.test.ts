@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seeds } from '../../../../tests/harness/seeds.ts';
+import { LONG_TIMEOUT_MS } from '../../../../tests/harness/time-limits.ts';
 import { run } from '../src/index.ts';
 import { tieredScenarios } from '../src/scenarios/tiered.ts';
 import { testTieredSweeps } from './tiered-sweeps.ts';
@@ -11,9 +12,7 @@ const SEEDS = seeds(50);
 testTieredSweeps((steps) => Array.from({ length: steps }, (_, index) => index + 1));
 
 for (const scenario of tieredScenarios)
-  test(`${scenario.name} keeps its invariants with ${SEEDS.length} seeds`, {
-    timeout: Number.POSITIVE_INFINITY,
-  }, async () => {
+  test(`${scenario.name} keeps its invariants with ${SEEDS.length} seeds`, { timeout: LONG_TIMEOUT_MS }, async () => {
     const failures: string[] = [];
     for (const seed of SEEDS)
       await run(scenario, seed).catch((error) =>

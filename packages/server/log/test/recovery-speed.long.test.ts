@@ -9,14 +9,14 @@ import { after, test } from 'node:test';
 import { systemClock } from '@skarab/base';
 import { buildBatch, RecordBatch } from '@skarab/records';
 import { DiskStorage } from '@skarab/storage';
+import { assertFasterThan } from '../../../../tests/harness/time-limits.ts';
 import { closePartitionLog, LogHost, openPartitionLog } from '../src/index.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'skarab-recovery-'));
 after(() => rmSync(root, { recursive: true, force: true }));
 
 const BYTES = 128 * 1024 * 1024;
-/** Higher if other tests run at the same time. */
-const MAX_SECONDS_PER_GB = 2;
+const MAX_MS_PER_GB = 2000;
 
 test('recovers a log of 16 KiB batches with at least half a gigabyte per second', async (t) => {
   const records = Array.from({ length: 15 }, () => ({ timestamp: 1e12, key: null, value: Buffer.alloc(1024, 97) }));
@@ -42,5 +42,5 @@ test('recovers a log of 16 KiB batches with at least half a gigabyte per second'
   }
   const secondsPerGb = (best / log.length) * 1e6;
   t.diagnostic(`${secondsPerGb.toFixed(2)} s/GB`);
-  assert.ok(secondsPerGb <= MAX_SECONDS_PER_GB, `${secondsPerGb} s/GB`);
+  assertFasterThan(MAX_MS_PER_GB, secondsPerGb * 1000, 'the recovery of a gigabyte');
 });
