@@ -13,6 +13,7 @@ import {
   PER_SEGMENT,
   TieredCluster,
   TOPIC,
+  UNVERIFIED_START,
   valueAt,
   valuesUpTo,
 } from './tiered-cluster.ts';
@@ -177,7 +178,7 @@ test('stops copying with remote.log.copy.disable, and still serves the remote re
 });
 
 test('says at the start that the bucket does not exist, and serves local records', async (t) => {
-  const tiered = await TieredCluster.start(t);
+  const tiered = await TieredCluster.start(t, { properties: UNVERIFIED_START });
   // Without its checkpoint of epochs, an empty log needs the store to know that it has not lost its directory.
   await tiered.simulation.pass(1100);
   tiered.store.hasVanished = true;

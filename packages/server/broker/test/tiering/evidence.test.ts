@@ -21,6 +21,7 @@ import {
   PER_SEGMENT,
   TieredCluster,
   TOPIC,
+  UNVERIFIED_START,
   valueAt,
   valuesUpTo,
 } from './tiered-cluster.ts';
@@ -254,8 +255,11 @@ test('keeps an old log whose last records the history in the store has replaced'
   assert.deepEqual(await tiered.consume(), valuesUpTo(4));
 });
 
-test('takes records after a crash while the store is down', async (t) => {
-  const tiered = await TieredCluster.start(t, { configs: { 'local.retention.bytes': '1' } });
+test('takes records after a crash while the store is down, if it is configured to', async (t) => {
+  const tiered = await TieredCluster.start(t, {
+    properties: UNVERIFIED_START,
+    configs: { 'local.retention.bytes': '1' },
+  });
   await tiered.produce(PER_SEGMENT + 2);
   await tiered.untilRemote(5);
   const crash = await backUp(tiered);

@@ -5,13 +5,13 @@ import { REMOTE_LOG_METADATA_TOPIC as METADATA } from '@skarab/config';
 import { ErrorCode } from '@skarab/protocol';
 import { buildBatch } from '@skarab/records';
 import { encodeSegmentEvent, metadataPartitionOf, NO_BROKER, type RemoteSegment, SegmentState } from '@skarab/tiered';
-import { LATEST, TieredCluster, TOPIC, valueAt, valuesUpTo } from './tiered-cluster.ts';
+import { LATEST, TieredCluster, TOPIC, UNVERIFIED_START, valueAt, valuesUpTo } from './tiered-cluster.ts';
 
 const replicasOf = (tiered: TieredCluster) => tiered.cluster.broker(1).server.replicas;
 
 /** The backup ends at offset 7, and its metadata at 5. `later` are the segments at 5, 10 and 15. The broker is down. */
-async function restored(t: TestContext) {
-  const tiered = await TieredCluster.start(t, { configs: { 'local.retention.bytes': '1' } });
+async function restored(t: TestContext, properties: Record<string, string> = {}) {
+  const tiered = await TieredCluster.start(t, { properties, configs: { 'local.retention.bytes': '1' } });
   const broker = tiered.cluster.broker(1);
   const openDisk = () => tiered.simulation.storages.get(1)!.openForProcess();
   await tiered.produce(7);
@@ -70,8 +70,22 @@ const withLastEpoch = (later: readonly RemoteSegment[], epoch: number): RemoteSe
 const isClosed = async (tiered: TieredCluster): Promise<boolean> =>
   (await tiered.run(tiered.send([valueAt(0, 'early')]))).errorCode === ErrorCode.KAFKA_STORAGE_ERROR;
 
-test('takes no record until the metadata is rebuilt, and then continues after the store', async (t) => {
+test('stays offline for as long as the store is unavailable, and says how to override that', async (t) => {
   const { tiered, later, start } = await restored(t);
+  tiered.store.script = () => 'error';
+  await start();
+  await tiered.simulation.pass(600_000);
+  assert.ok(await isClosed(tiered));
+  assert.ok(tiered.hasWarned('unverified.start.timeout.ms'));
+
+  tiered.store.script = () => undefined;
+  await rebuild(tiered, later);
+  await tiered.untilServing();
+  assert.equal(tiered.log().logEndOffset, 20);
+});
+
+test('takes no record until the metadata is rebuilt, and then continues after the store', async (t) => {
+  const { tiered, later, start } = await restored(t, UNVERIFIED_START);
   let listings = 0;
   tiered.store.script = (operation, key) =>
     operation === 'list' && key.startsWith(TOPIC) && ++listings <= 2 ? 'error' : undefined;
@@ -117,8 +131,8 @@ for (const [fault, count] of [
   ['error', 1],
   ['hang', 8],
 ] as const) {
-  test(`serves its log after a wait if the store is down, and keeps ${count} new records after a rebuild`, async (t) => {
-    const { tiered, later, start } = await restored(t);
+  test(`may be told to start without the store, and keeps ${count} new records after a rebuild`, async (t) => {
+    const { tiered, later, start } = await restored(t, UNVERIFIED_START);
     tiered.store.script = () => fault;
     await start();
     await tiered.produce(count, { prefix: 'new' });

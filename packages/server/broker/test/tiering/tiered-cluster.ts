@@ -25,6 +25,8 @@ import { type BatchOptions, buildBatch } from '@skarab/records';
 import { committedRecords } from '@skarab/sim/clients';
 import { Simulation } from '../replication/simulation.ts';
 
+/** Lets the only replica of a partition go online after a start although the store is unavailable. */
+export const UNVERIFIED_START = { 'rsm.config.unverified.start.timeout.ms': '10000' };
 export const TOPIC = 'orders';
 /** The special timestamps of ListOffsets. */
 export const [LATEST, EARLIEST, MAX_TIMESTAMP, EARLIEST_LOCAL, LATEST_TIERED, PENDING_UPLOAD] = [

@@ -40,8 +40,11 @@ interface RepairedPartition {
 }
 
 const CONCURRENCY = 16;
-/** How long a log that has kept its directory waits for a store that fails, before it is served without its evidence. */
-const STORE_WAIT_MS = 10_000;
+/** How long one failed listing stands for those of other partitions, so that they do not each wait for a timeout. */
+const FAILURE_VALIDITY_MS = 1000;
+const UNLISTED =
+  'The partition stays offline until the store can be listed. If its disk was not restored from a backup, you can ' +
+  'restart the broker with rsm.config.unverified.start.timeout.ms=0';
 const REBUILD = 'run skarab rebuild-tiered, or see skarab verify-storage';
 
 export class LogRepair {
@@ -50,8 +53,8 @@ export class LogRepair {
   readonly #limit = new ConcurrencyLimit(CONCURRENCY);
   /** Since when each log has waited for its first listing; Infinity after it, because what it has shown must not be overruled. */
   readonly #waitingSinceMs = new WeakMap<PartitionLog, number>();
-  /** True if the last listing has failed. Thousands of partitions must not each wait for their own timeout. */
-  #isStoreDown = false;
+  /** When a listing last failed. */
+  #failedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(environment: TieringEnvironment, reader: RemoteReader) {
     this.#environment = environment;
@@ -212,20 +215,24 @@ export class LogRepair {
   }
 
   /**
-   * Errors: `StateError` if the last segment of the store ends after the log, and is not in the metadata. Those of the
-   * store only for a while, because an outage must not take all local records offline after each start.
+   * Checks that the log is not older than the store, as it is after a restore from a backup.
+   *
+   * @throws StateError if the last segment of the store ends after the log and is not in the metadata, or if the store
+   * cannot be listed and `unverified.start.timeout.ms` has not passed.
    */
   async #requireEndListed(partition: RepairedPartition, signal: AbortSignal): Promise<void> {
-    const { clock, logger } = this.#environment;
+    const { clock, logger, store } = this.#environment;
     const [{ at }, { log }] = [partition, partition.replica];
-    const isOverdue = (): boolean => clock.monotonicMs() - this.#waitingSinceMs.get(log)! >= STORE_WAIT_MS;
+    const isOverdue = (): boolean =>
+      clock.monotonicMs() - this.#waitingSinceMs.get(log)! >= store.unverifiedStartTimeoutMs;
+    const hasJustFailed = clock.monotonicMs() - this.#failedAtMs < FAILURE_VALIDITY_MS;
     let last: SegmentObject[] | undefined;
     try {
-      if (!(this.#isStoreDown && isOverdue())) last = await this.#lastManifests(at, signal);
+      if (!(hasJustFailed && isOverdue())) last = await this.#lastManifests(at, signal);
     } catch (error) {
       if (!(error instanceof ObjectStoreError) || signal.aborted) throw error;
-      this.#isStoreDown = true;
-      if (!isOverdue()) throw error;
+      this.#failedAtMs = clock.monotonicMs();
+      if (!isOverdue()) throw new StateError(`${UNLISTED}: ${error.message}`, { cause: error });
     }
     if (last === undefined)
       return logger.warn(
@@ -233,7 +240,6 @@ export class LogRepair {
         'cannot list the store, so the log is served as it is; if it comes from a backup, its later offsets are used again',
       );
 
-    this.#isStoreDown = false;
     this.#waitingSinceMs.set(log, Number.POSITIVE_INFINITY);
     for (const manifest of last) await this.#requireListed(partition, manifest, log.logEndOffset, signal);
   }

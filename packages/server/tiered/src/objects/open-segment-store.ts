@@ -59,6 +59,7 @@ async function open(settings: StoreSettings, context: SegmentStoreContext): Prom
   return {
     stats,
     timeoutMs: settings.timeoutMs,
+    unverifiedStartTimeoutMs: settings.unverifiedStartTimeoutMs ?? Number.POSITIVE_INFINITY,
     keysOf,
     forget,
     limitIndexCache: (size) => catalogue.resizeIndexCache(Math.min(size, settings.caches.indexCacheSize)),

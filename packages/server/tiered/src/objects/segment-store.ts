@@ -71,6 +71,8 @@ export interface SegmentStore {
   readonly stats: Readonly<StoreStats>;
   /** The setting `request.timeout.ms`. */
   readonly timeoutMs: number;
+  /** The setting `unverified.start.timeout.ms`; Infinity if it is not set. */
+  readonly unverifiedStartTimeoutMs: number;
   /** Stores the objects of a segment, and returns its custom metadata. After a failure, the caller must `delete` the segment. */
   copy(segment: StoredSegment & SegmentSummary, files: SegmentFiles, options: CopyOptions): Promise<Uint8Array | null>;
   /** Deletes all that exists of a segment, also its unfinished uploads. */

@@ -52,6 +52,8 @@ export const layoutSettings = {
   maxUploads: integer('upload.parallelism', 3, 1),
   /** How long a request may take, besides one second for each 100 kB that it sends. Aiven's plugin does not have this setting. */
   timeoutMs: integer('request.timeout.ms', 30_000, 1),
+  /** How long the only replica of a partition waits for an unavailable store after a start, before it goes online without checking that its log is not from an old backup. A restored log would then reuse offsets. By default, it waits until the store responds. Aiven's plugin does not have this setting. */
+  unverifiedStartTimeoutMs: integer('unverified.start.timeout.ms', undefined, 0),
 };
 
 /** Compression and encryption. They apply to new segments; each manifest says how its segment is read. */
