@@ -18,7 +18,6 @@ export function brokerWarnings(config: ParsedBrokerConfig): string[] {
     ...roleWarnings(config),
     ...protocolWarnings(config),
     ...unusedWarnings(config),
-    ...restrictionWarnings(config),
     ...inertConfigsIn(config).map(inertWarning),
   ];
 }
@@ -69,17 +68,4 @@ function unusedWarnings(config: ParsedBrokerConfig): string[] {
   const names = config.unknownNames;
   if (names.length === 0) return [];
   return [`These configurations '${hashSetToText(names)}' were supplied but are not used yet.`];
-}
-
-/** These do not stop the start, because nodes with different listeners and roles often share one file. */
-function restrictionWarnings({ originals, listeners }: ParsedBrokerConfig): string[] {
-  const warnings: string[] = [];
-  const hasTls = listeners.all.some(({ securityProtocol }) => securityProtocol.endsWith('SSL'));
-  if (originals.get('ssl.client.auth')?.trim().toLowerCase() === 'required' && !hasTls)
-    warnings.push(
-      'ssl.client.auth=required has no effect, because this node has no TLS listener. Clients need no certificate.',
-    );
-  if (originals.get('super.users')?.trim() && !originals.get('authorizer.class.name')?.trim())
-    warnings.push('super.users has no effect without authorizer.class.name. Every client can do everything.');
-  return warnings;
 }

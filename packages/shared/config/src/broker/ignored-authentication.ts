@@ -10,6 +10,8 @@ export function* ignoredAuthentication({ listeners, originals }: ParsedBrokerCon
   const has = (protocol: string): boolean =>
     listeners.all.some(({ securityProtocol }) => securityProtocol === protocol);
 
+  if (isRequired(CLIENT_AUTH) && !has('SSL') && !has('SASL_SSL')) yield [CLIENT_AUTH, 'Give this node a TLS listener'];
+
   for (const { listener, securityProtocol } of listeners.all) {
     const own = prefixOf(listener) + CLIENT_AUTH;
     const otherProtocol = `Give the listener ${listener} another protocol than ${securityProtocol}`;

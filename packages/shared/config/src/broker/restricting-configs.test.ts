@@ -97,10 +97,15 @@ test('refuses authentication for a listener that would not use it', () => {
   checkListener('SASL_SSL', own)();
 });
 
-test('warns of restrictions that only other nodes with the same file can apply', () => {
-  const warningsOf = (properties: Record<string, string>): string =>
-    BrokerConfig.fromProperties(minimalProperties(properties)).warnings.join();
-  assert.match(warningsOf({ 'ssl.client.auth': 'required' }), /no TLS listener/);
-  assert.match(warningsOf({ 'super.users': 'User:a' }), /no effect without authorizer.class.name/);
-  assert.doesNotMatch(warningsOf({ 'super.users': 'User:a', 'authorizer.class.name': STANDARD_AUTHORIZER }), /effect/);
+test('refuses client certificates without a TLS listener, and the settings of an authorizer that is not in use', () => {
+  const start = (properties: Record<string, string>) => () =>
+    checkRestrictions(BrokerConfig.fromProperties(minimalProperties(properties)));
+  const standard = { 'authorizer.class.name': STANDARD_AUTHORIZER };
+  const opa = { 'opa.authorizer.url': 'http://127.0.0.1:8181/v1/data/kafka/allow' };
+  assert.throws(start({ 'ssl.client.auth': 'required' }), /Give this node a TLS listener/);
+  assert.throws(start({ 'super.users': 'User:a' }), /super.users would have no effect.*Set authorizer.class.name/);
+  assert.throws(start(opa), /opa.authorizer.url would have no effect/);
+  assert.throws(start({ ...opa, ...standard }), /opa.authorizer.url would have no effect/);
+  start({ 'super.users': 'User:a', ...standard })();
+  start({ 'super.users': '', 'ssl.client.auth': 'none' })();
 });

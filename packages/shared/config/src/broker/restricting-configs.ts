@@ -7,11 +7,14 @@ import { type ConfigProblem, configProblemOf } from '../config-problem.ts';
 import { misspelledName } from '../misspelled-name.ts';
 import { brokerConfigDef } from '../resource-defs.ts';
 import { ignoredAuthentication } from './ignored-authentication.ts';
+import { OPA_AUTHORIZER } from './opa-authorizer-settings.ts';
 import { isBrokerConfig, type ParsedBrokerConfig } from './parsed-broker-config.ts';
 import { refusedReason } from './refused-broker-configs.ts';
 
 const AUTHORIZER = 'authorizer.class.name';
 const ALLOW_EVERYONE = 'allow.everyone.if.no.acl.found';
+const SUPER_USERS = 'super.users';
+const OPA_URL = 'opa.authorizer.url';
 /** These have no effect with the prefix of a listener. */
 const OF_WHOLE_NODE = [
   AUTHORIZER,
@@ -73,6 +76,11 @@ export function checkRestrictions(config: ParsedBrokerConfig): void {
     const text = `${ALLOW_EVERYONE}=false would have no effect, and every client could do everything. Set ${AUTHORIZER}, or remove it.`;
     throw new ConfigError(ALLOW_EVERYONE, null, text, text);
   }
+
+  const valueFor = (name: string): string => config.originals.get(name)?.trim() ?? '';
+  if (valueFor(SUPER_USERS) !== '' && valueFor(AUTHORIZER) === '') refuse(SUPER_USERS, `Set ${AUTHORIZER}`);
+  if (valueFor(OPA_URL) !== '' && valueFor(AUTHORIZER) !== OPA_AUTHORIZER)
+    refuse(OPA_URL, `Set ${AUTHORIZER} to ${OPA_AUTHORIZER}`);
 
   checkNames(config, [...config.originals.keys()]);
 }
