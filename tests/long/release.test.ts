@@ -24,6 +24,15 @@ interface Cost {
   readonly residentMiB: number;
 }
 
+/**
+ * A file that has just been written is cached in large folios, and a process maps each folio that it touches as a whole.
+ * That adds 40 MiB to the resident set of any copy of Node, without using more memory.
+ */
+function evictFromPageCache(path: string): void {
+  execFileSync('sync', [path]);
+  execFileSync('dd', [`if=${path}`, 'iflag=nocache', 'count=0', 'status=none']);
+}
+
 async function costOf([program, ...args]: readonly string[], env: NodeJS.ProcessEnv): Promise<Cost> {
   const child = spawn(program!, [...args, ...NODE], { env, stdio: ['ignore', 'pipe', 'pipe'] });
   const exited = once(child, 'exit');
@@ -57,6 +66,7 @@ test('the executable needs at most 1.2 times the start time and memory of Node w
   };
   const bundle = [process.execPath, ...NODE_FLAGS, join(directory, 'bundle', 'skarab.mjs')];
   const executable = [await builtExecutable()];
+  for (const [program] of [bundle, executable]) evictFromPageCache(program!);
   const rounds: [Cost, Cost][] = [];
   while (rounds.length < ROUNDS) rounds.push([await costOf(executable, cache), await costOf(bundle, bundleEnv)]);
   for (const figure of ['startMs', 'residentMiB'] as const) {
