@@ -4,6 +4,7 @@ import { chmodSync, lchownSync, mkdirSync, mkdtempDisposableSync, statSync, syml
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
+import { kafkaProviders } from '@skarab/config';
 import { resolveSettings } from '@skarab/config/settings';
 import { startBroker } from '@skarab/testing';
 import { eventually } from '../../../../tests/harness/eventually.ts';
@@ -149,6 +150,20 @@ test('by default, providers read any file for the worker, and none for a connect
     await assert.rejects(listed.herder.validate({ ...HTTP, a: `$\{${placeholder}}` }), /connector.allowed.paths/);
 });
 
+test('a connector reads only the environment variables that the worker allows', async () => {
+  const className = 'org.apache.kafka.common.config.provider.EnvVarConfigProvider';
+  const properties = {
+    'config.providers': 'all,some',
+    'config.providers.all.class': className,
+    'config.providers.some.class': className,
+    'config.providers.some.param.allowlist.pattern': 'COUNT',
+  };
+  await using server = await startServer(properties, { providers: kafkaProviders({ COUNT: '1' }) });
+  const validate = (provider: string) => server.herder.validate({ ...HTTP, 'tasks.max': `$\{${provider}:COUNT}` });
+  await assert.rejects(validate('all'), /allowlist.pattern/);
+  assert.equal((await validate('some')).error_count, 0);
+});
+
 const workerWith = (properties: Record<string, string>, allowedUrls: string[] = []) => ({
   properties: { 'bootstrap.servers': 'a:1,b:1', ...properties },
   settings: resolveSettings(taskSettings, { allowedUrls }),
@@ -195,7 +210,7 @@ test("a plugin's own Kafka client does not get the login of the process either",
   assert.match(server.herder.status('c').tasks[0]!.trace!, /must not get the worker's credentials/);
 });
 
-test("the S3 sink signs with the worker's credentials only for AWS, and for a server that the worker lists", () => {
+test("the S3 sink signs with the worker's credentials only for a bucket or a server that the worker lists", () => {
   const check = (config: Record<string, string>, allowedUrls?: string[]) => () =>
     checkAllowlist({ 's3.bucket.name': 'lake', ...config }, false, workerWith({}, allowedUrls).settings);
   const store = { 'store.url': 'http://store:9000' };
@@ -204,9 +219,12 @@ test("the S3 sink signs with the worker's credentials only for AWS, and for a se
     check(store, ['*']),
     check({ ...store, 'aws.access.key.id': ' ' }),
     check({ 's3.region': 'evil.example/#' }),
+    check({}),
+    check({}, ['*', 'https://s3.amazonaws.com/lake2']),
   ])
     assert.throws(refused, /must not get the worker's AWS credentials/);
-  check({ 's3.region': 'eu-west-1' })();
+  check({ 's3.region': 'eu-west-1' }, ['https://s3.amazonaws.com/lake'])();
+  check({}, ['https://s3.amazonaws.com'])();
   check({ ...store, 'aws.access.key.id': 'own' })();
   check(store, ['*', 'http://store:9000'])();
 });

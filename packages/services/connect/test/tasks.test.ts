@@ -311,6 +311,7 @@ test('the value of a placeholder appears in no topic, response or log', async (t
   const properties = {
     'config.providers': 'env',
     'config.providers.env.class': 'org.apache.kafka.common.config.provider.EnvVarConfigProvider',
+    'config.providers.env.param.allowlist.pattern': 'LOGIN',
   };
   const workers = new Workers(t, broker, {
     plugins: [leaky],

@@ -107,25 +107,30 @@ export function checkAllowlist(config: Properties, isFileConnector: boolean, set
 /** Without a key of its own, the S3 sink signs with the worker's credentials, and sends their session token. */
 function checkAwsCredentials(config: Properties, { allowedUrls }: TaskSettings): void {
   if (config['s3.bucket.name'] === undefined || config['aws.access.key.id']?.trim()) return;
-  const url = config['store.url']?.trim();
-  if (url ? isListed(url, allowedUrls) : AWS_REGION.test(config['s3.region']?.trim() ?? '')) return;
+  const storeUrl = config['store.url']?.trim();
+  const url = storeUrl || awsUrlOf(config['s3.bucket.name'].trim(), config['s3.region']?.trim());
+  if (url !== '' && isListed(url, allowedUrls)) return;
 
-  const setting = url ? 'store.url' : 's3.region';
+  const [setting, entry] = storeUrl ? ['store.url', 'store.url'] : ['s3.bucket.name', awsUrlOf('BUCKET')];
   const text =
-    `${setting} names a server that must not get the worker's AWS credentials. Set aws.access.key.id and ` +
-    `aws.secret.access.key, or add store.url to ${taskSettings.allowedUrls.kafkaName} of the worker.`;
+    `${setting} names a store that must not get the worker's AWS credentials. Set aws.access.key.id and ` +
+    `aws.secret.access.key, or add ${entry} to ${taskSettings.allowedUrls.kafkaName} of the worker.`;
   throw new ConfigError(setting, null, text, text);
 }
 
 /**
- * Confines the file providers that have no `allowed.paths` of their own to the files that connectors may name. Their
- * `get` throws a ConfigError for any other file, whether it exists or not.
+ * Confines the providers that have no allowlist of their own. File providers read only the files that connectors may
+ * name, and the environment provider reads nothing. Their `get` throws a ConfigError for anything else, whether it exists
+ * or not.
  */
 export function confinedProviders(providers: ConfigProviderFactory, settings: TaskSettings): ConfigProviderFactory {
   return (className, parameters) => {
     const provider = providers(className, parameters);
-    const kind = /\.(File|Directory)ConfigProvider$/.exec(className)?.[1];
-    if (provider === undefined || kind === undefined || parameters.get('allowed.paths')) return provider;
+    const kind = /\.(File|Directory|EnvVar)ConfigProvider$/.exec(className)?.[1];
+    if (provider === undefined || kind === undefined) return provider;
+    if (kind === 'EnvVar') return parameters.has('allowlist.pattern') ? provider : { get: rejectVariable };
+    if (parameters.get('allowed.paths')) return provider;
+
     const get = (path: string, key: string): string | undefined => {
       // The directory provider normalizes its path before it follows links.
       const file = kind === 'Directory' ? join(path, key) : path;
@@ -134,6 +139,13 @@ export function confinedProviders(providers: ConfigProviderFactory, settings: Ta
     };
     return { get };
   };
+}
+
+/** The environment often has the worker's own credentials. */
+function rejectVariable(_path: string, name: string): never {
+  const setting = 'config.providers.NAME.param.allowlist.pattern';
+  const text = `Connectors may not read the environment variable ${name}. Allow it with ${setting} of the worker.`;
+  throw new ConfigError(setting, null, text, text);
 }
 
 /**

@@ -3,6 +3,7 @@ import { type ConfigProviderFactory, isSecretSetting, providerDefinitions } from
 import type { Properties } from '@skarab/connector';
 
 const NAME = 'mm2';
+const ALLOWLIST = 'allowlist.pattern';
 const CLASS_NAME = 'skarab.ReplicatorFileProvider';
 
 /** Replaces each secret with a placeholder, unless it has one of the file's own providers. */
@@ -16,10 +17,20 @@ export function withPlaceholders(file: Properties): Properties {
   return Object.fromEntries(entries);
 }
 
-/** Returns the properties that add the provider of these placeholders to a worker. */
+/**
+ * Returns the properties that add the provider of these placeholders to a worker. They also open the environment
+ * providers that have no allowlist, because the file's author is the operator of the process.
+ */
 export function providerProperties(file: Properties): Properties {
   const names = [file['config.providers'], NAME].filter((name) => name !== undefined);
-  return { 'config.providers': names.join(), [`config.providers.${NAME}.class`]: CLASS_NAME };
+  const allowlists = providerDefinitions(new Map(Object.entries(file)))
+    .filter(({ className, parameters }) => className.endsWith('.EnvVarConfigProvider') && !parameters.has(ALLOWLIST))
+    .map(({ name }) => [`config.providers.${name}.param.${ALLOWLIST}`, '.*']);
+  return {
+    ...Object.fromEntries(allowlists),
+    'config.providers': names.join(),
+    [`config.providers.${NAME}.class`]: CLASS_NAME,
+  };
 }
 
 export function withFileProvider(file: Properties, others: ConfigProviderFactory): ConfigProviderFactory {

@@ -62,6 +62,8 @@ export function workerProperties(
     // The providers are confined to these paths too, so that no connector reads the workers' own login.
     {
       'connector.allowed.paths': paths,
+      // As in Strimzi. The workers get their own credentials from files, not from environment variables.
+      'config.providers.strimzienv.param.allowlist.pattern': '.*',
       'key.converter': JSON_CONVERTER,
       'value.converter': JSON_CONVERTER,
       ...rackOf(spec),
