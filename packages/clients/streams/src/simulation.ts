@@ -1,3 +1,3 @@
-/** Lets the simulator keep the state of a member across its lives. This entry point is not published. */
+/** An unpublished entry point, with which the simulator keeps a member's state across restarts. */
 export { MemoryEngine } from './engines/memory-engine.ts';
 export { startWithEngine } from './host/streams.ts';

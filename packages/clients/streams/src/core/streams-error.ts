@@ -5,11 +5,11 @@ import { KafkaError } from '@skarab/base';
  * a record has failed. `cause` has what your function or serde has thrown.
  */
 export class StreamsError extends KafkaError {
-  /** The same for all errors of this class. */
+  /** Always `StreamsError`. */
   override readonly name = 'StreamsError';
 }
 
-/** Errors: always throws. The sentence says what to change. */
+/** Throws a `StreamsError` with the code TOPOLOGY. The message should tell the user what to change. */
 export function refuse(sentence: string): never {
   throw new StreamsError('TOPOLOGY', sentence);
 }

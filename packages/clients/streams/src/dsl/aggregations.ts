@@ -1,4 +1,4 @@
-/** Builds aggregations: of one grouped stream, of several, and of a regrouped table. */
+/** Builds the nodes for aggregating a grouped stream, a cogroup, or a grouped table. */
 import { changeSerde } from '../core/formats/change.ts';
 import { long, sessionWindowed, windowed } from '../core/formats/serdes.ts';
 import { type Adder, type AggregateSpec, aggregate, aggregateChanges } from '../core/operators/aggregate.ts';
@@ -32,7 +32,7 @@ import { storedTable, TABLE_OPTIONS, type TableFlow, tableStore } from './table-
 /** A stream or table that is ready to be aggregated. */
 export interface Grouping {
   readonly flow: Flow;
-  /** Names the repartition topic, which all aggregations then share. Default: the name of each store. */
+  /** The name of the repartition topic that all aggregations of this grouping share. Without it, each aggregation has its own topic, named after its store. */
   readonly name: string | undefined;
   repartitioned?: Flow;
 }
@@ -92,7 +92,7 @@ export function aggregateRecipe(all: object): Recipe {
   };
 }
 
-/** What a kind of windows means for the store, the keys and the operator. */
+/** The store layout, key serde and operator for one kind of window. */
 interface WindowKind {
   readonly graceMs: number;
   readonly leastRetentionMs: number;
@@ -142,7 +142,7 @@ function kindOf(windows: Partial<TimeWindows & SlidingWindows & SessionWindows>)
   };
 }
 
-/** The store of an aggregation, which one or several steps write. */
+/** The store and operators of one aggregation. In a cogroup, several processors write to the same store. */
 class Aggregation {
   readonly store: StoreSpec;
   readonly #recipe: Recipe;
@@ -203,7 +203,7 @@ function partitioned(grouping: Grouping, storeName: string): Flow {
   const { flow, name, repartitioned } = grouping;
   if (!flow.isRekeyed) return flow;
   if (name === undefined) return repartition(flow, storeName, 'the grouping');
-  // Java uses up the numbers of a repartition also when it shares the topic.
+  // Java allocates three node names for each repartition, even when it reuses the topic. Skip them, so later generated names match.
   if (repartitioned !== undefined) for (let count = 0; count < 3; count++) flow.graph.name('');
   grouping.repartitioned ??= repartition(flow, name, 'the grouping');
   return grouping.repartitioned;

@@ -5,7 +5,7 @@ import { sync } from './flow.ts';
 import type { Aggregator, ResultKey, Windows } from './options.ts';
 import { type GroupedStream, Table } from './stream.ts';
 
-/** Several grouped streams that add to one aggregate. `K` is unknown until the first is added. */
+/** An aggregation of several grouped streams into one table, like Java's `CogroupedKStream`. `K` is unknown until the first stream is added. */
 export class Cogroup<K, Result, W extends Windows | undefined> {
   readonly #options: { readonly windows?: W };
   readonly #members: readonly (readonly [Grouping, Adder])[];
@@ -16,7 +16,15 @@ export class Cogroup<K, Result, W extends Windows | undefined> {
     this.#members = members;
   }
 
-  /** Adds a stream, with the function that adds its values to the aggregate. */
+  /**
+   * Adds a grouped stream, with the aggregator for its values. The stream is repartitioned if its key was changed. In Java, this is `cogroup`.
+   *
+   * @example
+   * app
+   *   .cogroup({ name: 'balances', value: long, initial: () => 0 })
+   *   .add(orders.groupByKey(), (balance, order) => balance - order.cents)
+   *   .add(payments.groupByKey(), (balance, payment) => balance + payment.cents);
+   */
   add<Key extends K, V>(
     stream: GroupedStream<Key, V>,
     add: Aggregator<Key, W extends undefined ? NonNullable<V> : V, Result>,
@@ -25,7 +33,16 @@ export class Cogroup<K, Result, W extends Windows | undefined> {
     return new Cogroup(this.#options, [...this.#members, [grouping, sync(add)]]);
   }
 
-  /** Returns the table of the aggregates. */
+  /**
+   * Finishes the cogroup, and returns the table of aggregates. At least one stream must have been added. In Java, this is `aggregate`.
+   *
+   * @example
+   * const balances = app
+   *   .cogroup({ name: 'balances', value: long, initial: () => 0 })
+   *   .add(orders.groupByKey(), (balance, order) => balance - order.cents)
+   *   .add(payments.groupByKey(), (balance, payment) => balance + payment.cents)
+   *   .toTable();
+   */
   toTable(): Table<ResultKey<K, W>, Result> {
     const { windows, ...options } = this.#options;
     const recipe = aggregateRecipe({ ...options, add: () => null });

@@ -1,4 +1,4 @@
-/** Streams without their types, and the steps that all others are made of. */
+/** The untyped form of a stream, and the basic helpers with which the DSL adds nodes and validates options. */
 import { type Duration, durationMs, nearest } from '@skarab/base';
 import type { Serde } from '@skarab/client';
 import { type SinkSpec, sink } from '../core/operators/sink.ts';
@@ -14,20 +14,20 @@ import type { Named, Serdes } from './options.ts';
 export type AnySerde = Serde<unknown>;
 export type AnySerdes = Serdes<unknown, unknown>;
 
-/** The output of a node. */
+/** The records that leave one node of the topology, with what the DSL knows about their serdes and partitioning. `Stream` is a typed wrapper around it. */
 export interface Flow {
   readonly graph: Graph;
   readonly node: GraphNode;
-  /** Undefined after a step that may have changed the type. */
+  /** The key serde. Like `value`, it is undefined after an operation that may have changed the type. */
   readonly key: AnySerde | undefined;
   readonly value: AnySerde | undefined;
-  /** The sources whose partitions decide in which task its records are. */
+  /** The source nodes whose partitioning determines which task processes each record. */
   readonly sources: readonly GraphNode[];
-  /** Whether a step has changed the keys, so that records may be in the task of another partition than their key's. */
+  /** Whether an upstream operation may have changed the keys, so that a join or aggregation must repartition first. */
   readonly isRekeyed: boolean;
 }
 
-/** What a step may change. */
+/** Which parts of a record an operation may change. */
 export type Changes = 'nothing' | 'key' | 'value' | 'both';
 
 export function append(
@@ -51,7 +51,7 @@ export function append(
   };
 }
 
-/** Adds a step whose only option is its name. */
+/** Adds a stateless processor whose only option is `name`. */
 export function simple(flow: Flow, prefix: string, operator: Operator, changes: Changes, options: Named = {}): Flow {
   checkOptions(options, 'this step', []);
   return append(flow, flow.graph.name(prefix, options.name), operator, changes);
@@ -61,7 +61,7 @@ export function withSerdes(flow: Flow, { key = flow.key, value = flow.value }: P
   return { ...flow, key, value };
 }
 
-/** `option` is the one that would supply the serde. */
+/** Returns `serde`, or throws an error that tells the user to pass it as `option`. */
 export function need(serde: AnySerde | undefined, step: string, option: string, of = `${option}s`): AnySerde {
   if (typeof serde?.serialize === 'function') return serde;
   if (serde !== undefined)
@@ -91,7 +91,7 @@ export function addInternalSource(graph: Graph, name: string, writer: GraphNode,
   return { graph, node, key, value, sources: [node], isRekeyed: false };
 }
 
-/** Sends the records through the topic `PREFIX-repartition`, so that each key is in the task of its partition. */
+/** Sends the records through the internal topic `PREFIX-repartition`, so that all records with the same key reach the same task. */
 export function repartition(
   flow: Flow,
   prefix: string,
@@ -118,21 +118,21 @@ export function repartition(
   return addInternalSource(graph, sourceName!, writer, key, value);
 }
 
-/** Tells the repartitions before a left or outer join to keep records without a key. */
+/** Marks all nodes upstream of a left or outer join, so that repartitioning keeps records with a null key. */
 export function keepNullKeys(node: GraphNode): void {
   if (node.keepsNullKeys) return;
   node.keepsNullKeys = true;
   for (const parent of node.source?.writer === undefined ? node.parents : [node.source.writer]) keepNullKeys(parent);
 }
 
-/** Requires equal partition counts, and returns the sources of all. */
+/** Records that the sources of these flows must be co-partitioned, and returns those sources. */
 export function copartition(...flows: readonly Flow[]): GraphNode[] {
   const sources = [...new Set(flows.flatMap((flow) => flow.sources))];
   flows[0]!.graph.copartitioned.push(sources);
   return sources;
 }
 
-/** Returns what opens a codec for bytes that go to an internal topic, or only into a hash. */
+/** Returns a per-task factory for a codec that belongs to no store. Its bytes go to an internal topic, or are only hashed or compared. */
 export function codecFor(serde: AnySerde, name: string, isKey: boolean): (task: TaskScope) => Codec {
   return (task) => {
     const topic = `${task.applicationId}-${name}`;
@@ -147,7 +147,7 @@ export function msOf(duration: Duration | undefined, option: string, leastMs = 0
   if (duration === undefined) return undefined;
   let ms: number;
   try {
-    // A fraction such as '1.1s' is not exact in binary.
+    // Round away floating-point error: '1.1s' is not exactly 1100 ms in binary.
     ms = Number(durationMs(duration).toFixed(3));
   } catch (error) {
     return refuse(`${option} has an ${messageOf(error)}`);
@@ -163,7 +163,7 @@ export function countOf(count: number | undefined, option: string): number | und
     : refuse(`${option} must be a positive integer, but is ${count}`);
 }
 
-/** No option is ignored, also in plain JavaScript. Every step has `name`. */
+/** Rejects unknown options, so that typos are also caught in plain JavaScript. `name` is always allowed. */
 export function checkOptions(options: object, step: string, known: readonly string[]): void {
   for (const [option, value] of Object.entries(options)) {
     if (option === 'name' || value === undefined || known.includes(option)) continue;
@@ -174,7 +174,7 @@ export function checkOptions(options: object, step: string, known: readonly stri
   }
 }
 
-/** Takes a function of the user across the border of types. In plain JavaScript, an async one would send promises down the stream. */
+/** Checks that a user callback is a synchronous function, and casts it to `F`. In plain JavaScript, an async function would send promises downstream. */
 export function sync<F>(fn: unknown): F {
   if (typeof fn !== 'function') refuse(`a step needs a function, but got ${fn === null ? 'null' : typeof fn}`);
   if (fn.constructor.name.startsWith('Async'))

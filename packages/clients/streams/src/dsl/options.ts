@@ -1,10 +1,10 @@
-/** The options of the steps. A duration is milliseconds, or a text such as '500ms', '30s', '5m', '2h' or '7d'. */
+/** The options of the DSL operations. A duration is a number of milliseconds, or a string such as '500ms', '30s', '5m', '2h' or '7d'. */
 import type { Duration } from '@skarab/base';
 import type { Serde, SerdeContext } from '@skarab/client';
 import type { Windowed } from '../core/formats/serdes.ts';
 import type { KeyValueReader, Store, WindowReader } from '../core/state/store-types.ts';
 
-/** The result of a function that must not be asynchronous. For a promise, it is a sentence, which the compiler then shows. */
+/** The return type of a function that must be synchronous. A promise maps to a string literal type, which the compiler shows as the error message. */
 export type Sync<Result> =
   Result extends PromiseLike<unknown> ? 'This function must be synchronous. Use mapAsync.' : Result;
 
@@ -16,7 +16,7 @@ export interface KeyValue<Key, Value> {
   readonly value: Value;
 }
 
-/** A topic that can take these keys and values. Null can be written to every topic. */
+/** An output topic whose serdes accept these key and value types. Null can be written to any topic. */
 export interface Output<Key, Value> {
   /** The name of the topic. */
   readonly name: string;
@@ -29,27 +29,27 @@ export interface Output<Key, Value> {
 /** A serde that can both write and read all values of this type. */
 export type SerdeOf<T> = Serde<T | null> & (unknown extends T ? unknown : Output<T, T>['value']);
 
-/** The option that all steps have. */
+/** The option that every operation has. */
 export interface Named {
-  /** Names the step. A step with a store or an internal topic needs it, and those are named after it. If you change it, that state is left behind. */
+  /** Names the processor, and its state store or internal topic. Operations that have either require a name. Changing the name later abandons the existing state. */
   readonly name?: string | undefined;
 }
 
 /** The options of a source. */
 export interface SourceOptions<Key, Value> extends Named {
-  /** Returns the time of a record in milliseconds since the epoch. A negative time drops the record. Default: its timestamp in Kafka, which is the third argument. */
+  /** The timestamp extractor. It returns the event time in milliseconds since the epoch, and a negative result drops the record. Default: the record's Kafka timestamp, which is the third argument. */
   readonly timestamp?: ((value: Value, key: Key, timestamp: number) => number) | undefined;
 }
 
 /** The options of `to`. */
 export interface SinkOptions<Key, Value> extends Named {
-  /** Returns the name of the topic for a record. The serdes, and their subjects in a registry, stay those of the given topic. */
+  /** Chooses the output topic for each record. The serdes and schema registry subjects remain those of the topic passed to `to`. */
   readonly route?: ((value: Value, key: Key) => string) | undefined;
-  /** Returns the partition for a record. Default: the one of its key. */
+  /** Chooses the partition for each record. Default: the partition that the key hashes to. */
   readonly partition?: ((value: Value, key: Key) => number | undefined) | undefined;
 }
 
-/** Serdes for a step that stores or repartitions records. Each is needed only if an earlier step has changed that type. */
+/** Serdes for an operation that stores or repartitions records. Each is needed only if an upstream operation has changed that type. */
 export interface Serdes<Key, Value> extends Named {
   /** The serde of the keys. */
   readonly key?: SerdeOf<Key> | undefined;
@@ -59,35 +59,35 @@ export interface Serdes<Key, Value> extends Named {
 
 /** The options of `repartition`. */
 export interface RepartitionOptions<Key, Value> extends Serdes<Key, Value> {
-  /** The number of partitions. Default: as many as the inputs before it, or as the other side of a join has. */
+  /** The partition count of the repartition topic. Default: that of the upstream topics, or of the other side of a join. */
   readonly partitions?: number | undefined;
 }
 
 /** The options of every store. */
 export interface StoreOptions {
-  /** Settings of the changelog topic, by Kafka's names. With false there is none, and the state is lost whenever its task moves or its process ends. */
+  /** Topic configuration for the changelog, such as `{ 'min.insync.replicas': '2' }`. `false` disables the changelog, so the state is lost whenever its task moves or the process exits. */
   readonly changelog?: Readonly<Record<string, string>> | false | undefined;
 }
 
-/** The options of the store of a table without windows. */
+/** The store options of a non-windowed table. */
 export interface TableOptions extends Named, StoreOptions {
-  /** Deletes a key once the stream time is this far past its last update. Later steps see the deletion. */
+  /** The time to live (TTL). A key is deleted when the stream time is this far past its last update, and downstream processors see a tombstone. */
   readonly ttl?: Duration | undefined;
-  /** Makes the table versioned: it keeps the values of this much time, so that joins use the value that was valid at the time of a record. */
+  /** Makes the table versioned, with this history retention. Joins then use the value that was valid at each record's timestamp. */
   readonly history?: Duration | undefined;
 }
 
-/** The options of a table that is computed from others. With a `name`, it gets a store of its own, and can be queried. */
+/** The options of a table that is derived from other tables. With a `name`, the table is materialized in a store and can be queried. */
 export interface ResultOptions<Value> extends TableOptions {
-  /** The serde of the results, for their store and for later steps. */
+  /** The serde of the result values, for the store and for downstream operations. */
   readonly value?: SerdeOf<Value> | undefined;
 }
 
-/** What all windows have. */
+/** Options that decide how long windows and joins wait for out-of-order records. */
 export interface Lateness {
-  /** How long after its end a window still takes records, in stream time. Default: 0. */
+  /** The grace period: how long after its end a window still accepts records, in stream time. Default: 0. */
   readonly grace?: Duration | undefined;
-  /** Once all inputs of the task have been silent and without lag for this long, time runs on with the clock. Default: only records move time. */
+  /** When all inputs of the task have had no records and no lag for this long, stream time advances with the wall clock, so windows close. Default: only records advance stream time. */
   readonly closeIdleAfter?: Duration | undefined;
 }
 
@@ -95,72 +95,72 @@ export interface Lateness {
 export interface TimeWindows extends Lateness {
   /** The length of a window. */
   readonly size: Duration;
-  /** The time from one start to the next. Default: `size`. */
+  /** The interval between the starts of hopping windows. Default: `size`. */
   readonly advance?: Duration | undefined;
 }
 
-/** One window for each distinct set of records that are close enough to each other. */
+/** Sliding windows: one window for each distinct set of records whose timestamps are within `sliding` of each other. */
 export interface SlidingWindows extends Lateness {
   /** The greatest difference between the times of two records in a window. */
   readonly sliding: Duration;
 }
 
-/** Periods of activity of a key. */
+/** Session windows: periods of activity for a key, separated by inactivity gaps. */
 export interface SessionWindows extends Lateness {
-  /** The longest pause within a session. */
+  /** The inactivity gap. A longer pause between two records starts a new session. */
   readonly gap: Duration;
 }
 
-/** Any kind of windows. */
+/** The definition of tumbling, hopping, sliding or session windows. */
 export type Windows = TimeWindows | SlidingWindows | SessionWindows;
 
-/** The options of the store of a windowed table. */
+/** The store options of a windowed table. */
 export interface WindowedOptions extends Named, StoreOptions {
   /** `updates` sends each change of a window. `final` sends one result when the window has closed. Default: `updates`. */
   readonly emit?: 'updates' | 'final' | undefined;
-  /** How long windows are kept for queries, from their start; for sessions, from their end. Default and least: as long as they take records. */
+  /** How long windows remain queryable, measured from a window's start or a session's end. The default and minimum is as long as the window accepts records. */
   readonly retention?: Duration | undefined;
 }
 
-/** The options of an aggregation over these windows, or over none. */
+/** The options of an aggregation: `WindowedOptions` if it is windowed, and otherwise `TableOptions`. */
 export type AggregationOptions<W> = W extends Windows ? WindowedOptions : TableOptions;
 
-/** The key of the results of an aggregation over these windows, or over none. */
+/** The key type of an aggregation's result: `Windowed<Key>` if it is windowed, and otherwise `Key`. */
 export type ResultKey<Key, W> = W extends Windows ? Windowed<Key> : Key;
 
-/** Where an aggregate starts, and how it is stored. */
+/** The initializer and the serde of an aggregate. */
 export interface Initial<Result> {
   /** The serde of the aggregate, which also gives its type. */
   readonly value: Serde<Result>;
-  /** Returns the aggregate of no records. */
+  /** Returns the initial aggregate, to which the first record of a key is added. */
   readonly initial: () => NoInfer<Result>;
 }
 
-/** Returns the new aggregate, or null to delete it. It may change the aggregate that it gets. */
+/** Returns the new aggregate, or null to delete the key. It may mutate and return the aggregate that it receives. */
 export type Aggregator<Key, Value, Result> = (aggregate: Result, value: Value, key: Key) => Result | null;
 
-/** Sessions need `merge`, which makes one aggregate of those of two sessions. */
+/** For session windows, requires the option `merge`, which combines the aggregates of two sessions. */
 export type Merging<Key, Result, W> = W extends SessionWindows
   ? { readonly merge: (a: Result, b: Result, key: Key) => Result }
   : unknown;
 
 /** The options of `mapAsync`. */
 export interface AsyncOptions extends Named {
-  /** How many calls of one task run at the same time. Default: 16. */
+  /** The maximum number of concurrent calls per task. Default: 16. */
   readonly concurrency?: number | undefined;
-  /** A call that takes longer is aborted and goes to the error handler. The timeout of transactions also limits it. Default: 30 s. */
+  /** A call that takes longer is aborted and goes to the error handler. The timeout is capped at half of the transaction timeout. Default: 30 s. */
   readonly timeout?: Duration | undefined;
 }
 
 /** The options of a join of two streams. */
 export interface StreamJoinOptions<Key, Left, Right> extends Serdes<Key, Left>, Lateness, StoreOptions {
-  /** How far apart two records may be; or how much earlier (`before`) and later (`after`) than this stream's record that of the other may be. */
+  /** The join window: the maximum time difference between two matching records. With `{ before, after }`, the other stream's record may be up to `before` earlier or `after` later than this stream's record. */
   readonly within: Duration | { readonly before: Duration; readonly after: Duration };
-  /** The serde of the other stream's values, if a step has changed their type. */
+  /** The value serde of the other stream. It is needed only if an upstream operation has changed that type. */
   readonly otherValue?: SerdeOf<Right> | undefined;
 }
 
-/** The options of a join of a stream with a table. With a `grace`, records wait that long for late versions of the table, which must have a `history`. */
+/** The options of a stream-table join. With `grace`, stream records are buffered that long to wait for late table updates. The table must then be versioned (`history`). */
 export interface LookupOptions<Key, Value> extends Serdes<Key, Value>, Lateness {}
 
 /** The options of a join with a global table. */
@@ -169,11 +169,11 @@ export interface GlobalJoinOptions<Key, Value, ForeignKey> extends Named {
   readonly foreignKey: (value: Value, key: Key) => ForeignKey | null | undefined;
 }
 
-/** The options of a join of two tables by a foreign key. `name` names its two topics and the store of its subscriptions. */
+/** The options of a foreign-key join of two tables. `name` is the prefix of its two internal topics and its subscription store. */
 export interface ForeignKeyOptions<Key, Value, ForeignKey, Result>
   extends GlobalJoinOptions<Key, Value, ForeignKey>,
     ResultOptions<Result> {
-  /** Gives the results a store of this name, so that they can be queried. */
+  /** Materializes the result in a store with this name, so that it can be queried. */
   readonly store?: string | undefined;
 }
 
@@ -181,7 +181,7 @@ export interface ForeignKeyOptions<Key, Value, ForeignKey, Result>
 export interface SuppressOptions<Key> extends Named, StoreOptions, Pick<Lateness, 'closeIdleAfter'> {
   /** How long the updates of a key wait after the first, in stream time. With `window-closes`, only the final result of a window is sent. */
   readonly until: Duration | (Key extends Windowed<unknown> ? 'window-closes' : never);
-  /** With more waiting keys in a task, the oldest are sent early. It cannot be combined with `window-closes`. Default: no limit; they wait on disk. */
+  /** The maximum number of buffered keys per task. Above it, the oldest are emitted early. It cannot be combined with `window-closes`. Default: no limit, because the buffer spills to disk. */
   readonly maxKeys?: number | undefined;
 }
 
@@ -190,7 +190,7 @@ export type StoreOfTable<Key, Value> = Store<
   [Key] extends [Windowed<infer Inner>] ? WindowReader<Inner, Value> : KeyValueReader<Key, Value>
 >;
 
-/** Makes one value of two. It also gets their key. */
+/** Combines the left and right values of a join into the result value. The third argument is their key. */
 export type Joiner<Left, Right, Key, Result> = (
   left: NoInfer<Left>,
   right: NoInfer<Right>,

@@ -1,20 +1,20 @@
-/** What the functions of `process` and `processValues` get and produce. */
+/** The argument and result types of the functions passed to `process` and `processValues`. */
 import type { Duration } from '@skarab/base';
 import type { Store } from '../core/state/store-types.ts';
 import type { Header, RecordOrigin } from '../core/task/task-ports.ts';
 import type { KeyValue, Named } from './options.ts';
 
-/** Stores of the topology, by the names under which a function gets them. */
+/** The state stores for a processor, keyed by the property name under which its function receives each. */
 export type Stores = Readonly<Record<string, Store<unknown, unknown>>>;
 
-/** The stores as a function gets them. It can only read those of tables. */
+/** The opened stores that a processor function receives. The stores of tables are read-only. */
 export type OpenStores<S extends Stores> = {
   readonly [Name in keyof S]: NonNullable<S[Name]['types']>[[NonNullable<S[Name]['types']>['writer']] extends [never]
     ? 'reader'
     : 'writer'];
 };
 
-/** What a timer gets besides its stores. */
+/** The context of a timer callback. The callback's stores are additional properties. */
 export interface TimerContext {
   /** The time of the record, or the time at which the timer fires, in milliseconds since the epoch. */
   readonly timestamp: number;
@@ -24,7 +24,7 @@ export interface TimerContext {
   readonly partition: number;
 }
 
-/** What a function gets with a record, besides its stores. */
+/** The context of a processor function for one record. The function's stores are additional properties. */
 export interface ProcessContext<Key> extends TimerContext, RecordOrigin {
   /** The key of the record. */
   readonly key: Key;
@@ -32,11 +32,11 @@ export interface ProcessContext<Key> extends TimerContext, RecordOrigin {
   readonly headers: readonly Header[];
 }
 
-/** A record that a function produces. */
+/** A record that a processor function or timer emits. */
 export interface Produced<Key, Value> extends KeyValue<Key, Value> {
-  /** In milliseconds since the epoch. Default: the time of the input record or timer. */
+  /** The timestamp in milliseconds since the epoch. Default: that of the input record or timer. */
   readonly timestamp?: number | undefined;
-  /** Default: the headers of the input record. */
+  /** The record's headers. Default: those of the input record. */
   readonly headers?: readonly Header[] | undefined;
 }
 
@@ -44,18 +44,18 @@ export interface Produced<Key, Value> extends KeyValue<Key, Value> {
 // biome-ignore lint/suspicious/noConfusingVoidType: a function without a return statement returns void
 export type Results<T> = (Iterable<T> & object) | void;
 
-/** A function that runs again and again in each task: Java's punctuator. */
+/** A function that runs periodically in each task, like Java's `Punctuator`. */
 export interface ProcessTimer<S extends Stores, Key, Value> {
-  /** The interval. After a pause of several, the timer fires once. */
+  /** The interval. If several intervals were missed, the timer fires only once. */
   readonly every: Duration;
-  /** `stream-time` moves only with records. `clock` also fires without them. */
+  /** The time that drives the timer. `stream-time` advances only with records. `clock` is wall-clock time, and also fires without input. */
   readonly by: 'stream-time' | 'clock';
-  /** Produces records, and may use the stores. */
+  /** The callback. It may use the processor's stores, and may emit records. */
   readonly run: (context: TimerContext & OpenStores<S>) => Results<Produced<Key, Value>>;
 }
 
 /** The options of `process` and `processValues`. */
 export interface ProcessOptions<S extends Stores, Key, Value> extends Named {
-  /** Default: none. */
+  /** Functions to run periodically. Default: none. */
   readonly timers?: readonly ProcessTimer<S, Key, Value>[] | undefined;
 }

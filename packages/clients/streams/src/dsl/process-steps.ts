@@ -1,4 +1,4 @@
-/** Builds the steps that run a function of the user with stores. */
+/** Builds the nodes for `process`, `processValues` and `transformValues`, which run a user function with state stores. */
 import { type ProcessorSpec, processor } from '../core/operators/processor.ts';
 import { type TableState, tableSource } from '../core/operators/tables.ts';
 import { refuse } from '../core/streams-error.ts';
@@ -32,7 +32,7 @@ export function processFlow(
   return append(flow, name, operator, keepsKey ? 'value' : 'both', specsOf(stores));
 }
 
-/** The results always have a store: computing one again would run a function with effects a second time. */
+/** Builds `transformValues`. The result is always materialized, because recomputing a value would repeat the function's side effects. */
 export function transformTable(
   parent: TableFlow,
   handles: Stores,

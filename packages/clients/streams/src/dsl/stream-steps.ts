@@ -1,4 +1,4 @@
-/** Builds the steps of a stream that have more to them than one operator. */
+/** Builds the stream operations that need extra validation or more than one node. */
 import type { SerdeTraits } from '../core/formats/serdes.ts';
 import { asyncCalls, type CallSpec } from '../core/operators/async-calls.ts';
 import { type Mapper, passThrough, selectKey, split } from '../core/operators/stateless.ts';
@@ -77,7 +77,7 @@ export function mergeFlows(first: Flow, second: Flow, options: Named): Flow {
   };
 }
 
-/** The branch `otherwise` is added only when it is used, as Java's default branch is. */
+/** Builds `split`. Like Java's default branch, the `otherwise` node is added only if the application uses it. */
 export function splitFlow<Branch>(
   flow: Flow,
   predicates: object,

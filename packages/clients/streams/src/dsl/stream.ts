@@ -1,4 +1,4 @@
-/** The typed faces of the DSL. They are in one file because each leads to the others; the files beside it do the work. */
+/** The typed classes of the DSL. They share one file because their methods return each other. The files beside this one build the nodes. */
 import type { CallContext } from '../core/operators/async-calls.ts';
 import type { Mapper } from '../core/operators/stateless.ts';
 import * as stateless from '../core/operators/stateless.ts';
@@ -26,71 +26,140 @@ import { joinTables } from './table-joins.ts';
 
 type Some<T> = NonNullable<T>;
 
-/** Records, one after the other. Each method adds a step and returns its output; a stream may feed any number of steps. Functions get the value first. */
+/** A stream of records, like Java's `KStream`. Each method adds an operation to the topology, and a stream may feed any number of operations. Unlike in Java, functions receive the value first and the key second. */
 export class Stream<K, V> {
   readonly #flow: Flow;
 
-  /** @internal `Topology.stream` creates the first. */
+  /** @internal Use `Topology.stream` instead. */
   constructor(flow: Flow) {
     this.#flow = flow;
   }
 
-  /** Keeps the records for which the type guard holds, and narrows their type. */
+  /**
+   * Keeps the records whose value passes a type guard, and narrows the value type. It does not cause repartitioning.
+   *
+   * @example
+   * customers.toStream().filter((customer) => customer !== null);
+   */
   filter<Kept extends V>(predicate: (value: V, key: K) => value is Kept, options?: O.Named): Stream<K, Kept>;
-  /** Keeps the records for which the predicate holds. */
+  /**
+   * Keeps the records for which the predicate returns true. It does not cause repartitioning.
+   *
+   * @example
+   * orders.filter((order) => order.cents >= 10_000);
+   */
   filter(predicate: (value: V, key: K) => boolean, options?: O.Named): Stream<K, V>;
   filter(predicate: unknown, options?: O.Named): unknown {
     return new Stream(simple(this.#flow, 'KSTREAM-FILTER', stateless.filter(sync(predicate)), 'nothing', options));
   }
 
-  /** Keeps the records for which the predicate does not hold. */
+  /**
+   * Drops the records for which the predicate returns true. It does not cause repartitioning.
+   *
+   * @example
+   * orders.filterNot((order) => order.cents === 0);
+   */
   filterNot(predicate: (value: V, key: K) => boolean, options?: O.Named): Stream<K, V> {
     return this.filter(not(predicate), options);
   }
 
-  /** Replaces each value. Prefer it to `map`, after which a grouping or a join must repartition. */
+  /**
+   * Transforms the value of each record, and keeps its key. Prefer it to `map`, because it does not cause repartitioning.
+   *
+   * @example
+   * orders.mapValues((order) => order.cents / 100);
+   */
   mapValues<R>(mapper: (value: V, key: K) => O.Sync<R>, options?: O.Named): Stream<K, R> {
     return new Stream(simple(this.#flow, 'KSTREAM-MAPVALUES', stateless.mapValues(sync(mapper)), 'value', options));
   }
 
-  /** Replaces each value by any number of values. */
+  /**
+   * Turns each record into zero or more records with the same key. The mapper returns an array or is a generator. It does not cause repartitioning.
+   *
+   * @example
+   * lines.flatMapValues((line) => line.split(' '));
+   */
   flatMapValues<R>(mapper: (value: V, key: K) => Iterable<R> & object, options?: O.Named): Stream<K, R> {
     return new Stream(
       simple(this.#flow, 'KSTREAM-FLATMAPVALUES', stateless.flatMapValues(sync(mapper)), 'value', options),
     );
   }
 
-  /** Replaces each key and value. */
+  /**
+   * Transforms both the key and the value of each record. A later join or aggregation repartitions the stream.
+   *
+   * @example
+   * orders.map((order) => ({ key: order.productId, value: order.cents }));
+   */
   map<K2, V2>(mapper: (value: V, key: K) => O.KeyValue<K2, V2>, options?: O.Named): Stream<K2, V2> {
     return new Stream(simple(this.#flow, 'KSTREAM-MAP', stateless.map(sync(mapper)), 'both', options));
   }
 
-  /** Replaces each record by any number of records. */
+  /**
+   * Turns each record into zero or more records with new keys and values. A later join or aggregation repartitions the stream.
+   *
+   * @example
+   * orders.flatMap((order) => order.tags.map((tag) => ({ key: tag, value: order.cents })));
+   */
   flatMap<K2, V2>(mapper: (value: V, key: K) => Iterable<O.KeyValue<K2, V2>>, options?: O.Named): Stream<K2, V2> {
     return new Stream(simple(this.#flow, 'KSTREAM-FLATMAP', stateless.flatMap(sync(mapper)), 'both', options));
   }
 
-  /** Replaces each key. */
+  /**
+   * Sets a new key for each record. A later join or aggregation repartitions the stream.
+   *
+   * @example
+   * orders.selectKey((order) => order.customerId);
+   */
   selectKey<K2>(selector: (value: V, key: K) => O.Sync<K2>, options?: O.Named): Stream<K2, V> {
     return new Stream(simple(this.#flow, 'KSTREAM-KEY-SELECT', stateless.selectKey(sync(selector)), 'key', options));
   }
 
-  /** Replaces each value by the result of a call. Calls run side by side, and results keep the order of their records. After a crash, a call may run again. */
+  /**
+   * Transforms each value with an asynchronous function, such as an HTTP request. Calls run concurrently, and results keep the order of their input records. After a crash or an aborted transaction, a call may run again. It does not cause repartitioning. Java has no equivalent.
+   *
+   * @example
+   * orders.mapAsync(
+   *   async (order, { signal }) => {
+   *     const response = await fetch(`https://risk.example.com/customers/${order.customerId}`, { signal });
+   *     return { ...order, risk: await response.text() };
+   *   },
+   *   { concurrency: 8, timeout: '2s' },
+   * );
+   */
   mapAsync<R>(call: (value: V, context: CallContext<K>) => PromiseLike<R>, options: O.AsyncOptions = {}): Stream<K, R> {
     return new Stream(callAsync(this.#flow, call, options));
   }
 
-  /** Calls a function for each record, and passes the record on. After a crash, it may see a record again. */
+  /**
+   * Calls a function for its side effects, and passes each record on. After a crash or an aborted transaction, it may see a record again. It does not cause repartitioning.
+   *
+   * @example
+   * orders.peek((order, key) => console.log(key, order.cents)).to(ordersCopyTopic);
+   */
   peek<R>(action: (value: V, key: K) => O.Sync<R>, options?: O.Named): Stream<K, V> {
     return new Stream(simple(this.#flow, 'KSTREAM-PEEK', stateless.peek(sync(action)), 'nothing', options));
   }
 
-  /** Calls a function for each record, as the last step. After a crash, it may see a record again. */
+  /**
+   * Calls a function for each record, as a terminal operation. After a crash or an aborted transaction, it may see a record again. In Java, this is `foreach`.
+   *
+   * @example
+   * orders.forEach((order, key) => console.log(key, order.cents));
+   */
   forEach<R>(action: (value: V, key: K) => O.Sync<R>, options?: O.Named): void {
     simple(this.#flow, 'KSTREAM-FOREACH', stateless.peek(sync(action)), 'nothing', options);
   }
 
-  /** Returns a stream for each predicate. A record goes to the first that holds, or else to `otherwise`. */
+  /**
+   * Splits the stream into named branches. Each record goes to the first branch whose predicate returns true, or else to the branch `otherwise`. It does not cause repartitioning. In Java, this is `split().branch(…)`.
+   *
+   * @example
+   * const { large, free, otherwise } = orders.split({
+   *   large: (order) => order.cents >= 10_000,
+   *   free: (order) => order.cents === 0,
+   * });
+   */
   split<Name extends string>(
     predicates: Record<Name, (value: V, key: K) => boolean>,
     options: O.Named = {},
@@ -98,17 +167,37 @@ export class Stream<K, V> {
     return splitFlow(this.#flow, predicates, options, (flow) => new Stream<K, V>(flow)) as never;
   }
 
-  /** Returns the records of both streams. */
+  /**
+   * Merges two streams into one. The records of each stream keep their relative order. A later join or aggregation repartitions the result if the key of either stream was changed.
+   *
+   * @example
+   * const activity = orders.merge(payments);
+   */
   merge<V2>(other: Stream<K, V2>, options: O.Named = {}): Stream<K, V | V2> {
     return new Stream(mergeFlows(this.#flow, other.#flow, options));
   }
 
-  /** Sends the records through an internal topic, partitioned by their keys. Groupings and joins do that by themselves when they must. */
+  /**
+   * Repartitions the stream by its current key, through an internal topic. Joins and aggregations do this automatically when needed. Call it to change the partition count, or before `process` after a key change.
+   *
+   * @example
+   * orders.selectKey((order) => order.customerId).repartition({ name: 'by-customer', key: text, partitions: 12 });
+   */
   repartition(options: O.RepartitionOptions<K, V> = {}): Stream<K, V> {
     return new Stream(repartitionFlow(this.#flow, options as never));
   }
 
-  /** Runs a function with stores and timers. It produces records, and so may change keys, timestamps and headers. */
+  /**
+   * Runs a function with state stores and timers, like Java's Processor API. The function emits whole records, so it can change keys, timestamps and headers. The input is not repartitioned, but a later join or aggregation repartitions the output.
+   *
+   * @example
+   * const totals = app.store('totals', { key: text, value: long });
+   * orders.process({ totals }, function* (order, { key, totals }) {
+   *   const total = (totals.get(key) ?? 0) + order.cents;
+   *   totals.set(key, total);
+   *   yield { key: order.customerId, value: total };
+   * });
+   */
   process<S extends Stores, K2 = never, V2 = never>(
     stores: S,
     process: (value: V, context: ProcessContext<K> & OpenStores<S>) => Results<Produced<K2, V2>>,
@@ -117,7 +206,16 @@ export class Stream<K, V> {
     return new Stream(processFlow(this.#flow, false, stores, process, options as never));
   }
 
-  /** Is like `process`, but produces values, which keep the key. Its timers must produce only keys of their own task, such as those of its stores. */
+  /**
+   * Like `process`, but the function emits only values, and each keeps the input record's key. It does not cause repartitioning, so its timers must emit only keys that belong to their own task, such as keys from its stores.
+   *
+   * @example
+   * const seen = app.store('seen', { key: text, value: long, ttl: '1h' });
+   * const deduplicated = orders.processValues({ seen }, function* (order, { key, timestamp, seen }) {
+   *   if (seen.get(key) === undefined) yield order;
+   *   seen.set(key, timestamp);
+   * });
+   */
   processValues<S extends Stores, R = never>(
     stores: S,
     process: (value: V, context: ProcessContext<K> & OpenStores<S>) => Results<R>,
@@ -126,12 +224,22 @@ export class Stream<K, V> {
     return new Stream(processFlow(this.#flow, true, stores, process, options as never));
   }
 
-  /** Groups the records by their keys, for an aggregation. */
+  /**
+   * Groups the records by their current key, for an aggregation. The aggregation repartitions the stream only if an upstream operation has changed the key.
+   *
+   * @example
+   * orders.groupByKey().count({ name: 'order-updates' });
+   */
   groupByKey(options: O.Serdes<K, V> = {}): GroupedStream<Some<K>, V> {
     return new GroupedStream(groupFlow(this.#flow, undefined, options as never), undefined);
   }
 
-  /** Groups the records by a new key, through a repartition topic. Records whose new key is null are dropped. */
+  /**
+   * Groups the records by a new key, for an aggregation. The aggregation always repartitions the stream. Records whose new key is null are dropped.
+   *
+   * @example
+   * orders.groupBy((order) => order.customerId, { key: text }).count({ name: 'orders-per-customer' });
+   */
   groupBy<K2>(
     selector: (value: V, key: K) => O.Sync<K2>,
     options: O.Serdes<NoInfer<K2>, V> & { readonly key: object },
@@ -139,19 +247,38 @@ export class Stream<K, V> {
     return new GroupedStream(groupFlow(this.#flow, sync<Mapper>(selector), options as never), undefined);
   }
 
-  /** Joins each record with the value of its key in a table. A record without one has no result. */
+  /**
+   * Inner stream-table join: joins each record with the table's value for the same key, and drops records without a match. Table updates produce no output. The stream is repartitioned if its key was changed, and the join then needs a `name`.
+   *
+   * @example
+   * orders
+   *   .selectKey((order) => order.customerId)
+   *   .join(customers, (order, customer) => ({ ...order, country: customer.country }), { name: 'with-customer' });
+   */
   join<W, R>(
     table: Table<Some<K>, W>,
     joiner: Joiner<Some<V>, W, Some<K>, R>,
     options?: O.LookupOptions<K, V>,
   ): Stream<Some<K>, R>;
-  /** Joins each record with the value of a foreign key in a global table. */
+  /**
+   * Inner join with a global table: joins each record with the table's value for the key that `foreignKey` returns, and drops records without a match. It never repartitions.
+   *
+   * @example
+   * orders.join(products, (order, product) => ({ ...order, title: product.title }), {
+   *   foreignKey: (order) => order.productId,
+   * });
+   */
   join<FK, W, R>(
     table: GlobalTable<FK, W>,
     joiner: Joiner<Some<V>, W, K, R>,
     options: O.GlobalJoinOptions<K, Some<V>, NoInfer<FK>>,
   ): Stream<K, R>;
-  /** Joins each record with those of another stream that have its key and are close in time. */
+  /**
+   * Inner stream-stream join: emits a result for each pair of records that have the same key and whose timestamps differ by at most `within`. Each side is repartitioned if its key was changed.
+   *
+   * @example
+   * orders.join(payments, (order, payment) => order.cents - payment.cents, { name: 'paid-orders', within: '10m' });
+   */
   join<K2 extends K | null, W, R>(
     other: Stream<K2, W>,
     joiner: Joiner<Some<V>, Some<W>, Some<K>, R>,
@@ -161,19 +288,42 @@ export class Stream<K, V> {
     return this.#join('inner', other, joiner, options);
   }
 
-  /** Joins each record with the value of its key in a table, or with null. */
+  /**
+   * Left stream-table join: like `join` with a table, but a record without a match is joined with null. The stream is repartitioned if its key was changed.
+   *
+   * @example
+   * orders
+   *   .selectKey((order) => order.customerId)
+   *   .leftJoin(customers, (order, customer) => ({ ...order, country: customer?.country }), { name: 'with-customer' });
+   */
   leftJoin<W, R>(
     table: Table<Some<K>, W>,
     joiner: Joiner<Some<V>, W | null, K, R>,
     options?: O.LookupOptions<K, V>,
   ): Stream<K, R>;
-  /** Joins each record with the value of a foreign key in a global table, or with null. */
+  /**
+   * Left join with a global table: like `join` with a global table, but a record without a match is joined with null. It never repartitions.
+   *
+   * @example
+   * orders.leftJoin(products, (order, product) => ({ ...order, title: product?.title ?? 'unknown' }), {
+   *   foreignKey: (order) => order.productId,
+   * });
+   */
   leftJoin<FK, W, R>(
     table: GlobalTable<FK, W>,
     joiner: Joiner<Some<V>, W | null, K, R>,
     options: O.GlobalJoinOptions<K, Some<V>, NoInfer<FK>>,
   ): Stream<K, R>;
-  /** Is like `join` with a stream, but a record is joined with null once no partner can come any more. */
+  /**
+   * Left stream-stream join: like `join` with a stream, but a record of this stream without a match is joined with null after its join window and grace period have ended. Each side is repartitioned if its key was changed.
+   *
+   * @example
+   * orders.leftJoin(payments, (order, payment) => ({ ...order, isPaid: payment !== null }), {
+   *   name: 'payment-status',
+   *   within: { before: 0, after: '1h' },
+   *   grace: '1m',
+   * });
+   */
   leftJoin<K2 extends K | null, W, R>(
     other: Stream<K2, W>,
     joiner: Joiner<Some<V>, W | null, K, R>,
@@ -183,7 +333,12 @@ export class Stream<K, V> {
     return this.#join('left', other, joiner, options);
   }
 
-  /** Is like `leftJoin` with a stream, but also for the records of the other stream. */
+  /**
+   * Outer stream-stream join: like `leftJoin` with a stream, but unmatched records of both streams are joined with null. Each side is repartitioned if its key was changed.
+   *
+   * @example
+   * orders.outerJoin(payments, (order, payment) => ({ order, payment }), { name: 'reconciliation', within: '1h' });
+   */
   outerJoin<K2 extends K | null, W, R>(
     other: Stream<K2, W>,
     joiner: Joiner<V | null, W | null, K | K2, R>,
@@ -192,12 +347,23 @@ export class Stream<K, V> {
     return this.#join('outer', other, joiner, options) as never;
   }
 
-  /** Reads the records as updates of a table, in which a null value deletes its key. */
+  /**
+   * Converts the stream to a table. Each record sets the value of its key, and a null value deletes the key. The stream is repartitioned if its key was changed.
+   *
+   * @example
+   * const latestOrders = orders.toTable({ name: 'latest-orders' });
+   */
   toTable(options: O.Serdes<K, V> & O.TableOptions = {}): Table<Some<K>, Some<V>> {
     return new Table(toTable(this.#flow, options as never));
   }
 
-  /** Writes the records to a topic. */
+  /**
+   * Writes the records to a topic, with that topic's serdes. By default, the hash of the key selects the partition.
+   *
+   * @example
+   * orders.to(ordersCopyTopic);
+   * orders.to(ordersCopyTopic, { route: (order) => (order.cents >= 10_000 ? 'large-orders' : 'small-orders') });
+   */
   to(topic: O.Output<K, V>, options: O.SinkOptions<K, V> = {}): void {
     writeTo(this.#flow, topic, options);
   }
@@ -214,40 +380,81 @@ export class Stream<K, V> {
   }
 }
 
-/** The latest value of each key. Its functions never see null: a deletion is passed on as one. */
+/** A table with the latest value of each key, like Java's `KTable`. A tombstone deletes its key and is passed downstream; mappers and predicates are not called for it. */
 export class Table<K, V> {
   /** @internal */
   readonly flow: TableFlow;
 
-  /** @internal `Topology.table` creates the first. */
+  /** @internal Use `Topology.table` instead. */
   constructor(flow: TableFlow) {
     this.flow = flow;
   }
 
-  /** Its store, for queries and to read in `process`. Take it before the application starts. Errors: `StreamsError` for a computed table that was given no `name`. */
+  /**
+   * The table's state store, for interactive queries and for reading in `process`. Access it before the application starts, because that may materialize the table. Errors: `StreamsError` for a derived table that was given no `name`.
+   *
+   * @example
+   * const store = customers.store;
+   * const streams = await startStreams(kafka, app, { applicationId: 'shop' });
+   * const customer = await streams.query(store).get('c1');
+   */
   get store(): O.StoreOfTable<K, V> {
     return handleOfTable(this.flow);
   }
 
-  /** Keeps the keys for whose values the type guard holds, deletes the others, and narrows the type. */
+  /**
+   * Keeps the keys whose value passes a type guard, and narrows the value type. Other keys are deleted from the result. It never repartitions.
+   *
+   * @example
+   * customers.filter((customer): customer is Customer & { email: string } => customer.email !== undefined);
+   */
   filter<Kept extends V>(predicate: (value: V, key: K) => value is Kept, options?: O.ResultOptions<V>): Table<K, Kept>;
-  /** Keeps the keys for whose values the predicate holds, and deletes the others. */
+  /**
+   * Keeps the keys for which the predicate returns true. An update that fails the predicate deletes its key from the result. It never repartitions.
+   *
+   * @example
+   * customers.filter((customer) => customer.country === 'NL');
+   */
   filter(predicate: (value: V, key: K) => boolean, options?: O.ResultOptions<V>): Table<K, V>;
   filter(predicate: unknown, options: O.ResultOptions<V> = {}): unknown {
     return new Table(filterTable(this.flow, sync(predicate), options as never));
   }
 
-  /** Keeps the keys for whose values the predicate does not hold. */
+  /**
+   * Keeps the keys for which the predicate returns false. Other keys are deleted from the result. It never repartitions.
+   *
+   * @example
+   * customers.filterNot((customer) => customer.email === undefined);
+   */
   filterNot(predicate: (value: V, key: K) => boolean, options?: O.ResultOptions<V>): Table<K, V> {
     return this.filter(not(predicate), options);
   }
 
-  /** Replaces each value; null deletes the key. The function may be called more than once for a value, and must return the same each time. */
+  /**
+   * Transforms each value. A null result deletes the key. The mapper must be deterministic, because it may be called more than once for the same value. It never repartitions.
+   *
+   * @example
+   * customers.mapValues((customer) => customer.country, { name: 'countries', value: text });
+   */
   mapValues<R>(mapper: (value: V, key: K) => O.Sync<R>, options: O.ResultOptions<NoInfer<R>> = {}): Table<K, Some<R>> {
     return new Table(mapTable(this.flow, sync(mapper), options as never));
   }
 
-  /** Is like `mapValues` with stores. The function runs once for each update, gets null for a deletion, and returns null to delete. The results are stored. */
+  /**
+   * Like `mapValues`, but with access to state stores. The function runs once for each update, receives null for a tombstone, and returns null to delete the key. The result is always materialized. It never repartitions.
+   *
+   * @example
+   * const versions = app.store('versions', { key: text, value: long });
+   * customers.transformValues(
+   *   { versions },
+   *   (customer, { key, versions }) => {
+   *     const version = (versions.get(key) ?? 0) + 1;
+   *     versions.set(key, version);
+   *     return customer === null ? null : `${customer.name} v${version}`;
+   *   },
+   *   { name: 'labels', value: text },
+   * );
+   */
   transformValues<S extends Stores, R>(
     stores: S,
     transform: (value: V | null, context: ProcessContext<K> & OpenStores<S>) => O.Sync<R>,
@@ -256,7 +463,14 @@ export class Table<K, V> {
     return new Table(transformTable(this.flow, stores, transform, options as never));
   }
 
-  /** Groups the entries by a new key. An update subtracts its old value from one group, and adds its new value to the same or another. */
+  /**
+   * Groups the table by a new key, for an aggregation, which always repartitions. Each update subtracts the old value from its group, and adds the new value to its group.
+   *
+   * @example
+   * customers
+   *   .groupBy((customer) => ({ key: customer.country, value: customer.name }), { key: text, value: text })
+   *   .count({ name: 'customers-per-country' });
+   */
   groupBy<K2, V2>(
     selector: (value: V, key: K) => O.KeyValue<K2, V2>,
     options: O.Serdes<NoInfer<K2>, NoInfer<V2>> & O.KeyValue<object, object>,
@@ -264,25 +478,51 @@ export class Table<K, V> {
     return new GroupedTable(groupTable(this.flow, sync(selector), options as never));
   }
 
-  /** Joins each value with that of its foreign key in another table. An update of either side updates the result. */
+  /**
+   * Inner foreign-key join: joins each value with the other table's value for the key that `foreignKey` returns. An update on either side updates the result. The tables need not be co-partitioned, because the join uses two internal topics.
+   *
+   * @example
+   * openOrders.join(customers, (order, customer) => ({ ...order, country: customer.country }), {
+   *   name: 'orders-with-customer',
+   *   foreignKey: (order) => order.customerId,
+   * });
+   */
   join<FK, W, R>(
     other: Table<FK, W>,
     joiner: Joiner<V, W, K, R>,
     options: O.ForeignKeyOptions<K, V, NoInfer<FK>, NoInfer<R>>,
   ): Table<K, Some<R>>;
-  /** Joins the values that have the same key in both tables. An update of either side updates the result. */
+  /**
+   * Inner primary-key join: joins the values that have the same key in both tables. An update on either side updates the result. It never repartitions, so the tables must be co-partitioned.
+   *
+   * @example
+   * customers.join(balances, (customer, balance) => ({ ...customer, balance }));
+   */
   join<W, R>(other: Table<K, W>, joiner: Joiner<V, W, K, R>, options?: O.ResultOptions<NoInfer<R>>): Table<K, Some<R>>;
   join(other: unknown, joiner: unknown, options?: object): unknown {
     return this.#join('inner', other, joiner, options);
   }
 
-  /** Joins each value with that of its foreign key in another table, or with null. */
+  /**
+   * Left foreign-key join: like `join` with `foreignKey`, but a value without a match is joined with null. It uses two internal topics.
+   *
+   * @example
+   * openOrders.leftJoin(customers, (order, customer) => ({ ...order, country: customer?.country }), {
+   *   name: 'orders-with-customer',
+   *   foreignKey: (order) => order.customerId,
+   * });
+   */
   leftJoin<FK, W, R>(
     other: Table<FK, W>,
     joiner: Joiner<V, W | null, K, R>,
     options: O.ForeignKeyOptions<K, V, NoInfer<FK>, NoInfer<R>>,
   ): Table<K, Some<R>>;
-  /** Joins each value with that of the same key in another table, or with null. */
+  /**
+   * Left primary-key join: the result has every key of this table, joined with the other table's value or with null. It never repartitions, so the tables must be co-partitioned.
+   *
+   * @example
+   * customers.leftJoin(balances, (customer, balance) => ({ ...customer, balance: balance ?? 0 }));
+   */
   leftJoin<W, R>(
     other: Table<K, W>,
     joiner: Joiner<V, W | null, K, R>,
@@ -292,7 +532,12 @@ export class Table<K, V> {
     return this.#join('left', other, joiner, options);
   }
 
-  /** Joins by key, and keeps the keys of both tables. */
+  /**
+   * Outer primary-key join: the result has every key of either table, and the joiner receives null for a missing side. It never repartitions, so the tables must be co-partitioned.
+   *
+   * @example
+   * customers.outerJoin(balances, (customer, balance) => ({ name: customer?.name, balance: balance ?? 0 }));
+   */
   outerJoin<W, R>(
     other: Table<K, W>,
     joiner: Joiner<V | null, W | null, K, R>,
@@ -301,17 +546,38 @@ export class Table<K, V> {
     return this.#join('outer', other, joiner, options) as never;
   }
 
-  /** Holds updates back, and sends only the last of each key: after a time, or when its window has closed. */
+  /**
+   * Buffers updates, and emits only the latest one for each key: after a time limit, or when its window closes. It never repartitions. `until` corresponds to Java's `Suppressed.untilTimeLimit` and `untilWindowCloses`.
+   *
+   * @example
+   * balances.suppress({ name: 'throttled', until: '30s' });
+   *
+   * orders
+   *   .groupByKey()
+   *   .windowedBy({ size: '1h', grace: '5m' })
+   *   .count({ name: 'hourly' })
+   *   .suppress({ name: 'hourly-final', until: 'window-closes' });
+   */
   suppress(options: O.SuppressOptions<K>): Table<K, V> {
     return new Table(suppressTable(this.flow, options));
   }
 
-  /** Returns the updates as records. A null value is a deletion. */
+  /**
+   * Converts the table to a stream of its updates. A deletion becomes a record with a null value. It does not cause repartitioning.
+   *
+   * @example
+   * customers.toStream().forEach((customer, id) => console.log(id, customer === null ? 'deleted' : customer.name));
+   */
   toStream(options?: O.Named): Stream<K, V | null> {
     return new Stream(simple(this.flow, 'KTABLE-TOSTREAM', stateless.passThrough, 'nothing', options));
   }
 
-  /** Writes the updates to a topic, and each deletion as a tombstone. */
+  /**
+   * Writes the table's updates to a topic, with a tombstone for each deletion. In Java, this is `toStream().to(…)`.
+   *
+   * @example
+   * balances.to(topic('balances-copy', { key: text, value: long }));
+   */
   to(topic: O.Output<K, V>, options?: O.SinkOptions<K, V | null>): void {
     this.toStream().to(topic as O.Output<K, V | null>, options);
   }
@@ -323,7 +589,11 @@ export class Table<K, V> {
   }
 }
 
-/** The records of a stream by key, and by window if `W` is a kind of windows. Without windows and in sliding ones, records with a null value are dropped. */
+/**
+ * A stream that is grouped by key, and also by window after `windowedBy`. It covers Java's `KGroupedStream`, `TimeWindowedKStream` and `SessionWindowedKStream`.
+ *
+ * Aggregations drop records with a null key. Non-windowed and sliding-window aggregations also drop records with a null value.
+ */
 export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
   /** @internal */
   readonly grouping: Grouping;
@@ -335,20 +605,40 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
     this.#windows = windows;
   }
 
-  /** Also groups by sessions, which end with a pause of more than `gap`. */
+  /**
+   * Groups the records of each key into session windows. A session ends after more than `gap` without a record. It adds no repartitioning.
+   *
+   * @example
+   * orders.groupByKey().windowedBy({ gap: '30m' }).count({ name: 'sessions' });
+   */
   windowedBy(windows: O.SessionWindows): GroupedStream<K, V, O.SessionWindows>;
-  /** Also groups by time: `{ size }` for tumbling windows, `{ size, advance }` for hopping ones, and `{ sliding }` for sliding ones. */
+  /**
+   * Groups the records of each key into time windows: `{ size }` for tumbling windows, `{ size, advance }` for hopping windows, and `{ sliding }` for sliding windows. It adds no repartitioning.
+   *
+   * @example
+   * orders.groupByKey().windowedBy({ size: '1h', advance: '10m', grace: '1m' }).count({ name: 'last-hour' });
+   */
   windowedBy(windows: O.TimeWindows | O.SlidingWindows): GroupedStream<K, V, O.TimeWindows>;
   windowedBy(windows: O.Windows): unknown {
     return new GroupedStream(this.grouping, windows);
   }
 
-  /** Counts the records of each group. */
+  /**
+   * Counts the records of each key, or of each key and window. The stream is repartitioned first if its key was changed.
+   *
+   * @example
+   * orders.groupBy((order) => order.productId, { key: text }).count({ name: 'orders-per-product' });
+   */
   count(options?: O.AggregationOptions<W>): Table<O.ResultKey<K, W>, number> {
     return new Table(aggregateStream(this.grouping, countRecipe(options ?? {}), this.#windows));
   }
 
-  /** Combines the values of each group into one of the same type. The first is taken as it is. */
+  /**
+   * Combines the values of each key, or of each key and window, into one value of the same type. The first value becomes the initial result. The stream is repartitioned first if its key was changed.
+   *
+   * @example
+   * orders.groupByKey().reduce((largest, order) => (order.cents > largest.cents ? order : largest), { name: 'largest' });
+   */
   reduce(
     reducer: O.Aggregator<K, W extends undefined ? Some<V> : V, Some<V>>,
     options?: O.AggregationOptions<W>,
@@ -358,7 +648,14 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
     );
   }
 
-  /** Folds the values of each group into an aggregate, whose serde gives its type. */
+  /**
+   * Aggregates the values of each key, or of each key and window, into a result of any type. The serde in `value` determines that type. Session windows also need `merge`. The stream is repartitioned first if its key was changed.
+   *
+   * @example
+   * orders
+   *   .groupBy((order) => order.customerId, { key: text })
+   *   .aggregate({ name: 'revenue', value: long, initial: () => 0, add: (sum, order) => sum + order.cents });
+   */
   aggregate<R>(
     options: O.Initial<R> & {
       readonly add: O.Aggregator<K, W extends undefined ? Some<V> : V, NoInfer<R>>;
@@ -369,7 +666,7 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
   }
 }
 
-/** The entries of a table by a new key. */
+/** A table that is grouped by a new key, like Java's `KGroupedTable`. Its aggregations always repartition. */
 export class GroupedTable<K, V> {
   readonly #grouping: Grouping;
 
@@ -378,18 +675,45 @@ export class GroupedTable<K, V> {
     this.#grouping = grouping;
   }
 
-  /** Counts the entries of each group. */
+  /**
+   * Counts the table entries in each group. The count decreases when an entry is deleted or moves to another group. It repartitions.
+   *
+   * @example
+   * customers
+   *   .groupBy((customer) => ({ key: customer.country, value: customer.name }), { key: text, value: text })
+   *   .count({ name: 'customers-per-country' });
+   */
   count(options: O.TableOptions = {}): Table<K, number> {
     return new Table(aggregateTable(this.#grouping, countRecipe(options)));
   }
 
-  /** Combines the values of each group into one of the same type. `subtract` undoes `add`. */
+  /**
+   * Combines the values of each group into one value of the same type. For each update, `subtract` removes the old value and `add` adds the new one. It repartitions.
+   *
+   * @example
+   * openOrders
+   *   .groupBy((order) => ({ key: order.customerId, value: order.cents }), { key: text, value: long })
+   *   .reduce({ name: 'open-cents', add: (sum, cents) => sum + cents, subtract: (sum, cents) => sum - cents });
+   */
   reduce(options: Record<'add' | 'subtract', O.Aggregator<K, V, V>> & O.TableOptions): Table<K, V> {
     const { add, subtract, ...rest } = options;
     return new Table(aggregateTable(this.#grouping, reduceRecipe(this.#grouping, add, subtract, rest)));
   }
 
-  /** Folds the values of each group into an aggregate, whose serde gives its type. `subtract` undoes `add`. */
+  /**
+   * Aggregates the values of each group into a result of any type. The serde in `value` determines that type. For each update, `subtract` removes the old value and `add` adds the new one. It repartitions.
+   *
+   * @example
+   * customers
+   *   .groupBy((customer, id) => ({ key: customer.country, value: id }), { key: text, value: text })
+   *   .aggregate({
+   *     name: 'ids-per-country',
+   *     value: json<string[]>(),
+   *     initial: () => [],
+   *     add: (ids, id) => [...ids, id],
+   *     subtract: (ids, id) => ids.filter((other) => other !== id),
+   *   });
+   */
   aggregate<R>(
     options: O.Initial<R> & Record<'add' | 'subtract', O.Aggregator<K, V, NoInfer<R>>> & O.TableOptions,
   ): Table<K, R> {

@@ -1,4 +1,4 @@
-/** Tables without their types. A table gets a store, and sends old values, only if it or a later step needs that. The rules are Java's. */
+/** The untyped form of a table. As in Java, a table is materialized, and sends old values, only if its options or a downstream operation require it. */
 import type { Mapper } from '../core/operators/stateless.ts';
 import { suppress, suppressedView } from '../core/operators/suppress.ts';
 import { computedView, storeView, type TableView } from '../core/operators/table-view.ts';
@@ -21,11 +21,11 @@ import type { ResultOptions, SuppressOptions, TableOptions } from './options.ts'
 
 export interface TableFlow extends Flow {
   readonly isVersioned: boolean;
-  /** What `suppress` must know about the windows of an earlier aggregation. */
+  /** The window settings of the upstream aggregation, which `suppress` needs. It is undefined for a non-windowed table. */
   readonly windows: { readonly graceMs: number; readonly idleMs: number | undefined } | undefined;
-  /** Returns its store for queries; undefined if it has none. */
+  /** Returns the table's queryable store, or undefined if it has none. */
   store(): StoreSpec | undefined;
-  /** Asks for old values, and returns whether they will come. Without `force`, no store is added for them. */
+  /** Asks the table to send the old value with each update, and returns whether it will. Only with `force` is a table materialized for this purpose. */
   sendOld(force: boolean): boolean;
   view(): TableView;
 }
@@ -50,11 +50,11 @@ export function tableStore(
   };
 }
 
-/** Whether the options ask for a store. */
+/** Whether any of the options requires the table to be materialized. */
 export const wantsStore = ({ name, ttl, history, changelog }: TableOptions): boolean =>
   (name ?? ttl ?? history ?? changelog) !== undefined;
 
-/** Returns the table of a node that writes this store. */
+/** Returns the table for a node that is materialized in `store`. */
 export function storedTable(
   flow: Flow,
   store: StoreSpec,
@@ -76,7 +76,7 @@ export function storedTable(
   };
 }
 
-/** Adds the step that turns records into updates. `makeStore` is called at once with `isEager`, and otherwise when a store is needed. */
+/** Adds the processor that turns a stream into a table. The store is created immediately if `isEager` is set, and otherwise when an operation first needs it. */
 export function sourceTable(flow: Flow, name: string, makeStore: () => StoreSpec, isEager: boolean): TableFlow {
   const state: TableState = { store: undefined, sendsOld: false };
   const table = append(flow, name, tableSource(state), 'nothing');
@@ -130,7 +130,7 @@ export function mapTable(parent: TableFlow, compute: Mapper, options: ResultOpti
   return deriveTable(parent, 'mapValues', (value, key) => compute(value, key) ?? null, options);
 }
 
-/** `compute` returns null for a key that the result lacks. */
+/** Builds `filter` or `mapValues` on a table. `compute` returns null for a key that is absent from the result. */
 function deriveTable(
   parent: TableFlow,
   step: 'filter' | 'mapValues',
@@ -211,7 +211,7 @@ export function suppressTable(
   };
 }
 
-/** For steps that have no options for serdes. */
+/** Returns the serdes of a table, for operations that have no serde options of their own. It throws if one is unknown. */
 export function serdesOfTable({ key, value, node }: Flow, step: string): Pick<StoreSpec, 'key' | 'value'> {
   const lack = (option: string) =>
     refuse(

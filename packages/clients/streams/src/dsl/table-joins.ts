@@ -92,7 +92,7 @@ type Options = ForeignKeyOptions<unknown, unknown, unknown, unknown>;
 const STEP = 'a join by foreign key';
 const GENERATED = 'KTABLE-FK-JOIN-SUBSCRIPTION';
 
-/** Returns the name of a part of the join: its generated prefix with the next number, or the join's name with the suffix. */
+/** Names a node, topic or store of a foreign-key join: the join's name plus `suffix`, or else a generated name that starts with `prefix`. */
 type Namer = (prefix: string, suffix: string) => string;
 
 function joinByForeignKey(
@@ -125,7 +125,7 @@ function joinByForeignKey(
   return sourceTable(flow, name, () => tableStore(storeName, flow, options, STEP), isEager);
 }
 
-/** Adds the way from the left table to the tasks of the right one. */
+/** Adds the nodes and the topic that carry subscriptions from the left table to the right table's tasks. */
 function addRequests(
   left: TableFlow,
   right: TableFlow,
@@ -157,7 +157,7 @@ function addRequests(
   return { spec, requests };
 }
 
-/** Adds the way back. */
+/** Adds the nodes and the topic that carry responses back to the left table's tasks. */
 function addResponses(spec: ForeignKeyJoinSpec, requests: Flow, left: Flow, right: TableFlow, nameOf: Namer): Flow {
   const { graph } = left;
   const add = (suffix: string, parent: GraphNode, operator: Operator, stores: readonly StoreSpec[]) =>

@@ -25,7 +25,7 @@ export interface TopologyOptions {
 
 /** The options of `Topology.table`. */
 export interface TableSourceOptions<Key, Value> extends O.SourceOptions<Key, Value>, Omit<O.TableOptions, 'changelog'> {
-  /** As for other stores; or `source`, to restore the table from its own topic, which must then be compacted. That is Java's `reuse.ktable.source.topics`. */
+  /** The changelog's topic configuration, or `false`, as for other stores. `source` restores the table from its input topic, which must be compacted, like Java's `reuse.ktable.source.topics`. */
   readonly changelog?: O.StoreOptions['changelog'] | 'source';
 }
 
@@ -36,9 +36,9 @@ type AnyTopic = Topic<unknown, unknown>;
 type Some<T> = NonNullable<T>;
 
 /**
- * The steps of an application, from its input topics to its outputs. It is only a description: `startStreams` runs it, and so does a `TestDriver`.
+ * The processing graph of an application, from its input topics to its outputs. It combines Java's `StreamsBuilder` and `Topology`. It is only a description: run it with `startStreams` or a `TestDriver`.
  *
- * Errors: a method throws a `StreamsError` with the code TOPOLOGY if a step lacks a name or a serde, or has an invalid option.
+ * Errors: a method throws a `StreamsError` with the code TOPOLOGY if an operation lacks a name or a serde, or has an invalid option.
  *
  * @example
  * const app = new Topology();
@@ -58,7 +58,14 @@ export class Topology {
     this.#graph = new Graph(options.names === 'java');
   }
 
-  /** Reads a topic as a stream of records. Several topics must have the same serdes. */
+  /**
+   * Reads one or more topics as a stream. Several topics must share the same serde objects.
+   *
+   * @example
+   * const orders = app.stream(topic('orders', { key: text, value: json<Order>() }), {
+   *   timestamp: (order) => order.placedAtMs,
+   * });
+   */
   stream<K, V>(topics: Topic<K, V> | readonly Topic<K, V>[], options: O.SourceOptions<K, V> = {}): Stream<K, V> {
     checkOptions(options, 'stream', ['timestamp']);
     return new Stream(
@@ -71,7 +78,12 @@ export class Topology {
     );
   }
 
-  /** Reads a topic as a table: each record sets the value of its key, and a null value deletes it. Its store is called `TOPIC-table`, unless it has a `name`. */
+  /**
+   * Reads a topic as a table: each record sets the value of its key, and a null value deletes the key. The store is named `TOPIC-table`, unless you pass a `name`.
+   *
+   * @example
+   * const customers = app.table(topic('customers', { key: text, value: json<Customer>() }));
+   */
   table<K, V>(topic: Topic<K, V>, options: TableSourceOptions<Some<K>, Some<V>> = {}): Table<Some<K>, Some<V>> {
     checkOptions(options, 'table', ['timestamp', ...TABLE_OPTIONS]);
     const { changelog, timestamp, ttl } = options;
@@ -90,7 +102,12 @@ export class Topology {
     return new Table(sourceTable(flow, this.#graph.name('KTABLE-SOURCE'), store, wantsStore(own)));
   }
 
-  /** Reads all partitions of a topic into a table on every member. */
+  /**
+   * Reads all partitions of a topic into a table on every instance. Use it for small reference data that streams join without repartitioning.
+   *
+   * @example
+   * const products = app.globalTable(topic('products', { key: text, value: json<Product>() }));
+   */
   globalTable<K, V>(topic: Topic<K, V>, options: O.Named = {}): GlobalTable<Some<K>, Some<V>> {
     checkOptions(options, 'globalTable', []);
     const graph = this.#graph;
@@ -101,7 +118,16 @@ export class Topology {
     return new GlobalTable(graph, spec);
   }
 
-  /** Begins an aggregation to which several grouped streams add, with or without `windows`. It needs one store, where joined aggregations need one each. */
+  /**
+   * Starts an aggregation of several grouped streams into one table, optionally by `windows`. It needs one state store, whereas joining separate aggregations needs one per stream. In Java, this starts with `KGroupedStream.cogroup`.
+   *
+   * @example
+   * const balances = app
+   *   .cogroup({ name: 'balances', value: long, initial: () => 0 })
+   *   .add(orders.groupByKey(), (balance, order) => balance - order.cents)
+   *   .add(payments.groupByKey(), (balance, payment) => balance + payment.cents)
+   *   .toTable();
+   */
   cogroup<R, W extends O.Windows | undefined = undefined>(
     options: O.Initial<R> & { readonly windows?: W } & O.Merging<unknown, NoInfer<R>, NoInfer<W>> &
       Omit<O.AggregationOptions<NoInfer<W>>, 'emit'>,
@@ -111,7 +137,13 @@ export class Topology {
     return new Cogroup(options, []);
   }
 
-  /** Declares a key-value store for `process`. With `ttl`, a key is deleted once the stream time is that far past its last `set`. */
+  /**
+   * Declares a key-value store for `process`. With `ttl`, a key is deleted when the stream time is that far past its last `set`. In Java, this is `addStateStore` with `Stores.keyValueStoreBuilder`.
+   *
+   * @example
+   * const lastSeen = app.store('last-seen', { key: text, value: long, ttl: '7d' });
+   * orders.processValues({ lastSeen }, (order, { timestamp, lastSeen }) => lastSeen.set(order.customerId, timestamp));
+   */
   store<K, V>(
     name: string,
     options: StoreDeclaration<K, V> & { readonly ttl?: Duration },
@@ -119,7 +151,16 @@ export class Topology {
     return this.#declare(name, options, ['ttl'], { kind: 'key-value', ttlMs: msOf(options.ttl, 'ttl', 1) });
   }
 
-  /** Declares a store of windows for `process`. A window is kept until one starts `retention` after it. */
+  /**
+   * Declares a window store for `process`. A window expires when the store gets a window that starts `retention` later. In Java, this is `addStateStore` with `Stores.windowStoreBuilder`.
+   *
+   * @example
+   * const hourly = app.windowStore('hourly', { key: text, value: long, size: '1h', retention: '1d' });
+   * orders.processValues({ hourly }, (order, { key, timestamp, hourly }) => {
+   *   const start = timestamp - (timestamp % 3_600_000);
+   *   hourly.set(key, start, (hourly.get(key, start) ?? 0) + order.cents);
+   * });
+   */
   windowStore<K, V>(
     name: string,
     options: StoreDeclaration<K, V> & Record<'size' | 'retention', Duration>,
@@ -135,7 +176,15 @@ export class Topology {
     });
   }
 
-  /** Declares a store of sessions for `process`. A session is kept until one ends `retention` after it. */
+  /**
+   * Declares a session store for `process`. A session expires when the store gets a session that ends `retention` later. In Java, this is `addStateStore` with `Stores.sessionStoreBuilder`.
+   *
+   * @example
+   * const visits = app.sessionStore('visits', { key: text, value: long, retention: '1d' });
+   * orders.processValues({ visits }, (order, { key, timestamp, visits }) =>
+   *   visits.set(key, { start: order.placedAtMs, end: timestamp }, order.cents),
+   * );
+   */
   sessionStore<K, V>(
     name: string,
     options: StoreDeclaration<K, V> & { readonly retention: Duration },
@@ -146,7 +195,16 @@ export class Topology {
     });
   }
 
-  /** Declares a store for `process` that keeps all values of each key for as long as `history`. */
+  /**
+   * Declares a versioned store for `process`, which keeps the earlier values of each key for the duration `history`. In Java, this is `addStateStore` with `Stores.versionedKeyValueStoreBuilder`.
+   *
+   * @example
+   * const amounts = app.versionedStore('amounts', { key: text, value: long, history: '1d' });
+   * orders.processValues({ amounts }, function* (order, { key, timestamp, amounts }) {
+   *   amounts.set(key, order.cents);
+   *   yield { now: order.cents, anHourAgo: amounts.get(key, timestamp - 3_600_000)?.value };
+   * });
+   */
   versionedStore<K, V>(
     name: string,
     options: StoreDeclaration<K, V> & { readonly history: Duration },
@@ -157,12 +215,18 @@ export class Topology {
     });
   }
 
-  /** Returns the steps as the text of Java's `Topology.describe()`, or as a flowchart for Mermaid. */
+  /**
+   * Describes the topology in the text format of Java's `Topology.describe()`, or as a Mermaid flowchart.
+   *
+   * @example
+   * console.log(app.describe());
+   * console.log(app.describe('mermaid'));
+   */
   describe(format: 'text' | 'mermaid' = 'text'): string {
     return (format === 'mermaid' ? describeAsMermaid : describeAsText)(this.#graph.nodes);
   }
 
-  /** @internal Returns what runs it under an application ID. Errors: `StreamsError` if it is empty, or if names collide. */
+  /** @internal Builds the execution plan for an application ID. Errors: `StreamsError` if the topology is empty, or if names collide. */
   plan(applicationId: string): Plan {
     return makePlan(this.#graph, applicationId);
   }
@@ -197,7 +261,7 @@ export class Topology {
     );
   }
 
-  /** A topic has one source. Streams that read it in the same way share that. */
+  /** Adds a source node. A topic can have only one, so streams that read it with the same serdes and timestamp extractor share the node. */
   #source(name: string, topics: readonly AnyTopic[], role: Source['role'], timestamp: unknown): Flow {
     const graph = this.#graph;
     const first = topics[0] ?? refuse('stream needs at least one topic');

@@ -1,8 +1,8 @@
-/** The port between a member and the place where the state of its tasks is kept. */
+/** The interface between a member and the storage engine that keeps its tasks' state. */
 import { KafkaError } from '@skarab/base';
 import type { Changes, Table } from '../core/runtime/cached-store.ts';
 
-/** What a process shares with the earlier ones that had its state. It thereby aborts their transaction and takes their tasks without waiting for a timeout. */
+/** The IDs that a process inherits from the previous user of its state directory. With them, it aborts that process's open transaction and takes over its tasks without waiting for a timeout. */
 export interface ProcessIdentity {
   readonly processId: string;
   readonly memberId: string;
@@ -11,23 +11,23 @@ export interface ProcessIdentity {
 export interface TableWrite {
   readonly table: string;
   readonly changes: Changes;
-  /** Says up to where the table has its changelog afterwards. */
+  /** The serialized changelog offsets that the table has reached after this write. */
   readonly checkpoint: string;
 }
 
-/** The tables of one task. Errors: `DamagedState` if the database should be removed and restored; any other error is fatal. */
+/** The local database of one task, with a table for each store. Errors: `CorruptedStateError` if the database should be deleted and restored; any other error is fatal. */
 export interface Database {
   /** The checkpoints by table, as they were when the database was opened. */
   readonly checkpoints: ReadonlyMap<string, string>;
   table(name: string): Table;
-  /** Stores all changes and checkpoints, or none. Until it resolves, readers may see either. */
+  /** Writes all changes and checkpoints atomically. Until it resolves, readers may see the old or the new values. */
   write(writes: readonly TableWrite[]): Promise<void>;
   close(): void;
 }
 
 export interface Engine {
   readonly identity: ProcessIdentity;
-  /** Opens or creates a database with exactly these tables. Others that it has are deleted. */
+  /** Opens or creates a database with exactly these tables, and drops any others. */
   open(name: string, tables: readonly string[]): Promise<Database>;
   /** Deletes a database that is not open. */
   remove(name: string): Promise<void>;

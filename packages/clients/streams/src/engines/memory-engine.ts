@@ -1,4 +1,4 @@
-/** Keeps state in memory, without a limit. A simulation passes the same engine to each life of a process, as its disk. */
+/** A storage engine that keeps all state in memory, without a size limit. The simulator reuses one engine across restarts of a process, as that process's disk. */
 import { getOrInsert, type Random, randomUuid } from '@skarab/base';
 import type { Changes, Row, Table } from '../core/runtime/cached-store.ts';
 import { SortedKeys } from '../core/runtime/sorted-keys.ts';

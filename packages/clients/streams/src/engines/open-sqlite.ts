@@ -2,7 +2,7 @@ import type { DatabaseSync } from 'node:sqlite';
 
 let sqlite: typeof import('node:sqlite') | undefined;
 
-/** Loads the module on first use. Node.js 22 and 24 warn that it is experimental, which is this library's concern and not its user's. */
+/** Loads `node:sqlite` without the "experimental" warning of Node.js 22 and 24, which the application's author could not act on. */
 function load(): typeof import('node:sqlite') {
   const { emitWarning } = process;
   process.emitWarning = () => {};

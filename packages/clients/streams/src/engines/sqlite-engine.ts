@@ -1,4 +1,4 @@
-/** Keeps the state of each task in a file of `node:sqlite`. Tasks read it directly, and a thread writes it. */
+/** A storage engine with one SQLite file per task. Tasks read the file directly, and a worker thread writes it. */
 import { Buffer } from 'node:buffer';
 import { mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -12,7 +12,7 @@ import { lockDirectory, type StateDirectory } from './state-directory.ts';
 
 const EXTENSION = '.sqlite';
 
-/** SQL ignores the case of names, and stores do not. */
+/** Hex-encodes a table name, because SQL names are case-insensitive and store names are not. */
 function sqlName(table: string): string {
   return `t${Buffer.from(table).toString('hex')}`;
 }
@@ -22,7 +22,7 @@ export class SqliteEngine implements Engine {
   readonly #directory: StateDirectory;
   readonly #clock: Clock;
   readonly #thread = new SqliteThread();
-  /** Tasks that are revoked together would otherwise all encode their changes in one turn. */
+  /** Runs one write at a time. Otherwise, tasks that are revoked together would all encode their changes in one turn of the event loop. */
   readonly #writes = new ConcurrencyLimit(1);
 
   /** Errors: `StorageError` if it cannot lock a directory in `parent`. */
@@ -40,7 +40,7 @@ export class SqliteEngine implements Engine {
       const found = new Map((await this.#thread.run({ kind: 'open', path, tables: names.map(sqlName) })).checkpoints);
       const database = openSqlite(path);
       reader = database;
-      // The member has its own cache, and the system has the file's pages.
+      // Keep SQLite's page cache small: the member has its own cache, and the operating system caches the file.
       database.exec('PRAGMA busy_timeout = 10000; PRAGMA cache_size = -512');
       const tables = new Map(names.map((table) => [table, new SqliteTable(database, path, sqlName(table))]));
       return {
@@ -56,7 +56,7 @@ export class SqliteEngine implements Engine {
   }
 
   async remove(name: string): Promise<void> {
-    // Whichever files a crash leaves, they are either a consistent database or none.
+    // Delete the main file first, so that a crash in between leaves either a consistent database or none.
     for (const suffix of ['', '-wal', '-shm']) await rm(this.#pathOf(name) + suffix, { force: true });
   }
 

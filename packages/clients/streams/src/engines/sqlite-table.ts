@@ -1,4 +1,4 @@
-/** The rows of a store in SQLite, in the shape that sqlite-thread.ts describes. SQLite has no checksums of its own. */
+/** Reads and encodes the SQLite rows of a store, in the format that sqlite-thread.ts describes. Values carry a CRC, because SQLite has no checksums. */
 import { Buffer } from 'node:buffer';
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
@@ -10,12 +10,12 @@ import { DamagedState } from './engine.ts';
 
 const CRC_BYTES = 4;
 const CHUNK_BYTES = 256 * 1024;
-/** SQLITE_ERROR for a table that is missing, SQLITE_CORRUPT, SQLITE_CANTOPEN and SQLITE_NOTADB. */
+/** The SQLite result codes that mean corruption: SQLITE_ERROR (a missing table), SQLITE_CORRUPT, SQLITE_CANTOPEN and SQLITE_NOTADB. */
 const DAMAGES = [1, 11, 14, 26];
-/** SQLITE_IOERR_SHORT_READ for a file that was truncated, and SQLITE_READONLY_DBMOVED for one that was deleted. */
+/** The extended result codes that mean corruption: SQLITE_IOERR_SHORT_READ (a truncated file) and SQLITE_READONLY_DBMOVED (a deleted file). */
 const EXTENDED_DAMAGES = [522, 1032];
 
-/** Tells the errors that a restore mends from those that it does not, such as a full disk. */
+/** Converts an SQLite error to `CorruptedStateError` if restoring the state would fix it, and otherwise (a full disk, for example) to `StorageError`. */
 export function sqliteError(path: string, error: unknown): Error {
   const { message, errcode = 0 } = error as Error & { errcode?: number };
   if (error instanceof DamagedState) return error;
@@ -24,7 +24,7 @@ export function sqliteError(path: string, error: unknown): Error {
   return new StorageError(path, 'EIO', `cannot use ${path}: ${message} (check the disk of stateDirectory)`, error);
 }
 
-/** Encodes changes for the thread, and yields to the event loop meanwhile. */
+/** Encodes changes into chunks for the SQLite thread, yielding to the event loop between chunks. */
 export async function pack(changes: Changes, clock: Clock): Promise<Uint8Array<ArrayBuffer>[]> {
   const chunks: Uint8Array<ArrayBuffer>[] = [];
   const slice = new TimeSlice(clock);
@@ -75,7 +75,7 @@ export class SqliteTable implements Table {
     const range = `SELECT k, v FROM ${name} WHERE k >= ? AND k < ? ORDER BY k`;
     this.#path = path;
     this.#get = database.prepare(`SELECT v FROM ${name} WHERE k = ?`);
-    // A limit that is a plain parameter would have SQLite compile the statement again for each call.
+    // With a plain `LIMIT ?`, SQLite would recompile the statement on every call. The `+ 0` prevents that.
     this.#ascending = database.prepare(`${range} LIMIT ? + 0`);
     this.#descending = database.prepare(`${range} DESC LIMIT ? + 0`);
   }

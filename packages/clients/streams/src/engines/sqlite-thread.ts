@@ -7,7 +7,7 @@
 import type { DatabaseSync } from 'node:sqlite';
 import type { MessagePort, Worker } from 'node:worker_threads';
 
-/** Tables have their names in SQL. */
+/** A request to the SQLite thread. Table names are already encoded as SQL names. */
 export type Job =
   | { readonly kind: 'open'; readonly path: string; readonly tables: readonly string[] }
   | { readonly kind: 'write'; readonly path: string; readonly writes: readonly PackedWrite[] };
@@ -23,7 +23,7 @@ interface Outcome {
   readonly error?: { readonly message: string; readonly errcode: number | undefined };
 }
 
-/** The thread gets these methods as text, so that it needs no file, whichever bundler an application uses. They may refer only to each other. */
+/** The code of the worker thread. It is passed as source text, so it works with any bundler. Its methods must therefore refer to nothing outside this object. */
 const threadCode = {
   main(): void {
     const port = process.getBuiltinModule('node:worker_threads').parentPort as MessagePort;
@@ -32,7 +32,7 @@ const threadCode = {
       let outcome: Outcome = {};
       try {
         database = new (process.getBuiltinModule('node:sqlite').DatabaseSync)(job.path);
-        // Pages of twice the default size make a restore a fifth cheaper, and its file smaller. Scattered updates cost a fifth more.
+        // Twice the default page size makes restoration about 20% cheaper and the file smaller. Random updates cost about 20% more.
         database.exec('PRAGMA page_size = 8192');
         database.exec('PRAGMA busy_timeout = 10000; PRAGMA journal_mode = WAL; PRAGMA synchronous = NORMAL');
         database.exec('PRAGMA wal_autocheckpoint = 0; PRAGMA journal_size_limit = 16777216; PRAGMA cache_size = -8192');
@@ -54,7 +54,7 @@ const threadCode = {
     const rows = database.prepare('SELECT * FROM checkpoints').all() as { name: string; checkpoint: string }[];
     for (const { name } of rows)
       if (!tables.includes(name)) database.exec(`DROP TABLE ${name}; DELETE FROM checkpoints WHERE name = '${name}'`);
-    // With row IDs, new values are appended whatever their keys are, and large ones don't spread the keys over many pages.
+    // Use a rowid table (not WITHOUT ROWID): new values are then appended regardless of key order, and large values do not spread the key index over many pages.
     for (const name of tables)
       if (!rows.some((row) => row.name === name))
         database.exec(`CREATE TABLE ${name} (k BLOB UNIQUE, v BLOB); INSERT INTO checkpoints VALUES ('${name}', '')`);
@@ -74,11 +74,11 @@ const threadCode = {
       }
     }
     database.prepare('UPDATE checkpoints SET checkpoint = ? WHERE name = ?').run(checkpoint, table);
-    // Frees the chunks at once. This thread collects garbage too rarely.
+    // Free the chunks now, because garbage collection rarely runs on this thread.
     for (const { buffer } of chunks) buffer.transfer(0);
   },
 
-  /** In the order of their keys, changes touch each page of the index once. */
+  /** Sorts the changes by key, so that applying them touches each index page only once. */
   sorted(chunks: readonly Uint8Array[]): { key: string; bytes: Buffer; start: number; middle: number; end: number }[] {
     const changes = [];
     for (const chunk of chunks) {
@@ -99,7 +99,7 @@ export class SqliteThread {
   #failure: Error | undefined;
   readonly #pending: PromiseWithResolvers<Outcome>[] = [];
 
-  /** Runs a job after all earlier ones, and takes over its chunks. Errors: those of SQLite, with their `errcode`. */
+  /** Runs a job after all earlier ones. The job's chunks are transferred to the thread. Errors: those of SQLite, with their `errcode`. */
   async run(job: Job): Promise<Outcome> {
     if (this.#failure !== undefined) throw this.#failure;
     const pending = Promise.withResolvers<Outcome>();
@@ -128,7 +128,7 @@ export class SqliteThread {
       {
         eval: true,
         name: 'streams-state',
-        // Neither the application's loaders nor the warning that SQLite is experimental.
+        // Keep the application's NODE_OPTIONS and loaders out of the thread, and suppress the warning that SQLite is experimental.
         env: {},
         execArgv: ['--no-warnings'],
         resourceLimits: { maxYoungGenerationSizeMb: 4 },

@@ -1,7 +1,7 @@
 /**
- * Finds a directory that no other process uses, and the identity that belongs to it.
+ * Locks a state directory that no other process uses, and reads the process identity stored in it.
  *
- * The members on one machine take the directories 0, 1, 2 and so on. The lock is SQLite's, which the system releases when a process dies.
+ * Members on the same machine take the subdirectories 0, 1, 2 and so on. The lock is an SQLite file lock, which the operating system releases when the process dies.
  */
 import { mkdirSync, rmSync, statSync } from 'node:fs';
 import { hostname } from 'node:os';
@@ -23,7 +23,7 @@ const MAX_DIRECTORIES = 256;
 const SQLITE_BUSY = 5;
 const DAMAGES = [11, 26];
 
-/** Returns the directory for applications that name none. Errors: `StorageError`. */
+/** Returns the directory to use when `stateDirectory` is not set. Errors: `StorageError`. */
 export function defaultStateDirectory(): string {
   try {
     return privateDirectory('skarab-streams');
@@ -33,7 +33,7 @@ export function defaultStateDirectory(): string {
   }
 }
 
-/** Errors: `StorageError`. */
+/** Locks the first free numbered subdirectory of `parent`. Errors: `StorageError`. */
 export function lockDirectory(parent: string, random: Random): StateDirectory {
   try {
     checkOwnership(parent, { claim: true });
@@ -67,7 +67,7 @@ function tryLock(path: string, random: Random, mayRepair: boolean): StateDirecto
   }
 }
 
-/** A copy of the directory has another `place`, and gets a new identity, because the original may be running. */
+/** Reads or creates the directory's identity. `place` is the host name and the lock file's inode, so a copied directory gets a new identity: the original may still be in use. */
 function identityIn(lock: DatabaseSync, place: string, random: Random): ProcessIdentity {
   lock.exec('CREATE TABLE IF NOT EXISTS identity (place TEXT, processId TEXT, memberId TEXT)');
   const known = lock.prepare('SELECT processId, memberId FROM identity WHERE place = ?').get(place);

@@ -1,11 +1,11 @@
-/** Loads all partitions of the global tables before any task runs, and follows them from then on. */
+/** Loads all partitions of the global tables before any task runs, and then keeps them up to date. */
 import { KafkaError } from '@skarab/base';
 import type { StorePlan } from '../core/topology/plan.ts';
 import type { MemberParts } from './member-parts.ts';
 import { attemptWithState } from './state-attempts.ts';
 import type { StoreState, TaskState } from './task-state.ts';
 
-/** How long the topic of a global table may be unknown. */
+/** How long to wait for the metadata of a global table's topic before reporting it as missing. */
 const TOPIC_TIMEOUT_MS = 3000;
 
 export class GlobalTables {
@@ -31,7 +31,7 @@ export class GlobalTables {
     return this.#loaded.size === this.#parts.plan.globalStores.length;
   }
 
-  /** Why a table cannot be read, if a task has met such an error. */
+  /** The first error that occurred while reading a global store, if there was one. */
   get failure(): Error | undefined {
     for (const { failure } of this.#loaded.values()) if (failure !== undefined) return failure;
     return undefined;
@@ -42,7 +42,7 @@ export class GlobalTables {
     return this.#loaded.get(name)?.stores.get(name);
   }
 
-  /** Errors: `KafkaError` if a topic is missing. All other errors are left to the loads. */
+  /** Checks that the topics of the global tables exist. Other errors are ignored here, because loading the tables handles them. Errors: `KafkaError` if a topic is missing. */
   async checkTopics(): Promise<void> {
     const check = (plan: StorePlan) =>
       this.#partitionCountOf(plan).catch((error: KafkaError) => {

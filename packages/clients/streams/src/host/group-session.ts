@@ -1,4 +1,4 @@
-/** The host of a `StreamsMember`: sends its requests, whatever the tasks are doing. It also reads and commits the offsets of the group. */
+/** Does the network I/O for a `StreamsMember`, independently of record processing. It also fetches and commits the group's offsets. */
 import { ExponentialBackoff, ZERO_UUID } from '@skarab/base';
 import type { GroupMetadata, OffsetToCommit, TopicPartition } from '@skarab/client';
 import { type ClientContext, type CommittedPosition, ConsumeLoop, GroupOffsets } from '@skarab/client/parts';
@@ -9,10 +9,10 @@ import type { StreamsTelemetry } from './streams-telemetry.ts';
 
 interface SessionParts {
   readonly context: ClientContext;
-  /** The limit for the first response, and for each lookup and commit of offsets. */
+  /** The timeout for the coordinator's first response, and for each offset fetch and commit. */
   readonly timeoutMs: number;
   readonly telemetry: StreamsTelemetry;
-  /** Called when the member's target or state may have changed. */
+  /** Called when the member's assignment or state may have changed. */
   readonly onChanged: () => void;
   readonly fail: (error: unknown) => void;
 }
@@ -63,7 +63,7 @@ export class GroupSession {
     this.#loop.schedule();
   }
 
-  /** Returns the committed offsets by `nameOf`, once no transaction with such offsets is open. Errors: `ClientError`; the reason of the signal. */
+  /** Fetches the committed offsets, keyed by `nameOf(partition)`. It waits until no open transaction has pending offsets for these partitions. Errors: `ClientError`; the reason of the signal. */
   committed(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<Map<string, CommittedPosition>> {
     return this.#offsets.fetch(partitions, { timeoutMs: this.#parts.timeoutMs, signal });
   }

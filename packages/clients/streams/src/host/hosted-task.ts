@@ -1,4 +1,16 @@
-/** A task that the group has given to this member, in either role. A task that changes its role is closed and opened again, and so forgets its caches. */
+/**
+ * The life cycle of an active or standby task on this member, including the restoration of its state.
+ *
+ * A task's stores must match its committed input offsets exactly. Otherwise records are counted twice or lost. The danger is a previous owner whose commit is still in progress. For example:
+ *
+ * 1. Member A processes input offsets 100 to 149, and writes changelog offsets 40 to 59. It starts to commit.
+ * 2. The task moves to member B. If B read the changelog end first, it could get 40.
+ * 3. A's commit completes. B then reads the committed input offset 150, and runs without the state of 50 records.
+ *
+ * So B fetches the committed offsets first. That request waits until A's transaction has committed or aborted. Only then does B read the changelog's high watermark and restore up to it. It gets either input offset 150 with the changelog records 40 to 59, or input offset 100 without them.
+ *
+ * A task that changes between active and standby is closed and reopened, which drops its caches.
+ */
 import { sleep } from '@skarab/base';
 import { nameOf } from '@skarab/client/parts';
 import { type AssignedTask, taskName } from '../core/runtime/assignment.ts';
@@ -11,21 +23,21 @@ import type { TaskPhase } from './streams-events.ts';
 import { type RunParts, TaskRun, type TaskStart } from './task-run.ts';
 import type { StoreState, TaskState } from './task-state.ts';
 
-/** How often a standby looks how far it may read a source topic that serves as a changelog. */
+/** How often a standby checks the committed offset of a source topic that serves as a changelog. It may restore only up to that offset. */
 const SOURCE_CHECK_MS = 2000;
 
 export class HostedTask {
   readonly id: AssignedTask;
   readonly name: string;
   phase: TaskPhase = 'closed';
-  /** Undefined without stores, and until it is open. */
+  /** The task's local state. It is undefined until the database is open, and for a task without stores. */
   state: TaskState | undefined;
   /** Set while an active task is running. */
   run: TaskRun | undefined;
   readonly #parts: MemberParts;
   readonly #subtopology: Subtopology;
   #restoring: AbortController | undefined;
-  /** Set from the end of the restore until the task runs. */
+  /** The result of the restoration. It is set only between the end of the restoration and `begin`. */
   #start: TaskStart | undefined;
 
   constructor(parts: MemberParts, id: AssignedTask) {
@@ -39,7 +51,7 @@ export class HostedTask {
     return this.#start !== undefined;
   }
 
-  /** Begins to restore the task, unless it is doing that or running. The last transaction of this member must have ended. */
+  /** Starts restoring the task, unless it is already restoring or running. This member's previous transaction must have ended. */
   restore(): void {
     if (this.#restoring !== undefined) return;
     const isActive = this.id.role === 'active';
@@ -56,7 +68,7 @@ export class HostedTask {
     void attemptWithState(this.#parts, work, this.#restoring.signal);
   }
 
-  /** Runs a task that is restored. */
+  /** Starts processing after the restoration has finished. */
   begin(parts: RunParts): void {
     const start = this.#start!;
     this.#start = undefined;
@@ -85,7 +97,7 @@ export class HostedTask {
     this.#enter('closed');
   }
 
-  /** The offsets come first. They wait for the former owner's commit, so the ends of the changelogs include all that belongs to them. */
+  /** Restores an active task. The committed offsets must be fetched before the changelog end offsets; the top of this file explains why. */
   async #prepare(state: TaskState | undefined, signal: AbortSignal): Promise<void> {
     const { restorer, inputs, config, wake } = this.#parts;
     const { sourceTopics, repartitionSources } = this.#subtopology;
@@ -138,7 +150,7 @@ export class HostedTask {
     });
   }
 
-  /** The count that this member remembers may be from before the topic has grown. */
+  /** Returns a topic's partition count. It refreshes the metadata if the task's partition seems to be missing, because partitions may have been added. */
   async #partitionCountOf(topic: string): Promise<number> {
     const { cluster } = this.#parts.inputs.reader.context;
     cluster.useTopic(topic);

@@ -3,7 +3,7 @@ import { ClientError, type Cluster, type ConsumerOptions, type TopicPartition } 
 import { type AssignedPartition, nameOf, PartitionReader } from '@skarab/client/parts';
 import type { StreamsSettings } from './streams-settings.ts';
 
-/** A partition of an input, with the offsets that it has now. */
+/** An input partition with the offset at which the task starts, and its current end offset. */
 export interface InputStart extends TopicPartition {
   readonly offset: number;
   readonly endOffset: number;
@@ -18,17 +18,17 @@ export interface WantedInput extends TopicPartition {
 
 interface InputEvents {
   readonly wake: () => void;
-  /** Called if a position must be found again. */
+  /** Called when a fetch position has become invalid, so the tasks must abort and look up their start offsets again. */
   readonly interrupt: (cause: Error) => void;
   readonly fail: (error: Error) => void;
 }
 
-/** How much older than the longest fetch the last response may be, before the lag counts as unknown. */
+/** An input's lag counts as unknown if the last fetch response is older than `fetchMaxWaitMs` plus this margin. */
 const MAX_SILENCE_MS = 1000;
 
 export class InputReader {
   readonly reader: PartitionReader;
-  /** The partitions whose committed offset belongs to a deleted topic, or to records that the log has lost. */
+  /** The offsets at which to restart partitions whose topic was recreated or whose log was truncated. They override a higher committed offset. */
   readonly #restarts = new Map<string, number>();
 
   constructor(cluster: Cluster, options: ConsumerOptions<never, never>, { wake, interrupt, fail }: InputEvents) {
@@ -49,7 +49,7 @@ export class InputReader {
     });
   }
 
-  /** Errors: `ClientError`, with the code NO_OFFSET if an input has no valid offset and must not be reset; the reason of the signal. */
+  /** Finds the start offset of each input: the committed offset if it is valid, and otherwise the one that the reset policy selects. Errors: `ClientError`, with the code NO_OFFSET if a reset is needed and the policy is `none`; the reason of the signal. */
   async find(inputs: readonly WantedInput[], signal: AbortSignal): Promise<InputStart[]> {
     const [firsts, stables, ends] = await Promise.all([
       this.reader.offsetsAt('earliest', inputs, { signal }),
@@ -78,7 +78,7 @@ export class InputReader {
     });
   }
 
-  /** A fetch session reports the end of a partition only when it changes, so the first one comes from `find`. */
+  /** Starts fetching an input. The initial end offset comes from `find`, because an incremental fetch session reports it only when it changes. */
   start(input: InputStart): AssignedPartition {
     const assigned = this.reader.seek(input, input.offset);
     this.#restarts.delete(nameOf(input));
@@ -87,7 +87,7 @@ export class InputReader {
     return assigned;
   }
 
-  /** Returns how many offsets the task has yet to get, or undefined if the broker is silent and so may have more. */
+  /** Returns the number of offsets that the task has not received yet. Returns undefined instead of 0 if the broker has not responded recently, because it may have new records. */
   lagOf(assigned: AssignedPartition, monotonicMs: number): number | undefined {
     const lag = Math.max(assigned.endOffset, assigned.fetchPosition.offset) - assigned.position!.offset;
     const isFresh = monotonicMs - assigned.respondedAtMs < this.reader.settings.fetchMaxWaitMs + MAX_SILENCE_MS;

@@ -1,4 +1,4 @@
-/** What the tasks of a member share. */
+/** The components and callbacks that all tasks of a member share. */
 import type { ClientContext } from '@skarab/client/parts';
 import type { Plan } from '../core/topology/plan.ts';
 import type { GroupSession } from './group-session.ts';
@@ -17,9 +17,9 @@ export interface MemberParts {
   readonly restorer: Restorer;
   readonly inputs: InputReader;
   readonly group: GroupSession;
-  /** Has the loop look for work. */
+  /** Wakes the task loop to check for work. */
   readonly wake: () => void;
-  /** Has the loop discard the work since the last commit, and do it again. */
+  /** Makes the task loop abort the work since the last commit, and process those records again. */
   readonly interrupt: (cause: Error) => void;
   /** Ends the application with this error. */
   readonly fail: (error: unknown) => void;

@@ -1,4 +1,4 @@
-/** Finds the task of a key, and reads its committed state. */
+/** Runs an interactive query: finds the task that owns a key, and reads its committed state. */
 import { KafkaError, StateError, sleep, TimeSlice } from '@skarab/base';
 import { partitionForKey } from '@skarab/records';
 import { keyOf } from '../core/runtime/assignment.ts';
@@ -23,11 +23,11 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 const POLL_MS = 20;
 const GLOBAL = -1;
 
-/** Has the methods of all kinds of queries. The types of `Streams.query` show those that suit the store. */
+/** Implements the query methods for all kinds of stores. The overloads of `Streams.query` expose only those that fit the store. */
 export class MemberQuery {
   readonly #member: Member;
   readonly #plan: StorePlan;
-  /** Undefined for a global table. */
+  /** The subtopology that owns the store, or undefined for a global table. */
   readonly #subtopology: Subtopology | undefined;
   readonly #options: QueryOptions;
 
@@ -158,7 +158,7 @@ export class MemberQuery {
     return isReadable ? task?.state?.stores.get(name)?.bytes : undefined;
   }
 
-  /** A scan may outlast its task, so each read looks for the store again. */
+  /** Returns a reader of a partition's committed state. Each read looks the store up again, because the task may move during a long scan. */
   #readerOf(partition: number): Reader {
     const current = (): CachedStore => {
       const store = this.#member.isClosing ? undefined : this.#storeOf(partition);

@@ -1,4 +1,4 @@
-/** One process of an application: builds its parts, starts them, and ends them in order. */
+/** One instance of a streams application. It creates and starts the components, and shuts them down in the right order. */
 import { join } from 'node:path';
 import { KafkaError, StorageError, withDeadline } from '@skarab/base';
 import type { ClientMetric, Cluster, ConsumerOptions, ProducerOptions } from '@skarab/client';
@@ -25,9 +25,9 @@ import { addressOf } from './streams-settings.ts';
 import { StreamsTelemetry } from './streams-telemetry.ts';
 import { TaskLoop } from './task-loop.ts';
 
-/** A third of the client's default: the restorer has as much again, and tasks need no more to stay busy. */
+/** About a third of the consumer's default. The restore consumer buffers the same amount again, and this is enough to keep the tasks busy. */
 const FETCH_MAX_BYTES = 16 * 1024 * 1024;
-/** A task that has just started waits this long at most for the fetch that is parked without it. */
+/** Kept short, because a newly started task gets no records until the fetch request already in flight returns. */
 const FETCH_MAX_WAIT_MS = 200;
 export const CLOSE_TIMEOUT_MS = 30_000;
 
@@ -36,16 +36,16 @@ export class Member {
   readonly loop: TaskLoop;
   readonly globals: GlobalTables;
   readonly querySerdes: QuerySerdes;
-  /** Resolves once the group has accepted the member, and it can write. */
+  /** Resolves once the member has joined the group and its producer is ready. */
   readonly joined: Promise<void>;
-  /** Resolves once all is closed. Errors: the one that has ended the member. */
+  /** Resolves when the member has shut down. Errors: rejects with the fatal error, if there was one. */
   readonly ended: Promise<void>;
   isClosing = false;
   readonly #cluster: Cluster;
   readonly #purger: Purger;
   readonly #joining = Promise.withResolvers<void>();
   readonly #ending = new AbortController();
-  /** The first error that came after the loop had ended. */
+  /** The first error that occurred during shutdown, after the task loop had stopped. */
   #lateFailure: { readonly error: unknown } | undefined;
 
   /** Errors: `ConfigError`; `StorageError` if the state directory cannot be used. */
@@ -86,7 +86,7 @@ export class Member {
     return [...context.metrics.read(), ...inputs.reader.context.metrics.read(), ...(this.loop.writer?.metrics ?? [])];
   }
 
-  /** Has the loop commit and end. If that takes longer than `timeoutMs`, the work since the last commit is left to the next owner. */
+  /** Tells the task loop to commit and stop. If that takes longer than `timeoutMs`, the uncommitted work is aborted, and the tasks' next owners repeat it. */
   close(timeoutMs: number): void {
     const giveUp = (): void => this.#fail(new KafkaError('TIMEOUT', `cannot commit and close within ${timeoutMs} ms`));
     const timer = this.parts.context.clock.after(timeoutMs, giveUp);
@@ -161,7 +161,7 @@ export class Member {
     if (this.#lateFailure !== undefined) throw this.#lateFailure.error;
   }
 
-  /** The others get the tasks first, and need not wait until this member has written its state. */
+  /** Shuts the components down. The member leaves the group without waiting for its state to be written, so other members get its tasks sooner. */
   async #end(isClean: boolean): Promise<void> {
     const { context, group, inputs, restorer, keeper } = this.parts;
     this.isClosing = true;
@@ -187,7 +187,7 @@ export class Member {
   }
 }
 
-/** An application without stores uses its directory only to get its tasks back at once after a crash, and also runs where it has none. */
+/** Opens the configured storage engine. A stateless application falls back to memory if the state directory is unusable, because it needs the directory only to get its tasks back quickly after a crash. */
 function openEngine(plan: Plan, config: StreamsConfig, context: ClientContext): Engine {
   const { engine, applicationId, stateDirectory } = config;
   try {

@@ -1,4 +1,4 @@
-/** Deletes the records of repartition topics that have been processed and committed. Their retention is endless, because timestamps may be of any age. */
+/** Deletes records from repartition topics once they are processed and committed. These topics cannot use time-based retention, because their records may have arbitrarily old timestamps. */
 import type { Clock, Timer } from '@skarab/base';
 import { type Admin, type Cluster, createAdmin, type OffsetToCommit } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
@@ -30,14 +30,14 @@ export class Purger {
       this.#timer ??= this.#clock.after(this.#parts.config.purgeIntervalMs, () => void this.#purge());
   }
 
-  /** Purges for the last time, if `isClean`. Never rejects. */
+  /** Stops purging. After a clean shutdown, it first purges once more. Never rejects. */
   async close(isClean: boolean): Promise<void> {
     this.#timer?.cancel();
     if (isClean) await this.#purge();
     await this.#admin?.close();
   }
 
-  /** A later purge makes up for one that has failed. */
+  /** Deletes the records below the committed offsets. A failure is only reported, because a later purge also covers these records. */
   #purge(): Promise<void> {
     this.#timer = undefined;
     this.#purged = this.#purged.then(async () => {

@@ -1,10 +1,10 @@
 import type { Clock } from '@skarab/base';
 import type { StorePlan } from '../core/topology/plan.ts';
 
-/** A standby gets values that other members have written, perhaps with a newer schema. */
+/** How often the schemas are reloaded. A standby holds values written by other members, which may use a newer schema. */
 const REFRESH_MS = 5000;
 
-/** Prepares the serdes of stores for queries. Only the first query of a store waits for that, so later ones need no schema registry. */
+/** Loads the schemas that interactive queries need. Only the first query of a store waits for that, so later queries work while the schema registry is unavailable. */
 export class QuerySerdes {
   readonly #clock: Clock;
   readonly #known = new Map<StorePlan, { readonly ready: Promise<void>; refreshAtMs: number }>();
@@ -13,7 +13,7 @@ export class QuerySerdes {
     this.#clock = clock;
   }
 
-  /** Errors: those of the serdes, until they have been prepared once. */
+  /** Resolves when the store's serdes are ready. Errors: those of the serdes, until the first load has succeeded. */
   prepare(plan: StorePlan): Promise<void> {
     const nowMs = this.#clock.monotonicMs();
     let known = this.#known.get(plan);

@@ -1,4 +1,4 @@
-/** Interactive queries as applications see them. */
+/** The public types of interactive queries. */
 import { KafkaError } from '@skarab/base';
 import type { KeyRange, Timestamped, WindowEntry } from '../core/state/store-types.ts';
 import type { MemberAddress } from './streams-settings.ts';
@@ -11,7 +11,7 @@ export interface QueryOptions {
   readonly timeoutMs?: number | undefined;
 }
 
-/** Which members have a key. Addresses are known only of members with an `applicationServer`, and may be a heartbeat old. */
+/** The members that host a key's partition. Only members with an `applicationServer` have an address, and addresses may be one heartbeat out of date. */
 export interface KeyOwner {
   /** The partition of the key, which is also that of its task. It is -1 for a global table. */
   readonly partition: number;
@@ -23,11 +23,11 @@ export interface KeyOwner {
   readonly standbys: readonly MemberAddress[];
 }
 
-/** Another member has the key. Send the query to `owner.active`. The code is NOT_OWNER. */
+/** The queried key belongs to another member. Send the query to `owner.active`. The code is NOT_OWNER. */
 export class NotOwnerError extends KafkaError {
-  /** The same for all errors of this class. */
+  /** Always `NotOwnerError`. */
   override readonly name = 'NotOwnerError';
-  /** Where the key is. */
+  /** The members that host the key. */
   readonly owner: KeyOwner;
 
   /** @internal */
@@ -47,9 +47,9 @@ export class NotOwnerError extends KafkaError {
  * retriable; `StateError` once the application is closed.
  */
 export interface StoreQuery<Key> {
-  /** Returns which members have a key. It assumes the default partitioner. */
+  /** Returns the members that host a key. It assumes the default partitioner. */
   ownerOf(key: Key): Promise<KeyOwner>;
-  /** Returns which members have each partition, so that you can ask all of them for their `entries`. */
+  /** Returns the members that host each partition, so that you can ask all of them for their `entries`. */
   owners(): Promise<KeyOwner[]>;
 }
 

@@ -1,7 +1,7 @@
 /**
- * Writes the records of all tasks, and commits them with their offsets. It lives until the first failure.
+ * Produces the records of all tasks, and commits them together with the input offsets. After any failure, it is replaced by a new collector.
  *
- * Its successor has the same transactional ID, so opening that ends the last transaction, also one whose outcome was unknown.
+ * The new collector uses the same transactional ID, so initializing it completes or aborts the previous transaction, even if that transaction's outcome was unknown.
  */
 import { KafkaError } from '@skarab/base';
 import {
@@ -18,7 +18,7 @@ import type { OutputRecord } from '../core/task/task-ports.ts';
 import type { GroupSession } from './group-session.ts';
 import { isGuilty, type RefusedRecords } from './refused-records.ts';
 
-/** Learns how far one partition has been written. */
+/** Tracks how far a changelog partition has been written. */
 export interface WrittenOffset {
   /** The offset after the last record that was acknowledged. */
   nextOffset: number;
@@ -26,7 +26,7 @@ export interface WrittenOffset {
 
 interface WriterParts {
   readonly cluster: Cluster;
-  /** With a `transactionalId` for exactly-once. */
+  /** The producer's options. They include a `transactionalId` if the guarantee is exactly-once. */
   readonly options: ProducerOptions;
   readonly group: GroupSession;
   readonly refused: RefusedRecords;
@@ -57,9 +57,9 @@ class Delivery implements RecordDelivery {
 }
 
 export class RecordWriter {
-  /** Why a record was not written. Nothing is committed after that. */
+  /** The first produce error. Once it is set, this collector commits nothing. */
   failure: Error | undefined;
-  /** Whether the tasks should wait for `drained`. */
+  /** Whether the producer's buffer is full. The tasks should then wait for `drained`. */
   isFull = false;
   readonly #parts: WriterParts;
   readonly #producer: Producer;
@@ -78,12 +78,12 @@ export class RecordWriter {
     return this.#producer.metrics();
   }
 
-  /** Begins a transaction, if there are to be any. Errors: `ClientError`. */
+  /** Begins a transaction. With at-least-once, it does nothing. Errors: `ClientError`. */
   async begin(): Promise<void> {
     if (this.#parts.options.transactionalId !== undefined) this.#transaction = await this.#producer.beginTransaction();
   }
 
-  /** Returns an error if this record cannot be written, but others can. Any other error becomes the `failure`. */
+  /** Produces a record. Returns an error if only this record is invalid. Any other error is stored in `failure`. */
   send(record: OutputRecord, written: WrittenOffset | undefined): Error | undefined {
     const { refused } = this.#parts;
     const { topic, partition, partitionKey, key, value, headers, timestamp } = record;
@@ -103,7 +103,7 @@ export class RecordWriter {
     return undefined;
   }
 
-  /** `record` is undefined unless it was watched. */
+  /** Handles a produce error. `record` is known only while `RejectedRecords` is tracking individual records. */
   onFailed(error: KafkaError, record: OutputRecord | undefined): void {
     if (record !== undefined && isGuilty(error, this.failure === undefined)) this.#parts.refused.add(record, error);
     this.failure ??= error;

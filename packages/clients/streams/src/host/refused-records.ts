@@ -1,27 +1,30 @@
 /**
- * Brings a record that a broker has refused to the error handler, with the input that caused it.
+ * Routes a record that the broker rejected to the error handler, together with the input record that caused it.
  *
- * The refusal comes long after the task has sent the record, and spoils the transaction. So the work is done again, and from then on the outcome of each
- * record is watched. When the refusal recurs, its record is known. In the third attempt, that record is refused at once, inside the task.
+ * The rejection arrives long after the task sent the record, and it aborts the transaction. Tracking every record all the time would be slow, so this takes three attempts:
+ *
+ * 1. The first attempt fails without knowing the record. Per-record tracking is switched on.
+ * 2. The second attempt fails again, and remembers the fingerprint of the rejected record.
+ * 3. The third attempt recognizes the record when the task sends it, and fails it synchronously.
  */
 import { Buffer } from 'node:buffer';
 import { crypto, KafkaError } from '@skarab/base';
 import { ClientError } from '@skarab/client';
 import type { OutputRecord } from '../core/task/task-ports.ts';
 
-/** A batch fails with these only after it has been split down to one record. */
+/** The producer reports these errors only after it has split the batch down to a single record. */
 const TOO_LARGE = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'];
-/** With these, the broker names the records of the batch that it means. */
+/** With these errors, the broker's response says which records of the batch are invalid. */
 const INVALID = ['INVALID_RECORD', 'INVALID_TIMESTAMP'];
 const MAX_KNOWN = 10_000;
-/** Records that differ in each attempt, as with a random ID, are never recognized. */
+/** The limit on retries that recognize no rejected record. A record that differs in each attempt, for example by a random ID, is never recognized. */
 const MAX_VAIN_ATTEMPTS = 4;
 
 export function isRefusal(error: unknown): error is KafkaError {
   return error instanceof KafkaError && (TOO_LARGE.includes(error.code) || INVALID.includes(error.code));
 }
 
-/** A refused batch fails all its records and the later ones with the same error. Only the records that the broker has named get one that wraps it. */
+/** Whether this record caused the error, as opposed to failing along with its batch. The producer gives a wrapped error only to records that the broker named as invalid. For a size error, the first record to fail is the cause. */
 export function isGuilty(error: KafkaError, isFirst: boolean): boolean {
   return INVALID.includes(error.code) ? error.cause instanceof ClientError : TOO_LARGE.includes(error.code) && isFirst;
 }
@@ -34,14 +37,14 @@ function fingerprintOf({ topic, key, value, timestamp }: OutputRecord): string {
 }
 
 export class RefusedRecords {
-  /** Whether the outcome of each record must be watched. */
+  /** Whether the collector must track the outcome of each record. It is set after the first rejection. */
   isWatching = false;
   readonly #errors = new Map<string, KafkaError>();
   readonly #topics = new Set<string>();
   readonly #unmatched = new Set<string>();
   #vainAttempts = 0;
 
-  /** Returns the error with which a broker has refused the same record. */
+  /** Returns the broker's error if an identical record was rejected in an earlier attempt. */
   errorOf(record: OutputRecord): KafkaError | undefined {
     if (!this.#topics.has(record.topic)) return undefined;
     const fingerprint = fingerprintOf(record);
@@ -60,7 +63,7 @@ export class RefusedRecords {
     this.#unmatched.delete(oldest!);
   }
 
-  /** Call this after a refusal. Returns whether another attempt may get further. */
+  /** Call this after a rejection. It enables per-record tracking, and returns false once too many retries have made no progress. */
   mayRetry(): boolean {
     this.isWatching = true;
     return ++this.#vainAttempts < MAX_VAIN_ATTEMPTS;

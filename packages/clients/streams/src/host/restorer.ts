@@ -1,7 +1,19 @@
 /**
- * Reads changelogs into stores: for tasks that are about to run, for standbys, and for global tables.
+ * Restores state stores from their changelogs, for active tasks, standby tasks and global tables.
  *
- * It has its own connections and works in short slices, so that running tasks and restores never wait for each other.
+ * Each local store has a checkpoint: the changelog's topic ID and the offset that the store has reached. Restoration reads from there to the end. Choosing that end is the hard part. Suppose that the checkpoint is 100, and the changelog has:
+ *
+ * ```text
+ * offsets 100-119   committed
+ * offsets 120-129   an open transaction of a crashed owner    last stable offset: 120
+ * offsets 130-149   committed by a later owner                high watermark:     150
+ * ```
+ *
+ * A `read_committed` consumer sees the end at 120. A task that started there would miss 20 committed changes. So an active task restores to the high watermark, 150, and waits until the open transaction is aborted.
+ *
+ * If the topic ID has changed, or the checkpoint is outside the log, the local state does not belong to this changelog. It is then deleted and restored from the beginning.
+ *
+ * The reader has its own connections and works in short time slices, so restoration and running tasks do not block each other.
  */
 import { TimeSlice } from '@skarab/base';
 import type { Cluster, ConsumerOptions } from '@skarab/client';
@@ -25,8 +37,12 @@ export interface Changelog {
 }
 
 /**
- * Where a restore ends. A task needs the `high-watermark`: the last stable offset may be held back by the open transaction of its former owner, with
- * committed records behind it. `stable` suits global tables, and a number a source topic that serves as a changelog.
+ * How far to restore.
+ *
+ * - `high-watermark`: for active tasks, because committed records may follow the last stable offset.
+ * - `stable`: to the last stable offset, for the initial load of a global table.
+ * - `never`: keeps following the changelog, for standby tasks and global tables.
+ * - An offset: for a source topic that serves as a changelog.
  */
 export type RestoreEnd = 'high-watermark' | 'stable' | 'never' | number;
 
@@ -37,7 +53,7 @@ interface Restore extends Changelog {
   readonly apply: (record: InputRecord) => void;
   readonly end: (error?: unknown) => void;
   reportedAtMs: number;
-  /** Whether records that were taken wait for their schemas. */
+  /** Whether fetched records are waiting for their schemas to load. */
   isWaiting?: boolean;
 }
 
@@ -74,7 +90,7 @@ export class Restorer {
     });
   }
 
-  /** The restores that have not ended. For a changelog that is followed, `endOffset` is its current end. */
+  /** The progress of all running restorations. For a standby or a global table, `endOffset` is the changelog's current end. */
   get progress(): RestoreProgress[] {
     return [...this.#restores].map(([assigned, restore]) => progressOf(assigned, restore));
   }
@@ -86,7 +102,7 @@ export class Restorer {
     return cluster.metadata.partitionCountOf(topic);
   }
 
-  /** Resolves once the store has its changelog up to `end`. Errors: `DamagedState`; `ClientError`; the reason of the signal. */
+  /** Restores a store from its checkpoint up to `end`. Errors: `CorruptedStateError`; `ClientError`; the reason of the signal. */
   async restore(changelog: Changelog, end: RestoreEnd, signal: AbortSignal): Promise<void> {
     const reader = this.#reader;
     const place = { topic: changelog.store.plan.changelog!, partition: changelog.partition };
@@ -111,7 +127,7 @@ export class Restorer {
     else if (checkpoint.offset < endOffset) await this.#read(changelog, checkpoint, endOffset, signal);
   }
 
-  /** Call this when the cache may have room again. */
+  /** Resumes restoration. Call it when the state cache may have free space again. */
   wake(): void {
     if (this.#restores.size > 0) this.#reader.schedule();
   }
@@ -154,7 +170,7 @@ export class Restorer {
     return promise;
   }
 
-  /** A restore that has worked goes to the end of the line. */
+  /** Applies fetched records for one time slice. Restorations take turns: each one that makes progress moves to the end of the map. */
   #step(): void {
     const slice = new TimeSlice(this.#reader.context.clock);
     for (const [assigned, restore] of this.#restores) {
@@ -191,7 +207,7 @@ export class Restorer {
         .catch(restore.end);
   }
 
-  /** The position also passes markers and aborted records, so a restore ends even if no record is at its end. */
+  /** Applies records and advances the checkpoint to `position`. The fetch position also moves past transaction markers and aborted records, so restoration finishes even if the log ends with those. */
   #apply(assigned: AssignedPartition, restore: Restore, records: readonly InputRecord[], position: number): void {
     const { state, checkpoint, endOffset, apply } = restore;
     try {
@@ -219,7 +235,7 @@ export class Restorer {
   }
 }
 
-/** Others write the topic of a global table, with schemas that may be new at any time. A task that looks a value up cannot wait for them. */
+/** Starts loading the schemas for records of a source topic, where other producers may introduce a new schema at any time. They must be loaded before the records reach the store, because lookups are synchronous. */
 function loadSchemas(
   { key, value, serdeTopic: topic, changelogConfigs }: StorePlan,
   records: readonly InputRecord[],

@@ -3,11 +3,11 @@ import type { Cluster } from '@skarab/client';
 import type { Plan } from '../core/topology/plan.ts';
 import type { StreamsConfig } from './streams-options.ts';
 
-/** Brokers that create topics on request need a moment for it. */
+/** How long to wait for an output topic's metadata. This gives brokers time to auto-create the topic. */
 const TIMEOUT_MS = 3000;
 
 /**
- * Checks that the outputs exist, or that brokers create them, because a producer would only say so after a minute. An outage is left to the heartbeats.
+ * Checks at startup that the output topics exist or get auto-created, because the producer would take a minute to report a missing topic. Connection errors are ignored here; the heartbeats report them.
  * Errors: `KafkaError` with the code MISSING_SINK_TOPICS or TOPIC_AUTHORIZATION_FAILED.
  */
 export async function checkSinks(

@@ -1,4 +1,4 @@
-/** Repeats the work that brings a state up to date, until it succeeds: after an outage, and with an empty state if it was damaged. */
+/** Retries a restoration until it succeeds. After a retriable error it continues with the same local state, and after corruption it starts from an empty one. */
 import { setMaxListeners } from 'node:events';
 import { backoffMs, KafkaError, sleep } from '@skarab/base';
 import type { StorePlan } from '../core/topology/plan.ts';
@@ -9,13 +9,13 @@ import type { TaskState } from './task-state.ts';
 export interface StateWork {
   readonly name: string;
   readonly plans: readonly StorePlan[];
-  /** `state` is undefined without stores. `signal` also aborts when the attempt has failed, so that its other restores end. */
+  /** Runs one attempt. `state` is undefined for a task without stores. `signal` also aborts if the attempt fails, which cancels the restoration of the other stores. */
   readonly attempt: (state: TaskState | undefined, signal: AbortSignal) => Promise<void>;
   /** Called before a damaged state is closed. */
   readonly onDamaged?: (error: DamagedState) => void;
 }
 
-/** Resolves when an attempt has succeeded, or `signal` has aborted. An error that no retry can mend ends the application. */
+/** Resolves when an attempt has succeeded, or when `signal` aborts. A non-retriable error stops the application. */
 export async function attemptWithState(parts: MemberParts, work: StateWork, signal: AbortSignal): Promise<void> {
   const { keeper, context, telemetry } = parts;
   const { name, plans } = work;

@@ -1,4 +1,4 @@
-/** Opens and closes the state of tasks, decides when its changes go to the disk, and deletes the state of tasks that stay away. */
+/** Opens and closes the local state of tasks, schedules its writes to disk, and deletes the state of tasks that are no longer assigned. */
 import { type Clock, type Random, randomUuid, type Timer } from '@skarab/base';
 import { StateCache } from '../core/runtime/state-cache.ts';
 import type { StorePlan } from '../core/topology/plan.ts';
@@ -13,7 +13,7 @@ interface KeeperParts {
   readonly clock: Clock;
   readonly random: Random;
   readonly telemetry: StreamsTelemetry;
-  /** Called after each write, because there may be room again, or the state may have failed. */
+  /** Called after each disk write, because the cache may have free space again, or the write may have failed. */
   readonly onWritten: () => void;
   readonly fail: (error: unknown) => void;
 }
@@ -25,7 +25,7 @@ export class StateKeeper {
   readonly #states = new Set<TaskState>();
   /** The databases that are being closed or removed. These promises never reject. */
   readonly #closing = new Map<string, Promise<void>>();
-  /** The databases that no task has used since the last cleanup. */
+  /** The databases that were unused at the last cleanup, and have not been opened since. */
   #unused = new Set<string>();
   #isWriting = false;
   #writeTimer: Timer | undefined;
@@ -38,7 +38,7 @@ export class StateKeeper {
     void this.#cleanUp();
   }
 
-  /** Returns the same state until `release`. A damaged database is replaced by an empty one. Errors: those of the engine. */
+  /** Opens a task's state, or returns the one that is already open. A corrupted database is replaced by an empty one. Errors: those of the engine. */
   open(name: string, plans: readonly StorePlan[]): Promise<TaskState> {
     const opened = this.#opened.get(name) ?? this.#open(name, plans, this.#closing.get(name));
     this.#opened.set(name, opened);
@@ -62,7 +62,7 @@ export class StateKeeper {
     });
   }
 
-  /** Makes the open changes of a state committed ones. Its checkpoints must have moved in the same turn. */
+  /** Marks a state's uncommitted changes as committed, and schedules a disk write. Update its checkpoints first, with no `await` in between. */
   commit(state: TaskState): void {
     state.commit(this.#parts.clock.monotonicMs());
     this.#maybeWrite();
@@ -110,7 +110,7 @@ export class StateKeeper {
     this.#closing.set(name, closing);
   }
 
-  /** One write at a time: while memory is short that of the largest changes, and otherwise that of the oldest. */
+  /** Starts the next disk write, one at a time. Under memory pressure, it picks the state with the most unwritten bytes. Otherwise it picks the one with the oldest change, once `checkpointIntervalMs` has passed. */
   #maybeWrite(): void {
     if (this.#isWriting || this.#isClosed || (this.#writeTimer !== undefined && !this.cache.needsWrite)) return;
     const { clock, config } = this.#parts;
@@ -138,7 +138,7 @@ export class StateKeeper {
     this.#parts.onWritten();
   }
 
-  /** Deletes the databases that have been unused for a whole period. */
+  /** Deletes the databases that have been unused for at least `stateCleanupDelayMs`. */
   async #cleanUp(): Promise<void> {
     const { engine, clock, config } = this.#parts;
     const names = await engine.list();

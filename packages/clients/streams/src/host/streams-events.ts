@@ -11,15 +11,15 @@ export interface RestoreProgress {
   readonly task: string;
   /** The name of the store. */
   readonly store: string;
-  /** The changelog. */
+  /** The name of the changelog topic. */
   readonly topic: string;
   /** The partition of the changelog. */
   readonly partition: number;
-  /** Where the restore began, which is the end of the local state. */
+  /** The offset at which restoration began: the checkpoint of the local state. */
   readonly startOffset: number;
   /** The next offset to read. */
   readonly offset: number;
-  /** Where the restore ends. */
+  /** The offset at which restoration ends. */
   readonly endOffset: number;
 }
 
@@ -35,6 +35,6 @@ export type StreamsEvent = { readonly message: string } & (
   | { readonly type: 'aborted'; readonly error: Error }
   /** The position of an input was no longer in its log. */
   | { readonly type: 'offset-reset'; readonly topic: string; readonly partition: number; readonly offset: number }
-  /** The member waits for its group, or tries something again. */
+  /** The member is waiting for its group, or is retrying after an error. */
   | { readonly type: 'waiting' }
 );

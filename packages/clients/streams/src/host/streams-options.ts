@@ -31,23 +31,23 @@ const CONSUMER_OPTIONS = [
 
 /** The options of `startStreams`. Only `applicationId` is required. */
 export interface StreamsOptions extends StreamsSettingOptions {
-  /** The name of the application's group, and the prefix of its internal topics. All processes with this ID share the work. */
+  /** The application's group ID, and the prefix of its internal topics. All processes with this ID share the work. */
   readonly applicationId: string;
   /** Decides about a record that could not be decoded, processed or written. Default: `skip` if there is `deadLetters`, and otherwise `fail`. */
   readonly onError?: ErrorHandler | undefined;
-  /** Called for each dropped record, change of a task, step of a restore, and aborted transaction. An error that it throws or rejects with ends the application. */
+  /** Called when a record is dropped, a task changes state, restoration makes progress, or a transaction is aborted. If it throws or rejects, the application stops. */
   readonly onEvent?: ((event: StreamsEvent) => void) | undefined;
   /** Aborting this signal closes the application. */
   readonly signal?: AbortSignal | undefined;
-  /** The settings of the client's producer that concern batches, compression and time limits. */
+  /** Producer options for batching, compression and timeouts. */
   readonly producer?: Pick<ProducerOptions, (typeof PRODUCER_OPTIONS)[number]> | undefined;
-  /** The settings of the client's consumer that concern fetching. They apply to inputs and to restores. */
+  /** Consumer options for fetching. They apply to both input topics and changelog restoration. */
   readonly consumer?: Pick<ConsumerOptions, (typeof CONSUMER_OPTIONS)[number]> | undefined;
 }
 
 export type StreamsConfig = StreamsSettings & Omit<StreamsOptions, keyof StreamsSettings>;
 
-/** Errors: `ConfigError`. */
+/** Validates the options and fills in the defaults. Errors: `ConfigError`. */
 export function streamsConfig(options: StreamsOptions): StreamsConfig {
   const own = ['applicationId', 'onError', 'onEvent', 'signal', 'producer', 'consumer'];
   checkNames([...Object.keys(streamsSettings), ...own], { ...options });

@@ -1,4 +1,4 @@
-/** The settings of a running application. Those that Java's library lacks have no name for property files. */
+/** The settings of a streams application. A setting without an equivalent in Java has an empty property name. */
 import { checkedText, choice, integer, type OptionsOf, type SettingsOf, text } from '@skarab/config/settings';
 
 const MAX_BYTES = Number.MAX_SAFE_INTEGER;
@@ -24,23 +24,23 @@ export const streamsSettings = {
   engine: choice('default.dsl.store', 'sqlite', ['sqlite', 'memory']),
   /** The directory for local state, which several applications and members may share. Default: `skarab-streams-USER` in the system's temporary directory. */
   stateDirectory: text('state.dir', undefined),
-  /** The memory for the entries of all stores, and for the changes that the disk does not have yet. */
+  /** The memory limit for cached entries of all state stores, including changes that are not on disk yet. */
   stateCacheBytes: integer('', 67_108_864, 0, MAX_BYTES),
-  /** The memory in which the tasks merge the updates of a key until the next commit. With 0, every update is sent on. */
+  /** The total size of the record caches, which keep only the latest update of each key until the next commit. With 0, every update is forwarded. */
   recordCacheBytes: integer('statestore.cache.max.bytes', 10_485_760, 0, MAX_BYTES),
-  /** How long committed changes may wait in memory. After a crash, the changes of this time are read from the changelogs. */
+  /** How long committed changes may stay in memory before they are written to disk. After a crash, the unwritten changes are restored from the changelogs. */
   checkpointIntervalMs: integer('', 10_000),
   /** How long a member keeps the state of a task that it no longer has, in case the task comes back. */
   stateCleanupDelayMs: integer('state.cleanup.delay.ms', 600_000, 1),
   /** How often processed records are deleted from the repartition topics. */
   purgeIntervalMs: integer('repartition.purge.interval.ms', 30_000),
-  /** How long a task with several inputs waits for one that has no records to fetch. With -1, it does not even wait for records that are being fetched. */
+  /** How long a task with several inputs waits for new records on an input that has no lag. With -1, it does not even wait for an input that has lag. */
   maxTaskIdleMs: integer('max.task.idle.ms', 0, -1),
-  /** How many decoded records of one input a task queues. */
+  /** The maximum number of records that a task buffers for each input partition. */
   maxQueuedRecords: integer('buffered.records.per.partition', 1000, 1),
-  /** The address at which this member serves queries, as HOST:PORT. The other members learn it, and name it in their errors. */
+  /** The address at which this member serves interactive queries, as HOST:PORT. Other members report it in `ownerOf` and `NotOwnerError`. */
   applicationServer: checkedText('application.server', 'HOST:PORT', (value) => addressOf(value) !== undefined),
-  /** The topic for records that could not be decoded, processed or written. With it, such records are skipped unless `onError` says otherwise. */
+  /** The dead letter queue (DLQ) topic for records that could not be deserialized, processed or produced. If it is set, such records are skipped unless `onError` decides otherwise. */
   deadLetters: text('errors.dead.letter.queue.topic.name', undefined),
 };
 

@@ -1,4 +1,4 @@
-/** A running application, as its user sees it. */
+/** The public handle of a running application, and `startStreams`. */
 import { ConfigError } from '@skarab/base';
 import type { ClientMetric, Cluster } from '@skarab/client';
 import type { TaskRole } from '../core/runtime/assignment.ts';
@@ -13,13 +13,13 @@ import { type StreamsOptions, streamsConfig } from './streams-options.ts';
 
 /** A task that this member has now. */
 export interface TaskStatus {
-  /** The subtopology and the partition, such as `1_0`. */
+  /** The task ID: the subtopology and the partition, such as `1_0`. */
   readonly task: string;
-  /** Whether it processes records, or only keeps a copy of the state. */
+  /** Whether the task is active and processes records, or is a standby that only keeps a copy of the state. */
   readonly role: TaskRole;
-  /** Whether it is still restoring. */
+  /** Whether the task is restoring its state or running. */
   readonly phase: TaskPhase;
-  /** How many offsets are left to fetch: of the inputs while an active task runs, and otherwise of the changelogs. */
+  /** The number of offsets left to fetch: from the input topics for a running active task, and otherwise from the changelogs. */
   readonly lag: number;
 }
 
@@ -105,7 +105,7 @@ export function startStreams(kafka: Cluster, topology: Topology, options: Stream
   return startWithEngine(kafka, topology, options, undefined);
 }
 
-/** Like `startStreams`. A simulation passes the engine, as the disk that outlives a process. */
+/** Like `startStreams`, with a given storage engine. The simulator uses it to keep state across process restarts. */
 export async function startWithEngine(
   kafka: Cluster,
   topology: Topology,

@@ -1,8 +1,15 @@
 /**
- * The one loop of a member: follows its assignment, has the tasks process records, and commits.
+ * The main loop of a member, comparable to Java's `StreamThread`. It follows the assignment, runs the tasks, and commits.
  *
- * While a commit is pending, nothing is processed. Every failure of a commit is handled in one way: the tasks forget what is not committed, a new writer
- * ends the transaction, and the tasks read from Kafka what was committed.
+ * A commit must keep four things consistent: output records, changelog records, input offsets and local stores. With exactly-once, the first three go into one Kafka transaction. Changes to the local stores stay uncommitted in memory until that transaction has committed.
+ *
+ * For example, a count is 5 at input offset 100. The task processes offsets 100 to 102, so the count is 8:
+ *
+ * 1. `prepareCommit` flushes the record cache, which produces 8 to the changelog and the output topic.
+ * 2. The transaction commits these records together with input offset 103.
+ * 3. `onCommitted` marks 8 as committed in the local store, which may now write it to disk.
+ *
+ * If step 2 times out, the member cannot know whether the transaction committed, and it does not guess. The tasks roll their stores back to 5. A new producer with the same transactional ID forces the transaction to end. The tasks then read the committed offsets and the changelogs, and continue either with 5 at offset 100, or with 8 at offset 103. Every failed commit is handled this way, and no record is processed while a commit is in flight.
  */
 import { backoffMs, KafkaError, nextTurn, sleep, TimeSlice } from '@skarab/base';
 import type { OffsetToCommit } from '@skarab/client';
@@ -23,7 +30,7 @@ interface LoopParts extends MemberParts {
   readonly newWriter: () => RecordWriter;
 }
 
-/** The errors which say that the transaction has timed out, or that the group has moved on. */
+/** The errors that mean that the transaction timed out or this member was fenced. The loop recovers from them by aborting and restoring. */
 const SUPERSEDED: ReadonlySet<string> = new Set([
   'PRODUCER_FENCED',
   'INVALID_PRODUCER_EPOCH',
@@ -41,7 +48,7 @@ const SUPERSEDED: ReadonlySet<string> = new Set([
 ]);
 
 const SLICE_MS = 5;
-/** Ends a turn also where time stands still, as in a simulation. */
+/** Bounds the work between yields to the event loop even if the clock does not advance, as in the simulator. */
 const MAX_STEPS_PER_TURN = 256;
 const ABORT_TIMEOUT_MS = 2000;
 
@@ -50,7 +57,7 @@ export class TaskLoop {
   writer: RecordWriter | undefined;
   readonly #parts: LoopParts;
   #target: readonly AssignedTask[] | undefined;
-  /** The running tasks, of which the first is the next to work. */
+  /** The running tasks in round-robin order. The first one runs next. */
   #runs: TaskRun[] = [];
   #interruption: Error | undefined;
   #fatal: { readonly error: unknown } | undefined;
@@ -66,12 +73,12 @@ export class TaskLoop {
     this.#parts = parts;
   }
 
-  /** Resolves once the loop can write. */
+  /** Resolves once the producer has been initialized for the first time. */
   get opened(): Promise<void> {
     return this.#opening.promise;
   }
 
-  /** Resolves after `stop` and a last commit, with all tasks closed. Errors: the one that has ended the application. */
+  /** Runs until `stop` is called, then commits and closes all tasks. Errors: the fatal error, if there is one. */
   async run(): Promise<void> {
     try {
       while (!this.#isStopping) await this.#round().catch((error: unknown) => this.#recover(error));
@@ -84,7 +91,7 @@ export class TaskLoop {
 
   stop(): void {
     this.#isStopping = true;
-    // A writer that is still being opened has nothing to commit.
+    // With no running task there is nothing to commit, so do not wait for a producer that is still initializing.
     if (this.#runs.length === 0) void this.writer?.close(0);
     this.wake();
   }
@@ -99,7 +106,7 @@ export class TaskLoop {
     this.wake();
   }
 
-  /** Closing the writer ends what the loop may be waiting for. */
+  /** Stops the loop with a fatal error. It also closes the producer, to interrupt a commit or flush that the loop is waiting for. */
   fail(error: unknown): void {
     this.#fatal ??= { error };
     void this.writer?.close(ABORT_TIMEOUT_MS);
@@ -125,7 +132,7 @@ export class TaskLoop {
     else await this.#idle(keeper.cache.isFull ? [] : this.#runs, commitInMs);
   }
 
-  /** The first timeout ends the start, because its cause is more likely a setting than an outage. */
+  /** Creates the producer and starts restoring the tasks. On the first attempt, even a retriable error is fatal, because misconfiguration is a more likely cause than an outage. */
   async #openWriter(): Promise<void> {
     this.writer = this.#parts.newWriter();
     await this.writer.begin().catch((cause: KafkaError) => {
@@ -182,7 +189,7 @@ export class TaskLoop {
     }
   }
 
-  /** Has the tasks work one after the other, for a slice of time. Returns whether they may have more to do. */
+  /** Runs the tasks round-robin for one time slice. Returns true if they may have more work. */
   #process(writer: RecordWriter): boolean {
     const { keeper, context, telemetry } = this.#parts;
     const slice = new TimeSlice(context.clock, SLICE_MS);
@@ -199,7 +206,7 @@ export class TaskLoop {
     return false;
   }
 
-  /** Waits until something has happened, one of `runs` has a deadline, or `limitMs` have passed. */
+  /** Waits until `wake` is called, a deadline of one of `runs` is due, or `limitMs` has passed. */
   async #idle(runs: readonly TaskRun[], limitMs: number): Promise<void> {
     const { clock } = this.#parts.context;
     const nowMs = clock.nowMs();
@@ -217,7 +224,7 @@ export class TaskLoop {
   }
 
   /**
-   * Each task that has done anything commits its offsets, because only they make the group refuse the work of a member that it has replaced.
+   * Commits all tasks that have done any work. Each one commits its offsets even if they have not changed, because only an offset commit lets the group coordinator fence a member that it has replaced.
    *
    * Walk: streams-record 7 — commits the outputs, changelogs and offsets of all tasks in one transaction, and only then the changes of their stores.
    */
@@ -247,7 +254,7 @@ export class TaskLoop {
     const endMs = context.clock.monotonicMs();
     telemetry.commits.add();
     telemetry.commitMs.observe(endMs - startMs);
-    // A slow commit is followed by at least as much time for work.
+    // After a slow commit, leave time for processing: as long as the commit took, up to one commit interval.
     this.#commitAtMs = Math.max(
       startMs + config.commitIntervalMs,
       endMs + Math.min(endMs - startMs, config.commitIntervalMs),
@@ -256,7 +263,7 @@ export class TaskLoop {
     await this.writer!.begin();
   }
 
-  /** The producer retries for minutes, also if an output was deleted. That must not look like an idle application. */
+  /** Awaits a producer operation, and reports an event if it is slow. The producer retries for minutes, for example after an output topic is deleted, and that must not look like an idle application. */
   async #awaitBrokers(pending: Promise<void>): Promise<void> {
     const { context, config, telemetry } = this.#parts;
     const delayMs = Math.ceil(config.transactionTimeoutMs / 2);
@@ -271,7 +278,7 @@ export class TaskLoop {
     }
   }
 
-  /** Discards the work since the last commit. Errors: the cause, if doing the work again cannot help. */
+  /** Aborts the work since the last commit, so that the tasks restore and repeat it. Errors: rethrows `error` if a retry cannot help. */
   async #recover(error: unknown): Promise<void> {
     const { group, context, telemetry, refused, restorer } = this.#parts;
     if (this.#fatal !== undefined) throw this.#fatal.error;
@@ -305,7 +312,7 @@ function isTransient(error: unknown): boolean {
   return error instanceof KafkaError && !isAboutMissingTarget(error) && (error.retriable || SUPERSEDED.has(error.code));
 }
 
-/** A topic or partition that stays unknown for as long as the producer waits does not exist. For a partition, that is the cause of a timeout. */
+/** Whether the error, or one of its causes, is UNKNOWN_TOPIC_OR_PARTITION. The producer has already retried that until its timeout, so the topic or partition really does not exist. */
 function isAboutMissingTarget(error: unknown): boolean {
   return (
     error instanceof KafkaError && (error.code === 'UNKNOWN_TOPIC_OR_PARTITION' || isAboutMissingTarget(error.cause))

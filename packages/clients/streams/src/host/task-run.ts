@@ -1,4 +1,4 @@
-/** An active task from the end of its restore until its work is aborted or it is closed: connects the `Task` to its inputs, stores and the writer. */
+/** Connects a restored, active `Task` to its input partitions, its stores and the producer. It lasts until the task is closed or a transaction is aborted. */
 import type { OffsetToCommit } from '@skarab/client';
 import type { AssignedPartition } from '@skarab/client/parts';
 import { taskName } from '../core/runtime/assignment.ts';
@@ -13,7 +13,7 @@ import type { RecordWriter, WrittenOffset } from './record-writer.ts';
 import { checkpointOf, type TaskState } from './task-state.ts';
 import { tracedPorts } from './traced-ports.ts';
 
-/** What a restore has found. */
+/** The result of restoring a task: its state, its committed offsets, and where each input starts. */
 export interface TaskStart {
   readonly id: TaskId;
   readonly state: TaskState | undefined;
@@ -30,7 +30,7 @@ export interface RunParts {
 
 const RECORDS_PER_TAKE = 250;
 const MAX_STEP_RECORDS = 512;
-/** A step should end soon after this time, however slow the application's functions are. */
+/** The target duration of one `step`. The number of records per step adapts to it, so slow user functions do not block the event loop. */
 const STEP_MS = 2;
 
 export class TaskRun {
@@ -38,7 +38,7 @@ export class TaskRun {
   readonly #start: TaskStart;
   readonly #task: Task;
   readonly #inputs: readonly AssignedPartition[];
-  /** By the name of the changelog. */
+  /** The acknowledged end offset of each changelog, by topic name. */
   readonly #written = new Map<string, WrittenOffset>();
   #stepRecords = 1;
 
@@ -82,12 +82,12 @@ export class TaskRun {
     return this.#task.deadlineMs;
   }
 
-  /** How many offsets of the inputs the task has yet to get. */
+  /** The number of input offsets that the task has not received yet. */
   get lag(): number {
     return this.#inputs.reduce((sum, { endOffset, position }) => sum + Math.max(0, endOffset - position!.offset), 0);
   }
 
-  /** Passes fetched records to the task, and has it process some. Returns how much it did. Errors: those of the task. */
+  /** Passes fetched records to the task and processes some of them. Returns the amount of work done. Errors: those of the task. */
   step(): number {
     const { clock } = this.#parts.context;
     const startMs = clock.monotonicMs();
@@ -100,7 +100,7 @@ export class TaskRun {
     return count;
   }
 
-  /** Returns undefined while asynchronous calls are pending. Errors: those of the task. */
+  /** Flushes the task and returns the offsets to commit. Returns undefined if it must be called again, for example while asynchronous calls are pending. Errors: those of the task. */
   prepareCommit(): OffsetToCommit[] | undefined {
     const { partition } = this.#start.id;
     const offsets = this.#guarded(() => this.#task.prepareCommit(this.#parts.context.clock.nowMs()));
@@ -129,7 +129,7 @@ export class TaskRun {
     for (const assigned of this.#inputs) this.#parts.inputs.reader.assignment.remove(assigned);
   }
 
-  /** A restore mends damaged state, and a registry may come back. Any other error would come again, even if an application's error calls itself retriable. */
+  /** Runs task code, and makes its errors fatal, even user errors that have `retriable` set. The exceptions are corrupted state, which restoration fixes, and retriable schema registry errors. */
   #guarded<Result>(work: () => Result): Result {
     try {
       return work();
@@ -156,7 +156,7 @@ export class TaskRun {
       this.#task.setPosition(topic, assigned.position!.offset, lag);
       isStarved ||= !assigned.hasRecords && lag !== 0;
     }
-    // Paused inputs don't count for `fetchMaxBytes`. Otherwise full inputs could keep the one from being fetched that their tasks wait for.
+    // While one input is waiting for records, pause those that already have some. Paused inputs do not count towards `fetchMaxBytes`, so they cannot block the fetch that the task needs.
     for (const assigned of this.#inputs) {
       const isPaused = isStarved && assigned.hasRecords;
       if (isPaused !== assigned.isPaused) inputs.reader.schedule();

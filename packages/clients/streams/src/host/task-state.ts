@@ -5,7 +5,7 @@ import type { StateCache } from '../core/runtime/state-cache.ts';
 import type { StorePlan } from '../core/topology/plan.ts';
 import { DamagedState, type Database } from '../engines/engine.ts';
 
-/** How much of one partition of its changelog a store has committed. */
+/** The offset up to which a store's committed state reflects one changelog partition. */
 export interface Checkpoint {
   readonly partition: number;
   /** Undefined until the store has been restored for the first time. */
@@ -20,7 +20,7 @@ export interface StoreState {
   readonly checkpoints: Map<number, Checkpoint>;
 }
 
-/** A store that changes its layout gets another table, and so is restored. One without a changelog starts empty, because `unique` is new each time. */
+/** Returns the database table name for a store. The name includes the layout, so a changed layout forces a restoration. For a store without a changelog it includes the random `unique`, so that store always starts empty. */
 export function tableOf({ name, layout, changelog }: StorePlan, unique: string): string {
   return `${name} ${changelog ?? unique} ${JSON.stringify(layout)}`;
 }
@@ -40,14 +40,14 @@ function parseCheckpoints(text: string): Map<number, Checkpoint> {
 export class TaskState {
   readonly name: string;
   readonly stores: Map<string, StoreState> = new Map();
-  /** Why the state cannot be used any more. An error handler may have swallowed the error itself, so nothing may be committed while this is set. */
+  /** The error that made this state unusable. Nothing may be committed while it is set, even if user code has caught the error. */
   failure: Error | undefined;
-  /** When the oldest commit happened that no write has taken yet. */
+  /** The time of the oldest commit whose changes have not been handed to a disk write. */
   changedAtMs: number | undefined;
   readonly #database: Database;
   #written: Promise<void> = Promise.resolve();
 
-  /** Errors: those of the database, which is then closed. */
+  /** Opens the stores. Errors: those of the database, which is then closed. */
   constructor(name: string, database: Database, tables: ReadonlyMap<string, StorePlan>, cache: StateCache) {
     this.name = name;
     this.#database = database;
@@ -69,7 +69,7 @@ export class TaskState {
     return size;
   }
 
-  /** Call this in the same turn in which the checkpoints have moved. */
+  /** Marks the changes of all stores as committed. Update the checkpoints first, with no `await` in between. */
   commit(nowMs: number): void {
     for (const { bytes } of this.stores.values()) bytes.commit();
     this.changedAtMs ??= nowMs;

@@ -2,10 +2,7 @@ import { Buffer } from 'node:buffer';
 import type { ConsumerRecord, HeaderValue, Tracing } from '@skarab/client';
 import type { OutputRecord, TaskPorts } from '../core/task/task-ports.ts';
 
-/**
- * Processes each record in a span of its trace, and gives the results a span of their own. A result that has waited, as in a cache or for a call, keeps the
- * headers of its input, and so stays in that trace.
- */
+/** Adds tracing to a task: a span for processing each input record, and a span for each output record. An output that is emitted later, from a cache or by `mapAsync`, stays in the trace because it keeps its input's headers. */
 export function tracedPorts(
   ports: TaskPorts,
   tracing: Tracing,

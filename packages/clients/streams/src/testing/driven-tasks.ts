@@ -27,14 +27,14 @@ interface Running {
   readonly task: Task;
 }
 
-/** All tasks of an application, with topics and stores in memory. It does for them what brokers and the runtime do. */
+/** Runs all tasks of an application for the `TestDriver`. It replaces the brokers and the runtime with in-memory topics and stores. */
 export class DrivenTasks {
   readonly plan: Plan;
   readonly events: TaskEvent[] = [];
-  /** Each topic's records of all partitions, in the order in which they were written. */
+  /** The records of each topic, across all partitions, in the order in which they were written. */
   readonly logs = new Map<string, LoggedRecord[]>();
   nowMs = 0;
-  /** Is called when something has finished that a task waited for. */
+  /** Called when an asynchronous operation that a task was waiting for has finished. */
   onWake = (): void => undefined;
   readonly #partitions: number;
   readonly #settings: TaskSettings;
@@ -50,7 +50,7 @@ export class DrivenTasks {
     this.#settings = settings;
   }
 
-  /** Closes all tasks and makes new ones, which have only the changelogs and the committed offsets. */
+  /** Closes all tasks and creates new ones, which start from only the changelogs and the committed offsets. */
   start(): void {
     this.close();
     this.#stores = new Map();
@@ -77,7 +77,7 @@ export class DrivenTasks {
     for (const { task } of this.#running.splice(0)) task.close();
   }
 
-  /** Restores the store when it is first used. A global one has no partition. */
+  /** Returns a store, restoring it from its changelog on first use. `partition` is undefined for a global store. */
   store(plan: StorePlan, partition: number | undefined): ByteStore {
     return getOrInsert(this.#stores, `${plan.name}/${partition}`, () => {
       const bytes = new MemoryStore();
@@ -93,7 +93,7 @@ export class DrivenTasks {
     });
   }
 
-  /** Records without a key and a partition go to partition 0. */
+  /** Appends a record to an in-memory topic. A record with neither a key nor a partition goes to partition 0. */
   append({ topic, partition: given, partitionKey, key, value, headers, timestamp }: OutputRecord): void {
     const hashed = partitionKey ?? key;
     const partition = given ?? (hashed === null ? 0 : partitionForKey(bytesOf(hashed), this.#partitions));
@@ -114,7 +114,7 @@ export class DrivenTasks {
     );
   }
 
-  /** Whether the topic can have records. */
+  /** Whether the topology reads or may write this topic. */
   knows(topic: string): boolean {
     const mayWrite = ({ sinkTopics, stores, nodes }: Subtopology): boolean =>
       sinkTopics.includes(topic) ||
@@ -126,7 +126,7 @@ export class DrivenTasks {
     );
   }
 
-  /** Processes and commits, one record after the other, until nothing is left. Returns false if a task must be woken first. */
+  /** Processes and commits one record at a time until none is left. Returns false if a task is waiting for an asynchronous operation. */
   run(): boolean {
     for (let due = this.#running; ; ) {
       const waiting = due.filter((running) => !this.#finish(running));

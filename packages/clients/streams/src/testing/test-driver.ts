@@ -14,7 +14,7 @@ import { DrivenTasks } from './driven-tasks.ts';
 export interface TestDriverOptions {
   /** The prefix of internal topics. Default: `test`. */
   readonly applicationId?: string | undefined;
-  /** The number of partitions of every topic, and so of tasks. With more than one, a test also shows that keys meet where they must. Default: 1. */
+  /** The partition count of every topic, and so the number of tasks per subtopology. Use more than one to test that repartitioning is correct. Default: 1. */
   readonly partitions?: number | undefined;
   /** Where the clock starts, in milliseconds since the epoch. Default: 0. */
   readonly now?: number | undefined;
@@ -22,33 +22,33 @@ export interface TestDriverOptions {
   readonly cacheBytes?: number | undefined;
   /** Decides about records that fail. Default: `skip` with `deadLetters`, and otherwise `fail`, with which `send` rejects. */
   readonly onError?: ErrorHandler | undefined;
-  /** The topic for records that were skipped. */
+  /** The dead letter queue (DLQ) topic for skipped records. */
   readonly deadLetters?: string | undefined;
 }
 
 /** A record for `send`. */
 export interface TestInput<Key, Value> {
-  /** Default: null. */
+  /** The record's key. Default: null. */
   readonly key?: Key | null | undefined;
-  /** Null is a tombstone. */
+  /** The record's value. Null is a tombstone. */
   readonly value: Value | null;
-  /** In milliseconds since the epoch. Default: the driver's clock. */
+  /** The timestamp in milliseconds since the epoch. Default: the driver's clock. */
   readonly timestamp?: number | undefined;
-  /** Default: none. */
+  /** The record's headers by name. Default: none. */
   readonly headers?: Readonly<Record<string, string | Uint8Array | null>> | undefined;
-  /** Default: the partition of the key, or 0 without one. */
+  /** The input partition. Default: the one that the key hashes to, or 0 without a key. */
   readonly partition?: number | undefined;
 }
 
 /** A record that `read` returns. */
 export interface TestOutput<Key, Value> {
-  /** Null if the record has no key. */
+  /** The deserialized key, or null if the record has none. */
   readonly key: Key | null;
-  /** Null is a tombstone. */
+  /** The deserialized value. Null is a tombstone. */
   readonly value: Value | null;
-  /** In milliseconds since the epoch. */
+  /** The timestamp in milliseconds since the epoch. */
   readonly timestamp: number;
-  /** In their order. */
+  /** The record's headers, in their original order. */
   readonly headers: readonly Header[];
   /** The partition that the record was written to. */
   readonly partition: number;
@@ -100,7 +100,7 @@ export class TestDriver {
     return this.#tasks.events;
   }
 
-  /** Writes records to an input, and resolves when all that follows from them is done. Errors: rejects with the `StreamsError` of a record that fails. */
+  /** Writes records to an input topic, and resolves when they are fully processed. Errors: rejects with the `StreamsError` of a record that fails. */
   async send<Key, Value>(
     topic: Topic<Key, Value>,
     ...records: readonly NoInfer<TestInput<Key, Value>>[]
@@ -144,7 +144,7 @@ export class TestDriver {
     });
   }
 
-  /** Moves the clock, for timers of the clock, timeouts of calls and `closeIdleAfter`. To move stream time, send a record. */
+  /** Advances the wall clock, which drives `clock` timers, `mapAsync` timeouts and `closeIdleAfter`. To advance stream time, send a record. */
   async advance(duration: Duration): Promise<void> {
     this.#checkOpen();
     this.#tasks.nowMs += durationMs(duration);
@@ -186,14 +186,14 @@ export class TestDriver {
     return { get: byKey('get'), windows: byKey('windows'), entries } as Reader;
   }
 
-  /** Does what a move to another machine does: it forgets all state, and restores it from the changelogs and the committed offsets. */
+  /** Simulates a move to another machine: discards all local state, and restores it from the changelogs and the committed offsets. */
   async restart(): Promise<void> {
     this.#checkOpen();
     this.#tasks.start();
     await this.#settle();
   }
 
-  /** Aborts pending calls. What was written can still be read. */
+  /** Closes the tasks and aborts pending `mapAsync` calls. `read` still works afterwards. */
   close(): void {
     this.#isClosed = true;
     this.#tasks.close();

@@ -1,4 +1,4 @@
-/** A record that waits in `suppress` or in a join with a grace period, in version 3 of Java's format. */
+/** A record buffered by `suppress` or by a stream-table join with a grace period. Its encoding is version 3 of Java's changelog format for such buffers. */
 import { Buffer } from 'node:buffer';
 import type { Header, RecordOrigin } from '../task/task-ports.ts';
 import { FieldReader, FieldWriter } from './fields.ts';
@@ -6,11 +6,11 @@ import { FieldReader, FieldWriter } from './fields.ts';
 export interface BufferedRecord extends RecordOrigin {
   readonly timestamp: number;
   readonly headers: readonly Header[];
-  /** The value before the key began to wait, which is the last that later steps have seen. */
+  /** The value that the key had before it was first buffered. This is the last value that downstream processors have seen. */
   readonly prior: Uint8Array | null;
   readonly old: Uint8Array | null;
   readonly value: Uint8Array | null;
-  /** The time by which the buffer is ordered. */
+  /** The timestamp that orders the buffer and decides when the record is emitted. */
   readonly bufferTime: number;
 }
 

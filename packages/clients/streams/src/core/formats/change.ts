@@ -1,4 +1,10 @@
-/** The values of the repartition topic of a regrouped table: new, 1; or old, 0; or the size of new as a varint, new, old, 2. */
+/**
+ * The serde for the repartition topic behind `Table.groupBy`. The last byte of a value says what precedes it:
+ *
+ * - 0: the old value
+ * - 1: the new value
+ * - 2: the size of the new value (varint), the new value, and the old value
+ */
 import { CorruptDataError } from '@skarab/base';
 import type { Serde } from '@skarab/client';
 import { bytesOf, FieldReader, FieldWriter } from './fields.ts';

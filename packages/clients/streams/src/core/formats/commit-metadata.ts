@@ -1,10 +1,10 @@
-/** The metadata of a committed offset: Base64 of 2, the partition's time (8) and, if there are any, named times. Java keeps names that it does not know. */
+/** The metadata that Kafka Streams commits with an offset. It is Base64 of: the version 2 (1 byte), the partition time (8 bytes) and an optional list of named timestamps. Java preserves names that it does not know. */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
 import { FieldReader, FieldWriter } from './fields.ts';
 
 export interface CommitMetadata {
-  /** -1 if unknown. */
+  /** The highest timestamp processed from this partition, or -1 if it is unknown. */
   readonly partitionTimeMs: number;
   readonly times: readonly (readonly [name: string, timeMs: number])[];
 }
@@ -18,7 +18,7 @@ export function writeCommitMetadata({ partitionTimeMs, times }: CommitMetadata):
   return writer.finish().toString('base64');
 }
 
-/** What another program has written, such as a tool that resets offsets, has no times. */
+/** Parses the metadata of a committed offset. Metadata from another program, such as an offset reset tool, yields no timestamps. */
 export function readCommitMetadata(text: string): CommitMetadata {
   const reader = new FieldReader(Buffer.from(text, 'base64'));
   try {

@@ -1,9 +1,9 @@
-/** The pieces of which keys and values are put together. Integers are big-endian. */
+/** Helpers that encode and decode the keys and values of stores and internal topics. Integers are big-endian. */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError, readInt32, readSaturatedInt64, writeInt32, writeInt64 } from '@skarab/base';
 import type { ByteKey } from '../state/byte-store.ts';
 
-/** What a serializer returns. A string stands for its UTF-8. */
+/** A serialized key or value. A string represents its UTF-8 bytes. */
 export type Field = Uint8Array | string;
 
 export const NO_BYTES: Uint8Array = new Uint8Array(0);
@@ -23,7 +23,7 @@ export function bytesOfKey(key: ByteKey): Buffer {
   return Buffer.from(key, 'latin1');
 }
 
-/** Returns what a producer can write. A key in ASCII is its own UTF-8. */
+/** Converts a store key to a form that the producer accepts. An ASCII key is returned as it is, because its UTF-8 encoding has the same bytes. */
 export function fieldOfKey(key: ByteKey): Field {
   return NOT_ASCII.test(key) ? bytesOfKey(key) : key;
 }
@@ -36,7 +36,7 @@ export function int32Key(value: number): ByteKey {
   return String.fromCharCode(value >>> 24, (value >>> 16) & 255, (value >>> 8) & 255, value & 255);
 }
 
-/** Returns eight bytes that sort as the times do. Times outside of 0 to 2^53 become the nearest within. */
+/** Encodes a timestamp as eight bytes whose byte order matches time order. The timestamp is clamped to the range from 0 to 2^53. */
 export function timeKey(timeMs: number): ByteKey {
   const time = Math.min(Math.max(timeMs, 0), Number.MAX_SAFE_INTEGER);
   const high = Math.floor(time / TWO_32);
@@ -51,14 +51,14 @@ export function timeAt(key: ByteKey, position: number): number {
   return time;
 }
 
-/** Returns the least key after all that start with `prefix`; undefined if there is none. */
+/** Returns the exclusive upper bound of a prefix scan: the smallest key after all keys with this prefix. Returns undefined if there is no such key. */
 export function keyAfterPrefix(prefix: ByteKey): ByteKey | undefined {
   let last = prefix.length - 1;
   while (last >= 0 && prefix.charCodeAt(last) === 255) last--;
   return last < 0 ? undefined : prefix.slice(0, last) + String.fromCharCode(prefix.charCodeAt(last) + 1);
 }
 
-/** Returns a value as stores keep it: its timestamp (8), then a copy of its bytes. */
+/** Encodes a value as stores keep it: an 8-byte timestamp followed by a copy of the value's bytes. */
 export function stamp(field: Field, timestamp: number): Uint8Array {
   const isText = typeof field === 'string';
   const stamped = Buffer.allocUnsafe(8 + (isText ? Buffer.byteLength(field) : field.length));
@@ -71,9 +71,9 @@ export function stamp(field: Field, timestamp: number): Uint8Array {
 export const timestampOf = (stamped: Uint8Array): number => readSaturatedInt64(stamped, 0);
 export const unstamped = (stamped: Uint8Array): Uint8Array => stamped.subarray(8);
 
-/** Collects fields, and joins them with one allocation. */
+/** Collects integers and byte arrays, and concatenates them with a single allocation. */
 export class FieldWriter {
-  /** A number is followed by its size. */
+  /** The fields so far. An integer takes two elements: its value, and then its width in bytes. */
   readonly #parts: (Uint8Array | number)[] = [];
   #size = 0;
 
@@ -89,7 +89,7 @@ export class FieldWriter {
     return this;
   }
 
-  /** Writes the size (4), which is -1 for null, and the bytes. */
+  /** Writes a 4-byte size followed by the bytes. Null is written as the size -1. */
   sized(field: Field | null): this {
     if (field === null) return this.integer(-1, 4);
     const bytes = bytesOf(field);

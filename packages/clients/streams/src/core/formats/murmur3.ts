@@ -1,10 +1,10 @@
-/** MurmurHash3 x64 128 with the seed of Kafka Streams. It computes with halves of 32 bits, because bigint is many times slower. */
+/** MurmurHash3 (x64, 128 bits) with the seed that Kafka Streams uses. It computes on pairs of 32-bit integers, because bigint is many times slower. */
 import { Buffer } from 'node:buffer';
 import { writeInt32 } from '@skarab/base';
 
 const SEED = 104729;
 
-/** An integer of 64 bits that is changed in place. */
+/** A mutable 64-bit integer. */
 class Word {
   high: number;
   low: number;
@@ -45,7 +45,7 @@ class Word {
     return this;
   }
 
-  /** `bits` is neither 0 nor 32. */
+  /** Rotates left. `bits` must not be 0 or 32. */
   rotate(bits: number): this {
     const high = bits < 32 ? this.high : this.low;
     const low = bits < 32 ? this.low : this.high;
@@ -54,7 +54,7 @@ class Word {
     return this;
   }
 
-  /** Is `x ^= x >>> 33`. */
+  /** Computes `x ^= x >>> 33`. */
   fold(): this {
     this.low ^= this.high >>> 1;
     return this;
@@ -69,7 +69,7 @@ const N2 = new Word(0, 0x38495ab5);
 const F1 = new Word(0xff51afd7, 0xed558ccd);
 const F2 = new Word(0xc4ceb9fe, 0x1a85ec53);
 
-/** Returns 16 bytes: both words, big-endian. */
+/** Returns the 128-bit hash as two big-endian 64-bit words. */
 export function murmur3(bytes: Uint8Array): Uint8Array {
   const [first, second, block] = [new Word(0, SEED), new Word(0, SEED), new Word(0, 0)];
   for (let at = 0; at < bytes.length; at += 16) {

@@ -4,20 +4,20 @@ import { CorruptDataError, type Duration, durationMs, readInt64, writeInt64 } fr
 import type { Serde, SerdeContext, Serializer } from '@skarab/client';
 import { bytesOf, type Field, FieldReader, FieldWriter } from './fields.ts';
 
-/** The key of a result of a window. Times are milliseconds since the epoch. */
+/** The key of a windowed result: the record key and its window. Times are in milliseconds since the epoch. */
 export interface Windowed<Key> {
   /** The key of the records in the window. */
   readonly key: Key;
   /** The first millisecond of the window. */
   readonly start: number;
-  /** Tumbling and hopping windows end before this millisecond. Sliding windows and sessions include it. */
+  /** The end of the window. It is exclusive for tumbling and hopping windows, and inclusive for sliding and session windows. */
   readonly end: number;
 }
 
-/** What a serde of this file says about itself. */
+/** Extra properties of the serdes in this file, which sources, sinks and queries inspect. */
 export interface SerdeTraits {
   readonly acceptsNull?: boolean;
-  /** How many bytes follow the inner key. */
+  /** The number of bytes that the window adds after the inner key: 8 for time windows, 16 for session windows. */
   readonly windowSize?: number;
 }
 
@@ -48,12 +48,12 @@ export function nullable<T>(serde: Serde<T>): Serde<T | null> {
   );
 }
 
-/** The keys of tumbling, hopping or sliding windows, as Java's `TimeWindowedSerde` writes them. The bytes lack the end, so the serde needs the `size`. */
+/** A serde for the keys of tumbling, hopping or sliding windows, compatible with Java's `TimeWindowedSerde`. Only the window start is serialized, so the serde needs `size` to compute the end. */
 export function windowed<Key>(key: Serde<Key>, size: Duration): Serde<Windowed<Key>> {
   return windowedSerde(key, durationMs(size));
 }
 
-/** The keys of sessions, as Java's `SessionWindowedSerde` writes them. */
+/** A serde for the keys of session windows, compatible with Java's `SessionWindowedSerde`. */
 export function sessionWindowed<Key>(key: Serde<Key>): Serde<Windowed<Key>> {
   return windowedSerde(key, undefined);
 }
@@ -78,7 +78,7 @@ function windowedSerde<Key>(inner: Serde<Key>, sizeMs: number | undefined): Serd
   return Object.assign(serde, { windowSize } satisfies SerdeTraits);
 }
 
-/** Returns `outer` with the preparations of `inner`, whose bytes `partsOf` finds within those of `outer`. */
+/** Makes a wrapper serde (`outer`) load the schemas that its inner serde needs, and returns it. `extractInner` finds the inner serde's bytes within the wrapper's bytes. */
 export function around<T>(
   inner: Pick<Serde<unknown>, 'prepare' | 'prepareTopic'>,
   partsOf: (bytes: Uint8Array) => readonly (Uint8Array | null)[],
@@ -91,7 +91,7 @@ export function around<T>(
     try {
       parts = partsOf(bytes);
     } catch {
-      // `deserialize` reports the damage.
+      // The bytes are malformed. `deserialize` will report that.
       return undefined;
     }
     let all: ReturnType<NonNullable<Serde<T>['prepare']>>;
@@ -104,7 +104,7 @@ export function around<T>(
   return outer;
 }
 
-/** Errors: TypeError if the serializer wants to wait, to add headers, or to write nothing. */
+/** Serializes synchronously. Errors: TypeError if the serializer is asynchronous, adds headers, or returns no bytes. */
 export function serializeNow<T>(serde: Serializer<T>, value: T, context: SerdeContext): Field {
   return checkedField(serde.serialize(value, context), context);
 }

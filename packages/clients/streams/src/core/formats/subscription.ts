@@ -1,25 +1,25 @@
-/** The messages of a join by foreign key. The first byte of each is its version, plus 0x80 if it has no hash. */
+/** The subscription and response messages of a foreign-key join. The first byte of each is its version, with the bit 0x80 set if the message has no hash. */
 import { CorruptDataError } from '@skarab/base';
 import type { Serde } from '@skarab/client';
 import { bytesOf, FieldReader, FieldWriter } from './fields.ts';
 import { around, serializeNow } from './serdes.ts';
 
-/** What the owner of the foreign key does with a subscription. */
+/** Tells the task that owns the foreign key whether to store or delete a subscription, and whether to respond. */
 export const Instruction = { delete: 0, deleteAndRespond: 1, respondAlways: 2, respondIfFound: 3 } as const;
 
 export interface Subscription {
   readonly instruction: number;
-  /** Of the left value; null if that was deleted. */
+  /** The hash of the left table's value, or null if that row was deleted. */
   readonly hash: Uint8Array | null;
   readonly primaryKey: Uint8Array;
-  /** Version 0 has none. */
+  /** The left table's partition, to which the response goes. Version 0 of the format lacks it. */
   readonly partition: number | undefined;
 }
 
 export interface Response {
   readonly hash: Uint8Array | null;
   readonly value: unknown;
-  /** Where it goes. This is not written. */
+  /** The partition to send the response to. It is not serialized. */
   readonly partition?: number | undefined;
 }
 
@@ -61,7 +61,7 @@ export function responseSerde(inner: Serde<unknown>): Serde<Response> {
   });
 }
 
-/** As in Java, a foreign value of no bytes cannot be told from null. */
+/** Splits a serialized response. As in Java, an empty value is indistinguishable from null. */
 function partsOf(bytes: Uint8Array): [hash: Uint8Array | null, value: Uint8Array | null] {
   const reader = new FieldReader(bytes);
   const first = reader.integer(1);

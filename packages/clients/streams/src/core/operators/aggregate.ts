@@ -1,4 +1,4 @@
-/** Aggregations without windows. The timestamp of a result is the greatest of its records. */
+/** Non-windowed aggregations. A result has the highest timestamp of the records that contributed to it. */
 import type { Change } from '../formats/change.ts';
 import { timestampOf } from '../formats/fields.ts';
 import type { ByteKey } from '../state/byte-store.ts';
@@ -16,20 +16,24 @@ export interface AggregateSpec {
   readonly add: Adder;
 }
 
-/** A function that changes its aggregate and forgets to return it must not delete the key. */
+/** Rejects `undefined`, so that an aggregator that mutates its aggregate and forgets to return it does not delete the key. */
 export function checkedResult(result: unknown): unknown {
   if (result === undefined)
     throw new TypeError('the function returned undefined; return the aggregate, or null to delete it');
   return result;
 }
 
-/** The changelog gets a deletion with the timestamp of its record, as in Java. */
+/** Stores and forwards a new aggregate. As in Java, a tombstone goes to the changelog with the timestamp of the input record. */
 function writeResult(writer: TableWriter, id: ByteKey, before: Uint8Array | undefined, row: Row, value: unknown): void {
   const timestamp = before === undefined ? row.timestamp : Math.max(row.timestamp, timestampOf(before));
   writer.update(id, before, rowOf(row.key, value, timestamp, row.headers), value === null ? row.timestamp : timestamp);
 }
 
-/** Walk: streams-record 3 — is one of the operators: it reads the aggregate from its bytes, and calls the user's function. */
+/**
+ * Creates the operator that aggregates a grouped stream by key.
+ *
+ * Walk: streams-record 3 — is one of the operators: it deserializes the current aggregate, and calls the user's aggregator.
+ */
 export function aggregate({ store, demand, initial, add }: AggregateSpec): Operator {
   return (step) => {
     const writer = TableWriter.of(step, store, demand);
@@ -46,7 +50,7 @@ export function aggregate({ store, demand, initial, add }: AggregateSpec): Opera
   };
 }
 
-/** Takes the changes of a regrouped table: it subtracts first, then adds, and sends one result. */
+/** Creates the operator that aggregates a grouped table. For each change, it subtracts the old value, adds the new value, and forwards one result. */
 export function aggregateChanges({ store, demand, initial, add }: AggregateSpec, subtract: Adder): Operator {
   return (step) => {
     const writer = TableWriter.of(step, store, demand);

@@ -1,4 +1,4 @@
-/** The step that calls another system: calls start in order, run side by side, and their results go on in order. */
+/** The processor behind `mapAsync`. Calls start in record order and run concurrently, and their results are forwarded in record order. */
 import { StreamsError } from '../streams-error.ts';
 import { type Origin, type Row, rowOf } from '../task/row.ts';
 import type { Operator, Step } from '../task/step.ts';
@@ -23,7 +23,7 @@ export interface CallSpec {
   readonly timeoutMs: number;
 }
 
-/** An `AbortController` is costly, so it is made only for a function that asks for the signal. */
+/** The context of one call. It creates its `AbortController` lazily, because that is expensive and most functions never read `signal`. */
 class Call implements CallContext<unknown> {
   readonly key: unknown;
   readonly timestamp: number;
@@ -69,7 +69,7 @@ class CallQueue implements Calls {
   readonly #step: Step;
   readonly #timeoutMs: number;
   readonly #slots: Slot[] = [];
-  /** How many of the slots, from the first, have been started. */
+  /** The number of calls at the front of `#slots` that have been started. */
   #started = 0;
   #running = 0;
   #hasWoken = false;
@@ -84,7 +84,7 @@ class CallQueue implements Calls {
     return this.#slots.length === 0;
   }
 
-  /** Finished calls may wait behind a slow one, up to a limit. No call waits to be started, unless one record has become several. */
+  /** Whether the task must stop taking input: either `concurrency` calls are running, or too many finished calls are queued behind a slow one. */
   get isFull(): boolean {
     const { concurrency } = this.#spec;
     return this.#running >= concurrency || this.#slots.length >= 8 * concurrency;

@@ -1,6 +1,7 @@
 /**
- * Joins two tables by a foreign key (KIP-213). A left row subscribes to its foreign key, whose owner responds with its value, now and after each change.
- * Both carry a hash of the left value, by which a response to an earlier value is recognized.
+ * The foreign-key join of two tables (KIP-213).
+ *
+ * Each row of the left table sends a subscription to the task that owns its foreign key. That task responds with the right table's value, at once and after each later change. Both messages carry a hash of the left value, so the left side can discard a response that belongs to an older value.
  */
 import { Buffer } from 'node:buffer';
 import { byteKeyOf, bytesOf, bytesOfKey, int32Key, keyAfterPrefix } from '../formats/fields.ts';
@@ -33,7 +34,7 @@ export interface ForeignKeyJoinSpec {
 
 const SUPERSEDED = 'the table has a later version of its key';
 
-/** Sends the subscriptions of an update of the left table, by their foreign keys. */
+/** Turns each update of the left table into subscription messages, keyed by foreign key. */
 export function subscribe(spec: ForeignKeyJoinSpec, isVersioned: boolean): Operator {
   return (step) => {
     const { task } = step;
@@ -62,7 +63,7 @@ export function subscribe(spec: ForeignKeyJoinSpec, isVersioned: boolean): Opera
   };
 }
 
-/** The key in the store is the size of the foreign key (4), the foreign key and the primary key. */
+/** Returns the common prefix of all subscriptions to a foreign key. A store key is: size of the foreign key (4 bytes), foreign key, primary key. */
 const prefixOf = (foreignKey: ByteKey): ByteKey => int32Key(foreignKey.length) + foreignKey;
 
 export function receiveSubscription(spec: ForeignKeyJoinSpec): Operator {
@@ -83,7 +84,7 @@ export function receiveSubscription(spec: ForeignKeyJoinSpec): Operator {
   };
 }
 
-/** The key of a response is the bytes of the primary key. */
+/** Looks up the right table's value for a subscription, and forwards a response that is keyed by the serialized primary key. */
 export function respondToSubscription(spec: ForeignKeyJoinSpec): Operator {
   return (step) => {
     const lookUp = spec.right.open(step.task);
@@ -102,7 +103,7 @@ export function respondToSubscription(spec: ForeignKeyJoinSpec): Operator {
   };
 }
 
-/** Responds to all subscribers of an update of the right table. */
+/** When the right table changes, sends the new value to every left row that has subscribed to its key. */
 export function notifySubscribers(spec: ForeignKeyJoinSpec, isVersioned: boolean): Operator {
   return (step) => {
     const [store, foreignKeys] = [step.task.store<KeyValueStore>(spec.subscriptions), spec.foreignKey(step.task)];
@@ -127,7 +128,7 @@ export function resolveResponse(spec: ForeignKeyJoinSpec): Operator {
     return (row) => {
       const { hash, value } = row.value as Response;
       const left = lookUp(row.key);
-      // A subscription of Java has the hash of Java's bytes, which the store still has and which our serde may not write again.
+      // After a migration from Java, a subscription has the hash of the bytes that Java wrote. Our serde may serialize the same value differently, so both the stored bytes and ours are compared.
       const isCurrent =
         left === undefined || hash === null
           ? left === undefined && hash === null

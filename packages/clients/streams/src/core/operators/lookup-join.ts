@@ -19,7 +19,7 @@ export interface LookupJoinSpec {
   readonly view: TableView;
   readonly joiner: Joiner;
   readonly isLeft: boolean;
-  /** Default: the key of the record. */
+  /** Selects the key to look up in the table. Default: the record's key. */
   readonly keyOf?: Mapper | undefined;
   readonly grace?: Grace | undefined;
 }
@@ -40,7 +40,7 @@ export function lookupJoin({ view, joiner, isLeft, keyOf, grace }: LookupJoinSpe
   };
 }
 
-/** Lets records wait for the grace period, so that late versions of the table are seen. The key in the store is 0, time (8), key, counter (4). */
+/** Buffers stream records for the grace period before joining them, so that the join sees table updates that arrive late. A buffer key is: the byte 0, timestamp (8 bytes), record key, sequence number (4 bytes). */
 function delayed(step: Step, { store: spec, graceMs, idleMs }: Grace, join: Receiver): Receiver {
   const { task } = step;
   const store = task.store(spec);

@@ -1,4 +1,4 @@
-/** Runs a function of the user with stores and timers. */
+/** The operator behind `process` and `processValues`, Skarab's form of the Processor API. It runs a user function with state stores and timers. */
 import { StateError } from '@skarab/base';
 import { timeKey } from '../formats/fields.ts';
 import type { ByteKey } from '../state/byte-store.ts';
@@ -21,17 +21,17 @@ interface Result extends Pair {
 }
 
 export interface ProcessorSpec {
-  /** By the names under which the function gets them. */
+  /** The state stores, keyed by the property name under which the user function receives each. */
   readonly stores: Readonly<Record<string, { readonly spec: StoreSpec; readonly isReadOnly: boolean }>>;
   readonly process: (value: unknown, context: object) => Iterable<unknown> | undefined;
-  /** Whether `process` produces values, and not records. */
+  /** True for `processValues`, whose function yields values. False for `process`, whose function yields whole records. */
   readonly keepsKey: boolean;
   readonly timers: readonly (Omit<Timer, 'fire'> & {
     readonly run: (context: object) => Iterable<unknown> | undefined;
   })[];
 }
 
-/** The timestamp of the record or timer that a step is handling. */
+/** Holds the timestamp of the record or timer that the processor is handling. Store writes use it. */
 interface Current {
   timestamp: number;
 }
@@ -62,7 +62,7 @@ export function processor(spec: ProcessorSpec): Operator {
       return context;
     };
 
-    // Any two of these steps may have a store in common, so all wait for a timer that has more to produce.
+    // Any two `process` nodes may share a store, so they all use one backlog: none runs while a timer has results left to forward.
     const backlog = Backlog.of(step, 'of processors');
     const timers = spec.timers.map(({ everyMs, by, run }): Timer => {
       const receive = (row: Row): void =>
@@ -93,7 +93,7 @@ function checkedTime(timeMs: number): number {
   throw new RangeError(`a time must be whole milliseconds since the epoch, not ${timeMs}`);
 }
 
-/** A change from a callback could come in the middle of a commit, which would then have only a part of it. */
+/** Rejects a store write from outside the user function, such as from a callback. Such a write could happen during a commit, and be only partly committed. */
 function checkWorking({ isWorking }: TaskScope): void {
   if (!isWorking)
     throw new StateError(

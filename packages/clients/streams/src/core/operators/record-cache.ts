@@ -3,10 +3,10 @@ import type { ByteKey } from '../state/byte-store.ts';
 import type { Header } from '../task/task-ports.ts';
 import type { Cache, TaskScope } from '../task/task-scope.ts';
 
-/** The last update of a key, which neither the changelog nor the later steps have seen. */
+/** The latest update of a key, which has not yet been written to the changelog or forwarded downstream. */
 export interface Update {
   readonly id: ByteKey;
-  /** The value that they have seen last. */
+  /** The last value of the key that was logged and forwarded, with its timestamp prefix. */
   readonly before: Uint8Array | undefined;
   stamped: Uint8Array | null;
   timestamp: number;
@@ -19,12 +19,13 @@ export interface Update {
   newer: Update | undefined;
 }
 
-/** What an update takes besides its bytes. */
+/** The estimated memory of a cache entry in bytes, without its key and values. */
 const OVERHEAD_SIZE = 300;
 
 /**
- * Merges the updates of each key. They leave in the order of their last change: in any other order, one could move the time of a later step past a window
- * whose last update is still here.
+ * The record cache of one store. It keeps only the latest update of each key until it is flushed.
+ *
+ * Updates are flushed in the order of their last change. In any other order, an update could advance a downstream processor's stream time and close a window whose last update is still in the cache.
  */
 export class RecordCache implements Cache {
   readonly #task: TaskScope;
@@ -70,7 +71,7 @@ export class RecordCache implements Cache {
     update.topic = task.origin.topic;
     update.offset = task.origin.offset;
     update.size = OVERHEAD_SIZE + id.length + (stamped?.length ?? 0) + (update.before?.length ?? 0);
-    // A view would keep its whole fetch response in memory.
+    // Copy the header values. They are views into the fetch response, and would keep all of it in memory.
     update.headers =
       headers.length === 0 ? headers : headers.map(({ key, value }) => ({ key, value: value && Buffer.from(value) }));
     for (const { value } of headers) update.size += OVERHEAD_SIZE + (value?.length ?? 0);

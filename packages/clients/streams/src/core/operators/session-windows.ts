@@ -5,7 +5,7 @@ import type { Operator } from '../task/step.ts';
 import { type Adder, checkedResult } from './aggregate.ts';
 import { WindowResults, type WindowSpec } from './window-results.ts';
 
-/** A record merges all sessions of its key that are within the gap of it. Those are deleted, so that later steps see a tombstone for each. */
+/** Aggregates by session windows. A record merges all sessions of its key that are within the inactivity gap. The old sessions are deleted, so downstream processors see a tombstone for each. */
 export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): Operator {
   const { initial, add } = spec;
   return (step) => {
@@ -14,7 +14,7 @@ export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): O
     return (row) => {
       if (step.dropsNull(row, false)) return;
       const { key, timestamp } = row;
-      // As in Java, the updates of sessions have headers only if they pass a cache.
+      // As in Java, session updates keep the record's headers only if the record cache is enabled.
       const headers = step.task.settings.cacheBytes > 0 ? row.headers : NO_HEADERS;
       const closeMs = results.observe(timestamp);
       const keyBytes = store.key.encodeKey(key);
@@ -30,7 +30,7 @@ export function sessionWindows(spec: WindowSpec, gapMs: number, merge: Adder): O
       }
       if (end < closeMs) results.dropLate(row, start, end);
       else {
-        // Before any change, so that a record that fails and is skipped deletes no session.
+        // Aggregate and serialize before changing the store, so that a record that fails and is skipped deletes no session.
         value = checkedResult(add(value, row.value, key));
         const encoded = writer.encode(value, timestamp);
         if (start !== end)

@@ -18,7 +18,11 @@ export interface SinkSpec {
   readonly partition?: Mapper<number | undefined> | undefined;
 }
 
-/** Walk: streams-record 5 — serializes a result and hands it to the host, for an output or a repartition topic. */
+/**
+ * Creates the operator of a sink node.
+ *
+ * Walk: streams-record 5 — serializes a result and hands it to the host, for an output or a repartition topic.
+ */
 export function sink(spec: SinkSpec): Operator {
   return ({ task, name }) => {
     const topic = fullNameOf(spec.topic, task.applicationId);

@@ -1,6 +1,7 @@
 /**
- * Sliding windows (KIP-450): one window for each distinct set of records within a span of time. A record ends its left window, and its right window starts
- * just after it, once that has a record. Both ends of a window are included.
+ * Aggregates by sliding windows (KIP-450): there is one window for each distinct set of records within `spanMs`. Both bounds of a window are inclusive.
+ *
+ * A record at time t defines a "left" window that ends at t, and a "right" window that starts at t + 1. The right window is created only when it contains a record.
  */
 import { timestampOf } from '../formats/fields.ts';
 import type { ByteKey } from '../state/byte-store.ts';
@@ -25,7 +26,7 @@ export function slidingWindows(spec: WindowSpec, spanMs: number): Operator {
   };
 }
 
-/** Adds one record to the windows of its key, and creates those that it gives rise to. */
+/** Adds one record to the existing sliding windows of its key, and creates the new windows that the record requires. */
 class Placement {
   readonly #results: WindowResults;
   readonly #spec: WindowSpec;
@@ -33,7 +34,7 @@ class Placement {
   readonly #closeMs: number;
   readonly #row: Row;
   readonly #key: ByteKey;
-  /** The starts of the windows that were found. */
+  /** The start times of the key's existing windows near the record. */
   readonly #starts = new Set<number>();
 
   constructor(results: WindowResults, spec: WindowSpec, spanMs: number, closeMs: number, row: Row) {
@@ -74,7 +75,7 @@ class Placement {
     this.#createRight(latestWithRecord);
   }
 
-  /** The left window of such a record would start before the epoch, so all of them share the window that starts at 0. */
+  /** Handles a record whose timestamp is less than the window size. Its left window would start before the epoch, so all such records share the window that starts at 0. */
   placeEarly(): void {
     const { store } = this.#results;
     const { timestamp } = this.#row;
@@ -94,7 +95,7 @@ class Placement {
     this.#addTo(0, first);
   }
 
-  /** A new window begins with the aggregate of `base`. */
+  /** Adds the record to the window that starts at `start`. `before` is the window's stored aggregate. A new window starts from `base`, or else from the initial value. */
   #addTo(start: number, before: Uint8Array | undefined, base = before): void {
     const { store, writer } = this.#results;
     const { key, value, timestamp, headers } = this.#row;
@@ -115,7 +116,7 @@ class Placement {
     );
   }
 
-  /** The right window of a record that is out of order has the later records of the last window that contains it. */
+  /** Creates the right window of an out-of-order record, if later records already fall into it. The aggregate is copied from `source`, the latest window that contains the record. */
   #createRight(source: Uint8Array | undefined): void {
     const { store, writer } = this.#results;
     const { key, timestamp, headers } = this.#row;

@@ -1,8 +1,8 @@
-/** The operators of streams that keep nothing. */
+/** The stateless stream operators. */
 import { rowOf } from '../task/row.ts';
 import type { Operator } from '../task/step.ts';
 
-/** A function of the user. */
+/** A user function that is called with the value and key of a record. */
 export type Mapper<Result = unknown> = (value: unknown, key: unknown) => Result;
 
 export interface Pair {
@@ -62,7 +62,7 @@ export function flatMap(mapper: Mapper<Iterable<Pair>>): Operator {
     };
 }
 
-/** Sends each record to the child of the first predicate that holds, or else to the child after those, if there is one. */
+/** Sends each record to the branch of the first matching predicate. Records that match none go to the default branch, which is the last child, if there is one. */
 export function split(predicates: readonly Mapper[]): Operator {
   return ({ children }) =>
     (row) => {
@@ -72,13 +72,13 @@ export function split(predicates: readonly Mapper[]): Operator {
     };
 }
 
-/** A string can be iterated, too, and would become one record for each character. */
+/** Checks that a user function returned an iterable object. A string is rejected, because it would become one record per character. */
 export function checkedResults<T>(results: Iterable<T>): Iterable<T> {
   if (typeof results === 'object' && results !== null && Symbol.iterator in results) return results;
   throw new TypeError('the function must return an array or be a generator; for one result, return [result]');
 }
 
-/** Without types, a forgotten `{ key, value }` would otherwise become a tombstone without a key. */
+/** Checks that a user function returned `{ key, value }`. In plain JavaScript, any other result would silently become a tombstone without a key. */
 export function checkedPair<P extends Pair>(pair: P): P {
   if (typeof pair === 'object' && pair !== null && 'key' in pair && 'value' in pair) return pair;
   throw new TypeError('the function must produce { key, value }');

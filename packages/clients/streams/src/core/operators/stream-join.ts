@@ -1,4 +1,4 @@
-/** Joins two streams by key within a span of time. Each side keeps its records in a window store, and looks for partners in that of the other. */
+/** The windowed stream-stream join. Each side keeps its records in a window store, and looks for matches in the other side's store. */
 import { timeAt } from '../formats/fields.ts';
 import { isLeftKey, readUnmatched, recordKeyOf, unmatchedKey, withUnmatched } from '../formats/unmatched.ts';
 import type { ByteKey } from '../state/byte-store.ts';
@@ -16,18 +16,18 @@ export type JoinKind = 'inner' | 'left' | 'outer';
 export interface StreamJoinSpec {
   readonly kind: JoinKind;
   readonly joiner: Joiner;
-  /** How much earlier and later than a left record its partner may be. */
+  /** A right record matches a left record if it is at most `beforeMs` earlier or `afterMs` later. */
   readonly beforeMs: number;
   readonly afterMs: number;
   readonly graceMs: number;
   readonly idleMs: number | undefined;
   readonly left: StoreSpec;
   readonly right: StoreSpec;
-  /** Inner joins have none. */
+  /** The store for records that have no match yet. Only left and outer joins have one. */
   readonly unmatched: StoreSpec | undefined;
 }
 
-/** Sends a record on to its side of the join, and then stores it as it was before the joiner saw it. */
+/** Forwards a record to its side of the join, and then puts it into that side's window store. The value is serialized first, because the joiner may mutate it. */
 export function joinWindow(spec: StreamJoinSpec, isLeft: boolean): Operator {
   return (step) => {
     const store = step.task.store<WindowStore>(isLeft ? spec.left : spec.right);
@@ -87,13 +87,13 @@ export function joinSide(spec: StreamJoinSpec, isLeft: boolean): Operator {
   };
 }
 
-/** The records that have no partner yet. One is sent on alone, once, after the window of its own side has closed. */
+/** The records of a left or outer join that have no match yet. When a record's join window closes, it is emitted once, joined with null. */
 class Unmatched {
   readonly #spec: StreamJoinSpec;
   readonly #step: Step;
   readonly #store: Stored;
   readonly #time: CommittedTime;
-  /** As in Java, the store is searched when the window of this time has closed. It is the time at which the last search ended, or that of an earlier record. */
+  /** The timestamp at which the last scan of the store stopped, or that of an earlier record added since. As in Java, the next scan starts when the join window of this timestamp closes. */
   #searchFromMs: number;
   #search:
     | { cursor: ByteKey; isLeftOpen: boolean; isRightOpen: boolean; readonly cause: Pick<Row, 'timestamp' | 'headers'> }
@@ -116,7 +116,7 @@ class Unmatched {
       });
   }
 
-  /** Moves the time of the join, and returns it. */
+  /** Advances the join's stream time to `timestamp` if that is later, and returns the stream time. */
   observe(timestamp: number): number {
     this.#time.ms = Math.max(this.#time.ms, timestamp);
     return this.#time.ms;

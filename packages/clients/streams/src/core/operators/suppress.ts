@@ -1,4 +1,4 @@
-/** Holds back the updates of a table, and sends the last one of each key when its time has come. */
+/** The operator behind `suppress`. It buffers the updates of a table, and emits only the latest update of each key when its time limit expires. */
 import { type BufferedRecord, readBuffered, SUPPRESS_HEADERS, writeBuffered } from '../formats/buffered-record.ts';
 import { bytesOf } from '../formats/fields.ts';
 import type { Windowed } from '../formats/serdes.ts';
@@ -14,14 +14,14 @@ import type { TableView } from './table-view.ts';
 
 export interface SuppressSpec {
   readonly store: StoreSpec;
-  /** Whether an update waits from the end of its window, and not from the first update of its key. Tombstones are then not sent. */
+  /** True for `window-closes`: the time limit counts from the window end instead of the key's first update, and tombstones are not emitted. */
   readonly isFinal: boolean;
   readonly waitMs: number;
   readonly maxKeys: number | undefined;
   readonly idleMs: number | undefined;
 }
 
-/** With more changed keys than this, they go to the changelog before the commit. */
+/** The number of changed keys above which the buffer writes to its changelog without waiting for the commit. */
 const MAX_UNLOGGED = 50_000;
 
 export function suppress(spec: SuppressSpec): Operator {
@@ -31,7 +31,7 @@ export function suppress(spec: SuppressSpec): Operator {
   };
 }
 
-/** Shows a key that waits with the value that later steps have seen last. */
+/** Returns the value getter of a suppressed table. For a buffered key, it returns the last value that was emitted, not the buffered one. */
 export function suppressedView(parent: TableView, spec: StoreSpec): TableView {
   return {
     stores: [spec, ...parent.stores],
@@ -54,7 +54,7 @@ class SuppressBuffer implements Cache {
   readonly #due: DueEntries;
   readonly #time: CommittedTime;
   readonly #unlogged = new Set<ByteKey>();
-  /** It is exact only with `maxKeys`. */
+  /** The number of buffered keys. Restored keys are counted only if `maxKeys` is set. */
   #keyCount = 0;
 
   constructor(spec: SuppressSpec, step: Step) {
@@ -136,7 +136,7 @@ class SuppressBuffer implements Cache {
     );
   }
 
-  /** The old value is the one that later steps have seen. Java sends that of the last update, which a regrouped table has never added. */
+  /** Emits a buffered update. Its old value is the last one emitted for the key. Java uses the old value of the latest update instead, which makes a downstream aggregation subtract a value that it never added. */
   #forward(key: ByteKey, { value, prior, timestamp, headers }: BufferedRecord): void {
     const store = this.#store;
     const decode = (bytes: Uint8Array | null) => bytes && store.value.decode(bytes);

@@ -1,4 +1,4 @@
-/** Joins two tables by key. An update of either side looks up the other. */
+/** The primary-key join of two tables. An update on either side looks up the same key on the other side. */
 import { rowOf } from '../task/row.ts';
 import type { Operator } from '../task/step.ts';
 import type { Joiner, JoinKind } from './stream-join.ts';
@@ -13,7 +13,7 @@ export interface TableJoinSpec {
   readonly demand: Demand;
 }
 
-/** Returns null if the result has no value for this key. */
+/** Calls the joiner if this kind of join has a result for the two values. Otherwise returns null. */
 function resultOf({ kind, joiner }: TableJoinSpec, left: unknown, right: unknown, key: unknown): unknown {
   const exists =
     kind === 'outer' ? left !== null || right !== null : left !== null && (kind === 'left' || right !== null);
@@ -31,7 +31,7 @@ export function tableJoinSide(spec: TableJoinSpec, isLeft: boolean, isVersioned:
       if (isVersioned && !row.isLatest) return step.drop('superseded', row, 'the table has a later version of its key');
       const found = lookUp(key);
       if (found === undefined && (!standsAlone || (value === null && old === null))) return;
-      // The joiner may change what it gets, so the old result has its own lookup.
+      // The joiner may mutate its arguments, so look the other side up again to compute the old result.
       const before = spec.demand.sendsOld ? join(old, found === undefined ? null : lookUp(key)!.value, key) : null;
       const timestamp = Math.max(row.timestamp, found?.timestamp ?? -1);
       step.forward(rowOf(key, join(value, found?.value ?? null, key), timestamp, row.headers, before));

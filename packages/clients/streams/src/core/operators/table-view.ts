@@ -1,4 +1,4 @@
-/** How a join looks up the current value of a table: in its store, or by computing it from the stores of its parents. */
+/** Value getters, with which a join looks up the current value of a table. A getter reads the table's store, or computes the value from the stores of upstream tables. */
 import { timestampOf, unstamped } from '../formats/fields.ts';
 import { KeyValueStore } from '../state/key-value-store.ts';
 import type { TableStore } from '../state/stored.ts';
@@ -7,14 +7,14 @@ import type { TaskScope } from '../task/task-scope.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
 
 export interface Found {
-  /** Never null. */
+  /** The deserialized value, which is never null. */
   readonly value: unknown;
   readonly timestamp: number;
-  /** The value as it is stored, if it comes straight from a store. */
+  /** The serialized value. It is set only if the value was read directly from a store. */
   readonly bytes?: Uint8Array;
 }
 
-/** Only a versioned table heeds `asOfMs`. */
+/** Looks up a key in a table. Only versioned tables use `asOfMs`; other tables return their latest value. */
 export type Lookup = (key: unknown, asOfMs?: number) => Found | undefined;
 
 export interface TableView {
@@ -42,7 +42,7 @@ export function storeView(spec: StoreSpec): TableView {
   };
 }
 
-/** `compute` returns null for a value that the table lacks. */
+/** Returns the value getter of a table without a store, which applies `compute` to the parent table's value. A null result means that the key is absent. */
 export function computedView(parent: TableView, compute: (value: unknown, key: unknown) => unknown): TableView {
   return {
     stores: parent.stores,

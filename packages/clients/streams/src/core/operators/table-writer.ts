@@ -6,14 +6,15 @@ import type { Step } from '../task/step.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
 import { RecordCache, type Update } from './record-cache.ts';
 
-/** What later steps ask of a table. It is final only when the topology is complete. */
+/** Whether downstream processors need the old value with each update of a table. It can change until the topology is fully built. */
 export interface Demand {
   sendsOld: boolean;
 }
 
 /**
- * Changes the store of a table at once, and sends each update to the changelog and the later steps, through the record cache if there is one.
- * An update that changes nothing is sent, too: after a crash, the store may have it while the output has not.
+ * Writes updates to a table's store immediately, and sends them to the changelog and downstream, through the record cache if that is enabled.
+ *
+ * An update that does not change the value is sent, too: after a crash, the store may already have it while the output topic does not.
  */
 export class TableWriter<S extends TableStore = TableStore> {
   readonly store: S;
@@ -23,7 +24,7 @@ export class TableWriter<S extends TableStore = TableStore> {
   readonly #cache: RecordCache | undefined;
   readonly #expiring: KeyValueStore | undefined;
 
-  /** The steps of a cogroup have one store and one child, and share their writer. Without `forwards`, updates only go to the changelog. */
+  /** Returns the task's writer for a store. The processors of a cogroup share one store and one child, and so one writer. If `forwards` is false, updates go only to the changelog. */
   static of<S extends TableStore>(step: Step, spec: StoreSpec, { sendsOld }: Demand, forwards = true): TableWriter<S> {
     return step.task.shared(`writer ${spec.name}`, () => new TableWriter<S>(step, spec, sendsOld, forwards));
   }
@@ -46,7 +47,7 @@ export class TableWriter<S extends TableStore = TableStore> {
     });
   }
 
-  /** Returns the stamped value that an update will replace. If that has expired, it is deleted first, so that later steps notice. */
+  /** Returns the stored value that an update will replace. If its TTL has expired, the key is deleted first, so that downstream processors see a tombstone. */
   read(id: ByteKey): Uint8Array | undefined {
     const stamped = this.store.read(id);
     if (stamped === undefined || !this.#expiring?.hasExpired(stamped, this.#step.task.streamTimeMs)) return stamped;
@@ -59,9 +60,9 @@ export class TableWriter<S extends TableStore = TableStore> {
   }
 
   /**
-   * `before` is what `read` has returned. `loggedAt` is the timestamp in the changelog.
+   * Applies one update. `before` is the result of `read`, and `loggedAt` is the timestamp for the changelog record.
    *
-   * Walk: streams-record 4 — writes the store, and passes the update through the record cache to the changelog and the next steps.
+   * Walk: streams-record 4 — writes the store, and passes the update through the record cache to the changelog and downstream processors.
    */
   update(
     id: ByteKey,
@@ -83,7 +84,7 @@ export class TableWriter<S extends TableStore = TableStore> {
       this.#step.forward(rowOf(key, value, timestamp, headers, this.#oldOf(before), outcome === 'latest'));
   }
 
-  /** Sets the value of the row's key. */
+  /** Applies a record as an update of its key. */
   put(row: Row): void {
     const id = this.store.idOf(row.key);
     this.update(id, this.#sendsOld || this.#cache !== undefined ? this.read(id) : undefined, row);

@@ -1,4 +1,4 @@
-/** The operators of tables that have one parent. A row of a table is an update: a null value deletes its key. */
+/** The operators of tables with a single parent. Each record is an update of the table, and a null value deletes its key. */
 import { Buffer } from 'node:buffer';
 import type { Change } from '../formats/change.ts';
 import { bytesOf } from '../formats/fields.ts';
@@ -10,12 +10,12 @@ import type { StoreSpec } from '../topology/store-plan.ts';
 import { checkedPair, type Mapper, type Pair } from './stateless.ts';
 import { type Demand, TableWriter } from './table-writer.ts';
 
-/** What a table keeps and sends. Later steps may still change it. */
+/** A table's store, if it is materialized, and whether it sends old values. Operations added later may still change both. */
 export interface TableState extends Demand {
   store: StoreSpec | undefined;
 }
 
-/** Turns the records of a stream into updates. */
+/** Turns the records of a stream into table updates, and drops records with a null key. */
 export function tableSource(state: TableState): Operator {
   return (step) => {
     const writer = state.store && TableWriter.of(step, state.store, state);
@@ -27,7 +27,7 @@ export function tableSource(state: TableState): Operator {
   };
 }
 
-/** `filter` and `mapValues`. With `skipsAbsent`, a key that had no value and gets none is not sent on. */
+/** The operator of a table's `filter` and `mapValues`. With `skipsAbsent`, it sends no tombstone for a key that had no value before. */
 export function computedTable(state: TableState, compute: Mapper, skipsAbsent: boolean): Operator {
   return (step) => {
     const writer = state.store && TableWriter.of(step, state.store, state);
@@ -48,7 +48,7 @@ export function computedTable(state: TableState, compute: Mapper, skipsAbsent: b
   };
 }
 
-/** Turns an update into what it subtracts from one group and adds to another. If the group stays, that is one change, so that the result never dips. */
+/** The operator of `Table.groupBy`. It turns an update into a subtraction from the old group and an addition to the new group. If the group is the same, both go in one record, so no intermediate result is visible. */
 export function regroup(
   selector: Mapper<Pair>,
   openKeyCodec: (task: TaskScope) => Codec,

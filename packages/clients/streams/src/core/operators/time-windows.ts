@@ -4,7 +4,7 @@ import type { Operator } from '../task/step.ts';
 import { checkedResult } from './aggregate.ts';
 import { WindowResults, type WindowSpec } from './window-results.ts';
 
-/** Tumbling and hopping windows. They start at the multiples of `advanceMs` since the epoch. */
+/** Aggregates by tumbling or hopping windows. Windows start at multiples of `advanceMs` since the epoch. */
 export function timeWindows(spec: WindowSpec, sizeMs: number, advanceMs: number): Operator {
   const { initial, add } = spec;
   return (step) => {

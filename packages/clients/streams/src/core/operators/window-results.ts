@@ -9,15 +9,15 @@ import type { AggregateSpec } from './aggregate.ts';
 import { TableWriter } from './table-writer.ts';
 
 export interface WindowSpec extends AggregateSpec {
-  /** Tells the steps of a cogroup apart, each of which has its own time. */
+  /** The index of this processor within a cogroup, or 0. Each processor tracks its stream time under its own index. */
   readonly index: number;
-  /** How far the close time is behind the stream time. For sessions, it includes the gap. */
+  /** Windows close when the stream time is this far past their end. For session windows, it includes the inactivity gap. */
   readonly graceMs: number;
   readonly isFinal: boolean;
   readonly idleMs: number | undefined;
 }
 
-/** What all windowed aggregations share: the step's own time, the store, final results, and expiry, which never comes before them. */
+/** The logic that all windowed aggregations share: tracking stream time, emitting final results, and deleting expired windows. A window is never deleted before its final result is emitted. */
 export class WindowResults {
   readonly writer: TableWriter<WindowStore>;
   readonly store: WindowStore;
@@ -28,7 +28,7 @@ export class WindowResults {
   readonly #final: { readonly due: DueEntries; readonly closeTime: CommittedTime } | undefined;
   #headers = NO_HEADERS;
 
-  /** A window has closed when its time in the store is `lagMs` or more behind the close time. */
+  /** The store indexes a time window by its start and a session by its end. The window is closed once `stream time - grace` is at least `lagMs` past that timestamp. */
   constructor(step: Step, spec: WindowSpec, lagMs: number) {
     const { task } = step;
     const { name } = spec.store;
@@ -39,7 +39,7 @@ export class WindowResults {
     this.#lagMs = lagMs;
     const time = task.time(`${name}#${spec.index}`);
     this.#time = time;
-    // Java does not commit the time of a step. After a move from there, the store and the last final results tell how far it had come.
+    // Java does not commit a processor's stream time. After a migration from Java, recover it from the store and from the last emitted final results.
     time.ms = Math.max(time.ms, this.store.observedMs);
     if (spec.isFinal) {
       const closeTime = task.time(name);
@@ -51,7 +51,7 @@ export class WindowResults {
       task.idleTimes.unshift({ afterMs: spec.idleMs, time, onAdvanced: () => this.finish(NO_HEADERS) });
   }
 
-  /** Moves the step's time, and returns the close time. */
+  /** Advances the processor's stream time, and returns the window close time: the stream time minus the grace period. */
   observe(timestamp: number): number {
     if (timestamp > this.#time.ms) this.#time.ms = timestamp;
     return this.#time.ms - this.#graceMs;
@@ -65,7 +65,7 @@ export class WindowResults {
     );
   }
 
-  /** Call it after each record. Final results get the headers of the record that closes their window. */
+  /** Emits the final results that are due and deletes expired windows. Call it after each record. Final results get the headers of the record that closed their window. */
   finish(headers: Row['headers']): void {
     this.#headers = headers;
     if (this.#final === undefined) this.store.expire();

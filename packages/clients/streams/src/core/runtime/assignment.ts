@@ -1,4 +1,4 @@
-/** The tasks of a member, and their form in heartbeats. */
+/** The tasks assigned to a member, and their conversion to and from the task lists of StreamsGroupHeartbeat. */
 import type { TaskId } from '../task/task-ports.ts';
 
 /** An active task processes records. A standby only keeps a copy of its state, so that it can take over quickly. */
@@ -36,7 +36,7 @@ export function tasksOf({ activeTasks, standbyTasks }: Omit<TaskLists, 'warmupTa
   return [...listed(activeTasks, 'active'), ...listed(standbyTasks, 'standby')];
 }
 
-/** `tasks` may have duplicates. */
+/** Groups tasks into the lists of a heartbeat request, and removes duplicates. */
 export function listsOf(tasks: readonly AssignedTask[]): TaskLists {
   const listed = (role: TaskRole): TaskIds[] => {
     const groups = Map.groupBy(

@@ -1,8 +1,20 @@
 /**
- * The `ByteStore` of a running application: the changes of the open transaction, above a cache of committed entries, above a table on disk.
+ * The `ByteStore` of a running application.
  *
- * Committed changes stay in the cache until the disk has them, so a reader never sees whether a write has finished. Scans read only the memory, after loading
- * what it lacks of their range. Committed values are strings with a character for each byte: these take half the memory of buffers, and keep no slab alive.
+ * A task changes its stores long before it knows whether the transaction will commit. If those changes reached the disk, an abort or a crash would leave local state that the changelog does not have, and the whole store would have to be restored. So a store has three layers, and a read takes the first one that has the key: uncommitted changes, a cache of committed entries, and a table on disk.
+ *
+ * For example, take a count that is 5 on disk:
+ *
+ * ```text
+ *                            uncommitted   cache   disk   the task reads   a query reads
+ * put(6)                     6             5       5      6                5
+ * commit()                   -             6       5      6                6
+ * put(7)                     7             6       5      7                6
+ * abort()                    -             6       5      6                6
+ * takeUnwritten, onWritten   -             6       6      6                6
+ * ```
+ *
+ * A committed change cannot be evicted until the disk has it, so readers never depend on whether a write has finished. Range scans read only from memory, after loading the missing part of their range. Committed values are Latin-1 strings: these take half the memory of buffers, and do not keep a slab of Node's buffer pool alive.
  */
 import { Buffer } from 'node:buffer';
 import { byteKeyOf } from '../formats/fields.ts';
@@ -16,26 +28,26 @@ export type Changes = Iterable<readonly [key: ByteKey, value: string | null]>;
 
 export type Row = readonly [key: ByteKey, value: string];
 
-/** The committed entries of one store, as far as they have been written. */
+/** The on-disk table of one store. It contains only committed entries. */
 export interface Table {
   get(key: ByteKey): string | undefined;
-  /** As `ByteStore.range`, where `END` stands for no end. */
+  /** Works like `ByteStore.range`. Pass `END` as `to` for a range without an upper bound. */
   range(from: ByteKey, to: ByteKey, reverse: boolean, limit: number): Row[];
 }
 
-/** All that the memory has of one key, so that a change costs one lookup. Null stands for no value. */
+/** All in-memory versions of one key, kept together so that a write needs only one map lookup. In each field, null means that the key is absent or deleted. */
 interface Entry {
   readonly key: ByteKey;
-  /** Undefined if the key was changed without being read. */
+  /** The committed value, or undefined if the key was written without being read from disk. */
   committed: string | null | undefined;
-  /** Undefined unless the open transaction has changed the key. */
+  /** The uncommitted value, or undefined if the open transaction has not changed the key. */
   changed: Uint8Array | null | undefined;
-  /** Undefined unless the pending write has the key. */
+  /** The value being written to disk, or undefined if the disk write in flight does not include the key. */
   writing: string | null | undefined;
   isUnwritten: boolean;
 }
 
-/** What an entry costs besides its bytes: an object, two strings, and a place in a map. */
+/** The estimated memory of an entry in bytes, without its key and value: an object, two string headers and a map slot. */
 const ENTRY_BYTES = 160;
 const [MIN_LOAD, MAX_LOAD] = [16, 1024];
 /** Up to this size, a loop copies faster than a native call. */
@@ -57,13 +69,13 @@ function hasValue({ committed, changed }: Entry): boolean {
 }
 
 export class CachedStore implements ByteStore, Evictable {
-  /** The size of the committed changes that no write has taken yet. */
+  /** The size of the committed changes that `takeUnwritten` has not returned yet. */
   unwrittenBytes = 0;
   readonly #table: Table;
   readonly #cache: StateCache;
   readonly #known = new KnownRanges();
   readonly #entries = new Map<ByteKey, Entry>();
-  /** The entry that was read last, because a change mostly follows. */
+  /** The most recently read entry. A read is usually followed by a write of the same key, which then needs no lookup. */
   #last: Entry | undefined;
   #uncommitted: Entry[] = [];
   #unwritten: Entry[] = [];
@@ -71,9 +83,9 @@ export class CachedStore implements ByteStore, Evictable {
   #writingBytes = 0;
   #committedBytes = 0;
   #uncommittedBytes = 0;
-  /** The keys in memory that have a value, as the task sees them. The first scan builds it. */
+  /** The sorted keys of the in-memory entries that have a value, including uncommitted ones. The first range scan builds this index. */
   #sorted: SortedKeys | undefined;
-  /** Goes round the cache, to evict the oldest entries first. */
+  /** The eviction cursor. It cycles through the entries in insertion order, so the oldest are evicted first. */
   #hand: Iterator<Entry, undefined> | undefined;
 
   constructor(table: Table, cache: StateCache) {
@@ -115,7 +127,7 @@ export class CachedStore implements ByteStore, Evictable {
     return entries;
   }
 
-  /** Like `range`, without the changes of the open transaction. It takes time for each of them. */
+  /** Like `range`, but ignores uncommitted changes. Its cost grows with the number of uncommitted changes. */
   rangeCommitted(from: ByteKey, to: ByteKey | undefined, reverse: boolean, limit: number): ByteEntry[] {
     const changed = this.#uncommitted.map(({ key }) => key).filter((key) => key >= from && key < (to ?? END));
     const visible = this.range(from, to, reverse, limit + changed.length).map(([key]) => key);
@@ -134,7 +146,7 @@ export class CachedStore implements ByteStore, Evictable {
     for (const entry of this.#uncommitted) {
       const { key, changed, committed } = entry;
       entry.changed = undefined;
-      // A key that came and went within the transaction.
+      // The key was created and deleted within this transaction, so there is nothing to write to disk.
       if (changed === null && committed === undefined && this.#known.has(key)) {
         this.#forget(entry);
         continue;
@@ -160,7 +172,7 @@ export class CachedStore implements ByteStore, Evictable {
     this.#endTransaction();
   }
 
-  /** Returns the committed changes that the disk lacks, to be read once. Call `onWritten` when the disk has them, and before the next call. */
+  /** Returns a single-use iterator over the committed changes that are not on disk yet. Call `onWritten` when they are written, and before calling this again. */
   takeUnwritten(): Changes {
     for (const entry of this.#unwritten) {
       entry.writing = entry.committed;
@@ -179,7 +191,7 @@ export class CachedStore implements ByteStore, Evictable {
       if (entry.committed === null && !entry.isUnwritten && entry.changed === undefined) this.#forget(entry);
     }
     this.#writing = [];
-    // An iterator that rests keeps every table alive that its map has outgrown since.
+    // Drop the eviction cursor. An idle Map iterator keeps alive every internal hash table that the map has since replaced.
     this.#hand = undefined;
     this.#cache.unwrittenBytes -= this.#writingBytes;
     this.#writingBytes = 0;
@@ -198,7 +210,7 @@ export class CachedStore implements ByteStore, Evictable {
     }
   }
 
-  /** Gives the memory back to the cache, and drops all changes. No write may be pending. */
+  /** Drops all changes and releases the store's share of the cache. No disk write may be in flight. */
   close(): void {
     this.#endTransaction();
     this.#cache.committedBytes -= this.#committedBytes;
@@ -277,7 +289,7 @@ export class CachedStore implements ByteStore, Evictable {
     this.#last = undefined;
   }
 
-  /** Returns by how many bytes the entry has grown. */
+  /** Sets an entry's committed value, updates the memory accounting, and returns the growth in bytes. */
   #setCommitted(entry: Entry, value: string | null | undefined): number {
     const growth = sizeOf(entry.key, value) - sizeOf(entry.key, entry.committed);
     entry.committed = value;

@@ -4,12 +4,12 @@ import type { StreamsGroupHeartbeatResponseStatus } from '@skarab/protocol';
 
 interface Meaning {
   readonly code: string;
-  /** How long the status may last. A topic that was just created or enlarged takes a moment to reach the coordinator. */
+  /** How long the status may last before the application fails. A topic that was just created or given more partitions takes a moment to become known to the coordinator. */
   readonly limitMs: number;
   readonly advice: string;
 }
 
-/** By status code. The others, such as ASSIGNMENT_DELAYED, end by themselves. */
+/** The fatal statuses, indexed by status code. Other statuses, such as ASSIGNMENT_DELAYED, resolve on their own. */
 const MEANINGS: readonly Meaning[] = [
   { code: 'STALE_TOPOLOGY', limitMs: 0, advice: 'deploy the topology that the other members have' },
   { code: 'MISSING_SOURCE_TOPICS', limitMs: 3000, advice: 'create them, or check their names' },
@@ -22,7 +22,7 @@ const MEANINGS: readonly Meaning[] = [
   { code: 'SHUTDOWN_APPLICATION', limitMs: 0, advice: 'see the log of that member' },
 ];
 
-/** Returns the error that ends the application if a status has lasted for `forMs`. */
+/** Returns a fatal error if a status that has lasted for `forMs` is past its limit. Otherwise returns undefined. */
 export function statusError(
   applicationId: string,
   { statusCode, statusDetail }: StreamsGroupHeartbeatResponseStatus,
@@ -43,7 +43,7 @@ const REASONS: Readonly<Record<string, string>> = {
   TOPOLOGY_CHANGED: 'its running members have another topology (stop all of them, or choose another applicationId)',
 };
 
-/** Returns the error that ends the application after a heartbeat was refused. */
+/** Returns the fatal error for a heartbeat that the coordinator rejected, with advice for the known error codes. */
 export function refusalError(applicationId: string, cause: KafkaError): KafkaError {
   return new KafkaError(cause.code, `cannot run ${applicationId}: ${REASONS[cause.code] ?? cause.message}`, { cause });
 }

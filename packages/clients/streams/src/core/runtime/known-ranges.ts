@@ -1,8 +1,8 @@
-/** The ranges of keys in which a cache has every entry of its store, so that neither a scan nor a missing key needs the disk. */
+/** Tracks the key ranges for which the cache holds every entry of its store. Within such a range, scans and lookups of absent keys need no disk read. */
 import type { ByteKey } from '../state/byte-store.ts';
 import { lowerBound } from './sorted-keys.ts';
 
-/** Is greater than every key, because no byte has this value. */
+/** A sentinel that sorts after every key, because its character code (256) is not a byte. */
 export const END: ByteKey = '\u0100';
 
 const MAX_RANGES = 4096;
@@ -13,17 +13,17 @@ export function after(key: ByteKey): ByteKey {
 }
 
 export class KnownRanges {
-  /** Sorted. A range includes its start and not its end, and no two ranges touch. */
+  /** The sorted bounds of the ranges. Starts are inclusive, ends are exclusive, and no two ranges touch or overlap. */
   readonly #starts: ByteKey[] = [];
   readonly #ends: ByteKey[] = [];
 
-  /** Returns how far the keys from `from` on are known, which is `from` if they are not. */
+  /** Returns the end of the cached range that contains `from`, or `from` itself if there is none. */
   endFrom(from: ByteKey): ByteKey {
     const at = lowerBound(this.#ends, from);
     return at < this.#ends.length && this.#starts[at]! <= from ? this.#ends[at]! : from;
   }
 
-  /** Returns from where the keys before `to` are known, which is `to` if they are not. */
+  /** Returns the start of the cached range that reaches up to `to`, or `to` itself if there is none. */
   startBefore(to: ByteKey): ByteKey {
     const at = lowerBound(this.#ends, to);
     return at < this.#ends.length && this.#starts[at]! < to ? this.#starts[at]! : to;
@@ -44,7 +44,7 @@ export class KnownRanges {
     ends.splice(first, next - first, end);
   }
 
-  /** Call this when an entry leaves the cache. The part of its range after it stays, because new keys tend to be greater than old ones. */
+  /** Shrinks the range that contains an evicted key. Only the part after the key is kept, because new keys tend to be greater than old ones. */
   forget(key: ByteKey): void {
     const at = lowerBound(this.#ends, key);
     if (at === this.#ends.length || this.#starts[at]! > key || this.#ends[at] === key) return;

@@ -1,4 +1,4 @@
-/** A sorted set of keys, in pages, so that adding or deleting a key moves few others. */
+/** A sorted set of keys. It is split into pages, so an insertion or deletion shifts at most one page of keys. */
 import type { ByteKey } from '../state/byte-store.ts';
 
 const MAX_PAGE_LENGTH = 256;
@@ -16,7 +16,7 @@ export function lowerBound(keys: readonly ByteKey[], key: ByteKey): number {
 }
 
 export class SortedKeys {
-  /** Only a page that is alone may be empty. */
+  /** No page is empty, unless it is the only page. */
   readonly #pages: ByteKey[][] = [[]];
   /** All keys of page `i` are at most `#limits[i]`, and those of later pages are greater. The last page has no limit. */
   readonly #limits: ByteKey[] = [];

@@ -1,8 +1,8 @@
-/** The memory that all stores of a member share, and what its use means for commits and writes. */
+/** The memory budget that all state stores of a member share. Its usage triggers early commits, disk writes and evictions. */
 
-/** What the cache needs of a store. */
+/** A store from which the cache can evict entries. */
 export interface Evictable {
-  /** At least so many of its entries are on disk, and may leave the memory. */
+  /** A lower bound on the number of entries that are already on disk and can be evicted. */
   readonly evictableCount: number;
   evict(count: number): void;
 }
@@ -11,11 +11,11 @@ const EVICTIONS = 256;
 
 export class StateCache {
   readonly stores: Set<Evictable> = new Set();
-  /** The changes of the open transaction. */
+  /** The size of the changes in the open transaction. */
   uncommittedBytes = 0;
-  /** All committed entries in memory. */
+  /** The size of all committed entries in memory. */
   committedBytes = 0;
-  /** The committed changes that the disk does not have yet. */
+  /** The size of the committed changes that are not on disk yet. */
   unwrittenBytes = 0;
   readonly #limitBytes: number;
 
@@ -23,7 +23,7 @@ export class StateCache {
     this.#limitBytes = limitBytes;
   }
 
-  /** Whether the transaction should end before its time, so that its changes can go to the disk. */
+  /** Whether to commit before the commit interval ends, because uncommitted changes cannot be written to disk or evicted. */
   get needsCommit(): boolean {
     return this.uncommittedBytes > this.#limitBytes / 8;
   }
@@ -37,7 +37,7 @@ export class StateCache {
     return this.unwrittenBytes > this.#limitBytes / 2;
   }
 
-  /** Evicts entries until the limit holds, or only changes are left. */
+  /** Evicts entries until memory use is within the limit, or until only entries that are not on disk remain. */
   trim(): void {
     while (this.committedBytes + this.uncommittedBytes > this.#limitBytes) {
       let largest: Evictable | undefined;

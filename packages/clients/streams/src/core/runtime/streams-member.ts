@@ -22,7 +22,7 @@ import {
 import { type AssignedTask, keyOf, listsOf, tasksOf } from './assignment.ts';
 import { refusalError, statusError } from './group-status.ts';
 
-/** What a member says about itself when it joins. */
+/** The fields that a member sends in its first heartbeat, when it joins the group. */
 export type MemberDescription = Pick<
   StreamsGroupHeartbeatRequest,
   'groupId' | 'memberId' | 'processId' | 'rackId' | 'rebalanceTimeoutMs' | 'topology' | 'userEndpoint'
@@ -31,26 +31,26 @@ export type MemberDescription = Pick<
 export interface MemberPorts {
   readonly backoff: ExponentialBackoff;
   forgetCoordinator(): void;
-  /** Notifies of a reason why the member has no tasks, once. */
+  /** Called once for each new reason why the member cannot get tasks yet. */
   onWaiting(reason: string): void;
 }
 
 const FIRST_PAUSE_MS = 100;
 const MAX_WAITING_PAUSE_MS = 500;
-/** Members that have crashed stay in their group for a session, which is at most a minute by default. */
+/** How long to wait for other members that block the join. A crashed member stays in its group until the session times out, which takes at most a minute by default. */
 const MAX_OCCUPIED_MS = 70_000;
-/** A heartbeat that has failed may reach the coordinator later than the next ones. */
+/** The delay before the assignment is checked a second time after a failed heartbeat. The failed request may still reach the coordinator after later ones. */
 const SECOND_CHECK_MS = 30_000;
-/** The smallest session that brokers accept by default. */
+/** The lowest session timeout that brokers accept by default. */
 const CLASSIC_SESSION_MS = 6000;
 const NO_TASKS: readonly AssignedTask[] = [];
 
 export class StreamsMember {
-  /** The tasks that the host should run. Each change makes a new array. */
+  /** The tasks that the host should run. The array is replaced on each change, so the host can compare it by identity. */
   target: readonly AssignedTask[] = NO_TASKS;
   /** Whether the group has removed this member. Its tasks must end without a commit. */
   isLost = false;
-  /** Whether the group has accepted the topology and has all its topics. */
+  /** Whether the coordinator has accepted the topology and found all its topics. */
   hasJoined = false;
   endpoints: readonly EndpointToPartitions[] = [];
   error: KafkaError | undefined;
@@ -61,12 +61,12 @@ export class StreamsMember {
   #endpointEpoch = -1;
   #isBusy = false;
   #heartbeatAtMs = 0;
-  /** Changes come in series, so heartbeats are frequent after each. */
+  /** The delay before the next heartbeat. It resets after an assignment change, because more changes usually follow, and then doubles up to the heartbeat interval. */
   #pauseMs = FIRST_PAUSE_MS;
   #failures = 0;
-  /** When to look up the assignment, because a response with it may have been lost. Coordinators send each assignment only once. */
+  /** The times at which to fetch the assignment with StreamsGroupDescribe. The coordinator sends each assignment only once, so a lost heartbeat response may have contained one. */
   #checksAtMs: number[] = [];
-  /** Calls to send before the next heartbeat. */
+  /** Requests to send before the next heartbeat. */
   #detour: Call[] = [];
   #occupiedSinceMs: number | undefined;
   #statusSinceMs = new Map<number, number>();
@@ -80,7 +80,7 @@ export class StreamsMember {
     return { memberId: this.#description.memberId, epoch: this.#epoch, instanceId: null };
   }
 
-  /** Returns the next call to the coordinator, or else the time for the next step. */
+  /** Returns the next request for the coordinator, or the time at which to call `step` again. */
   step(nowMs: number): Call | number {
     // A member that was removed joins again only after it has dropped its tasks, so that none of their work is committed in the new epoch.
     if (this.#isBusy || this.isLost || this.error !== undefined) return Number.POSITIVE_INFINITY;
@@ -97,7 +97,7 @@ export class StreamsMember {
     if (tasks.length === 0) this.isLost = false;
   }
 
-  /** Returns the call that ends the membership. */
+  /** Returns the request that leaves the group. */
   leave(): Call {
     const { groupId, memberId } = this.#description;
     const request = newStreamsGroupHeartbeatRequest({ groupId, memberId, memberEpoch: -1 });
@@ -183,7 +183,7 @@ export class StreamsMember {
     this.isLost = true;
   }
 
-  /** Waits for the members that are in the way, in case they have crashed or are shutting down. */
+  /** Retries the join while the group ID is used by incompatible members, which may have crashed or be shutting down. Fails after `MAX_GROUP_CONFLICT_MS`. */
   #onOccupied(cause: KafkaError, nowMs: number): void {
     const error = refusalError(this.#description.groupId, cause);
     if (this.#occupiedSinceMs === undefined) this.#ports.onWaiting(error.message);
@@ -193,8 +193,9 @@ export class StreamsMember {
   }
 
   /**
-   * A group keeps its first topology, and deleting it would delete its offsets. But a JoinGroup turns a group without members into a classic one with the
-   * same offsets, and the next heartbeat turns that into a new streams group. Brokers refuse the JoinGroup while the group has members.
+   * Replaces the topology of an empty group without losing its offsets.
+   *
+   * A streams group keeps its first topology, and deleting the group would delete its offsets. But a JoinGroup request converts an empty group to a classic group with the same offsets, and the next heartbeat converts that to a new streams group. Brokers reject the JoinGroup while the group has members.
    */
   #replaceTopology(nowMs: number): void {
     const request = newJoinGroupRequest({
@@ -204,7 +205,7 @@ export class StreamsMember {
       protocolType: 'consumer',
       protocols: [{ name: 'stream', metadata: new Uint8Array(0) }],
     });
-    // The last process with this state directory may have crashed, and is then still a member.
+    // Leave first: if the previous process with this state directory crashed, its member ID (which is also ours) is still in the group.
     this.#detour = [this.leave(), this.#callWithoutResult(joinGroupApi, request)];
     if (this.#failures === 0) this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
     else this.#onOccupied(new KafkaError('TOPOLOGY_CHANGED', 'the group has another topology'), nowMs);

@@ -1,18 +1,15 @@
-/** The port between a task and the place where its state is kept. */
+/** The interface between a task and the storage of its state. */
 
-/**
- * Bytes as a string with one character for each byte, as `Buffer.toString('latin1')` returns them. Such strings compare with `<` as their bytes do, and are
- * keys of a `Map` as they are. A key in ASCII needs no conversion at all.
- */
+/** A byte sequence held as a Latin-1 string, one character per byte. Such strings compare in byte order with `<`, and work as `Map` keys. An ASCII key needs no conversion. */
 export type ByteKey = string;
 
 /** A key with its value. */
 export type ByteEntry = readonly [key: ByteKey, value: Uint8Array];
 
-/** A synchronous, ordered map of bytes. Keys and values may be empty. Neither side changes a value after it has passed it to the other. */
+/** A synchronous, sorted map from bytes to bytes. Keys and values may be empty. Neither the store nor its caller may mutate a value after passing it to the other. */
 export interface ByteStore {
   get(key: ByteKey): Uint8Array | undefined;
-  /** Null deletes the key. The store may keep `value`, which is never a view of a fetch response. */
+  /** Sets a value, or deletes the key if `value` is null. The store may keep `value` without copying, so it must not be a view into a fetch response. */
   put(key: ByteKey, value: Uint8Array | null): void;
   /**
    * Returns the first `limit` entries with `from <= key < to`, in ascending order; with `reverse`, the last ones in descending order. Without `to`, the range

@@ -5,10 +5,7 @@ import type { StorePlan } from '../topology/store-plan.ts';
 import type { ByteStore } from './byte-store.ts';
 import { openStore } from './open-store.ts';
 
-/**
- * Returns the function that applies the records of a changelog, in their order, to a store. It copies what it keeps, and removes expired windows. A record
- * without a key, which only a source topic can have, is no part of a table.
- */
+/** Returns a function that restores changelog records into a store. It copies the bytes that it keeps, and deletes expired windows. It skips records without a key, which occur only when a source topic serves as the changelog. */
 export function changelogApplier(plan: StorePlan, bytes: ByteStore): (record: InputRecord) => void {
   const store = openStore(plan, bytes);
   const keepsBytes = plan.layout.kind === 'plain' || plan.layout.kind === 'suppress';

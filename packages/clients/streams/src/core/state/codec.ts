@@ -21,19 +21,19 @@ export class Codec {
     return serializeNow(this.#serde, value, this.#context);
   }
 
-  /** Returns a value that the caller may change: if the serde passes the stored bytes through, they are copied. */
+  /** Deserializes a value that the caller may mutate. If the serde returns the stored bytes themselves, they are copied. */
   decode(bytes: Uint8Array): unknown {
     const value = this.#serde.deserialize(bytes, this.#context, WITHOUT_HEADERS);
     return value === bytes ? Buffer.from(bytes) : value;
   }
 
-  /** Returns null for a missing value. */
+  /** Deserializes a stored value that has a timestamp prefix. Returns null if there is no value. */
   decodeStamped(stamped: Uint8Array | null | undefined): unknown {
     if (stamped == null) return null;
     return this.#serde === long && stamped.length === 16 ? readInt64(stamped, 8) : this.decode(unstamped(stamped));
   }
 
-  /** Counts and sums skip their serde in both directions, because making its buffer is a large part of their work. */
+  /** Serializes a value with a timestamp prefix. `long` values (counts and sums) bypass their serde, because its extra buffer is a large part of their cost. */
   encodeStamped(value: unknown, timestamp: number): Uint8Array {
     if (this.#serde !== long || !Number.isSafeInteger(value)) return stamp(this.encode(value), timestamp);
     const stamped = Buffer.allocUnsafe(16);

@@ -4,13 +4,13 @@ import { PAGE_LENGTH } from './stored.ts';
 
 const NONE: readonly ByteEntry[] = [];
 
-/** Reads the entries whose keys are a prefix and a time, once each, as they become due. It knows when the next is due, so most calls read nothing. */
+/** Iterates over store entries whose keys start with a prefix and a timestamp, returning each entry once when its time is due. It remembers the next due time, so most calls do not read the store. */
 export class DueEntries {
   readonly #bytes: ByteStore;
   readonly #prefix: ByteKey;
-  /** No unread entry is earlier. */
+  /** A lower bound on the timestamps of the entries that have not been returned yet. */
   #nextMs: number;
-  /** Where to go on after a full page. */
+  /** The key at which to continue after a full page. */
   #cursor: ByteKey | undefined;
 
   constructor(bytes: ByteStore, prefix: ByteKey, fromMs: number) {
@@ -19,7 +19,7 @@ export class DueEntries {
     this.#nextMs = Math.max(fromMs, 0);
   }
 
-  /** Call it for each new entry. If its time has been read before, the entries of that time and later ones that still exist are read again. */
+  /** Call this for each new entry. If the iteration has already passed `timeMs`, it rewinds, and returns again the remaining entries from that time on. */
   notice(timeMs: number): void {
     if (timeMs > this.#nextMs) return;
     this.#nextMs = timeMs;
@@ -30,7 +30,7 @@ export class DueEntries {
     return this.#nextMs <= upToMs;
   }
 
-  /** Returns the next page of entries up to this time, which is included. */
+  /** Returns the next page of entries with timestamps up to and including `upToMs`. */
   take(upToMs: number, length = PAGE_LENGTH): readonly ByteEntry[] {
     if (this.#nextMs > upToMs) return NONE;
     const prefix = this.#prefix;

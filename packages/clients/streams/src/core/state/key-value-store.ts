@@ -3,12 +3,12 @@ import type { Header } from '../task/task-ports.ts';
 import type { ByteEntry, ByteKey } from './byte-store.ts';
 import { PAGE_LENGTH, Stored, type TableStore, type WriteOutcome } from './stored.ts';
 
-/** One stamped value for each key. With a time to live, a sweep goes round the keys, so that no index by time is needed. */
+/** A store with one timestamped value per key. With a TTL, an incremental sweep cycles through the keys to find expired entries, so no time index is needed. */
 export class KeyValueStore extends Stored implements TableStore {
   readonly ttlMs = this.plan.layout.kind === 'key-value' ? this.plan.layout.ttlMs : undefined;
   #cursor: ByteKey = '';
   #addedSinceSweep = 0;
-  /** No entry is older than this. */
+  /** A lower bound on the timestamps of all entries. The sweep is skipped until this time has expired. */
   #oldestMs = -1;
   #oldestOfRoundMs = Number.POSITIVE_INFINITY;
 
@@ -16,7 +16,7 @@ export class KeyValueStore extends Stored implements TableStore {
     return this.bytes.get(id);
   }
 
-  /** Hides an entry that has expired, but that the sweep has not reached yet. */
+  /** Like `read`, but treats an expired entry as absent even if the sweep has not deleted it yet. */
   readLive(id: ByteKey, streamTimeMs: number): Uint8Array | undefined {
     const stamped = this.bytes.get(id);
     return stamped === undefined || this.hasExpired(stamped, streamTimeMs) ? undefined : stamped;
@@ -39,7 +39,7 @@ export class KeyValueStore extends Stored implements TableStore {
     this.send(id, stamped && unstamped(stamped), timestamp);
   }
 
-  /** Writes and logs. */
+  /** Serializes a value, and writes it to both the store and the changelog. */
   put(id: ByteKey, value: unknown, timestamp: number, headers?: readonly Header[]): void {
     const stamped = value === null ? null : this.value.encodeStamped(value, timestamp);
     this.write(id, stamped, timestamp, true);
@@ -58,7 +58,7 @@ export class KeyValueStore extends Stored implements TableStore {
     this.bytes.put(key, value && stamp(value, timestamp));
   }
 
-  /** Returns the expired entries of the next page, which the caller deletes. A page is longer than what was added since the last, so the sweep keeps up. */
+  /** Scans the next page of keys and returns the expired entries, which the caller must delete. The page is longer than the number of keys added since the last call, so the sweep keeps up with writes. */
   sweep(streamTimeMs: number): ByteEntry[] {
     const length = PAGE_LENGTH + 2 * this.#addedSinceSweep;
     this.#addedSinceSweep = 0;

@@ -1,6 +1,6 @@
 import type { ByteEntry, ByteKey, ByteStore } from './byte-store.ts';
 
-/** A `ByteStore` for the small state of tests. Adding a key takes time in proportion to their number. */
+/** An in-memory `ByteStore` for tests with little state. Inserting a key takes linear time. */
 export class MemoryStore implements ByteStore {
   readonly #values = new Map<ByteKey, Uint8Array>();
   readonly #keys: ByteKey[] = [];
@@ -26,7 +26,7 @@ export class MemoryStore implements ByteStore {
     return keys.map((key) => [key, this.#values.get(key)!]);
   }
 
-  /** Returns the index of the first key that is not less. */
+  /** Returns the index of the first key that is not less than `key`. */
   #indexOf(key: ByteKey): number {
     let [low, high] = [0, this.#keys.length];
     while (low < high) {

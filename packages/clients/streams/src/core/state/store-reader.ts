@@ -1,4 +1,4 @@
-/** Typed reads of stores, for queries and for `process`. */
+/** Typed, read-only access to stores, for interactive queries and for `process`. */
 import { keyAfterPrefix, timestampOf } from '../formats/fields.ts';
 import type { StorePlan } from '../topology/store-plan.ts';
 import type { ByteStore } from './byte-store.ts';
@@ -15,12 +15,12 @@ export type AnyReader =
   | VersionedReader<unknown, unknown>
   | WindowReader<unknown, unknown>;
 
-/** Returns a reader for one query: it does not follow the time of the store. Errors: TypeError for the buffers of joins and of `suppress`. */
+/** Returns a reader for a single query. It reads the store's latest timestamp only once, so do not keep it. Errors: TypeError for the internal buffers of joins and of `suppress`. */
 export function storeReader(plan: StorePlan, bytes: ByteStore): AnyReader {
   return readerOf(openStore(plan, bytes), () => -1);
 }
 
-/** Returns a reader of any kind of table. */
+/** Returns the reader that matches the kind of store: key-value, versioned or windowed. */
 export function readerOf(store: Stored, streamTimeMs: () => number): AnyReader {
   if (store instanceof KeyValueStore)
     return {

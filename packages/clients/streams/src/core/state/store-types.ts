@@ -1,10 +1,10 @@
-/** Stores as applications see them. Values are read from bytes each time, so you may change them; only `set` changes the store. */
+/** The public interfaces of state stores. Each read deserializes a new value, so mutating it does not affect the store; only `set` does. */
 
-/** The name of a store with its types. Pass it to `process` to change the store, or to a query to read it. */
+/** A typed handle for a state store. Pass it to `process` to read and write the store, or to `query` to read it. */
 export interface Store<Reader, Writer = never> {
   /** The name of the store, which is also a part of the name of its changelog. */
   readonly name: string;
-  /** Only carries the types. */
+  /** Exists only for type inference, and is never set at run time. */
   readonly types?: { readonly reader: Reader; readonly writer: Writer };
 }
 
@@ -12,19 +12,19 @@ export interface Store<Reader, Writer = never> {
 export interface Timestamped<Value> {
   /** The stored value. */
   readonly value: Value;
-  /** In milliseconds since the epoch. */
+  /** The timestamp in milliseconds since the epoch. */
   readonly timestamp: number;
 }
 
 /** A range of keys, in the order of their bytes. */
 export interface KeyRange<Key> {
-  /** The first key. Default: the least. */
+  /** The first key, inclusive. Default: the smallest key. */
   readonly from?: Key;
-  /** The last key, which is included. Default: the greatest. */
+  /** The last key, inclusive. Default: the largest key. */
   readonly to?: Key;
-  /** Only keys whose bytes start with those of this one. */
+  /** Selects only keys whose serialized form starts with the serialized form of this key. */
   readonly prefix?: Key;
-  /** Starts with the greatest key. */
+  /** Whether to iterate in descending key order. Default: false. */
   readonly reverse?: boolean;
 }
 
@@ -32,11 +32,11 @@ export interface KeyRange<Key> {
 export interface KeyValueReader<Key, Value> {
   /** Returns the value of a key; undefined if it has none. */
   get(key: Key): Value | undefined;
-  /** Returns the keys and values of a range, or all. They are read as you iterate. */
+  /** Iterates lazily over the entries in a key range, or over all entries. */
   entries(range?: KeyRange<Key>): Iterable<[Key, Value]>;
 }
 
-/** A key-value store within `process`. */
+/** Reads and writes a key-value store inside `process`. */
 export interface KeyValueWriter<Key, Value> extends KeyValueReader<Key, Value> {
   /** Stores a value with the timestamp of the current record, from which its time to live counts. */
   set(key: Key, value: Value): void;
@@ -50,29 +50,29 @@ export interface VersionedReader<Key, Value> {
   get(key: Key, asOf?: number): Timestamped<Value> | undefined;
 }
 
-/** A versioned store within `process`. */
+/** Reads and writes a versioned store inside `process`. */
 export interface VersionedWriter<Key, Value> extends VersionedReader<Key, Value> {
-  /** Adds a version, by default at the time of the current record. Null deletes the key from then on. Returns false if the time is before the history. */
+  /** Adds a version, by default with the current record's timestamp. A null value deletes the key from that time on. Returns false, and stores nothing, if the timestamp is older than the history retention. */
   set(key: Key, value: Value | null, timestamp?: number): boolean;
 }
 
 /** A window or session of one key. */
 export interface WindowEntry<Value> {
-  /** The start, in milliseconds since the epoch. */
+  /** The start of the window, in milliseconds since the epoch. */
   readonly start: number;
-  /** The end, in milliseconds since the epoch. */
+  /** The end of the window, in milliseconds since the epoch. */
   readonly end: number;
-  /** What is stored for it. */
+  /** The value that is stored for the window. */
   readonly value: Value;
 }
 
-/** Reads the windows or sessions that are within the retention. */
+/** Reads a window store or session store. Windows older than the retention period are not returned. */
 export interface WindowReader<Key, Value> {
   /** Returns the windows that start from `from` to `to`, or the sessions that overlap that time, oldest first. Both bounds are included. Default: all. */
   windows(key: Key, from?: number, to?: number): Iterable<WindowEntry<Value>>;
 }
 
-/** A window store within `process`. */
+/** Reads and writes a window store inside `process`. */
 export interface WindowWriter<Key, Value> extends WindowReader<Key, Value> {
   /** Returns the value of the window with this start; undefined if it has none. */
   get(key: Key, start: number): Value | undefined;
@@ -80,7 +80,7 @@ export interface WindowWriter<Key, Value> extends WindowReader<Key, Value> {
   set(key: Key, start: number, value: Value | null): void;
 }
 
-/** A session store within `process`. */
+/** Reads and writes a session store inside `process`. */
 export interface SessionWriter<Key, Value> extends WindowReader<Key, Value> {
   /** Sets the value of a session. Null deletes it. */
   set(key: Key, session: { readonly start: number; readonly end: number }, value: Value | null): void;

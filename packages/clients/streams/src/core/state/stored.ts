@@ -1,4 +1,4 @@
-/** What all kinds of stores have in common. */
+/** The base class and shared helpers of all state stores. */
 import type { Header } from '../task/task-ports.ts';
 import type { StorePlan } from '../topology/store-plan.ts';
 import type { ByteEntry, ByteKey, ByteStore } from './byte-store.ts';
@@ -15,7 +15,7 @@ export type ChangelogWriter = (
   headers?: readonly Header[],
 ) => void;
 
-/** A store as a task or a restore opens it. By itself, it has the keys and values of its changelog as they are. */
+/** The base class of state stores. Used directly, it is a plain byte store whose keys and values equal those of its changelog. */
 export class Stored {
   readonly plan: StorePlan;
   readonly bytes: ByteStore;
@@ -31,19 +31,19 @@ export class Stored {
     this.send = send;
   }
 
-  /** Applies a record of the changelog. It may keep `value`. */
+  /** Applies a changelog record to the store. The store may keep `value` without copying it. */
   restore(key: ByteKey, value: Uint8Array | null, _timestamp: number): void {
     this.bytes.put(key, value);
   }
 }
 
-/** `older`: a versioned store has a later value. `expired`: the store has not taken the value. */
+/** The result of a store write. `latest`: the value is now the key's current one. `older`: a versioned store kept it, but already has a later version. `expired`: the value was too old to be stored. */
 export type WriteOutcome = 'latest' | 'older' | 'expired';
 
-/** A store that can back a table. Its values are stamped with their timestamps. An ID is the key of an entry, with its window if it has one. */
+/** A store that can materialize a table. Its values have a timestamp prefix. An `id` is the store key of an entry: the serialized record key, plus the window in a windowed store. */
 export interface TableStore extends Stored {
   read(id: ByteKey): Uint8Array | undefined;
-  /** Changes the store, but not its changelog. `isNew` may be true for an entry that exists, which only costs time. */
+  /** Writes to the store, but not to its changelog. Pass `isNew: false` only if the key is known to exist; that skips index maintenance. */
   write(id: ByteKey, stamped: Uint8Array | null, timestamp: number, isNew: boolean): WriteOutcome;
   log(id: ByteKey, stamped: Uint8Array | null, timestamp: number): void;
   idOf(key: unknown): ByteKey;

@@ -3,13 +3,18 @@ import { NO_BYTES, timeKey } from '../formats/fields.ts';
 import type { ByteKey } from './byte-store.ts';
 import { Stored } from './stored.ts';
 
-/** The updates that `suppress` holds back: `k` and the key lead to a buffered record, and an index has `t`, its buffer time and the key. */
+/**
+ * The buffer of `suppress`. It has two kinds of entries:
+ *
+ * - `k` + key holds the serialized `BufferedRecord`.
+ * - `t` + buffer time (8 bytes) + key is an empty entry that indexes the records by time.
+ */
 export class SuppressStore extends Stored {
   read(key: ByteKey): Uint8Array | undefined {
     return this.bytes.get(`k${key}`);
   }
 
-  /** `before` is what `read` returns. */
+  /** Sets or deletes a buffered record, and updates the time index. `before` is the key's current record, from `read`. */
   write(key: ByteKey, buffered: Uint8Array | null, before: Uint8Array | undefined): void {
     this.bytes.put(`k${key}`, buffered);
     const [was, is] = [before && bufferTimeOf(before), buffered === null ? undefined : bufferTimeOf(buffered)];

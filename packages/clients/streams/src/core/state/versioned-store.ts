@@ -2,11 +2,11 @@ import { int32Key, NO_BYTES, stamp, timeAt, timeKey, timestampOf, unstamped } fr
 import type { ByteEntry, ByteKey } from './byte-store.ts';
 import { Stored, type TableStore, type WriteOutcome } from './stored.ts';
 
-/** The entry that has the store's time. All others sort after it. */
+/** The key under which the store keeps the highest timestamp that it has seen. It sorts before all other keys. */
 const TIME_ID = '';
 const WRITES_PER_SWEEP = 64;
 
-/** The values of each key by time: the size of the key (4), the key, the time (8). A deletion is a value without bytes. */
+/** A versioned key-value store (KIP-889). Each version is stored under: key size (4 bytes), key, timestamp (8 bytes). A tombstone is stored as an empty value. */
 export class VersionedStore extends Stored implements TableStore {
   readonly #historyMs = this.plan.layout.kind === 'versioned' ? this.plan.layout.historyMs : 0;
   #observedMs = timestampOf(this.bytes.get(TIME_ID) ?? stamp(NO_BYTES, -1));
@@ -17,7 +17,7 @@ export class VersionedStore extends Stored implements TableStore {
     return this.readAsOf(id, Number.POSITIVE_INFINITY);
   }
 
-  /** Before the history begins, only the latest value is known. */
+  /** Returns the version that was valid at `timeMs`. For a time before the history retention, only the key's latest version can match. */
   readAsOf(id: ByteKey, timeMs: number): Uint8Array | undefined {
     const isForgotten = timeMs < this.#observedMs - this.#historyMs;
     const stamped = this.#lastUpTo(id, isForgotten ? Number.POSITIVE_INFINITY : timeMs)?.[1];
@@ -57,7 +57,7 @@ export class VersionedStore extends Stored implements TableStore {
     return this.bytes.range(prefix, `${prefix}${timeKey(timeMs)}\0`, true, 1)[0];
   }
 
-  /** Removes the versions that were replaced or deleted before the history begins, from the next page of a round through the store. */
+  /** Deletes versions that were superseded or deleted before the history retention began. Each call scans one page, and the calls cycle through the store. */
   #sweep(): void {
     const length = 3 * WRITES_PER_SWEEP;
     const page = this.bytes.range(this.#cursor, undefined, false, length);

@@ -7,30 +7,34 @@ import { entriesOf, Stored, scan, type TableStore, type WriteOutcome } from './s
 
 const NO_COUNTER = int32Key(0);
 const ADDITIONS_PER_EXPIRY = 64;
-/** A restore keeps windows for this much longer, because their final results may not have been sent yet. */
+/** During restoration, windows are kept at least this long past their retention, because their final results may not have been emitted yet. */
 const RESTORE_MARGIN_MS = 60_000;
 
 /**
- * Windows and sessions. An entry has a key, a time and a tail. For a window, they are its start and, with duplicates, a counter (4). For a session, they are
- * its end and its start (8).
+ * A window store or session store.
  *
- * Ordered by time, the ID is `t`, time, key. Ordered by key, it is `k`, the size of the key (4), key, time, tail, and an index has `t`, time, tail, key.
+ * An entry is identified by a record key, a time (8 bytes) and a suffix. For a window, the time is its start, and the suffix is a 4-byte sequence number if the store retains duplicates. For a session, the time is its end, and the suffix is its start (8 bytes).
+ *
+ * There are two layouts:
+ *
+ * - Ordered by time: the store key is `t` + time + key.
+ * - Ordered by key: the store key is `k` + key size (4 bytes) + key + time + suffix, and an empty entry under `t` + time + suffix + key indexes it by time.
  */
 export class WindowStore extends Stored implements TableStore {
   readonly #window = this.plan.layout.kind === 'window' ? this.plan.layout : undefined;
   readonly #retentionMs = 'retentionMs' in this.plan.layout ? Math.max(this.plan.layout.retentionMs, 1) : 1;
   readonly #isByTime = this.#window?.order === 'time';
   readonly #tailSize = this.#window === undefined ? 8 : this.#window.hasDuplicates ? 4 : 0;
-  /** The latest time of an entry. Retention counts from it, as in Java. */
+  /** The highest window time in the store. As in Java, retention is measured back from it. */
   observedMs = this.#latestTime();
   readonly #observedAtOpenMs = this.observedMs;
   #expired = new DueEntries(this.bytes, 't', 0);
   #additions = 0;
   #counter = 0;
-  /** Is notified of the time of each new entry. */
+  /** The iterator that emits final results, if there is one. It is notified of each new entry's time. */
   watcher: DueEntries | undefined;
 
-  /** The earliest time that reads return. */
+  /** The earliest window time that is still within the retention period. */
   get liveFromMs(): number {
     return this.observedMs - this.#retentionMs + 1;
   }
@@ -39,7 +43,7 @@ export class WindowStore extends Stored implements TableStore {
     return this.#isByTime ? `t${timeKey(timeMs)}${key}` : `k${int32Key(key.length)}${key}${timeKey(timeMs)}${tail}`;
   }
 
-  /** Returns an ID for one more value of a key and time. The counter starts again with each task, so it skips the IDs that are taken. */
+  /** Returns an unused store key for another value with the same key and timestamp. The sequence number restarts when the task does, so keys that are already taken are skipped. */
   nextId(key: ByteKey, timeMs: number): ByteKey {
     for (;;) {
       this.#counter = (this.#counter + 1) & 0x7fff_ffff;
@@ -114,7 +118,7 @@ export class WindowStore extends Stored implements TableStore {
     this.expire(Math.max(this.#retentionMs, RESTORE_MARGIN_MS));
   }
 
-  /** Removes expired entries now and then, twice as many as were added. As in Java, the changelog loses them by its own retention. */
+  /** Deletes expired entries in batches, up to twice as many as were added since the last batch. As in Java, it writes no tombstones: the changelog topic's retention removes those records. */
   expire(marginMs = 1): void {
     if (this.#additions < ADDITIONS_PER_EXPIRY) return;
     for (const [indexKey] of this.#expired.take(this.liveFromMs - 1 - marginMs, 2 * this.#additions)) {
@@ -124,7 +128,7 @@ export class WindowStore extends Stored implements TableStore {
     this.#additions = 0;
   }
 
-  /** Returns the entry that one of `DueEntries` stands for. */
+  /** Returns the store key and value for an entry from `DueEntries`, which may be only an index entry. */
   resolve(due: ByteEntry): readonly [ByteKey, Uint8Array | undefined] {
     if (this.#isByTime) return due;
     const id = this.#idOfIndex(due[0]);
@@ -145,7 +149,7 @@ export class WindowStore extends Stored implements TableStore {
     return last === undefined ? -1 : timeAt(last[0], 1);
   }
 
-  /** Jumps from one start of windows to the next. */
+  /** Finds the windows of one key in a store that is ordered by time, by seeking to the key once for each distinct window start. */
   *#fetchByTime(key: ByteKey, fromMs: number, toMs: number): Generator<ByteEntry> {
     for (let time = fromMs; time <= toMs; ) {
       const id = this.idAt(key, time);

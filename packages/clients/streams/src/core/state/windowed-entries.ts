@@ -1,4 +1,4 @@
-/** A table that is computed from windows keeps them in a key-value store, as in Java. This reads such a store as windows. */
+/** As in Java, a table derived from a windowed table is materialized in a key-value store with windowed keys. This file answers window queries on such a store. */
 import { bytesOf, keyAfterPrefix } from '../formats/fields.ts';
 import type { SerdeTraits, Windowed } from '../formats/serdes.ts';
 import type { Subtopology } from '../topology/plan.ts';
@@ -17,7 +17,7 @@ export function windowsOf(store: KeyValueStore, key: unknown, from: number, to: 
   const sample = store.idOf({ key, start: 0, end: 0 });
   const prefix = sample.slice(0, -windowSize);
   const entries: WindowEntry<unknown>[] = [];
-  // Times begin with a zero byte, so the range has hardly any entries of longer keys.
+  // The window's timestamp follows the key and starts with a zero byte. Adding that byte to the prefix excludes almost all longer keys.
   for (const [id, stamped] of scan(store.bytes, `${prefix}\0`, keyAfterPrefix(`${prefix}\0`))) {
     if (id.length !== sample.length) continue;
     const { start, end } = store.keyOf(id) as Windowed<unknown>;
@@ -28,8 +28,8 @@ export function windowsOf(store: KeyValueStore, key: unknown, from: number, to: 
 }
 
 /**
- * Returns the bytes by which the partition of a query is found. `isInner` says that the key lacks its window, as in `windows`.
- * Errors: TypeError if the windows of one key are in different partitions.
+ * Returns the serialized key that determines the partition of a query. `isInner` means that `key` has no window, as in a `windows` query.
+ * Errors: TypeError if the windows of one key are spread over several partitions.
  */
 export function partitionKeyOf(
   plan: StorePlan,

@@ -11,16 +11,16 @@ interface Work {
 }
 
 /**
- * Divides the results of one record into pages, so that a hot key does not block the event loop.
+ * Splits the many results of one record into pages, so that a hot key does not block the event loop.
  *
- * The task takes no input meanwhile, but earlier steps may still send rows. Those wait here, so the steps that share a backlog see what they would without pages.
+ * While pages are pending, the task reads no input, but upstream processors may still forward records. Those records queue here, so the processors that share a backlog see the same order as they would without paging.
  */
 export class Backlog {
   readonly #task: TaskScope;
   readonly #pending: Work[] = [];
   #isRunning = false;
 
-  /** Returns the backlog that the steps of one task share under this name. */
+  /** Returns the task's backlog with this name, and creates it on first use. */
   static of({ task }: Step, name: string): Backlog {
     return task.shared(`backlog ${name}`, () => new Backlog(task));
   }
@@ -29,7 +29,7 @@ export class Backlog {
     this.#task = task;
   }
 
-  /** Returns a receiver whose rows wait for the pending pages. */
+  /** Wraps a record handler so that new records queue behind any pending pages. */
   inOrder(step: Step, receive: Receiver): Receiver {
     return (row) => {
       if (this.#pending.length === 0 || this.#isRunning) receive(row);
@@ -37,7 +37,7 @@ export class Backlog {
     };
   }
 
-  /** Handles the first page at once, and an array as a whole. Call it last, and only behind `inOrder`. An error ends the iteration. */
+  /** Calls `action` for each item: immediately for an array or the first page of an iterator, and later for the other pages. It must be the last thing that a handler wrapped by `inOrder` does. An error ends the iteration. */
   forEach<T>(step: Step, cause: Row, items: Iterable<T>, action: (item: T) => void): void {
     if (Array.isArray(items)) for (const item of items) action(item);
     else this.#page(step, cause, items[Symbol.iterator](), action);

@@ -1,4 +1,4 @@
-/** What becomes of a record that has failed: an error, or a dead letter. */
+/** Handles records that fail to be deserialized, processed or produced: builds the error, or the record for the dead letter queue (DLQ). */
 import { Buffer } from 'node:buffer';
 import { stackOf } from '@skarab/base';
 import { messageOf, StreamsError } from '../streams-error.ts';
@@ -6,7 +6,7 @@ import type { ErrorHandler, OutputRecord, RecordFailure, RecordOrigin, TaskSetti
 
 const CODES = { decode: 'DESERIALIZATION', process: 'PROCESSING', produce: 'PRODUCTION' };
 const VERBS = { decode: 'decode', process: 'process', produce: 'write the result of' };
-/** Keeps a dead letter within the size that the broker has accepted for its record, as far as possible. */
+/** Error headers are truncated to this length, so that a DLQ record is unlikely to exceed the broker's size limit. */
 const MAX_HEADER_LENGTH = 4096;
 
 export function describeOrigin({ topic, partition, offset }: RecordOrigin): string {
@@ -21,7 +21,7 @@ export function handlerOf({ onError, deadLetters }: Pick<TaskSettings, 'onError'
   return onError ?? (() => (deadLetters === undefined ? 'fail' : 'skip'));
 }
 
-/** Takes what the error handler has returned. Errors: `StreamsError` unless that is `skip`. */
+/** Checks the error handler's return value. Errors: `StreamsError` unless it is `skip`. */
 export function checkDecision(decision: unknown, failure: RecordFailure): void {
   if (decision === 'skip') return;
   (decision as Partial<PromiseLike<unknown>> | undefined)?.then?.(undefined, () => undefined);
@@ -32,7 +32,7 @@ export function checkDecision(decision: unknown, failure: RecordFailure): void {
   throw new StreamsError(CODES[failure.stage], `${describeFailure(failure)}. ${advice}`, { cause: failure.error });
 }
 
-/** Returns the input record with Java's headers for dead letters after its own. */
+/** Builds the DLQ record: the input record, with Java's `__streams.errors.*` headers appended. */
 export function deadLetterOf(failure: RecordFailure, topic: string): OutputRecord {
   const { error, key, value, timestamp } = failure;
   const facts = {

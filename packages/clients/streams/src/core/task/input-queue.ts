@@ -5,10 +5,10 @@ import { NO_HEADERS, type Origin, type Row, rowOf } from './row.ts';
 import type { Step } from './step.ts';
 import type { Header, InputRecord } from './task-ports.ts';
 
-/** A timestamp is reported if it is this far ahead of both the clock and its partition. Brokers allow as much by default. */
+/** A record is reported as being from the future if its timestamp is this far ahead of both the wall clock and the partition time. It matches the broker's default limit. */
 const MAX_AHEAD_MS = 3_600_000;
 
-/** The fetched records of one input of a task. Only the first is decoded. */
+/** The fetched records of one input partition of a task. Only the record at the head is deserialized. */
 export class InputQueue implements HeaderSource {
   readonly topic: string;
   readonly source: Source;
@@ -20,15 +20,15 @@ export class InputQueue implements HeaderSource {
   #head: Row | undefined;
   #origin: Origin | undefined;
   #headers = NO_HEADERS;
-  /** The record whose schemas have been requested. */
+  /** The last record for which the serdes were asked to load schemas. */
   #prepared: InputRecord | undefined;
   length = 0;
-  /** The offset after all that was added; -1 if unknown. */
+  /** The offset after the last record that was added, or -1 if it is unknown. */
   position = -1;
   lag: number | undefined;
-  /** The greatest timestamp that has been processed. */
+  /** The partition time: the highest timestamp processed from this queue. */
   timeMs = -1;
-  /** When it was first found empty and without lag. */
+  /** When the queue was first seen empty with no lag. `max.task.idle.ms` counts from this time. */
   emptySinceMs: number | undefined;
 
   constructor(topic: string, source: Source, step: Step) {
@@ -56,7 +56,7 @@ export class InputQueue implements HeaderSource {
     return this.#headers.findLast(({ key }: Header) => key === name)?.value;
   }
 
-  /** Returns the first record, of a queue that is not empty. Returns undefined if that was unusable and has been removed, or if its schema is being loaded. */
+  /** Deserializes and returns the first record. The queue must not be empty. Returns undefined if the record was invalid and has been dropped, or if its schema is still loading. */
   peek(): Row | undefined {
     if (this.#head !== undefined) return this.#head;
     const record = this.#batches[0]![this.#index]!;

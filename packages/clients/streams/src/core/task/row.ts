@@ -1,20 +1,20 @@
 import type { Header, InputRecord } from './task-ports.ts';
 
-/** A record on its way from step to step. Steps never change one, because its siblings get the same. */
+/** A deserialized record that flows between processors. Processors must not mutate it, because sibling nodes receive the same object. */
 export interface Row {
   readonly key: unknown;
   readonly value: unknown;
   readonly timestamp: number;
   readonly headers: readonly Header[];
-  /** In a table, the value that this one replaces, if a later step needs it. Otherwise null. */
+  /** For a table update, the previous value, if a downstream processor needs it. Otherwise null. */
   readonly old: unknown;
-  /** False for an update of a versioned table that already has a later one. */
+  /** False for an out-of-order update of a versioned table, whose key already has a later version. */
   readonly isLatest: boolean;
 }
 
 export type Receiver = (row: Row) => void;
 
-/** The input record that has caused the current work. `record` is missing once the work has waited in a cache or a store. */
+/** Identifies the input record that caused the current work. `record` is undefined if the work was deferred in a cache or a store. */
 export interface Origin {
   readonly topic: string;
   readonly offset: number;
@@ -24,7 +24,7 @@ export interface Origin {
 export const NO_HEADERS: readonly Header[] = Object.freeze([]);
 export const TIMER_ORIGIN: Origin = { topic: '', offset: -1, record: undefined };
 
-/** All rows are made here, so that they have one shape. */
+/** Creates a record. All records are created here, so that V8 gives them the same hidden class. */
 export function rowOf(
   key: unknown,
   value: unknown,

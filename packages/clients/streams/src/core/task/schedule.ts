@@ -1,13 +1,13 @@
 import { TIMER_ORIGIN } from './row.ts';
 import type { TaskScope } from './task-scope.ts';
 
-/** How often idle times advance, unless they wait for less. */
+/** The interval at which stream time advances while the inputs are idle. A shorter `closeIdleAfter` shortens it. */
 const IDLE_TICK_MS = 1000;
 
-/** Fires the timers of a task, and lets the clock move the times that have `closeIdleAfter`. */
+/** Fires a task's timers (Java's punctuators), and advances stream time by the wall clock for processors that have `closeIdleAfter`. */
 export class Schedule {
   readonly #task: TaskScope;
-  /** For each timer. As in Java, those of stream time are aligned to the epoch, and those of the clock to the task's start. */
+  /** The next due time of each timer. As in Java, stream-time timers are aligned to the epoch, and wall-clock timers to the start of the task. */
   readonly #dueMs: (number | undefined)[];
   #idle: { readonly sinceMs: number; readonly startsMs: number[]; dueMs: number } | undefined;
 
@@ -23,7 +23,7 @@ export class Schedule {
     return deadlineMs;
   }
 
-  /** A timer that has missed several intervals fires once. Returns how many have fired. */
+  /** Fires the due timers of one kind, and returns how many fired. A timer that has missed several intervals fires only once. */
   fire(by: 'stream-time' | 'clock', timeMs: number): number {
     const task = this.#task;
     let fired = 0;
@@ -42,12 +42,12 @@ export class Schedule {
     return fired;
   }
 
-  /** Call it when a record arrives, or when an input has lag or may have. */
+  /** Ends the idle period. Call it when a record arrives, or when an input's lag is positive or unknown. */
   endIdling(): void {
     this.#idle = undefined;
   }
 
-  /** Call it when all inputs are processed to their ends. A time stays `afterMs` behind the clock, so that the next records are not late. */
+  /** Advances stream time by the wall clock. Call it when all inputs are fully processed. Stream time advances by the idle duration minus `afterMs`, so that the next records are not late. */
   idle(): void {
     const task = this.#task;
     const { idleTimes, nowMs } = task;
@@ -59,7 +59,7 @@ export class Schedule {
     this.#idle.dueMs = nowMs + Math.min(shortestMs, IDLE_TICK_MS);
     task.origin = TIMER_ORIGIN;
     for (const [index, { afterMs, time, onAdvanced }] of idleTimes.entries()) {
-      // A step that got its first record during the silence, from an earlier step, starts there.
+      // A processor with no stream time yet may get its first record from upstream during the idle period. Its time then advances from that record's timestamp.
       const startMs = startsMs[index]! < 0 ? time.ms : startsMs[index]!;
       startsMs[index] = startMs;
       const timeMs = startMs + Math.floor(nowMs - sinceMs) - afterMs;
@@ -69,7 +69,7 @@ export class Schedule {
     }
   }
 
-  /** Whether `idle` would move times, before which the caches must be empty. */
+  /** Whether `idle` would advance stream time now. The record caches must be flushed before it does. */
   get isIdleDue(): boolean {
     return this.#idle !== undefined && this.#task.nowMs >= this.#idle.dueMs;
   }

@@ -1,4 +1,4 @@
-/** A global table, and a table that is its own changelog, are loaded from a topic that others write. A bad record must not get into their stores (KAFKA-8037). */
+/** Keeps records that cannot be deserialized out of stores that are loaded directly from a source topic: global tables, and tables with `changelog: 'source'` (KAFKA-8037). */
 import { Codec } from '../state/codec.ts';
 import type { StorePlan } from '../topology/store-plan.ts';
 import { checkDecision, describeFailure, handlerOf } from './failures.ts';
@@ -9,8 +9,8 @@ interface Handling extends Pick<TaskSettings, 'onError' | 'deadLetters'> {
 }
 
 /**
- * Returns a function that says whether a record may be applied to the store. Every member reads such a record, perhaps many times, so it makes no dead letter.
- * Errors: that function throws a `StreamsError` if the handler says `fail`.
+ * Returns a predicate that says whether a record may be restored into the store. Bad records do not go to the DLQ, because every member may read them, and more than once.
+ * Errors: the predicate throws a `StreamsError` if the error handler returns `fail`.
  */
 export function sourceFilter(plan: StorePlan, partition: number, handling: Handling): (record: InputRecord) => boolean {
   if (plan.changelogConfigs !== undefined) return () => true;

@@ -2,15 +2,15 @@ import type { Origin, Receiver, Row } from './row.ts';
 import type { DropReason } from './task-ports.ts';
 import type { TaskScope } from './task-scope.ts';
 
-/** Starts an operator in one task, and returns the function that takes its records. */
+/** Initializes a processor for one task, and returns the function that handles its records. */
 export type Operator = (step: Step) => Receiver;
 
-/** One node of the topology in one task, as its operator sees it. */
+/** The instance of a topology node within one task. An operator uses it to forward and drop records. */
 export class Step {
   readonly name: string;
   readonly task: TaskScope;
   readonly children: readonly Receiver[];
-  /** Passes a row to all children. Their errors have gone to the handler when it returns. */
+  /** Passes a record to all child nodes. Errors in the children go to the error handler before this returns. */
   readonly forward: Receiver;
 
   constructor(name: string, task: TaskScope, children: readonly Receiver[]) {
@@ -25,7 +25,7 @@ export class Step {
           };
   }
 
-  /** Returns a receiver whose errors go to the handler, under the name of this step. */
+  /** Wraps a record handler so that its errors go to the error handler, attributed to this node. */
   guard(receive: Receiver): Receiver {
     return (row) => {
       try {
@@ -36,7 +36,7 @@ export class Step {
     };
   }
 
-  /** Goes on with work that has waited, as the work of the record that once caused it. Its errors do not fail the current record. */
+  /** Runs deferred work in the context of the record that originally caused it. An error is attributed to that record, not to the current one. */
   resume(origin: Origin, cause: Pick<Row, 'timestamp' | 'headers'>, work: () => void): void {
     const { task } = this;
     const current = task.origin;
@@ -54,7 +54,7 @@ export class Step {
     this.task.drop(this.name, reason, row.timestamp, why);
   }
 
-  /** Drops a row without a key, or without a value if it needs one. Returns whether it has. */
+  /** Drops a record whose key is null, or whose value is null if `needsValue` is set. Returns true if it dropped the record. */
   dropsNull(row: Row, needsValue: boolean): boolean {
     if (row.key === null) this.drop('null-key', row, 'its key is null');
     else if (needsValue && row.value === null) this.drop('null-value', row, 'its value is null');

@@ -1,7 +1,7 @@
 /** What a task and its host pass to each other. */
 import type { ByteStore } from '../state/byte-store.ts';
 
-/** Java writes it as `SUBTOPOLOGY_PARTITION`. */
+/** Identifies a task. Its string form is `SUBTOPOLOGY_PARTITION`, such as `1_0`. */
 export interface TaskId {
   readonly subtopology: number;
   readonly partition: number;
@@ -11,11 +11,11 @@ export interface TaskId {
 export interface Header {
   /** The name of the header. */
   readonly key: string;
-  /** Its bytes, or null if it has none. */
+  /** The value of the header, which may be null. */
   readonly value: Uint8Array | null;
 }
 
-/** A record of an input or a changelog. The client's `ConsumerRecord` is one. */
+/** A record fetched from an input topic or a changelog. The client's `ConsumerRecord` satisfies this interface. */
 export interface InputRecord {
   readonly offset: number;
   readonly timestamp: number;
@@ -24,12 +24,12 @@ export interface InputRecord {
   readonly headers: readonly Header[];
 }
 
-/** A record for an output, a repartition topic, a changelog or the dead letters. Strings are written as UTF-8. */
+/** A serialized record for an output, repartition, changelog or DLQ topic. Strings are written as UTF-8. */
 export interface OutputRecord {
   readonly topic: string;
-  /** If undefined, murmur2 of `partitionKey` selects it, or else that of `key`. */
+  /** The target partition. If it is undefined, the murmur2 hash of `partitionKey ?? key` selects one. */
   readonly partition: number | undefined;
-  /** The inner key of a windowed key. */
+  /** For a windowed key, the key without its window, so that all windows of a key go to one partition. */
   readonly partitionKey: Uint8Array | string | undefined;
   readonly key: Uint8Array | string | null;
   readonly value: Uint8Array | string | null;
@@ -37,7 +37,7 @@ export interface OutputRecord {
   readonly timestamp: number;
 }
 
-/** Where a record came from. Work that a timer has started has the topic '' and the offset -1. */
+/** The topic, partition and offset of an input record. For work started by a timer, the topic is '' and the offset is -1. */
 export interface RecordOrigin {
   /** The input topic. */
   readonly topic: string;
@@ -47,31 +47,28 @@ export interface RecordOrigin {
   readonly offset: number;
 }
 
-/**
- * Why a record was dropped. `late`: its window had closed. `expired`: it is older than what a store keeps. `superseded`: a join already has a newer
- * value of its key. `error`: the error handler has skipped it.
- */
+/** Why a record was dropped. `late`: its window had closed. `expired`: it is older than a store's retention. `superseded`: a join already has a newer value for its key. `error`: the error handler skipped it. */
 export type DropReason = 'null-key' | 'null-value' | 'late' | 'expired' | 'superseded' | 'invalid-timestamp' | 'error';
 
-/** Something that the operator of an application should know about a record. */
+/** Reports a record that was dropped, or whose timestamp is far in the future. */
 export interface TaskEvent extends RecordOrigin {
   /** `future-timestamp`: the record was processed, but is so far ahead of the clock that it may make all others late. */
   readonly type: 'dropped' | 'future-timestamp';
   /** Why the record was dropped; undefined for other events. */
   readonly reason: DropReason | undefined;
-  /** The name of the step, as `describe()` prints it. */
+  /** The name of the processor node, as `describe()` prints it. */
   readonly step: string;
   /** The record's timestamp, in milliseconds since the epoch. */
   readonly timestamp: number;
-  /** A sentence for a log. It contains no key and no value, unless the message of an error does. */
+  /** A log message. It never contains the record's key or value, unless it quotes an error that does. */
   readonly message: string;
 }
 
 /** A record that could not be decoded, processed or written. */
 export interface RecordFailure extends RecordOrigin {
-  /** `decode`: a deserializer or timestamp extractor failed. `process`: a function of yours did. `produce`: a serializer did, or the broker refused the record. */
+  /** Where the record failed. `decode`: in a deserializer or timestamp extractor. `process`: in one of your functions. `produce`: in a serializer, or the broker rejected it. */
   readonly stage: 'decode' | 'process' | 'produce';
-  /** The name of the step, as `describe()` prints it. */
+  /** The name of the processor node, as `describe()` prints it. */
   readonly step: string;
   /** What was thrown. */
   readonly error: unknown;
@@ -85,39 +82,36 @@ export interface RecordFailure extends RecordOrigin {
   readonly timestamp: number;
 }
 
-/** Decides about a failure. `fail` stops the application. `skip` goes on, after the record was sent to the dead letters, if there is such a topic. */
+/** Decides what happens to a failed record. `fail` stops the application. `skip` continues, after sending the record to the dead letter queue (DLQ) if one is configured. */
 export type ErrorHandler = (failure: RecordFailure) => 'fail' | 'skip';
 
 export interface TaskPorts {
   store(name: string): ByteStore;
   globalStore(name: string): ByteStore;
-  /**
-   * Returns an error if this one record cannot be written, as when it is too large. An error that it throws ends `process` or `prepareCommit`, and does not go
-   * to the error handler.
-   */
+  /** Produces a record. Returns an error if only this record cannot be written, for example because it is too large. A thrown error is fatal: it bypasses the error handler and propagates from `process` or `prepareCommit`. */
   send(record: OutputRecord): Error | undefined;
   /** Calls `work`, which processes a record, in a span of the record's trace. */
   readonly trace?: ((record: InputRecord, work: () => void) => void) | undefined;
   report(event: TaskEvent): void;
-  /** Asks for a call of `process` or `prepareCommit`, because something that the task waited for has finished. It is never called from within these. */
+  /** Asks the host to call `process` or `prepareCommit` again, because an asynchronous operation has finished. It is never called from inside those methods. */
   wake(): void;
 }
 
 export interface TaskSettings {
-  /** The size of the task's record caches together. They merge the updates of a key until the next commit. With 0, every update is sent on. */
+  /** The total size of the task's record caches, which keep only the latest update of each key until the next commit. With 0, every update is forwarded. */
   readonly cacheBytes: number;
-  /** An input with this many queued records is full. */
+  /** The host stops adding records to an input's queue when it has this many. */
   readonly maxQueuedRecords: number;
-  /** Java's `max.task.idle.ms`: how long to wait for an empty input without lag. With -1, not even an input with lag is waited for. */
+  /** Java's `max.task.idle.ms`: how long to wait for new records on an empty input that has no lag. With -1, the task does not even wait for an input that has lag. */
   readonly maxIdleMs: number;
-  /** The longest time that an asynchronous call may take, whatever its step says. Keep it below the timeout of transactions. */
+  /** The upper limit on the timeout of `mapAsync` calls. It must be below the transaction timeout. */
   readonly maxCallMs: number;
-  /** Default: `skip` if there is a topic for dead letters, and otherwise `fail`. */
+  /** Default: `skip` if a DLQ topic is configured, and otherwise `fail`. */
   readonly onError?: ErrorHandler | undefined;
   readonly deadLetters?: string | undefined;
 }
 
-/** The position in one input, in the task's partition, with Java's metadata. */
+/** The offset to commit for one input topic of a task, with commit metadata in Java's format. */
 export interface TaskOffset {
   readonly topic: string;
   readonly offset: number;

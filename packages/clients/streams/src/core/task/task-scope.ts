@@ -10,23 +10,23 @@ import { checkDecision, deadLetterOf, describeFailure, describeOrigin, handlerOf
 import { NO_HEADERS, type Origin, type Row, TIMER_ORIGIN } from './row.ts';
 import type { DropReason, OutputRecord, RecordFailure, TaskEvent, TaskPorts, TaskSettings } from './task-ports.ts';
 
-/** A time that is committed with the offsets. It is -1 until it is known. */
+/** A processor's stream time, which is saved in the commit metadata. It is -1 until the first record. */
 export interface CommittedTime {
   ms: number;
 }
 
-/** Changes that wait for the next commit. */
+/** A buffer of updates that must be flushed before a commit. */
 export interface Cache {
-  /** Sends on up to `count` of the oldest changes, and returns their number. */
+  /** Flushes up to `count` of the oldest updates, and returns how many it flushed. */
   flush(count: number): number;
 }
 
-/** The pending calls of an asynchronous step. */
+/** The pending calls of one `mapAsync` processor. */
 export interface Calls {
   readonly isEmpty: boolean;
   readonly isFull: boolean;
   readonly deadlineMs: number;
-  /** Sends on the results that are next in order, and starts further calls. Returns the number of results. */
+  /** Forwards finished results in record order, and starts queued calls. Returns the number of results. */
   advance(): number;
   abort(): void;
 }
@@ -37,17 +37,17 @@ export interface Timer {
   fire(timeMs: number): void;
 }
 
-/** A time that runs with the clock once the inputs have been idle for `afterMs`. */
+/** A stream time that advances with the wall clock once the inputs have been idle for `afterMs`. */
 export interface IdleTime {
   readonly afterMs: number;
   readonly time: CommittedTime;
   onAdvanced(): void;
 }
 
-/** Does one page of long work, and returns whether more is left. */
+/** Does one page of a long-running job, and returns true if more work remains. */
 export type Job = () => boolean;
 
-/** What the steps of a task share: its stores, its times, its ways out, and the work that they have registered. */
+/** The state that all processors of a task share: stores, stream times, the output and error paths, and their registered caches, timers and jobs. */
 export class TaskScope {
   readonly applicationId: string;
   readonly partition: number;
@@ -62,21 +62,21 @@ export class TaskScope {
   /** Whether there is anything to commit. */
   isDirty = false;
   isClosed = false;
-  /** Whether the host is calling the task. */
+  /** True while `process` or `prepareCommit` is running. User code may write to stores only then. */
   isWorking = false;
   cachedBytes = 0;
-  /** The number of loads for which the serdes are waiting. */
+  /** The number of schema loads in flight. No record is processed until it is 0. */
   loads = 0;
-  /** An error that no handler may skip, such as one of a store. */
+  /** Set after an error that the error handler may not skip, such as a store failure. */
   fatal: { readonly error: unknown } | undefined;
   readonly times = new Map<string, CommittedTime>();
-  /** These lists are ordered from the sources to the sinks. Steps are opened in the opposite order, so they add at the front. */
+  /** This list and the four below are in topological order, sources first. Processors are initialized in reverse order, so they add themselves with `unshift`. */
   readonly caches: Cache[] = [];
   readonly calls: Calls[] = [];
   readonly timers: Timer[] = [];
   readonly idleTimes: IdleTime[] = [];
   readonly sweeps: (() => void)[] = [];
-  /** Unfinished work, which comes before the next record and before a commit. */
+  /** Unfinished paged work. It must complete before the next record is processed, and before a commit. */
   readonly jobs = new Set<Job>();
 
   constructor(
@@ -94,12 +94,12 @@ export class TaskScope {
     this.settings = settings;
   }
 
-  /** Returns what several steps of the task have in common. */
+  /** Returns the task-wide object with this name, and creates it on first use. */
   shared<T>(name: string, create: () => T): T {
     return getOrInsert(this.#shared, name, create) as T;
   }
 
-  /** The class of the result is the one of the store's layout. */
+  /** Returns a state store, and opens it on first use. `S` must be the class that matches the store's layout. */
   store<S extends Stored>({ name, isGlobal = false }: StoreSpec): S {
     return this.shared(`store ${name}`, () => {
       const plan = this.#plans.find((each) => each.name === name)!;
@@ -122,7 +122,7 @@ export class TaskScope {
     if (loading !== undefined) this.waitFor(loading, topic);
   }
 
-  /** A failure ends the task: it concerns all records, and skipping them would lose them. If it is retriable, the host makes a new task. */
+  /** Pauses the task until a schema has loaded. A failure is fatal to the task, because it affects every record and skipping would lose them all. If the error is retriable, the host recreates the task. */
   waitFor(loading: PromiseLike<unknown>, topic: string): void {
     this.loads++;
     const finish = (): void => {
@@ -146,7 +146,7 @@ export class TaskScope {
     if (job()) this.jobs.add(job);
   }
 
-  /** Sends a record of a changelog or a dead letter. Skipping one of these would lose data, so a refusal is fatal. */
+  /** Produces a changelog or DLQ record. Skipping such a record would lose data, so a rejection is fatal. */
   send(record: OutputRecord): void {
     const refusal = this.offer(record);
     if (refusal === undefined) return;
@@ -158,7 +158,7 @@ export class TaskScope {
     );
   }
 
-  /** Returns an error if the record was refused. */
+  /** Produces a record, and returns an error instead of throwing if the record is rejected. */
   offer(record: OutputRecord): Error | undefined {
     this.isDirty = true;
     try {
@@ -183,7 +183,7 @@ export class TaskScope {
     this.#ports.report({ type, reason, step, topic, partition: this.partition, offset, timestamp, message });
   }
 
-  /** Passes an error to the handler. Errors: throws unless the record is skipped. */
+  /** Passes a failed record to the error handler, and to the DLQ if it is skipped. Errors: throws unless the handler returns `skip`. */
   fail(
     step: string,
     stage: RecordFailure['stage'],
@@ -216,7 +216,7 @@ export class TaskScope {
     this.report('dropped', step, 'error', timestamp, describeFailure(failure));
   }
 
-  /** Errors: always throws, and so do all later calls of the task. */
+  /** Marks the task as failed and throws. All later calls to the task throw the same error. */
   abandon(error: unknown): never {
     this.fatal ??= { error };
     throw this.fatal.error;
@@ -229,7 +229,7 @@ export class TaskScope {
       this.send({ topic, partition, partitionKey: undefined, key: fieldOfKey(key), value, headers, timestamp });
   }
 
-  /** A full disk must not look like a bad record. */
+  /** Wraps a store so that its errors are fatal. Otherwise the error handler could mistake a full disk for a bad record, and skip it. */
   #guarded(bytes: ByteStore): ByteStore {
     return {
       get: (key) => {

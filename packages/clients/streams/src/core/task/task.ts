@@ -11,28 +11,28 @@ import type { InputRecord, TaskId, TaskOffset, TaskPorts, TaskSettings } from '.
 import { TaskScope } from './task-scope.ts';
 
 const RECORDS_PER_SWEEP = 64;
-/** How many cached changes one call of `prepareCommit` sends on. */
+/** The number of cached updates after which `prepareCommit` returns, to yield to the event loop. */
 const FLUSHES_PER_CALL = 1024;
 const NEVER = Number.POSITIVE_INFINITY;
 
 /**
- * Runs one subtopology on one partition of its inputs. Make it after its stores are restored. After an abort or an error, close it and make a new one.
+ * Runs one subtopology on one partition of its input topics. Create it after its stores are restored. After an abort or an error, close it and create a new one.
  *
- * It has no I/O and no clock. Errors: `process` and `prepareCommit` throw a `StreamsError` if the error handler says `fail`.
+ * It does no I/O and reads no clock. Errors: `process` and `prepareCommit` throw a `StreamsError` if the error handler returns `fail`.
  */
 export class Task {
-  /** The topics that it reads, repartition topics included. */
+  /** The task's input topics, including repartition topics. */
   readonly inputs: readonly string[];
   readonly #scope: TaskScope;
   readonly #queues: InputQueue[];
   readonly #schedule: Schedule;
-  /** When an empty input has been waited for long enough. */
+  /** The time at which the task stops waiting for an empty input (`max.task.idle.ms`). */
   #patienceEndsMs = NEVER;
-  /** `flushing` and `waiting` are the two reasons for which `prepareCommit` has returned undefined. */
+  /** Why the last `prepareCommit` returned undefined: it has more to flush (`flushing`), or asynchronous calls are pending (`waiting`). */
   #commit: 'none' | 'flushing' | 'waiting' = 'none';
   #sinceSweep = 0;
 
-  /** `committed` has the inputs that have a committed offset. */
+  /** Creates the task, and recovers its stream times from `committed`. Inputs without a committed offset are absent from that list. */
   constructor(plan: Plan, id: TaskId, committed: readonly TaskOffset[], ports: TaskPorts, settings: TaskSettings) {
     const { nodes, stores } = plan.subtopologies.find((each) => each.id === id.subtopology)!;
     const scope = new TaskScope(plan.applicationId, id.partition, [...stores, ...plan.globalStores], ports, settings);
@@ -61,10 +61,7 @@ export class Task {
     this.#queueOf(topic).add(records);
   }
 
-  /**
-   * `position` is the offset after all that was added, markers included; -1 if the topic lacks the task's partition. `lag` is what is left to fetch;
-   * undefined if unknown, as during an outage.
-   */
+  /** Updates the fetch progress of an input. `position` is the offset after the last added record or transaction marker, or -1 if the topic does not have the task's partition. `lag` is the number of offsets left to fetch, or undefined if that is unknown, as during an outage. */
   setPosition(topic: string, position: number, lag: number | undefined): void {
     const queue = this.#queueOf(topic);
     if (position !== queue.position && queue.length === 0) this.#scope.isDirty = true;
@@ -79,7 +76,7 @@ export class Task {
   }
 
   /**
-   * Fires due timers, and processes up to `maxRecords`. Returns how much it did; with 0, wait for input, `wake` or `deadlineMs`.
+   * Fires due timers and processes up to `maxRecords` records. Returns the amount of work done. After 0, wait for new input, `wake` or `deadlineMs`.
    *
    * Walk: streams-record 2 — takes the oldest record of all inputs, unless an input with lag has none yet.
    */
@@ -103,7 +100,7 @@ export class Task {
     return done;
   }
 
-  /** When `process` has work without new input; Infinity if never. */
+  /** The time at which `process` has work to do even without new input, or Infinity. */
   get deadlineMs(): number {
     const { loads, calls, jobs } = this.#scope;
     if (loads > 0) return NEVER;
@@ -153,7 +150,7 @@ export class Task {
       }));
   }
 
-  /** Aborts pending calls. It flushes nothing. */
+  /** Closes the task and aborts pending asynchronous calls, without flushing the caches. */
   close(): void {
     this.#scope.isClosed = true;
     for (const calls of this.#scope.calls) calls.abort();
@@ -168,7 +165,7 @@ export class Task {
     }
   }
 
-  /** Returns whether the serdes are ready. */
+  /** Rethrows a fatal error, updates the task's wall-clock time, and returns false if schemas are still loading. */
   #begin(nowMs: number): boolean {
     const scope = this.#scope;
     if (scope.fatal !== undefined) throw scope.fatal.error;
@@ -176,7 +173,7 @@ export class Task {
     return scope.loads === 0;
   }
 
-  /** Does the most urgent piece of work, and returns its size; 0 if there is none. */
+  /** Does the most urgent piece of work: a cache eviction, a page of a job, or the next record. Returns the amount of work done, or 0 if there is none. */
   #work(): number {
     const scope = this.#scope;
     if (scope.loads > 0 || !this.#hasRoomForCalls()) return 0;
@@ -200,7 +197,7 @@ export class Task {
     if (hasEmpty && this.#waitsForEmptyInput()) return 0;
     oldest.processHead();
     if (scope.timers.length > 0) {
-      // Timers come after all results of the record.
+      // Stream-time timers fire only after all results of the record have been forwarded.
       if (scope.jobs.size > 0) scope.jobs.add(this.#fireTimers);
       else this.#fireTimers();
     }
@@ -213,7 +210,7 @@ export class Task {
     return false;
   };
 
-  /** An input with lag may have an older record, so it is waited for without a limit (KIP-695). */
+  /** Whether to wait for an empty input before processing the others. An input with lag may hold an older record, so the task waits for it without a time limit (KIP-695). */
   #waitsForEmptyInput(): boolean {
     const { nowMs, settings } = this.#scope;
     if (settings.maxIdleMs < 0) return false;
@@ -281,7 +278,7 @@ export class Task {
   }
 }
 
-/** Opens children before their parents, and returns the queues of the sources, those of tables first. */
+/** Initializes the processors, children before parents, and returns the record queues of the sources. Table queues come first, so they win ties between equal timestamps. */
 function openSteps(nodes: readonly GraphNode[], scope: TaskScope): InputQueue[] {
   const children = new Map<GraphNode, Receiver[]>();
   const queues: InputQueue[] = [];

@@ -1,4 +1,4 @@
-/** A topology as the text of Java's `Topology.describe()`, and as a flowchart for Mermaid. */
+/** Renders a topology in the text format of Java's `Topology.describe()`, or as a Mermaid flowchart. */
 import { getOrInsert } from '@skarab/base';
 import type { GraphNode } from './graph-node.ts';
 import { isGlobalGroup, nodeGroupsOf } from './node-groups.ts';
@@ -45,7 +45,7 @@ export function describeAsText(nodes: readonly GraphNode[]): string {
   return `Topologies:\n ${groups.join('')}`;
 }
 
-/** Topics are slanted boxes, and stores are cylinders. */
+/** Renders a Mermaid flowchart, with topics as parallelograms and stores as cylinders. */
 export function describeAsMermaid(nodes: readonly GraphNode[]): string {
   const ids = new Map<string, string>();
   const shapes: string[] = [];

@@ -1,12 +1,12 @@
-/** The nodes of a topology. They are the same as Java's, so that generated names and descriptions are, too. */
+/** The nodes of a topology. The DSL creates the same nodes as Java's, so generated names and topology descriptions match. */
 import type { Serde } from '@skarab/client';
 import type { Operator } from '../task/step.ts';
 import type { StoreSpec } from './store-plan.ts';
 
-/** Returns the time of a record in milliseconds since the epoch. */
+/** A timestamp extractor. It returns the event time of a record in milliseconds since the epoch. */
 export type Extractor = (value: unknown, key: unknown, timestamp: number) => number;
 
-/** A topic as a node names it. The name of an internal one lacks the application's ID. */
+/** A reference to a topic. For an internal topic, `name` does not include the application ID prefix. */
 export interface TopicRef {
   readonly name: string;
   readonly isInternal: boolean;
@@ -18,23 +18,23 @@ export interface Source {
   readonly key: Serde<unknown>;
   readonly value: Serde<unknown>;
   readonly extractor?: Extractor | undefined;
-  /** Only in a stream of the user is a null an error unless it is declared. Of records with equal timestamps, those of a table come first. */
+  /** What the source feeds. A `stream` source rejects null keys and values unless their serde is `nullable`. A `table` source is processed first when timestamps are equal. */
   readonly role: 'stream' | 'table' | 'global' | 'internal';
-  /** The sink that writes an internal topic. */
+  /** For a repartition topic, the sink node that writes it. */
   readonly writer?: GraphNode;
 }
 
 export interface GraphNode {
   readonly name: string;
   readonly parents: readonly GraphNode[];
-  /** A table adds its store when a later step needs it. */
+  /** The state stores that the node uses. A table's store is added later if a downstream operation needs it. */
   readonly stores: StoreSpec[];
-  /** All nodes have one but sources. */
+  /** The node's processing logic. Only source nodes have none. */
   readonly operator?: Operator;
   readonly source?: Source;
-  /** `routed` stands for topics that a function chooses. */
+  /** The topic that a sink node writes, or `routed` if a user function chooses the topic for each record. */
   readonly sink?: TopicRef | 'routed';
-  /** Whether a later left or outer join takes records without a key, so that a repartition must keep them. */
+  /** Whether a downstream left or outer join accepts records with a null key, so that repartitioning must not drop them. */
   keepsNullKeys?: boolean;
 }
 

@@ -4,14 +4,14 @@ import type { Operator } from '../task/step.ts';
 import type { GraphNode } from './graph-node.ts';
 import type { StoreSpec } from './store-plan.ts';
 
-/** The nodes of a topology in the order of their creation, and their names. */
+/** A topology under construction. It holds the nodes in creation order, and generates their names. */
 export class Graph {
   readonly nodes: GraphNode[] = [];
   /** Sets of sources whose topics must have equal partition counts. */
   readonly copartitioned: (readonly GraphNode[])[] = [];
-  /** The stores that the user has declared. */
+  /** The stores that the user has declared for `process`, by name. */
   readonly declared = new Map<string, StoreSpec>();
-  /** The stores of tables that the user has taken, with the sources that decide about their partitions. */
+  /** The table stores for which the user has obtained a handle, by name, with the source nodes that determine their partitioning. */
   readonly tables = new Map<string, { readonly spec: StoreSpec; readonly sources: readonly GraphNode[] }>();
   /** Whether stores and topics may have generated names, as in Java. */
   readonly generatesNames: boolean;
@@ -21,7 +21,7 @@ export class Graph {
     this.generatesNames = generatesNames;
   }
 
-  /** Returns `given` with the suffix, or else a name with the next number. As in Java, a number is used up in either case. */
+  /** Returns `given + suffix`, or a generated name such as `KSTREAM-MAP-0000000003`. As in Java, the counter advances in both cases. */
   name(prefix: string, given?: string, suffix = ''): string {
     const generated = `${prefix}-${String(this.#counter++).padStart(10, '0')}`;
     return given === undefined ? generated : checkedName(given) + suffix;
@@ -32,13 +32,13 @@ export class Graph {
     return given === undefined ? this.name(`${prefix}-STATE-STORE`) : checkedName(given);
   }
 
-  /** A generated name changes when a step is added before it, and the state or topic of that name is then left behind. */
+  /** Requires an explicit name for a stateful operation. A generated name changes when an operation is inserted upstream, which would orphan the store or topic. */
   requireName(given: string | undefined, step: string): void {
     if (given !== undefined || this.generatesNames) return;
     refuse(`${step} keeps records in a store or topic, which needs a name that never changes: pass { name: '…' }`);
   }
 
-  /** Returns what the user gets for the store of a table. */
+  /** Registers a table's store, and returns the public handle for it. */
   handleOf(spec: StoreSpec, sources: readonly GraphNode[]): { name: string } {
     this.tables.set(spec.name, { spec, sources });
     return { name: spec.name };

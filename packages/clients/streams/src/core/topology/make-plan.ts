@@ -1,4 +1,4 @@
-/** Cuts a graph into subtopologies, and gives its internal topics Java's names and settings. */
+/** Splits a graph into subtopologies, and gives its internal topics the same names and configurations as Java. */
 import { reasonInvalidTopicName } from '@skarab/base';
 import { refuse } from '../streams-error.ts';
 import type { Graph } from './graph.ts';
@@ -9,7 +9,7 @@ import type { StoreLayout, StorePlan, StoreSpec, TopicConfigs } from './store-pl
 
 const DAY_MS = 86_400_000;
 const CREATE_TIME = { 'message.timestamp.type': 'CreateTime' };
-/** Records are deleted once they are processed, and never by age. */
+/** The configuration of repartition topics. Retention is unlimited, because the application purges records after processing them. */
 const REPARTITION = { ...CREATE_TIME, 'cleanup.policy': 'delete', 'retention.ms': '-1', 'segment.bytes': '52428800' };
 
 export function makePlan(graph: Graph, applicationId: string): Plan {

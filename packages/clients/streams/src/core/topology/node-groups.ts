@@ -1,6 +1,6 @@
 import type { GraphNode } from './graph-node.ts';
 
-/** Returns the nodes that are connected by edges or stores. The index of a group is its ID; as in Java, a global table uses one up. */
+/** Groups the nodes that are connected by edges or shared stores. A group's index is its subtopology ID. As in Java, each global table also takes an ID. */
 export function nodeGroupsOf(nodes: readonly GraphNode[]): GraphNode[][] {
   const groups = mergeOverlapping(
     nodes.map((node) => [node, ...node.parents, ...node.stores.filter(({ isGlobal }) => !isGlobal)]),
@@ -8,7 +8,7 @@ export function nodeGroupsOf(nodes: readonly GraphNode[]): GraphNode[][] {
   return groups.map((group) => nodes.filter((node) => group.has(node)));
 }
 
-/** Joins the sets that share an element. They keep the order of their first members. */
+/** Merges sets that have an element in common. The results are ordered by their first input set. */
 export function mergeOverlapping<T>(sets: readonly (readonly T[])[]): Set<T>[] {
   let merged: Set<T>[] = [];
   for (const set of sets) {

@@ -1,4 +1,4 @@
-/** What an application consists of, with the full names of its topics: all that the group's heartbeat, a restore and a task need. */
+/** A built topology with full topic names. It has everything that heartbeats, restoration and tasks need. */
 import type { GraphNode } from './graph-node.ts';
 import type { StorePlan, TopicConfigs } from './store-plan.ts';
 
@@ -7,31 +7,31 @@ export type { StorePlan, TopicConfigs };
 /** A topic that the application owns. */
 export interface InternalTopic {
   readonly name: string;
-  /** Undefined if the group derives the count from the inputs. */
+  /** The partition count, or undefined if the group coordinator derives it from the input topics. */
   readonly partitions: number | undefined;
   readonly configs: TopicConfigs;
 }
 
 /** A part of the topology that is connected to the others only by topics. It has one task for each partition of its inputs. */
 export interface Subtopology {
-  /** The number in the IDs of its tasks. The heartbeat has it as a string. */
+  /** The subtopology ID, which is the first part of its task IDs. */
   readonly id: number;
-  /** The user's topics that it reads. */
+  /** The input topics, without repartition topics. */
   readonly sourceTopics: readonly string[];
   readonly repartitionSources: readonly InternalTopic[];
   readonly repartitionSinks: readonly string[];
-  /** The user's topics that it writes, as far as they are known before it runs. */
+  /** The output topics, without repartition topics and without topics that a `route` function chooses at run time. */
   readonly sinkTopics: readonly string[];
-  /** Sets of its inputs, of both kinds, that must have equal partition counts. */
+  /** Sets of source and repartition topics that must have the same partition count. */
   readonly copartitionGroups: readonly (readonly string[])[];
   readonly stores: readonly StorePlan[];
-  /** Its steps, parents before their children. */
+  /** The processor nodes in topological order, parents first. */
   readonly nodes: readonly GraphNode[];
 }
 
 export interface Plan {
   readonly applicationId: string;
   readonly subtopologies: readonly Subtopology[];
-  /** Every member has all partitions of these in one `ByteStore` each. Their `changelog` is the topic of the global table. */
+  /** The stores of global tables. Every member loads all partitions into each store. Their `changelog` is the global table's source topic. */
   readonly globalStores: readonly StorePlan[];
 }

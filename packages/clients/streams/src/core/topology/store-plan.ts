@@ -1,6 +1,6 @@
 import type { Serde } from '@skarab/client';
 
-/** The settings of a topic, by Kafka's names. */
+/** Topic configurations, such as `{ 'retention.ms': '60000' }`. */
 export type TopicConfigs = Readonly<Record<string, string>>;
 
 /** How a store arranges its entries. All times are in milliseconds. */
@@ -11,13 +11,13 @@ export type StoreLayout =
       readonly kind: 'window';
       readonly sizeMs: number;
       readonly retentionMs: number;
-      /** `time` suits lookups of single windows, and `key` suits scans over the windows of one key. */
+      /** The sort order of entries. `time` is best for point lookups of windows, and `key` for scanning all windows of one key. */
       readonly order: 'time' | 'key';
-      /** Whether a key may have several values at one time, as in the stores of joins. */
+      /** Whether a key may have several values with the same timestamp, as in the stores of stream-stream joins. */
       readonly hasDuplicates: boolean;
     }
   | { readonly kind: 'session'; readonly retentionMs: number }
-  /** The keys and values of the changelog as they are: records that wait for a partner, or for the end of a grace period. */
+  /** A buffer whose keys and values equal those of its changelog. Joins use it for unmatched records and for the grace period. */
   | { readonly kind: 'plain' }
   | { readonly kind: 'suppress' };
 
@@ -26,9 +26,9 @@ export interface StorePlan {
   readonly layout: StoreLayout;
   /** The topic from which the store is restored. Undefined if the store has none, and so starts empty. */
   readonly changelog: string | undefined;
-  /** The settings of the changelog. Undefined if there is none, or if it is a source topic, which the application neither creates nor writes. */
+  /** The topic configuration of the changelog. It is undefined if there is no changelog, or if a source topic serves as one. */
   readonly changelogConfigs: TopicConfigs | undefined;
-  /** The topic that the serdes are told. */
+  /** The topic name that is passed to the serdes. Schema registry serdes derive their subject from it. */
   readonly serdeTopic: string;
   readonly key: Serde<unknown>;
   readonly value: Serde<unknown>;
@@ -36,9 +36,9 @@ export interface StorePlan {
 
 /** A store as the DSL declares it, before the application's ID is known. */
 export interface StoreSpec extends Pick<StorePlan, 'name' | 'layout' | 'key' | 'value'> {
-  /** The settings that the user adds to the changelog, or false for no changelog. */
+  /** Extra topic configuration for the changelog, or false to disable the changelog. */
   readonly changelog: TopicConfigs | false;
-  /** The topic that serves as its changelog. */
+  /** The source topic that serves as the store's changelog, if there is one. */
   readonly sourceTopic?: string | undefined;
   readonly isGlobal?: boolean;
 }
