@@ -21,7 +21,7 @@ export type {
   ErrorHandler,
   Header,
   RecordFailure,
-  RecordOrigin,
+  RecordMetadata,
   TaskEvent,
 } from './core/task/task-ports.ts';
 export type { Cogroup } from './dsl/cogroup.ts';
@@ -32,12 +32,11 @@ export type {
   AsyncOptions,
   ForeignKeyOptions,
   GlobalJoinOptions,
-  Initial,
+  GraceOptions,
+  InitializerOptions,
   Joiner,
   KeyValue,
-  Lateness,
   LookupOptions,
-  Merging,
   Named,
   Output,
   RepartitionOptions,
@@ -45,6 +44,7 @@ export type {
   ResultOptions,
   SerdeOf,
   Serdes,
+  SessionMergeOptions,
   SessionWindows,
   SinkOptions,
   SlidingWindows,
@@ -61,10 +61,10 @@ export type {
 } from './dsl/options.ts';
 export type {
   OpenStores,
+  OutputRecord,
   ProcessContext,
   ProcessOptions,
   ProcessTimer,
-  Produced,
   Results,
   Stores,
   TimerContext,

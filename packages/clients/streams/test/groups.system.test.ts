@@ -175,7 +175,7 @@ test('closes an idle window by the clock, but not while the broker is silent', a
   await untilLatest('out', { a: '1' });
 });
 
-test('needs only the rights that the manual lists', async (t) => {
+test('needs only the ACLs that the manual lists', async (t) => {
   const { broker, admin, start, untilLatest } = await sceneOf(
     t,
     { lines: 1, counts: 1 },

@@ -28,7 +28,7 @@ test('does not split a string into records, where a function should return a lis
   for (const build of builds) await assert.rejects(sendOne(build), /for one result, return \[result\]/);
 });
 
-test('refuses a table of another topology, a topic without a serde, and a function in place of the stores', () => {
+test('rejects a table of another topology, a topic without a serde, and a function in place of the stores', () => {
   const stream = new Topology().stream(a);
   assert.throws(() => stream.join(new Topology().table(b), String), /connects two topologies/);
   assert.throws(
@@ -39,12 +39,12 @@ test('refuses a table of another topology, a topic without a serde, and a functi
   assert.throws(() => stream.process((() => []) as never, undefined as never), /pass \{\} if it needs none/);
 });
 
-test('refuses to write sessions with the serde of time windows, which has no end', () => {
+test('rejects to write sessions with the serde of time windows, which has no end', () => {
   const sessions = new Topology().stream(a).groupByKey().windowedBy({ gap: 5 }).count({ name: 'n' });
   assert.throws(() => sessions.to(topic('c', { key: windowed(text, 5), value: long })), /with sessionWindowed/);
 });
 
-test('refuses a change of a store after its function has returned', async () => {
+test('rejects a change of a store after its function has returned', async () => {
   let kept: KeyValueWriter<string, string> | undefined;
   await sendOne((app) =>
     app.stream(a).process({ store: app.store('store', { key: text, value: text }) }, (_value, { store }) => {

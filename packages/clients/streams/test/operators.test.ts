@@ -41,7 +41,7 @@ test('sends no second final result for a late record after a restart', async () 
   }
 });
 
-test('gives each step its own time, which records that it never gets do not move', async () => {
+test('gives each processor its own stream time, which records that it never gets do not move', async () => {
   const app = new Topology();
   const counts = app
     .stream(a)
@@ -218,7 +218,7 @@ test('regroups a suppressed table by what it has sent', async () => {
   assert.equal(driver.query(store).get('all'), 400);
 });
 
-test('writes tombstones for expired keys, which later steps see and a restore keeps', async () => {
+test('writes tombstones for expired keys, which downstream processors see and a restore keeps', async () => {
   const app = new Topology();
   const counts = app.stream(a).groupByKey().count({ name: 'n', ttl: 100 });
   counts.to(numbers);
@@ -314,7 +314,7 @@ test('fails with the topic, partition and offset of a record that is null, or fo
   await assert.rejects(sent('1.5'), { code: 'PRODUCTION', message: /long takes safe integers/ });
 });
 
-test("sends a failed record to the dead letters with Java's headers, and the other branches go on", async () => {
+test("sends a failed record to the DLQ with Java's headers, and the other branches go on", async () => {
   const app = new Topology();
   const input = topic('a', { key: nullable(text), value: text });
   app.stream(input).peek(() => assert.fail('no'));

@@ -16,7 +16,7 @@ const PRICES = [
   { key: 'milk', value: null },
 ];
 
-test('keeps damaged, keyless and deleted records out of a global table and a restored source (KAFKA-8037, 5047, 8446)', async (t) => {
+test('keeps malformed, keyless and deleted records out of a global table and a restored source (KAFKA-8037, 5047, 8446)', async (t) => {
   const { broker, start } = await sceneOf(t, { prices: 1 });
   await broker.produce('prices', PRICES);
   const [global, local] = [new Topology(), new Topology()];

@@ -17,7 +17,7 @@ function tableOf() {
 const dropsOf = ({ events }: RunningMember): string[] =>
   events.filter(({ type }) => type === 'state-dropped').map(({ message }) => message);
 
-test('restores nothing after a clean shutdown, and all of a state that is deleted or damaged', async (t) => {
+test('restores nothing after a clean shutdown, and all of a state that is deleted or corrupted', async (t) => {
   const { broker, directory, start, untilLatest } = await sceneOf(t, { lines: 1, counts: 1 });
   const file = join(directory, 'app', '0', '1_0.sqlite');
   const changes = {

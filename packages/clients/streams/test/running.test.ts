@@ -47,7 +47,7 @@ test('counts words through internal topics with the names and settings of Java, 
   assert.ok(member.metric('thread.commit.total') >= 1);
 });
 
-test('commits offsets past markers, aborted records, and records that are all damaged', async (t) => {
+test('commits offsets past markers, aborted records, and records that are all malformed', async (t) => {
   const scene = await sceneOf(t, { in: 1, out: 1, errors: 1 });
   const app = new Topology();
   app.stream(topic('in', { key: text, value: json<number>() })).to(topic('out', { key: text, value: json<number>() }));

@@ -15,7 +15,7 @@ test('lets a function read a table and a global table, but not change them', asy
   app
     .stream(a)
     .processValues(stores, (value, { key, near, far }) => {
-      // @ts-expect-error: only its own step writes a table.
+      // @ts-expect-error: only its own processor writes a table.
       assert.equal(near.set, undefined);
       return [`${near.get(key)} ${far.get(value)}`];
     })
@@ -28,7 +28,7 @@ test('lets a function read a table and a global table, but not change them', asy
   assert.deepEqual(app.plan('app').subtopologies[0]!.copartitionGroups, [['a', 'b']]);
 });
 
-test('transforms each update of a table once, with its stores, and later steps get the old results', async () => {
+test('transforms each update of a table once, with its stores, and downstream processors get the old results', async () => {
   const app = new Topology();
   const updates = app.store('updates', { key: text, value: long });
   const totals = topic('totals', { key: text, value: long });
@@ -77,7 +77,7 @@ test('queries the windows of a table that is computed from windows, and says why
   assert.throws(() => driver.query(regrouped).windows('k'), /the windows of a key are in different partitions/);
 });
 
-test('names the owners of all partitions, finds computed windows, and refuses a query without a key', async (t) => {
+test('names the owners of all partitions, finds computed windows, and rejects a query without a key', async (t) => {
   const { broker, start } = await sceneOf(t, { a: 3 });
   const app = new Topology();
   const counts = app.stream(a).groupByKey().windowedBy({ size: '1d' }).count({ name: 'counts' });

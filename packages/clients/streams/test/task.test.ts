@@ -8,7 +8,7 @@ import { readCommitMetadata } from '../src/core/formats/commit-metadata.ts';
 import type { ByteStore } from '../src/core/state/byte-store.ts';
 import { MemoryStore } from '../src/core/state/memory-store.ts';
 import { Task } from '../src/core/task/task.ts';
-import type { OutputRecord, TaskEvent, TaskOffset, TaskSettings } from '../src/core/task/task-ports.ts';
+import type { OutgoingRecord, TaskEvent, TaskOffset, TaskSettings } from '../src/core/task/task-ports.ts';
 import { Topology, topic, windowed } from '../src/index.ts';
 
 const [a, b, out] = ['a', 'b', 'out'].map((name) => topic(name, { key: text, value: text })) as [Text, Text, Text];
@@ -17,7 +17,7 @@ type Entry = readonly [key: string, value: string, timestamp: number];
 
 class Host {
   readonly task: Task;
-  readonly sent: OutputRecord[] = [];
+  readonly sent: OutgoingRecord[] = [];
   readonly events: TaskEvent[] = [];
   readonly #offsets = new Map<string, number>();
 
@@ -32,7 +32,7 @@ class Host {
     const ports = {
       store,
       globalStore: store,
-      send: (record: OutputRecord) => void this.sent.push(record),
+      send: (record: OutgoingRecord) => void this.sent.push(record),
       report: (event: TaskEvent) => this.events.push(event),
       wake: () => undefined,
     };
@@ -144,7 +144,7 @@ test('merges the updates of a key until a commit, and keeps the cache within its
   assert.ok(host.run().length > 400);
 });
 
-test('lets silence close a window, but not an outage, and commits the time', () => {
+test('closes a window on idle input, but not during an outage, and commits the stream time', () => {
   const host = new Host(finalCounts);
   host.add('a', ['k', 'x', 100]);
   host.run(0);
@@ -245,7 +245,7 @@ function inPages(host: Host, nowMs = 0): unknown[] {
   return results;
 }
 
-test('joins the partners of a hot key page by page, and a later row waits for them', () => {
+test('joins the partners of a hot key page by page, and a later record waits for them', () => {
   const host = new Host(
     built((app) => {
       const twice = app.stream(a).flatMapValues((value) => [`${value}1`, `${value}2`]);
@@ -323,7 +323,7 @@ test('takes the results of a timer page by page, before the next timer and the n
   assert.deepEqual(inPages(host, 10), [...values.sort(), '0 left']);
 });
 
-test('takes no further page while the asynchronous step behind it is full', () => {
+test('takes no further page while the downstream mapAsync is full', () => {
   let joined = 0;
   const host = new Host(
     built((app) =>

@@ -86,7 +86,7 @@ test('says what to change in a topology that cannot be built', () => {
     [/orders is read twice/, (app) => [app.stream(orders), app.table(orders)]],
     [/give that a history/, (app) => app.stream(orders).join(app.table(names), () => 1, { name: 'j', grace: 1 })],
     [
-      /two steps keep their records under the name n/,
+      /two stores or repartition topics have the name n/,
       (app) => [orders, sums].map((each) => app.table(each as typeof sums, { name: 'n' })),
     ],
     [/connects two topologies/, (app) => app.stream(names).merge(new Topology().stream(names))],
@@ -112,7 +112,7 @@ function shop(hasExtraStep: boolean): Topology {
   return app;
 }
 
-test("plans topics with Java's names and settings, which an added step does not change", () => {
+test("plans topics with Java's names and settings, which an added operation does not change", () => {
   for (const hasExtraStep of [false, true]) {
     const [first, second] = shop(hasExtraStep).plan('app').subtopologies;
     assert.deepEqual([first?.sourceTopics, first?.repartitionSinks], [['orders'], ['app-named-repartition']]);
@@ -140,7 +140,7 @@ test("plans topics with Java's names and settings, which an added step does not 
   }
 });
 
-test('draws steps, topics and stores for Mermaid', () => {
+test('draws processors, topics and stores for Mermaid', () => {
   const app = new Topology();
   app
     .stream(names, { name: 'in' })

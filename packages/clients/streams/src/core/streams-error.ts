@@ -10,7 +10,7 @@ export class StreamsError extends KafkaError {
 }
 
 /** Throws a `StreamsError` with the code TOPOLOGY. The message should tell the user what to change. */
-export function refuse(sentence: string): never {
+export function throwTopologyError(sentence: string): never {
   throw new StreamsError('TOPOLOGY', sentence);
 }
 

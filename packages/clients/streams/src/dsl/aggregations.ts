@@ -8,8 +8,8 @@ import { type Mapper, type Pair, passThrough } from '../core/operators/stateless
 import { regroup } from '../core/operators/tables.ts';
 import { timeWindows } from '../core/operators/time-windows.ts';
 import type { WindowSpec } from '../core/operators/window-results.ts';
-import { refuse } from '../core/streams-error.ts';
-import type { Operator } from '../core/task/step.ts';
+import { throwTopologyError } from '../core/streams-error.ts';
+import type { Operator } from '../core/task/processor-node.ts';
 import type { StoreLayout, StoreSpec } from '../core/topology/store-plan.ts';
 import {
   type AnySerde,
@@ -21,10 +21,10 @@ import {
   codecFor,
   copartition,
   type Flow,
-  msOf,
-  need,
+  parseDurationMs,
   repartition,
-  sync,
+  requireSerde,
+  requireSyncFunction,
 } from './flow.ts';
 import type { SessionWindows, SlidingWindows, TableOptions, TimeWindows, WindowedOptions, Windows } from './options.ts';
 import { storedTable, TABLE_OPTIONS, type TableFlow, tableStore } from './table-flow.ts';
@@ -38,8 +38,8 @@ export interface Grouping {
 }
 
 /** The functions of an aggregation, with the options of its store. */
-export interface Recipe {
-  readonly step: 'count' | 'reduce' | 'aggregate' | 'cogroup';
+export interface AggregationDefinition {
+  readonly operation: 'count' | 'reduce' | 'aggregate' | 'cogroup';
   readonly options: TableOptions & WindowedOptions;
   readonly value: AnySerde | undefined;
   readonly initial: () => unknown;
@@ -48,13 +48,13 @@ export interface Recipe {
   readonly merge: Adder | undefined;
 }
 
-export function countRecipe(options: object): Recipe {
+export function defineCount(options: object): AggregationDefinition {
   const by =
     (amount: number): Adder =>
     (count) =>
       (count as number) + amount;
   return {
-    step: 'count',
+    operation: 'count',
     options,
     value: long,
     initial: () => 0,
@@ -64,29 +64,34 @@ export function countRecipe(options: object): Recipe {
   };
 }
 
-export function reduceRecipe({ flow }: Grouping, reducer: unknown, subtractor: unknown, options: object): Recipe {
-  const reduce = sync<Adder>(reducer);
+export function defineReduce(
+  { flow }: Grouping,
+  reducer: unknown,
+  subtractor: unknown,
+  options: object,
+): AggregationDefinition {
+  const reduce = requireSyncFunction<Adder>(reducer);
   const add: Adder = (sum, value, key) => (sum === null ? value : reduce(sum, value, key));
   return {
-    step: 'reduce',
+    operation: 'reduce',
     options,
     value: flow.value,
     initial: () => null,
     add,
-    subtract: subtractor === undefined ? undefined : sync(subtractor),
+    subtract: subtractor === undefined ? undefined : requireSyncFunction(subtractor),
     merge: add,
   };
 }
 
-export function aggregateRecipe(all: object): Recipe {
+export function defineAggregate(all: object): AggregationDefinition {
   const { value, initial, add, subtract, merge, ...options } = all as Record<string, unknown>;
-  const optional = (fn: unknown) => (fn === undefined ? undefined : sync<Adder>(fn));
+  const optional = (fn: unknown) => (fn === undefined ? undefined : requireSyncFunction<Adder>(fn));
   return {
-    step: 'aggregate',
+    operation: 'aggregate',
     options,
     value: value as AnySerde,
-    initial: sync(initial),
-    add: sync(add),
+    initial: requireSyncFunction(initial),
+    add: requireSyncFunction(add),
     subtract: optional(subtract),
     merge: optional(merge),
   };
@@ -101,12 +106,12 @@ interface WindowKind {
   operator(spec: WindowSpec, merge: Adder | undefined): Operator;
 }
 
-function kindOf(windows: Partial<TimeWindows & SlidingWindows & SessionWindows>): WindowKind {
-  const graceMs = msOf(windows.grace, 'grace') ?? 0;
+function createWindowKind(windows: Partial<TimeWindows & SlidingWindows & SessionWindows>): WindowKind {
+  const graceMs = parseDurationMs(windows.grace, 'grace') ?? 0;
   const own = windows.gap !== undefined ? ['gap'] : windows.sliding !== undefined ? ['sliding'] : ['size', 'advance'];
   checkOptions(windows, 'this kind of windows', [...own, 'grace', 'closeIdleAfter']);
   if (windows.gap !== undefined) {
-    const gapMs = msOf(windows.gap, 'gap');
+    const gapMs = parseDurationMs(windows.gap, 'gap');
     return {
       graceMs: graceMs + gapMs,
       leastRetentionMs: graceMs + gapMs,
@@ -116,17 +121,18 @@ function kindOf(windows: Partial<TimeWindows & SlidingWindows & SessionWindows>)
         sessionWindows(
           spec,
           gapMs,
-          merge ?? refuse('an aggregation over sessions needs merge, which makes one aggregate of two'),
+          merge ?? throwTopologyError('an aggregation over sessions needs merge, which makes one aggregate of two'),
         ),
     };
   }
   const isSliding = windows.sliding !== undefined;
   const sizeMs =
-    msOf(windows.sliding, 'sliding') ??
-    msOf(windows.size, 'size', 1) ??
-    refuse('windows need one of the options size, sliding and gap');
-  const advanceMs = msOf(windows.advance, 'advance', 1) ?? sizeMs;
-  if (advanceMs > sizeMs) refuse('advance must not exceed size, or records between two windows would be in none');
+    parseDurationMs(windows.sliding, 'sliding') ??
+    parseDurationMs(windows.size, 'size', 1) ??
+    throwTopologyError('windows need one of the options size, sliding and gap');
+  const advanceMs = parseDurationMs(windows.advance, 'advance', 1) ?? sizeMs;
+  if (advanceMs > sizeMs)
+    throwTopologyError('advance must not exceed size, or records between two windows would be in none');
   return {
     graceMs,
     leastRetentionMs: graceMs + (isSliding ? 2 * sizeMs : sizeMs),
@@ -145,42 +151,49 @@ function kindOf(windows: Partial<TimeWindows & SlidingWindows & SessionWindows>)
 /** The store and operators of one aggregation. In a cogroup, several processors write to the same store. */
 class Aggregation {
   readonly store: StoreSpec;
-  readonly #recipe: Recipe;
+  readonly #definition: AggregationDefinition;
   readonly #kind: WindowKind | undefined;
   readonly #idleMs: number | undefined;
-  readonly #demand = { sendsOld: false };
+  readonly #forwarding = { sendsOldValues: false };
 
-  constructor(name: string, key: AnySerde | undefined, recipe: Recipe, windows: Windows | undefined) {
-    const { step, options, value } = recipe;
-    checkOptions(options, step, windows === undefined ? TABLE_OPTIONS : ['emit', 'retention', 'changelog']);
+  constructor(
+    name: string,
+    key: AnySerde | undefined,
+    definition: AggregationDefinition,
+    windows: Windows | undefined,
+  ) {
+    const { operation, options, value } = definition;
+    checkOptions(options, operation, windows === undefined ? TABLE_OPTIONS : ['emit', 'retention', 'changelog']);
     if (![undefined, 'updates', 'final'].includes(options.emit))
-      refuse(`emit must be 'updates' or 'final', but is ${options.emit}`);
-    const kind = windows && kindOf(windows);
+      throwTopologyError(`emit must be 'updates' or 'final', but is ${options.emit}`);
+    const kind = windows && createWindowKind(windows);
     const serdes = {
-      key: need(key, 'the grouping', 'key'),
-      value: need(value, step === 'reduce' ? 'the grouping' : step, 'value'),
+      key: requireSerde(key, 'the grouping', 'key'),
+      value: requireSerde(value, operation === 'reduce' ? 'the grouping' : operation, 'value'),
     };
-    const store = tableStore(name, serdes, options, step);
+    const store = tableStore(name, serdes, options, operation);
     this.store =
       kind === undefined
         ? store
         : {
             ...store,
-            layout: kind.layout(msOf(options.retention, 'retention', kind.leastRetentionMs) ?? kind.leastRetentionMs),
+            layout: kind.layout(
+              parseDurationMs(options.retention, 'retention', kind.leastRetentionMs) ?? kind.leastRetentionMs,
+            ),
           };
-    this.#recipe = recipe;
+    this.#definition = definition;
     this.#kind = kind;
-    this.#idleMs = msOf(windows?.closeIdleAfter, 'closeIdleAfter', 1);
+    this.#idleMs = parseDurationMs(windows?.closeIdleAfter, 'closeIdleAfter', 1);
   }
 
   spec(add: Adder): AggregateSpec {
-    return { store: this.store, demand: this.#demand, initial: this.#recipe.initial, add };
+    return { store: this.store, forwarding: this.#forwarding, initial: this.#definition.initial, add };
   }
 
   operator(add: Adder, index: number): Operator {
     const kind = this.#kind;
     if (kind === undefined) return aggregate(this.spec(add));
-    const { options, merge } = this.#recipe;
+    const { options, merge } = this.#definition;
     return kind.operator(
       { ...this.spec(add), index, graceMs: kind.graceMs, isFinal: options.emit === 'final', idleMs: this.#idleMs },
       merge,
@@ -193,7 +206,7 @@ class Aggregation {
     return storedTable(
       { ...flow, key: kind?.key(key) ?? key, value },
       this.store,
-      this.#demand,
+      this.#forwarding,
       kind && { graceMs: kind.graceMs, idleMs: this.#idleMs },
     );
   }
@@ -201,7 +214,7 @@ class Aggregation {
 
 function partitioned(grouping: Grouping, storeName: string): Flow {
   const { flow, name, repartitioned } = grouping;
-  if (!flow.isRekeyed) return flow;
+  if (!flow.repartitionRequired) return flow;
   if (name === undefined) return repartition(flow, storeName, 'the grouping');
   // Java allocates three node names for each repartition, even when it reuses the topic. Skip them, so later generated names match.
   if (repartitioned !== undefined) for (let count = 0; count < 3; count++) flow.graph.name('');
@@ -209,27 +222,37 @@ function partitioned(grouping: Grouping, storeName: string): Flow {
   return grouping.repartitioned;
 }
 
-export function aggregateStream(grouping: Grouping, recipe: Recipe, windows: Windows | undefined): TableFlow {
+export function aggregateStream(
+  grouping: Grouping,
+  definition: AggregationDefinition,
+  windows: Windows | undefined,
+): TableFlow {
   const { graph, key } = grouping.flow;
-  const prefix = recipe.step === 'reduce' ? 'KSTREAM-REDUCE' : 'KSTREAM-AGGREGATE';
-  const aggregation = new Aggregation(graph.storeName(prefix, recipe.options.name, recipe.step), key, recipe, windows);
+  const prefix = definition.operation === 'reduce' ? 'KSTREAM-REDUCE' : 'KSTREAM-AGGREGATE';
+  const aggregation = new Aggregation(
+    graph.storeName(prefix, definition.options.name, definition.operation),
+    key,
+    definition,
+    windows,
+  );
   const { store } = aggregation;
   const name = graph.name(prefix);
   return aggregation.table(
-    append(partitioned(grouping, store.name), name, aggregation.operator(recipe.add, 0), 'nothing', [store]),
+    append(partitioned(grouping, store.name), name, aggregation.operator(definition.add, 0), 'nothing', [store]),
   );
 }
 
 export function cogroup(
   members: readonly (readonly [Grouping, Adder])[],
-  recipe: Recipe,
+  definition: AggregationDefinition,
   windows: Windows | undefined,
 ): TableFlow {
-  const { graph, key } = members[0]?.[0].flow ?? refuse('a cogroup needs a stream: call add before toTable');
+  const { graph, key } =
+    members[0]?.[0].flow ?? throwTopologyError('a cogroup needs a stream: call add before toTable');
   const aggregation = new Aggregation(
-    graph.storeName('COGROUPKSTREAM-AGGREGATE', recipe.options.name, 'cogroup'),
+    graph.storeName('COGROUPKSTREAM-AGGREGATE', definition.options.name, 'cogroup'),
     key,
-    recipe,
+    definition,
     windows,
   );
   const { store } = aggregation;
@@ -245,27 +268,29 @@ export function cogroup(
 
 export function groupTable(table: TableFlow, selector: Mapper<Pair>, options: AnySerdes): Grouping {
   checkOptions(options, 'groupBy', ['key', 'value']);
-  const [key, value] = [need(options.key, 'groupBy', 'key'), need(options.value, 'groupBy', 'value')];
+  const [key, value] = [requireSerde(options.key, 'groupBy', 'key'), requireSerde(options.value, 'groupBy', 'value')];
   const name = table.graph.name('KTABLE-SELECT', options.name);
-  table.sendOld(true);
+  table.enableSendingOldValues(true);
   const operator = regroup(selector, codecFor(key, `${name}-repartition`, true), table.isVersioned);
   return { flow: { ...append(table, name, operator, 'both'), key, value }, name: options.name };
 }
 
-export function aggregateTable(grouping: Grouping, recipe: Recipe): TableFlow {
+export function aggregateTable(grouping: Grouping, definition: AggregationDefinition): TableFlow {
   const { graph, node, key, value } = grouping.flow;
   const subtract =
-    recipe.subtract ??
-    refuse(`${recipe.step} of a table needs subtract, which takes an old value out of the aggregate`);
+    definition.subtract ??
+    throwTopologyError(
+      `${definition.operation} of a table needs subtract, which takes an old value out of the aggregate`,
+    );
   const aggregation = new Aggregation(
-    graph.storeName('KTABLE-AGGREGATE', recipe.options.name, recipe.step),
+    graph.storeName('KTABLE-AGGREGATE', definition.options.name, definition.operation),
     key,
-    recipe,
+    definition,
     undefined,
   );
   const { store } = aggregation;
   const [sinkName, sourceName] = [graph.name('KSTREAM-SINK'), graph.name('KSTREAM-SOURCE')];
-  const name = graph.name(recipe.step === 'reduce' ? 'KTABLE-REDUCE' : 'KTABLE-AGGREGATE');
+  const name = graph.name(definition.operation === 'reduce' ? 'KTABLE-REDUCE' : 'KTABLE-AGGREGATE');
   if (grouping.repartitioned === undefined || grouping.name === undefined) {
     const changes = changeSerde(value!);
     const topic = { name: `${grouping.name ?? store.name}-repartition`, isInternal: true };
@@ -273,6 +298,8 @@ export function aggregateTable(grouping: Grouping, recipe: Recipe): TableFlow {
     grouping.repartitioned = addInternalSource(graph, sourceName, writer, key!, changes);
   }
   return aggregation.table(
-    append(grouping.repartitioned, name, aggregateChanges(aggregation.spec(recipe.add), subtract), 'nothing', [store]),
+    append(grouping.repartitioned, name, aggregateChanges(aggregation.spec(definition.add), subtract), 'nothing', [
+      store,
+    ]),
   );
 }

@@ -1,7 +1,7 @@
 import type { Adder } from '../core/operators/aggregate.ts';
-import { refuse } from '../core/streams-error.ts';
-import { aggregateRecipe, cogroup, type Grouping } from './aggregations.ts';
-import { sync } from './flow.ts';
+import { throwTopologyError } from '../core/streams-error.ts';
+import { cogroup, defineAggregate, type Grouping } from './aggregations.ts';
+import { requireSyncFunction } from './flow.ts';
 import type { Aggregator, ResultKey, Windows } from './options.ts';
 import { type GroupedStream, Table } from './stream.ts';
 
@@ -29,8 +29,9 @@ export class Cogroup<K, Result, W extends Windows | undefined> {
     stream: GroupedStream<Key, V>,
     add: Aggregator<Key, W extends undefined ? NonNullable<V> : V, Result>,
   ): Cogroup<Key, Result, W> {
-    const grouping = stream.grouping ?? refuse('a cogroup takes grouped streams: call groupByKey or groupBy first');
-    return new Cogroup(this.#options, [...this.#members, [grouping, sync(add)]]);
+    const grouping =
+      stream.grouping ?? throwTopologyError('a cogroup takes grouped streams: call groupByKey or groupBy first');
+    return new Cogroup(this.#options, [...this.#members, [grouping, requireSyncFunction(add)]]);
   }
 
   /**
@@ -45,7 +46,7 @@ export class Cogroup<K, Result, W extends Windows | undefined> {
    */
   toTable(): Table<ResultKey<K, W>, Result> {
     const { windows, ...options } = this.#options;
-    const recipe = aggregateRecipe({ ...options, add: () => null });
-    return new Table(cogroup(this.#members, { ...recipe, step: 'cogroup' }, windows));
+    const definition = defineAggregate({ ...options, add: () => null });
+    return new Table(cogroup(this.#members, { ...definition, operation: 'cogroup' }, windows));
   }
 }

@@ -3,9 +3,9 @@ import { type Duration, durationMs, nearest } from '@skarab/base';
 import type { Serde } from '@skarab/client';
 import { type SinkSpec, sink } from '../core/operators/sink.ts';
 import { Codec } from '../core/state/codec.ts';
-import { messageOf, refuse } from '../core/streams-error.ts';
-import type { Operator } from '../core/task/step.ts';
-import type { TaskScope } from '../core/task/task-scope.ts';
+import { messageOf, throwTopologyError } from '../core/streams-error.ts';
+import type { Operator } from '../core/task/processor-node.ts';
+import type { TaskContext } from '../core/task/task-context.ts';
 import type { Graph } from '../core/topology/graph.ts';
 import type { GraphNode, TopicRef } from '../core/topology/graph-node.ts';
 import type { StoreSpec } from '../core/topology/store-plan.ts';
@@ -24,7 +24,7 @@ export interface Flow {
   /** The source nodes whose partitioning determines which task processes each record. */
   readonly sources: readonly GraphNode[];
   /** Whether an upstream operation may have changed the keys, so that a join or aggregation must repartition first. */
-  readonly isRekeyed: boolean;
+  readonly repartitionRequired: boolean;
 }
 
 /** Which parts of a record an operation may change. */
@@ -47,13 +47,19 @@ export function append(
     sources,
     key: keepsKey ? flow.key : undefined,
     value: keepsValue ? flow.value : undefined,
-    isRekeyed: flow.isRekeyed || !keepsKey,
+    repartitionRequired: flow.repartitionRequired || !keepsKey,
   };
 }
 
 /** Adds a stateless processor whose only option is `name`. */
-export function simple(flow: Flow, prefix: string, operator: Operator, changes: Changes, options: Named = {}): Flow {
-  checkOptions(options, 'this step', []);
+export function appendStateless(
+  flow: Flow,
+  prefix: string,
+  operator: Operator,
+  changes: Changes,
+  options: Named = {},
+): Flow {
+  checkOptions(options, 'this operation', []);
   return append(flow, flow.graph.name(prefix, options.name), operator, changes);
 }
 
@@ -62,12 +68,19 @@ export function withSerdes(flow: Flow, { key = flow.key, value = flow.value }: P
 }
 
 /** Returns `serde`, or throws an error that tells the user to pass it as `option`. */
-export function need(serde: AnySerde | undefined, step: string, option: string, of = `${option}s`): AnySerde {
+export function requireSerde(
+  serde: AnySerde | undefined,
+  operation: string,
+  option: string,
+  of = `${option}s`,
+): AnySerde {
   if (typeof serde?.serialize === 'function') return serde;
   if (serde !== undefined)
-    refuse(`the option ${option} of ${step} is not a serde; write json() with its parentheses, and text without`);
-  return refuse(
-    `${step} writes ${of} whose type an earlier step has made, so it needs their serde: pass { ${option}: … }, such as text or json()`,
+    throwTopologyError(
+      `the option ${option} of ${operation} is not a serde; write json() with its parentheses, and text without`,
+    );
+  return throwTopologyError(
+    `${operation} writes ${of} whose type an earlier operation has changed, so it needs their serde: pass { ${option}: … }, such as text or json()`,
   );
 }
 
@@ -88,26 +101,29 @@ export function addInternalSource(graph: Graph, name: string, writer: GraphNode,
     stores: [],
     source: { topics: [writer.sink as TopicRef], key, value, role: 'internal', writer },
   });
-  return { graph, node, key, value, sources: [node], isRekeyed: false };
+  return { graph, node, key, value, sources: [node], repartitionRequired: false };
 }
 
 /** Sends the records through the internal topic `PREFIX-repartition`, so that all records with the same key reach the same task. */
 export function repartition(
   flow: Flow,
   prefix: string,
-  step: string,
+  operation: string,
   partitions?: number,
   valueOption = 'value',
 ): Flow {
   const { graph } = flow;
-  const [key, value] = [need(flow.key, step, 'key'), need(flow.value, step, valueOption, 'values')];
+  const [key, value] = [
+    requireSerde(flow.key, operation, 'key'),
+    requireSerde(flow.value, operation, valueOption, 'values'),
+  ];
   const name = prefix.endsWith('-repartition') ? prefix : `${prefix}-repartition`;
   const given = /^KSTREAM.*-\d{10}$/.test(prefix) ? undefined : name;
   const [sinkName, filterName, sourceName] = ['sink', 'filter', 'source'].map((part) =>
     graph.name(`KSTREAM-${part.toUpperCase()}`, given, `-${part}`),
   );
-  const filter: GraphNode = graph.process(filterName!, [flow.node], (context) => (row) => {
-    if (filter.keepsNullKeys || !context.dropsNull(row, false)) context.forward(row);
+  const filter: GraphNode = graph.process(filterName!, [flow.node], (context) => (record) => {
+    if (filter.keepsNullKeys || !context.dropIfNull(record, false)) context.forward(record);
   });
   const writer = addSink(graph, sinkName!, [filter], {
     topic: { name, isInternal: true, partitions },
@@ -133,7 +149,7 @@ export function copartition(...flows: readonly Flow[]): GraphNode[] {
 }
 
 /** Returns a per-task factory for a codec that belongs to no store. Its bytes go to an internal topic, or are only hashed or compared. */
-export function codecFor(serde: AnySerde, name: string, isKey: boolean): (task: TaskScope) => Codec {
+export function codecFor(serde: AnySerde, name: string, isKey: boolean): (task: TaskContext) => Codec {
   return (task) => {
     const topic = `${task.applicationId}-${name}`;
     task.prepare(serde, topic, isKey, 'write');
@@ -141,48 +157,51 @@ export function codecFor(serde: AnySerde, name: string, isKey: boolean): (task: 
   };
 }
 
-export function msOf(duration: Duration, option: string, leastMs?: number): number;
-export function msOf(duration: Duration | undefined, option: string, leastMs?: number): number | undefined;
-export function msOf(duration: Duration | undefined, option: string, leastMs = 0): number | undefined {
+export function parseDurationMs(duration: Duration, option: string, leastMs?: number): number;
+export function parseDurationMs(duration: Duration | undefined, option: string, leastMs?: number): number | undefined;
+export function parseDurationMs(duration: Duration | undefined, option: string, leastMs = 0): number | undefined {
   if (duration === undefined) return undefined;
   let ms: number;
   try {
     // Round away floating-point error: '1.1s' is not exactly 1100 ms in binary.
     ms = Number(durationMs(duration).toFixed(3));
   } catch (error) {
-    return refuse(`${option} has an ${messageOf(error)}`);
+    return throwTopologyError(`${option} has an ${messageOf(error)}`);
   }
   return Number.isSafeInteger(ms) && ms >= leastMs
     ? ms
-    : refuse(`${option} must be whole milliseconds, at least ${leastMs}, but is ${duration}`);
+    : throwTopologyError(`${option} must be whole milliseconds, at least ${leastMs}, but is ${duration}`);
 }
 
-export function countOf(count: number | undefined, option: string): number | undefined {
+export function parseCount(count: number | undefined, option: string): number | undefined {
   return count === undefined || (Number.isInteger(count) && count > 0)
     ? count
-    : refuse(`${option} must be a positive integer, but is ${count}`);
+    : throwTopologyError(`${option} must be a positive integer, but is ${count}`);
 }
 
 /** Rejects unknown options, so that typos are also caught in plain JavaScript. `name` is always allowed. */
-export function checkOptions(options: object, step: string, known: readonly string[]): void {
+export function checkOptions(options: object, operation: string, known: readonly string[]): void {
   for (const [option, value] of Object.entries(options)) {
     if (option === 'name' || value === undefined || known.includes(option)) continue;
     const similar = nearest(option, known);
-    refuse(
-      `${step} has no option ${option}; ${similar === undefined ? `it has ${['name', ...known].join(', ')}` : `did you mean ${similar}?`}`,
+    throwTopologyError(
+      `${operation} has no option ${option}; ${similar === undefined ? `it has ${['name', ...known].join(', ')}` : `did you mean ${similar}?`}`,
     );
   }
 }
 
 /** Checks that a user callback is a synchronous function, and casts it to `F`. In plain JavaScript, an async function would send promises downstream. */
-export function sync<F>(fn: unknown): F {
-  if (typeof fn !== 'function') refuse(`a step needs a function, but got ${fn === null ? 'null' : typeof fn}`);
+export function requireSyncFunction<F>(fn: unknown): F {
+  if (typeof fn !== 'function')
+    throwTopologyError(`this operation needs a function, but got ${fn === null ? 'null' : typeof fn}`);
   if (fn.constructor.name.startsWith('Async'))
-    refuse('only mapAsync takes an async function: call the other system there, and use its result in the next step');
+    throwTopologyError(
+      'only mapAsync takes an async function: call the other system there, and use its result in the next operation',
+    );
   return fn as F;
 }
 
 export function not<V, K>(predicate: (value: V, key: K) => boolean): (value: V, key: K) => boolean {
-  const holds = sync<typeof predicate>(predicate);
+  const holds = requireSyncFunction<typeof predicate>(predicate);
   return (value, key) => !holds(value, key);
 }

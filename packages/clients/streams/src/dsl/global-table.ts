@@ -11,7 +11,7 @@ export class GlobalTable<Key, Value> {
 
   /** @internal `Topology.globalTable` creates it. */
   constructor(graph: Graph, spec: StoreSpec) {
-    this.store = graph.handleOf(spec, []);
+    this.store = graph.registerStore(spec, []);
     this.spec = spec;
   }
 }

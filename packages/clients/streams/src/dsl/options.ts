@@ -84,7 +84,7 @@ export interface ResultOptions<Value> extends TableOptions {
 }
 
 /** Options that decide how long windows and joins wait for out-of-order records. */
-export interface Lateness {
+export interface GraceOptions {
   /** The grace period: how long after its end a window still accepts records, in stream time. Default: 0. */
   readonly grace?: Duration | undefined;
   /** When all inputs of the task have had no records and no lag for this long, stream time advances with the wall clock, so windows close. Default: only records advance stream time. */
@@ -92,7 +92,7 @@ export interface Lateness {
 }
 
 /** Tumbling windows, or hopping ones if they have an `advance`. */
-export interface TimeWindows extends Lateness {
+export interface TimeWindows extends GraceOptions {
   /** The length of a window. */
   readonly size: Duration;
   /** The interval between the starts of hopping windows. Default: `size`. */
@@ -100,13 +100,13 @@ export interface TimeWindows extends Lateness {
 }
 
 /** Sliding windows: one window for each distinct set of records whose timestamps are within `sliding` of each other. */
-export interface SlidingWindows extends Lateness {
+export interface SlidingWindows extends GraceOptions {
   /** The greatest difference between the times of two records in a window. */
   readonly sliding: Duration;
 }
 
 /** Session windows: periods of activity for a key, separated by inactivity gaps. */
-export interface SessionWindows extends Lateness {
+export interface SessionWindows extends GraceOptions {
   /** The inactivity gap. A longer pause between two records starts a new session. */
   readonly gap: Duration;
 }
@@ -129,7 +129,7 @@ export type AggregationOptions<W> = W extends Windows ? WindowedOptions : TableO
 export type ResultKey<Key, W> = W extends Windows ? Windowed<Key> : Key;
 
 /** The initializer and the serde of an aggregate. */
-export interface Initial<Result> {
+export interface InitializerOptions<Result> {
   /** The serde of the aggregate, which also gives its type. */
   readonly value: Serde<Result>;
   /** Returns the initial aggregate, to which the first record of a key is added. */
@@ -140,7 +140,7 @@ export interface Initial<Result> {
 export type Aggregator<Key, Value, Result> = (aggregate: Result, value: Value, key: Key) => Result | null;
 
 /** For session windows, requires the option `merge`, which combines the aggregates of two sessions. */
-export type Merging<Key, Result, W> = W extends SessionWindows
+export type SessionMergeOptions<Key, Result, W> = W extends SessionWindows
   ? { readonly merge: (a: Result, b: Result, key: Key) => Result }
   : unknown;
 
@@ -153,7 +153,7 @@ export interface AsyncOptions extends Named {
 }
 
 /** The options of a join of two streams. */
-export interface StreamJoinOptions<Key, Left, Right> extends Serdes<Key, Left>, Lateness, StoreOptions {
+export interface StreamJoinOptions<Key, Left, Right> extends Serdes<Key, Left>, GraceOptions, StoreOptions {
   /** The join window: the maximum time difference between two matching records. With `{ before, after }`, the other stream's record may be up to `before` earlier or `after` later than this stream's record. */
   readonly within: Duration | { readonly before: Duration; readonly after: Duration };
   /** The value serde of the other stream. It is needed only if an upstream operation has changed that type. */
@@ -161,7 +161,7 @@ export interface StreamJoinOptions<Key, Left, Right> extends Serdes<Key, Left>, 
 }
 
 /** The options of a stream-table join. With `grace`, stream records are buffered that long to wait for late table updates. The table must then be versioned (`history`). */
-export interface LookupOptions<Key, Value> extends Serdes<Key, Value>, Lateness {}
+export interface LookupOptions<Key, Value> extends Serdes<Key, Value>, GraceOptions {}
 
 /** The options of a join with a global table. */
 export interface GlobalJoinOptions<Key, Value, ForeignKey> extends Named {
@@ -178,7 +178,7 @@ export interface ForeignKeyOptions<Key, Value, ForeignKey, Result>
 }
 
 /** The options of `suppress`. */
-export interface SuppressOptions<Key> extends Named, StoreOptions, Pick<Lateness, 'closeIdleAfter'> {
+export interface SuppressOptions<Key> extends Named, StoreOptions, Pick<GraceOptions, 'closeIdleAfter'> {
   /** How long the updates of a key wait after the first, in stream time. With `window-closes`, only the final result of a window is sent. */
   readonly until: Duration | (Key extends Windowed<unknown> ? 'window-closes' : never);
   /** The maximum number of buffered keys per task. Above it, the oldest are emitted early. It cannot be combined with `window-closes`. Default: no limit, because the buffer spills to disk. */

@@ -1,7 +1,7 @@
 /** The argument and result types of the functions passed to `process` and `processValues`. */
 import type { Duration } from '@skarab/base';
 import type { Store } from '../core/state/store-types.ts';
-import type { Header, RecordOrigin } from '../core/task/task-ports.ts';
+import type { Header, RecordMetadata } from '../core/task/task-ports.ts';
 import type { KeyValue, Named } from './options.ts';
 
 /** The state stores for a processor, keyed by the property name under which its function receives each. */
@@ -25,7 +25,7 @@ export interface TimerContext {
 }
 
 /** The context of a processor function for one record. The function's stores are additional properties. */
-export interface ProcessContext<Key> extends TimerContext, RecordOrigin {
+export interface ProcessContext<Key> extends TimerContext, RecordMetadata {
   /** The key of the record. */
   readonly key: Key;
   /** The headers of the record. */
@@ -33,7 +33,7 @@ export interface ProcessContext<Key> extends TimerContext, RecordOrigin {
 }
 
 /** A record that a processor function or timer emits. */
-export interface Produced<Key, Value> extends KeyValue<Key, Value> {
+export interface OutputRecord<Key, Value> extends KeyValue<Key, Value> {
   /** The timestamp in milliseconds since the epoch. Default: that of the input record or timer. */
   readonly timestamp?: number | undefined;
   /** The record's headers. Default: those of the input record. */
@@ -51,7 +51,7 @@ export interface ProcessTimer<S extends Stores, Key, Value> {
   /** The time that drives the timer. `stream-time` advances only with records. `clock` is wall-clock time, and also fires without input. */
   readonly by: 'stream-time' | 'clock';
   /** The callback. It may use the processor's stores, and may emit records. */
-  readonly run: (context: TimerContext & OpenStores<S>) => Results<Produced<Key, Value>>;
+  readonly run: (context: TimerContext & OpenStores<S>) => Results<OutputRecord<Key, Value>>;
 }
 
 /** The options of `process` and `processValues`. */

@@ -9,8 +9,8 @@ import {
   joinWindow,
   type StreamJoinSpec,
 } from '../core/operators/stream-join.ts';
-import { storeView } from '../core/operators/table-view.ts';
-import { refuse } from '../core/streams-error.ts';
+import { storeValueGetter } from '../core/operators/value-getter.ts';
+import { throwTopologyError } from '../core/streams-error.ts';
 import type { StoreSpec } from '../core/topology/store-plan.ts';
 import {
   append,
@@ -18,10 +18,10 @@ import {
   copartition,
   type Flow,
   keepNullKeys,
-  msOf,
-  need,
+  parseDurationMs,
   repartition,
-  sync,
+  requireSerde,
+  requireSyncFunction,
   withSerdes,
 } from './flow.ts';
 import type { GlobalJoinOptions, LookupOptions, StreamJoinOptions } from './options.ts';
@@ -38,14 +38,17 @@ export function joinStreams(kind: JoinKind, first: Flow, second: Flow, joiner: J
   const { graph } = first;
   const { name } = options;
   graph.requireName(name, 'a join of streams');
-  const key = need(options.key ?? first.key ?? second.key, 'the join', 'key');
-  const sideOf = (flow: Flow, side: string, option: 'value' | 'otherValue'): Flow => {
-    const typed = withSerdes(flow, { key, value: need(options[option] ?? flow.value, 'the join', option, 'values') });
-    return flow.isRekeyed
+  const key = requireSerde(options.key ?? first.key ?? second.key, 'the join', 'key');
+  const prepareSide = (flow: Flow, side: string, option: 'value' | 'otherValue'): Flow => {
+    const typed = withSerdes(flow, {
+      key,
+      value: requireSerde(options[option] ?? flow.value, 'the join', option, 'values'),
+    });
+    return flow.repartitionRequired
       ? repartition(typed, name === undefined ? flow.node.name : `${name}-${side}`, 'the join')
       : typed;
   };
-  const [left, right] = [sideOf(first, 'left', 'value'), sideOf(second, 'right', 'otherValue')];
+  const [left, right] = [prepareSide(first, 'left', 'value'), prepareSide(second, 'right', 'otherValue')];
   const windowed = [
     graph.name('KSTREAM-WINDOWED', name, '-this-windowed'),
     graph.name('KSTREAM-WINDOWED', name, '-other-windowed'),
@@ -60,7 +63,7 @@ export function joinStreams(kind: JoinKind, first: Flow, second: Flow, joiner: J
       : graph.name('KSTREAM-OUTEROTHER', name, '-outer-other-join');
   const sharedName = name === undefined ? `KSTREAM-OUTERSHARED-${leftName.slice(-10)}` : `${name}-${kind}-shared-join`;
 
-  const times = timesOf(kind, options);
+  const times = parseJoinWindow(kind, options);
   const stores = joinStores(
     [leftName, rightName, kind === 'inner' ? undefined : sharedName],
     left,
@@ -79,7 +82,7 @@ export function joinStreams(kind: JoinKind, first: Flow, second: Flow, joiner: J
   ];
   const node = graph.process(graph.name('KSTREAM-MERGE', name, '-merge'), sides, passThrough);
   if (kind !== 'inner') keepNullKeys(node);
-  return { graph, node, key, value: undefined, sources: copartition(left, right), isRekeyed: false };
+  return { graph, node, key, value: undefined, sources: copartition(left, right), repartitionRequired: false };
 }
 
 function joinStores(
@@ -112,19 +115,19 @@ function joinStores(
   };
 }
 
-function timesOf(kind: JoinKind, { within, grace, closeIdleAfter }: Options): Times {
+function parseJoinWindow(kind: JoinKind, { within, grace, closeIdleAfter }: Options): Times {
   const { before, after } = typeof within === 'object' ? within : { before: within, after: within };
   if (before === undefined || after === undefined)
-    refuse(
+    throwTopologyError(
       "a join of streams needs to know how far apart two records may be: pass { within: '5m' }, or { before, after } as within",
     );
   if (kind === 'inner' && closeIdleAfter !== undefined)
-    refuse('an inner join sends each result at once, so closeIdleAfter would do nothing: remove it');
+    throwTopologyError('an inner join sends each result at once, so closeIdleAfter would do nothing: remove it');
   return {
-    beforeMs: msOf(before, 'within'),
-    afterMs: msOf(after, 'within'),
-    graceMs: msOf(grace, 'grace') ?? 0,
-    idleMs: msOf(closeIdleAfter, 'closeIdleAfter', 1),
+    beforeMs: parseDurationMs(before, 'within'),
+    afterMs: parseDurationMs(after, 'within'),
+    graceMs: parseDurationMs(grace, 'grace') ?? 0,
+    idleMs: parseDurationMs(closeIdleAfter, 'closeIdleAfter', 1),
   };
 }
 
@@ -137,27 +140,32 @@ export function joinTable(
 ): Flow {
   checkOptions(options, 'a join with a table', ['grace', 'closeIdleAfter', 'key', 'value']);
   const { graph } = stream;
-  if (table.graph !== graph) refuse(OTHER_TOPOLOGY);
-  const [graceMs, idleMs] = [msOf(options.grace, 'grace'), msOf(options.closeIdleAfter, 'closeIdleAfter', 1)];
+  if (table.graph !== graph) throwTopologyError(OTHER_TOPOLOGY);
+  const [graceMs, idleMs] = [
+    parseDurationMs(options.grace, 'grace'),
+    parseDurationMs(options.closeIdleAfter, 'closeIdleAfter', 1),
+  ];
   if (graceMs !== undefined && !table.isVersioned)
-    refuse("a join with a grace needs the earlier values of the table: give that a history, such as { history: '1h' }");
+    throwTopologyError(
+      "a join with a grace needs the earlier values of the table: give that a history, such as { history: '1h' }",
+    );
   if (graceMs === undefined && idleMs !== undefined)
-    refuse('without a grace no record waits, so closeIdleAfter would do nothing: remove it');
-  if (stream.isRekeyed || graceMs !== undefined) graph.requireName(options.name, 'this join');
+    throwTopologyError('without a grace no record waits, so closeIdleAfter would do nothing: remove it');
+  if (stream.repartitionRequired || graceMs !== undefined) graph.requireName(options.name, 'this join');
   const typed = withSerdes(stream, { key: options.key ?? stream.key ?? table.key, value: options.value });
-  const flow = stream.isRekeyed ? repartition(typed, options.name ?? stream.node.name, 'the join') : typed;
+  const flow = stream.repartitionRequired ? repartition(typed, options.name ?? stream.node.name, 'the join') : typed;
   const name = graph.name(isLeft ? 'KSTREAM-LEFTJOIN' : 'KSTREAM-JOIN', options.name);
   const buffer = (): StoreSpec => ({
     name: `${name}-Buffer`,
     layout: { kind: 'plain' },
-    key: need(flow.key, 'the join', 'key'),
-    value: need(flow.value, 'the join', 'value'),
+    key: requireSerde(flow.key, 'the join', 'key'),
+    value: requireSerde(flow.value, 'the join', 'value'),
     changelog: {},
   });
   const grace = graceMs === undefined ? undefined : { store: buffer(), graceMs, idleMs };
-  const view = table.view();
-  const joined = append(flow, name, lookupJoin({ view, joiner, isLeft, grace }), 'value', [
-    ...view.stores,
+  const valueGetter = table.valueGetter();
+  const joined = append(flow, name, lookupJoin({ valueGetter, joiner, isLeft, grace }), 'value', [
+    ...valueGetter.stores,
     ...(grace ? [grace.store] : []),
   ]);
   if (isLeft) keepNullKeys(joined.node);
@@ -172,9 +180,9 @@ export function joinGlobalTable(
   options: Partial<GlobalJoinOptions<unknown, unknown, unknown>>,
 ): Flow {
   checkOptions(options, 'a join with a global table', ['foreignKey']);
-  if (stream.graph.tables.get(store.name)?.spec !== store) refuse(OTHER_TOPOLOGY);
-  const keyOf = options.foreignKey && sync<Mapper>(options.foreignKey);
-  const operator = lookupJoin({ view: storeView(store), joiner, isLeft, keyOf });
+  if (stream.graph.tables.get(store.name)?.spec !== store) throwTopologyError(OTHER_TOPOLOGY);
+  const keyOf = options.foreignKey && requireSyncFunction<Mapper>(options.foreignKey);
+  const operator = lookupJoin({ valueGetter: storeValueGetter(store), joiner, isLeft, keyOf });
   const joined = append(stream, stream.graph.name('KSTREAM-LEFTJOIN', options.name), operator, 'value', [store]);
   if (isLeft) keepNullKeys(joined.node);
   return joined;

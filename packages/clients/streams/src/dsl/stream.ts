@@ -3,25 +3,25 @@ import type { CallContext } from '../core/operators/async-calls.ts';
 import type { Mapper } from '../core/operators/stateless.ts';
 import * as stateless from '../core/operators/stateless.ts';
 import type { JoinKind } from '../core/operators/stream-join.ts';
-import { refuse } from '../core/streams-error.ts';
+import { throwTopologyError } from '../core/streams-error.ts';
 import {
-  aggregateRecipe,
   aggregateStream,
   aggregateTable,
-  countRecipe,
+  defineAggregate,
+  defineCount,
+  defineReduce,
   type Grouping,
   groupTable,
-  reduceRecipe,
 } from './aggregations.ts';
-import { type Flow, not, simple, sync } from './flow.ts';
+import { appendStateless, type Flow, not, requireSyncFunction } from './flow.ts';
 import { GlobalTable } from './global-table.ts';
 import type * as O from './options.ts';
 import type { Joiner } from './options.ts';
-import type { OpenStores, ProcessContext, ProcessOptions, Produced, Results, Stores } from './process-options.ts';
-import { processFlow, transformTable } from './process-steps.ts';
+import { processFlow, transformTable } from './process-operations.ts';
+import type { OpenStores, OutputRecord, ProcessContext, ProcessOptions, Results, Stores } from './process-options.ts';
 import { joinGlobalTable, joinStreams, joinTable } from './stream-joins.ts';
-import { callAsync, groupFlow, mergeFlows, repartitionFlow, splitFlow, writeTo } from './stream-steps.ts';
-import { filterTable, handleOfTable, mapTable, suppressTable, type TableFlow, toTable } from './table-flow.ts';
+import { callAsync, groupFlow, mergeFlows, repartitionFlow, splitFlow, writeTo } from './stream-operations.ts';
+import { filterTable, getStoreHandle, mapTable, suppressTable, type TableFlow, toTable } from './table-flow.ts';
 import { joinTables } from './table-joins.ts';
 
 type Some<T> = NonNullable<T>;
@@ -50,7 +50,15 @@ export class Stream<K, V> {
    */
   filter(predicate: (value: V, key: K) => boolean, options?: O.Named): Stream<K, V>;
   filter(predicate: unknown, options?: O.Named): unknown {
-    return new Stream(simple(this.#flow, 'KSTREAM-FILTER', stateless.filter(sync(predicate)), 'nothing', options));
+    return new Stream(
+      appendStateless(
+        this.#flow,
+        'KSTREAM-FILTER',
+        stateless.filter(requireSyncFunction(predicate)),
+        'nothing',
+        options,
+      ),
+    );
   }
 
   /**
@@ -70,7 +78,15 @@ export class Stream<K, V> {
    * orders.mapValues((order) => order.cents / 100);
    */
   mapValues<R>(mapper: (value: V, key: K) => O.Sync<R>, options?: O.Named): Stream<K, R> {
-    return new Stream(simple(this.#flow, 'KSTREAM-MAPVALUES', stateless.mapValues(sync(mapper)), 'value', options));
+    return new Stream(
+      appendStateless(
+        this.#flow,
+        'KSTREAM-MAPVALUES',
+        stateless.mapValues(requireSyncFunction(mapper)),
+        'value',
+        options,
+      ),
+    );
   }
 
   /**
@@ -81,7 +97,13 @@ export class Stream<K, V> {
    */
   flatMapValues<R>(mapper: (value: V, key: K) => Iterable<R> & object, options?: O.Named): Stream<K, R> {
     return new Stream(
-      simple(this.#flow, 'KSTREAM-FLATMAPVALUES', stateless.flatMapValues(sync(mapper)), 'value', options),
+      appendStateless(
+        this.#flow,
+        'KSTREAM-FLATMAPVALUES',
+        stateless.flatMapValues(requireSyncFunction(mapper)),
+        'value',
+        options,
+      ),
     );
   }
 
@@ -92,7 +114,9 @@ export class Stream<K, V> {
    * orders.map((order) => ({ key: order.productId, value: order.cents }));
    */
   map<K2, V2>(mapper: (value: V, key: K) => O.KeyValue<K2, V2>, options?: O.Named): Stream<K2, V2> {
-    return new Stream(simple(this.#flow, 'KSTREAM-MAP', stateless.map(sync(mapper)), 'both', options));
+    return new Stream(
+      appendStateless(this.#flow, 'KSTREAM-MAP', stateless.map(requireSyncFunction(mapper)), 'both', options),
+    );
   }
 
   /**
@@ -102,7 +126,9 @@ export class Stream<K, V> {
    * orders.flatMap((order) => order.tags.map((tag) => ({ key: tag, value: order.cents })));
    */
   flatMap<K2, V2>(mapper: (value: V, key: K) => Iterable<O.KeyValue<K2, V2>>, options?: O.Named): Stream<K2, V2> {
-    return new Stream(simple(this.#flow, 'KSTREAM-FLATMAP', stateless.flatMap(sync(mapper)), 'both', options));
+    return new Stream(
+      appendStateless(this.#flow, 'KSTREAM-FLATMAP', stateless.flatMap(requireSyncFunction(mapper)), 'both', options),
+    );
   }
 
   /**
@@ -112,7 +138,15 @@ export class Stream<K, V> {
    * orders.selectKey((order) => order.customerId);
    */
   selectKey<K2>(selector: (value: V, key: K) => O.Sync<K2>, options?: O.Named): Stream<K2, V> {
-    return new Stream(simple(this.#flow, 'KSTREAM-KEY-SELECT', stateless.selectKey(sync(selector)), 'key', options));
+    return new Stream(
+      appendStateless(
+        this.#flow,
+        'KSTREAM-KEY-SELECT',
+        stateless.selectKey(requireSyncFunction(selector)),
+        'key',
+        options,
+      ),
+    );
   }
 
   /**
@@ -138,7 +172,9 @@ export class Stream<K, V> {
    * orders.peek((order, key) => console.log(key, order.cents)).to(ordersCopyTopic);
    */
   peek<R>(action: (value: V, key: K) => O.Sync<R>, options?: O.Named): Stream<K, V> {
-    return new Stream(simple(this.#flow, 'KSTREAM-PEEK', stateless.peek(sync(action)), 'nothing', options));
+    return new Stream(
+      appendStateless(this.#flow, 'KSTREAM-PEEK', stateless.peek(requireSyncFunction(action)), 'nothing', options),
+    );
   }
 
   /**
@@ -148,7 +184,7 @@ export class Stream<K, V> {
    * orders.forEach((order, key) => console.log(key, order.cents));
    */
   forEach<R>(action: (value: V, key: K) => O.Sync<R>, options?: O.Named): void {
-    simple(this.#flow, 'KSTREAM-FOREACH', stateless.peek(sync(action)), 'nothing', options);
+    appendStateless(this.#flow, 'KSTREAM-FOREACH', stateless.peek(requireSyncFunction(action)), 'nothing', options);
   }
 
   /**
@@ -200,7 +236,7 @@ export class Stream<K, V> {
    */
   process<S extends Stores, K2 = never, V2 = never>(
     stores: S,
-    process: (value: V, context: ProcessContext<K> & OpenStores<S>) => Results<Produced<K2, V2>>,
+    process: (value: V, context: ProcessContext<K> & OpenStores<S>) => Results<OutputRecord<K2, V2>>,
     options: ProcessOptions<S, K2, V2> = {},
   ): Stream<K2, V2> {
     return new Stream(processFlow(this.#flow, false, stores, process, options as never));
@@ -244,7 +280,7 @@ export class Stream<K, V> {
     selector: (value: V, key: K) => O.Sync<K2>,
     options: O.Serdes<NoInfer<K2>, V> & { readonly key: object },
   ): GroupedStream<Some<K2>, V> {
-    return new GroupedStream(groupFlow(this.#flow, sync<Mapper>(selector), options as never), undefined);
+    return new GroupedStream(groupFlow(this.#flow, requireSyncFunction<Mapper>(selector), options as never), undefined);
   }
 
   /**
@@ -371,12 +407,16 @@ export class Stream<K, V> {
   #join(kind: JoinKind, other: unknown, joiner: unknown, options: object = {}): Stream<unknown, unknown> {
     const [flow, isLeft] = [this.#flow, kind === 'left'];
     if (other instanceof Stream)
-      return new Stream(joinStreams(kind, flow, other.#flow, sync(joiner), options as never));
-    if (kind === 'outer') refuse('an outer join of a stream needs another stream; for a table, use leftJoin');
+      return new Stream(joinStreams(kind, flow, other.#flow, requireSyncFunction(joiner), options as never));
+    if (kind === 'outer')
+      throwTopologyError('an outer join of a stream needs another stream; for a table, use leftJoin');
     if (other instanceof GlobalTable)
-      return new Stream(joinGlobalTable(isLeft, flow, other.spec, sync(joiner), options));
-    if (other instanceof Table) return new Stream(joinTable(isLeft, flow, other.flow, sync(joiner), options));
-    return refuse('a join takes a stream, a table or a global table; for a topic, pass stream(topic) or table(topic)');
+      return new Stream(joinGlobalTable(isLeft, flow, other.spec, requireSyncFunction(joiner), options));
+    if (other instanceof Table)
+      return new Stream(joinTable(isLeft, flow, other.flow, requireSyncFunction(joiner), options));
+    return throwTopologyError(
+      'a join takes a stream, a table or a global table; for a topic, pass stream(topic) or table(topic)',
+    );
   }
 }
 
@@ -399,7 +439,7 @@ export class Table<K, V> {
    * const customer = await streams.query(store).get('c1');
    */
   get store(): O.StoreOfTable<K, V> {
-    return handleOfTable(this.flow);
+    return getStoreHandle(this.flow);
   }
 
   /**
@@ -417,7 +457,7 @@ export class Table<K, V> {
    */
   filter(predicate: (value: V, key: K) => boolean, options?: O.ResultOptions<V>): Table<K, V>;
   filter(predicate: unknown, options: O.ResultOptions<V> = {}): unknown {
-    return new Table(filterTable(this.flow, sync(predicate), options as never));
+    return new Table(filterTable(this.flow, requireSyncFunction(predicate), options as never));
   }
 
   /**
@@ -437,7 +477,7 @@ export class Table<K, V> {
    * customers.mapValues((customer) => customer.country, { name: 'countries', value: text });
    */
   mapValues<R>(mapper: (value: V, key: K) => O.Sync<R>, options: O.ResultOptions<NoInfer<R>> = {}): Table<K, Some<R>> {
-    return new Table(mapTable(this.flow, sync(mapper), options as never));
+    return new Table(mapTable(this.flow, requireSyncFunction(mapper), options as never));
   }
 
   /**
@@ -475,7 +515,7 @@ export class Table<K, V> {
     selector: (value: V, key: K) => O.KeyValue<K2, V2>,
     options: O.Serdes<NoInfer<K2>, NoInfer<V2>> & O.KeyValue<object, object>,
   ): GroupedTable<Some<K2>, Some<V2>> {
-    return new GroupedTable(groupTable(this.flow, sync(selector), options as never));
+    return new GroupedTable(groupTable(this.flow, requireSyncFunction(selector), options as never));
   }
 
   /**
@@ -569,7 +609,7 @@ export class Table<K, V> {
    * customers.toStream().forEach((customer, id) => console.log(id, customer === null ? 'deleted' : customer.name));
    */
   toStream(options?: O.Named): Stream<K, V | null> {
-    return new Stream(simple(this.flow, 'KTABLE-TOSTREAM', stateless.passThrough, 'nothing', options));
+    return new Stream(appendStateless(this.flow, 'KTABLE-TOSTREAM', stateless.passThrough, 'nothing', options));
   }
 
   /**
@@ -584,8 +624,8 @@ export class Table<K, V> {
 
   #join(kind: JoinKind, other: unknown, joiner: unknown, options: object = {}): Table<unknown, unknown> {
     if (!(other instanceof Table))
-      refuse('a table joins only tables; to join a stream with it, call join on the stream');
-    return new Table(joinTables(kind, this.flow, other.flow, sync(joiner), options));
+      throwTopologyError('a table joins only tables; to join a stream with it, call join on the stream');
+    return new Table(joinTables(kind, this.flow, other.flow, requireSyncFunction(joiner), options));
   }
 }
 
@@ -630,7 +670,7 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
    * orders.groupBy((order) => order.productId, { key: text }).count({ name: 'orders-per-product' });
    */
   count(options?: O.AggregationOptions<W>): Table<O.ResultKey<K, W>, number> {
-    return new Table(aggregateStream(this.grouping, countRecipe(options ?? {}), this.#windows));
+    return new Table(aggregateStream(this.grouping, defineCount(options ?? {}), this.#windows));
   }
 
   /**
@@ -644,7 +684,7 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
     options?: O.AggregationOptions<W>,
   ): Table<O.ResultKey<K, W>, Some<V>> {
     return new Table(
-      aggregateStream(this.grouping, reduceRecipe(this.grouping, reducer, undefined, options ?? {}), this.#windows),
+      aggregateStream(this.grouping, defineReduce(this.grouping, reducer, undefined, options ?? {}), this.#windows),
     );
   }
 
@@ -657,12 +697,12 @@ export class GroupedStream<K, V, W extends O.Windows | undefined = undefined> {
    *   .aggregate({ name: 'revenue', value: long, initial: () => 0, add: (sum, order) => sum + order.cents });
    */
   aggregate<R>(
-    options: O.Initial<R> & {
+    options: O.InitializerOptions<R> & {
       readonly add: O.Aggregator<K, W extends undefined ? Some<V> : V, NoInfer<R>>;
-    } & O.Merging<K, NoInfer<R>, W> &
+    } & O.SessionMergeOptions<K, NoInfer<R>, W> &
       O.AggregationOptions<W>,
   ): Table<O.ResultKey<K, W>, R> {
-    return new Table(aggregateStream(this.grouping, aggregateRecipe(options), this.#windows));
+    return new Table(aggregateStream(this.grouping, defineAggregate(options), this.#windows));
   }
 }
 
@@ -684,7 +724,7 @@ export class GroupedTable<K, V> {
    *   .count({ name: 'customers-per-country' });
    */
   count(options: O.TableOptions = {}): Table<K, number> {
-    return new Table(aggregateTable(this.#grouping, countRecipe(options)));
+    return new Table(aggregateTable(this.#grouping, defineCount(options)));
   }
 
   /**
@@ -697,7 +737,7 @@ export class GroupedTable<K, V> {
    */
   reduce(options: Record<'add' | 'subtract', O.Aggregator<K, V, V>> & O.TableOptions): Table<K, V> {
     const { add, subtract, ...rest } = options;
-    return new Table(aggregateTable(this.#grouping, reduceRecipe(this.#grouping, add, subtract, rest)));
+    return new Table(aggregateTable(this.#grouping, defineReduce(this.#grouping, add, subtract, rest)));
   }
 
   /**
@@ -715,8 +755,8 @@ export class GroupedTable<K, V> {
    *   });
    */
   aggregate<R>(
-    options: O.Initial<R> & Record<'add' | 'subtract', O.Aggregator<K, V, NoInfer<R>>> & O.TableOptions,
+    options: O.InitializerOptions<R> & Record<'add' | 'subtract', O.Aggregator<K, V, NoInfer<R>>> & O.TableOptions,
   ): Table<K, R> {
-    return new Table(aggregateTable(this.#grouping, aggregateRecipe(options)));
+    return new Table(aggregateTable(this.#grouping, defineAggregate(options)));
   }
 }

@@ -1,20 +1,20 @@
 /** The untyped form of a table. As in Java, a table is materialized, and sends old values, only if its options or a downstream operation require it. */
 import type { Mapper } from '../core/operators/stateless.ts';
-import { suppress, suppressedView } from '../core/operators/suppress.ts';
-import { computedView, storeView, type TableView } from '../core/operators/table-view.ts';
+import { suppress, suppressValueGetter } from '../core/operators/suppress.ts';
 import { computedTable, type TableState, tableSource } from '../core/operators/tables.ts';
-import { refuse } from '../core/streams-error.ts';
+import { computedValueGetter, storeValueGetter, type ValueGetterSupplier } from '../core/operators/value-getter.ts';
+import { throwTopologyError } from '../core/streams-error.ts';
 import type { GraphNode } from '../core/topology/graph-node.ts';
 import type { StoreLayout, StoreSpec } from '../core/topology/store-plan.ts';
 import {
   type AnySerdes,
   append,
   checkOptions,
-  countOf,
   type Flow,
-  msOf,
-  need,
+  parseCount,
+  parseDurationMs,
   repartition,
+  requireSerde,
   withSerdes,
 } from './flow.ts';
 import type { ResultOptions, SuppressOptions, TableOptions } from './options.ts';
@@ -26,8 +26,8 @@ export interface TableFlow extends Flow {
   /** Returns the table's queryable store, or undefined if it has none. */
   store(): StoreSpec | undefined;
   /** Asks the table to send the old value with each update, and returns whether it will. Only with `force` is a table materialized for this purpose. */
-  sendOld(force: boolean): boolean;
-  view(): TableView;
+  enableSendingOldValues(force: boolean): boolean;
+  valueGetter(): ValueGetterSupplier;
 }
 
 export const TABLE_OPTIONS = ['ttl', 'history', 'changelog'];
@@ -36,16 +36,17 @@ export function tableStore(
   name: string,
   { key, value }: Pick<Flow, 'key' | 'value'>,
   options: TableOptions,
-  step: string,
+  operation: string,
 ): StoreSpec {
-  const [ttlMs, historyMs] = [msOf(options.ttl, 'ttl', 1), msOf(options.history, 'history')];
-  if (ttlMs !== undefined && historyMs !== undefined) refuse(`${step} cannot have both ttl and history: remove one`);
+  const [ttlMs, historyMs] = [parseDurationMs(options.ttl, 'ttl', 1), parseDurationMs(options.history, 'history')];
+  if (ttlMs !== undefined && historyMs !== undefined)
+    throwTopologyError(`${operation} cannot have both ttl and history: remove one`);
   const layout: StoreLayout = historyMs === undefined ? { kind: 'key-value', ttlMs } : { kind: 'versioned', historyMs };
   return {
     name,
     layout,
-    key: need(key, step, 'key'),
-    value: need(value, step, 'value'),
+    key: requireSerde(key, operation, 'key'),
+    value: requireSerde(value, operation, 'value'),
     changelog: options.changelog ?? {},
   };
 }
@@ -58,46 +59,46 @@ export const wantsStore = ({ name, ttl, history, changelog }: TableOptions): boo
 export function storedTable(
   flow: Flow,
   store: StoreSpec,
-  state: { sendsOld: boolean },
+  state: { sendsOldValues: boolean },
   windows?: TableFlow['windows'],
 ): TableFlow {
-  const sendOld = (): boolean => {
-    state.sendsOld = true;
+  const enableSendingOldValues = (): boolean => {
+    state.sendsOldValues = true;
     return true;
   };
   return {
     ...flow,
-    isRekeyed: false,
+    repartitionRequired: false,
     isVersioned: store.layout.kind === 'versioned',
     windows,
     store: () => store,
-    sendOld,
-    view: () => storeView(store),
+    enableSendingOldValues,
+    valueGetter: () => storeValueGetter(store),
   };
 }
 
 /** Adds the processor that turns a stream into a table. The store is created immediately if `isEager` is set, and otherwise when an operation first needs it. */
 export function sourceTable(flow: Flow, name: string, makeStore: () => StoreSpec, isEager: boolean): TableFlow {
-  const state: TableState = { store: undefined, sendsOld: false };
+  const state: TableState = { store: undefined, sendsOldValues: false };
   const table = append(flow, name, tableSource(state), 'nothing');
   const store = (): StoreSpec => {
     state.store ??= addStore(table.node, makeStore());
     return state.store;
   };
-  const sendOld = (force: boolean): boolean => {
+  const enableSendingOldValues = (force: boolean): boolean => {
     if (force) store();
-    state.sendsOld = state.store !== undefined;
-    return state.sendsOld;
+    state.sendsOldValues = state.store !== undefined;
+    return state.sendsOldValues;
   };
   const isVersioned = isEager && store().layout.kind === 'versioned';
   return {
     ...table,
-    isRekeyed: false,
+    repartitionRequired: false,
     isVersioned,
     windows: undefined,
     store,
-    sendOld,
-    view: () => storeView(store()),
+    enableSendingOldValues,
+    valueGetter: () => storeValueGetter(store()),
   };
 }
 
@@ -112,14 +113,17 @@ export function toTable(stream: Flow, options: AnySerdes & TableOptions): TableF
   const name = graph.name('KSTREAM-TOTABLE', options.name);
   const storeName = graph.storeName('KSTREAM-TOTABLE', options.name, 'toTable');
   const typed = withSerdes(stream, options);
-  const flow = typed.isRekeyed ? repartition(typed, name, 'toTable') : typed;
+  const flow = typed.repartitionRequired ? repartition(typed, name, 'toTable') : typed;
   return sourceTable(flow, name, () => tableStore(storeName, flow, options, 'toTable'), wantsStore(options));
 }
 
-export function handleOfTable(table: TableFlow): { name: string } {
+export function getStoreHandle(table: TableFlow): { name: string } {
   const spec =
-    table.store() ?? refuse('this table is computed and has no store: pass { name, value } to the step that makes it');
-  return table.graph.handleOf(spec, table.sources);
+    table.store() ??
+    throwTopologyError(
+      'this table is computed and has no store: pass { name, value } to the operation that creates it',
+    );
+  return table.graph.registerStore(spec, table.sources);
 }
 
 export function filterTable(parent: TableFlow, holds: Mapper, options: ResultOptions<unknown>): TableFlow {
@@ -133,25 +137,25 @@ export function mapTable(parent: TableFlow, compute: Mapper, options: ResultOpti
 /** Builds `filter` or `mapValues` on a table. `compute` returns null for a key that is absent from the result. */
 function deriveTable(
   parent: TableFlow,
-  step: 'filter' | 'mapValues',
+  operation: 'filter' | 'mapValues',
   compute: Mapper,
   options: ResultOptions<unknown>,
 ): TableFlow {
-  checkOptions(options, step, ['value', ...TABLE_OPTIONS]);
+  checkOptions(options, operation, ['value', ...TABLE_OPTIONS]);
   const { graph } = parent;
-  const isFilter = step === 'filter';
-  const prefix = `KTABLE-${step.toUpperCase()}`;
+  const isFilter = operation === 'filter';
+  const prefix = `KTABLE-${operation.toUpperCase()}`;
   const serdes = { key: parent.key, value: options.value ?? (isFilter ? parent.value : undefined) };
   const store = wantsStore(options)
-    ? tableStore(graph.storeName(prefix, options.name, step), serdes, options, step)
+    ? tableStore(graph.storeName(prefix, options.name, operation), serdes, options, operation)
     : undefined;
-  const state: TableState = { store, sendsOld: isFilter && parent.sendOld(false) };
+  const state: TableState = { store, sendsOldValues: isFilter && parent.enableSendingOldValues(false) };
   const operator = computedTable(state, compute, isFilter && !parent.isVersioned);
   const flow = { ...append(parent, graph.name(prefix), operator, 'nothing', store && [store]), ...serdes };
   if (store !== undefined) return storedTable(flow, store, state, parent.windows);
-  const sendOld = (force: boolean): boolean => {
-    state.sendsOld ||= parent.sendOld(force);
-    return state.sendsOld;
+  const enableSendingOldValues = (force: boolean): boolean => {
+    state.sendsOldValues ||= parent.enableSendingOldValues(force);
+    return state.sendsOldValues;
   };
   const { isVersioned, windows } = parent;
   return {
@@ -159,8 +163,8 @@ function deriveTable(
     isVersioned,
     windows,
     store: () => undefined,
-    sendOld,
-    view: () => computedView(parent.view(), compute),
+    enableSendingOldValues,
+    valueGetter: () => computedValueGetter(parent.valueGetter(), compute),
   };
 }
 
@@ -171,29 +175,31 @@ export function suppressTable(
   checkOptions(options, 'suppress', ['until', 'maxKeys', 'closeIdleAfter', 'changelog']);
   const { graph, windows } = parent;
   const isFinal = options.until === 'window-closes';
-  const maxKeys = countOf(options.maxKeys, 'maxKeys');
-  if (parent.isVersioned) refuse('suppress cannot follow a table with a history, because it would lose versions');
+  const maxKeys = parseCount(options.maxKeys, 'maxKeys');
+  if (parent.isVersioned)
+    throwTopologyError('suppress cannot follow a table with a history, because it would lose versions');
   if (isFinal && windows === undefined)
-    refuse("suppress until 'window-closes' must follow a windowed aggregation; otherwise pass a duration");
+    throwTopologyError("suppress until 'window-closes' must follow a windowed aggregation; otherwise pass a duration");
   if (isFinal && maxKeys !== undefined)
-    refuse(
+    throwTopologyError(
       "maxKeys would send results before they are final: remove it, or pass a duration instead of 'window-closes'",
     );
   const waitMs = isFinal
     ? windows!.graceMs
-    : (msOf(options.until as number | undefined, 'until') ?? refuse('suppress needs the option until'));
-  const idleMs = msOf(options.closeIdleAfter, 'closeIdleAfter', 1);
+    : (parseDurationMs(options.until as number | undefined, 'until') ??
+      throwTopologyError('suppress needs the option until'));
+  const idleMs = parseDurationMs(options.closeIdleAfter, 'closeIdleAfter', 1);
   if (isFinal && idleMs !== undefined)
-    refuse('set closeIdleAfter in windowedBy, so that the windows close when suppress sends them');
+    throwTopologyError('set closeIdleAfter in windowedBy, so that the windows close when suppress sends them');
   const name = options.name ?? graph.name('KTABLE-SUPPRESS');
   const storeName = graph.storeName('KTABLE-SUPPRESS', options.name && `${options.name}-store`, 'suppress');
   const store: StoreSpec = {
     name: storeName,
     layout: { kind: 'suppress' },
-    ...serdesOfTable(parent, 'suppress'),
+    ...requireTableSerdes(parent, 'suppress'),
     changelog: options.changelog ?? {},
   };
-  parent.sendOld(true);
+  parent.enableSendingOldValues(true);
   const flow = append(
     parent,
     name,
@@ -206,16 +212,16 @@ export function suppressTable(
     isVersioned: false,
     windows,
     store: () => undefined,
-    sendOld: () => true,
-    view: () => suppressedView(parent.view(), store),
+    enableSendingOldValues: () => true,
+    valueGetter: () => suppressValueGetter(parent.valueGetter(), store),
   };
 }
 
 /** Returns the serdes of a table, for operations that have no serde options of their own. It throws if one is unknown. */
-export function serdesOfTable({ key, value, node }: Flow, step: string): Pick<StoreSpec, 'key' | 'value'> {
+export function requireTableSerdes({ key, value, node }: Flow, operation: string): Pick<StoreSpec, 'key' | 'value'> {
   const lack = (option: string) =>
-    refuse(
-      `${step} needs the serde of the ${option}s of ${node.name}: pass { ${option}: … } to the step that makes that table`,
+    throwTopologyError(
+      `${operation} needs the serde of the ${option}s of ${node.name}: pass { ${option}: … } to the operation that creates that table`,
     );
   return { key: key ?? lack('key'), value: value ?? lack('value') };
 }

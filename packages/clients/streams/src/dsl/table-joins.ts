@@ -11,16 +11,25 @@ import {
 } from '../core/operators/foreign-key-join.ts';
 import { passThrough } from '../core/operators/stateless.ts';
 import type { Joiner, JoinKind } from '../core/operators/stream-join.ts';
-import { joinedView, type TableJoinSpec, tableJoinSide } from '../core/operators/table-join.ts';
+import { joinValueGetter, type TableJoinSpec, tableJoinSide } from '../core/operators/table-join.ts';
 import { type TableState, tableSource } from '../core/operators/tables.ts';
-import { refuse } from '../core/streams-error.ts';
-import type { Operator } from '../core/task/step.ts';
+import { throwTopologyError } from '../core/streams-error.ts';
+import type { Operator } from '../core/task/processor-node.ts';
 import type { GraphNode } from '../core/topology/graph-node.ts';
 import type { StoreSpec } from '../core/topology/store-plan.ts';
-import { addInternalSource, addSink, append, checkOptions, codecFor, copartition, type Flow, sync } from './flow.ts';
+import {
+  addInternalSource,
+  addSink,
+  append,
+  checkOptions,
+  codecFor,
+  copartition,
+  type Flow,
+  requireSyncFunction,
+} from './flow.ts';
 import type { ForeignKeyOptions, ResultOptions } from './options.ts';
 import {
-  serdesOfTable,
+  requireTableSerdes,
   sourceTable,
   storedTable,
   TABLE_OPTIONS,
@@ -37,7 +46,7 @@ export function joinTables(
   options: ResultOptions<unknown>,
 ): TableFlow {
   if ('foreignKey' in options) {
-    if (kind === 'outer') refuse('there is no outer join by foreign key: use leftJoin');
+    if (kind === 'outer') throwTopologyError('there is no outer join by foreign key: use leftJoin');
     return joinByForeignKey(kind === 'left', left, right, joiner, options as Options);
   }
   checkOptions(options, 'a join of tables', ['value', 'foreignKey', ...TABLE_OPTIONS]);
@@ -47,15 +56,15 @@ export function joinTables(
     ? tableStore(graph.storeName('KTABLE-MERGE', options.name, 'the join'), serdes, options, 'the join')
     : undefined;
   const mergeName = graph.name('KTABLE-MERGE');
-  if (kind !== 'inner') left.sendOld(true);
-  if (kind === 'outer') right.sendOld(true);
-  const state: TableState = { store, sendsOld: false };
+  if (kind !== 'inner') left.enableSendingOldValues(true);
+  if (kind === 'outer') right.enableSendingOldValues(true);
+  const state: TableState = { store, sendsOldValues: false };
   const spec: TableJoinSpec = {
     kind,
     joiner,
-    left: left.view(),
-    right: right.view(),
-    demand: store === undefined ? state : { sendsOld: false },
+    left: left.valueGetter(),
+    right: right.valueGetter(),
+    forwarding: store === undefined ? state : { sendsOldValues: false },
   };
   const sides = [
     graph.process(
@@ -77,19 +86,26 @@ export function joinTables(
     store === undefined ? passThrough : tableSource(state),
     store && [store],
   );
-  const flow = { graph, node, ...serdes, sources: copartition(left, right), isRekeyed: false };
+  const flow = { graph, node, ...serdes, sources: copartition(left, right), repartitionRequired: false };
   const windows = left.windows?.graceMs === right.windows?.graceMs ? left.windows : undefined;
   if (store !== undefined) return storedTable(flow, store, state, windows);
-  const sendOld = (): boolean => {
-    state.sendsOld = left.sendOld(true) && right.sendOld(true);
+  const enableSendingOldValues = (): boolean => {
+    state.sendsOldValues = left.enableSendingOldValues(true) && right.enableSendingOldValues(true);
     return true;
   };
-  return { ...flow, isVersioned: false, windows, store: () => undefined, sendOld, view: () => joinedView(spec) };
+  return {
+    ...flow,
+    isVersioned: false,
+    windows,
+    store: () => undefined,
+    enableSendingOldValues,
+    valueGetter: () => joinValueGetter(spec),
+  };
 }
 
 type Options = ForeignKeyOptions<unknown, unknown, unknown, unknown>;
 
-const STEP = 'a join by foreign key';
+const OPERATION = 'a join by foreign key';
 const GENERATED = 'KTABLE-FK-JOIN-SUBSCRIPTION';
 
 /** Names a node, topic or store of a foreign-key join: the join's name plus `suffix`, or else a generated name that starts with `prefix`. */
@@ -102,14 +118,14 @@ function joinByForeignKey(
   joiner: Joiner,
   options: Options,
 ): TableFlow {
-  checkOptions(options, STEP, ['foreignKey', 'value', 'store', ...TABLE_OPTIONS]);
+  checkOptions(options, OPERATION, ['foreignKey', 'value', 'store', ...TABLE_OPTIONS]);
   const { graph } = left;
-  graph.requireName(options.name, STEP);
+  graph.requireName(options.name, OPERATION);
   const nameOf: Namer = (prefix, suffix) => graph.name(prefix, options.name, `-${suffix}`);
   const { spec, requests } = addRequests(left, right, nameOf, {
     isLeft,
     joiner,
-    foreignKeyOf: sync(options.foreignKey),
+    foreignKeyOf: requireSyncFunction(options.foreignKey),
   });
   const responses = addResponses(spec, requests, left, right, nameOf);
   const resolverName = nameOf(`${GENERATED}-RESPONSE-RESOLVER-PROCESSOR`, 'subscription-response-resolver');
@@ -119,10 +135,10 @@ function joinByForeignKey(
   const storeName = graph.storeName(
     'KTABLE-FK-JOIN-OUTPUT',
     options.store ?? (graph.generatesNames ? undefined : name),
-    STEP,
+    OPERATION,
   );
   const isEager = wantsStore({ ...options, name: options.store });
-  return sourceTable(flow, name, () => tableStore(storeName, flow, options, STEP), isEager);
+  return sourceTable(flow, name, () => tableStore(storeName, flow, options, OPERATION), isEager);
 }
 
 /** Adds the nodes and the topic that carry subscriptions from the left table to the right table's tasks. */
@@ -133,9 +149,9 @@ function addRequests(
   functions: Pick<ForeignKeyJoinSpec, 'isLeft' | 'joiner' | 'foreignKeyOf'>,
 ): { spec: ForeignKeyJoinSpec; requests: Flow } {
   const { graph } = left;
-  const [own, { key }] = [serdesOfTable(left, STEP), serdesOfTable(right, STEP)];
-  left.sendOld(true);
-  right.sendOld(true);
+  const [own, { key }] = [requireTableSerdes(left, OPERATION), requireTableSerdes(right, OPERATION)];
+  left.enableSendingOldValues(true);
+  right.enableSendingOldValues(true);
   const topic = { name: `${nameOf(`${GENERATED}-REGISTRATION`, 'subscription-registration')}-topic`, isInternal: true };
   const senderName = nameOf(`${GENERATED}-REGISTRATION`, 'subscription-registration-processor');
   const sinkName = nameOf('KTABLE-SINK', 'subscription-registration-sink');
@@ -143,8 +159,8 @@ function addRequests(
   const name = nameOf(`${GENERATED}-STATE-STORE`, 'subscription-store');
   const spec: ForeignKeyJoinSpec = {
     ...functions,
-    left: left.view(),
-    right: right.view(),
+    left: left.valueGetter(),
+    right: right.valueGetter(),
     subscriptions: { name, layout: { kind: 'key-value' }, key: bytes, value: subscriptionSerde, changelog: {} },
     primaryKey: codecFor(own.key, `${topic.name}-pk`, true),
     foreignKey: codecFor(key, `${topic.name}-fk`, true),

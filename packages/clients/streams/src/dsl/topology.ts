@@ -2,7 +2,7 @@ import type { Duration } from '@skarab/base';
 import type { Topic } from '@skarab/client';
 import { passThrough } from '../core/operators/stateless.ts';
 import type * as S from '../core/state/store-types.ts';
-import { refuse } from '../core/streams-error.ts';
+import { throwTopologyError } from '../core/streams-error.ts';
 import { describeAsMermaid, describeAsText } from '../core/topology/describe.ts';
 import { Graph } from '../core/topology/graph.ts';
 import type { Extractor, Source } from '../core/topology/graph-node.ts';
@@ -10,11 +10,11 @@ import { makePlan } from '../core/topology/make-plan.ts';
 import type { Plan } from '../core/topology/plan.ts';
 import type { StoreLayout, StoreSpec } from '../core/topology/store-plan.ts';
 import { Cogroup } from './cogroup.ts';
-import { checkOptions, type Flow, msOf, need, sync } from './flow.ts';
+import { checkOptions, type Flow, parseDurationMs, requireSerde, requireSyncFunction } from './flow.ts';
 import { GlobalTable } from './global-table.ts';
 import type * as O from './options.ts';
 import { Stream, Table } from './stream.ts';
-import { checkTopic } from './stream-steps.ts';
+import { checkTopic } from './stream-operations.ts';
 import { sourceTable, TABLE_OPTIONS, tableStore, wantsStore } from './table-flow.ts';
 
 /** The options of a topology. */
@@ -89,10 +89,10 @@ export class Topology {
     const { changelog, timestamp, ttl } = options;
     const isOwnChangelog = changelog === 'source';
     if (isOwnChangelog && (ttl ?? timestamp) !== undefined)
-      refuse(
+      throwTopologyError(
         "with changelog: 'source', a restore would bring back expired keys and Kafka's timestamps: remove it, or ttl and timestamp",
       );
-    const storeName = this.#storeNameOf(topic, options.name);
+    const storeName = this.#resolveStoreName(topic, options.name);
     const flow = this.#source(this.#graph.name('KSTREAM-SOURCE'), [topic], 'table', timestamp);
     const own = { ...options, changelog: isOwnChangelog ? undefined : changelog };
     const store = (): StoreSpec => ({
@@ -111,7 +111,7 @@ export class Topology {
   globalTable<K, V>(topic: Topic<K, V>, options: O.Named = {}): GlobalTable<Some<K>, Some<V>> {
     checkOptions(options, 'globalTable', []);
     const graph = this.#graph;
-    const name = this.#storeNameOf(topic, options.name);
+    const name = this.#resolveStoreName(topic, options.name);
     const flow = this.#source(graph.name('KSTREAM-SOURCE'), [topic], 'global', undefined);
     const spec: StoreSpec = { ...tableStore(name, flow, {}, 'globalTable'), sourceTopic: topic.name, isGlobal: true };
     graph.process(graph.name('KTABLE-SOURCE'), [flow.node], passThrough, [spec]);
@@ -129,11 +129,15 @@ export class Topology {
    *   .toTable();
    */
   cogroup<R, W extends O.Windows | undefined = undefined>(
-    options: O.Initial<R> & { readonly windows?: W } & O.Merging<unknown, NoInfer<R>, NoInfer<W>> &
+    options: O.InitializerOptions<R> & { readonly windows?: W } & O.SessionMergeOptions<
+        unknown,
+        NoInfer<R>,
+        NoInfer<W>
+      > &
       Omit<O.AggregationOptions<NoInfer<W>>, 'emit'>,
   ): Cogroup<unknown, R, W> {
     if ('emit' in options)
-      refuse("a cogroup sends all updates; for final results, add suppress({ until: 'window-closes' })");
+      throwTopologyError("a cogroup sends all updates; for final results, add suppress({ until: 'window-closes' })");
     return new Cogroup(options, []);
   }
 
@@ -148,7 +152,7 @@ export class Topology {
     name: string,
     options: StoreDeclaration<K, V> & { readonly ttl?: Duration },
   ): S.Store<S.KeyValueReader<K, V>, S.KeyValueWriter<K, V>> {
-    return this.#declare(name, options, ['ttl'], { kind: 'key-value', ttlMs: msOf(options.ttl, 'ttl', 1) });
+    return this.#declare(name, options, ['ttl'], { kind: 'key-value', ttlMs: parseDurationMs(options.ttl, 'ttl', 1) });
   }
 
   /**
@@ -239,7 +243,7 @@ export class Topology {
   ): { name: string } {
     const graph = this.#graph;
     checkOptions(options, `the store ${name}`, ['key', 'value', 'changelog', ...own]);
-    if (graph.declared.has(name)) refuse(`two stores have the name ${name}: give one of them another`);
+    if (graph.declared.has(name)) throwTopologyError(`two stores have the name ${name}: rename one of them`);
     graph.declared.set(name, {
       ...tableStore(
         graph.storeName('', name, 'a store'),
@@ -252,7 +256,7 @@ export class Topology {
     return { name };
   }
 
-  #storeNameOf(topic: AnyTopic, given: string | undefined): string {
+  #resolveStoreName(topic: AnyTopic, given: string | undefined): string {
     checkTopic(topic, 'a table');
     return this.#graph.storeName(
       topic.name,
@@ -264,18 +268,18 @@ export class Topology {
   /** Adds a source node. A topic can have only one, so streams that read it with the same serdes and timestamp extractor share the node. */
   #source(name: string, topics: readonly AnyTopic[], role: Source['role'], timestamp: unknown): Flow {
     const graph = this.#graph;
-    const first = topics[0] ?? refuse('stream needs at least one topic');
+    const first = topics[0] ?? throwTopologyError('stream needs at least one topic');
     for (const topic of topics) checkTopic(topic, role);
     const [key, value] = [
-      need(first.key, `the topic ${first.name}`, 'key'),
-      need(first.value, `the topic ${first.name}`, 'value'),
+      requireSerde(first.key, `the topic ${first.name}`, 'key'),
+      requireSerde(first.value, `the topic ${first.name}`, 'value'),
     ];
     if (topics.some((topic) => topic.key !== key || topic.value !== value))
-      refuse(
+      throwTopologyError(
         'the topics of one stream must share their serdes: use the same objects, or read each topic by itself and merge the streams',
       );
     const names = [...new Set(topics.map((topic) => topic.name))];
-    const extractor = timestamp === undefined ? undefined : sync<Extractor>(timestamp);
+    const extractor = timestamp === undefined ? undefined : requireSyncFunction<Extractor>(timestamp);
     const source: Source = {
       topics: names.map((each) => ({ name: each, isInternal: false })),
       key,
@@ -287,11 +291,11 @@ export class Topology {
       node.source?.topics.some((topic) => !topic.isInternal && names.includes(topic.name)),
     );
     if (earlier !== undefined && !areAlike(earlier.source!, source))
-      refuse(
+      throwTopologyError(
         `${names.join(', ')} is read twice in different ways: read it once and use the result twice, with toStream or toTable if you need both`,
       );
     const node = earlier ?? graph.add({ name, parents: [], stores: [], source });
-    return { graph, node, key, value, sources: [node], isRekeyed: false };
+    return { graph, node, key, value, sources: [node], repartitionRequired: false };
   }
 }
 
@@ -312,5 +316,8 @@ function areAlike(a: Source, b: Source): boolean {
 }
 
 function required(duration: Duration | undefined, option: string, leastMs: number): number {
-  return msOf(duration, option, leastMs) ?? refuse(`this store needs the option ${option}, such as '1h'`);
+  return (
+    parseDurationMs(duration, option, leastMs) ??
+    throwTopologyError(`this store needs the option ${option}, such as '1h'`)
+  );
 }

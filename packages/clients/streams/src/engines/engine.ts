@@ -35,11 +35,11 @@ export interface Engine {
   close(): Promise<void>;
 }
 
-/** The local state cannot be used, because it is damaged or does not match its changelog. */
-export class DamagedState extends KafkaError {
-  override readonly name = 'DamagedState';
+/** The local state cannot be used, because it is corrupted or does not match its changelog. */
+export class CorruptedStateError extends KafkaError {
+  override readonly name = 'CorruptedStateError';
 
   constructor(reason: string, cause?: unknown) {
-    super('DAMAGED_STATE', reason, { cause });
+    super('CORRUPTED_STATE', reason, { cause });
   }
 }

@@ -1,6 +1,6 @@
 /** A storage engine that keeps all state in memory, without a size limit. The simulator reuses one engine across restarts of a process, as that process's disk. */
 import { getOrInsert, type Random, randomUuid } from '@skarab/base';
-import type { Changes, Row, Table } from '../core/runtime/cached-store.ts';
+import type { Changes, Table, TableRow } from '../core/runtime/cached-store.ts';
 import { SortedKeys } from '../core/runtime/sorted-keys.ts';
 import type { ByteKey } from '../core/state/byte-store.ts';
 import type { Database, Engine, ProcessIdentity } from './engine.ts';
@@ -19,7 +19,7 @@ class MemoryTable implements Table {
     return this.#values.get(key);
   }
 
-  range(from: ByteKey, to: ByteKey, reverse: boolean, limit: number): Row[] {
+  range(from: ByteKey, to: ByteKey, reverse: boolean, limit: number): TableRow[] {
     return this.#keys.range(from, to, reverse, limit).map((key) => [key, this.#values.get(key)!]);
   }
 

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { type TestContext, test } from 'node:test';
 import { systemClock, systemRandom } from '@skarab/base';
-import { END } from '../core/runtime/known-ranges.ts';
+import { END } from '../core/runtime/cached-ranges.ts';
 import { SqliteEngine } from './sqlite-engine.ts';
 
 function directoryFor(t: TestContext): string {
@@ -50,7 +50,7 @@ test('keeps any keys and values in the order of their bytes, and deletes tables 
   database.close();
 });
 
-test('reports a changed value, a file that is no database, and a deleted directory as damage', async (t) => {
+test('reports a changed value, a file that is no database, and a deleted directory as corruption', async (t) => {
   const directory = directoryFor(t);
   const engine = engineIn(directory);
   t.after(() => engine.close());
@@ -61,16 +61,16 @@ test('reports a changed value, a file that is no database, and a deleted directo
   first.close();
   writeFileSync(file, readFileSync(file, 'latin1').replace('the value', 'the valve'), 'latin1');
   const changed = await engine.open('0_0', ['a']);
-  assert.throws(() => changed.table('a').get('key'), { code: 'DAMAGED_STATE' });
+  assert.throws(() => changed.table('a').get('key'), { code: 'CORRUPTED_STATE' });
   changed.close();
 
   writeFileSync(file, 'garbage'.repeat(1000));
-  await assert.rejects(engine.open('0_0', ['a']), { code: 'DAMAGED_STATE' });
+  await assert.rejects(engine.open('0_0', ['a']), { code: 'CORRUPTED_STATE' });
 
   await engine.remove('0_0');
   const deleted = await engine.open('0_0', ['a']);
   rmSync(directory, { recursive: true });
-  await assert.rejects(deleted.write(writes), { code: 'DAMAGED_STATE' });
+  await assert.rejects(deleted.write(writes), { code: 'CORRUPTED_STATE' });
   deleted.close();
 });
 

@@ -3,24 +3,24 @@ import { Buffer } from 'node:buffer';
 import type { DatabaseSync, StatementSync } from 'node:sqlite';
 import { crc32 } from 'node:zlib';
 import { type Clock, StorageError, TimeSlice } from '@skarab/base';
-import type { Changes, Row, Table } from '../core/runtime/cached-store.ts';
-import { END } from '../core/runtime/known-ranges.ts';
+import { END } from '../core/runtime/cached-ranges.ts';
+import type { Changes, Table, TableRow } from '../core/runtime/cached-store.ts';
 import type { ByteKey } from '../core/state/byte-store.ts';
-import { DamagedState } from './engine.ts';
+import { CorruptedStateError } from './engine.ts';
 
 const CRC_BYTES = 4;
 const CHUNK_BYTES = 256 * 1024;
 /** The SQLite result codes that mean corruption: SQLITE_ERROR (a missing table), SQLITE_CORRUPT, SQLITE_CANTOPEN and SQLITE_NOTADB. */
-const DAMAGES = [1, 11, 14, 26];
+const CORRUPTION_CODES = [1, 11, 14, 26];
 /** The extended result codes that mean corruption: SQLITE_IOERR_SHORT_READ (a truncated file) and SQLITE_READONLY_DBMOVED (a deleted file). */
-const EXTENDED_DAMAGES = [522, 1032];
+const EXTENDED_CORRUPTION_CODES = [522, 1032];
 
 /** Converts an SQLite error to `CorruptedStateError` if restoring the state would fix it, and otherwise (a full disk, for example) to `StorageError`. */
 export function sqliteError(path: string, error: unknown): Error {
   const { message, errcode = 0 } = error as Error & { errcode?: number };
-  if (error instanceof DamagedState) return error;
-  if (DAMAGES.includes(errcode & 0xff) || EXTENDED_DAMAGES.includes(errcode))
-    return new DamagedState(`${path} is damaged: ${message}`, error);
+  if (error instanceof CorruptedStateError) return error;
+  if (CORRUPTION_CODES.includes(errcode & 0xff) || EXTENDED_CORRUPTION_CODES.includes(errcode))
+    return new CorruptedStateError(`${path} is corrupted: ${message}`, error);
   return new StorageError(path, 'EIO', `cannot use ${path}: ${message} (check the disk of stateDirectory)`, error);
 }
 
@@ -53,7 +53,7 @@ function storedKey(key: ByteKey): Buffer {
 }
 
 function bufferOf(bytes: unknown): Buffer {
-  if (!(bytes instanceof Uint8Array)) throw new DamagedState('a row of the local state has the wrong type');
+  if (!(bytes instanceof Uint8Array)) throw new CorruptedStateError('a row of the local state has the wrong type');
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
 }
 
@@ -61,7 +61,7 @@ function checkedValue(key: Uint8Array, stored: unknown): string {
   const bytes = bufferOf(stored);
   const end = bytes.length - CRC_BYTES;
   if (end < 0 || bytes.readUInt32BE(end) !== crc32(bytes.subarray(0, end), crc32(key)))
-    throw new DamagedState('a value of the local state does not match its checksum');
+    throw new CorruptedStateError('a value of the local state does not match its checksum');
   return bytes.toString('latin1', 0, end);
 }
 
@@ -90,7 +90,7 @@ export class SqliteTable implements Table {
     }
   }
 
-  range(from: ByteKey, to: ByteKey, reverse: boolean, limit: number): Row[] {
+  range(from: ByteKey, to: ByteKey, reverse: boolean, limit: number): TableRow[] {
     try {
       const rows = (reverse ? this.#descending : this.#ascending).all(storedKey(from), storedKey(to), limit);
       return rows.map(({ k, v }) => {

@@ -21,7 +21,7 @@ export interface StateDirectory {
 
 const MAX_DIRECTORIES = 256;
 const SQLITE_BUSY = 5;
-const DAMAGES = [11, 26];
+const CORRUPTION_CODES = [11, 26];
 
 /** Returns the directory to use when `stateDirectory` is not set. Errors: `StorageError`. */
 export function defaultStateDirectory(): string {
@@ -61,7 +61,7 @@ function tryLock(path: string, random: Random, mayRepair: boolean): StateDirecto
     lock.close();
     const { errcode = 0 } = error as { errcode?: number };
     if ((errcode & 0xff) === SQLITE_BUSY) return undefined;
-    if (!mayRepair || !DAMAGES.includes(errcode & 0xff)) throw error;
+    if (!mayRepair || !CORRUPTION_CODES.includes(errcode & 0xff)) throw error;
     rmSync(file);
     return tryLock(path, random, false);
   }

@@ -7,7 +7,7 @@ import type { AssignedTask } from '../core/runtime/assignment.ts';
 import { type MemberDescription, StreamsMember } from '../core/runtime/streams-member.ts';
 import type { StreamsTelemetry } from './streams-telemetry.ts';
 
-interface SessionParts {
+interface SessionDependencies {
   readonly context: ClientContext;
   /** The timeout for the coordinator's first response, and for each offset fetch and commit. */
   readonly timeoutMs: number;
@@ -21,16 +21,16 @@ const LEAVE_TIMEOUT_MS = 5000;
 
 export class GroupSession {
   readonly member: StreamsMember;
-  readonly #parts: SessionParts;
+  readonly #dependencies: SessionDependencies;
   readonly #coordinator: CoordinatorChannel;
   readonly #offsets: GroupOffsets;
   readonly #loop: ConsumeLoop;
   #sent: Promise<void> = Promise.resolve();
   #phase: 'new' | 'member' | 'left' = 'new';
 
-  constructor(description: MemberDescription, parts: SessionParts) {
-    const { context, timeoutMs, telemetry } = parts;
-    this.#parts = parts;
+  constructor(description: MemberDescription, dependencies: SessionDependencies) {
+    const { context, timeoutMs, telemetry } = dependencies;
+    this.#dependencies = dependencies;
     this.#coordinator = new CoordinatorChannel(context.cluster, CoordinatorType.GROUP, description.groupId);
     this.member = new StreamsMember(description, {
       backoff: new ExponentialBackoff(context.cluster.settings.retry, context.random),
@@ -65,13 +65,13 @@ export class GroupSession {
 
   /** Fetches the committed offsets, keyed by `nameOf(partition)`. It waits until no open transaction has pending offsets for these partitions. Errors: `ClientError`; the reason of the signal. */
   committed(partitions: readonly TopicPartition[], signal: AbortSignal): Promise<Map<string, CommittedPosition>> {
-    return this.#offsets.fetch(partitions, { timeoutMs: this.#parts.timeoutMs, signal });
+    return this.#offsets.fetch(partitions, { timeoutMs: this.#dependencies.timeoutMs, signal });
   }
 
   /** Commits without a transaction. Errors: `ClientError`; the reason of the signal. */
   commit(offsets: readonly OffsetToCommit[], signal: AbortSignal): Promise<void> {
     const owned = offsets.map((offset) => ({ ...offset, lifetime: undefined, topicId: ZERO_UUID }));
-    return this.#offsets.commit(owned, { timeoutMs: this.#parts.timeoutMs, signal });
+    return this.#offsets.commit(owned, { timeoutMs: this.#dependencies.timeoutMs, signal });
   }
 
   /** Leaves the group, so that the others get this member's tasks at once. Never rejects. */
@@ -91,10 +91,10 @@ export class GroupSession {
       this.#loop.checkContact();
       if (member.error !== undefined) throw member.error;
     } catch (error) {
-      this.#parts.fail(error);
+      this.#dependencies.fail(error);
       return Number.POSITIVE_INFINITY;
     }
-    this.#parts.onChanged();
+    this.#dependencies.onChanged();
     const next = member.step(nowMs);
     if (typeof next === 'number') return next;
     this.#sent = this.#send(next);

@@ -17,10 +17,10 @@ import { type AssignedTask, taskName } from '../core/runtime/assignment.ts';
 import type { TaskOffset } from '../core/task/task-ports.ts';
 import type { Subtopology } from '../core/topology/plan.ts';
 import type { WantedInput } from './input-reader.ts';
-import type { MemberParts } from './member-parts.ts';
-import { attemptWithState } from './state-attempts.ts';
+import type { MemberDependencies } from './member-dependencies.ts';
+import { attemptWithState } from './restore-retries.ts';
 import type { TaskPhase } from './streams-events.ts';
-import { type RunParts, TaskRun, type TaskStart } from './task-run.ts';
+import { type RunDependencies, TaskRun, type TaskStart } from './task-run.ts';
 import type { StoreState, TaskState } from './task-state.ts';
 
 /** How often a standby checks the committed offset of a source topic that serves as a changelog. It may restore only up to that offset. */
@@ -34,17 +34,17 @@ export class HostedTask {
   state: TaskState | undefined;
   /** Set while an active task is running. */
   run: TaskRun | undefined;
-  readonly #parts: MemberParts;
+  readonly #dependencies: MemberDependencies;
   readonly #subtopology: Subtopology;
   #restoring: AbortController | undefined;
   /** The result of the restoration. It is set only between the end of the restoration and `begin`. */
   #start: TaskStart | undefined;
 
-  constructor(parts: MemberParts, id: AssignedTask) {
+  constructor(dependencies: MemberDependencies, id: AssignedTask) {
     this.id = id;
     this.name = taskName(id);
-    this.#parts = parts;
-    this.#subtopology = parts.plan.subtopologies.find((one) => one.id === id.subtopology)!;
+    this.#dependencies = dependencies;
+    this.#subtopology = dependencies.plan.subtopologies.find((one) => one.id === id.subtopology)!;
   }
 
   get isRestored(): boolean {
@@ -61,22 +61,22 @@ export class HostedTask {
       this.state = state;
       return isActive ? this.#prepare(state, signal) : this.#follow(state, signal);
     };
-    const onDamaged = (): void => {
+    const onCorrupted = (): void => {
       this.state = undefined;
     };
-    const work = { name: this.name, plans: this.#subtopology.stores, attempt, onDamaged };
-    void attemptWithState(this.#parts, work, this.#restoring.signal);
+    const work = { name: this.name, plans: this.#subtopology.stores, attempt, onCorrupted };
+    void attemptWithState(this.#dependencies, work, this.#restoring.signal);
   }
 
   /** Starts processing after the restoration has finished. */
-  begin(parts: RunParts): void {
+  begin(dependencies: RunDependencies): void {
     const start = this.#start!;
     this.#start = undefined;
-    this.run = new TaskRun(this.#parts, start, parts);
+    this.run = new TaskRun(this.#dependencies, start, dependencies);
     for (const { topic, partition, offset, lostOffset } of start.inputs) {
       if (lostOffset === undefined) continue;
       const message = `offset ${lostOffset} of ${topic}-${partition} is not in the log: going on at offset ${offset}`;
-      this.#parts.telemetry.report({ type: 'offset-reset', topic, partition, offset, message });
+      this.#dependencies.telemetry.report({ type: 'offset-reset', topic, partition, offset, message });
     }
     this.#enter('running');
   }
@@ -93,13 +93,13 @@ export class HostedTask {
   close(): void {
     this.suspend();
     this.state = undefined;
-    this.#parts.keeper.release(this.name);
+    this.#dependencies.stateManager.release(this.name);
     this.#enter('closed');
   }
 
   /** Restores an active task. The committed offsets must be fetched before the changelog end offsets; the top of this file explains why. */
   async #prepare(state: TaskState | undefined, signal: AbortSignal): Promise<void> {
-    const { restorer, inputs, config, wake } = this.#parts;
+    const { changelogReader, inputs, config, wake } = this.#dependencies;
     const { sourceTopics, repartitionSources } = this.#subtopology;
     const { partition } = this.id;
     const all = [...sourceTopics, ...repartitionSources.map(({ name }) => name)];
@@ -111,7 +111,7 @@ export class HostedTask {
     await Promise.all(
       this.#logged(state).map((store) => {
         const end = isSource(store) ? (offsetOf(store.plan.changelog!) ?? 0) : 'high-watermark';
-        return restorer.restore({ state: state!, store, partition }, end, signal);
+        return changelogReader.restore({ state: state!, store, partition }, end, signal);
       }),
     );
     const wanted = topics.map((topic): WantedInput => {
@@ -125,23 +125,23 @@ export class HostedTask {
   }
 
   async #follow(state: TaskState | undefined, signal: AbortSignal): Promise<void> {
-    const { restorer, context } = this.#parts;
+    const { changelogReader, context } = this.#dependencies;
     const { partition } = this.id;
     const follow = async (store: StoreState): Promise<void> => {
       const changelog = { state: state!, store, partition };
       while (isSource(store)) {
         const [committed] = await this.#committed([store.plan.changelog!], signal);
-        await restorer.restore(changelog, committed?.offset ?? 0, signal);
+        await changelogReader.restore(changelog, committed?.offset ?? 0, signal);
         await sleep(context.clock, SOURCE_CHECK_MS, signal);
       }
-      await restorer.restore(changelog, 'never', signal);
+      await changelogReader.restore(changelog, 'never', signal);
     };
     await Promise.all(this.#logged(state).map(follow));
   }
 
   async #committed(topics: readonly string[], signal: AbortSignal): Promise<TaskOffset[]> {
     const places = topics.map((topic) => ({ topic, partition: this.id.partition }));
-    const found = await this.#parts.group.committed(places, signal);
+    const found = await this.#dependencies.group.committed(places, signal);
     return places.flatMap((place) => {
       const position = found.get(nameOf(place));
       return position === undefined
@@ -152,7 +152,7 @@ export class HostedTask {
 
   /** Returns a topic's partition count. It refreshes the metadata if the task's partition seems to be missing, because partitions may have been added. */
   async #partitionCountOf(topic: string): Promise<number> {
-    const { cluster } = this.#parts.inputs.reader.context;
+    const { cluster } = this.#dependencies.inputs.reader.context;
     cluster.useTopic(topic);
     if (this.id.partition >= cluster.metadata.partitionCountOf(topic)) {
       const error = await cluster.refreshMetadata();
@@ -171,7 +171,7 @@ export class HostedTask {
     const { name: task, id } = this;
     this.phase = phase;
     const message = `the ${id.role} task ${task} is ${phase}`;
-    this.#parts.telemetry.report({ type: 'task', task, role: id.role, phase, message });
+    this.#dependencies.telemetry.report({ type: 'task', task, role: id.role, phase, message });
   }
 }
 

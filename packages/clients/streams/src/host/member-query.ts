@@ -12,7 +12,7 @@ import type {
   WindowEntry,
   WindowReader,
 } from '../core/state/store-types.ts';
-import { partitionKeyOf } from '../core/state/windowed-entries.ts';
+import { serializePartitionKey } from '../core/state/windowed-entries.ts';
 import type { StorePlan, Subtopology } from '../core/topology/plan.ts';
 import type { Member } from './member.ts';
 import { type KeyOwner, NotOwnerError, type QueryOptions } from './query-types.ts';
@@ -33,7 +33,7 @@ export class MemberQuery {
 
   /** Errors: `StateError` if the application has no such store. */
   constructor(member: Member, name: string, options: QueryOptions) {
-    const { subtopologies, globalStores } = member.parts.plan;
+    const { subtopologies, globalStores } = member.dependencies.plan;
     const all = [...subtopologies.flatMap(({ stores }) => stores), ...globalStores];
     const plan = all.find((store) => store.name === name);
     if (plan === undefined)
@@ -66,7 +66,7 @@ export class MemberQuery {
   }
 
   async *entries(range?: KeyRange<unknown>): AsyncGenerator<[unknown, unknown]> {
-    const { context, group } = this.#member.parts;
+    const { context, group } = this.#member.dependencies;
     await this.#prepare();
     const own = group.member.target.filter(
       ({ subtopology, role }) =>
@@ -77,7 +77,7 @@ export class MemberQuery {
     const slice = new TimeSlice(context.clock);
     for (const partition of partitions) {
       await this.#untilReadable(partition);
-      for (const entry of this.#readerOf(partition).entries(range)) {
+      for (const entry of this.#createReader(partition).entries(range)) {
         yield entry;
         if (slice.isOver) await slice.renew();
       }
@@ -87,7 +87,7 @@ export class MemberQuery {
   async #read<Result>(key: unknown, isInner: boolean, read: (reader: Reader) => Result): Promise<Result> {
     const partition = await this.#partitionOf(key, isInner);
     await this.#untilReadable(partition);
-    return read(this.#readerOf(partition));
+    return read(this.#createReader(partition));
   }
 
   async #prepare(): Promise<void> {
@@ -101,12 +101,12 @@ export class MemberQuery {
 
   async #partitionOf(key: unknown, isInner: boolean): Promise<number> {
     await this.#prepare();
-    const bytes = partitionKeyOf(this.#plan, this.#subtopology, key, isInner);
+    const bytes = serializePartitionKey(this.#plan, this.#subtopology, key, isInner);
     return this.#subtopology === undefined ? GLOBAL : partitionForKey(bytes, await this.#taskCount());
   }
 
   async #taskCount(): Promise<number> {
-    const { cluster } = this.#member.parts.inputs.reader.context;
+    const { cluster } = this.#member.dependencies.inputs.reader.context;
     const { timeoutMs = DEFAULT_TIMEOUT_MS } = this.#options;
     const inputs = this.#inputs();
     for (const topic of inputs)
@@ -121,7 +121,7 @@ export class MemberQuery {
 
   #ownerOf(partition: number): KeyOwner {
     if (this.#subtopology === undefined) return { partition, isLocal: true, active: undefined, standbys: [] };
-    const { target, endpoints } = this.#member.parts.group.member;
+    const { target, endpoints } = this.#member.dependencies.group.member;
     const key = keyOf({ subtopology: this.#subtopology.id, partition, role: 'active' });
     const inputs = this.#inputs();
     const having = (role: 'activePartitions' | 'standbyPartitions') =>
@@ -135,7 +135,7 @@ export class MemberQuery {
   }
 
   async #untilReadable(partition: number): Promise<void> {
-    const { context, config } = this.#member.parts;
+    const { context, config } = this.#member.dependencies;
     const deadlineMs = context.clock.monotonicMs() + (this.#options.timeoutMs ?? DEFAULT_TIMEOUT_MS);
     while (this.#storeOf(partition) === undefined) {
       this.#checkOpen();
@@ -159,7 +159,7 @@ export class MemberQuery {
   }
 
   /** Returns a reader of a partition's committed state. Each read looks the store up again, because the task may move during a long scan. */
-  #readerOf(partition: number): Reader {
+  #createReader(partition: number): Reader {
     const current = (): CachedStore => {
       const store = this.#member.isClosing ? undefined : this.#storeOf(partition);
       if (store === undefined) throw this.#notReady();

@@ -9,19 +9,19 @@ import type { Engine } from '../engines/engine.ts';
 import { MemoryEngine } from '../engines/memory-engine.ts';
 import { SqliteEngine } from '../engines/sqlite-engine.ts';
 import { defaultStateDirectory } from '../engines/state-directory.ts';
+import { ChangelogReader } from './changelog-reader.ts';
 import { GlobalTables } from './global-tables.ts';
 import { GroupSession } from './group-session.ts';
 import { InputReader } from './input-reader.ts';
-import type { MemberParts } from './member-parts.ts';
-import { Purger } from './purger.ts';
+import type { MemberDependencies } from './member-dependencies.ts';
 import { QuerySerdes } from './query-serdes.ts';
-import { RecordWriter } from './record-writer.ts';
-import { RefusedRecords } from './refused-records.ts';
-import { Restorer } from './restorer.ts';
+import { RecordCollector } from './record-collector.ts';
+import { RejectedRecords } from './rejected-records.ts';
+import { RepartitionPurger } from './repartition-purger.ts';
 import { checkSinks } from './sink-check.ts';
-import { StateKeeper } from './state-keeper.ts';
+import { StateManager } from './state-manager.ts';
 import type { StreamsConfig } from './streams-options.ts';
-import { addressOf } from './streams-settings.ts';
+import { parseAddress } from './streams-settings.ts';
 import { StreamsTelemetry } from './streams-telemetry.ts';
 import { TaskLoop } from './task-loop.ts';
 
@@ -32,7 +32,7 @@ const FETCH_MAX_WAIT_MS = 200;
 export const CLOSE_TIMEOUT_MS = 30_000;
 
 export class Member {
-  readonly parts: MemberParts;
+  readonly dependencies: MemberDependencies;
   readonly loop: TaskLoop;
   readonly globals: GlobalTables;
   readonly querySerdes: QuerySerdes;
@@ -42,7 +42,7 @@ export class Member {
   readonly ended: Promise<void>;
   isClosing = false;
   readonly #cluster: Cluster;
-  readonly #purger: Purger;
+  readonly #purger: RepartitionPurger;
   readonly #joining = Promise.withResolvers<void>();
   readonly #ending = new AbortController();
   /** The first error that occurred during shutdown, after the task loop had stopped. */
@@ -56,13 +56,13 @@ export class Member {
     const engine = givenEngine ?? openEngine(plan, config, context);
     this.#cluster = cluster;
     try {
-      this.parts = this.#partsOf(plan, config, context, engine);
+      this.dependencies = this.#createDependencies(plan, config, context, engine);
     } catch (error) {
       void engine.close();
       throw error;
     }
-    const { parts } = this;
-    const refused = new RefusedRecords();
+    const { dependencies } = this;
+    const rejected = new RejectedRecords();
     const options: ProducerOptions = {
       ...config.producer,
       clientId: `${clientId}-producer`,
@@ -72,31 +72,41 @@ export class Member {
       transactionalId: config.guarantee === 'exactly-once' ? `${groupId}-${engine.identity.processId}` : undefined,
       transactionTimeoutMs: config.transactionTimeoutMs,
     };
-    const newWriter = (): RecordWriter => new RecordWriter({ ...parts, cluster, options, refused });
-    this.globals = new GlobalTables(parts, this.#ending.signal);
+    const createCollector = (): RecordCollector => new RecordCollector({ ...dependencies, cluster, options, rejected });
+    this.globals = new GlobalTables(dependencies, this.#ending.signal);
     this.querySerdes = new QuerySerdes(context.clock);
-    this.#purger = new Purger(cluster, parts);
-    this.loop = new TaskLoop({ ...parts, globals: this.globals, purger: this.#purger, refused, newWriter });
+    this.#purger = new RepartitionPurger(cluster, dependencies);
+    this.loop = new TaskLoop({
+      ...dependencies,
+      globals: this.globals,
+      purger: this.#purger,
+      rejected,
+      createCollector,
+    });
     this.joined = this.#joining.promise.then(() => this.loop.opened);
     this.ended = this.#run();
   }
 
   get metrics(): ClientMetric[] {
-    const { context, inputs } = this.parts;
-    return [...context.metrics.read(), ...inputs.reader.context.metrics.read(), ...(this.loop.writer?.metrics ?? [])];
+    const { context, inputs } = this.dependencies;
+    return [
+      ...context.metrics.read(),
+      ...inputs.reader.context.metrics.read(),
+      ...(this.loop.collector?.metrics ?? []),
+    ];
   }
 
   /** Tells the task loop to commit and stop. If that takes longer than `timeoutMs`, the uncommitted work is aborted, and the tasks' next owners repeat it. */
   close(timeoutMs: number): void {
     const giveUp = (): void => this.#fail(new KafkaError('TIMEOUT', `cannot commit and close within ${timeoutMs} ms`));
-    const timer = this.parts.context.clock.after(timeoutMs, giveUp);
+    const timer = this.dependencies.context.clock.after(timeoutMs, giveUp);
     if (this.#ending.signal.aborted) timer.cancel();
     else this.#ending.signal.addEventListener('abort', () => timer.cancel());
     this.isClosing = true;
     this.loop.stop();
   }
 
-  #partsOf(plan: Plan, config: StreamsConfig, context: ClientContext, engine: Engine): MemberParts {
+  #createDependencies(plan: Plan, config: StreamsConfig, context: ClientContext, engine: Engine): MemberDependencies {
     const cluster = this.#cluster;
     const wake = (): void => this.loop.wake();
     const interrupt = (cause: Error): void => this.loop.interrupt(cause);
@@ -112,25 +122,29 @@ export class Member {
     const { clientRack, defaultApiTimeoutMs: timeoutMs } = inputs.reader.settings;
     const telemetry = new StreamsTelemetry(context, config, fail);
     const onWritten = (): void => {
-      restorer.wake();
+      changelogReader.wake();
       wake();
     };
-    const keeper = new StateKeeper({ ...context, engine, config, telemetry, onWritten, fail });
-    const restorer: Restorer = new Restorer(cluster, fetching('restore-consumer'), { keeper, telemetry, config });
+    const stateManager = new StateManager({ ...context, engine, config, telemetry, onWritten, fail });
+    const changelogReader: ChangelogReader = new ChangelogReader(cluster, fetching('restore-consumer'), {
+      stateManager,
+      telemetry,
+      config,
+    });
     const description = {
       ...engine.identity,
       groupId: config.applicationId,
       rackId: clientRack === '' ? null : clientRack,
       rebalanceTimeoutMs: config.rebalanceTimeoutMs,
       topology: heartbeatTopology(plan, config.replicationFactor),
-      userEndpoint: addressOf(config.applicationServer ?? '') ?? null,
+      userEndpoint: parseAddress(config.applicationServer ?? '') ?? null,
     };
     const onChanged = (): void => {
       if (group.member.hasJoined) this.#joining.resolve();
       wake();
     };
     const group: GroupSession = new GroupSession(description, { context, timeoutMs, telemetry, onChanged, fail });
-    return { plan, config, context, telemetry, keeper, restorer, inputs, group, wake, interrupt, fail };
+    return { plan, config, context, telemetry, stateManager, changelogReader, inputs, group, wake, interrupt, fail };
   }
 
   #fail(error: unknown): void {
@@ -139,7 +153,7 @@ export class Member {
   }
 
   async #run(): Promise<void> {
-    const { config, context, group, plan } = this.parts;
+    const { config, context, group, plan } = this.dependencies;
     const keepAlive = new KeepAlive(context.clock);
     const close = (): void => this.close(CLOSE_TIMEOUT_MS);
     let isClean = false;
@@ -163,16 +177,22 @@ export class Member {
 
   /** Shuts the components down. The member leaves the group without waiting for its state to be written, so other members get its tasks sooner. */
   async #end(isClean: boolean): Promise<void> {
-    const { context, group, inputs, restorer, keeper } = this.parts;
+    const { context, group, inputs, changelogReader, stateManager } = this.dependencies;
     this.isClosing = true;
     this.#ending.abort();
     const left = withDeadline(context.clock, context.settings.requestTimeoutMs, group.leave(), () => {});
-    await Promise.all([left, this.#purger.close(isClean), inputs.reader.close(), restorer.close(), keeper.close()]);
+    await Promise.all([
+      left,
+      this.#purger.close(isClean),
+      inputs.reader.close(),
+      changelogReader.close(),
+      stateManager.close(),
+    ]);
     await context.close();
   }
 
   #addGauges(): void {
-    const { context, restorer, keeper } = this.parts;
+    const { context, changelogReader, stateManager } = this.dependencies;
     const { metrics } = context;
     const tasks = () => [...this.loop.tasks.values()];
     metrics.gauge('thread.active.tasks', () => tasks().filter(({ run }) => run !== undefined).length);
@@ -180,10 +200,10 @@ export class Member {
     metrics.gauge('thread.standby.tasks', () => tasks().filter(({ id }) => id.role === 'standby').length);
     metrics.gauge('task.records.lag', () => tasks().reduce((sum, { run }) => sum + (run?.lag ?? 0), 0));
     metrics.gauge('task.restore.remaining.records', () =>
-      restorer.progress.reduce((sum, { offset, endOffset }) => sum + endOffset - offset, 0),
+      changelogReader.progress.reduce((sum, { offset, endOffset }) => sum + endOffset - offset, 0),
     );
-    metrics.gauge('state.cache.bytes', () => keeper.cache.committedBytes + keeper.cache.uncommittedBytes);
-    metrics.gauge('state.unwritten.bytes', () => keeper.cache.unwrittenBytes);
+    metrics.gauge('state.cache.bytes', () => stateManager.cache.committedBytes + stateManager.cache.uncommittedBytes);
+    metrics.gauge('state.unwritten.bytes', () => stateManager.cache.unwrittenBytes);
   }
 }
 

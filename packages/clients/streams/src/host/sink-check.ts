@@ -30,12 +30,12 @@ export async function checkSinks(
   const codes = await Promise.all(topics.map(codeOf));
   signal.removeEventListener('abort', close);
   close();
-  const refuse = (found: string, code: string, text: string): void => {
+  const failIfAny = (found: string, code: string, text: string): void => {
     const names = topics.filter((_, index) => codes[index] === found).join(', ');
     if (names !== '') throw new KafkaError(code, `cannot run ${applicationId}: Output topics ${names} ${text}`);
   };
-  refuse('UNKNOWN_TOPIC_OR_PARTITION', 'MISSING_SINK_TOPICS', 'are missing (create them, or check their names)');
-  refuse(
+  failIfAny('UNKNOWN_TOPIC_OR_PARTITION', 'MISSING_SINK_TOPICS', 'are missing (create them, or check their names)');
+  failIfAny(
     'TOPIC_AUTHORIZATION_FAILED',
     'TOPIC_AUTHORIZATION_FAILED',
     'are forbidden (the principal needs ACLs for them)',

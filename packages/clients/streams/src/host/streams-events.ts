@@ -29,7 +29,7 @@ export type StreamsEvent = { readonly message: string } & (
   | { readonly type: 'task'; readonly task: string; readonly role: TaskRole; readonly phase: TaskPhase }
   /** A restore reports its start, its progress once a second, and its end. */
   | ({ readonly type: 'restore' } & RestoreProgress)
-  /** The local state was damaged or did not match its changelog, and is restored from the beginning. */
+  /** The local state was corrupted or did not match its changelog, and is restored from the beginning. */
   | { readonly type: 'state-dropped'; readonly task: string }
   /** The work since the last commit was discarded, and is done again. */
   | { readonly type: 'aborted'; readonly error: Error }

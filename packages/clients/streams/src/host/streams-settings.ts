@@ -39,7 +39,7 @@ export const streamsSettings = {
   /** The maximum number of records that a task buffers for each input partition. */
   maxQueuedRecords: integer('buffered.records.per.partition', 1000, 1),
   /** The address at which this member serves interactive queries, as HOST:PORT. Other members report it in `ownerOf` and `NotOwnerError`. */
-  applicationServer: checkedText('application.server', 'HOST:PORT', (value) => addressOf(value) !== undefined),
+  applicationServer: checkedText('application.server', 'HOST:PORT', (value) => parseAddress(value) !== undefined),
   /** The dead letter queue (DLQ) topic for records that could not be deserialized, processed or produced. If it is set, such records are skipped unless `onError` decides otherwise. */
   deadLetters: text('errors.dead.letter.queue.topic.name', undefined),
 };
@@ -55,7 +55,7 @@ export interface MemberAddress {
   readonly port: number;
 }
 
-export function addressOf(text: string): MemberAddress | undefined {
+export function parseAddress(text: string): MemberAddress | undefined {
   const [, host, port] = /^\[?([^\]/]+?)\]?:(\d+)$/.exec(text) ?? [];
   return host !== undefined && Number(port) <= 0xffff ? { host, port: Number(port) } : undefined;
 }

@@ -8,7 +8,7 @@ import type { StreamsEvent } from './streams-events.ts';
 import type { StreamsConfig } from './streams-options.ts';
 
 const events = channel('skarab:streams:event');
-const ORDINARY: ReadonlySet<StreamsEvent['type']> = new Set(['task', 'restore', 'waiting']);
+const INFO_EVENTS: ReadonlySet<StreamsEvent['type']> = new Set(['task', 'restore', 'waiting']);
 
 export class StreamsTelemetry {
   readonly metrics: ClientContext['metrics'];
@@ -45,7 +45,7 @@ export class StreamsTelemetry {
     this.#counters[type]?.add();
     if (type === 'dropped') this.#droppedFor(event.reason!).add();
     const fields = { applicationId, type, ...('task' in event && { task: event.task }) };
-    if (ORDINARY.has(type)) this.#logger.info(fields, message);
+    if (INFO_EVENTS.has(type)) this.#logger.info(fields, message);
     else this.#logger.warn(fields, message);
     if (events.hasSubscribers) events.publish({ applicationId, ...event });
     try {

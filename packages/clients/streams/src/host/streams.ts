@@ -67,7 +67,7 @@ export class Streams implements AsyncDisposable {
 
   /** The changelogs that this member is reading now: for restores, for standbys and for global tables. */
   restores(): RestoreProgress[] {
-    return this.#member.parts.restorer.progress;
+    return this.#member.dependencies.changelogReader.progress;
   }
 
   /** The current metrics of this member, with those of its producer and consumer. */

@@ -14,24 +14,24 @@
 import { backoffMs, KafkaError, nextTurn, sleep, TimeSlice } from '@skarab/base';
 import type { OffsetToCommit } from '@skarab/client';
 import { type AssignedTask, keyOf } from '../core/runtime/assignment.ts';
-import { DamagedState } from '../engines/engine.ts';
+import { CorruptedStateError } from '../engines/engine.ts';
 import type { GlobalTables } from './global-tables.ts';
 import { HostedTask } from './hosted-task.ts';
-import type { MemberParts } from './member-parts.ts';
-import type { Purger } from './purger.ts';
-import type { RecordWriter } from './record-writer.ts';
-import { isRefusal, type RefusedRecords } from './refused-records.ts';
+import type { MemberDependencies } from './member-dependencies.ts';
+import type { RecordCollector } from './record-collector.ts';
+import { isRejection, type RejectedRecords } from './rejected-records.ts';
+import type { RepartitionPurger } from './repartition-purger.ts';
 import type { TaskRun } from './task-run.ts';
 
-interface LoopParts extends MemberParts {
+interface LoopDependencies extends MemberDependencies {
   readonly globals: GlobalTables;
-  readonly purger: Purger;
-  readonly refused: RefusedRecords;
-  readonly newWriter: () => RecordWriter;
+  readonly purger: RepartitionPurger;
+  readonly rejected: RejectedRecords;
+  readonly createCollector: () => RecordCollector;
 }
 
 /** The errors that mean that the transaction timed out or this member was fenced. The loop recovers from them by aborting and restoring. */
-const SUPERSEDED: ReadonlySet<string> = new Set([
+const FENCING_ERRORS: ReadonlySet<string> = new Set([
   'PRODUCER_FENCED',
   'INVALID_PRODUCER_EPOCH',
   'INVALID_PRODUCER_ID_MAPPING',
@@ -54,8 +54,8 @@ const ABORT_TIMEOUT_MS = 2000;
 
 export class TaskLoop {
   readonly tasks: Map<string, HostedTask> = new Map();
-  writer: RecordWriter | undefined;
-  readonly #parts: LoopParts;
+  collector: RecordCollector | undefined;
+  readonly #dependencies: LoopDependencies;
   #target: readonly AssignedTask[] | undefined;
   /** The running tasks in round-robin order. The first one runs next. */
   #runs: TaskRun[] = [];
@@ -69,8 +69,8 @@ export class TaskLoop {
   #isWoken = false;
   #wake: (() => void) | undefined;
 
-  constructor(parts: LoopParts) {
-    this.#parts = parts;
+  constructor(dependencies: LoopDependencies) {
+    this.#dependencies = dependencies;
   }
 
   /** Resolves once the producer has been initialized for the first time. */
@@ -85,14 +85,14 @@ export class TaskLoop {
       await this.#commit().catch((error: unknown) => this.#recover(error));
     } finally {
       this.#closeTasks(() => true);
-      await this.writer?.close(ABORT_TIMEOUT_MS);
+      await this.collector?.close(ABORT_TIMEOUT_MS);
     }
   }
 
   stop(): void {
     this.#isStopping = true;
     // With no running task there is nothing to commit, so do not wait for a producer that is still initializing.
-    if (this.#runs.length === 0) void this.writer?.close(0);
+    if (this.#runs.length === 0) void this.collector?.close(0);
     this.wake();
   }
 
@@ -109,33 +109,33 @@ export class TaskLoop {
   /** Stops the loop with a fatal error. It also closes the producer, to interrupt a commit or flush that the loop is waiting for. */
   fail(error: unknown): void {
     this.#fatal ??= { error };
-    void this.writer?.close(ABORT_TIMEOUT_MS);
+    void this.collector?.close(ABORT_TIMEOUT_MS);
     this.wake();
   }
 
   async #round(): Promise<void> {
-    const { group, keeper, context } = this.#parts;
+    const { group, stateManager, context } = this.#dependencies;
     this.#isWoken = false;
     this.#check();
-    if (this.writer === undefined) {
-      await this.#openWriter();
+    if (this.collector === undefined) {
+      await this.#openCollector();
       return;
     }
     if (group.member.target !== this.#target) return this.#reassign(group.member.target);
-    this.#beginTasks(this.writer);
-    const isBusy = this.#process(this.writer);
+    this.#beginTasks(this.collector);
+    const isBusy = this.#process(this.collector);
     const needsCommit = this.#runs.some((run) => run.needsCommit);
     const commitInMs = needsCommit ? this.#commitAtMs - context.clock.monotonicMs() : Number.POSITIVE_INFINITY;
-    if (commitInMs <= 0 || (needsCommit && keeper.cache.needsCommit)) await this.#commit();
-    else if (this.writer.isFull) await this.#awaitBrokers(this.writer.drained());
+    if (commitInMs <= 0 || (needsCommit && stateManager.cache.needsCommit)) await this.#commit();
+    else if (this.collector.isFull) await this.#awaitBrokers(this.collector.drained());
     else if (isBusy) await nextTurn(context.clock);
-    else await this.#idle(keeper.cache.isFull ? [] : this.#runs, commitInMs);
+    else await this.#idle(stateManager.cache.isFull ? [] : this.#runs, commitInMs);
   }
 
   /** Creates the producer and starts restoring the tasks. On the first attempt, even a retriable error is fatal, because misconfiguration is a more likely cause than an outage. */
-  async #openWriter(): Promise<void> {
-    this.writer = this.#parts.newWriter();
-    await this.writer.begin().catch((cause: KafkaError) => {
+  async #openCollector(): Promise<void> {
+    this.collector = this.#dependencies.createCollector();
+    await this.collector.begin().catch((cause: KafkaError) => {
       if (this.#hasOpened || !cause.retriable) throw cause;
       const advice = 'with fewer than three brokers, lower their transaction.state.log.replication.factor and .min.isr';
       const text = cause.code === 'COORDINATOR_NOT_AVAILABLE' ? `${cause.message} (${advice})` : cause.message;
@@ -148,11 +148,11 @@ export class TaskLoop {
 
   /** Throws the reason why the work since the last commit must not be committed, if there is one. */
   #check(): void {
-    const { group, globals } = this.#parts;
+    const { group, globals } = this.#dependencies;
     if (this.#fatal !== undefined) throw this.#fatal.error;
     if (this.#interruption !== undefined) throw this.#interruption;
     if (group.member.isLost) throw new KafkaError('UNKNOWN_MEMBER_ID', 'the group has removed this member');
-    const failure = this.writer?.failure ?? (this.#runs.length > 0 ? globals.failure : undefined);
+    const failure = this.collector?.failure ?? (this.#runs.length > 0 ? globals.failure : undefined);
     if (failure !== undefined) throw failure;
     for (const { run, state } of this.tasks.values())
       if (run !== undefined && state?.failure !== undefined) throw state.failure;
@@ -163,10 +163,11 @@ export class TaskLoop {
     const isRevoked = ({ id }: HostedTask): boolean => !wanted.has(keyOf(id));
     if ([...this.tasks.values()].some((task) => task.run !== undefined && isRevoked(task))) await this.#commit();
     this.#closeTasks(isRevoked);
-    for (const [key, id] of wanted) if (!this.tasks.has(key)) this.tasks.set(key, new HostedTask(this.#parts, id));
+    for (const [key, id] of wanted)
+      if (!this.tasks.has(key)) this.tasks.set(key, new HostedTask(this.#dependencies, id));
     for (const task of this.tasks.values()) task.restore();
     this.#target = target;
-    this.#parts.group.onRunning(target);
+    this.#dependencies.group.onRunning(target);
   }
 
   #closeTasks(isClosed: (task: HostedTask) => boolean): void {
@@ -178,37 +179,42 @@ export class TaskLoop {
     }
   }
 
-  #beginTasks(writer: RecordWriter): void {
-    const { globals, config } = this.#parts;
+  #beginTasks(collector: RecordCollector): void {
+    const { globals, config } = this.#dependencies;
     if (!globals.isLoaded || globals.failure !== undefined) return;
     for (const task of this.tasks.values()) {
       if (!task.isRestored) continue;
       const stateful = [...this.tasks.values()].filter(({ id, state }) => id.role === 'active' && state !== undefined);
-      task.begin({ writer, globals, cacheBytes: Math.floor(config.recordCacheBytes / Math.max(1, stateful.length)) });
+      task.begin({
+        collector,
+        globals,
+        cacheBytes: Math.floor(config.recordCacheBytes / Math.max(1, stateful.length)),
+      });
       this.#runs.push(task.run!);
     }
   }
 
   /** Runs the tasks round-robin for one time slice. Returns true if they may have more work. */
-  #process(writer: RecordWriter): boolean {
-    const { keeper, context, telemetry } = this.#parts;
+  #process(collector: RecordCollector): boolean {
+    const { stateManager, context, telemetry } = this.#dependencies;
     const slice = new TimeSlice(context.clock, SLICE_MS);
     const runs = this.#runs;
-    for (let idleCount = 0, steps = 0; idleCount < runs.length && !keeper.cache.isFull; ) {
+    for (let idleCount = 0, steps = 0; idleCount < runs.length && !stateManager.cache.isFull; ) {
       const run = runs.shift()!;
       runs.push(run);
       const count = run.step();
       idleCount = count === 0 ? idleCount + 1 : 0;
       if (count === 0) continue;
       telemetry.processed.add(count);
-      if (writer.isFull || keeper.cache.needsCommit || slice.isOver || ++steps >= MAX_STEPS_PER_TURN) return true;
+      if (collector.isFull || stateManager.cache.needsCommit || slice.isOver || ++steps >= MAX_STEPS_PER_TURN)
+        return true;
     }
     return false;
   }
 
   /** Waits until `wake` is called, a deadline of one of `runs` is due, or `limitMs` has passed. */
   async #idle(runs: readonly TaskRun[], limitMs: number): Promise<void> {
-    const { clock } = this.#parts.context;
+    const { clock } = this.#dependencies.context;
     const nowMs = clock.nowMs();
     const delayMs = runs.reduce((least, run) => Math.min(least, run.deadlineMs - nowMs), limitMs);
     if (this.#isWoken || delayMs <= 0) await nextTurn(clock);
@@ -229,7 +235,7 @@ export class TaskLoop {
    * Walk: streams-record 7 — commits the outputs, changelogs and offsets of all tasks in one transaction, and only then the changes of their stores.
    */
   async #commit(): Promise<void> {
-    const { context, config, telemetry, purger } = this.#parts;
+    const { context, config, telemetry, purger } = this.#dependencies;
     const startMs = context.clock.monotonicMs();
     const prepared = new Map<TaskRun, OffsetToCommit[]>();
     for (
@@ -248,7 +254,7 @@ export class TaskLoop {
     if (prepared.size === 0) return;
     this.#check();
     const all = [...prepared.values()].flat();
-    await this.#awaitBrokers(this.writer!.commit(all));
+    await this.#awaitBrokers(this.collector!.commit(all));
     for (const [run, offsets] of prepared) run.onCommitted(offsets);
     purger.onCommitted(all);
     const endMs = context.clock.monotonicMs();
@@ -260,12 +266,12 @@ export class TaskLoop {
       endMs + Math.min(endMs - startMs, config.commitIntervalMs),
     );
     this.#failures = 0;
-    await this.writer!.begin();
+    await this.collector!.begin();
   }
 
   /** Awaits a producer operation, and reports an event if it is slow. The producer retries for minutes, for example after an output topic is deleted, and that must not look like an idle application. */
   async #awaitBrokers(pending: Promise<void>): Promise<void> {
-    const { context, config, telemetry } = this.#parts;
+    const { context, config, telemetry } = this.#dependencies;
     const delayMs = Math.ceil(config.transactionTimeoutMs / 2);
     const timer = context.clock.after(delayMs, () => {
       const message = `the brokers have not acknowledged records or their commit for ${delayMs} ms (check that they run, and that the outputs exist)`;
@@ -280,10 +286,10 @@ export class TaskLoop {
 
   /** Aborts the work since the last commit, so that the tasks restore and repeat it. Errors: rethrows `error` if a retry cannot help. */
   async #recover(error: unknown): Promise<void> {
-    const { group, context, telemetry, refused, restorer } = this.#parts;
+    const { group, context, telemetry, rejected, changelogReader } = this.#dependencies;
     if (this.#fatal !== undefined) throw this.#fatal.error;
     if (this.#isStopping && this.#runs.length === 0) return;
-    const isTemporary = error === this.#interruption || (isRefusal(error) ? refused.mayRetry() : isTransient(error));
+    const isTemporary = error === this.#interruption || (isRejection(error) ? rejected.mayRetry() : isTransient(error));
     if (!isTemporary) throw error;
     const { message } = error as Error;
     if (this.#runs.length === 0) telemetry.report({ type: 'waiting', message });
@@ -296,20 +302,22 @@ export class TaskLoop {
     this.#interruption = undefined;
     this.#runs = [];
     for (const task of this.tasks.values()) if (task.id.role === 'active') task.suspend();
-    restorer.wake();
+    changelogReader.wake();
     if (group.member.isLost) {
       this.#closeTasks(() => true);
       group.onRunning([]);
     }
-    await this.writer?.close(ABORT_TIMEOUT_MS);
-    this.writer = undefined;
+    await this.collector?.close(ABORT_TIMEOUT_MS);
+    this.collector = undefined;
     await sleep(context.clock, backoffMs(context.cluster.settings.retry, this.#failures++));
   }
 }
 
 function isTransient(error: unknown): boolean {
-  if (error instanceof DamagedState) return true;
-  return error instanceof KafkaError && !isAboutMissingTarget(error) && (error.retriable || SUPERSEDED.has(error.code));
+  if (error instanceof CorruptedStateError) return true;
+  return (
+    error instanceof KafkaError && !isAboutMissingTarget(error) && (error.retriable || FENCING_ERRORS.has(error.code))
+  );
 }
 
 /** Whether the error, or one of its causes, is UNKNOWN_TOPIC_OR_PARTITION. The producer has already retried that until its timeout, so the topic or partition really does not exist. */

@@ -5,11 +5,11 @@ import { taskName } from '../core/runtime/assignment.ts';
 import { StreamsError } from '../core/streams-error.ts';
 import { Task } from '../core/task/task.ts';
 import type { TaskId, TaskOffset, TaskPorts } from '../core/task/task-ports.ts';
-import { DamagedState } from '../engines/engine.ts';
+import { CorruptedStateError } from '../engines/engine.ts';
 import type { GlobalTables } from './global-tables.ts';
 import type { InputStart } from './input-reader.ts';
-import type { MemberParts } from './member-parts.ts';
-import type { RecordWriter, WrittenOffset } from './record-writer.ts';
+import type { MemberDependencies } from './member-dependencies.ts';
+import type { RecordCollector, WrittenOffset } from './record-collector.ts';
 import { checkpointOf, type TaskState } from './task-state.ts';
 import { tracedPorts } from './traced-ports.ts';
 
@@ -21,8 +21,8 @@ export interface TaskStart {
   readonly inputs: readonly InputStart[];
 }
 
-export interface RunParts {
-  readonly writer: RecordWriter;
+export interface RunDependencies {
+  readonly collector: RecordCollector;
   readonly globals: GlobalTables;
   /** This task's share of `recordCacheBytes`. */
   readonly cacheBytes: number;
@@ -34,7 +34,7 @@ const MAX_STEP_RECORDS = 512;
 const STEP_MS = 2;
 
 export class TaskRun {
-  readonly #parts: MemberParts;
+  readonly #dependencies: MemberDependencies;
   readonly #start: TaskStart;
   readonly #task: Task;
   readonly #inputs: readonly AssignedPartition[];
@@ -42,22 +42,22 @@ export class TaskRun {
   readonly #written = new Map<string, WrittenOffset>();
   #stepRecords = 1;
 
-  constructor(parts: MemberParts, start: TaskStart, { writer, globals, cacheBytes }: RunParts) {
-    const { plan, config, telemetry, inputs } = parts;
+  constructor(dependencies: MemberDependencies, start: TaskStart, { collector, globals, cacheBytes }: RunDependencies) {
+    const { plan, config, telemetry, inputs } = dependencies;
     const { id, state, committed } = start;
     const task = taskName(id);
-    this.#parts = parts;
+    this.#dependencies = dependencies;
     this.#start = start;
     for (const { plan: store } of state?.stores.values() ?? [])
       if (store.changelogConfigs !== undefined) this.#written.set(store.changelog!, { nextOffset: 0 });
     const ports: TaskPorts = {
       store: (name) => state!.stores.get(name)!.bytes,
       globalStore: (name) => globals.store(name)!.bytes,
-      send: (record) => writer.send(record, this.#written.get(record.topic)),
+      send: (record) => collector.send(record, this.#written.get(record.topic)),
       report: (event) => telemetry.report({ ...event, task }),
-      wake: parts.wake,
+      wake: dependencies.wake,
     };
-    const { tracing } = parts.context;
+    const { tracing } = dependencies.context;
     const { maxQueuedRecords, maxTaskIdleMs: maxIdleMs, onError, deadLetters } = config;
     const maxCallMs = config.transactionTimeoutMs / 2;
     const settings = { cacheBytes, maxQueuedRecords, maxIdleMs, maxCallMs, onError, deadLetters };
@@ -89,7 +89,7 @@ export class TaskRun {
 
   /** Passes fetched records to the task and processes some of them. Returns the amount of work done. Errors: those of the task. */
   step(): number {
-    const { clock } = this.#parts.context;
+    const { clock } = this.#dependencies.context;
     const startMs = clock.monotonicMs();
     this.#feed(startMs);
     const count = this.#guarded(() => this.#task.process(clock.nowMs(), this.#stepRecords));
@@ -103,7 +103,7 @@ export class TaskRun {
   /** Flushes the task and returns the offsets to commit. Returns undefined if it must be called again, for example while asynchronous calls are pending. Errors: those of the task. */
   prepareCommit(): OffsetToCommit[] | undefined {
     const { partition } = this.#start.id;
-    const offsets = this.#guarded(() => this.#task.prepareCommit(this.#parts.context.clock.nowMs()));
+    const offsets = this.#guarded(() => this.#task.prepareCommit(this.#dependencies.context.clock.nowMs()));
     return offsets?.map((offset) => ({ ...offset, partition }));
   }
 
@@ -119,14 +119,14 @@ export class TaskRun {
         this.#written.get(changelog)?.nextOffset ?? offsets.find(({ topic }) => topic === changelog)?.offset;
       checkpoint.offset = Math.max(checkpoint.offset, offset ?? 0);
     }
-    this.#parts.keeper.commit(state);
+    this.#dependencies.stateManager.commit(state);
   }
 
   /** Discards all that is not committed. */
   close(): void {
     this.#task.close();
     this.#start.state?.abort();
-    for (const assigned of this.#inputs) this.#parts.inputs.reader.assignment.remove(assigned);
+    for (const assigned of this.#inputs) this.#dependencies.inputs.reader.assignment.remove(assigned);
   }
 
   /** Runs task code, and makes its errors fatal, even user errors that have `retriable` set. The exceptions are corrupted state, which restoration fixes, and retriable schema registry errors. */
@@ -134,14 +134,14 @@ export class TaskRun {
     try {
       return work();
     } catch (error) {
-      const mayPass = error instanceof DamagedState || (error instanceof StreamsError && error.retriable);
-      if (!mayPass) this.#parts.fail(error);
+      const isRetriable = error instanceof CorruptedStateError || (error instanceof StreamsError && error.retriable);
+      if (!isRetriable) this.#dependencies.fail(error);
       throw error;
     }
   }
 
   #feed(monotonicMs: number): void {
-    const { inputs, context, config } = this.#parts;
+    const { inputs, context, config } = this.#dependencies;
     let isStarved = false;
     for (const assigned of this.#inputs) {
       const { topic } = assigned;

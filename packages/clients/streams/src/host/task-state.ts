@@ -3,7 +3,7 @@ import { getOrInsert, type Uuid } from '@skarab/base';
 import { CachedStore, type Table } from '../core/runtime/cached-store.ts';
 import type { StateCache } from '../core/runtime/state-cache.ts';
 import type { StorePlan } from '../core/topology/plan.ts';
-import { DamagedState, type Database } from '../engines/engine.ts';
+import { CorruptedStateError, type Database } from '../engines/engine.ts';
 
 /** The offset up to which a store's committed state reflects one changelog partition. */
 export interface Checkpoint {
@@ -33,7 +33,7 @@ function parseCheckpoints(text: string): Map<number, Checkpoint> {
   try {
     return new Map((JSON.parse(text || '[]') as Checkpoint[]).map((one) => [one.partition, one]));
   } catch (error) {
-    throw new DamagedState('a checkpoint of the local state cannot be read', error);
+    throw new CorruptedStateError('a checkpoint of the local state cannot be read', error);
   }
 }
 

@@ -1,6 +1,6 @@
 import { Buffer } from 'node:buffer';
 import type { ConsumerRecord, HeaderValue, Tracing } from '@skarab/client';
-import type { OutputRecord, TaskPorts } from '../core/task/task-ports.ts';
+import type { OutgoingRecord, TaskPorts } from '../core/task/task-ports.ts';
 
 /** Adds tracing to a task: a span for processing each input record, and a span for each output record. An output that is emitted later, from a cache or by `mapAsync`, stays in the trace because it keeps its input's headers. */
 export function tracedPorts(
@@ -10,7 +10,7 @@ export function tracedPorts(
   changelogs: ReadonlyMap<string, unknown>,
 ): TaskPorts {
   let isInSpan = false;
-  const traced = (record: OutputRecord): OutputRecord => {
+  const traced = (record: OutgoingRecord): OutgoingRecord => {
     const { topic, key, value } = record;
     const given = record.headers.map((header) => [header.key, header.value] as const);
     const pairs = tracing.write({ topic, key, value, headers: given }).headers as [string, HeaderValue][];

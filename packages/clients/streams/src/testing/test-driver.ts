@@ -5,10 +5,10 @@ import { partitionForKey } from '@skarab/records';
 import { bytesOf, type Field } from '../core/formats/fields.ts';
 import { storeReader } from '../core/state/store-reader.ts';
 import type { Store } from '../core/state/store-types.ts';
-import { partitionKeyOf } from '../core/state/windowed-entries.ts';
+import { serializePartitionKey } from '../core/state/windowed-entries.ts';
 import type { ErrorHandler, Header, TaskEvent } from '../core/task/task-ports.ts';
 import type { Topology } from '../dsl/topology.ts';
-import { DrivenTasks } from './driven-tasks.ts';
+import { TestTaskRunner } from './test-task-runner.ts';
 
 /** The options of a `TestDriver`. */
 export interface TestDriverOptions {
@@ -64,7 +64,7 @@ export interface TestOutput<Key, Value> {
  * assert.equal(driver.query(words.store).get('be'), 2);
  */
 export class TestDriver {
-  readonly #tasks: DrivenTasks;
+  readonly #tasks: TestTaskRunner;
   readonly #partitions: number;
   /** How many records of each topic `read` has returned. */
   readonly #readCounts = new Map<string, number>();
@@ -83,7 +83,7 @@ export class TestDriver {
       deadLetters,
     };
     this.#partitions = partitions;
-    this.#tasks = new DrivenTasks(topology.plan(applicationId), partitions, settings);
+    this.#tasks = new TestTaskRunner(topology.plan(applicationId), partitions, settings);
     this.#tasks.nowMs = now;
     this.#tasks.onWake = () => this.#wake();
     this.#tasks.start();
@@ -160,7 +160,9 @@ export class TestDriver {
     const { subtopologies, globalStores } = this.#tasks.plan;
     const plan = [...subtopologies.flatMap(({ stores }) => stores), ...globalStores].find((each) => each.name === name);
     if (plan === undefined)
-      throw new StateError(`no step uses the store ${name}; for a table, take its store before you create the driver`);
+      throw new StateError(
+        `no processor uses the store ${name}; for a table, take its store before you create the driver`,
+      );
     const partitions = globalStores.includes(plan)
       ? [undefined]
       : Array.from({ length: this.#partitions }, (_, partition) => partition);
@@ -174,7 +176,7 @@ export class TestDriver {
     const byKey =
       (method: string) =>
       (...args: unknown[]) => {
-        const key = partitionKeyOf(
+        const key = serializePartitionKey(
           plan,
           subtopologies.find(({ stores }) => stores.includes(plan)),
           args[0],

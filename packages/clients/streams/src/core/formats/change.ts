@@ -8,13 +8,13 @@
 import { CorruptDataError } from '@skarab/base';
 import type { Serde } from '@skarab/client';
 import { bytesOf, FieldReader, FieldWriter } from './fields.ts';
-import { around, serializeNow } from './serdes.ts';
+import { serializeNow, wrapSerde } from './serdes.ts';
 
 /** What to add to a group and what to subtract from it. At least one is not null. */
 export type Change<T = unknown> = readonly [added: T | null, subtracted: T | null];
 
 export function changeSerde(inner: Serde<unknown>): Serde<Change> {
-  return around<Change>(inner, partsOf, {
+  return wrapSerde<Change>(inner, splitFields, {
     serialize([added, subtracted], context) {
       const writer = new FieldWriter();
       const first = bytesOf(serializeNow(inner, added ?? subtracted, context));
@@ -32,7 +32,7 @@ export function changeSerde(inner: Serde<unknown>): Serde<Change> {
         .finish();
     },
     deserialize(bytes, context, record) {
-      const [added, subtracted] = partsOf(bytes);
+      const [added, subtracted] = splitFields(bytes);
       return [
         added && inner.deserialize(added, context, record),
         subtracted && inner.deserialize(subtracted, context, record),
@@ -41,7 +41,7 @@ export function changeSerde(inner: Serde<unknown>): Serde<Change> {
   });
 }
 
-function partsOf(bytes: Uint8Array): Change<Uint8Array> {
+function splitFields(bytes: Uint8Array): Change<Uint8Array> {
   const [form, body] = [bytes.at(-1), bytes.subarray(0, -1)];
   if (form === 0) return [null, body];
   if (form === 1) return [body, null];

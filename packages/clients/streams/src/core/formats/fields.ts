@@ -14,7 +14,7 @@ export function bytesOf(field: Field): Uint8Array {
   return typeof field === 'string' ? Buffer.from(field) : field;
 }
 
-export function byteKeyOf(field: Field): ByteKey {
+export function toByteKey(field: Field): ByteKey {
   if (typeof field === 'string') return NOT_ASCII.test(field) ? Buffer.from(field).toString('latin1') : field;
   return bufferOf(field).toString('latin1');
 }
@@ -59,17 +59,17 @@ export function keyAfterPrefix(prefix: ByteKey): ByteKey | undefined {
 }
 
 /** Encodes a value as stores keep it: an 8-byte timestamp followed by a copy of the value's bytes. */
-export function stamp(field: Field, timestamp: number): Uint8Array {
+export function withTimestamp(field: Field, timestamp: number): Uint8Array {
   const isText = typeof field === 'string';
-  const stamped = Buffer.allocUnsafe(8 + (isText ? Buffer.byteLength(field) : field.length));
-  writeInt64(stamped, 0, timestamp);
-  if (isText) stamped.write(field, 8);
-  else stamped.set(field, 8);
-  return stamped;
+  const timestamped = Buffer.allocUnsafe(8 + (isText ? Buffer.byteLength(field) : field.length));
+  writeInt64(timestamped, 0, timestamp);
+  if (isText) timestamped.write(field, 8);
+  else timestamped.set(field, 8);
+  return timestamped;
 }
 
-export const timestampOf = (stamped: Uint8Array): number => readSaturatedInt64(stamped, 0);
-export const unstamped = (stamped: Uint8Array): Uint8Array => stamped.subarray(8);
+export const timestampOf = (timestamped: Uint8Array): number => readSaturatedInt64(timestamped, 0);
+export const withoutTimestamp = (timestamped: Uint8Array): Uint8Array => timestamped.subarray(8);
 
 /** Collects integers and byte arrays, and concatenates them with a single allocation. */
 export class FieldWriter {

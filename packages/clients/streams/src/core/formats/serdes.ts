@@ -21,7 +21,7 @@ export interface SerdeTraits {
   readonly windowSize?: number;
 }
 
-/** Java's `Long` as a number: eight bytes, big-endian. It refuses fractions and integers beyond 2^53, for which the client has `int64`. */
+/** Java's `Long` as a number: eight bytes, big-endian. It rejects fractions and integers beyond 2^53, for which the client has `int64`. */
 export const long: Serde<number> = {
   serialize(value) {
     if (!Number.isSafeInteger(value))
@@ -40,7 +40,7 @@ export const long: Serde<number> = {
 export function nullable<T>(serde: Serde<T>): Serde<T | null> {
   const traits: SerdeTraits = { acceptsNull: true, windowSize: (serde as SerdeTraits).windowSize ?? 0 };
   return Object.assign(
-    around<T | null>(serde, (bytes) => [bytes], {
+    wrapSerde<T | null>(serde, (bytes) => [bytes], {
       serialize: (value, context) => serde.serialize(value as T, context),
       deserialize: (bytes, context, record) => serde.deserialize(bytes, context, record),
     }),
@@ -60,7 +60,7 @@ export function sessionWindowed<Key>(key: Serde<Key>): Serde<Windowed<Key>> {
 
 function windowedSerde<Key>(inner: Serde<Key>, sizeMs: number | undefined): Serde<Windowed<Key>> {
   const windowSize = sizeMs === undefined ? 16 : 8;
-  const serde = around<Windowed<Key>>(inner, (bytes) => [bytes.subarray(0, -windowSize)], {
+  const serde = wrapSerde<Windowed<Key>>(inner, (bytes) => [bytes.subarray(0, -windowSize)], {
     serialize({ key, start, end }, context) {
       const writer = new FieldWriter().raw(bytesOf(serializeNow(inner, key, context)));
       if (sizeMs === undefined) writer.integer(end, 8);
@@ -79,9 +79,9 @@ function windowedSerde<Key>(inner: Serde<Key>, sizeMs: number | undefined): Serd
 }
 
 /** Makes a wrapper serde (`outer`) load the schemas that its inner serde needs, and returns it. `extractInner` finds the inner serde's bytes within the wrapper's bytes. */
-export function around<T>(
+export function wrapSerde<T>(
   inner: Pick<Serde<unknown>, 'prepare' | 'prepareTopic'>,
-  partsOf: (bytes: Uint8Array) => readonly (Uint8Array | null)[],
+  extractInner: (bytes: Uint8Array) => readonly (Uint8Array | null)[],
   outer: Serde<T>,
 ): Serde<T> {
   if (inner.prepareTopic !== undefined) outer.prepareTopic = (context, use) => inner.prepareTopic!(context, use);
@@ -89,7 +89,7 @@ export function around<T>(
   outer.prepare = (bytes, context, record) => {
     let parts: readonly (Uint8Array | null)[];
     try {
-      parts = partsOf(bytes);
+      parts = extractInner(bytes);
     } catch {
       // The bytes are malformed. `deserialize` will report that.
       return undefined;
@@ -106,10 +106,10 @@ export function around<T>(
 
 /** Serializes synchronously. Errors: TypeError if the serializer is asynchronous, adds headers, or returns no bytes. */
 export function serializeNow<T>(serde: Serializer<T>, value: T, context: SerdeContext): Field {
-  return checkedField(serde.serialize(value, context), context);
+  return requireField(serde.serialize(value, context), context);
 }
 
-export function checkedField(result: unknown, { topic, isKey }: SerdeContext): Field {
+export function requireField(result: unknown, { topic, isKey }: SerdeContext): Field {
   if (typeof result === 'string' || result instanceof Uint8Array) return result;
   const subject = `the serde of the ${isKey ? 'keys' : 'values'} of ${topic}`;
   if (typeof result !== 'object' || result === null)
@@ -117,7 +117,7 @@ export function checkedField(result: unknown, { topic, isKey }: SerdeContext): F
   if ('field' in result)
     throw new TypeError(`${subject} adds headers, which state cannot keep: set schemaIn to 'payload'`);
   if (!('then' in result))
-    throw new TypeError(`${subject} returned neither text nor bytes; check that it fits the type of the records`);
+    throw new TypeError(`${subject} returned neither a string nor bytes; check that it fits the type of the records`);
   (result as PromiseLike<unknown>).then(undefined, () => undefined);
   throw new TypeError(`${subject} is asynchronous; let it load what it needs in prepareTopic`);
 }

@@ -2,7 +2,7 @@
 import { CorruptDataError } from '@skarab/base';
 import type { Serde } from '@skarab/client';
 import { bytesOf, FieldReader, FieldWriter } from './fields.ts';
-import { around, serializeNow } from './serdes.ts';
+import { serializeNow, wrapSerde } from './serdes.ts';
 
 /** Tells the task that owns the foreign key whether to store or delete a subscription, and whether to respond. */
 export const Instruction = { delete: 0, deleteAndRespond: 1, respondAlways: 2, respondIfFound: 3 } as const;
@@ -47,7 +47,7 @@ export const subscriptionSerde: Serde<Subscription> = {
 };
 
 export function responseSerde(inner: Serde<unknown>): Serde<Response> {
-  return around<Response>(inner, (bytes) => [partsOf(bytes)[1]], {
+  return wrapSerde<Response>(inner, (bytes) => [splitFields(bytes)[1]], {
     serialize({ hash, value }, context) {
       const writer = new FieldWriter().integer(hash === null ? NO_HASH : 0, 1);
       if (hash !== null) writer.raw(hash);
@@ -55,14 +55,14 @@ export function responseSerde(inner: Serde<unknown>): Serde<Response> {
       return writer.finish();
     },
     deserialize(bytes, context, record) {
-      const [hash, value] = partsOf(bytes);
+      const [hash, value] = splitFields(bytes);
       return { hash, value: value && inner.deserialize(value, context, record) };
     },
   });
 }
 
 /** Splits a serialized response. As in Java, an empty value is indistinguishable from null. */
-function partsOf(bytes: Uint8Array): [hash: Uint8Array | null, value: Uint8Array | null] {
+function splitFields(bytes: Uint8Array): [hash: Uint8Array | null, value: Uint8Array | null] {
   const reader = new FieldReader(bytes);
   const first = reader.integer(1);
   if ((first & ~NO_HASH) !== 0) throw new CorruptDataError(`a response has the unknown version ${first & ~NO_HASH}`);

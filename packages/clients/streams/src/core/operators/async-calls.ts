@@ -1,9 +1,9 @@
 /** The processor behind `mapAsync`. Calls start in record order and run concurrently, and their results are forwarded in record order. */
 import { StreamsError } from '../streams-error.ts';
-import { type Origin, type Row, rowOf } from '../task/row.ts';
-import type { Operator, Step } from '../task/step.ts';
+import type { Operator, ProcessorNode } from '../task/processor-node.ts';
+import { createRecord, type RecordContext, type StreamRecord } from '../task/stream-record.ts';
+import type { PendingCalls } from '../task/task-context.ts';
 import type { Header } from '../task/task-ports.ts';
-import type { Calls } from '../task/task-scope.ts';
 
 /** What an asynchronous function gets besides the value. */
 export interface CallContext<Key> {
@@ -30,7 +30,7 @@ class Call implements CallContext<unknown> {
   readonly headers: readonly Header[];
   #controller: AbortController | undefined;
 
-  constructor({ key, timestamp, headers }: Row) {
+  constructor({ key, timestamp, headers }: StreamRecord) {
     this.key = key;
     this.timestamp = timestamp;
     this.headers = headers;
@@ -47,9 +47,9 @@ class Call implements CallContext<unknown> {
   }
 }
 
-interface Slot {
-  readonly row: Row;
-  readonly origin: Origin;
+interface PendingCall {
+  readonly record: StreamRecord;
+  readonly recordContext: RecordContext;
   readonly call: Call;
   state: 'queued' | 'running' | 'fulfilled' | 'rejected';
   deadlineMs: number;
@@ -57,27 +57,27 @@ interface Slot {
 }
 
 export function asyncCalls(spec: CallSpec): Operator {
-  return (step) => {
-    const calls = new CallQueue(spec, step);
-    step.task.calls.unshift(calls);
-    return (row) => calls.add(row);
+  return (node) => {
+    const calls = new CallQueue(spec, node);
+    node.task.calls.unshift(calls);
+    return (record) => calls.add(record);
   };
 }
 
-class CallQueue implements Calls {
+class CallQueue implements PendingCalls {
   readonly #spec: CallSpec;
-  readonly #step: Step;
+  readonly #node: ProcessorNode;
   readonly #timeoutMs: number;
-  readonly #slots: Slot[] = [];
+  readonly #slots: PendingCall[] = [];
   /** The number of calls at the front of `#slots` that have been started. */
   #started = 0;
   #running = 0;
   #hasWoken = false;
 
-  constructor(spec: CallSpec, step: Step) {
+  constructor(spec: CallSpec, node: ProcessorNode) {
     this.#spec = spec;
-    this.#step = step;
-    this.#timeoutMs = Math.min(spec.timeoutMs, step.task.settings.maxCallMs);
+    this.#node = node;
+    this.#timeoutMs = Math.min(spec.timeoutMs, node.task.settings.maxCallMs);
   }
 
   get isEmpty(): boolean {
@@ -96,24 +96,31 @@ class CallQueue implements Calls {
     return first.state === 'running' ? first.deadlineMs : 0;
   }
 
-  add(row: Row): void {
-    const { origin } = this.#step.task;
-    this.#slots.push({ row, origin, call: new Call(row), state: 'queued', deadlineMs: 0, outcome: undefined });
+  add(record: StreamRecord): void {
+    const { recordContext } = this.#node.task;
+    this.#slots.push({
+      record,
+      recordContext,
+      call: new Call(record),
+      state: 'queued',
+      deadlineMs: 0,
+      outcome: undefined,
+    });
     this.#startCalls();
   }
 
   advance(): number {
-    const step = this.#step;
+    const node = this.#node;
     this.#hasWoken = false;
     let finished = 0;
     for (; finished < this.#started; finished++) {
       const slot = this.#slots[finished]!;
-      if (slot.state === 'running' && slot.deadlineMs <= step.task.nowMs) this.#timeOut(slot);
+      if (slot.state === 'running' && slot.deadlineMs <= node.task.nowMs) this.#timeOut(slot);
       if (slot.state === 'running') break;
-      const { row, outcome, state } = slot;
-      step.resume(slot.origin, row, () => {
+      const { record, outcome, state } = slot;
+      node.resume(slot.recordContext, record, () => {
         if (state === 'rejected') throw outcome;
-        step.forward(rowOf(row.key, outcome ?? null, row.timestamp, row.headers));
+        node.forward(createRecord(record.key, outcome ?? null, record.timestamp, record.headers));
       });
     }
     this.#slots.splice(0, finished);
@@ -132,10 +139,10 @@ class CallQueue implements Calls {
     while (this.#running < this.#spec.concurrency && this.#started < this.#slots.length) {
       const slot = this.#slots[this.#started++]!;
       slot.state = 'running';
-      slot.deadlineMs = this.#step.task.nowMs + this.#timeoutMs;
+      slot.deadlineMs = this.#node.task.nowMs + this.#timeoutMs;
       this.#running++;
       try {
-        const result = this.#spec.call(slot.row.value, slot.call) as PromiseLike<unknown> | undefined;
+        const result = this.#spec.call(slot.record.value, slot.call) as PromiseLike<unknown> | undefined;
         if (typeof result?.then !== 'function') this.#settle(slot, 'fulfilled', result);
         else
           result.then(
@@ -148,7 +155,7 @@ class CallQueue implements Calls {
     }
   }
 
-  #timeOut(slot: Slot): void {
+  #timeOut(slot: PendingCall): void {
     const advice =
       this.#timeoutMs < this.#spec.timeoutMs
         ? 'the timeout of transactions allows no more'
@@ -158,14 +165,14 @@ class CallQueue implements Calls {
     Call.abort(slot.call, error);
   }
 
-  #finish(slot: Slot, state: Slot['state'], outcome: unknown): void {
+  #finish(slot: PendingCall, state: PendingCall['state'], outcome: unknown): void {
     if (slot.state !== 'running') return;
     this.#settle(slot, state, outcome);
-    if (!this.#hasWoken) this.#step.task.wake();
+    if (!this.#hasWoken) this.#node.task.wake();
     this.#hasWoken = true;
   }
 
-  #settle(slot: Slot, state: Slot['state'], outcome: unknown): void {
+  #settle(slot: PendingCall, state: PendingCall['state'], outcome: unknown): void {
     slot.state = state;
     slot.outcome = outcome;
     this.#running--;

@@ -2,12 +2,12 @@
 import { readBuffered, writeBuffered } from '../formats/buffered-record.ts';
 import { bytesOf, int32Key, timeKey } from '../formats/fields.ts';
 import { DueEntries } from '../state/due-entries.ts';
-import { type Receiver, rowOf } from '../task/row.ts';
-import type { Operator, Step } from '../task/step.ts';
+import type { Operator, ProcessorNode } from '../task/processor-node.ts';
+import { createRecord, type RecordHandler } from '../task/stream-record.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
 import type { Mapper } from './stateless.ts';
 import type { Joiner } from './stream-join.ts';
-import type { TableView } from './table-view.ts';
+import type { ValueGetterSupplier } from './value-getter.ts';
 
 interface Grace {
   readonly store: StoreSpec;
@@ -16,7 +16,7 @@ interface Grace {
 }
 
 export interface LookupJoinSpec {
-  readonly view: TableView;
+  readonly valueGetter: ValueGetterSupplier;
   readonly joiner: Joiner;
   readonly isLeft: boolean;
   /** Selects the key to look up in the table. Default: the record's key. */
@@ -24,25 +24,25 @@ export interface LookupJoinSpec {
   readonly grace?: Grace | undefined;
 }
 
-export function lookupJoin({ view, joiner, isLeft, keyOf, grace }: LookupJoinSpec): Operator {
-  return (step) => {
-    const lookUp = view.open(step.task);
-    const join: Receiver = (row) => {
-      const { key, value, timestamp } = row;
-      if (value === null) return step.drop('null-value', row, 'its value is null');
+export function lookupJoin({ valueGetter, joiner, isLeft, keyOf, grace }: LookupJoinSpec): Operator {
+  return (node) => {
+    const lookUp = valueGetter.open(node.task);
+    const join: RecordHandler = (record) => {
+      const { key, value, timestamp } = record;
+      if (value === null) return node.drop('null-value', record, 'its value is null');
       const tableKey = keyOf === undefined ? key : (keyOf(value, key) ?? null);
-      if (tableKey === null && !isLeft) return step.drop('null-key', row, 'the key to look up is null');
+      if (tableKey === null && !isLeft) return node.drop('null-key', record, 'the key to look up is null');
       const found = tableKey === null ? undefined : lookUp(tableKey, timestamp);
       if (found !== undefined || isLeft)
-        step.forward(rowOf(key, joiner(value, found?.value ?? null, key) ?? null, timestamp, row.headers));
+        node.forward(createRecord(key, joiner(value, found?.value ?? null, key) ?? null, timestamp, record.headers));
     };
-    return grace === undefined ? join : delayed(step, grace, join);
+    return grace === undefined ? join : delayed(node, grace, join);
   };
 }
 
 /** Buffers stream records for the grace period before joining them, so that the join sees table updates that arrive late. A buffer key is: the byte 0, timestamp (8 bytes), record key, sequence number (4 bytes). */
-function delayed(step: Step, { store: spec, graceMs, idleMs }: Grace, join: Receiver): Receiver {
-  const { task } = step;
+function delayed(node: ProcessorNode, { store: spec, graceMs, idleMs }: Grace, join: RecordHandler): RecordHandler {
+  const { task } = node;
   const store = task.store(spec);
   const due = new DueEntries(store.bytes, '\0', 0);
   const time = task.time(`${spec.name}#0`);
@@ -51,8 +51,8 @@ function delayed(step: Step, { store: spec, graceMs, idleMs }: Grace, join: Rece
   const joinDue = (): boolean => {
     for (const [id, buffered] of due.take(time.ms - graceMs)) {
       const { topic, offset, timestamp, headers, value } = readBuffered(buffered);
-      step.resume({ topic, offset, record: undefined }, { timestamp, headers }, () =>
-        join(rowOf(store.key.decodeKey(id.slice(9, -4)), store.value.decode(value!), timestamp, headers)),
+      node.resume({ topic, offset, record: undefined }, { timestamp, headers }, () =>
+        join(createRecord(store.key.decodeKey(id.slice(9, -4)), store.value.decode(value!), timestamp, headers)),
       );
       store.bytes.put(id, null);
       store.send(id, null, Math.floor(task.nowMs));
@@ -61,14 +61,14 @@ function delayed(step: Step, { store: spec, graceMs, idleMs }: Grace, join: Rece
   };
   if (idleMs !== undefined) task.idleTimes.unshift({ afterMs: idleMs, time, onAdvanced: () => task.start(joinDue) });
 
-  return (row) => {
-    const { timestamp, headers } = row;
-    if (row.key === null || row.value === null || timestamp < time.ms - graceMs) return join(row);
-    const prefix = `\0${timeKey(timestamp)}${store.key.encodeKey(row.key)}`;
-    const value = bytesOf(store.value.encode(row.value));
+  return (record) => {
+    const { timestamp, headers } = record;
+    if (record.key === null || record.value === null || timestamp < time.ms - graceMs) return join(record);
+    const prefix = `\0${timeKey(timestamp)}${store.key.encodeKey(record.key)}`;
+    const value = bytesOf(store.value.encode(record.value));
     do counter = (counter + 1) & 0x7fff_ffff;
     while (store.bytes.get(prefix + int32Key(counter)) !== undefined);
-    const { topic, offset } = task.origin;
+    const { topic, offset } = task.recordContext;
     const buffered = writeBuffered({
       timestamp,
       offset,

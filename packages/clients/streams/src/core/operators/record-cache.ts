@@ -1,14 +1,14 @@
 import { Buffer } from 'node:buffer';
 import type { ByteKey } from '../state/byte-store.ts';
+import type { Cache, TaskContext } from '../task/task-context.ts';
 import type { Header } from '../task/task-ports.ts';
-import type { Cache, TaskScope } from '../task/task-scope.ts';
 
 /** The latest update of a key, which has not yet been written to the changelog or forwarded downstream. */
 export interface Update {
   readonly id: ByteKey;
   /** The last value of the key that was logged and forwarded, with its timestamp prefix. */
   readonly before: Uint8Array | undefined;
-  stamped: Uint8Array | null;
+  timestamped: Uint8Array | null;
   timestamp: number;
   loggedAt: number;
   headers: readonly Header[];
@@ -28,13 +28,13 @@ const OVERHEAD_SIZE = 300;
  * Updates are flushed in the order of their last change. In any other order, an update could advance a downstream processor's stream time and close a window whose last update is still in the cache.
  */
 export class RecordCache implements Cache {
-  readonly #task: TaskScope;
+  readonly #task: TaskContext;
   readonly #publish: (update: Update) => void;
   readonly #updates = new Map<ByteKey, Update>();
   #oldest: Update | undefined;
   #newest: Update | undefined;
 
-  constructor(task: TaskScope, publish: (update: Update) => void) {
+  constructor(task: TaskContext, publish: (update: Update) => void) {
     this.#task = task;
     this.#publish = publish;
   }
@@ -42,7 +42,7 @@ export class RecordCache implements Cache {
   put(
     id: ByteKey,
     before: Uint8Array | undefined,
-    stamped: Uint8Array | null,
+    timestamped: Uint8Array | null,
     timestamp: number,
     loggedAt: number,
     headers: readonly Header[],
@@ -53,7 +53,7 @@ export class RecordCache implements Cache {
       update = {
         id,
         before,
-        stamped,
+        timestamped,
         timestamp,
         loggedAt,
         headers,
@@ -65,12 +65,12 @@ export class RecordCache implements Cache {
       };
       this.#updates.set(id, update);
     } else this.#unlink(update);
-    update.stamped = stamped;
+    update.timestamped = timestamped;
     update.timestamp = timestamp;
     update.loggedAt = loggedAt;
-    update.topic = task.origin.topic;
-    update.offset = task.origin.offset;
-    update.size = OVERHEAD_SIZE + id.length + (stamped?.length ?? 0) + (update.before?.length ?? 0);
+    update.topic = task.recordContext.topic;
+    update.offset = task.recordContext.offset;
+    update.size = OVERHEAD_SIZE + id.length + (timestamped?.length ?? 0) + (update.before?.length ?? 0);
     // Copy the header values. They are views into the fetch response, and would keep all of it in memory.
     update.headers =
       headers.length === 0 ? headers : headers.map(({ key, value }) => ({ key, value: value && Buffer.from(value) }));
@@ -88,7 +88,7 @@ export class RecordCache implements Cache {
     for (let update = this.#oldest; update !== undefined && flushed < count; update = this.#oldest, flushed++) {
       this.#unlink(update);
       this.#updates.delete(update.id);
-      if (update.stamped !== null || update.before !== undefined) this.#publish(update);
+      if (update.timestamped !== null || update.before !== undefined) this.#publish(update);
     }
     return flushed;
   }

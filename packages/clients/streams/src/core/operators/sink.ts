@@ -1,10 +1,10 @@
 import { reasonInvalidTopicName } from '@skarab/base';
 import type { Serde, SerdeContext, SerializedWithHeaders } from '@skarab/client';
 import type { Field } from '../formats/fields.ts';
-import { checkedField, type SerdeTraits } from '../formats/serdes.ts';
-import type { Row } from '../task/row.ts';
-import type { Operator } from '../task/step.ts';
-import type { Header, OutputRecord } from '../task/task-ports.ts';
+import { requireField, type SerdeTraits } from '../formats/serdes.ts';
+import type { Operator } from '../task/processor-node.ts';
+import type { StreamRecord } from '../task/stream-record.ts';
+import type { Header, OutgoingRecord } from '../task/task-ports.ts';
 import { fullNameOf, type TopicRef } from '../topology/graph-node.ts';
 import type { Mapper } from './stateless.ts';
 
@@ -39,42 +39,42 @@ export function sink(spec: SinkSpec): Operator {
       const result = value === null ? null : serde.serialize(value, context);
       if (result === null || typeof result === 'string') return result;
       const { field, headers: added } = (result ?? {}) as Partial<SerializedWithHeaders>;
-      if (added === undefined) return checkedField(result, context);
+      if (added === undefined) return requireField(result, context);
       headers = [...headers.filter(({ key }) => !added.some((header) => header.key === key)), ...added];
       return field!;
     };
 
-    const recordOf = (row: Row): OutputRecord => {
-      headers = row.headers;
-      const key = serialize(spec.key, row.key, keyContext);
-      const value = serialize(spec.value, row.value, valueContext);
+    const serializeRecord = (record: StreamRecord): OutgoingRecord => {
+      headers = record.headers;
+      const key = serialize(spec.key, record.key, keyContext);
+      const value = serialize(spec.value, record.value, valueContext);
       const partitionKey = windowSize === 0 || key === null ? undefined : (key as Uint8Array).subarray(0, -windowSize);
-      const partition = spec.partition?.(row.value, row.key) ?? undefined;
+      const partition = spec.partition?.(record.value, record.key) ?? undefined;
       if (partition !== undefined && !(Number.isInteger(partition) && partition >= 0))
         throw new RangeError(`the option partition must return an integer of at least 0, but returned ${partition}`);
       return {
-        topic: spec.route === undefined ? topic : checkedRoute(spec.route(row.value, row.key) ?? topic),
+        topic: spec.route === undefined ? topic : requireTopicName(spec.route(record.value, record.key) ?? topic),
         partition,
         partitionKey,
         key,
         value,
         headers,
-        timestamp: row.timestamp,
+        timestamp: record.timestamp,
       };
     };
 
-    return (row) => {
+    return (record) => {
       try {
-        const refusal = task.offer(recordOf(row));
-        if (refusal !== undefined) throw refusal;
+        const rejection = task.offer(serializeRecord(record));
+        if (rejection !== undefined) throw rejection;
       } catch (error) {
-        task.fail(name, 'produce', error, row);
+        task.fail(name, 'produce', error, record);
       }
     };
   };
 }
 
-function checkedRoute(topic: string): string {
+function requireTopicName(topic: string): string {
   const reason = typeof topic === 'string' ? reasonInvalidTopicName(topic) : `it is of the type ${typeof topic}`;
   if (reason !== null) throw new TypeError(`the option route must return the name of a topic: ${reason}`);
   return topic;

@@ -5,66 +5,66 @@
  */
 import { timestampOf } from '../formats/fields.ts';
 import type { ByteKey } from '../state/byte-store.ts';
-import { type Row, rowOf } from '../task/row.ts';
-import type { Operator } from '../task/step.ts';
-import { checkedResult } from './aggregate.ts';
+import type { Operator } from '../task/processor-node.ts';
+import { createRecord, type StreamRecord } from '../task/stream-record.ts';
+import { requireAggregate } from './aggregate.ts';
 import { WindowResults, type WindowSpec } from './window-results.ts';
 
 export function slidingWindows(spec: WindowSpec, spanMs: number): Operator {
-  return (step) => {
-    const results = new WindowResults(step, spec, spanMs + 1);
-    return (row) => {
-      if (step.dropsNull(row, true)) return;
-      const { timestamp } = row;
+  return (node) => {
+    const results = new WindowResults(node, spec, spanMs + 1);
+    return (record) => {
+      if (node.dropIfNull(record, true)) return;
+      const { timestamp } = record;
       const closeMs = results.observe(timestamp);
-      if (timestamp + spanMs < closeMs) return results.dropLate(row, timestamp, timestamp + spanMs);
-      const placement = new Placement(results, spec, spanMs, closeMs, row);
-      if (timestamp < spanMs) placement.placeEarly();
-      else placement.place();
-      results.finish(row.headers);
+      if (timestamp + spanMs < closeMs) return results.dropLate(record, timestamp, timestamp + spanMs);
+      const update = new SlidingWindowUpdate(results, spec, spanMs, closeMs, record);
+      if (timestamp < spanMs) update.placeEarly();
+      else update.place();
+      results.finish(record.headers);
     };
   };
 }
 
 /** Adds one record to the existing sliding windows of its key, and creates the new windows that the record requires. */
-class Placement {
+class SlidingWindowUpdate {
   readonly #results: WindowResults;
   readonly #spec: WindowSpec;
   readonly #spanMs: number;
   readonly #closeMs: number;
-  readonly #row: Row;
+  readonly #record: StreamRecord;
   readonly #key: ByteKey;
   /** The start times of the key's existing windows near the record. */
   readonly #starts = new Set<number>();
 
-  constructor(results: WindowResults, spec: WindowSpec, spanMs: number, closeMs: number, row: Row) {
+  constructor(results: WindowResults, spec: WindowSpec, spanMs: number, closeMs: number, record: StreamRecord) {
     this.#results = results;
     this.#spec = spec;
     this.#spanMs = spanMs;
     this.#closeMs = closeMs;
-    this.#row = row;
-    this.#key = results.store.key.encodeKey(row.key);
+    this.#record = record;
+    this.#key = results.store.key.encodeKey(record.key);
   }
 
   place(): void {
     const { store } = this.#results;
-    const { timestamp } = this.#row;
+    const { timestamp } = this.#record;
     const leftStart = timestamp - this.#spanMs;
     let latestWithRecord: Uint8Array | undefined;
     let lastBefore: Uint8Array | undefined;
     let previousMs: number | undefined;
-    for (const [id, stamped] of store.fetch(this.#key, leftStart - this.#spanMs, timestamp + 1, true)) {
+    for (const [id, timestamped] of store.fetch(this.#key, leftStart - this.#spanMs, timestamp + 1, true)) {
       const start = store.timeOf(id);
       this.#starts.add(start);
       if (start > timestamp) continue;
       if (start < leftStart) {
-        lastBefore = stamped;
-        previousMs = timestampOf(stamped);
+        lastBefore = timestamped;
+        previousMs = timestampOf(timestamped);
         break;
       }
-      this.#addTo(start, stamped);
-      if (start > leftStart) latestWithRecord ??= stamped;
-      else if (timestampOf(stamped) < timestamp) previousMs = timestampOf(stamped);
+      this.#addTo(start, timestamped);
+      if (start > leftStart) latestWithRecord ??= timestamped;
+      else if (timestampOf(timestamped) < timestamp) previousMs = timestampOf(timestamped);
       else return;
     }
     const previousRight = previousMs === undefined ? undefined : previousMs + 1;
@@ -78,16 +78,16 @@ class Placement {
   /** Handles a record whose timestamp is less than the window size. Its left window would start before the epoch, so all such records share the window that starts at 0. */
   placeEarly(): void {
     const { store } = this.#results;
-    const { timestamp } = this.#row;
+    const { timestamp } = this.#record;
     let first: Uint8Array | undefined;
     let latestWithRecord: Uint8Array | undefined;
-    for (const [id, stamped] of store.fetch(this.#key, 0, timestamp + 1)) {
+    for (const [id, timestamped] of store.fetch(this.#key, 0, timestamp + 1)) {
       const start = store.timeOf(id);
       this.#starts.add(start);
-      if (start === 0) first = stamped;
+      if (start === 0) first = timestamped;
       if (start === 0 || start > timestamp) continue;
-      latestWithRecord = stamped;
-      this.#addTo(start, stamped);
+      latestWithRecord = timestamped;
+      this.#addTo(start, timestamped);
     }
     this.#createRight(latestWithRecord ?? first);
     const previousMs = first === undefined ? timestamp : timestampOf(first);
@@ -98,20 +98,22 @@ class Placement {
   /** Adds the record to the window that starts at `start`. `before` is the window's stored aggregate. A new window starts from `base`, or else from the initial value. */
   #addTo(start: number, before: Uint8Array | undefined, base = before): void {
     const { store, writer } = this.#results;
-    const { key, value, timestamp, headers } = this.#row;
+    const { key, value, timestamp, headers } = this.#record;
     const end = start + this.#spanMs;
     if (end < this.#closeMs) {
-      this.#results.dropLate(this.#row, start, end);
+      this.#results.dropLate(this.#record, start, end);
       return;
     }
     const { initial, add } = this.#spec;
-    const result = checkedResult(add(base === undefined ? initial() : store.value.decodeStamped(base), value, key));
+    const result = requireAggregate(
+      add(base === undefined ? initial() : store.value.decodeTimestamped(base), value, key),
+    );
     const latest = before === undefined ? timestamp : Math.max(timestamp, timestampOf(before));
     const id = store.idAt(this.#key, start);
     writer.update(
       id,
       before ?? store.read(id),
-      rowOf({ key, start, end }, result, latest, headers),
+      createRecord({ key, start, end }, result, latest, headers),
       result === null ? timestamp : latest,
     );
   }
@@ -119,14 +121,14 @@ class Placement {
   /** Creates the right window of an out-of-order record, if later records already fall into it. The aggregate is copied from `source`, the latest window that contains the record. */
   #createRight(source: Uint8Array | undefined): void {
     const { store, writer } = this.#results;
-    const { key, timestamp, headers } = this.#row;
+    const { key, timestamp, headers } = this.#record;
     const start = timestamp + 1;
     if (source === undefined || timestampOf(source) <= timestamp || this.#starts.has(start)) return;
     const window = { key, start, end: start + this.#spanMs };
     writer.update(
       store.idAt(this.#key, start),
       undefined,
-      rowOf(window, store.value.decodeStamped(source), timestampOf(source), headers),
+      createRecord(window, store.value.decodeTimestamped(source), timestampOf(source), headers),
     );
   }
 }

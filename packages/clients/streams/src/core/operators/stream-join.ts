@@ -2,12 +2,12 @@
 import { timeAt } from '../formats/fields.ts';
 import { isLeftKey, readUnmatched, recordKeyOf, unmatchedKey, withUnmatched } from '../formats/unmatched.ts';
 import type { ByteKey } from '../state/byte-store.ts';
-import { PAGE_LENGTH, type Stored } from '../state/stored.ts';
+import { PAGE_LENGTH, type StateStore } from '../state/state-store.ts';
 import type { WindowStore } from '../state/window-store.ts';
 import { Backlog } from '../task/backlog.ts';
-import { NO_HEADERS, type Row, rowOf } from '../task/row.ts';
-import type { Operator, Step } from '../task/step.ts';
-import type { CommittedTime } from '../task/task-scope.ts';
+import type { Operator, ProcessorNode } from '../task/processor-node.ts';
+import { createRecord, NO_HEADERS, type StreamRecord } from '../task/stream-record.ts';
+import type { CommittedTime } from '../task/task-context.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
 
 export type Joiner = (left: unknown, right: unknown, key: unknown) => unknown;
@@ -29,20 +29,20 @@ export interface StreamJoinSpec {
 
 /** Forwards a record to its side of the join, and then puts it into that side's window store. The value is serialized first, because the joiner may mutate it. */
 export function joinWindow(spec: StreamJoinSpec, isLeft: boolean): Operator {
-  return (step) => {
-    const store = step.task.store<WindowStore>(isLeft ? spec.left : spec.right);
-    return Backlog.of(step, spec.left.name).inOrder(step, (row) => {
-      const { key, value, timestamp } = row;
-      if (key === null) return step.forward(row);
+  return (node) => {
+    const store = node.task.store<WindowStore>(isLeft ? spec.left : spec.right);
+    return Backlog.of(node, spec.left.name).inOrder(node, (record) => {
+      const { key, value, timestamp } = record;
+      if (key === null) return node.forward(record);
       const keyBytes = store.key.encodeKey(key);
-      const stamped = value === null ? null : store.value.encodeStamped(value, timestamp);
-      step.forward(row);
+      const timestamped = value === null ? null : store.value.encodeTimestamped(value, timestamp);
+      node.forward(record);
       const id = store.nextId(keyBytes, timestamp);
-      store.log(id, stamped, timestamp, row.headers);
-      if (stamped === null) return;
+      store.log(id, timestamped, timestamp, record.headers);
+      if (timestamped === null) return;
       if (timestamp < store.liveFromMs)
-        return step.drop('expired', row, 'it is too old to wait for partners; a longer grace would keep it');
-      store.write(id, stamped, timestamp, true);
+        return node.drop('expired', record, 'it is too old to wait for partners; a longer grace would keep it');
+      store.write(id, timestamped, timestamp, true);
       store.expire();
     });
   };
@@ -53,56 +53,67 @@ export function joinSide(spec: StreamJoinSpec, isLeft: boolean): Operator {
   const [backMs, aheadMs] = isLeft ? [spec.beforeMs, spec.afterMs] : [spec.afterMs, spec.beforeMs];
   const isOuter = kind === 'outer' || (kind === 'left' && isLeft);
   const join: Joiner = isLeft ? joiner : (own, other, key) => joiner(other, own, key);
-  return (step) => {
-    const others = step.task.store<WindowStore>(isLeft ? spec.right : spec.left);
+  return (node) => {
+    const others = node.task.store<WindowStore>(isLeft ? spec.right : spec.left);
     const unmatched =
-      spec.unmatched && step.task.shared(`join ${spec.unmatched.name}`, () => new Unmatched(spec, step));
-    const backlog = Backlog.of(step, spec.left.name);
-    return (row) => {
-      const { key, value, timestamp, headers } = row;
+      spec.unmatched && node.task.shared(`join ${spec.unmatched.name}`, () => new UnmatchedRecords(spec, node));
+    const backlog = Backlog.of(node, spec.left.name);
+    return (record) => {
+      const { key, value, timestamp, headers } = record;
       const timeMs = unmatched?.observe(timestamp) ?? timestamp;
       if (isOuter && key === null && value !== null)
-        return step.forward(rowOf(key, join(value, null, key) ?? null, timestamp, headers));
-      if (step.dropsNull(row, true)) return;
-      if (timestamp === timeMs) unmatched?.emitClosed(row, aheadMs);
+        return node.forward(createRecord(key, join(value, null, key) ?? null, timestamp, headers));
+      if (node.dropIfNull(record, true)) return;
+      if (timestamp === timeMs) unmatched?.emitClosed(record, aheadMs);
       const keyBytes = others.key.encodeKey(key);
-      let isAlone = true;
-      backlog.forEach(step, row, others.fetch(keyBytes, timestamp - backMs, timestamp + aheadMs), ([id, stamped]) => {
-        const otherMs = others.timeOf(id);
-        isAlone = false;
-        unmatched?.remove(unmatchedKey(otherMs, !isLeft, keyBytes), timestamp);
-        step.forward(
-          rowOf(
-            key,
-            join(value, others.value.decodeStamped(stamped), key) ?? null,
-            Math.max(timestamp, otherMs),
-            headers,
-          ),
-        );
-      });
-      if (!isAlone || !isOuter) return;
-      if (timestamp + aheadMs < timeMs) step.forward(rowOf(key, join(value, null, key) ?? null, timestamp, headers));
-      else unmatched!.add(keyBytes, isLeft, row);
+      let isUnmatched = true;
+      backlog.forEach(
+        node,
+        record,
+        others.fetch(keyBytes, timestamp - backMs, timestamp + aheadMs),
+        ([id, timestamped]) => {
+          const otherMs = others.timeOf(id);
+          isUnmatched = false;
+          unmatched?.remove(unmatchedKey(otherMs, !isLeft, keyBytes), timestamp);
+          node.forward(
+            createRecord(
+              key,
+              join(value, others.value.decodeTimestamped(timestamped), key) ?? null,
+              Math.max(timestamp, otherMs),
+              headers,
+            ),
+          );
+        },
+      );
+      if (!isUnmatched || !isOuter) return;
+      if (timestamp + aheadMs < timeMs)
+        node.forward(createRecord(key, join(value, null, key) ?? null, timestamp, headers));
+      else unmatched!.add(keyBytes, isLeft, record);
     };
   };
 }
 
 /** The records of a left or outer join that have no match yet. When a record's join window closes, it is emitted once, joined with null. */
-class Unmatched {
+class UnmatchedRecords {
   readonly #spec: StreamJoinSpec;
-  readonly #step: Step;
-  readonly #store: Stored;
+  readonly #node: ProcessorNode;
+  readonly #store: StateStore;
   readonly #time: CommittedTime;
   /** The timestamp at which the last scan of the store stopped, or that of an earlier record added since. As in Java, the next scan starts when the join window of this timestamp closes. */
   #searchFromMs: number;
   #search:
-    | { cursor: ByteKey; isLeftOpen: boolean; isRightOpen: boolean; readonly cause: Pick<Row, 'timestamp' | 'headers'> }
+    | {
+        cursor: ByteKey;
+        isLeftOpen: boolean;
+        isRightOpen: boolean;
+        readonly cause: Pick<StreamRecord, 'timestamp' | 'headers'>;
+      }
     | undefined;
 
-  constructor(spec: StreamJoinSpec, step: Step) {
-    const { task } = step;
+  constructor(spec: StreamJoinSpec, node: ProcessorNode) {
+    const { task } = node;
     this.#spec = spec;
-    this.#step = step;
+    this.#node = node;
     this.#store = task.store(spec.unmatched!);
     const [first] = this.#store.bytes.range('', undefined, false, 1);
     this.#searchFromMs = first === undefined ? Number.POSITIVE_INFINITY : timeAt(first[0], 0);
@@ -122,9 +133,9 @@ class Unmatched {
     return this.#time.ms;
   }
 
-  add(key: ByteKey, isLeft: boolean, { value, timestamp }: Row): void {
+  add(key: ByteKey, isLeft: boolean, { value, timestamp }: StreamRecord): void {
     const id = unmatchedKey(timestamp, isLeft, key);
-    const list = withUnmatched(this.#store.bytes.get(id), isLeft, this.#sideOf(isLeft).value.encode(value));
+    const list = withUnmatched(this.#store.bytes.get(id), isLeft, this.#windowStore(isLeft).value.encode(value));
     this.#store.bytes.put(id, list);
     this.#store.send(id, list, timestamp);
     this.#searchFromMs = Math.min(this.#searchFromMs, timestamp);
@@ -136,14 +147,14 @@ class Unmatched {
     this.#store.send(id, null, timestamp);
   }
 
-  emitClosed(cause: Row, aheadMs: number): void {
+  emitClosed(cause: StreamRecord, aheadMs: number): void {
     if (this.#searchFromMs + aheadMs + this.#spec.graceMs < this.#time.ms) this.#begin(cause);
   }
 
-  #begin(cause: Pick<Row, 'timestamp' | 'headers'>): void {
+  #begin(cause: Pick<StreamRecord, 'timestamp' | 'headers'>): void {
     this.#searchFromMs = Number.POSITIVE_INFINITY;
     this.#search = { cursor: '', isLeftOpen: false, isRightOpen: false, cause };
-    this.#step.task.start(this.#searchPage);
+    this.#node.task.start(this.#searchPage);
   }
 
   readonly #searchPage = (): boolean => {
@@ -176,21 +187,21 @@ class Unmatched {
     return false;
   }
 
-  #emit(id: ByteKey, list: Uint8Array, cause: Pick<Row, 'timestamp' | 'headers'>): void {
-    const step = this.#step;
+  #emit(id: ByteKey, list: Uint8Array, cause: Pick<StreamRecord, 'timestamp' | 'headers'>): void {
+    const node = this.#node;
     const isLeft = isLeftKey(id);
-    const side = this.#sideOf(isLeft);
+    const side = this.#windowStore(isLeft);
     const [timestamp, { headers }] = [timeAt(id, 0), cause];
     for (const bytes of readUnmatched(list))
-      step.resume({ ...step.task.origin, record: undefined }, { timestamp, headers }, () => {
+      node.resume({ ...node.task.recordContext, record: undefined }, { timestamp, headers }, () => {
         const [key, value] = [side.key.decodeKey(recordKeyOf(id)), side.value.decode(bytes)];
         const joined = isLeft ? this.#spec.joiner(value, null, key) : this.#spec.joiner(null, value, key);
-        step.forward(rowOf(key, joined ?? null, timestamp, headers));
+        node.forward(createRecord(key, joined ?? null, timestamp, headers));
       });
     this.remove(id, cause.timestamp);
   }
 
-  #sideOf(isLeft: boolean): Stored {
-    return this.#step.task.store(isLeft ? this.#spec.left : this.#spec.right);
+  #windowStore(isLeft: boolean): StateStore {
+    return this.#node.task.store(isLeft ? this.#spec.left : this.#spec.right);
   }
 }

@@ -4,13 +4,13 @@ import { bytesOf } from '../formats/fields.ts';
 import type { Windowed } from '../formats/serdes.ts';
 import type { ByteKey } from '../state/byte-store.ts';
 import { DueEntries } from '../state/due-entries.ts';
-import { scan } from '../state/stored.ts';
+import { scan } from '../state/state-store.ts';
 import type { SuppressStore } from '../state/suppress-store.ts';
-import { type Row, rowOf } from '../task/row.ts';
-import type { Operator, Step } from '../task/step.ts';
-import type { Cache, CommittedTime } from '../task/task-scope.ts';
+import type { Operator, ProcessorNode } from '../task/processor-node.ts';
+import { createRecord, type StreamRecord } from '../task/stream-record.ts';
+import type { Cache, CommittedTime } from '../task/task-context.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
-import type { TableView } from './table-view.ts';
+import type { ValueGetterSupplier } from './value-getter.ts';
 
 export interface SuppressSpec {
   readonly store: StoreSpec;
@@ -25,14 +25,14 @@ export interface SuppressSpec {
 const MAX_UNLOGGED = 50_000;
 
 export function suppress(spec: SuppressSpec): Operator {
-  return (step) => {
-    const buffer = new SuppressBuffer(spec, step);
-    return (row) => buffer.add(row);
+  return (node) => {
+    const buffer = new SuppressBuffer(spec, node);
+    return (record) => buffer.add(record);
   };
 }
 
 /** Returns the value getter of a suppressed table. For a buffered key, it returns the last value that was emitted, not the buffered one. */
-export function suppressedView(parent: TableView, spec: StoreSpec): TableView {
+export function suppressValueGetter(parent: ValueGetterSupplier, spec: StoreSpec): ValueGetterSupplier {
   return {
     stores: [spec, ...parent.stores],
     open(task) {
@@ -49,7 +49,7 @@ export function suppressedView(parent: TableView, spec: StoreSpec): TableView {
 
 class SuppressBuffer implements Cache {
   readonly #spec: SuppressSpec;
-  readonly #step: Step;
+  readonly #node: ProcessorNode;
   readonly #store: SuppressStore;
   readonly #due: DueEntries;
   readonly #time: CommittedTime;
@@ -57,10 +57,10 @@ class SuppressBuffer implements Cache {
   /** The number of buffered keys. Restored keys are counted only if `maxKeys` is set. */
   #keyCount = 0;
 
-  constructor(spec: SuppressSpec, step: Step) {
-    const { task } = step;
+  constructor(spec: SuppressSpec, node: ProcessorNode) {
+    const { task } = node;
     this.#spec = spec;
-    this.#step = step;
+    this.#node = node;
     this.#store = task.store(spec.store);
     this.#due = new DueEntries(this.#store.bytes, 't', 0);
     this.#time = task.time(`${spec.store.name}#0`);
@@ -70,19 +70,19 @@ class SuppressBuffer implements Cache {
       task.idleTimes.unshift({ afterMs: spec.idleMs, time: this.#time, onAdvanced: () => task.start(this.#emitDue) });
   }
 
-  add(row: Row): void {
+  add(record: StreamRecord): void {
     const store = this.#store;
-    const { task } = this.#step;
-    const { timestamp, headers } = row;
+    const { task } = this.#node;
+    const { timestamp, headers } = record;
     this.#time.ms = Math.max(this.#time.ms, timestamp);
-    const key = store.key.encodeKey(row.key);
+    const key = store.key.encodeKey(record.key);
     const before = store.read(key);
     const earlier = before && readBuffered(before);
-    const value = row.value === null ? null : bytesOf(store.value.encode(row.value));
-    const old = row.old === null ? null : bytesOf(store.value.encode(row.old));
+    const value = record.value === null ? null : bytesOf(store.value.encode(record.value));
+    const old = record.old === null ? null : bytesOf(store.value.encode(record.old));
     const prior = earlier === undefined ? old : earlier.prior;
-    const bufferTime = earlier?.bufferTime ?? (this.#spec.isFinal ? (row.key as Windowed<unknown>).end : timestamp);
-    const { topic, offset } = task.origin;
+    const bufferTime = earlier?.bufferTime ?? (this.#spec.isFinal ? (record.key as Windowed<unknown>).end : timestamp);
+    const { topic, offset } = task.recordContext;
     store.write(
       key,
       writeBuffered({ timestamp, offset, topic, partition: task.partition, headers, prior, old, value, bufferTime }),
@@ -103,7 +103,7 @@ class SuppressBuffer implements Cache {
       this.#store.send(
         key,
         buffered,
-        Math.floor(this.#step.task.nowMs),
+        Math.floor(this.#node.task.nowMs),
         buffered === null ? undefined : SUPPRESS_HEADERS,
       );
       this.#unlogged.delete(key);
@@ -129,10 +129,10 @@ class SuppressBuffer implements Cache {
     store.write(key, null, buffered);
     this.#unlogged.add(key);
     this.#keyCount--;
-    const record = readBuffered(buffered);
-    if (record.value === null && this.#spec.isFinal) return;
-    this.#step.resume({ topic: record.topic, offset: record.offset, record: undefined }, record, () =>
-      this.#forward(key, record),
+    const entry = readBuffered(buffered);
+    if (entry.value === null && this.#spec.isFinal) return;
+    this.#node.resume({ topic: entry.topic, offset: entry.offset, record: undefined }, entry, () =>
+      this.#forward(key, entry),
     );
   }
 
@@ -140,6 +140,6 @@ class SuppressBuffer implements Cache {
   #forward(key: ByteKey, { value, prior, timestamp, headers }: BufferedRecord): void {
     const store = this.#store;
     const decode = (bytes: Uint8Array | null) => bytes && store.value.decode(bytes);
-    this.#step.forward(rowOf(store.key.decodeKey(key), decode(value), timestamp, headers, decode(prior)));
+    this.#node.forward(createRecord(store.key.decodeKey(key), decode(value), timestamp, headers, decode(prior)));
   }
 }

@@ -1,16 +1,17 @@
 /** The primary-key join of two tables. An update on either side looks up the same key on the other side. */
-import { rowOf } from '../task/row.ts';
-import type { Operator } from '../task/step.ts';
+
+import type { Operator } from '../task/processor-node.ts';
+import { createRecord } from '../task/stream-record.ts';
 import type { Joiner, JoinKind } from './stream-join.ts';
-import type { TableView } from './table-view.ts';
-import type { Demand } from './table-writer.ts';
+import type { ForwardingOptions } from './table-writer.ts';
+import type { ValueGetterSupplier } from './value-getter.ts';
 
 export interface TableJoinSpec {
   readonly kind: JoinKind;
   readonly joiner: Joiner;
-  readonly left: TableView;
-  readonly right: TableView;
-  readonly demand: Demand;
+  readonly left: ValueGetterSupplier;
+  readonly right: ValueGetterSupplier;
+  readonly forwarding: ForwardingOptions;
 }
 
 /** Calls the joiner if this kind of join has a result for the two values. Otherwise returns null. */
@@ -21,25 +22,28 @@ function resultOf({ kind, joiner }: TableJoinSpec, left: unknown, right: unknown
 }
 
 export function tableJoinSide(spec: TableJoinSpec, isLeft: boolean, isVersioned: boolean): Operator {
-  const standsAlone = spec.kind === 'outer' || (spec.kind === 'left' && isLeft);
+  const emitsWithoutMatch = spec.kind === 'outer' || (spec.kind === 'left' && isLeft);
   const join: Joiner = (own, other, key) =>
     isLeft ? resultOf(spec, own, other, key) : resultOf(spec, other, own, key);
-  return (step) => {
-    const lookUp = (isLeft ? spec.right : spec.left).open(step.task);
-    return (row) => {
-      const { key, value, old } = row;
-      if (isVersioned && !row.isLatest) return step.drop('superseded', row, 'the table has a later version of its key');
+  return (node) => {
+    const lookUp = (isLeft ? spec.right : spec.left).open(node.task);
+    return (record) => {
+      const { key, value, old } = record;
+      if (isVersioned && !record.isLatest)
+        return node.drop('superseded', record, 'the table has a later version of its key');
       const found = lookUp(key);
-      if (found === undefined && (!standsAlone || (value === null && old === null))) return;
+      if (found === undefined && (!emitsWithoutMatch || (value === null && old === null))) return;
       // The joiner may mutate its arguments, so look the other side up again to compute the old result.
-      const before = spec.demand.sendsOld ? join(old, found === undefined ? null : lookUp(key)!.value, key) : null;
-      const timestamp = Math.max(row.timestamp, found?.timestamp ?? -1);
-      step.forward(rowOf(key, join(value, found?.value ?? null, key), timestamp, row.headers, before));
+      const before = spec.forwarding.sendsOldValues
+        ? join(old, found === undefined ? null : lookUp(key)!.value, key)
+        : null;
+      const timestamp = Math.max(record.timestamp, found?.timestamp ?? -1);
+      node.forward(createRecord(key, join(value, found?.value ?? null, key), timestamp, record.headers, before));
     };
   };
 }
 
-export function joinedView(spec: TableJoinSpec): TableView {
+export function joinValueGetter(spec: TableJoinSpec): ValueGetterSupplier {
   return {
     stores: [...new Set([...spec.left.stores, ...spec.right.stores])],
     open(task) {

@@ -3,47 +3,47 @@ import { Buffer } from 'node:buffer';
 import type { Change } from '../formats/change.ts';
 import { bytesOf } from '../formats/fields.ts';
 import type { Codec } from '../state/codec.ts';
-import { rowOf } from '../task/row.ts';
-import type { Operator } from '../task/step.ts';
-import type { TaskScope } from '../task/task-scope.ts';
+import type { Operator } from '../task/processor-node.ts';
+import { createRecord } from '../task/stream-record.ts';
+import type { TaskContext } from '../task/task-context.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
-import { checkedPair, type Mapper, type Pair } from './stateless.ts';
-import { type Demand, TableWriter } from './table-writer.ts';
+import { type Mapper, type Pair, requireKeyValue } from './stateless.ts';
+import { type ForwardingOptions, TableWriter } from './table-writer.ts';
 
 /** A table's store, if it is materialized, and whether it sends old values. Operations added later may still change both. */
-export interface TableState extends Demand {
+export interface TableState extends ForwardingOptions {
   store: StoreSpec | undefined;
 }
 
 /** Turns the records of a stream into table updates, and drops records with a null key. */
 export function tableSource(state: TableState): Operator {
-  return (step) => {
-    const writer = state.store && TableWriter.of(step, state.store, state);
-    return (row) => {
-      if (step.dropsNull(row, false)) return;
-      if (writer === undefined) step.forward(rowOf(row.key, row.value, row.timestamp, row.headers));
-      else writer.put(row);
+  return (node) => {
+    const writer = state.store && TableWriter.of(node, state.store, state);
+    return (record) => {
+      if (node.dropIfNull(record, false)) return;
+      if (writer === undefined) node.forward(createRecord(record.key, record.value, record.timestamp, record.headers));
+      else writer.put(record);
     };
   };
 }
 
 /** The operator of a table's `filter` and `mapValues`. With `skipsAbsent`, it sends no tombstone for a key that had no value before. */
 export function computedTable(state: TableState, compute: Mapper, skipsAbsent: boolean): Operator {
-  return (step) => {
-    const writer = state.store && TableWriter.of(step, state.store, state);
-    const { sendsOld } = state;
-    return (row) => {
-      const { key, timestamp, headers } = row;
-      const value = row.value === null ? null : compute(row.value, key);
-      const maySkip = skipsAbsent && sendsOld && value === null;
+  return (node) => {
+    const writer = state.store && TableWriter.of(node, state.store, state);
+    const { sendsOldValues } = state;
+    return (record) => {
+      const { key, timestamp, headers } = record;
+      const value = record.value === null ? null : compute(record.value, key);
+      const maySkip = skipsAbsent && sendsOldValues && value === null;
       if (writer === undefined) {
-        const old = sendsOld && row.old !== null ? compute(row.old, key) : null;
-        if (!maySkip || old !== null) step.forward(rowOf(key, value, timestamp, headers, old, row.isLatest));
+        const old = sendsOldValues && record.old !== null ? compute(record.old, key) : null;
+        if (!maySkip || old !== null) node.forward(createRecord(key, value, timestamp, headers, old, record.isLatest));
         return;
       }
       const id = writer.store.idOf(key);
       const before = writer.read(id);
-      if (!maySkip || before !== undefined) writer.update(id, before, rowOf(key, value, timestamp, headers));
+      if (!maySkip || before !== undefined) writer.update(id, before, createRecord(key, value, timestamp, headers));
     };
   };
 }
@@ -51,24 +51,26 @@ export function computedTable(state: TableState, compute: Mapper, skipsAbsent: b
 /** The operator of `Table.groupBy`. It turns an update into a subtraction from the old group and an addition to the new group. If the group is the same, both go in one record, so no intermediate result is visible. */
 export function regroup(
   selector: Mapper<Pair>,
-  openKeyCodec: (task: TaskScope) => Codec,
+  openKeyCodec: (task: TaskContext) => Codec,
   isVersioned: boolean,
 ): Operator {
-  return (step) => {
-    const codec = openKeyCodec(step.task);
+  return (node) => {
+    const codec = openKeyCodec(node.task);
     const isSame = (a: unknown, b: unknown) =>
       a === b || (typeof a === 'object' && Buffer.compare(bytesOf(codec.encode(a)), bytesOf(codec.encode(b))) === 0);
-    return (row) => {
-      if (isVersioned && !row.isLatest) return step.drop('superseded', row, 'the table has a later version of its key');
+    return (record) => {
+      if (isVersioned && !record.isLatest)
+        return node.drop('superseded', record, 'the table has a later version of its key');
       const pairOf = (value: unknown): Pair | undefined => {
-        const pair = value === null ? undefined : checkedPair(selector(value, row.key));
+        const pair = value === null ? undefined : requireKeyValue(selector(value, record.key));
         if (pair === undefined || (pair.key != null && pair.value != null)) return pair;
-        if (value === row.value)
-          step.drop(pair.key == null ? 'null-key' : 'null-value', row, 'groupBy returned null for it');
+        if (value === record.value)
+          node.drop(pair.key == null ? 'null-key' : 'null-value', record, 'groupBy returned null for it');
         return undefined;
       };
-      const send = (key: unknown, change: Change) => step.forward(rowOf(key, change, row.timestamp, row.headers));
-      const [added, subtracted] = [pairOf(row.value), pairOf(row.old)];
+      const send = (key: unknown, change: Change) =>
+        node.forward(createRecord(key, change, record.timestamp, record.headers));
+      const [added, subtracted] = [pairOf(record.value), pairOf(record.old)];
       if (added !== undefined && subtracted !== undefined && isSame(added.key, subtracted.key))
         return send(added.key, [added.value, subtracted.value]);
       if (subtracted !== undefined) send(subtracted.key, [null, subtracted.value]);

@@ -2,9 +2,9 @@ import { timestampOf } from '../formats/fields.ts';
 import type { ByteKey } from '../state/byte-store.ts';
 import { DueEntries } from '../state/due-entries.ts';
 import type { WindowStore } from '../state/window-store.ts';
-import { NO_HEADERS, type Row, rowOf } from '../task/row.ts';
-import type { Step } from '../task/step.ts';
-import type { CommittedTime } from '../task/task-scope.ts';
+import type { ProcessorNode } from '../task/processor-node.ts';
+import { createRecord, NO_HEADERS, type StreamRecord } from '../task/stream-record.ts';
+import type { CommittedTime } from '../task/task-context.ts';
 import type { AggregateSpec } from './aggregate.ts';
 import { TableWriter } from './table-writer.ts';
 
@@ -21,7 +21,7 @@ export interface WindowSpec extends AggregateSpec {
 export class WindowResults {
   readonly writer: TableWriter<WindowStore>;
   readonly store: WindowStore;
-  readonly #step: Step;
+  readonly #node: ProcessorNode;
   readonly #graceMs: number;
   readonly #lagMs: number;
   readonly #time: CommittedTime;
@@ -29,12 +29,12 @@ export class WindowResults {
   #headers = NO_HEADERS;
 
   /** The store indexes a time window by its start and a session by its end. The window is closed once `stream time - grace` is at least `lagMs` past that timestamp. */
-  constructor(step: Step, spec: WindowSpec, lagMs: number) {
-    const { task } = step;
+  constructor(node: ProcessorNode, spec: WindowSpec, lagMs: number) {
+    const { task } = node;
     const { name } = spec.store;
-    this.writer = TableWriter.of<WindowStore>(step, spec.store, spec.demand, !spec.isFinal);
+    this.writer = TableWriter.of<WindowStore>(node, spec.store, spec.forwarding, !spec.isFinal);
     this.store = this.writer.store;
-    this.#step = step;
+    this.#node = node;
     this.#graceMs = spec.graceMs;
     this.#lagMs = lagMs;
     const time = task.time(`${name}#${spec.index}`);
@@ -57,19 +57,19 @@ export class WindowResults {
     return this.#time.ms - this.#graceMs;
   }
 
-  dropLate(row: Row, start: number, end: number): void {
-    this.#step.drop(
+  dropLate(record: StreamRecord, start: number, end: number): void {
+    this.#node.drop(
       'late',
-      row,
+      record,
       `its window from ${start} to ${end} had closed at the stream time ${this.#time.ms}; a longer grace would accept it`,
     );
   }
 
   /** Emits the final results that are due and deletes expired windows. Call it after each record. Final results get the headers of the record that closed their window. */
-  finish(headers: Row['headers']): void {
+  finish(headers: StreamRecord['headers']): void {
     this.#headers = headers;
     if (this.#final === undefined) this.store.expire();
-    else this.#step.task.start(this.#emitClosed);
+    else this.#node.task.start(this.#emitClosed);
   }
 
   readonly #emitClosed = (): boolean => {
@@ -83,14 +83,14 @@ export class WindowResults {
     return false;
   };
 
-  #emit(id: ByteKey, stamped: Uint8Array | undefined): void {
-    if (stamped === undefined) return;
+  #emit(id: ByteKey, timestamped: Uint8Array | undefined): void {
+    if (timestamped === undefined) return;
     const { store } = this;
-    const step = this.#step;
-    const timestamp = store.plan.layout.kind === 'session' ? store.timeOf(id) : timestampOf(stamped);
+    const node = this.#node;
+    const timestamp = store.plan.layout.kind === 'session' ? store.timeOf(id) : timestampOf(timestamped);
     const headers = this.#headers;
-    step.resume(step.task.origin, { timestamp, headers }, () =>
-      step.forward(rowOf(store.keyOf(id), store.value.decodeStamped(stamped), timestamp, headers)),
+    node.resume(node.task.recordContext, { timestamp, headers }, () =>
+      node.forward(createRecord(store.keyOf(id), store.value.decodeTimestamped(timestamped), timestamp, headers)),
     );
   }
 }

@@ -28,7 +28,7 @@ export function keyOf(task: AssignedTask): string {
   return `${taskName(task)} ${task.role}`;
 }
 
-export function tasksOf({ activeTasks, standbyTasks }: Omit<TaskLists, 'warmupTasks'>): AssignedTask[] {
+export function fromTaskLists({ activeTasks, standbyTasks }: Omit<TaskLists, 'warmupTasks'>): AssignedTask[] {
   const listed = (lists: readonly TaskIds[], role: TaskRole): AssignedTask[] =>
     lists.flatMap(({ subtopologyId, partitions }) =>
       partitions.map((partition) => ({ subtopology: Number(subtopologyId), partition, role })),
@@ -37,7 +37,7 @@ export function tasksOf({ activeTasks, standbyTasks }: Omit<TaskLists, 'warmupTa
 }
 
 /** Groups tasks into the lists of a heartbeat request, and removes duplicates. */
-export function listsOf(tasks: readonly AssignedTask[]): TaskLists {
+export function toTaskLists(tasks: readonly AssignedTask[]): TaskLists {
   const listed = (role: TaskRole): TaskIds[] => {
     const groups = Map.groupBy(
       tasks.filter((task) => task.role === role),

@@ -17,22 +17,22 @@
  * A committed change cannot be evicted until the disk has it, so readers never depend on whether a write has finished. Range scans read only from memory, after loading the missing part of their range. Committed values are Latin-1 strings: these take half the memory of buffers, and do not keep a slab of Node's buffer pool alive.
  */
 import { Buffer } from 'node:buffer';
-import { byteKeyOf } from '../formats/fields.ts';
+import { toByteKey } from '../formats/fields.ts';
 import type { ByteEntry, ByteKey, ByteStore } from '../state/byte-store.ts';
-import { after, END, KnownRanges } from './known-ranges.ts';
+import { after, CachedRanges, END } from './cached-ranges.ts';
 import { SortedKeys } from './sorted-keys.ts';
 import type { Evictable, StateCache } from './state-cache.ts';
 
 /** Keys with their new values, where null deletes a key. */
 export type Changes = Iterable<readonly [key: ByteKey, value: string | null]>;
 
-export type Row = readonly [key: ByteKey, value: string];
+export type TableRow = readonly [key: ByteKey, value: string];
 
 /** The on-disk table of one store. It contains only committed entries. */
 export interface Table {
   get(key: ByteKey): string | undefined;
   /** Works like `ByteStore.range`. Pass `END` as `to` for a range without an upper bound. */
-  range(from: ByteKey, to: ByteKey, reverse: boolean, limit: number): Row[];
+  range(from: ByteKey, to: ByteKey, reverse: boolean, limit: number): TableRow[];
 }
 
 /** All in-memory versions of one key, kept together so that a write needs only one map lookup. In each field, null means that the key is absent or deleted. */
@@ -73,7 +73,7 @@ export class CachedStore implements ByteStore, Evictable {
   unwrittenBytes = 0;
   readonly #table: Table;
   readonly #cache: StateCache;
-  readonly #known = new KnownRanges();
+  readonly #cachedRanges = new CachedRanges();
   readonly #entries = new Map<ByteKey, Entry>();
   /** The most recently read entry. A read is usually followed by a write of the same key, which then needs no lookup. */
   #last: Entry | undefined;
@@ -86,13 +86,13 @@ export class CachedStore implements ByteStore, Evictable {
   /** The sorted keys of the in-memory entries that have a value, including uncommitted ones. The first range scan builds this index. */
   #sorted: SortedKeys | undefined;
   /** The eviction cursor. It cycles through the entries in insertion order, so the oldest are evicted first. */
-  #hand: Iterator<Entry, undefined> | undefined;
+  #evictionCursor: Iterator<Entry, undefined> | undefined;
 
   constructor(table: Table, cache: StateCache) {
     this.#table = table;
     this.#cache = cache;
     cache.stores.add(this);
-    if (table.range('', END, false, 1).length === 0) this.#known.add('', END);
+    if (table.range('', END, false, 1).length === 0) this.#cachedRanges.add('', END);
   }
 
   get evictableCount(): number {
@@ -122,7 +122,7 @@ export class CachedStore implements ByteStore, Evictable {
 
   range(from: ByteKey, to: ByteKey | undefined, reverse: boolean, limit: number): ByteEntry[] {
     const entries = this.#keysIn(from, to ?? END, reverse, limit).map((key): ByteEntry => [key, this.get(key)!]);
-    this.#known.trim();
+    this.#cachedRanges.trim();
     this.#cache.trim();
     return entries;
   }
@@ -147,11 +147,11 @@ export class CachedStore implements ByteStore, Evictable {
       const { key, changed, committed } = entry;
       entry.changed = undefined;
       // The key was created and deleted within this transaction, so there is nothing to write to disk.
-      if (changed === null && committed === undefined && this.#known.has(key)) {
+      if (changed === null && committed === undefined && this.#cachedRanges.has(key)) {
         this.#forget(entry);
         continue;
       }
-      const growth = this.#setCommitted(entry, changed === null ? null : byteKeyOf(changed!));
+      const growth = this.#setCommitted(entry, changed === null ? null : toByteKey(changed!));
       unwrittenGrowth += entry.isUnwritten ? growth : sizeOf(key, entry.committed);
       if (!entry.isUnwritten) this.#unwritten.push(entry);
       entry.isUnwritten = true;
@@ -192,7 +192,7 @@ export class CachedStore implements ByteStore, Evictable {
     }
     this.#writing = [];
     // Drop the eviction cursor. An idle Map iterator keeps alive every internal hash table that the map has since replaced.
-    this.#hand = undefined;
+    this.#evictionCursor = undefined;
     this.#cache.unwrittenBytes -= this.#writingBytes;
     this.#writingBytes = 0;
     this.#cache.trim();
@@ -200,9 +200,9 @@ export class CachedStore implements ByteStore, Evictable {
 
   evict(count: number): void {
     for (let left = count; left > 0; ) {
-      this.#hand ??= this.#entries.values();
-      const entry = this.#hand.next().value;
-      if (entry === undefined) this.#hand = undefined;
+      this.#evictionCursor ??= this.#entries.values();
+      const entry = this.#evictionCursor.next().value;
+      if (entry === undefined) this.#evictionCursor = undefined;
       else if (!entry.isUnwritten && entry.writing === undefined && entry.changed === undefined) {
         this.#forget(entry);
         left--;
@@ -221,7 +221,7 @@ export class CachedStore implements ByteStore, Evictable {
   #committedOf(key: ByteKey, entry: Entry | undefined): Uint8Array | undefined {
     let value = entry?.committed;
     if (value === undefined) {
-      if (this.#known.has(key)) return undefined;
+      if (this.#cachedRanges.has(key)) return undefined;
       value = this.#table.get(key) ?? null;
       this.#remember(entry ?? this.#add(key), value);
       this.#cache.trim();
@@ -233,7 +233,7 @@ export class CachedStore implements ByteStore, Evictable {
     if (from >= to) return [];
     const sorted = this.#sorted ?? this.#sort();
     for (let count = Math.max(MIN_LOAD, Math.min(limit, MAX_LOAD)); ; count = Math.min(count * 2, MAX_LOAD)) {
-      const border = reverse ? this.#known.startBefore(to) : this.#known.endFrom(from);
+      const border = reverse ? this.#cachedRanges.startBefore(to) : this.#cachedRanges.endFrom(from);
       if (reverse ? border <= from : border >= to) return sorted.range(from, to, reverse, limit);
       const keys = reverse ? sorted.range(border, to, true, limit) : sorted.range(from, border, false, limit);
       if (keys.length >= limit) return keys;
@@ -249,9 +249,9 @@ export class CachedStore implements ByteStore, Evictable {
       if (entry.committed === undefined) this.#remember(entry, value);
     }
     const last = rows[count - 1]?.[0];
-    if (last === undefined) this.#known.add(from, to);
-    else if (reverse) this.#known.add(last, to);
-    else this.#known.add(from, after(last));
+    if (last === undefined) this.#cachedRanges.add(from, to);
+    else if (reverse) this.#cachedRanges.add(last, to);
+    else this.#cachedRanges.add(from, after(last));
   }
 
   #sort(): SortedKeys {
@@ -281,7 +281,7 @@ export class CachedStore implements ByteStore, Evictable {
 
   #forget(entry: Entry): void {
     if (entry.committed != null) {
-      this.#known.forget(entry.key);
+      this.#cachedRanges.forget(entry.key);
       this.#sorted?.delete(entry.key);
     }
     this.#setCommitted(entry, undefined);

@@ -2,7 +2,7 @@
 import { KafkaError } from '@skarab/base';
 import type { StreamsGroupHeartbeatResponseStatus } from '@skarab/protocol';
 
-interface Meaning {
+interface FatalStatus {
   readonly code: string;
   /** How long the status may last before the application fails. A topic that was just created or given more partitions takes a moment to become known to the coordinator. */
   readonly limitMs: number;
@@ -10,7 +10,7 @@ interface Meaning {
 }
 
 /** The fatal statuses, indexed by status code. Other statuses, such as ASSIGNMENT_DELAYED, resolve on their own. */
-const MEANINGS: readonly Meaning[] = [
+const FATAL_STATUSES: readonly FatalStatus[] = [
   { code: 'STALE_TOPOLOGY', limitMs: 0, advice: 'deploy the topology that the other members have' },
   { code: 'MISSING_SOURCE_TOPICS', limitMs: 3000, advice: 'create them, or check their names' },
   {
@@ -28,10 +28,10 @@ export function statusError(
   { statusCode, statusDetail }: StreamsGroupHeartbeatResponseStatus,
   forMs: number,
 ): KafkaError | undefined {
-  const meaning = MEANINGS[statusCode];
-  if (meaning === undefined || forMs < meaning.limitMs) return undefined;
+  const fatalStatus = FATAL_STATUSES[statusCode];
+  if (fatalStatus === undefined || forMs < fatalStatus.limitMs) return undefined;
   const detail = statusDetail.replace(/\.$/, '');
-  return new KafkaError(meaning.code, `cannot run ${applicationId}: ${detail} (${meaning.advice})`);
+  return new KafkaError(fatalStatus.code, `cannot run ${applicationId}: ${detail} (${fatalStatus.advice})`);
 }
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -44,6 +44,6 @@ const REASONS: Readonly<Record<string, string>> = {
 };
 
 /** Returns the fatal error for a heartbeat that the coordinator rejected, with advice for the known error codes. */
-export function refusalError(applicationId: string, cause: KafkaError): KafkaError {
+export function heartbeatError(applicationId: string, cause: KafkaError): KafkaError {
   return new KafkaError(cause.code, `cannot run ${applicationId}: ${REASONS[cause.code] ?? cause.message}`, { cause });
 }

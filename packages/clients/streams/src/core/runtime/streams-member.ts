@@ -19,8 +19,8 @@ import {
   streamsGroupDescribeApi,
   streamsGroupHeartbeatApi,
 } from '@skarab/protocol';
-import { type AssignedTask, keyOf, listsOf, tasksOf } from './assignment.ts';
-import { refusalError, statusError } from './group-status.ts';
+import { type AssignedTask, fromTaskLists, keyOf, toTaskLists } from './assignment.ts';
+import { heartbeatError, statusError } from './group-status.ts';
 
 /** The fields that a member sends in its first heartbeat, when it joins the group. */
 export type MemberDescription = Pick<
@@ -38,7 +38,7 @@ export interface MemberPorts {
 const FIRST_PAUSE_MS = 100;
 const MAX_WAITING_PAUSE_MS = 500;
 /** How long to wait for other members that block the join. A crashed member stays in its group until the session times out, which takes at most a minute by default. */
-const MAX_OCCUPIED_MS = 70_000;
+const MAX_GROUP_CONFLICT_MS = 70_000;
 /** The delay before the assignment is checked a second time after a failed heartbeat. The failed request may still reach the coordinator after later ones. */
 const SECOND_CHECK_MS = 30_000;
 /** The lowest session timeout that brokers accept by default. */
@@ -67,8 +67,8 @@ export class StreamsMember {
   /** The times at which to fetch the assignment with StreamsGroupDescribe. The coordinator sends each assignment only once, so a lost heartbeat response may have contained one. */
   #checksAtMs: number[] = [];
   /** Requests to send before the next heartbeat. */
-  #detour: Call[] = [];
-  #occupiedSinceMs: number | undefined;
+  #priorityCalls: Call[] = [];
+  #conflictSinceMs: number | undefined;
   #statusSinceMs = new Map<number, number>();
 
   constructor(description: MemberDescription, ports: MemberPorts) {
@@ -84,9 +84,9 @@ export class StreamsMember {
   step(nowMs: number): Call | number {
     // A member that was removed joins again only after it has dropped its tasks, so that none of their work is committed in the new epoch.
     if (this.#isBusy || this.isLost || this.error !== undefined) return Number.POSITIVE_INFINITY;
-    if (nowMs < this.#heartbeatAtMs && this.#detour.length === 0) return this.#heartbeatAtMs;
+    if (nowMs < this.#heartbeatAtMs && this.#priorityCalls.length === 0) return this.#heartbeatAtMs;
     this.#isBusy = true;
-    return this.#detour.shift() ?? this.#heartbeat();
+    return this.#priorityCalls.shift() ?? this.#heartbeat();
   }
 
   /** Call this when the host has exactly these tasks, and has committed the work of all others. */
@@ -109,7 +109,7 @@ export class StreamsMember {
     const request = newStreamsGroupHeartbeatRequest({
       ...(this.#epoch === 0 ? { ...this.#description, clientTags: [] } : { groupId, memberId }),
       // A task counts as owned before the host has started it. Otherwise the coordinator could give it to another member meanwhile.
-      ...listsOf([...this.#running, ...this.target]),
+      ...toTaskLists([...this.#running, ...this.target]),
       memberEpoch: this.#epoch,
       endpointInformationEpoch: this.#endpointEpoch,
     });
@@ -129,7 +129,8 @@ export class StreamsMember {
     const isRemoved = errorCode === ErrorCode.FENCED_MEMBER_EPOCH || errorCode === ErrorCode.UNKNOWN_MEMBER_ID;
     if (errorCode === ErrorCode.NONE) this.#onAccepted(response, nowMs);
     else if (isRemoved || (errorCode === ErrorCode.GROUP_ID_NOT_FOUND && !isJoining)) this.#onRemoved();
-    else if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND) this.#onOccupied(new ApiError(errorCode, errorMessage), nowMs);
+    else if (errorCode === ErrorCode.GROUP_ID_NOT_FOUND)
+      this.#onGroupConflict(new ApiError(errorCode, errorMessage), nowMs);
     else if (isJoining && errorMessage?.startsWith('Topology updates') === true) this.#replaceTopology(nowMs);
     else this.#onFailure(new ApiError(errorCode, errorMessage), nowMs);
   }
@@ -138,14 +139,14 @@ export class StreamsMember {
     const { memberEpoch, activeTasks, standbyTasks, status, partitionsByUserEndpoint } = response;
     if (memberEpoch !== this.#epoch) this.#pauseMs = FIRST_PAUSE_MS;
     this.#failures = 0;
-    this.#occupiedSinceMs = undefined;
+    this.#conflictSinceMs = undefined;
     this.#epoch = memberEpoch;
     this.#endpointEpoch = response.endpointInformationEpoch;
     this.endpoints = partitionsByUserEndpoint ?? this.endpoints;
     const isCheckDue = (this.#checksAtMs[0] ?? Number.POSITIVE_INFINITY) <= nowMs;
     if (isCheckDue) this.#checksAtMs.shift();
-    if (activeTasks !== null && standbyTasks !== null) this.#assign(tasksOf({ activeTasks, standbyTasks }));
-    else if (isCheckDue) this.#detour.push(this.#lookUpAssignment());
+    if (activeTasks !== null && standbyTasks !== null) this.#assign(fromTaskLists({ activeTasks, standbyTasks }));
+    else if (isCheckDue) this.#priorityCalls.push(this.#lookUpAssignment());
     if (status !== null) this.#onStatus(status, nowMs);
     const maxMs = this.#statusSinceMs.size > 0 ? MAX_WAITING_PAUSE_MS : Number.POSITIVE_INFINITY;
     this.#pauseMs = Math.min(this.#pauseMs, response.heartbeatIntervalMs, maxMs);
@@ -173,7 +174,7 @@ export class StreamsMember {
     this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
     this.#checksAtMs = [nowMs, nowMs + SECOND_CHECK_MS];
     this.#endpointEpoch = -1;
-    if (!error.retriable) this.error = refusalError(this.#description.groupId, error);
+    if (!error.retriable) this.error = heartbeatError(this.#description.groupId, error);
   }
 
   #onRemoved(): void {
@@ -184,12 +185,12 @@ export class StreamsMember {
   }
 
   /** Retries the join while the group ID is used by incompatible members, which may have crashed or be shutting down. Fails after `MAX_GROUP_CONFLICT_MS`. */
-  #onOccupied(cause: KafkaError, nowMs: number): void {
-    const error = refusalError(this.#description.groupId, cause);
-    if (this.#occupiedSinceMs === undefined) this.#ports.onWaiting(error.message);
-    this.#occupiedSinceMs ??= nowMs;
+  #onGroupConflict(cause: KafkaError, nowMs: number): void {
+    const error = heartbeatError(this.#description.groupId, cause);
+    if (this.#conflictSinceMs === undefined) this.#ports.onWaiting(error.message);
+    this.#conflictSinceMs ??= nowMs;
     this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
-    if (nowMs - this.#occupiedSinceMs > MAX_OCCUPIED_MS) this.error = error;
+    if (nowMs - this.#conflictSinceMs > MAX_GROUP_CONFLICT_MS) this.error = error;
   }
 
   /**
@@ -206,9 +207,9 @@ export class StreamsMember {
       protocols: [{ name: 'stream', metadata: new Uint8Array(0) }],
     });
     // Leave first: if the previous process with this state directory crashed, its member ID (which is also ours) is still in the group.
-    this.#detour = [this.leave(), this.#callWithoutResult(joinGroupApi, request)];
+    this.#priorityCalls = [this.leave(), this.#callWithoutResult(joinGroupApi, request)];
     if (this.#failures === 0) this.#heartbeatAtMs = nowMs + this.#ports.backoff.delayMs(this.#failures++);
-    else this.#onOccupied(new KafkaError('TOPOLOGY_CHANGED', 'the group has another topology'), nowMs);
+    else this.#onGroupConflict(new KafkaError('TOPOLOGY_CHANGED', 'the group has another topology'), nowMs);
   }
 
   #lookUpAssignment(): Call {
@@ -216,7 +217,7 @@ export class StreamsMember {
     const onResponse = ({ groups: [group] }: StreamsGroupDescribeResponse, nowMs: number): void => {
       this.#isBusy = false;
       const member = group?.members.find((one) => one.memberId === memberId);
-      if (member?.memberEpoch === this.#epoch) this.#assign(tasksOf(member.assignment));
+      if (member?.memberEpoch === this.#epoch) this.#assign(fromTaskLists(member.assignment));
       else this.#checksAtMs.unshift(nowMs);
     };
     const request = { groupIds: [groupId], includeAuthorizedOperations: false };

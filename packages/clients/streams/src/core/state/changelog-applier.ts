@@ -1,5 +1,5 @@
 import { Buffer } from 'node:buffer';
-import { byteKeyOf } from '../formats/fields.ts';
+import { toByteKey } from '../formats/fields.ts';
 import type { InputRecord } from '../task/task-ports.ts';
 import type { StorePlan } from '../topology/store-plan.ts';
 import type { ByteStore } from './byte-store.ts';
@@ -12,7 +12,7 @@ export function changelogApplier(plan: StorePlan, bytes: ByteStore): (record: In
   return ({ keyBytes, valueBytes, timestamp }) => {
     if (keyBytes === null) return;
     store.restore(
-      byteKeyOf(keyBytes),
+      toByteKey(keyBytes),
       keepsBytes && valueBytes !== null ? Buffer.from(valueBytes) : valueBytes,
       timestamp,
     );

@@ -1,7 +1,7 @@
 import { Buffer } from 'node:buffer';
 import { readInt64, writeInt64 } from '@skarab/base';
 import type { HeaderSource, Serde, SerdeContext } from '@skarab/client';
-import { byteKeyOf, bytesOfKey, type Field, stamp, unstamped } from '../formats/fields.ts';
+import { bytesOfKey, type Field, toByteKey, withoutTimestamp, withTimestamp } from '../formats/fields.ts';
 import { long, serializeNow } from '../formats/serdes.ts';
 import type { ByteKey } from './byte-store.ts';
 
@@ -28,22 +28,24 @@ export class Codec {
   }
 
   /** Deserializes a stored value that has a timestamp prefix. Returns null if there is no value. */
-  decodeStamped(stamped: Uint8Array | null | undefined): unknown {
-    if (stamped == null) return null;
-    return this.#serde === long && stamped.length === 16 ? readInt64(stamped, 8) : this.decode(unstamped(stamped));
+  decodeTimestamped(timestamped: Uint8Array | null | undefined): unknown {
+    if (timestamped == null) return null;
+    return this.#serde === long && timestamped.length === 16
+      ? readInt64(timestamped, 8)
+      : this.decode(withoutTimestamp(timestamped));
   }
 
   /** Serializes a value with a timestamp prefix. `long` values (counts and sums) bypass their serde, because its extra buffer is a large part of their cost. */
-  encodeStamped(value: unknown, timestamp: number): Uint8Array {
-    if (this.#serde !== long || !Number.isSafeInteger(value)) return stamp(this.encode(value), timestamp);
-    const stamped = Buffer.allocUnsafe(16);
-    writeInt64(stamped, 0, timestamp);
-    writeInt64(stamped, 8, value as number);
-    return stamped;
+  encodeTimestamped(value: unknown, timestamp: number): Uint8Array {
+    if (this.#serde !== long || !Number.isSafeInteger(value)) return withTimestamp(this.encode(value), timestamp);
+    const timestamped = Buffer.allocUnsafe(16);
+    writeInt64(timestamped, 0, timestamp);
+    writeInt64(timestamped, 8, value as number);
+    return timestamped;
   }
 
   encodeKey(key: unknown): ByteKey {
-    return byteKeyOf(this.encode(key));
+    return toByteKey(this.encode(key));
   }
 
   decodeKey(key: ByteKey): unknown {

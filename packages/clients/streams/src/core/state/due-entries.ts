@@ -1,6 +1,6 @@
 import { keyAfterPrefix, timeAt, timeKey } from '../formats/fields.ts';
 import type { ByteEntry, ByteKey, ByteStore } from './byte-store.ts';
-import { PAGE_LENGTH } from './stored.ts';
+import { PAGE_LENGTH } from './state-store.ts';
 
 const NONE: readonly ByteEntry[] = [];
 

@@ -1,10 +1,10 @@
-import { stamp, timestampOf, unstamped } from '../formats/fields.ts';
+import { timestampOf, withoutTimestamp, withTimestamp } from '../formats/fields.ts';
 import type { Header } from '../task/task-ports.ts';
 import type { ByteEntry, ByteKey } from './byte-store.ts';
-import { PAGE_LENGTH, Stored, type TableStore, type WriteOutcome } from './stored.ts';
+import { PAGE_LENGTH, StateStore, type TableStore, type WriteOutcome } from './state-store.ts';
 
 /** A store with one timestamped value per key. With a TTL, an incremental sweep cycles through the keys to find expired entries, so no time index is needed. */
-export class KeyValueStore extends Stored implements TableStore {
+export class KeyValueStore extends StateStore implements TableStore {
   readonly ttlMs = this.plan.layout.kind === 'key-value' ? this.plan.layout.ttlMs : undefined;
   #cursor: ByteKey = '';
   #addedSinceSweep = 0;
@@ -18,32 +18,32 @@ export class KeyValueStore extends Stored implements TableStore {
 
   /** Like `read`, but treats an expired entry as absent even if the sweep has not deleted it yet. */
   readLive(id: ByteKey, streamTimeMs: number): Uint8Array | undefined {
-    const stamped = this.bytes.get(id);
-    return stamped === undefined || this.hasExpired(stamped, streamTimeMs) ? undefined : stamped;
+    const timestamped = this.bytes.get(id);
+    return timestamped === undefined || this.hasExpired(timestamped, streamTimeMs) ? undefined : timestamped;
   }
 
-  hasExpired(stamped: Uint8Array, streamTimeMs: number): boolean {
-    return this.ttlMs !== undefined && timestampOf(stamped) + this.ttlMs <= streamTimeMs;
+  hasExpired(timestamped: Uint8Array, streamTimeMs: number): boolean {
+    return this.ttlMs !== undefined && timestampOf(timestamped) + this.ttlMs <= streamTimeMs;
   }
 
-  write(id: ByteKey, stamped: Uint8Array | null, timestamp: number, isNew: boolean): WriteOutcome {
-    this.bytes.put(id, stamped);
-    if (this.ttlMs === undefined || stamped === null) return 'latest';
+  write(id: ByteKey, timestamped: Uint8Array | null, timestamp: number, isNew: boolean): WriteOutcome {
+    this.bytes.put(id, timestamped);
+    if (this.ttlMs === undefined || timestamped === null) return 'latest';
     if (isNew) this.#addedSinceSweep++;
     this.#oldestMs = Math.min(this.#oldestMs, timestamp);
     this.#oldestOfRoundMs = Math.min(this.#oldestOfRoundMs, timestamp);
     return 'latest';
   }
 
-  log(id: ByteKey, stamped: Uint8Array | null, timestamp: number): void {
-    this.send(id, stamped && unstamped(stamped), timestamp);
+  log(id: ByteKey, timestamped: Uint8Array | null, timestamp: number): void {
+    this.send(id, timestamped && withoutTimestamp(timestamped), timestamp);
   }
 
   /** Serializes a value, and writes it to both the store and the changelog. */
   put(id: ByteKey, value: unknown, timestamp: number, headers?: readonly Header[]): void {
-    const stamped = value === null ? null : this.value.encodeStamped(value, timestamp);
-    this.write(id, stamped, timestamp, true);
-    this.send(id, stamped && unstamped(stamped), timestamp, headers);
+    const timestamped = value === null ? null : this.value.encodeTimestamped(value, timestamp);
+    this.write(id, timestamped, timestamp, true);
+    this.send(id, timestamped && withoutTimestamp(timestamped), timestamp, headers);
   }
 
   idOf(key: unknown): ByteKey {
@@ -55,7 +55,7 @@ export class KeyValueStore extends Stored implements TableStore {
   }
 
   override restore(key: ByteKey, value: Uint8Array | null, timestamp: number): void {
-    this.bytes.put(key, value && stamp(value, timestamp));
+    this.bytes.put(key, value && withTimestamp(value, timestamp));
   }
 
   /** Scans the next page of keys and returns the expired entries, which the caller must delete. The page is longer than the number of keys added since the last call, so the sweep keeps up with writes. */

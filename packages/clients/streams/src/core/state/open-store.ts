@@ -1,7 +1,7 @@
 import type { StorePlan } from '../topology/store-plan.ts';
 import type { ByteStore } from './byte-store.ts';
 import { KeyValueStore } from './key-value-store.ts';
-import { type ChangelogWriter, Stored } from './stored.ts';
+import { type ChangelogWriter, StateStore } from './state-store.ts';
 import { SuppressStore } from './suppress-store.ts';
 import { VersionedStore } from './versioned-store.ts';
 import { WindowStore } from './window-store.ts';
@@ -11,10 +11,10 @@ const CLASSES = {
   versioned: VersionedStore,
   window: WindowStore,
   session: WindowStore,
-  plain: Stored,
+  plain: StateStore,
   suppress: SuppressStore,
 };
 
-export function openStore(plan: StorePlan, bytes: ByteStore, send?: ChangelogWriter): Stored {
+export function openStore(plan: StorePlan, bytes: ByteStore, send?: ChangelogWriter): StateStore {
   return new CLASSES[plan.layout.kind](plan, bytes, send);
 }

@@ -4,11 +4,11 @@ import type { StorePlan } from '../topology/store-plan.ts';
 import type { ByteStore } from './byte-store.ts';
 import { KeyValueStore } from './key-value-store.ts';
 import { openStore } from './open-store.ts';
+import { type StateStore, scan } from './state-store.ts';
 import type { KeyValueReader, VersionedReader, WindowReader } from './store-types.ts';
-import { type Stored, scan } from './stored.ts';
 import { VersionedStore } from './versioned-store.ts';
 import { WindowStore } from './window-store.ts';
-import { windowsOf } from './windowed-entries.ts';
+import { findWindows } from './windowed-entries.ts';
 
 export type AnyReader =
   | KeyValueReader<unknown, unknown>
@@ -17,15 +17,15 @@ export type AnyReader =
 
 /** Returns a reader for a single query. It reads the store's latest timestamp only once, so do not keep it. Errors: TypeError for the internal buffers of joins and of `suppress`. */
 export function storeReader(plan: StorePlan, bytes: ByteStore): AnyReader {
-  return readerOf(openStore(plan, bytes), () => -1);
+  return createReader(openStore(plan, bytes), () => -1);
 }
 
 /** Returns the reader that matches the kind of store: key-value, versioned or windowed. */
-export function readerOf(store: Stored, streamTimeMs: () => number): AnyReader {
+export function createReader(store: StateStore, streamTimeMs: () => number): AnyReader {
   if (store instanceof KeyValueStore)
     return {
       ...keyValueReader(store, streamTimeMs),
-      windows: (key, from = 0, to = Number.POSITIVE_INFINITY) => windowsOf(store, key, from, to),
+      windows: (key, from = 0, to = Number.POSITIVE_INFINITY) => findWindows(store, key, from, to),
     };
   if (store instanceof VersionedStore) return versionedReader(store);
   if (store instanceof WindowStore) return windowReader(store);
@@ -35,8 +35,8 @@ export function readerOf(store: Stored, streamTimeMs: () => number): AnyReader {
 export function keyValueReader(store: KeyValueStore, streamTimeMs: () => number): KeyValueReader<unknown, unknown> {
   return {
     get(key) {
-      const stamped = store.readLive(store.idOf(key), streamTimeMs());
-      return stamped && store.value.decodeStamped(stamped);
+      const timestamped = store.readLive(store.idOf(key), streamTimeMs());
+      return timestamped && store.value.decodeTimestamped(timestamped);
     },
     *entries({ from, to, prefix, reverse = false } = {}) {
       const start = prefix === undefined ? '' : store.idOf(prefix);
@@ -44,8 +44,9 @@ export function keyValueReader(store: KeyValueStore, streamTimeMs: () => number)
       const [high] = [keyAfterPrefix(start), to === undefined ? undefined : `${store.idOf(to)}\0`].sort();
       const first = [low, start].sort()[1]!;
       if (high !== undefined && high <= first) return;
-      for (const [id, stamped] of scan(store.bytes, first, high, reverse))
-        if (!store.hasExpired(stamped, streamTimeMs())) yield [store.keyOf(id), store.value.decodeStamped(stamped)];
+      for (const [id, timestamped] of scan(store.bytes, first, high, reverse))
+        if (!store.hasExpired(timestamped, streamTimeMs()))
+          yield [store.keyOf(id), store.value.decodeTimestamped(timestamped)];
     },
   };
 }
@@ -53,8 +54,8 @@ export function keyValueReader(store: KeyValueStore, streamTimeMs: () => number)
 export function versionedReader(store: VersionedStore): VersionedReader<unknown, unknown> {
   return {
     get(key, asOf = Number.POSITIVE_INFINITY) {
-      const stamped = store.readAsOf(store.idOf(key), asOf);
-      return stamped && { value: store.value.decodeStamped(stamped), timestamp: timestampOf(stamped) };
+      const timestamped = store.readAsOf(store.idOf(key), asOf);
+      return timestamped && { value: store.value.decodeTimestamped(timestamped), timestamp: timestampOf(timestamped) };
     },
   };
 }
@@ -63,13 +64,13 @@ export function windowReader(store: WindowStore): WindowReader<unknown, unknown>
   const isSession = store.plan.layout.kind === 'session';
   return {
     *windows(key, from = 0, to = Number.POSITIVE_INFINITY) {
-      for (const [id, stamped] of store.fetch(
+      for (const [id, timestamped] of store.fetch(
         store.key.encodeKey(key),
         from,
         isSession ? Number.POSITIVE_INFINITY : to,
       )) {
         const { start, end } = store.windowOf(id, key);
-        if (start <= to) yield { start, end, value: store.value.decodeStamped(stamped) };
+        if (start <= to) yield { start, end, value: store.value.decodeTimestamped(timestamped) };
       }
     },
   };

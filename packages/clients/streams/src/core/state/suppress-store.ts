@@ -1,7 +1,7 @@
 import { readSaturatedInt64 } from '@skarab/base';
 import { NO_BYTES, timeKey } from '../formats/fields.ts';
 import type { ByteKey } from './byte-store.ts';
-import { Stored } from './stored.ts';
+import { StateStore } from './state-store.ts';
 
 /**
  * The buffer of `suppress`. It has two kinds of entries:
@@ -9,7 +9,7 @@ import { Stored } from './stored.ts';
  * - `k` + key holds the serialized `BufferedRecord`.
  * - `t` + buffer time (8 bytes) + key is an empty entry that indexes the records by time.
  */
-export class SuppressStore extends Stored {
+export class SuppressStore extends StateStore {
   read(key: ByteKey): Uint8Array | undefined {
     return this.bytes.get(`k${key}`);
   }

@@ -1,15 +1,23 @@
-import { int32Key, NO_BYTES, stamp, timeAt, timeKey, timestampOf, unstamped } from '../formats/fields.ts';
+import {
+  int32Key,
+  NO_BYTES,
+  timeAt,
+  timeKey,
+  timestampOf,
+  withoutTimestamp,
+  withTimestamp,
+} from '../formats/fields.ts';
 import type { ByteEntry, ByteKey } from './byte-store.ts';
-import { Stored, type TableStore, type WriteOutcome } from './stored.ts';
+import { StateStore, type TableStore, type WriteOutcome } from './state-store.ts';
 
 /** The key under which the store keeps the highest timestamp that it has seen. It sorts before all other keys. */
 const TIME_ID = '';
 const WRITES_PER_SWEEP = 64;
 
 /** A versioned key-value store (KIP-889). Each version is stored under: key size (4 bytes), key, timestamp (8 bytes). A tombstone is stored as an empty value. */
-export class VersionedStore extends Stored implements TableStore {
+export class VersionedStore extends StateStore implements TableStore {
   readonly #historyMs = this.plan.layout.kind === 'versioned' ? this.plan.layout.historyMs : 0;
-  #observedMs = timestampOf(this.bytes.get(TIME_ID) ?? stamp(NO_BYTES, -1));
+  #observedMs = timestampOf(this.bytes.get(TIME_ID) ?? withTimestamp(NO_BYTES, -1));
   #cursor: ByteKey = '\0';
   #writes = 0;
 
@@ -20,24 +28,26 @@ export class VersionedStore extends Stored implements TableStore {
   /** Returns the version that was valid at `timeMs`. For a time before the history retention, only the key's latest version can match. */
   readAsOf(id: ByteKey, timeMs: number): Uint8Array | undefined {
     const isForgotten = timeMs < this.#observedMs - this.#historyMs;
-    const stamped = this.#lastUpTo(id, isForgotten ? Number.POSITIVE_INFINITY : timeMs)?.[1];
-    return stamped === undefined || stamped.length === 0 || timestampOf(stamped) > timeMs ? undefined : stamped;
+    const timestamped = this.#lastUpTo(id, isForgotten ? Number.POSITIVE_INFINITY : timeMs)?.[1];
+    return timestamped === undefined || timestamped.length === 0 || timestampOf(timestamped) > timeMs
+      ? undefined
+      : timestamped;
   }
 
-  write(id: ByteKey, stamped: Uint8Array | null, timestamp: number): WriteOutcome {
+  write(id: ByteKey, timestamped: Uint8Array | null, timestamp: number): WriteOutcome {
     if (timestamp < this.#observedMs - this.#historyMs) return 'expired';
     const versionId = int32Key(id.length) + id + timeKey(timestamp);
     const isLatest =
       timestamp >= this.#observedMs || (this.#lastUpTo(id, Number.POSITIVE_INFINITY)?.[0] ?? '') <= versionId;
-    if (timestamp > this.#observedMs) this.bytes.put(TIME_ID, stamp(NO_BYTES, timestamp));
+    if (timestamp > this.#observedMs) this.bytes.put(TIME_ID, withTimestamp(NO_BYTES, timestamp));
     this.#observedMs = Math.max(this.#observedMs, timestamp);
-    this.bytes.put(versionId, stamped ?? NO_BYTES);
+    this.bytes.put(versionId, timestamped ?? NO_BYTES);
     if (++this.#writes % WRITES_PER_SWEEP === 0) this.#sweep();
     return isLatest ? 'latest' : 'older';
   }
 
-  log(id: ByteKey, stamped: Uint8Array | null, timestamp: number): void {
-    this.send(id, stamped && unstamped(stamped), timestamp);
+  log(id: ByteKey, timestamped: Uint8Array | null, timestamp: number): void {
+    this.send(id, timestamped && withoutTimestamp(timestamped), timestamp);
   }
 
   idOf(key: unknown): ByteKey {
@@ -49,7 +59,7 @@ export class VersionedStore extends Stored implements TableStore {
   }
 
   override restore(key: ByteKey, value: Uint8Array | null, timestamp: number): void {
-    this.write(key, value && stamp(value, timestamp), timestamp);
+    this.write(key, value && withTimestamp(value, timestamp), timestamp);
   }
 
   #lastUpTo(id: ByteKey, timeMs: number): ByteEntry | undefined {

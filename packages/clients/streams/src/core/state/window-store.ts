@@ -1,9 +1,9 @@
-import { int32Key, NO_BYTES, stamp, timeAt, timeKey, unstamped } from '../formats/fields.ts';
+import { int32Key, NO_BYTES, timeAt, timeKey, withoutTimestamp, withTimestamp } from '../formats/fields.ts';
 import type { Windowed } from '../formats/serdes.ts';
 import type { Header } from '../task/task-ports.ts';
 import type { ByteEntry, ByteKey } from './byte-store.ts';
 import { DueEntries } from './due-entries.ts';
-import { entriesOf, Stored, scan, type TableStore, type WriteOutcome } from './stored.ts';
+import { StateStore, scan, scanShortRange, type TableStore, type WriteOutcome } from './state-store.ts';
 
 const NO_COUNTER = int32Key(0);
 const ADDITIONS_PER_EXPIRY = 64;
@@ -20,11 +20,11 @@ const RESTORE_MARGIN_MS = 60_000;
  * - Ordered by time: the store key is `t` + time + key.
  * - Ordered by key: the store key is `k` + key size (4 bytes) + key + time + suffix, and an empty entry under `t` + time + suffix + key indexes it by time.
  */
-export class WindowStore extends Stored implements TableStore {
+export class WindowStore extends StateStore implements TableStore {
   readonly #window = this.plan.layout.kind === 'window' ? this.plan.layout : undefined;
   readonly #retentionMs = 'retentionMs' in this.plan.layout ? Math.max(this.plan.layout.retentionMs, 1) : 1;
   readonly #isByTime = this.#window?.order === 'time';
-  readonly #tailSize = this.#window === undefined ? 8 : this.#window.hasDuplicates ? 4 : 0;
+  readonly #suffixSize = this.#window === undefined ? 8 : this.#window.hasDuplicates ? 4 : 0;
   /** The highest window time in the store. As in Java, retention is measured back from it. */
   observedMs = this.#latestTime();
   readonly #observedAtOpenMs = this.observedMs;
@@ -39,8 +39,8 @@ export class WindowStore extends Stored implements TableStore {
     return this.observedMs - this.#retentionMs + 1;
   }
 
-  idAt(key: ByteKey, timeMs: number, tail: ByteKey = ''): ByteKey {
-    return this.#isByTime ? `t${timeKey(timeMs)}${key}` : `k${int32Key(key.length)}${key}${timeKey(timeMs)}${tail}`;
+  idAt(key: ByteKey, timeMs: number, suffix: ByteKey = ''): ByteKey {
+    return this.#isByTime ? `t${timeKey(timeMs)}${key}` : `k${int32Key(key.length)}${key}${timeKey(timeMs)}${suffix}`;
   }
 
   /** Returns an unused store key for another value with the same key and timestamp. The sequence number restarts when the task does, so keys that are already taken are skipped. */
@@ -69,7 +69,7 @@ export class WindowStore extends Stored implements TableStore {
   }
 
   timeOf(id: ByteKey): number {
-    return timeAt(id, this.#isByTime ? 1 : id.length - this.#tailSize - 8);
+    return timeAt(id, this.#isByTime ? 1 : id.length - this.#suffixSize - 8);
   }
 
   read(id: ByteKey): Uint8Array | undefined {
@@ -82,28 +82,28 @@ export class WindowStore extends Stored implements TableStore {
     if (from > Math.min(toMs, this.observedMs)) return [];
     if (this.#isByTime) return this.#fetchByTime(key, from, toMs);
     const [low, high] = [this.idAt(key, from), this.idAt(key, toMs + 1)];
-    return reverse ? scan(this.bytes, low, high, true) : entriesOf(this.bytes, low, high);
+    return reverse ? scan(this.bytes, low, high, true) : scanShortRange(this.bytes, low, high);
   }
 
-  write(id: ByteKey, stamped: Uint8Array | null, _timestamp: number, isNew: boolean): WriteOutcome {
+  write(id: ByteKey, timestamped: Uint8Array | null, _timestamp: number, isNew: boolean): WriteOutcome {
     const time = this.timeOf(id);
-    this.bytes.put(id, stamped);
+    this.bytes.put(id, timestamped);
     if (time > this.observedMs) this.observedMs = time;
-    if (stamped !== null && !isNew) return 'latest';
+    if (timestamped !== null && !isNew) return 'latest';
     if (!this.#isByTime)
-      this.bytes.put(`t${id.slice(-8 - this.#tailSize)}${this.#keyBytesOf(id)}`, stamped && NO_BYTES);
-    if (stamped === null) return 'latest';
+      this.bytes.put(`t${id.slice(-8 - this.#suffixSize)}${this.#keyBytesOf(id)}`, timestamped && NO_BYTES);
+    if (timestamped === null) return 'latest';
     this.#additions++;
     this.#expired.notice(time);
     this.watcher?.notice(time);
     return 'latest';
   }
 
-  log(id: ByteKey, stamped: Uint8Array | null, timestamp: number, headers?: readonly Header[]): void {
-    const suffix = this.#isByTime ? id.slice(1, 9) : id.slice(-8 - this.#tailSize);
+  log(id: ByteKey, timestamped: Uint8Array | null, timestamp: number, headers?: readonly Header[]): void {
+    const timeSuffix = this.#isByTime ? id.slice(1, 9) : id.slice(-8 - this.#suffixSize);
     this.send(
-      this.#keyBytesOf(id) + suffix + (this.#tailSize === 0 ? NO_COUNTER : ''),
-      stamped && unstamped(stamped),
+      this.#keyBytesOf(id) + timeSuffix + (this.#suffixSize === 0 ? NO_COUNTER : ''),
+      timestamped && withoutTimestamp(timestamped),
       timestamp,
       headers,
     );
@@ -112,9 +112,9 @@ export class WindowStore extends Stored implements TableStore {
   override restore(key: ByteKey, value: Uint8Array | null, timestamp: number): void {
     if (value === null && this.#window?.hasDuplicates) return;
     const timePosition = key.length - (this.#window === undefined ? 16 : 12);
-    const tail = this.#tailSize === 0 ? '' : key.slice(-this.#tailSize);
-    const id = this.idAt(key.slice(0, timePosition), timeAt(key, timePosition), tail);
-    this.write(id, value && stamp(value, timestamp), timestamp, true);
+    const suffix = this.#suffixSize === 0 ? '' : key.slice(-this.#suffixSize);
+    const id = this.idAt(key.slice(0, timePosition), timeAt(key, timePosition), suffix);
+    this.write(id, value && withTimestamp(value, timestamp), timestamp, true);
     this.expire(Math.max(this.#retentionMs, RESTORE_MARGIN_MS));
   }
 
@@ -136,12 +136,12 @@ export class WindowStore extends Stored implements TableStore {
   }
 
   #idOfIndex(indexKey: ByteKey): ByteKey {
-    const key = indexKey.slice(9 + this.#tailSize);
-    return `k${int32Key(key.length)}${key}${indexKey.slice(1, 9 + this.#tailSize)}`;
+    const key = indexKey.slice(9 + this.#suffixSize);
+    return `k${int32Key(key.length)}${key}${indexKey.slice(1, 9 + this.#suffixSize)}`;
   }
 
   #keyBytesOf(id: ByteKey): ByteKey {
-    return this.#isByTime ? id.slice(9) : id.slice(5, -8 - this.#tailSize);
+    return this.#isByTime ? id.slice(9) : id.slice(5, -8 - this.#suffixSize);
   }
 
   #latestTime(): number {

@@ -5,24 +5,24 @@ import type { Subtopology } from '../topology/plan.ts';
 import type { StorePlan } from '../topology/store-plan.ts';
 import { Codec } from './codec.ts';
 import type { KeyValueStore } from './key-value-store.ts';
+import { scan } from './state-store.ts';
 import type { WindowEntry } from './store-types.ts';
-import { scan } from './stored.ts';
 
 const windowSizeOf = ({ layout, key }: StorePlan): number =>
   layout.kind === 'key-value' ? ((key as SerdeTraits).windowSize ?? 0) : 0;
 
 /** Returns the windows of a key as `WindowReader.windows` does. */
-export function windowsOf(store: KeyValueStore, key: unknown, from: number, to: number): WindowEntry<unknown>[] {
+export function findWindows(store: KeyValueStore, key: unknown, from: number, to: number): WindowEntry<unknown>[] {
   const windowSize = windowSizeOf(store.plan);
   const sample = store.idOf({ key, start: 0, end: 0 });
   const prefix = sample.slice(0, -windowSize);
   const entries: WindowEntry<unknown>[] = [];
   // The window's timestamp follows the key and starts with a zero byte. Adding that byte to the prefix excludes almost all longer keys.
-  for (const [id, stamped] of scan(store.bytes, `${prefix}\0`, keyAfterPrefix(`${prefix}\0`))) {
+  for (const [id, timestamped] of scan(store.bytes, `${prefix}\0`, keyAfterPrefix(`${prefix}\0`))) {
     if (id.length !== sample.length) continue;
     const { start, end } = store.keyOf(id) as Windowed<unknown>;
     if ((windowSize === 16 ? end : start) >= from && start <= to)
-      entries.push({ start, end, value: store.value.decodeStamped(stamped) });
+      entries.push({ start, end, value: store.value.decodeTimestamped(timestamped) });
   }
   return entries;
 }
@@ -31,7 +31,7 @@ export function windowsOf(store: KeyValueStore, key: unknown, from: number, to: 
  * Returns the serialized key that determines the partition of a query. `isInner` means that `key` has no window, as in a `windows` query.
  * Errors: TypeError if the windows of one key are spread over several partitions.
  */
-export function partitionKeyOf(
+export function serializePartitionKey(
   plan: StorePlan,
   subtopology: Subtopology | undefined,
   key: unknown,

@@ -2,19 +2,19 @@
 import { Buffer } from 'node:buffer';
 import { stackOf } from '@skarab/base';
 import { messageOf, StreamsError } from '../streams-error.ts';
-import type { ErrorHandler, OutputRecord, RecordFailure, RecordOrigin, TaskSettings } from './task-ports.ts';
+import type { ErrorHandler, OutgoingRecord, RecordFailure, RecordMetadata, TaskSettings } from './task-ports.ts';
 
 const CODES = { decode: 'DESERIALIZATION', process: 'PROCESSING', produce: 'PRODUCTION' };
 const VERBS = { decode: 'decode', process: 'process', produce: 'write the result of' };
 /** Error headers are truncated to this length, so that a DLQ record is unlikely to exceed the broker's size limit. */
 const MAX_HEADER_LENGTH = 4096;
 
-export function describeOrigin({ topic, partition, offset }: RecordOrigin): string {
+export function describeInput({ topic, partition, offset }: RecordMetadata): string {
   return offset < 0 ? `a timer of partition ${partition}` : `the record of ${topic}-${partition} at offset ${offset}`;
 }
 
 export function describeFailure(failure: RecordFailure): string {
-  return `${failure.step} cannot ${VERBS[failure.stage]} ${describeOrigin(failure)}: ${messageOf(failure.error)}`;
+  return `${failure.processorNodeId} cannot ${VERBS[failure.stage]} ${describeInput(failure)}: ${messageOf(failure.error)}`;
 }
 
 export function handlerOf({ onError, deadLetters }: Pick<TaskSettings, 'onError' | 'deadLetters'>): ErrorHandler {
@@ -33,7 +33,7 @@ export function checkDecision(decision: unknown, failure: RecordFailure): void {
 }
 
 /** Builds the DLQ record: the input record, with Java's `__streams.errors.*` headers appended. */
-export function deadLetterOf(failure: RecordFailure, topic: string): OutputRecord {
+export function buildDlqRecord(failure: RecordFailure, topic: string): OutgoingRecord {
   const { error, key, value, timestamp } = failure;
   const facts = {
     exception: error instanceof Error ? error.name : typeof error,

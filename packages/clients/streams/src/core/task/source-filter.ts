@@ -14,14 +14,14 @@ interface Handling extends Pick<TaskSettings, 'onError' | 'deadLetters'> {
  */
 export function sourceFilter(plan: StorePlan, partition: number, handling: Handling): (record: InputRecord) => boolean {
   if (plan.changelogConfigs !== undefined) return () => true;
-  const { name: step, serdeTopic: topic } = plan;
+  const { name: processorNodeId, serdeTopic: topic } = plan;
   const [keys, values] = [new Codec(plan.key, topic, true), new Codec(plan.value, topic, false)];
   return ({ offset, timestamp, keyBytes: key, valueBytes: value, headers }) => {
     const drop = (reason: TaskEvent['reason'], message: string): false => {
-      handling.report({ type: 'dropped', reason, step, topic, partition, offset, timestamp, message });
+      handling.report({ type: 'dropped', reason, processorNodeId, topic, partition, offset, timestamp, message });
       return false;
     };
-    if (key === null) return drop('null-key', `${step} dropped a record: its key is null`);
+    if (key === null) return drop('null-key', `${processorNodeId} dropped a record: its key is null`);
     try {
       keys.decode(key);
       if (value !== null) values.decode(value);
@@ -29,7 +29,7 @@ export function sourceFilter(plan: StorePlan, partition: number, handling: Handl
     } catch (error) {
       const failure: RecordFailure = {
         stage: 'decode',
-        step,
+        processorNodeId,
         error,
         topic,
         partition,

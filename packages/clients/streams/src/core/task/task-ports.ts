@@ -25,7 +25,7 @@ export interface InputRecord {
 }
 
 /** A serialized record for an output, repartition, changelog or DLQ topic. Strings are written as UTF-8. */
-export interface OutputRecord {
+export interface OutgoingRecord {
   readonly topic: string;
   /** The target partition. If it is undefined, the murmur2 hash of `partitionKey ?? key` selects one. */
   readonly partition: number | undefined;
@@ -38,7 +38,7 @@ export interface OutputRecord {
 }
 
 /** The topic, partition and offset of an input record. For work started by a timer, the topic is '' and the offset is -1. */
-export interface RecordOrigin {
+export interface RecordMetadata {
   /** The input topic. */
   readonly topic: string;
   /** The partition of the input topic. */
@@ -51,13 +51,13 @@ export interface RecordOrigin {
 export type DropReason = 'null-key' | 'null-value' | 'late' | 'expired' | 'superseded' | 'invalid-timestamp' | 'error';
 
 /** Reports a record that was dropped, or whose timestamp is far in the future. */
-export interface TaskEvent extends RecordOrigin {
+export interface TaskEvent extends RecordMetadata {
   /** `future-timestamp`: the record was processed, but is so far ahead of the clock that it may make all others late. */
   readonly type: 'dropped' | 'future-timestamp';
   /** Why the record was dropped; undefined for other events. */
   readonly reason: DropReason | undefined;
   /** The name of the processor node, as `describe()` prints it. */
-  readonly step: string;
+  readonly processorNodeId: string;
   /** The record's timestamp, in milliseconds since the epoch. */
   readonly timestamp: number;
   /** A log message. It never contains the record's key or value, unless it quotes an error that does. */
@@ -65,11 +65,11 @@ export interface TaskEvent extends RecordOrigin {
 }
 
 /** A record that could not be decoded, processed or written. */
-export interface RecordFailure extends RecordOrigin {
+export interface RecordFailure extends RecordMetadata {
   /** Where the record failed. `decode`: in a deserializer or timestamp extractor. `process`: in one of your functions. `produce`: in a serializer, or the broker rejected it. */
   readonly stage: 'decode' | 'process' | 'produce';
   /** The name of the processor node, as `describe()` prints it. */
-  readonly step: string;
+  readonly processorNodeId: string;
   /** What was thrown. */
   readonly error: unknown;
   /** The key of the input record; null if it has none or is no longer known. */
@@ -89,7 +89,7 @@ export interface TaskPorts {
   store(name: string): ByteStore;
   globalStore(name: string): ByteStore;
   /** Produces a record. Returns an error if only this record cannot be written, for example because it is too large. A thrown error is fatal: it bypasses the error handler and propagates from `process` or `prepareCommit`. */
-  send(record: OutputRecord): Error | undefined;
+  send(record: OutgoingRecord): Error | undefined;
   /** Calls `work`, which processes a record, in a span of the record's trace. */
   readonly trace?: ((record: InputRecord, work: () => void) => void) | undefined;
   report(event: TaskEvent): void;

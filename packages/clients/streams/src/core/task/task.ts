@@ -1,14 +1,14 @@
 import { getOrInsert } from '@skarab/base';
 import { readCommitMetadata, writeCommitMetadata } from '../formats/commit-metadata.ts';
-import { PAGE_LENGTH } from '../state/stored.ts';
+import { PAGE_LENGTH } from '../state/state-store.ts';
 import { fullNameOf, type GraphNode } from '../topology/graph-node.ts';
 import type { Plan } from '../topology/plan.ts';
-import { InputQueue } from './input-queue.ts';
-import { type Receiver, TIMER_ORIGIN } from './row.ts';
-import { Schedule } from './schedule.ts';
-import { Step } from './step.ts';
+import { ProcessorNode } from './processor-node.ts';
+import { RecordQueue } from './record-queue.ts';
+import { type RecordHandler, TIMER_CONTEXT } from './stream-record.ts';
+import { TaskContext } from './task-context.ts';
 import type { InputRecord, TaskId, TaskOffset, TaskPorts, TaskSettings } from './task-ports.ts';
-import { TaskScope } from './task-scope.ts';
+import { TimerSchedule } from './timer-schedule.ts';
 
 const RECORDS_PER_SWEEP = 64;
 /** The number of cached updates after which `prepareCommit` returns, to yield to the event loop. */
@@ -23,11 +23,11 @@ const NEVER = Number.POSITIVE_INFINITY;
 export class Task {
   /** The task's input topics, including repartition topics. */
   readonly inputs: readonly string[];
-  readonly #scope: TaskScope;
-  readonly #queues: InputQueue[];
-  readonly #schedule: Schedule;
+  readonly #context: TaskContext;
+  readonly #queues: RecordQueue[];
+  readonly #schedule: TimerSchedule;
   /** The time at which the task stops waiting for an empty input (`max.task.idle.ms`). */
-  #patienceEndsMs = NEVER;
+  #idleDeadlineMs = NEVER;
   /** Why the last `prepareCommit` returned undefined: it has more to flush (`flushing`), or asynchronous calls are pending (`waiting`). */
   #commit: 'none' | 'flushing' | 'waiting' = 'none';
   #sinceSweep = 0;
@@ -35,21 +35,27 @@ export class Task {
   /** Creates the task, and recovers its stream times from `committed`. Inputs without a committed offset are absent from that list. */
   constructor(plan: Plan, id: TaskId, committed: readonly TaskOffset[], ports: TaskPorts, settings: TaskSettings) {
     const { nodes, stores } = plan.subtopologies.find((each) => each.id === id.subtopology)!;
-    const scope = new TaskScope(plan.applicationId, id.partition, [...stores, ...plan.globalStores], ports, settings);
+    const context = new TaskContext(
+      plan.applicationId,
+      id.partition,
+      [...stores, ...plan.globalStores],
+      ports,
+      settings,
+    );
     const metadata = committed.map((each) => readCommitMetadata(each.metadata));
     for (const [name, timeMs] of metadata.flatMap(({ times }) => times))
-      scope.time(name).ms = Math.max(scope.time(name).ms, timeMs);
-    this.#scope = scope;
-    this.#queues = openSteps(nodes, scope);
+      context.time(name).ms = Math.max(context.time(name).ms, timeMs);
+    this.#context = context;
+    this.#queues = openProcessors(nodes, context);
     this.inputs = this.#queues.map(({ topic }) => topic);
     for (const [index, { topic, offset }] of committed.entries()) {
       const queue = this.#queues.find((each) => each.topic === topic);
       if (queue === undefined) continue;
       queue.position = offset;
       queue.timeMs = metadata[index]!.partitionTimeMs;
-      scope.streamTimeMs = Math.max(scope.streamTimeMs, queue.timeMs);
+      context.streamTimeMs = Math.max(context.streamTimeMs, queue.timeMs);
     }
-    this.#schedule = new Schedule(scope);
+    this.#schedule = new TimerSchedule(context);
   }
 
   /**
@@ -64,7 +70,7 @@ export class Task {
   /** Updates the fetch progress of an input. `position` is the offset after the last added record or transaction marker, or -1 if the topic does not have the task's partition. `lag` is the number of offsets left to fetch, or undefined if that is unknown, as during an outage. */
   setPosition(topic: string, position: number, lag: number | undefined): void {
     const queue = this.#queueOf(topic);
-    if (position !== queue.position && queue.length === 0) this.#scope.isDirty = true;
+    if (position !== queue.position && queue.length === 0) this.#context.isDirty = true;
     queue.position = position;
     queue.lag = lag;
     if (lag !== 0) this.#schedule.endIdling();
@@ -72,7 +78,7 @@ export class Task {
 
   /** Whether the host should stop fetching this input. */
   isFull(topic: string): boolean {
-    return this.#queueOf(topic).length >= this.#scope.settings.maxQueuedRecords;
+    return this.#queueOf(topic).length >= this.#context.settings.maxQueuedRecords;
   }
 
   /**
@@ -85,15 +91,15 @@ export class Task {
   }
 
   #process(nowMs: number, maxRecords: number): number {
-    const scope = this.#scope;
+    const context = this.#context;
     this.#commit = 'none';
-    this.#patienceEndsMs = NEVER;
+    this.#idleDeadlineMs = NEVER;
     if (!this.#begin(nowMs)) return 0;
     let done = this.#advanceCalls();
-    if (scope.jobs.size === 0 && this.#hasRoomForCalls()) done += this.#schedule.fire('clock', nowMs);
+    if (context.jobs.size === 0 && this.#hasRoomForCalls()) done += this.#schedule.fire('clock', nowMs);
     while (done < maxRecords) {
       const work = this.#work();
-      if (scope.fatal !== undefined) throw scope.fatal.error;
+      if (context.fatal !== undefined) throw context.fatal.error;
       if (work === 0) break;
       done += work;
     }
@@ -102,33 +108,33 @@ export class Task {
 
   /** The time at which `process` has work to do even without new input, or Infinity. */
   get deadlineMs(): number {
-    const { loads, calls, jobs } = this.#scope;
+    const { loads, calls, jobs } = this.#context;
     if (loads > 0) return NEVER;
     if (this.#commit === 'flushing') return 0;
     const ofCalls = Math.min(...calls.map(({ deadlineMs }) => deadlineMs));
     if (!this.#hasRoomForCalls()) return ofCalls;
     if (jobs.size > 0) return 0;
     if (this.#commit === 'waiting') return ofCalls;
-    return Math.min(ofCalls, this.#patienceEndsMs, this.#schedule.deadlineMs);
+    return Math.min(ofCalls, this.#idleDeadlineMs, this.#schedule.deadlineMs);
   }
 
   /** Whether anything has happened since the last `prepareCommit` that returned offsets. */
   get needsCommit(): boolean {
-    return this.#scope.isDirty;
+    return this.#context.isDirty;
   }
 
   /**
    * Flushes the caches and returns the offsets of all inputs whose position is known. Returns undefined while asynchronous calls are pending, or if there is
    * more to flush than fits into one call: call it again after `wake` or at `deadlineMs`, and do not call `process` in between.
    *
-   * Walk: streams-record 6 — finishes asynchronous calls, flushes the caches from the sources to the sinks, and returns offsets with the times of all steps.
+   * Walk: streams-record 6 — finishes asynchronous calls, flushes the caches from the sources to the sinks, and returns offsets with the stream times of all processors.
    */
   prepareCommit(nowMs: number): TaskOffset[] | undefined {
     return this.#working(() => this.#prepareCommit(nowMs));
   }
 
   #prepareCommit(nowMs: number): TaskOffset[] | undefined {
-    const scope = this.#scope;
+    const context = this.#context;
     if (!this.#begin(nowMs)) return undefined;
     if (this.#commit === 'none') this.#sweep();
     this.#commit = 'flushing';
@@ -136,11 +142,11 @@ export class Task {
       if (done >= FLUSHES_PER_CALL) return undefined;
       work = this.#hasRoomForCalls() ? this.#continueJob() || this.#flush(PAGE_LENGTH) : 0;
     }
-    if (scope.fatal !== undefined) throw scope.fatal.error;
-    this.#commit = scope.calls.every(({ isEmpty }) => isEmpty) ? 'none' : 'waiting';
+    if (context.fatal !== undefined) throw context.fatal.error;
+    this.#commit = context.calls.every(({ isEmpty }) => isEmpty) ? 'none' : 'waiting';
     if (this.#commit === 'waiting') return undefined;
-    scope.isDirty = false;
-    const times = [...scope.times].filter(([, { ms }]) => ms >= 0).map(([name, { ms }]) => [name, ms] as const);
+    context.isDirty = false;
+    const times = [...context.times].filter(([, { ms }]) => ms >= 0).map(([name, { ms }]) => [name, ms] as const);
     return this.#queues
       .filter(({ nextOffset }) => nextOffset >= 0)
       .map(({ topic, nextOffset, timeMs }) => ({
@@ -152,42 +158,42 @@ export class Task {
 
   /** Closes the task and aborts pending asynchronous calls, without flushing the caches. */
   close(): void {
-    this.#scope.isClosed = true;
-    for (const calls of this.#scope.calls) calls.abort();
+    this.#context.isClosed = true;
+    for (const calls of this.#context.calls) calls.abort();
   }
 
   #working<Result>(work: () => Result): Result {
-    this.#scope.isWorking = true;
+    this.#context.isWorking = true;
     try {
       return work();
     } finally {
-      this.#scope.isWorking = false;
+      this.#context.isWorking = false;
     }
   }
 
   /** Rethrows a fatal error, updates the task's wall-clock time, and returns false if schemas are still loading. */
   #begin(nowMs: number): boolean {
-    const scope = this.#scope;
-    if (scope.fatal !== undefined) throw scope.fatal.error;
-    scope.nowMs = nowMs;
-    return scope.loads === 0;
+    const context = this.#context;
+    if (context.fatal !== undefined) throw context.fatal.error;
+    context.nowMs = nowMs;
+    return context.loads === 0;
   }
 
   /** Does the most urgent piece of work: a cache eviction, a page of a job, or the next record. Returns the amount of work done, or 0 if there is none. */
   #work(): number {
-    const scope = this.#scope;
-    if (scope.loads > 0 || !this.#hasRoomForCalls()) return 0;
-    const evicted = scope.cachedBytes > scope.settings.cacheBytes ? this.#flush(16) : 0;
+    const context = this.#context;
+    if (context.loads > 0 || !this.#hasRoomForCalls()) return 0;
+    const evicted = context.cachedBytes > context.settings.cacheBytes ? this.#flush(16) : 0;
     if (evicted > 0) return evicted;
-    if (scope.jobs.size > 0) return this.#continueJob();
-    let oldest: InputQueue | undefined;
+    if (context.jobs.size > 0) return this.#continueJob();
+    let oldest: RecordQueue | undefined;
     let oldestMs = NEVER;
     let hasEmpty = false;
     for (const queue of this.#queues) {
       hasEmpty ||= queue.length === 0;
       if (queue.length === 0) continue;
       const head = queue.peek();
-      if (head === undefined) return scope.loads > 0 ? 0 : 1;
+      if (head === undefined) return context.loads > 0 ? 0 : 1;
       if (head.timestamp >= oldestMs) continue;
       oldest = queue;
       oldestMs = head.timestamp;
@@ -196,9 +202,9 @@ export class Task {
     this.#schedule.endIdling();
     if (hasEmpty && this.#waitsForEmptyInput()) return 0;
     oldest.processHead();
-    if (scope.timers.length > 0) {
+    if (context.timers.length > 0) {
       // Stream-time timers fire only after all results of the record have been forwarded.
-      if (scope.jobs.size > 0) scope.jobs.add(this.#fireTimers);
+      if (context.jobs.size > 0) context.jobs.add(this.#fireTimers);
       else this.#fireTimers();
     }
     if (++this.#sinceSweep >= RECORDS_PER_SWEEP) this.#sweep();
@@ -206,13 +212,13 @@ export class Task {
   }
 
   readonly #fireTimers = (): false => {
-    this.#schedule.fire('stream-time', this.#scope.streamTimeMs);
+    this.#schedule.fire('stream-time', this.#context.streamTimeMs);
     return false;
   };
 
   /** Whether to wait for an empty input before processing the others. An input with lag may hold an older record, so the task waits for it without a time limit (KIP-695). */
   #waitsForEmptyInput(): boolean {
-    const { nowMs, settings } = this.#scope;
+    const { nowMs, settings } = this.#context;
     if (settings.maxIdleMs < 0) return false;
     let endsMs = 0;
     for (const queue of this.#queues) {
@@ -222,12 +228,12 @@ export class Task {
       endsMs = Math.max(endsMs, queue.emptySinceMs + settings.maxIdleMs);
     }
     if (nowMs >= endsMs || settings.maxIdleMs === 0) return false;
-    this.#patienceEndsMs = endsMs;
+    this.#idleDeadlineMs = endsMs;
     return true;
   }
 
   #idle(): number {
-    const { idleTimes, calls, jobs } = this.#scope;
+    const { idleTimes, calls, jobs } = this.#context;
     if (idleTimes.length === 0) return 0;
     if (this.#queues.some(({ lag }) => lag !== 0) || calls.some(({ isEmpty }) => !isEmpty)) {
       this.#schedule.endIdling();
@@ -240,7 +246,7 @@ export class Task {
   }
 
   #continueJob(): number {
-    const { jobs } = this.#scope;
+    const { jobs } = this.#context;
     for (const job of jobs) {
       if (!job()) jobs.delete(job);
       return PAGE_LENGTH;
@@ -249,7 +255,7 @@ export class Task {
   }
 
   #flush(count: number): number {
-    for (const cache of this.#scope.caches) {
+    for (const cache of this.#context.caches) {
       const flushed = cache.flush(count);
       if (flushed > 0) return flushed;
     }
@@ -258,39 +264,39 @@ export class Task {
 
   #sweep(): void {
     this.#sinceSweep = 0;
-    this.#scope.origin = TIMER_ORIGIN;
-    for (const sweep of this.#scope.sweeps) sweep();
+    this.#context.recordContext = TIMER_CONTEXT;
+    for (const sweep of this.#context.sweeps) sweep();
   }
 
   #advanceCalls(): number {
     let results = 0;
-    for (const calls of this.#scope.calls) results += calls.advance();
+    for (const calls of this.#context.calls) results += calls.advance();
     return results;
   }
 
   #hasRoomForCalls(): boolean {
-    for (const calls of this.#scope.calls) if (calls.isFull) return false;
+    for (const calls of this.#context.calls) if (calls.isFull) return false;
     return true;
   }
 
-  #queueOf(topic: string): InputQueue {
+  #queueOf(topic: string): RecordQueue {
     return this.#queues[this.inputs.indexOf(topic)]!;
   }
 }
 
 /** Initializes the processors, children before parents, and returns the record queues of the sources. Table queues come first, so they win ties between equal timestamps. */
-function openSteps(nodes: readonly GraphNode[], scope: TaskScope): InputQueue[] {
-  const children = new Map<GraphNode, Receiver[]>();
-  const queues: InputQueue[] = [];
+function openProcessors(nodes: readonly GraphNode[], context: TaskContext): RecordQueue[] {
+  const children = new Map<GraphNode, RecordHandler[]>();
+  const queues: RecordQueue[] = [];
   for (const node of nodes.toReversed()) {
-    const step = new Step(node.name, scope, children.get(node) ?? []);
+    const processor = new ProcessorNode(node.name, context, children.get(node) ?? []);
     const { source, operator } = node;
     if (source !== undefined)
       queues.unshift(
-        ...source.topics.map((topic) => new InputQueue(fullNameOf(topic, scope.applicationId), source, step)),
+        ...source.topics.map((topic) => new RecordQueue(fullNameOf(topic, context.applicationId), source, processor)),
       );
     if (operator === undefined) continue;
-    const receive = step.guard(operator(step));
+    const receive = processor.guard(operator(processor));
     for (const parent of node.parents) getOrInsert(children, parent, () => []).unshift(receive);
   }
   return queues.sort((a, b) => Number(b.source.role === 'table') - Number(a.source.role === 'table'));

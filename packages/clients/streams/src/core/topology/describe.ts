@@ -1,7 +1,7 @@
 /** Renders a topology in the text format of Java's `Topology.describe()`, or as a Mermaid flowchart. */
 import { getOrInsert } from '@skarab/base';
 import type { GraphNode } from './graph-node.ts';
-import { isGlobalGroup, nodeGroupsOf } from './node-groups.ts';
+import { groupConnectedNodes, isGlobalGroup } from './node-groups.ts';
 
 const ownStoresOf = ({ stores, parents }: GraphNode): string[] => [
   ...new Set(
@@ -34,7 +34,7 @@ export function describeAsText(nodes: readonly GraphNode[]): string {
     return `Processor: ${name} (stores: [${ownStoresOf(node).join(', ')}])${children}${parents}`;
   };
 
-  const groups = nodeGroupsOf(nodes).map((group, id) => {
+  const groups = groupConnectedNodes(nodes).map((group, id) => {
     const lines = sorted(group)
       .map((node) => `    ${textOf(node)}\n`)
       .join('');
@@ -55,7 +55,7 @@ export function describeAsMermaid(nodes: readonly GraphNode[]): string {
       return `x${ids.size}`;
     });
   const idOf = (node: GraphNode) => `n${nodes.indexOf(node)}`;
-  const boxes = nodeGroupsOf(nodes).flatMap((group, id) => [
+  const boxes = groupConnectedNodes(nodes).flatMap((group, id) => [
     `  subgraph s${id} ["${isGlobalGroup(group) ? 'Global table' : `Sub-topology ${id}`}"]`,
     ...group.map((node) => `    ${idOf(node)}("${node.name}")`),
     '  end',

@@ -1,6 +1,6 @@
 /** The nodes of a topology. The DSL creates the same nodes as Java's, so generated names and topology descriptions match. */
 import type { Serde } from '@skarab/client';
-import type { Operator } from '../task/step.ts';
+import type { Operator } from '../task/processor-node.ts';
 import type { StoreSpec } from './store-plan.ts';
 
 /** A timestamp extractor. It returns the event time of a record in milliseconds since the epoch. */

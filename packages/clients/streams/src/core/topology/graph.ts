@@ -1,6 +1,6 @@
 import { reasonInvalidTopicName } from '@skarab/base';
-import { refuse } from '../streams-error.ts';
-import type { Operator } from '../task/step.ts';
+import { throwTopologyError } from '../streams-error.ts';
+import type { Operator } from '../task/processor-node.ts';
 import type { GraphNode } from './graph-node.ts';
 import type { StoreSpec } from './store-plan.ts';
 
@@ -24,31 +24,33 @@ export class Graph {
   /** Returns `given + suffix`, or a generated name such as `KSTREAM-MAP-0000000003`. As in Java, the counter advances in both cases. */
   name(prefix: string, given?: string, suffix = ''): string {
     const generated = `${prefix}-${String(this.#counter++).padStart(10, '0')}`;
-    return given === undefined ? generated : checkedName(given) + suffix;
+    return given === undefined ? generated : requireValidName(given) + suffix;
   }
 
-  storeName(prefix: string, given: string | undefined, step: string): string {
-    this.requireName(given, step);
-    return given === undefined ? this.name(`${prefix}-STATE-STORE`) : checkedName(given);
+  storeName(prefix: string, given: string | undefined, operation: string): string {
+    this.requireName(given, operation);
+    return given === undefined ? this.name(`${prefix}-STATE-STORE`) : requireValidName(given);
   }
 
   /** Requires an explicit name for a stateful operation. A generated name changes when an operation is inserted upstream, which would orphan the store or topic. */
-  requireName(given: string | undefined, step: string): void {
+  requireName(given: string | undefined, operation: string): void {
     if (given !== undefined || this.generatesNames) return;
-    refuse(`${step} keeps records in a store or topic, which needs a name that never changes: pass { name: '…' }`);
+    throwTopologyError(
+      `${operation} keeps records in a store or topic, which needs a name that never changes: pass { name: '…' }`,
+    );
   }
 
   /** Registers a table's store, and returns the public handle for it. */
-  handleOf(spec: StoreSpec, sources: readonly GraphNode[]): { name: string } {
+  registerStore(spec: StoreSpec, sources: readonly GraphNode[]): { name: string } {
     this.tables.set(spec.name, { spec, sources });
     return { name: spec.name };
   }
 
   add(node: GraphNode): GraphNode {
     if (this.nodes.some(({ name }) => name === node.name))
-      refuse(`two steps have the name ${node.name}: give one of them another`);
+      throwTopologyError(`two processors have the name ${node.name}: rename one of them`);
     if (node.parents.some((parent) => !this.nodes.includes(parent)))
-      refuse(`${node.name} connects two topologies: build both sides on the same`);
+      throwTopologyError(`${node.name} connects two topologies: build both sides on the same`);
     this.nodes.push(node);
     return node;
   }
@@ -63,9 +65,9 @@ export class Graph {
   }
 }
 
-function checkedName(name: string): string {
+function requireValidName(name: string): string {
   const reason = reasonInvalidTopicName(name);
   return reason === null
     ? name
-    : refuse(`a name becomes a part of topic names, so "${name}" cannot be used: ${reason}`);
+    : throwTopologyError(`a name becomes a part of topic names, so "${name}" cannot be used: ${reason}`);
 }

@@ -1,9 +1,9 @@
 /** Splits a graph into subtopologies, and gives its internal topics the same names and configurations as Java. */
 import { reasonInvalidTopicName } from '@skarab/base';
-import { refuse } from '../streams-error.ts';
+import { throwTopologyError } from '../streams-error.ts';
 import type { Graph } from './graph.ts';
 import { fullNameOf, type GraphNode, type TopicRef } from './graph-node.ts';
-import { isGlobalGroup, mergeOverlapping, nodeGroupsOf } from './node-groups.ts';
+import { groupConnectedNodes, isGlobalGroup, mergeOverlapping } from './node-groups.ts';
 import type { Plan, Subtopology } from './plan.ts';
 import type { StoreLayout, StorePlan, StoreSpec, TopicConfigs } from './store-plan.ts';
 
@@ -13,30 +13,31 @@ const CREATE_TIME = { 'message.timestamp.type': 'CreateTime' };
 const REPARTITION = { ...CREATE_TIME, 'cleanup.policy': 'delete', 'retention.ms': '-1', 'segment.bytes': '52428800' };
 
 export function makePlan(graph: Graph, applicationId: string): Plan {
-  const groups = nodeGroupsOf(graph.nodes);
-  if (groups.length === 0) refuse('the topology is empty: begin it with stream(topic) or table(topic)');
+  const groups = groupConnectedNodes(graph.nodes);
+  if (groups.length === 0) throwTopologyError('the topology is empty: begin it with stream(topic) or table(topic)');
   const subtopologies = groups.flatMap((nodes, id) =>
-    isGlobalGroup(nodes) ? [] : [subtopologyOf(graph, id, nodes, applicationId)],
+    isGlobalGroup(nodes) ? [] : [buildSubtopology(graph, id, nodes, applicationId)],
   );
   const globalStores = groups
     .filter(isGlobalGroup)
     .flatMap((nodes) => nodes.flatMap(({ stores }) => stores))
-    .map((spec) => storePlanOf(spec, applicationId));
+    .map((spec) => buildStorePlan(spec, applicationId));
   const stores = [...subtopologies.flatMap((each) => each.stores), ...globalStores];
   const repartitions = subtopologies.flatMap(({ repartitionSources }) => repartitionSources.map(({ name }) => name));
   for (const names of [stores.map(({ name }) => name), repartitions]) {
     const repeated = names.find((name, index) => names.indexOf(name) !== index);
     if (repeated !== undefined)
-      refuse(`two steps keep their records under the name ${repeated}: give one of them another`);
+      throwTopologyError(`two stores or repartition topics have the name ${repeated}: rename one of them`);
   }
   for (const topic of [...repartitions, ...stores.flatMap(({ changelog }) => changelog ?? [])]) {
     const reason = reasonInvalidTopicName(topic);
-    if (reason !== null) refuse(`the application ID and a name together make an invalid topic name: ${reason}`);
+    if (reason !== null)
+      throwTopologyError(`the application ID and a name together make an invalid topic name: ${reason}`);
   }
   return { applicationId, subtopologies, globalStores };
 }
 
-function subtopologyOf(graph: Graph, id: number, nodes: readonly GraphNode[], applicationId: string): Subtopology {
+function buildSubtopology(graph: Graph, id: number, nodes: readonly GraphNode[], applicationId: string): Subtopology {
   const nameOf = (topic: TopicRef) => fullNameOf(topic, applicationId);
   const topicsOf = (sources: readonly GraphNode[]) => sources.flatMap(({ source }) => source?.topics ?? []);
   const namesOf = (topics: readonly TopicRef[], isInternal: boolean) => [
@@ -58,22 +59,22 @@ function subtopologyOf(graph: Graph, id: number, nodes: readonly GraphNode[], ap
     copartitionGroups: mergeOverlapping(copartitioned)
       .filter(({ size }) => size > 1)
       .map((topics) => [...topics]),
-    stores: [...specs].map((spec) => storePlanOf(spec, applicationId)),
+    stores: [...specs].map((spec) => buildStorePlan(spec, applicationId)),
     nodes,
   };
 }
 
-function storePlanOf(
+function buildStorePlan(
   { name, layout, key, value, changelog, sourceTopic }: StoreSpec,
   applicationId: string,
 ): StorePlan {
   const serdeTopic = sourceTopic ?? `${applicationId}-${name}-changelog`;
   const isOwn = sourceTopic === undefined && changelog !== false;
-  const changelogConfigs = isOwn ? { ...CREATE_TIME, ...configsOf(layout), ...changelog } : undefined;
+  const changelogConfigs = isOwn ? { ...CREATE_TIME, ...buildChangelogConfigs(layout), ...changelog } : undefined;
   return { name, layout, key, value, serdeTopic, changelog: isOwn ? serdeTopic : sourceTopic, changelogConfigs };
 }
 
-function configsOf(layout: StoreLayout): TopicConfigs {
+function buildChangelogConfigs(layout: StoreLayout): TopicConfigs {
   if (layout.kind === 'versioned')
     return { 'cleanup.policy': 'compact', 'min.compaction.lag.ms': String(layout.historyMs + DAY_MS) };
   if (!('retentionMs' in layout)) return { 'cleanup.policy': 'compact' };

@@ -1,7 +1,7 @@
 import type { GraphNode } from './graph-node.ts';
 
 /** Groups the nodes that are connected by edges or shared stores. A group's index is its subtopology ID. As in Java, each global table also takes an ID. */
-export function nodeGroupsOf(nodes: readonly GraphNode[]): GraphNode[][] {
+export function groupConnectedNodes(nodes: readonly GraphNode[]): GraphNode[][] {
   const groups = mergeOverlapping(
     nodes.map((node) => [node, ...node.parents, ...node.stores.filter(({ isGlobal }) => !isGlobal)]),
   );

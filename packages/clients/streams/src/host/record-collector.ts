@@ -14,9 +14,9 @@ import {
   type ProducerOptions,
 } from '@skarab/client';
 import { type RecordDelivery, sizeOf } from '@skarab/client/parts';
-import type { OutputRecord } from '../core/task/task-ports.ts';
+import type { OutgoingRecord } from '../core/task/task-ports.ts';
 import type { GroupSession } from './group-session.ts';
-import { isGuilty, type RefusedRecords } from './refused-records.ts';
+import { causedError, type RejectedRecords } from './rejected-records.ts';
 
 /** Tracks how far a changelog partition has been written. */
 export interface WrittenOffset {
@@ -24,12 +24,12 @@ export interface WrittenOffset {
   nextOffset: number;
 }
 
-interface WriterParts {
+interface CollectorDependencies {
   readonly cluster: Cluster;
   /** The producer's options. They include a `transactionalId` if the guarantee is exactly-once. */
   readonly options: ProducerOptions;
   readonly group: GroupSession;
-  readonly refused: RefusedRecords;
+  readonly rejected: RejectedRecords;
   readonly wake: () => void;
 }
 
@@ -37,12 +37,12 @@ const DEFAULT_MAX_REQUEST_SIZE = 1_048_576;
 
 class Delivery implements RecordDelivery {
   index = 0;
-  readonly #writer: RecordWriter;
+  readonly #collector: RecordCollector;
   readonly #written: WrittenOffset | undefined;
-  readonly #record: OutputRecord | undefined;
+  readonly #record: OutgoingRecord | undefined;
 
-  constructor(writer: RecordWriter, written: WrittenOffset | undefined, record: OutputRecord | undefined) {
-    this.#writer = writer;
+  constructor(collector: RecordCollector, written: WrittenOffset | undefined, record: OutgoingRecord | undefined) {
+    this.#collector = collector;
     this.#written = written;
     this.#record = record;
   }
@@ -52,24 +52,24 @@ class Delivery implements RecordDelivery {
   }
 
   onFailed(error: KafkaError): void {
-    this.#writer.onFailed(error, this.#record);
+    this.#collector.onFailed(error, this.#record);
   }
 }
 
-export class RecordWriter {
+export class RecordCollector {
   /** The first produce error. Once it is set, this collector commits nothing. */
   failure: Error | undefined;
   /** Whether the producer's buffer is full. The tasks should then wait for `drained`. */
   isFull = false;
-  readonly #parts: WriterParts;
+  readonly #dependencies: CollectorDependencies;
   readonly #producer: Producer;
   readonly #maxRecordSize: number;
   readonly #closed = new AbortController();
   #transaction: OpenTransaction<string | Uint8Array, string | Uint8Array> | undefined;
 
-  constructor(parts: WriterParts) {
-    const { cluster, options } = parts;
-    this.#parts = parts;
+  constructor(dependencies: CollectorDependencies) {
+    const { cluster, options } = dependencies;
+    this.#dependencies = dependencies;
     this.#maxRecordSize = cluster.withDefaults(options).maxRequestSize ?? DEFAULT_MAX_REQUEST_SIZE;
     this.#producer = createProducer(cluster, { ...options, onError: ({ error }) => this.onFailed(error, undefined) });
   }
@@ -80,19 +80,20 @@ export class RecordWriter {
 
   /** Begins a transaction. With at-least-once, it does nothing. Errors: `ClientError`. */
   async begin(): Promise<void> {
-    if (this.#parts.options.transactionalId !== undefined) this.#transaction = await this.#producer.beginTransaction();
+    if (this.#dependencies.options.transactionalId !== undefined)
+      this.#transaction = await this.#producer.beginTransaction();
   }
 
   /** Produces a record. Returns an error if only this record is invalid. Any other error is stored in `failure`. */
-  send(record: OutputRecord, written: WrittenOffset | undefined): Error | undefined {
-    const { refused } = this.#parts;
+  send(record: OutgoingRecord, written: WrittenOffset | undefined): Error | undefined {
+    const { rejected } = this.#dependencies;
     const { topic, partition, partitionKey, key, value, headers, timestamp } = record;
     const size = sizeOf(key, value, headers);
     if (!(size <= this.#maxRecordSize && timestamp >= 0 && Number.isSafeInteger(timestamp)))
       return this.#invalid(record, size);
-    const refusal = refused.isWatching ? refused.errorOf(record) : undefined;
-    if (refusal !== undefined || this.failure !== undefined) return refusal;
-    const watched = refused.isWatching ? record : undefined;
+    const rejection = rejected.isTracking ? rejected.errorOf(record) : undefined;
+    if (rejection !== undefined || this.failure !== undefined) return rejection;
+    const watched = rejected.isTracking ? record : undefined;
     const delivery = written === undefined && watched === undefined ? undefined : new Delivery(this, written, watched);
     try {
       const entry = { partition, partitionKey, key, value, headers, size, timestamp, delivery };
@@ -104,10 +105,11 @@ export class RecordWriter {
   }
 
   /** Handles a produce error. `record` is known only while `RejectedRecords` is tracking individual records. */
-  onFailed(error: KafkaError, record: OutputRecord | undefined): void {
-    if (record !== undefined && isGuilty(error, this.failure === undefined)) this.#parts.refused.add(record, error);
+  onFailed(error: KafkaError, record: OutgoingRecord | undefined): void {
+    if (record !== undefined && causedError(error, this.failure === undefined))
+      this.#dependencies.rejected.add(record, error);
     this.failure ??= error;
-    this.#parts.wake();
+    this.#dependencies.wake();
   }
 
   async drained(): Promise<void> {
@@ -117,7 +119,7 @@ export class RecordWriter {
 
   /** Commits all records so far with these offsets. After an error, the outcome may be unknown. Errors: `KafkaError`. */
   async commit(offsets: readonly OffsetToCommit[]): Promise<void> {
-    const { group } = this.#parts;
+    const { group } = this.#dependencies;
     if (this.failure !== undefined) throw this.failure;
     if (this.#transaction !== undefined) {
       await this.#transaction.sendOffsets(offsets, group.metadata);
@@ -135,7 +137,7 @@ export class RecordWriter {
     return this.#producer.close({ timeoutMs }).catch(() => {});
   }
 
-  #invalid({ topic, timestamp }: OutputRecord, size: number): ClientError {
+  #invalid({ topic, timestamp }: OutgoingRecord, size: number): ClientError {
     if (size > this.#maxRecordSize) {
       const text = `the record has ${size} bytes, and the producer's maxRequestSize is ${this.#maxRecordSize}`;
       return new ClientError('MESSAGE_TOO_LARGE', `cannot write to ${topic}: ${text}`);

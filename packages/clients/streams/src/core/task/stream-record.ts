@@ -1,7 +1,7 @@
 import type { Header, InputRecord } from './task-ports.ts';
 
 /** A deserialized record that flows between processors. Processors must not mutate it, because sibling nodes receive the same object. */
-export interface Row {
+export interface StreamRecord {
   readonly key: unknown;
   readonly value: unknown;
   readonly timestamp: number;
@@ -12,26 +12,26 @@ export interface Row {
   readonly isLatest: boolean;
 }
 
-export type Receiver = (row: Row) => void;
+export type RecordHandler = (record: StreamRecord) => void;
 
 /** Identifies the input record that caused the current work. `record` is undefined if the work was deferred in a cache or a store. */
-export interface Origin {
+export interface RecordContext {
   readonly topic: string;
   readonly offset: number;
   readonly record: InputRecord | undefined;
 }
 
 export const NO_HEADERS: readonly Header[] = Object.freeze([]);
-export const TIMER_ORIGIN: Origin = { topic: '', offset: -1, record: undefined };
+export const TIMER_CONTEXT: RecordContext = { topic: '', offset: -1, record: undefined };
 
 /** Creates a record. All records are created here, so that V8 gives them the same hidden class. */
-export function rowOf(
+export function createRecord(
   key: unknown,
   value: unknown,
   timestamp: number,
   headers: readonly Header[],
   old: unknown = null,
   isLatest = true,
-): Row {
+): StreamRecord {
   return { key, value, timestamp, headers, old, isLatest };
 }

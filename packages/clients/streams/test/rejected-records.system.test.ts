@@ -15,7 +15,7 @@ function enlarging(suffix = () => ''): Topology {
 }
 
 for (const guarantee of ['exactly-once', 'at-least-once'] as const)
-  test(`sends the inputs of records that the producer or the broker refuses to the dead letters, with ${guarantee}`, async (t) => {
+  test(`sends the inputs of records that the producer or the broker rejects to the DLQ, with ${guarantee}`, async (t) => {
     const { broker, start, untilLatest } = await sceneOf(t, { in: 1, errors: 1 });
     await broker.createTopic({ topic: 'out', configs: { 'max.message.bytes': '1000' } });
     await broker.produce('in', lines('1', '2000000', '2', '5000', '3'));

@@ -2,12 +2,12 @@
 import { type Clock, type Random, randomUuid, type Timer } from '@skarab/base';
 import { StateCache } from '../core/runtime/state-cache.ts';
 import type { StorePlan } from '../core/topology/plan.ts';
-import { DamagedState, type Engine } from '../engines/engine.ts';
+import { CorruptedStateError, type Engine } from '../engines/engine.ts';
 import type { StreamsSettings } from './streams-settings.ts';
 import type { StreamsTelemetry } from './streams-telemetry.ts';
 import { TaskState, tableOf } from './task-state.ts';
 
-interface KeeperParts {
+interface StateManagerDependencies {
   readonly engine: Engine;
   readonly config: StreamsSettings;
   readonly clock: Clock;
@@ -18,9 +18,9 @@ interface KeeperParts {
   readonly fail: (error: unknown) => void;
 }
 
-export class StateKeeper {
+export class StateManager {
   readonly cache: StateCache;
-  readonly #parts: KeeperParts;
+  readonly #dependencies: StateManagerDependencies;
   readonly #opened = new Map<string, Promise<TaskState>>();
   readonly #states = new Set<TaskState>();
   /** The databases that are being closed or removed. These promises never reject. */
@@ -32,9 +32,9 @@ export class StateKeeper {
   #cleanupTimer: Timer | undefined;
   #isClosed = false;
 
-  constructor(parts: KeeperParts) {
-    this.#parts = parts;
-    this.cache = new StateCache(parts.config.stateCacheBytes);
+  constructor(dependencies: StateManagerDependencies) {
+    this.#dependencies = dependencies;
+    this.cache = new StateCache(dependencies.config.stateCacheBytes);
     void this.#cleanUp();
   }
 
@@ -46,7 +46,7 @@ export class StateKeeper {
     return opened;
   }
 
-  /** Writes and closes a state in the background. If it is damaged, it is deleted instead. */
+  /** Writes and closes a state in the background. If it is corrupted, it is deleted instead. */
   release(name: string): void {
     const opened = this.#opened.get(name);
     if (opened === undefined) return;
@@ -57,14 +57,14 @@ export class StateKeeper {
       this.#states.delete(state);
       await state.write();
       state.close();
-      if (state.failure instanceof DamagedState) await this.#drop(name, state.failure);
+      if (state.failure instanceof CorruptedStateError) await this.#drop(name, state.failure);
       else if (state.failure !== undefined) throw state.failure;
     });
   }
 
   /** Marks a state's uncommitted changes as committed, and schedules a disk write. Update its checkpoints first, with no `await` in between. */
   commit(state: TaskState): void {
-    state.commit(this.#parts.clock.monotonicMs());
+    state.commit(this.#dependencies.clock.monotonicMs());
     this.#maybeWrite();
   }
 
@@ -75,18 +75,18 @@ export class StateKeeper {
     this.#cleanupTimer?.cancel();
     for (const name of [...this.#opened.keys()]) this.release(name);
     await Promise.all(this.#closing.values());
-    await this.#parts.engine.close().catch(this.#parts.fail);
+    await this.#dependencies.engine.close().catch(this.#dependencies.fail);
   }
 
   async #open(name: string, plans: readonly StorePlan[], closing: Promise<void> | undefined): Promise<TaskState> {
-    const { engine, random } = this.#parts;
+    const { engine, random } = this.#dependencies;
     const unique = randomUuid((length) => random.bytes(length));
     const tables = new Map(plans.map((plan) => [tableOf(plan, unique), plan]));
     const open = async (): Promise<TaskState> =>
       new TaskState(name, await engine.open(name, [...tables.keys()]), tables, this.cache);
     await closing;
     const state = await open().catch(async (error: unknown) => {
-      if (!(error instanceof DamagedState)) throw error;
+      if (!(error instanceof CorruptedStateError)) throw error;
       await this.#drop(name, error);
       return open();
     });
@@ -94,18 +94,18 @@ export class StateKeeper {
     return state;
   }
 
-  #drop(task: string, { message }: DamagedState): Promise<void> {
-    const { engine, telemetry } = this.#parts;
+  #drop(task: string, { message }: CorruptedStateError): Promise<void> {
+    const { engine, telemetry } = this.#dependencies;
     telemetry.report({ type: 'state-dropped', task, message: `restoring ${task} from the beginning: ${message}` });
     return engine.remove(task);
   }
 
   #inBackground(name: string, work: () => Promise<void>): void {
     const closing = work()
-      .catch(this.#parts.fail)
+      .catch(this.#dependencies.fail)
       .then(() => {
         if (this.#closing.get(name) === closing) this.#closing.delete(name);
-        this.#parts.onWritten();
+        this.#dependencies.onWritten();
       });
     this.#closing.set(name, closing);
   }
@@ -113,7 +113,7 @@ export class StateKeeper {
   /** Starts the next disk write, one at a time. Under memory pressure, it picks the state with the most unwritten bytes. Otherwise it picks the one with the oldest change, once `checkpointIntervalMs` has passed. */
   #maybeWrite(): void {
     if (this.#isWriting || this.#isClosed || (this.#writeTimer !== undefined && !this.cache.needsWrite)) return;
-    const { clock, config } = this.#parts;
+    const { clock, config } = this.#dependencies;
     const changed = [...this.#states].filter((state) => state.changedAtMs !== undefined && state.failure === undefined);
     if (changed.length === 0) return;
     if (this.cache.needsWrite) {
@@ -135,12 +135,12 @@ export class StateKeeper {
     await state.write();
     this.#isWriting = false;
     this.#maybeWrite();
-    this.#parts.onWritten();
+    this.#dependencies.onWritten();
   }
 
   /** Deletes the databases that have been unused for at least `stateCleanupDelayMs`. */
   async #cleanUp(): Promise<void> {
-    const { engine, clock, config } = this.#parts;
+    const { engine, clock, config } = this.#dependencies;
     const names = await engine.list();
     if (this.#isClosed) return;
     const unused = names.filter((name) => !this.#opened.has(name) && !this.#closing.has(name));

@@ -2,32 +2,34 @@
 import type { SerdeTraits } from '../core/formats/serdes.ts';
 import { asyncCalls, type CallSpec } from '../core/operators/async-calls.ts';
 import { type Mapper, passThrough, selectKey, split } from '../core/operators/stateless.ts';
-import { refuse } from '../core/streams-error.ts';
+import { throwTopologyError } from '../core/streams-error.ts';
 import type { Grouping } from './aggregations.ts';
 import {
   type AnySerde,
   type AnySerdes,
   addSink,
   append,
+  appendStateless,
   checkOptions,
-  countOf,
   type Flow,
-  msOf,
-  need,
+  parseCount,
+  parseDurationMs,
   repartition,
-  simple,
-  sync,
+  requireSerde,
+  requireSyncFunction,
   withSerdes,
 } from './flow.ts';
 import type { AsyncOptions, Named, Output, RepartitionOptions, SinkOptions } from './options.ts';
 
-export function checkTopic(topic: unknown, step: string): void {
+export function checkTopic(topic: unknown, operation: string): void {
   const { name, value } = (topic ?? {}) as Partial<Output<never, never>>;
   if (typeof name === 'string' && value === undefined)
-    refuse(`the topic ${name} has no serde for its values: declare it with topic('${name}', { key, value })`);
+    throwTopologyError(
+      `the topic ${name} has no serde for its values: declare it with topic('${name}', { key, value })`,
+    );
   if (typeof name === 'string') return;
-  refuse(
-    `${step} takes a topic with its serdes: pass topic(${typeof topic === 'string' ? `'${topic}'` : 'name'}, { key, value })`,
+  throwTopologyError(
+    `${operation} takes a topic with its serdes: pass topic(${typeof topic === 'string' ? `'${topic}'` : 'name'}, { key, value })`,
   );
 }
 
@@ -40,26 +42,28 @@ export function writeTo(
   checkOptions(options, 'to', ['route', 'partition']);
   const [given, taken] = [key, topic.key].map((serde) => (serde as SerdeTraits | undefined)?.windowSize ?? 0);
   if (taken! > 0 && given! > taken!)
-    refuse(`the keys of ${topic.name} would lose the ends of the sessions: declare them with sessionWindowed(…)`);
+    throwTopologyError(
+      `the keys of ${topic.name} would lose the ends of the sessions: declare them with sessionWindowed(…)`,
+    );
   addSink(graph, graph.name('KSTREAM-SINK', options.name), [node], {
     topic: { name: topic.name, isInternal: false },
-    key: need(topic.key as AnySerde, 'to', 'key'),
-    value: need(topic.value as AnySerde, 'to', 'value'),
+    key: requireSerde(topic.key as AnySerde, 'to', 'key'),
+    value: requireSerde(topic.value as AnySerde, 'to', 'value'),
     usesInnerKey: true,
-    route: options.route && sync<Mapper<string>>(options.route),
-    partition: options.partition && sync<Mapper<number>>(options.partition),
+    route: options.route && requireSyncFunction<Mapper<string>>(options.route),
+    partition: options.partition && requireSyncFunction<Mapper<number>>(options.partition),
   });
 }
 
 export function callAsync(flow: Flow, call: unknown, options: AsyncOptions): Flow {
   checkOptions(options, 'mapAsync', ['concurrency', 'timeout']);
-  const concurrency = countOf(options.concurrency, 'concurrency') ?? 16;
+  const concurrency = parseCount(options.concurrency, 'concurrency') ?? 16;
   const operator = asyncCalls({
     call: call as CallSpec['call'],
     concurrency,
-    timeoutMs: msOf(options.timeout ?? '30s', 'timeout', 1),
+    timeoutMs: parseDurationMs(options.timeout ?? '30s', 'timeout', 1),
   });
-  return simple(flow, 'KSTREAM-MAPASYNC', operator, 'value', { name: options.name });
+  return appendStateless(flow, 'KSTREAM-MAPASYNC', operator, 'value', { name: options.name });
 }
 
 export function mergeFlows(first: Flow, second: Flow, options: Named): Flow {
@@ -73,7 +77,7 @@ export function mergeFlows(first: Flow, second: Flow, options: Named): Flow {
     key: common('key'),
     value: common('value'),
     sources: [...first.sources, ...second.sources],
-    isRekeyed: first.isRekeyed || second.isRekeyed,
+    repartitionRequired: first.repartitionRequired || second.repartitionRequired,
   };
 }
 
@@ -85,11 +89,11 @@ export function splitFlow<Branch>(
   wrap: (flow: Flow) => Branch,
 ): Record<string, Branch> {
   if ('otherwise' in predicates)
-    refuse('split adds the branch otherwise by itself, for the records that no predicate takes: remove it');
-  const splitter = simple(
+    throwTopologyError('split adds the branch otherwise by itself, for the records that no predicate takes: remove it');
+  const splitter = appendStateless(
     flow,
     'KSTREAM-BRANCH',
-    split(Object.values(predicates).map(sync<Mapper>)),
+    split(Object.values(predicates).map(requireSyncFunction<Mapper>)),
     'nothing',
     options,
   );
@@ -115,13 +119,13 @@ export function repartitionFlow(flow: Flow, options: RepartitionOptions<unknown,
   checkOptions(options, 'repartition', ['key', 'value', 'partitions']);
   flow.graph.requireName(options.name, 'repartition');
   const name = options.name ?? flow.graph.name('KSTREAM-REPARTITION');
-  return repartition(withSerdes(flow, options), name, 'repartition', countOf(options.partitions, 'partitions'));
+  return repartition(withSerdes(flow, options), name, 'repartition', parseCount(options.partitions, 'partitions'));
 }
 
 export function groupFlow(flow: Flow, selector: Mapper | undefined, options: AnySerdes): Grouping {
   checkOptions(options, 'the grouping', ['key', 'value']);
   const { name } = options;
   const keyed =
-    selector === undefined ? flow : simple(flow, 'KSTREAM-KEY-SELECT', selectKey(selector), 'key', { name });
+    selector === undefined ? flow : appendStateless(flow, 'KSTREAM-KEY-SELECT', selectKey(selector), 'key', { name });
   return { flow: withSerdes(keyed, options), name };
 }

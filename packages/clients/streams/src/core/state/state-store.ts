@@ -16,7 +16,7 @@ export type ChangelogWriter = (
 ) => void;
 
 /** The base class of state stores. Used directly, it is a plain byte store whose keys and values equal those of its changelog. */
-export class Stored {
+export class StateStore {
   readonly plan: StorePlan;
   readonly bytes: ByteStore;
   readonly key: Codec;
@@ -41,11 +41,11 @@ export class Stored {
 export type WriteOutcome = 'latest' | 'older' | 'expired';
 
 /** A store that can materialize a table. Its values have a timestamp prefix. An `id` is the store key of an entry: the serialized record key, plus the window in a windowed store. */
-export interface TableStore extends Stored {
+export interface TableStore extends StateStore {
   read(id: ByteKey): Uint8Array | undefined;
   /** Writes to the store, but not to its changelog. Pass `isNew: false` only if the key is known to exist; that skips index maintenance. */
-  write(id: ByteKey, stamped: Uint8Array | null, timestamp: number, isNew: boolean): WriteOutcome;
-  log(id: ByteKey, stamped: Uint8Array | null, timestamp: number): void;
+  write(id: ByteKey, timestamped: Uint8Array | null, timestamp: number, isNew: boolean): WriteOutcome;
+  log(id: ByteKey, timestamped: Uint8Array | null, timestamp: number): void;
   idOf(key: unknown): ByteKey;
   keyOf(id: ByteKey): unknown;
 }
@@ -62,7 +62,7 @@ export function* scan(bytes: ByteStore, from: ByteKey, to: ByteKey | undefined, 
 }
 
 /** Returns the same as `scan` in ascending order, but faster for the few entries that most lookups find. */
-export function entriesOf(bytes: ByteStore, from: ByteKey, to: ByteKey | undefined): Iterable<ByteEntry> {
+export function scanShortRange(bytes: ByteStore, from: ByteKey, to: ByteKey | undefined): Iterable<ByteEntry> {
   const page = bytes.range(from, to, false, PAGE_LENGTH);
   return page.length < PAGE_LENGTH ? page : scan(bytes, from, to);
 }

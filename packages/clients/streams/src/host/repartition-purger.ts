@@ -2,13 +2,13 @@
 import type { Clock, Timer } from '@skarab/base';
 import { type Admin, type Cluster, createAdmin, type OffsetToCommit } from '@skarab/client';
 import { nameOf } from '@skarab/client/parts';
-import type { MemberParts } from './member-parts.ts';
+import type { MemberDependencies } from './member-dependencies.ts';
 
 const TIMEOUT_MS = 5000;
 
-export class Purger {
+export class RepartitionPurger {
   readonly #cluster: Cluster;
-  readonly #parts: MemberParts;
+  readonly #dependencies: MemberDependencies;
   readonly #clock: Clock;
   readonly #topics: ReadonlySet<string>;
   readonly #pending = new Map<string, OffsetToCommit>();
@@ -16,18 +16,18 @@ export class Purger {
   #timer: Timer | undefined;
   #purged: Promise<void> = Promise.resolve();
 
-  constructor(cluster: Cluster, parts: MemberParts) {
-    const sources = parts.plan.subtopologies.flatMap(({ repartitionSources }) => repartitionSources);
+  constructor(cluster: Cluster, dependencies: MemberDependencies) {
+    const sources = dependencies.plan.subtopologies.flatMap(({ repartitionSources }) => repartitionSources);
     this.#cluster = cluster;
-    this.#parts = parts;
-    this.#clock = parts.context.clock;
+    this.#dependencies = dependencies;
+    this.#clock = dependencies.context.clock;
     this.#topics = new Set(sources.map(({ name }) => name));
   }
 
   onCommitted(offsets: readonly OffsetToCommit[]): void {
     for (const offset of offsets) if (this.#topics.has(offset.topic)) this.#pending.set(nameOf(offset), offset);
     if (this.#pending.size > 0)
-      this.#timer ??= this.#clock.after(this.#parts.config.purgeIntervalMs, () => void this.#purge());
+      this.#timer ??= this.#clock.after(this.#dependencies.config.purgeIntervalMs, () => void this.#purge());
   }
 
   /** Stops purging. After a clean shutdown, it first purges once more. Never rejects. */
@@ -49,11 +49,13 @@ export class Purger {
       if (points.length === 0) return;
       this.#pending.clear();
       try {
-        this.#admin ??= createAdmin(this.#cluster, { clientId: `${this.#parts.context.settings.clientId}-admin` });
+        this.#admin ??= createAdmin(this.#cluster, {
+          clientId: `${this.#dependencies.context.settings.clientId}-admin`,
+        });
         await this.#admin.deleteRecords(points, { timeoutMs: TIMEOUT_MS });
       } catch (error) {
         const message = `cannot purge the repartition topics now: ${(error as Error).message}`;
-        this.#parts.telemetry.report({ type: 'waiting', message });
+        this.#dependencies.telemetry.report({ type: 'waiting', message });
       }
     });
     return this.#purged;

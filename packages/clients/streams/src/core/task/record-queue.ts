@@ -1,24 +1,24 @@
 import type { HeaderSource, Serde, SerdeContext } from '@skarab/client';
 import type { SerdeTraits } from '../formats/serdes.ts';
 import type { Source } from '../topology/graph-node.ts';
-import { NO_HEADERS, type Origin, type Row, rowOf } from './row.ts';
-import type { Step } from './step.ts';
+import type { ProcessorNode } from './processor-node.ts';
+import { createRecord, NO_HEADERS, type RecordContext, type StreamRecord } from './stream-record.ts';
 import type { Header, InputRecord } from './task-ports.ts';
 
 /** A record is reported as being from the future if its timestamp is this far ahead of both the wall clock and the partition time. It matches the broker's default limit. */
 const MAX_AHEAD_MS = 3_600_000;
 
 /** The fetched records of one input partition of a task. Only the record at the head is deserialized. */
-export class InputQueue implements HeaderSource {
+export class RecordQueue implements HeaderSource {
   readonly topic: string;
   readonly source: Source;
-  readonly #step: Step;
+  readonly #node: ProcessorNode;
   readonly #keyContext: SerdeContext;
   readonly #valueContext: SerdeContext;
   readonly #batches: (readonly InputRecord[])[] = [];
   #index = 0;
-  #head: Row | undefined;
-  #origin: Origin | undefined;
+  #head: StreamRecord | undefined;
+  #recordContext: RecordContext | undefined;
   #headers = NO_HEADERS;
   /** The last record for which the serdes were asked to load schemas. */
   #prepared: InputRecord | undefined;
@@ -31,10 +31,10 @@ export class InputQueue implements HeaderSource {
   /** When the queue was first seen empty with no lag. `max.task.idle.ms` counts from this time. */
   emptySinceMs: number | undefined;
 
-  constructor(topic: string, source: Source, step: Step) {
+  constructor(topic: string, source: Source, node: ProcessorNode) {
     this.topic = topic;
     this.source = source;
-    this.#step = step;
+    this.#node = node;
     this.#keyContext = { topic, isKey: true };
     this.#valueContext = { topic, isKey: false };
   }
@@ -57,18 +57,18 @@ export class InputQueue implements HeaderSource {
   }
 
   /** Deserializes and returns the first record. The queue must not be empty. Returns undefined if the record was invalid and has been dropped, or if its schema is still loading. */
-  peek(): Row | undefined {
+  peek(): StreamRecord | undefined {
     if (this.#head !== undefined) return this.#head;
-    const record = this.#batches[0]![this.#index]!;
-    const { task, name } = this.#step;
-    const { headers } = record;
+    const inputRecord = this.#batches[0]![this.#index]!;
+    const { task, name } = this.#node;
+    const { headers } = inputRecord;
     this.#headers = headers.length === 0 ? NO_HEADERS : headers;
-    if (this.#needsLoading(record)) return undefined;
-    task.origin = this.#origin = { topic: this.topic, offset: record.offset, record };
+    if (this.#needsLoading(inputRecord)) return undefined;
+    task.recordContext = this.#recordContext = { topic: this.topic, offset: inputRecord.offset, record: inputRecord };
     try {
-      this.#head = this.#decode(record);
+      this.#head = this.#decode(inputRecord);
     } catch (error) {
-      task.fail(name, 'decode', error, record);
+      task.fail(name, 'decode', error, inputRecord);
     }
     if (this.#head === undefined) this.#remove();
     return this.#head;
@@ -76,11 +76,11 @@ export class InputQueue implements HeaderSource {
 
   /** Sends the record that `peek` has returned through the topology. */
   processHead(): void {
-    const row = this.#head!;
-    const { task, name, forward } = this.#step;
-    task.origin = this.#origin!;
+    const record = this.#head!;
+    const { task, name, forward } = this.#node;
+    task.recordContext = this.#recordContext!;
     this.#remove();
-    const { timestamp } = row;
+    const { timestamp } = record;
     if (timestamp > this.timeMs) {
       if (timestamp - MAX_AHEAD_MS > Math.max(task.nowMs, this.timeMs)) {
         const message = `a record of ${this.topic} is ${timestamp - task.nowMs} ms ahead of the clock; it closes all earlier windows, whose records are then late`;
@@ -89,25 +89,25 @@ export class InputQueue implements HeaderSource {
       this.timeMs = timestamp;
       if (timestamp > task.streamTimeMs) task.streamTimeMs = timestamp;
     }
-    if (task.trace === undefined) forward(row);
-    else task.trace(task.origin.record!, () => forward(row));
+    if (task.trace === undefined) forward(record);
+    else task.trace(task.recordContext.record!, () => forward(record));
   }
 
   #remove(): void {
     this.#head = undefined;
     this.length--;
-    this.#step.task.isDirty = true;
+    this.#node.task.isDirty = true;
     if (++this.#index < this.#batches[0]!.length) return;
     this.#batches.shift();
     this.#index = 0;
   }
 
-  #needsLoading(record: InputRecord): boolean {
+  #needsLoading(inputRecord: InputRecord): boolean {
     const { key, value } = this.source;
-    if ((key.prepare === undefined && value.prepare === undefined) || this.#prepared === record) return false;
-    this.#prepared = record;
-    const { task } = this.#step;
-    const { keyBytes, valueBytes } = record;
+    if ((key.prepare === undefined && value.prepare === undefined) || this.#prepared === inputRecord) return false;
+    this.#prepared = inputRecord;
+    const { task } = this.#node;
+    const { keyBytes, valueBytes } = inputRecord;
     const forKey = keyBytes === null ? undefined : key.prepare?.(keyBytes, this.#keyContext, this);
     const forValue = valueBytes === null ? undefined : value.prepare?.(valueBytes, this.#valueContext, this);
     if (forKey !== undefined) task.waitFor(forKey, this.topic);
@@ -115,19 +115,19 @@ export class InputQueue implements HeaderSource {
     return task.loads > 0;
   }
 
-  #decode(record: InputRecord): Row | undefined {
+  #decode(inputRecord: InputRecord): StreamRecord | undefined {
     const { source } = this;
-    const key = this.#field(source.key, record.keyBytes, this.#keyContext);
-    const value = this.#field(source.value, record.valueBytes, this.#valueContext);
-    const { timestamp } = record;
+    const key = this.#field(source.key, inputRecord.keyBytes, this.#keyContext);
+    const value = this.#field(source.value, inputRecord.valueBytes, this.#valueContext);
+    const { timestamp } = inputRecord;
     if (source.extractor === undefined || (source.role === 'table' && (value === null || key === null))) {
       if (timestamp < 0)
         throw new RangeError('it has no timestamp; pass the option timestamp to take one from its value');
-      return rowOf(key, value, timestamp, this.#headers);
+      return createRecord(key, value, timestamp, this.#headers);
     }
     const extracted = Math.floor(source.extractor(value, key, timestamp));
-    if (extracted >= 0 && Number.isSafeInteger(extracted)) return rowOf(key, value, extracted, this.#headers);
-    this.#step.task.drop(this.#step.name, 'invalid-timestamp', timestamp, `the option timestamp returned ${extracted}`);
+    if (extracted >= 0 && Number.isSafeInteger(extracted)) return createRecord(key, value, extracted, this.#headers);
+    this.#node.task.drop(this.#node.name, 'invalid-timestamp', timestamp, `the option timestamp returned ${extracted}`);
     return undefined;
   }
 

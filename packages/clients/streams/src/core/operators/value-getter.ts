@@ -1,12 +1,12 @@
 /** Value getters, with which a join looks up the current value of a table. A getter reads the table's store, or computes the value from the stores of upstream tables. */
-import { timestampOf, unstamped } from '../formats/fields.ts';
+import { timestampOf, withoutTimestamp } from '../formats/fields.ts';
 import { KeyValueStore } from '../state/key-value-store.ts';
-import type { TableStore } from '../state/stored.ts';
+import type { TableStore } from '../state/state-store.ts';
 import { VersionedStore } from '../state/versioned-store.ts';
-import type { TaskScope } from '../task/task-scope.ts';
+import type { TaskContext } from '../task/task-context.ts';
 import type { StoreSpec } from '../topology/store-plan.ts';
 
-export interface Found {
+export interface ValueAndTimestamp {
   /** The deserialized value, which is never null. */
   readonly value: unknown;
   readonly timestamp: number;
@@ -15,27 +15,27 @@ export interface Found {
 }
 
 /** Looks up a key in a table. Only versioned tables use `asOfMs`; other tables return their latest value. */
-export type Lookup = (key: unknown, asOfMs?: number) => Found | undefined;
+export type ValueGetter = (key: unknown, asOfMs?: number) => ValueAndTimestamp | undefined;
 
-export interface TableView {
+export interface ValueGetterSupplier {
   readonly stores: readonly StoreSpec[];
-  open(task: TaskScope): Lookup;
+  open(task: TaskContext): ValueGetter;
 }
 
-export function storeView(spec: StoreSpec): TableView {
+export function storeValueGetter(spec: StoreSpec): ValueGetterSupplier {
   return {
     stores: [spec],
     open(task) {
       const store = task.store<TableStore>(spec);
       return (key, asOfMs = Number.POSITIVE_INFINITY) => {
         const id = store.idOf(key);
-        let stamped: Uint8Array | undefined;
-        if (store instanceof KeyValueStore) stamped = store.readLive(id, task.streamTimeMs);
-        else stamped = store instanceof VersionedStore ? store.readAsOf(id, asOfMs) : store.read(id);
-        if (stamped === undefined) return undefined;
-        const bytes = unstamped(stamped);
+        let timestamped: Uint8Array | undefined;
+        if (store instanceof KeyValueStore) timestamped = store.readLive(id, task.streamTimeMs);
+        else timestamped = store instanceof VersionedStore ? store.readAsOf(id, asOfMs) : store.read(id);
+        if (timestamped === undefined) return undefined;
+        const bytes = withoutTimestamp(timestamped);
         const value = store.value.decode(bytes) ?? null;
-        const timestamp = spec.layout.kind === 'session' ? (key as { end: number }).end : timestampOf(stamped);
+        const timestamp = spec.layout.kind === 'session' ? (key as { end: number }).end : timestampOf(timestamped);
         return value === null ? undefined : { value, timestamp, bytes };
       };
     },
@@ -43,7 +43,10 @@ export function storeView(spec: StoreSpec): TableView {
 }
 
 /** Returns the value getter of a table without a store, which applies `compute` to the parent table's value. A null result means that the key is absent. */
-export function computedView(parent: TableView, compute: (value: unknown, key: unknown) => unknown): TableView {
+export function computedValueGetter(
+  parent: ValueGetterSupplier,
+  compute: (value: unknown, key: unknown) => unknown,
+): ValueGetterSupplier {
   return {
     stores: parent.stores,
     open(task) {

@@ -1,9 +1,9 @@
 /** Builds the nodes for `process`, `processValues` and `transformValues`, which run a user function with state stores. */
 import { type ProcessorSpec, processor } from '../core/operators/processor.ts';
 import { type TableState, tableSource } from '../core/operators/tables.ts';
-import { refuse } from '../core/streams-error.ts';
-import { type Operator, Step } from '../core/task/step.ts';
-import { append, checkOptions, type Flow, msOf, sync } from './flow.ts';
+import { throwTopologyError } from '../core/streams-error.ts';
+import { type Operator, ProcessorNode } from '../core/task/processor-node.ts';
+import { append, checkOptions, type Flow, parseDurationMs, requireSyncFunction } from './flow.ts';
 import type { ResultOptions } from './options.ts';
 import type { ProcessOptions, Stores } from './process-options.ts';
 import { storedTable, TABLE_OPTIONS, type TableFlow, tableStore } from './table-flow.ts';
@@ -18,16 +18,17 @@ export function processFlow(
   options: ProcessOptions<never, unknown, unknown>,
 ): Flow {
   checkOptions(options, 'process', ['timers']);
-  const stores = storesOf(flow, handles);
+  const stores = resolveStores(flow, handles);
   const timers = (options.timers ?? []).map(({ every, by, run }): ProcessorSpec['timers'][number] => {
-    if (by !== 'clock' && by !== 'stream-time') refuse("a timer needs by: 'clock' or by: 'stream-time'");
+    if (by !== 'clock' && by !== 'stream-time') throwTopologyError("a timer needs by: 'clock' or by: 'stream-time'");
     return {
-      everyMs: msOf(every, 'every', 1) ?? refuse("a timer needs an interval, such as every: '1m'"),
+      everyMs:
+        parseDurationMs(every, 'every', 1) ?? throwTopologyError("a timer needs an interval, such as every: '1m'"),
       by,
-      run: sync(run),
+      run: requireSyncFunction(run),
     };
   });
-  const operator = processor({ stores, process: sync(process), keepsKey, timers });
+  const operator = processor({ stores, process: requireSyncFunction(process), keepsKey, timers });
   const name = options.name ?? flow.graph.name(keepsKey ? 'KSTREAM-PROCESSVALUES' : 'KSTREAM-PROCESSOR');
   return append(flow, name, operator, keepsKey ? 'value' : 'both', specsOf(stores));
 }
@@ -39,40 +40,45 @@ export function transformTable(
   transform: unknown,
   options: ResultOptions<unknown> = {},
 ): TableFlow {
-  const step = 'transformValues';
-  checkOptions(options, step, ['value', ...TABLE_OPTIONS]);
+  const operation = 'transformValues';
+  checkOptions(options, operation, ['value', ...TABLE_OPTIONS]);
   const { graph } = parent;
-  const stores = storesOf(parent, handles);
+  const stores = resolveStores(parent, handles);
   const name = graph.name('KTABLE-TRANSFORMVALUES');
   const serdes = { key: parent.key, value: options.value };
-  const store = tableStore(graph.storeName('KTABLE-TRANSFORMVALUES', options.name, step), serdes, options, step);
-  const state: TableState = { store, sendsOld: false };
-  const compute = sync<(value: unknown, context: object) => unknown>(transform);
+  const store = tableStore(
+    graph.storeName('KTABLE-TRANSFORMVALUES', options.name, operation),
+    serdes,
+    options,
+    operation,
+  );
+  const state: TableState = { store, sendsOldValues: false };
+  const compute = requireSyncFunction<(value: unknown, context: object) => unknown>(transform);
   const computing = processor({
     stores,
     process: (value, context) => [compute(value, context)],
     keepsKey: true,
     timers: [],
   });
-  const operator: Operator = (own) => computing(new Step(name, own.task, [tableSource(state)(own)]));
+  const operator: Operator = (own) => computing(new ProcessorNode(name, own.task, [tableSource(state)(own)]));
   const flow = append(parent, name, operator, 'nothing', [...specsOf(stores), store]);
   return storedTable({ ...flow, ...serdes }, store, state, parent.windows);
 }
 
 const specsOf = (stores: ProcessorSpec['stores']) => Object.values(stores).map(({ spec }) => spec);
 
-function storesOf({ graph, sources }: Flow, handles: Stores): ProcessorSpec['stores'] {
+function resolveStores({ graph, sources }: Flow, handles: Stores): ProcessorSpec['stores'] {
   if (typeof handles !== 'object')
-    refuse('the first argument has the stores of the function: pass {} if it needs none');
+    throwTopologyError('the first argument has the stores of the function: pass {} if it needs none');
   const entries = Object.entries(handles).map(([alias, handle]) => {
     if (CONTEXT_NAMES.includes(alias))
-      refuse(`the function already gets the record's ${alias}, so pass the store under another name`);
+      throwTopologyError(`the function already gets the record's ${alias}, so pass the store under another name`);
     const table = graph.tables.get(handle?.name);
     if (table?.spec.isGlobal !== true && table !== undefined) graph.copartitioned.push([...sources, ...table.sources]);
     const spec =
       table?.spec ??
       graph.declared.get(handle?.name) ??
-      refuse(
+      throwTopologyError(
         `${alias} is not a store of this topology: pass the store of a table, or declare one with store, windowStore, sessionStore or versionedStore`,
       );
     return [alias, { spec, isReadOnly: table !== undefined }] as const;

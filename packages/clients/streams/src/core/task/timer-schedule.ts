@@ -1,17 +1,17 @@
-import { TIMER_ORIGIN } from './row.ts';
-import type { TaskScope } from './task-scope.ts';
+import { TIMER_CONTEXT } from './stream-record.ts';
+import type { TaskContext } from './task-context.ts';
 
 /** The interval at which stream time advances while the inputs are idle. A shorter `closeIdleAfter` shortens it. */
 const IDLE_TICK_MS = 1000;
 
 /** Fires a task's timers (Java's punctuators), and advances stream time by the wall clock for processors that have `closeIdleAfter`. */
-export class Schedule {
-  readonly #task: TaskScope;
+export class TimerSchedule {
+  readonly #task: TaskContext;
   /** The next due time of each timer. As in Java, stream-time timers are aligned to the epoch, and wall-clock timers to the start of the task. */
   readonly #dueMs: (number | undefined)[];
   #idle: { readonly sinceMs: number; readonly startsMs: number[]; dueMs: number } | undefined;
 
-  constructor(task: TaskScope) {
+  constructor(task: TaskContext) {
     this.#task = task;
     this.#dueMs = task.timers.map(({ by }) => (by === 'clock' ? undefined : 0));
   }
@@ -34,7 +34,7 @@ export class Schedule {
       const dueMs = this.#dueMs[index]!;
       if (dueMs > timeMs) continue;
       this.#dueMs[index] = dueMs + (Math.floor((timeMs - dueMs) / timer.everyMs) + 1) * timer.everyMs;
-      task.origin = TIMER_ORIGIN;
+      task.recordContext = TIMER_CONTEXT;
       task.isDirty = true;
       timer.fire(timeMs);
       fired++;
@@ -57,7 +57,7 @@ export class Schedule {
     const { sinceMs, startsMs, dueMs } = this.#idle;
     if (nowMs < dueMs) return;
     this.#idle.dueMs = nowMs + Math.min(shortestMs, IDLE_TICK_MS);
-    task.origin = TIMER_ORIGIN;
+    task.recordContext = TIMER_CONTEXT;
     for (const [index, { afterMs, time, onAdvanced }] of idleTimes.entries()) {
       // A processor with no stream time yet may get its first record from upstream during the idle period. Its time then advances from that record's timestamp.
       const startMs = startsMs[index]! < 0 ? time.ms : startsMs[index]!;

@@ -10,7 +10,7 @@
 import { Buffer } from 'node:buffer';
 import { crypto, KafkaError } from '@skarab/base';
 import { ClientError } from '@skarab/client';
-import type { OutputRecord } from '../core/task/task-ports.ts';
+import type { OutgoingRecord } from '../core/task/task-ports.ts';
 
 /** The producer reports these errors only after it has split the batch down to a single record. */
 const TOO_LARGE = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'];
@@ -18,42 +18,42 @@ const TOO_LARGE = ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'];
 const INVALID = ['INVALID_RECORD', 'INVALID_TIMESTAMP'];
 const MAX_KNOWN = 10_000;
 /** The limit on retries that recognize no rejected record. A record that differs in each attempt, for example by a random ID, is never recognized. */
-const MAX_VAIN_ATTEMPTS = 4;
+const MAX_ATTEMPTS_WITHOUT_PROGRESS = 4;
 
-export function isRefusal(error: unknown): error is KafkaError {
+export function isRejection(error: unknown): error is KafkaError {
   return error instanceof KafkaError && (TOO_LARGE.includes(error.code) || INVALID.includes(error.code));
 }
 
 /** Whether this record caused the error, as opposed to failing along with its batch. The producer gives a wrapped error only to records that the broker named as invalid. For a size error, the first record to fail is the cause. */
-export function isGuilty(error: KafkaError, isFirst: boolean): boolean {
+export function causedError(error: KafkaError, isFirst: boolean): boolean {
   return INVALID.includes(error.code) ? error.cause instanceof ClientError : TOO_LARGE.includes(error.code) && isFirst;
 }
 
-function fingerprintOf({ topic, key, value, timestamp }: OutputRecord): string {
+function computeFingerprint({ topic, key, value, timestamp }: OutgoingRecord): string {
   const hash = crypto().createHash('sha256').update(`${topic} ${timestamp}`);
   for (const field of [key, value])
     hash.update(` ${field === null ? -1 : Buffer.byteLength(field)} `).update(field ?? '');
   return hash.digest('base64');
 }
 
-export class RefusedRecords {
+export class RejectedRecords {
   /** Whether the collector must track the outcome of each record. It is set after the first rejection. */
-  isWatching = false;
+  isTracking = false;
   readonly #errors = new Map<string, KafkaError>();
   readonly #topics = new Set<string>();
   readonly #unmatched = new Set<string>();
-  #vainAttempts = 0;
+  #attemptsWithoutProgress = 0;
 
   /** Returns the broker's error if an identical record was rejected in an earlier attempt. */
-  errorOf(record: OutputRecord): KafkaError | undefined {
+  errorOf(record: OutgoingRecord): KafkaError | undefined {
     if (!this.#topics.has(record.topic)) return undefined;
-    const fingerprint = fingerprintOf(record);
-    if (this.#unmatched.delete(fingerprint)) this.#vainAttempts = 0;
+    const fingerprint = computeFingerprint(record);
+    if (this.#unmatched.delete(fingerprint)) this.#attemptsWithoutProgress = 0;
     return this.#errors.get(fingerprint);
   }
 
-  add(record: OutputRecord, error: KafkaError): void {
-    const fingerprint = fingerprintOf(record);
+  add(record: OutgoingRecord, error: KafkaError): void {
+    const fingerprint = computeFingerprint(record);
     this.#topics.add(record.topic);
     this.#errors.set(fingerprint, error);
     this.#unmatched.add(fingerprint);
@@ -65,7 +65,7 @@ export class RefusedRecords {
 
   /** Call this after a rejection. It enables per-record tracking, and returns false once too many retries have made no progress. */
   mayRetry(): boolean {
-    this.isWatching = true;
-    return ++this.#vainAttempts < MAX_VAIN_ATTEMPTS;
+    this.isTracking = true;
+    return ++this.#attemptsWithoutProgress < MAX_ATTEMPTS_WITHOUT_PROGRESS;
   }
 }

@@ -22,8 +22,8 @@ import { changelogApplier } from '../core/state/changelog-applier.ts';
 import { sourceFilter } from '../core/task/source-filter.ts';
 import type { InputRecord, TaskEvent } from '../core/task/task-ports.ts';
 import type { StorePlan } from '../core/topology/store-plan.ts';
-import { DamagedState } from '../engines/engine.ts';
-import type { StateKeeper } from './state-keeper.ts';
+import { CorruptedStateError } from '../engines/engine.ts';
+import type { StateManager } from './state-manager.ts';
 import type { RestoreProgress } from './streams-events.ts';
 import type { StreamsConfig } from './streams-options.ts';
 import type { StreamsTelemetry } from './streams-telemetry.ts';
@@ -60,9 +60,9 @@ interface Restore extends Changelog {
 const RECORDS_PER_STEP = 500;
 const REPORT_MS = 1000;
 
-export class Restorer {
+export class ChangelogReader {
   readonly #reader: PartitionReader;
-  readonly #keeper: StateKeeper;
+  readonly #stateManager: StateManager;
   readonly #config: StreamsConfig;
   readonly #telemetry: StreamsTelemetry;
   readonly #restores = new Map<AssignedPartition, Restore>();
@@ -71,14 +71,14 @@ export class Restorer {
     cluster: Cluster,
     options: ConsumerOptions<never, never>,
     {
-      keeper,
+      stateManager,
       telemetry,
       config,
-    }: { readonly keeper: StateKeeper; readonly telemetry: StreamsTelemetry; readonly config: StreamsConfig },
+    }: { readonly stateManager: StateManager; readonly telemetry: StreamsTelemetry; readonly config: StreamsConfig },
   ) {
     const mismatch = (what: string) => (assigned: AssignedPartition) =>
-      this.#restores.get(assigned)?.end(new DamagedState(`${nameOf(assigned)} ${what}`));
-    this.#keeper = keeper;
+      this.#restores.get(assigned)?.end(new CorruptedStateError(`${nameOf(assigned)} ${what}`));
+    this.#stateManager = stateManager;
     this.#config = config;
     this.#telemetry = telemetry;
     this.#reader = new PartitionReader(cluster, options, {
@@ -117,10 +117,10 @@ export class Restorer {
     const checkpoint = checkpointOf(changelog.store, place.partition);
     const endOffset = Math.max(firstOffset!, latest!);
     if (checkpoint.topicId === undefined) Object.assign(checkpoint, { topicId, offset: firstOffset });
-    if (checkpoint.topicId !== topicId) throw new DamagedState(`${nameOf(place)} was created again`);
+    if (checkpoint.topicId !== topicId) throw new CorruptedStateError(`${nameOf(place)} was created again`);
     // With `stable`, the end may be before a checkpoint that a standby or an earlier process has reached.
     if (checkpoint.offset < firstOffset! || (checkpoint.offset > endOffset && end !== 'stable'))
-      throw new DamagedState(
+      throw new CorruptedStateError(
         `the local state is at offset ${checkpoint.offset} of ${nameOf(place)}, which is not between ${firstOffset} and ${endOffset}`,
       );
     if (end === 'never') await this.#read(changelog, checkpoint, Number.POSITIVE_INFINITY, signal);
@@ -175,7 +175,7 @@ export class Restorer {
     const slice = new TimeSlice(this.#reader.context.clock);
     for (const [assigned, restore] of this.#restores) {
       if (restore.state.failure !== undefined) restore.end(restore.state.failure);
-      else if (assigned.hasRecords && !restore.isWaiting && !this.#keeper.cache.isFull) {
+      else if (assigned.hasRecords && !restore.isWaiting && !this.#stateManager.cache.isFull) {
         this.#reader.schedule();
         if (slice.isOver) return;
         this.#restores.delete(assigned);
@@ -219,7 +219,7 @@ export class Restorer {
       return;
     }
     checkpoint.offset = Math.min(position, endOffset);
-    this.#keeper.commit(state);
+    this.#stateManager.commit(state);
     const isDone = checkpoint.offset >= endOffset;
     if (isDone) restore.end();
     if (isDone || this.#reader.context.clock.monotonicMs() - restore.reportedAtMs >= REPORT_MS)

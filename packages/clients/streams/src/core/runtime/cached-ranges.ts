@@ -12,7 +12,7 @@ export function after(key: ByteKey): ByteKey {
   return `${key}\0`;
 }
 
-export class KnownRanges {
+export class CachedRanges {
   /** The sorted bounds of the ranges. Starts are inclusive, ends are exclusive, and no two ranges touch or overlap. */
   readonly #starts: ByteKey[] = [];
   readonly #ends: ByteKey[] = [];

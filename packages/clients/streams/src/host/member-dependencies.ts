@@ -1,20 +1,20 @@
 /** The components and callbacks that all tasks of a member share. */
 import type { ClientContext } from '@skarab/client/parts';
 import type { Plan } from '../core/topology/plan.ts';
+import type { ChangelogReader } from './changelog-reader.ts';
 import type { GroupSession } from './group-session.ts';
 import type { InputReader } from './input-reader.ts';
-import type { Restorer } from './restorer.ts';
-import type { StateKeeper } from './state-keeper.ts';
+import type { StateManager } from './state-manager.ts';
 import type { StreamsConfig } from './streams-options.ts';
 import type { StreamsTelemetry } from './streams-telemetry.ts';
 
-export interface MemberParts {
+export interface MemberDependencies {
   readonly plan: Plan;
   readonly config: StreamsConfig;
   readonly context: ClientContext;
   readonly telemetry: StreamsTelemetry;
-  readonly keeper: StateKeeper;
-  readonly restorer: Restorer;
+  readonly stateManager: StateManager;
+  readonly changelogReader: ChangelogReader;
   readonly inputs: InputReader;
   readonly group: GroupSession;
   /** Wakes the task loop to check for work. */

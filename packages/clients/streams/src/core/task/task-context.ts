@@ -3,12 +3,12 @@ import type { Serde } from '@skarab/client';
 import { fieldOfKey } from '../formats/fields.ts';
 import type { ByteStore } from '../state/byte-store.ts';
 import { openStore } from '../state/open-store.ts';
-import type { ChangelogWriter, Stored } from '../state/stored.ts';
+import type { ChangelogWriter, StateStore } from '../state/state-store.ts';
 import { messageOf, StreamsError } from '../streams-error.ts';
 import type { StorePlan, StoreSpec } from '../topology/store-plan.ts';
-import { checkDecision, deadLetterOf, describeFailure, describeOrigin, handlerOf } from './failures.ts';
-import { NO_HEADERS, type Origin, type Row, TIMER_ORIGIN } from './row.ts';
-import type { DropReason, OutputRecord, RecordFailure, TaskEvent, TaskPorts, TaskSettings } from './task-ports.ts';
+import { buildDlqRecord, checkDecision, describeFailure, describeInput, handlerOf } from './failures.ts';
+import { NO_HEADERS, type RecordContext, type StreamRecord, TIMER_CONTEXT } from './stream-record.ts';
+import type { DropReason, OutgoingRecord, RecordFailure, TaskEvent, TaskPorts, TaskSettings } from './task-ports.ts';
 
 /** A processor's stream time, which is saved in the commit metadata. It is -1 until the first record. */
 export interface CommittedTime {
@@ -22,7 +22,7 @@ export interface Cache {
 }
 
 /** The pending calls of one `mapAsync` processor. */
-export interface Calls {
+export interface PendingCalls {
   readonly isEmpty: boolean;
   readonly isFull: boolean;
   readonly deadlineMs: number;
@@ -48,7 +48,7 @@ export interface IdleTime {
 export type Job = () => boolean;
 
 /** The state that all processors of a task share: stores, stream times, the output and error paths, and their registered caches, timers and jobs. */
-export class TaskScope {
+export class TaskContext {
   readonly applicationId: string;
   readonly partition: number;
   readonly settings: TaskSettings;
@@ -58,7 +58,7 @@ export class TaskScope {
   readonly #shared = new Map<string, unknown>();
   nowMs = 0;
   streamTimeMs = -1;
-  origin: Origin = TIMER_ORIGIN;
+  recordContext: RecordContext = TIMER_CONTEXT;
   /** Whether there is anything to commit. */
   isDirty = false;
   isClosed = false;
@@ -72,7 +72,7 @@ export class TaskScope {
   readonly times = new Map<string, CommittedTime>();
   /** This list and the four below are in topological order, sources first. Processors are initialized in reverse order, so they add themselves with `unshift`. */
   readonly caches: Cache[] = [];
-  readonly calls: Calls[] = [];
+  readonly calls: PendingCalls[] = [];
   readonly timers: Timer[] = [];
   readonly idleTimes: IdleTime[] = [];
   readonly sweeps: (() => void)[] = [];
@@ -100,7 +100,7 @@ export class TaskScope {
   }
 
   /** Returns a state store, and opens it on first use. `S` must be the class that matches the store's layout. */
-  store<S extends Stored>({ name, isGlobal = false }: StoreSpec): S {
+  store<S extends StateStore>({ name, isGlobal = false }: StoreSpec): S {
     return this.shared(`store ${name}`, () => {
       const plan = this.#plans.find((each) => each.name === name)!;
       this.prepare(plan.key, plan.serdeTopic, true, 'write');
@@ -147,56 +147,56 @@ export class TaskScope {
   }
 
   /** Produces a changelog or DLQ record. Skipping such a record would lose data, so a rejection is fatal. */
-  send(record: OutputRecord): void {
-    const refusal = this.offer(record);
-    if (refusal === undefined) return;
-    const cause = describeOrigin({ ...this.origin, partition: this.partition });
+  send(record: OutgoingRecord): void {
+    const rejection = this.offer(record);
+    if (rejection === undefined) return;
+    const cause = describeInput({ ...this.recordContext, partition: this.partition });
     const advice =
       'Skipping it would lose data: raise producer.maxRequestSize and max.message.bytes of that topic if it is too large.';
-    this.abandon(
-      new StreamsError('PRODUCTION', `${refusal.message}. It comes from ${cause}. ${advice}`, { cause: refusal }),
+    this.failFatally(
+      new StreamsError('PRODUCTION', `${rejection.message}. It comes from ${cause}. ${advice}`, { cause: rejection }),
     );
   }
 
   /** Produces a record, and returns an error instead of throwing if the record is rejected. */
-  offer(record: OutputRecord): Error | undefined {
+  offer(record: OutgoingRecord): Error | undefined {
     this.isDirty = true;
     try {
       return this.#ports.send(record);
     } catch (error) {
-      return this.abandon(error);
+      return this.failFatally(error);
     }
   }
 
-  drop(step: string, reason: DropReason, timestamp: number, why: string): void {
-    this.report('dropped', step, reason, timestamp, `${step} dropped a record: ${why}`);
+  drop(processorNodeId: string, reason: DropReason, timestamp: number, why: string): void {
+    this.report('dropped', processorNodeId, reason, timestamp, `${processorNodeId} dropped a record: ${why}`);
   }
 
   report(
     type: TaskEvent['type'],
-    step: string,
+    processorNodeId: string,
     reason: DropReason | undefined,
     timestamp: number,
     message: string,
   ): void {
-    const { topic, offset } = this.origin;
-    this.#ports.report({ type, reason, step, topic, partition: this.partition, offset, timestamp, message });
+    const { topic, offset } = this.recordContext;
+    this.#ports.report({ type, reason, processorNodeId, topic, partition: this.partition, offset, timestamp, message });
   }
 
   /** Passes a failed record to the error handler, and to the DLQ if it is skipped. Errors: throws unless the handler returns `skip`. */
   fail(
-    step: string,
+    processorNodeId: string,
     stage: RecordFailure['stage'],
     error: unknown,
-    { timestamp, headers }: Pick<Row, 'timestamp' | 'headers'>,
+    { timestamp, headers }: Pick<StreamRecord, 'timestamp' | 'headers'>,
   ): void {
     if (this.fatal !== undefined) throw this.fatal.error;
-    const { topic, offset, record } = this.origin;
+    const { topic, offset, record } = this.recordContext;
     const [key, value] = [record?.keyBytes ?? null, record?.valueBytes ?? null];
     const { partition } = this;
     const failure = {
       stage,
-      step,
+      processorNodeId,
       error,
       topic,
       partition,
@@ -210,14 +210,14 @@ export class TaskScope {
     try {
       checkDecision(handlerOf(this.settings)(failure), failure);
     } catch (thrown) {
-      this.abandon(thrown);
+      this.failFatally(thrown);
     }
-    if (deadLetters !== undefined) this.send(deadLetterOf(failure, deadLetters));
-    this.report('dropped', step, 'error', timestamp, describeFailure(failure));
+    if (deadLetters !== undefined) this.send(buildDlqRecord(failure, deadLetters));
+    this.report('dropped', processorNodeId, 'error', timestamp, describeFailure(failure));
   }
 
   /** Marks the task as failed and throws. All later calls to the task throw the same error. */
-  abandon(error: unknown): never {
+  failFatally(error: unknown): never {
     this.fatal ??= { error };
     throw this.fatal.error;
   }
@@ -236,21 +236,21 @@ export class TaskScope {
         try {
           return bytes.get(key);
         } catch (error) {
-          return this.abandon(error);
+          return this.failFatally(error);
         }
       },
       put: (key, value) => {
         try {
           bytes.put(key, value);
         } catch (error) {
-          this.abandon(error);
+          this.failFatally(error);
         }
       },
       range: (from, to, reverse, limit) => {
         try {
           return bytes.range(from, to, reverse, limit);
         } catch (error) {
-          return this.abandon(error);
+          return this.failFatally(error);
         }
       },
     };

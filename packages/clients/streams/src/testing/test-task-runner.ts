@@ -9,7 +9,7 @@ import { sourceFilter } from '../core/task/source-filter.ts';
 import { Task } from '../core/task/task.ts';
 import type {
   InputRecord,
-  OutputRecord,
+  OutgoingRecord,
   TaskEvent,
   TaskId,
   TaskOffset,
@@ -28,7 +28,7 @@ interface Running {
 }
 
 /** Runs all tasks of an application for the `TestDriver`. It replaces the brokers and the runtime with in-memory topics and stores. */
-export class DrivenTasks {
+export class TestTaskRunner {
   readonly plan: Plan;
   readonly events: TaskEvent[] = [];
   /** The records of each topic, across all partitions, in the order in which they were written. */
@@ -62,7 +62,7 @@ export class DrivenTasks {
         const ports = {
           store: (name: string) => this.store(named(stores, name), partition),
           globalStore: (name: string) => this.store(named(plan.globalStores, name), undefined),
-          send: (record: OutputRecord) => void this.append(record),
+          send: (record: OutgoingRecord) => void this.append(record),
           report: (event: TaskEvent) => this.events.push(event),
           wake: () => this.onWake(),
         };
@@ -94,7 +94,7 @@ export class DrivenTasks {
   }
 
   /** Appends a record to an in-memory topic. A record with neither a key nor a partition goes to partition 0. */
-  append({ topic, partition: given, partitionKey, key, value, headers, timestamp }: OutputRecord): void {
+  append({ topic, partition: given, partitionKey, key, value, headers, timestamp }: OutgoingRecord): void {
     const hashed = partitionKey ?? key;
     const partition = given ?? (hashed === null ? 0 : partitionForKey(bytesOf(hashed), this.#partitions));
     if (!(partition >= 0 && partition < this.#partitions))
