@@ -13,6 +13,11 @@ const ENTRY_POINTS: Readonly<Record<string, readonly string[]>> = {
   '@skarab/connector': ['defineSource', 'defineSink', 'setting', 'schemaOf', 'SourceRun', 'SinkRun'],
 };
 
+/** The classes in which every method, and every overload of it, needs an example. */
+const FLUENT_CLASSES: Readonly<Record<string, readonly string[]>> = {
+  '@skarab/streams': ['Topology', 'Stream', 'Table', 'GroupedStream', 'GroupedTable', 'Cogroup'],
+};
+
 /** Returns one sentence for each fault. */
 export function missingDocstrings(library: string, api: readonly Declaration[]): string[] {
   const undocumented = api.flatMap((declaration) => [
@@ -29,7 +34,18 @@ export function missingDocstrings(library: string, api: readonly Declaration[]):
     ...(entryPoints?.filter((entry) => !hasExample(entry)).map((entry) => `${entry} has no @example`) ?? [
       'has no entry points in tools/reference/docstrings.ts',
     ]),
+    ...methodsWithoutExample(library, api).map((name) => `${name} has no @example`),
   ];
+}
+
+function methodsWithoutExample(library: string, api: readonly Declaration[]): string[] {
+  return api
+    .filter(({ name }) => FLUENT_CLASSES[library]?.includes(name))
+    .flatMap(({ name, members }) =>
+      members
+        .filter(({ kind, docstring }) => kind === 'method' && !docstring.includes('@example'))
+        .map((member) => `${name}.${member.name}`),
+    );
 }
 
 /** As in an editor, a member without a docstring has that of the member that it implements or overrides. */

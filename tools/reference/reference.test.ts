@@ -44,6 +44,12 @@ test('in the adapter, the fields of data types need no docstring, but methods an
   ]);
 });
 
+test('reports a method of the streams DSL without an example', () => {
+  const api = publicApiOf(DECLARATIONS.replace('Client as Kafka', 'Client as Stream'));
+  assert.ok(missingDocstrings('@skarab/streams', api).includes('Stream.send has no @example'));
+  assert.ok(!missingDocstrings('@skarab/gateway', api).includes('Stream.send has no @example'));
+});
+
 test('reports a library without entry points', () => {
   assert.match(missingDocstrings('@skarab/new', []).join(), /has no entry points/);
 });
