@@ -1,4 +1,4 @@
-/** What the connectors and tasks share in their use of Kafka. */
+/** Kafka client helpers that the three connectors and their tasks share. */
 import { KafkaError, sleep } from '@skarab/base';
 import { type Admin, AdminError, type Kafka, type NewTopic } from '@skarab/client';
 import type { ConnectorContext } from '@skarab/connector';
@@ -7,7 +7,7 @@ import type { CommonTable } from './core/settings.ts';
 
 export type MirrorContext = ConnectorContext<CommonTable>;
 
-/** The wait after a round that has failed, unless its interval is shorter. */
+/** The delay before periodic work is retried after a failure, unless its normal interval is shorter. */
 export const RETRY_MS = 10_000;
 
 export function clusterOf(context: MirrorContext, side: Side, kind: ClientKind, role: string): Kafka {
@@ -19,7 +19,7 @@ export function adminOf(context: MirrorContext, side: Side, role: string): Admin
   return kafka.admin({ defaultApiTimeoutMs: context.settings['admin.timeout.ms'] });
 }
 
-/** Returns a compacted topic with one partition, for `Admin.ensureTopic`. */
+/** Returns the definition of a compacted, single-partition topic, for `Admin.ensureTopic`. */
 export function internalTopic(name: string, replicas: number | null, configs: NewTopic['configs'] = {}): NewTopic {
   const factor = replicas === null ? {} : { replicationFactor: replicas > 0 ? replicas : undefined };
   return { name, partitions: 1, ...factor, configs: { 'cleanup.policy': 'compact', ...configs } };
@@ -28,16 +28,16 @@ export function internalTopic(name: string, replicas: number | null, configs: Ne
 export const hasCode = (error: unknown, ...codes: string[]): boolean =>
   error instanceof KafkaError && codes.includes(error.code);
 
-/** Returns whether a cluster will refuse the same request again, until a person changes its rights or its configuration. */
+/** Whether the request will keep failing until an administrator changes the cluster's ACLs or configuration. */
 const isRefusal = (error: unknown): boolean =>
   hasCode(error, 'SECURITY_DISABLED', 'CLUSTER_AUTHORIZATION_FAILED', 'POLICY_VIOLATION');
 
-/** Logs why something has failed, unless the connector is stopping. */
+/** Logs a failure as a warning, unless the connector is stopping. */
 export function warn({ logger, signal }: MirrorContext, what: string, error: unknown): void {
   if (!signal.aborted) logger.warn({ error: error instanceof Error ? error.message : String(error) }, what);
 }
 
-/** Returns the results of those items of an admin call that have succeeded, and passes the errors of the others to `onError`. */
+/** Awaits a batched admin call that may partly fail. Returns the successful results, and passes each item's error to `onError`. */
 export async function partly<Result>(call: Promise<Result[]>, onError: (error: KafkaError) => void): Promise<Result[]> {
   try {
     return await call;
@@ -48,7 +48,7 @@ export async function partly<Result>(call: Promise<Result[]>, onError: (error: K
   }
 }
 
-/** Calls `round` at once and then regularly, until the signal is aborted. A failure is logged as `what`, and retried soon unless it is a refusal. Never rejects. */
+/** Calls `round` immediately and then every `intervalMs`, until the signal aborts. A failure is logged with the message `what`, and retried after `RETRY_MS` unless it is permanent. Never rejects. */
 export async function repeat(
   context: MirrorContext,
   intervalMs: number,

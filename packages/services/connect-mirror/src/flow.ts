@@ -1,4 +1,4 @@
-/** What programs need to configure and check a flow between two clusters. */
+/** The entry point for the replicator, with what it needs to configure and verify a replication flow. */
 export { clientProperties, isConnectionProperty, readsCommitted } from './core/client-properties.ts';
 export { namingOf, selectionOf } from './core/selection.ts';
 export { sourceSettings } from './core/settings.ts';

@@ -1,4 +1,4 @@
-/** Writes heartbeats to the target. Other flows copy them, and so they show which clusters are connected. */
+/** The task of MirrorHeartbeatConnector. It writes heartbeats to the target cluster. Other flows replicate them, which shows which clusters are connected. */
 import { sleep } from '@skarab/base';
 import { type SourceTask, type SourceTaskContext, schemaOf } from '@skarab/connector';
 import { adminOf, internalTopic, warn } from './clients.ts';

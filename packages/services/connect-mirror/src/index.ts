@@ -10,7 +10,7 @@ const namesOf = (part: string) => ({
   taskClass: `${PACKAGE}.Mirror${part}Task`,
 });
 
-/** Checks that the clusters have addresses, and that their clients accept their properties. */
+/** Checks that each cluster has `bootstrap.servers`, and that its client properties are valid. */
 function checkClusters(context: MirrorContext, sides: readonly Side[]): Problem[] {
   return sides.flatMap((side) => {
     const setting = `${side}.cluster.bootstrap.servers`;
@@ -19,7 +19,7 @@ function checkClusters(context: MirrorContext, sides: readonly Side[]): Problem[
       if (properties['bootstrap.servers'] === undefined)
         return [{ setting, message: `Missing required configuration "${setting}"` }];
       try {
-        // The files of TLS need to exist only on the workers that run the tasks.
+        // Skip the security properties, because keystores and similar files need to exist only on the workers that run the tasks.
         context.kafka(Object.fromEntries(Object.entries(properties).filter(([name]) => !SECURITY.test(name))));
       } catch (error) {
         return [{ setting, message: `The ${kind} of the ${side} cluster: ${(error as Error).message}` }];
@@ -84,7 +84,7 @@ const checkpoint = defineSource({
 const heartbeat = defineSource({
   ...namesOf('Heartbeat'),
   settings: heartbeatSettings,
-  // Many people use this connector as a source of sample records, without an address. It then uses the worker's cluster.
+  // This connector is often used as a source of sample records, without bootstrap servers. It then writes to the worker's cluster.
   validate: (context) =>
     context.settings['target.cluster.bootstrap.servers'] === null ? [] : checkClusters(context, ['target']),
   alterOffsets: (_, changes) => checkOffsets(changes, ['sourceClusterAlias', 'targetClusterAlias'], true),

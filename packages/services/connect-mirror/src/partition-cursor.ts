@@ -1,4 +1,4 @@
-/** Reads one partition in order, as far as the caller asks. */
+/** Reads one partition sequentially, up to an offset that the caller chooses. */
 import { type Clock, TimeSlice, TransportError, withDeadline } from '@skarab/base';
 import type { Kafka, TopicPartition } from '@skarab/client';
 import { BatchReader } from '@skarab/client/batches';
@@ -13,7 +13,7 @@ export interface CursorOptions {
 /** The records of one batch. */
 export interface CursorBatch {
   readonly records: readonly DecodedRecord[];
-  /** Whether the timestamps are those of the producer. */
+  /** Whether the batch has producer timestamps (CreateTime) rather than broker timestamps (LogAppendTime). */
   readonly hasCreateTime: boolean;
 }
 
@@ -24,7 +24,7 @@ export class PartitionCursor implements AsyncDisposable {
   readonly #reader: BatchReader;
   readonly #partition: TopicPartition;
   readonly #options: CursorOptions;
-  /** The offset after all that was fetched. Undefined before the first read, and when the position was lost. */
+  /** The next offset to fetch. It is undefined before the first read, and while the cursor is rewinding. */
   #offset: number | undefined;
   readonly #onAbort = (): void => void this.#reader.close();
 
@@ -38,16 +38,13 @@ export class PartitionCursor implements AsyncDisposable {
     options.signal?.addEventListener('abort', this.#onAbort);
   }
 
-  /** Errors: ClientError. */
+  /** Looks up the partition's start or end offset. Errors: ClientError. */
   async offsetAt(end: 'earliest' | 'latest'): Promise<number> {
     const [offset] = await this.#reader.offsetsAt(end, [this.#partition], { signal: this.#options.signal });
     return offset!;
   }
 
-  /**
-   * Yields all records before `end` that earlier calls have not yielded, and perhaps some later ones. If its position is lost, the cursor begins at the start
-   * of the log again. Errors: ClientError; CorruptDataError; TransportError if nothing arrives for a minute.
-   */
+  /** Yields the records from the current position up to `end`, and possibly a few beyond it. If the position has become invalid, the cursor restarts at the beginning of the log. Errors: ClientError; CorruptDataError; TransportError if nothing arrives for a minute. */
   async *readTo(end: number): AsyncGenerator<CursorBatch> {
     const { clock } = this.#options;
     const slice = new TimeSlice(clock);

@@ -1,15 +1,15 @@
-/** Divides the partitions or groups of a connector among its tasks, whenever they change. */
+/** Distributes a connector's partitions or groups among its tasks, and yields new task configurations whenever they change. */
 import { sleep } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { type MirrorContext, RETRY_MS, warn } from './clients.ts';
 
 export interface Work {
-  /** The property with the names that a task gets. */
+  /** The task property that lists the assigned names, such as `task.assigned.partitions`. */
   readonly property: string;
   readonly maxTasks: number;
-  /** The time between searches, or Infinity for a single one. */
+  /** The refresh interval, or Infinity to look only once. */
   readonly intervalMs: number;
-  /** Returns the names. If the search is not complete, or fails, it is repeated soon. */
+  /** Returns the current partition or group names. If it fails or reports an incomplete result, it is retried after `RETRY_MS`. */
   find(): Promise<{ readonly names: readonly string[]; readonly isComplete: boolean }>;
 }
 
@@ -36,7 +36,7 @@ export async function* taskLists(context: MirrorContext, work: Work): AsyncGener
   }
 }
 
-/** Returns the names that `taskLists` has given a task. */
+/** Returns the partition or group names in a task's configuration. */
 export function namesIn(properties: Properties, property: string): string[] {
   return (properties[property] ?? '').split(',').filter((name) => name !== '');
 }

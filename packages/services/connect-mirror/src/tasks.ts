@@ -1,4 +1,4 @@
-/** Loads the code that the connectors otherwise load when they first run. A simulation needs this, because loading takes real time. */
+/** Eagerly imports the modules that the connectors otherwise load on first use. The simulator needs this, because a dynamic import takes real time. */
 import './checkpoint/checkpoint-task.ts';
 import './checkpoint/group-search.ts';
 import './heartbeat-task.ts';

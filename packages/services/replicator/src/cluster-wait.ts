@@ -1,4 +1,4 @@
-/** Waits for a cluster of a flow, and reports that early. Workers and connectors say nothing for a minute, and a worker then gives up. */
+/** Waits until a cluster is reachable, and reports each failed attempt. Without this, workers and connectors would log nothing for a minute, and the worker would then give up. */
 import { type Clock, KafkaError, sleep } from '@skarab/base';
 import type { Admin, Kafka } from '@skarab/client';
 
@@ -13,7 +13,7 @@ export interface WaitSurroundings {
   readonly onAway: (error: KafkaError) => void;
 }
 
-/** Resolves when the cluster responds. Errors: those that a retry cannot mend, such as a refused login; the reason of the signal. */
+/** Resolves when the cluster responds. Errors: non-retriable ones, such as an authentication failure; the reason of the signal. */
 export async function untilReachable(kafka: Kafka, { clock, signal, onAway }: WaitSurroundings): Promise<void> {
   await using admin = kafka.admin();
   for (let timeoutMs = FIRST_TIMEOUT_MS; ; timeoutMs = TIMEOUT_MS)
@@ -27,7 +27,7 @@ export async function untilReachable(kafka: Kafka, { clock, signal, onAway }: Wa
     }
 }
 
-/** Returns a client that connects for each request, so that it needs no closing. */
+/** Returns an admin client for health checks. It opens a new connection for each request, so it needs no closing. */
 export const probeOf = (kafkaOf: () => Kafka): Pick<Admin, 'describeCluster'> => ({
   async describeCluster(options) {
     await using admin = kafkaOf().admin();

@@ -1,4 +1,4 @@
-/** Has the leader of a flow's workers configure its three connectors from its file. Source: MirrorHerder. */
+/** Creates or updates a flow's three connectors from the properties file, whenever this worker becomes the leader. Source: MirrorHerder. */
 import { isDeepStrictEqual } from 'node:util';
 import { type Clock, type Logger, sleep } from '@skarab/base';
 import { ConnectError, type Herder } from '@skarab/connect';
@@ -27,7 +27,7 @@ export class FlowConnectors {
     this.#surroundings = surroundings;
   }
 
-  /** Resolves when the connectors are configured, or this worker does not lead. Never rejects. */
+  /** Resolves when the connectors are configured, or when this worker is not the leader. Never rejects. */
   get configured(): Promise<void> {
     return this.#configuring;
   }
@@ -51,7 +51,7 @@ export class FlowConnectors {
           if (signal.aborted) return;
           logger.error({ connector: name, error: (error as Error).message }, 'cannot configure the connector');
           const isInvalid = error instanceof ConnectError && error.status === INVALID;
-          // As on the JVM, records are copied even without heartbeats or checkpoints.
+          // Only an invalid source connector is fatal. As on the JVM, replication runs even without heartbeats or checkpoints.
           if (isInvalid && name === 'MirrorSourceConnector') fail(error);
           if (isInvalid) break;
           await sleep(clock, RETRY_MS, signal);

@@ -1,11 +1,11 @@
-/** After a restart, tasks run with the stored configuration until the leader has replaced it. The settings that forbid something must not wait for that. */
+/** After a restart, tasks run with their stored configuration until the leader replaces it. Restrictions such as `topics.confined` must apply immediately, so this file takes them from the local properties file. */
 import { plugins } from '@skarab/connect-mirror';
 import type { sourceSettings } from '@skarab/connect-mirror/flow';
 import type { SettingsOf, SourceConnector } from '@skarab/connector';
 
 type Table = typeof sourceSettings;
 
-/** Returns the source connector, with tasks that take their regions and their gap policy from the file of this process. */
+/** Returns MirrorSourceConnector with the region settings and `gap.policy` overridden by this process's properties file. */
 export function guardedSource(file: SettingsOf<Table>): SourceConnector<Table> {
   const source = plugins.find(({ className }) =>
     className.endsWith('.MirrorSourceConnector'),

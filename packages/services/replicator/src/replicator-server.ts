@@ -1,4 +1,4 @@
-/** A replicator with an HTTP server, for its metrics and health, and for the requests between its processes. */
+/** Adds an HTTP server to the replicator, for metrics, health checks and the internal REST API between its processes. */
 import { ConfigError } from '@skarab/base';
 import { ConnectError, httpLeaderPort, httpPropertiesOf, workerOptionsOf, workerRoutes } from '@skarab/connect';
 import type { Properties } from '@skarab/connector';
@@ -14,10 +14,7 @@ type Options = ReplicatorOptions &
 const KIND = { title: 'replicator', defaultPort: 8083 };
 const INTERNAL_REST = 'dedicated.mode.enable.internal.rest';
 
-/**
- * Starts a replicator as its file says. It listens if the file enables the internal REST server or has `listeners`, or if there is an `address`, which
- * overrides the file. Errors: those of `Replicator.start`; TransportError LISTEN.
- */
+/** Starts a replicator from its properties. It also starts an HTTP server if the file sets `listeners` or enables the internal REST API, or if `address` is given, which overrides the file. Errors: those of `Replicator.start`; TransportError LISTEN. */
 export async function startReplication(options: Options): Promise<Service | Replicator> {
   const file = withResolvedFile(options, (resolved) => resolved);
   const listens = isTrue(file[INTERNAL_REST]) || file['listeners'] !== undefined || options.address !== undefined;
@@ -71,7 +68,7 @@ function logicOf(file: Properties, options: Options, { http }: ServiceOptions, c
   };
 }
 
-/** Errors: ConfigError. */
+/** Returns the URL at which other processes reach this one, from `rest.advertised.*` and the listener. Errors: ConfigError. */
 function advertisedUrl(file: Properties, context: ServiceContext): string {
   const own = context.address();
   const { 'rest.advertised.listener': scheme = own.scheme, 'rest.advertised.port': port = own.port } = file;

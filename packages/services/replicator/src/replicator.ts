@@ -1,4 +1,4 @@
-/** Runs a worker of Kafka Connect for each flow of an `mm2.properties` file. */
+/** Runs one Kafka Connect worker for each replication flow in an `mm2.properties` file. */
 import { hostname } from 'node:os';
 import {
   type Clock,
@@ -41,15 +41,15 @@ import { type FileOptions, mapFlows, providersOf, withResolvedFile } from './rep
 
 /** The options of `Replicator.start`. */
 export interface ReplicatorOptions extends FileOptions {
-  /** The surroundings of all Kafka clients, such as a simulation's dialer. Default: the replicator's clock and randomness. */
+  /** Options for all Kafka clients, such as the simulator's dialer. Default: the replicator's `clock` and `random`. */
   readonly clients?: ServiceEnvironment['clients'] | undefined;
-  /** How several processes reach each other. Without it, a process that does not lead its group cannot start tasks. */
+  /** How the processes of a multi-node deployment reach each other. Without it, only the leader of a flow can start tasks. */
   readonly peers?: {
-    /** The URL by which the others reach this process. They pass their requests to `herderOf(flow).onWorkerRequest`. */
+    /** The URL at which other processes reach this one. Pass the requests that arrive there to `herderOf(flow).onWorkerRequest`. */
     readonly url: string;
     leaderPortOf(flow: Flow): LeaderPort;
   };
-  /** Receives the metrics of all flows, with the labels `source` and `target`. Default: there are none. */
+  /** Receives the metrics of all flows, with the labels `source` and `target`. Default: no metrics. */
   readonly metrics?: MetricsRegistry | undefined;
   /** Receives the log messages. Default: no logs. */
   readonly logger?: Logger | undefined;
@@ -59,16 +59,16 @@ export interface ReplicatorOptions extends FileOptions {
   readonly random?: Random | undefined;
 }
 
-/** What a flow is started with. `config` is that of its connectors. */
+/** Everything needed to start one flow. `config` is the configuration that its connectors share. */
 interface FlowPlan {
   readonly flow: Flow;
   readonly config: Properties;
-  /** The properties of a client of the source, if the flow reads it. */
+  /** The client properties for the source cluster, or undefined if the flow only emits heartbeats. */
   readonly source: Properties | undefined;
   readonly worker: ReturnType<typeof workerOptionsOf>;
 }
 
-/** How much longer the start waits once no target has responded to the first attempt. */
+/** How much longer startup waits for any target cluster, after the first connection attempts have failed. */
 const PATIENCE_MS = 55_000;
 
 const withoutPeers: LeaderPort = async () => {
@@ -78,7 +78,7 @@ const withoutPeers: LeaderPort = async () => {
 };
 
 /**
- * Copies topics and offsets between clusters, as MirrorMaker 2 does. It needs no HTTP.
+ * Replicates topics and consumer group offsets between clusters, like MirrorMaker 2. It runs without an HTTP server.
  *
  * @example
  * const properties = { clusters: 'A, B', 'A.bootstrap.servers': 'a:9092', 'B.bootstrap.servers': 'b:9092', 'A->B.enabled': 'true' };
@@ -92,7 +92,7 @@ export class Replicator implements AsyncDisposable {
   readonly #stop = new AbortController();
   readonly #fail: (error: unknown) => void;
   readonly #starts: Promise<unknown>[] = [];
-  /** Each returns why a flow cannot work now. */
+  /** The readiness checks. Each returns the reason why a flow is not ready, or undefined. */
   readonly #checks: (() => Promise<string | undefined>)[] = [];
 
   private constructor() {
@@ -102,10 +102,7 @@ export class Replicator implements AsyncDisposable {
     this.#fail = reject;
   }
 
-  /**
-   * Resolves when the workers have joined their groups, and their leaders have the connectors. A flow whose target is away starts later, so that it does not
-   * delay the others. Errors: ConfigError; ClientError if no target responds for a minute; those of `ConnectWorker.start`.
-   */
+  /** Starts all flows. Resolves when the workers have joined their groups and the leaders have configured the connectors. A flow whose target cluster is unavailable starts later, and does not delay the others. Errors: ConfigError; ClientError if no target responds for a minute; those of `ConnectWorker.start`. */
   static async start(options: ReplicatorOptions): Promise<Replicator> {
     const replicator = new Replicator();
     for (const warning of withResolvedFile(options, warningsAbout)) options.logger?.warn({}, warning);
@@ -132,12 +129,12 @@ export class Replicator implements AsyncDisposable {
     }
   }
 
-  /** Returns the connectors of a flow, or undefined if this process does not run it. */
+  /** Returns the herder that manages a flow's connectors, or undefined if this process does not run the flow. */
   herderOf(flow: Flow): Herder | undefined {
     return this.#workers.get(nameOfFlow(flow))?.herder;
   }
 
-  /** Resolves with why some flow cannot work now, such as a cluster that is away, or with undefined. The result may be five seconds old. Never rejects. */
+  /** Returns the reason why a flow is not ready, such as an unavailable cluster, or undefined if all are ready. The result may be five seconds old. Never rejects. */
   async reasonNotReady(): Promise<string | undefined> {
     return (await Promise.all(this.#checks.map((check) => check()))).find((reason) => reason !== undefined);
   }
@@ -191,7 +188,7 @@ export class Replicator implements AsyncDisposable {
         },
       });
     };
-    // The worker starts without the source, and its connectors report all other errors.
+    // Do not wait for the source cluster: the worker can start without it. Non-retriable errors are reported by the connectors.
     if (source !== undefined)
       waitFor('source', () => Kafka.fromProperties(knownToClients(source), clientsOf(options))).catch(() => {});
     const reached = waitFor('target', () => given.kafka);

@@ -1,4 +1,4 @@
-/** Compares the topics of all enabled flows with their copies. It only reads. */
+/** Compares the source topics of all enabled flows with their remote topics. It writes nothing. */
 import { type Clock, ConcurrencyLimit, ConfigError, KafkaError, systemClock } from '@skarab/base';
 import { Kafka, type TopicPartition } from '@skarab/client';
 import { knownToClients } from '@skarab/connect';
@@ -19,19 +19,19 @@ import { type FileOptions, mapFlows } from './replication-file.ts';
 
 /** The options of `verify`. */
 export interface VerifyOptions extends FileOptions {
-  /** Called often, with the offsets of both sides that were read, and their total. */
+  /** Reports progress: the number of offsets read so far on both sides, and the total. */
   readonly onProgress?: ((done: number, total: number) => void) | undefined;
   readonly clock?: Clock | undefined;
 }
 
-/** The result for a partition of the source. */
+/** The result of verifying one source partition. */
 export interface VerifiedPartition extends TopicPartition, PartitionReport {
-  /** Such as `A->B`. */
+  /** The name of the flow, such as `A->B`. */
   readonly flow: string;
   readonly remoteTopic: string;
 }
 
-/** The offsets of a partition that are compared. */
+/** The offset range of a partition that is compared, and the clients that read it. */
 interface Extent extends TopicPartition {
   readonly kafka: Kafka;
   readonly admin: Kafka;
@@ -51,7 +51,7 @@ type OnRead = (count: number) => void;
 
 const PARTITIONS_AT_ONCE = 4;
 
-/** Reads both sides up to their present ends. Heartbeats are left out, because they never rest. Errors: ConfigError; ClientError. */
+/** Reads both sides up to their current end offsets, and reports on each partition. Heartbeat topics are skipped, because they change constantly. Errors: ConfigError; ClientError. */
 export async function verify(options: VerifyOptions): Promise<VerifiedPartition[]> {
   const { onProgress, clock = systemClock } = options;
   const flows = mapFlows(options, (flow, file) =>
@@ -99,7 +99,7 @@ async function pairsOf({ name: flow, settings, source, target }: Sides): Promise
     .map(({ name }) => name)
     .filter(isCompared)
     .sort();
-  // The copies are measured first. They then have no record that is beyond the end of the source.
+  // Look up the remote end offsets first, so that the remote range has no record beyond the source range.
   const remotes = await extentsOf(
     target,
     topics.map((topic) => naming.remote(topic)),
@@ -117,7 +117,7 @@ async function pairsOf({ name: flow, settings, source, target }: Sides): Promise
   });
 }
 
-/** Leaves out topics that do not exist. */
+/** Looks up the start and end offsets of all partitions of these topics. Topics that do not exist are omitted. */
 async function extentsOf(side: Sides['source'], topics: readonly string[]): Promise<Extent[]> {
   const { isolationLevel } = side;
   await using admin = side.admin.admin();
@@ -143,14 +143,14 @@ async function extentsOf(side: Sides['source'], topics: readonly string[]): Prom
 async function verifyPair(pair: Pair, clock: Clock, onRead: OnRead): Promise<VerifiedPartition> {
   const { flow, source, target, hasCopy } = pair;
   let report = await compare(pair, clock, onRead);
-  // The two sides are compacted at different times, so either may have records that the other has removed.
+  // A missing record may only have been compacted, because the two sides compact at different times. Compare again with just the records that must survive.
   const survivors = hasCopy && report.firstMissingOffset !== null ? await survivorsOf(pair, clock) : undefined;
   if (survivors !== undefined) report = await compare(pair, clock, () => {}, survivors);
   const verdict = hasCopy ? report.verdict : 'missing';
   return { flow, topic: source.topic, partition: source.partition, remoteTopic: target.topic, ...report, verdict };
 }
 
-/** Returns undefined unless the copy is compacted, and the keys of the source fit into memory. */
+/** Scans the source partition for the records that survive compaction. Returns undefined if the remote topic is not compacted, or if the keys do not fit into memory. */
 async function survivorsOf({ source, target }: Pair, clock: Clock): Promise<Survivors | undefined> {
   await using admin = target.admin.admin();
   const { configs } = await admin.describeConfigs({ type: 'TOPIC', name: target.topic }).catch((error: unknown) => {
@@ -172,7 +172,7 @@ async function compare(
   survivors?: Survivors,
 ): Promise<PartitionReport> {
   const comparison = new Comparison(source.start > 0, survivors !== undefined);
-  // A copy keeps the timestamps of its source, whoever has set those.
+  // The source's timestamps always count, even with LogAppendTime, because replication preserves them.
   await using originals = new Fingerprints(read(source, clock, onRead, survivors), true);
   await using copies = new Fingerprints(read(target, clock, onRead), false);
   for (;;) {
@@ -184,7 +184,7 @@ async function compare(
   }
 }
 
-/** The records of an extent, one at a time. */
+/** A cursor over the fingerprints of a partition's records. */
 class Fingerprints implements AsyncDisposable {
   readonly #batches: AsyncGenerator<CursorBatch, undefined>;
   readonly #isSource: boolean;
@@ -196,7 +196,7 @@ class Fingerprints implements AsyncDisposable {
     this.#isSource = isSource;
   }
 
-  /** Undefined at the end of a batch. */
+  /** The current fingerprint, or undefined if the batch is exhausted and `refill` must be called. */
   get current(): Fingerprint | undefined {
     return this.#batch[this.#index];
   }
@@ -205,7 +205,7 @@ class Fingerprints implements AsyncDisposable {
     this.#index++;
   }
 
-  /** Resolves with the first record of the next batch, or undefined at the end. */
+  /** Loads the next batch and returns its first fingerprint, or undefined at the end of the range. */
   async refill(): Promise<Fingerprint | undefined> {
     const { value: batch } = await this.#batches.next();
     this.#batch = batch?.records.map((record) => fingerprintOf(record, this.#isSource || batch.hasCreateTime)) ?? [];
@@ -218,7 +218,7 @@ class Fingerprints implements AsyncDisposable {
   }
 }
 
-/** Yields no empty batch. */
+/** Yields the records of an offset range in non-empty batches. With `survivors`, it skips records that compaction may remove. */
 async function* read(
   extent: Extent,
   clock: Clock,

@@ -1,4 +1,4 @@
-/** Translates the offsets of consumer groups, writes them as checkpoints, and commits them in the target. */
+/** The task of MirrorCheckpointConnector. It translates consumer group offsets, emits them as checkpoints, and commits them in the target cluster. */
 import { getOrInsert, sleep, TimeSlice } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import {
@@ -73,7 +73,7 @@ export class CheckpointTask implements SourceTask {
     let isCommitting = false;
     while (!signal.aborted) {
       const news = await this.#translate().catch((error: unknown) => warn(context, 'cannot translate offsets', error));
-      // The restored checkpoints are committed even while the source is away.
+      // Start committing even if translation failed, so that the restored checkpoints are committed while the source cluster is unavailable.
       if (this.#isRestored && !isCommitting)
         void repeat(context, commitIntervalMs, 'cannot commit translated offsets', () => this.#commit());
       isCommitting = this.#isRestored;
@@ -92,7 +92,7 @@ export class CheckpointTask implements SourceTask {
     return getOrInsert(this.#translators, nameOf(partition), create);
   }
 
-  /** Reads the checkpoints of earlier tasks, so that none goes back after a restart. */
+  /** Loads the existing checkpoints from the checkpoints topic, so that no checkpoint moves backwards after a restart. */
   async #restore(): Promise<void> {
     const { settings, signal } = this.#context;
     const topic = internalTopic(this.#topic, settings['checkpoints.topic.replication.factor']);
@@ -106,7 +106,7 @@ export class CheckpointTask implements SourceTask {
     this.#isRestored = true;
   }
 
-  /** Returns the checkpoints that are new. */
+  /** Translates the committed offsets of all assigned groups, and returns the checkpoints that have changed. */
   async #translate(): Promise<Checkpoint[]> {
     const { settings, clock } = this.#context;
     if (!this.#isRestored) await this.#restore();
@@ -140,7 +140,7 @@ export class CheckpointTask implements SourceTask {
         metadata,
       }));
       await this.#admins.target.alterGroupOffsets(groupId, commits, { signal }).catch((error: unknown) => {
-        // The coordinator refuses the commit if the group has members. Asking first would leave a moment in which one could join.
+        // UNKNOWN_MEMBER_ID means that the group has active members in the target, which is expected. Checking for members first would race with one that joins.
         if (!hasCode(error, 'UNKNOWN_MEMBER_ID')) warn(this.#context, `cannot commit the offsets of ${groupId}`, error);
       });
     }
@@ -151,7 +151,7 @@ export class CheckpointTask implements SourceTask {
     return partly(call, (error) => warn(this.#context, `cannot read the offsets of a group in the ${side}`, error));
   }
 
-  /** Leaves out copies that do not exist. */
+  /** Fetches the end offsets of the checkpoints' remote partitions. Topics that do not exist in the target are omitted. */
   async #endsOf(checkpoints: readonly Checkpoint[]): Promise<EndOffsets> {
     const { signal } = this.#context;
     const { target } = this.#admins;
@@ -173,7 +173,7 @@ export class CheckpointTask implements SourceTask {
       keySchema: BYTES,
       valueSchema: BYTES,
       ...encodeCheckpoint(checkpoint),
-      // The fields have the JVM's order.
+      // The field order is part of the stored offset key, so it must match the JVM's.
       sourcePartition: { partition, topic, group },
       sourceOffset: { offset: 0 },
     };

@@ -1,4 +1,4 @@
-/** The work of the checkpoint connector itself: it finds the consumer groups that read copied topics. */
+/** The background work of MirrorCheckpointConnector: it finds the consumer groups that read replicated topics, and assigns them to tasks. */
 import type { ConnectorContext, Properties } from '@skarab/connector';
 import { adminOf, partly, warn } from '../clients.ts';
 import { filterOf } from '../core/selection.ts';

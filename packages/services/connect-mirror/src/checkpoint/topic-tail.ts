@@ -1,4 +1,4 @@
-/** Follows one of the replicator's own topics, whose records have a key and a value. */
+/** Reads an internal topic (offset syncs, offset runs or checkpoints) incrementally. Records with a null key or value are ignored. */
 import type { Admin } from '@skarab/client';
 import { clusterOf, hasCode, type MirrorContext, warn } from '../clients.ts';
 import type { Side } from '../core/client-properties.ts';
@@ -13,7 +13,7 @@ export class TopicTail implements AsyncDisposable {
   #cursor: PartitionCursor | undefined;
   #hasWarned = false;
 
-  /** If `apply` throws, the record is logged and skipped. */
+  /** `apply` is called for each record. If it throws, the record is logged and skipped. */
   constructor(context: MirrorContext, side: Side, topic: string, apply: (record: KeyAndValue) => void) {
     this.#context = context;
     this.#side = side;
@@ -21,7 +21,7 @@ export class TopicTail implements AsyncDisposable {
     this.#apply = apply;
   }
 
-  /** Applies all records that the topic has now. A topic that is missing, or may not be read, counts as empty. Errors: those of Kafka. */
+  /** Applies all new records, up to the topic's current end. A topic that is missing, or that ACLs forbid reading, counts as empty. Errors: those of Kafka. */
   async catchUp(admin: Admin): Promise<void> {
     try {
       this.#cursor ??= await this.#open(admin);

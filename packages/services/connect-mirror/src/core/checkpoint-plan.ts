@@ -5,7 +5,7 @@ import type { Checkpoint } from './formats.ts';
 
 export const nameOf = ({ topic, partition }: TopicPartition): string => `${topic}-${partition}`;
 
-/** The end offsets of copies, by `nameOf`. */
+/** The end offsets of remote partitions in the target cluster, keyed by `topic-partition`. */
 export type EndOffsets = ReadonlyMap<string, number>;
 
 const isInCopy = (checkpoint: Checkpoint, ends: EndOffsets): boolean =>
@@ -15,7 +15,7 @@ const isInCopy = (checkpoint: Checkpoint, ends: EndOffsets): boolean =>
 export class Checkpoints {
   readonly #groups = new Map<string, Map<string, Checkpoint>>();
 
-  /** Takes a checkpoint that has been written before. */
+  /** Records a checkpoint that is already in the checkpoints topic. */
   restore(checkpoint: Checkpoint): void {
     getOrInsert(this.#groups, checkpoint.group, () => new Map()).set(nameOf(checkpoint), checkpoint);
   }
@@ -24,7 +24,7 @@ export class Checkpoints {
     return [...(this.#groups.get(group)?.values() ?? [])];
   }
 
-  /** Returns whether a checkpoint must be written, and then remembers it. It goes back only if the group has, or if the copy has lost records. */
+  /** Returns true, and remembers the checkpoint, if it should be emitted. A checkpoint moves backwards only if the group has rewound its upstream offset, or if the remote partition has lost records. */
   advance(checkpoint: Checkpoint, ends: EndOffsets): boolean {
     if (!isInCopy(checkpoint, ends)) return false;
     const last = this.#groups.get(checkpoint.group)?.get(nameOf(checkpoint));
@@ -34,7 +34,7 @@ export class Checkpoints {
     return true;
   }
 
-  /** Returns the checkpoints of a group that are ahead of what it has `committed` in the target. */
+  /** Returns a group's checkpoints that are ahead of its `committed` offsets in the target cluster, and not past the end of their remote partition. */
   ahead(group: string, committed: readonly PartitionOffset[], ends: EndOffsets): Checkpoint[] {
     const offsets = new Map(committed.map((one) => [nameOf(one), one.offset]));
     return this.of(group).filter((one) => one.here > (offsets.get(nameOf(one)) ?? -1) && isInCopy(one, ends));

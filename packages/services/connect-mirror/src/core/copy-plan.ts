@@ -1,37 +1,36 @@
 /**
- * Decides which batches are copied as they are, and which are decoded and merged.
+ * Decides which fetched batches are forwarded byte for byte, and which are decoded and merged into larger ones.
  *
- * A request has one batch of a partition, and a partition has at most five requests in flight. Small batches would therefore limit a partition to a few of them
- * for each round trip. Merging costs little without compression. With compression, it pays only for tiny batches or over a slow link.
+ * A produce request carries one batch per partition, and at most five requests are in flight. With small batches, a partition would therefore move very little data per round trip. Merging is cheap for uncompressed batches. For compressed ones, it pays off only if they are tiny or the link has high latency.
  */
 import { isCopyable } from '@skarab/client/batches';
 import type { RecordBatch } from '@skarab/records';
 
 export interface MergeSizes {
-  /** Batches below these sizes are merged. */
+  /** Compressed batches below this size are merged. `uncompressedBytes` is the same limit for uncompressed batches. */
   readonly compressedBytes: number;
   readonly uncompressedBytes: number;
-  /** The largest batch that the target takes. */
+  /** The largest batch that the target topic accepts. */
   readonly maxBytes: number;
 }
 
-/** Either one batch that is copied as it is, or consecutive batches of one codec whose records are encoded again. */
+/** Either a single batch that is forwarded unchanged (`isWhole`), or consecutive batches with the same codec whose records are re-encoded. */
 export interface Copy {
   readonly batches: readonly RecordBatch[];
   readonly isWhole: boolean;
 }
 
-/** Compressing this much again costs about as much as a request. */
+/** Recompressing this many bytes costs about as much CPU time as one produce request. */
 const TINY_BYTES = 2048;
 const SMALL_UNCOMPRESSED_BYTES = 64 * 1024;
-/** Below this round trip, a link is as fast as one within a data centre. */
+/** A cluster with a shorter round-trip time is treated as being in the same data center. */
 const NEAR_MS = 10;
-/** For 50 MB/s with five batches in flight, a batch needs 10 kB for each millisecond of the round trip. Merging pays for batches of less than half of that. */
+/** The merge threshold per millisecond of round-trip time. To reach 50 MB/s with five batches in flight, a batch needs 10 kB per millisecond. Merging pays off for batches below half of that. */
 const BYTES_PER_MS = 5000;
-/** Records may compress a little worse in other company. */
+/** The share of the size limit that merged compressed batches may fill. It leaves a margin, because records may compress slightly worse when regrouped. */
 const COMPRESSED_SHARE = 0.95;
 
-/** `busyPartitions` share the requests, so that each needs less. `givenBytes` is the setting `batch.merge.bytes`. */
+/** Returns the sizes below which batches are merged. With more `busyPartitions`, each needs a smaller share of the throughput. `givenBytes` is the setting `batch.merge.bytes`, which overrides the calculation. */
 export function mergeSizes(
   link: { readonly roundTripMs: number; readonly busyPartitions: number; readonly maxBytes: number },
   givenBytes: number | null,
@@ -48,15 +47,15 @@ export function mergeSizes(
 const MIB = 1024 * 1024;
 
 /**
- * Returns how much a fetch may return. A partition has only one fetch in flight, because its next offset is in the response. With 16 MiB, it reaches 50 MB/s
- * over a link of 1 Gbit/s with a round trip of 100 ms. A far target needs as much, so that most merged batches are full. Between near clusters, less saves
- * memory, unless each response costs a transaction.
+ * Returns the maximum size of a fetch response.
+ *
+ * A partition has only one fetch in flight, because the next fetch offset depends on the response. With 16 MiB, it reaches 50 MB/s over a 1 Gbit/s link with a 100 ms round trip. A distant target needs the same size, so that most merged batches are full. Nearby clusters use less to save memory, except with exactly-once, where each response costs a transaction.
  */
 export function fetchBytes(roundTripMs: number, isExactlyOnce: boolean): number {
   return roundTripMs < NEAR_MS && !isExactlyOnce ? 3 * MIB : 16 * MIB;
 }
 
-/** Plans the batches of one response. `offset` is the first offset to copy. */
+/** Groups the batches of one fetch response into units that are forwarded or merged. `offset` is the first offset to replicate. */
 export function* planCopies(batches: Iterable<RecordBatch>, offset: number, sizes: MergeSizes): Generator<Copy> {
   const isIntact = (batch: RecordBatch): boolean => isCopyable(batch) && batch.baseOffset >= offset;
   const copyOf = (some: RecordBatch[]): Copy => ({ batches: some, isWhole: some.length === 1 && isIntact(some[0]!) });

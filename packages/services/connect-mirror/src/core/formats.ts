@@ -1,4 +1,4 @@
-/** The records of the replicator's topics. Heartbeats, checkpoints and offset syncs are the JVM's; runs are JSON. */
+/** The record formats of the internal topics. Heartbeats, checkpoints and offset syncs use MirrorMaker 2's binary formats. Offset runs are our own, and use JSON. */
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
 import type { TopicPartition } from '@skarab/connector';
@@ -9,13 +9,13 @@ export interface KeyAndValue {
   readonly value: Uint8Array;
 }
 
-/** The record at the offset `there` of a source partition has the offset `here` in its copy. */
+/** Says that the source record at `upstreamOffset` was written to `downstreamOffset` of the remote partition. */
 export interface OffsetSync extends TopicPartition {
   readonly there: number;
   readonly here: number;
 }
 
-/** The committed offset of a group in the source, and its translation. The topic is the copy. */
+/** A group's committed offset in the source cluster, and its translation. `topic` is the name of the remote topic. */
 export interface Checkpoint extends OffsetSync {
   readonly group: string;
   readonly metadata: string;
@@ -34,7 +34,7 @@ function integer(size: 2 | 4 | 8, value: number): Buffer {
 const string = (text: string): Buffer => Buffer.concat([integer(2, Buffer.byteLength(text)), Buffer.from(text)]);
 const VERSION = 0;
 
-/** Reads fields in order. Errors: RangeError at the end of the bytes. */
+/** Reads big-endian integers and length-prefixed strings in sequence. Errors: RangeError if the bytes end too early. */
 class Fields {
   readonly #bytes: Buffer;
   #position = 0;
@@ -90,7 +90,7 @@ export function decodeCheckpoint(record: KeyAndValue): Checkpoint {
   return { ...names, there: value.integer(8), here: value.integer(8), metadata: value.string() };
 }
 
-/** The key has the offset of the first run, so that compaction keeps one record of a run that grows. */
+/** Encodes runs as a record whose value is a JSON array of `[upstreamOffset, downstreamOffset, length]`. The key includes the first run's upstream offset, so compaction keeps only the latest record of a run that is still growing. */
 export function encodeRuns({ topic, partition, runs }: PartitionRuns): KeyAndValue {
   return {
     key: Buffer.from(JSON.stringify({ topic, partition, offset: runs[0]![0] })),

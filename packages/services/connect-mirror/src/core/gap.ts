@@ -1,15 +1,18 @@
-/** The reports of records that the source has lost. */
+/** Describes gaps: offsets of the source partition that are no longer available. */
 import type { TopicPartition } from '@skarab/connector';
 
 /** A range of offsets in a source partition that cannot be read any more. Its JSON is the value of a record in the gaps topic. */
 export interface Gap extends TopicPartition {
   /**
-   * `retention`: the records were deleted before they were copied. `recreated`: the topic was deleted with all that it had from `firstOffset` on, which may be
-   * nothing. `truncated`: the source has lost offsets that were copied already, so that the copy has records that the source lacks.
+   * Why the offsets are gone.
+   *
+   * - `retention`: the records were deleted before they were replicated.
+   * - `recreated`: the topic was deleted and created again. Any records from `firstOffset` on were not replicated.
+   * - `truncated`: the source has lost records that were already replicated, so only the remote topic has them.
    */
   readonly reason: 'retention' | 'recreated' | 'truncated';
   readonly firstOffset: number;
-  /** Null if the topic was recreated, because nobody knows where the former one has ended. */
+  /** The last missing offset, inclusive. It is null if the topic was recreated, because the old topic's end offset is unknown. */
   readonly lastOffset: number | null;
   /** The ID of the topic that the offsets belong to, or null if it is unknown. */
   readonly topicId: string | null;

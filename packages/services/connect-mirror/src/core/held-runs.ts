@@ -1,13 +1,20 @@
 /**
- * Holds back the runs of a task until they are safe to translate by, whichever other runs are lost.
+ * Withholds a task's offset runs until it is safe to translate by them, even if all other runs are lost.
  *
- * Records that others have appended to the copy may be copies of records that this task has yet to reach: they may come from a task that has crashed, or from
- * the successor of this one. If this task stopped now, a translation into its run would pass them. Its runs are safe once it has copied those records too. That
- * is so when it has appended as many records as the others, or has reached an end that the source had after they were appended.
+ * The remote partition may already contain records that this task has not reached yet. They come from a task that crashed before it stored its position, or from this task's successor. For example:
+ *
+ * 1. A task replicates upstream offsets 0 to 99 to downstream 0 to 99, and crashes. Its runs are lost, and its stored position is 50.
+ * 2. The next task replicates upstream 50 to 59 again, to downstream 100 to 109.
+ * 3. By that run, upstream offset 60 translates to 110. But the records 60 to 99 exist only at downstream 60 to 99. If the source cluster failed now, a consumer that starts at 110 would skip them.
+ *
+ * So the run is withheld until the task has replicated those records again. That is certain in two cases:
+ *
+ * - The task has appended as many records as other producers may have added.
+ * - The task has reached a source end offset that was looked up after those records were appended.
  */
 import { OffsetRuns, type Run } from './offset-runs.ts';
 
-/** Runs that wait for the same end of the source. Later ones wait for a later end, so that a producer in the target cannot delay a run for ever. */
+/** A closed set of runs that are released when the task reaches `sourceEndOffset`. Later runs go into the next set, so a producer that keeps writing to the remote topic cannot delay a run forever. */
 interface Sealed {
   readonly runs: readonly Run[];
   readonly copyEndOffset: number;
@@ -15,27 +22,24 @@ interface Sealed {
 }
 
 export class HeldRuns {
-  /**
-   * If the copy ends at some offset, it is ahead of the task by at most that offset minus this one. That stays true while the task advances, so that the value
-   * is stored with its position.
-   */
+  /** Bounds how far the remote partition can be ahead of this task: by at most its end offset minus `baseOffset` records. The bound stays valid as the task advances, so it is stored with the source offset (as `copyOffset`). */
   baseOffset = 0;
   readonly #limit: number;
   #copyEndOffset = 0;
   #open: OffsetRuns;
   #sealed: Sealed | undefined;
 
-  /** `limit` is that of `OffsetRuns`. */
+  /** `limit` is the maximum number of runs to keep, as in `OffsetRuns`. */
   constructor(limit: number) {
     this.#limit = limit;
     this.#open = new OffsetRuns(limit);
   }
 
-  /** Takes the runs of the task in order. Returns those that are safe now. */
+  /** Adds the task's next run, and returns the runs that are now safe to publish. */
   add(run: Run): Run[] {
     const [, here, length] = run;
     if (here < Math.max(this.baseOffset, this.#copyEndOffset)) {
-      // The copy was recreated or truncated.
+      // The downstream offsets went backwards, so the remote partition was recreated or truncated. Discard the withheld runs.
       this.baseOffset = 0;
       this.#takeAll();
     }
@@ -47,16 +51,16 @@ export class HeldRuns {
     return [];
   }
 
-  /** Call this before each lookup of the source's end. */
+  /** Closes the current set of withheld runs, unless an earlier set is still waiting. Call it before each lookup of the source end offset. */
   seal(): void {
     if (this.#open.length > 0) this.#sealed ??= { runs: this.#takeOpen(), copyEndOffset: this.#copyEndOffset };
   }
 
-  /** Takes the result of that lookup, and the offset before which the task has copied everything. Returns the runs that are safe now. */
+  /** Returns the sealed runs once the task has reached the source end offset. Call it after each lookup. `copiedOffset` is the upstream offset below which everything is replicated. */
   release(sourceEndOffset: number, copiedOffset: number): readonly Run[] {
     const sealed = this.#sealed;
     if (sealed === undefined) return [];
-    // The end moves back if the source is recreated or truncated.
+    // Keep the lowest end offset seen, because the end moves back if the source partition is recreated or truncated.
     sealed.sourceEndOffset = Math.min(sealed.sourceEndOffset ?? sourceEndOffset, sourceEndOffset);
     if (copiedOffset < sealed.sourceEndOffset) return [];
     this.baseOffset = Math.max(this.baseOffset, sealed.copyEndOffset);

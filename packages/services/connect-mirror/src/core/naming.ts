@@ -1,9 +1,9 @@
-/** The names of copied and internal topics. Source: DefaultReplicationPolicy, IdentityReplicationPolicy. */
+/** The replication policy: how remote topics and internal topics are named. Source: DefaultReplicationPolicy, IdentityReplicationPolicy. */
 
 export interface NamingRules {
-  /** The alias of the cluster that topics are copied from. */
+  /** The alias of the source cluster. */
   readonly source: string;
-  /** Whether copies keep their names. Heartbeats get a prefix nevertheless. */
+  /** Whether remote topics keep the names of their source topics. Heartbeat topics always get a prefix. */
   readonly isIdentity: boolean;
   readonly separator: string;
   /** The separator within the names of internal topics. */
@@ -12,7 +12,7 @@ export interface NamingRules {
 
 export const HEARTBEATS_TOPIC = 'heartbeats';
 
-/** One step of a topic's way: the cluster that it was copied from, and its name there. */
+/** One replication hop in a topic's history: the cluster that it came from, and its name in that cluster. */
 export interface Origin {
   readonly cluster: string;
   readonly topic: string;
@@ -25,18 +25,18 @@ export class Naming {
     this.#rules = rules;
   }
 
-  /** Returns the name of a topic's copy. */
+  /** Returns the name of the remote topic for a source topic, such as `A.orders`. */
   remote(topic: string): string {
     const { source, separator } = this.#rules;
     return this.#keepsName(topic) ? topic : `${source}${separator}${topic}`;
   }
 
-  /** Returns where a topic has been before, as far as its name shows, the latest cluster first. */
+  /** Returns the hops that a topic's name reveals, most recent first. For `B.A.orders`, they are `A.orders` in B and `orders` in A. */
   origins(topic: string): Origin[] {
     return this.#keepsName(topic) ? [] : this.prefixes(topic);
   }
 
-  /** Like `origins`, but also for a flow that keeps names, because an earlier flow may have added a prefix. */
+  /** Like `upstreamTopics`, but it parses prefixes even under the identity policy, because an earlier flow may have added them. */
   prefixes(topic: string): Origin[] {
     const { separator } = this.#rules;
     if (separator === '') return [];
@@ -52,7 +52,7 @@ export class Naming {
     return (this.origins(topic).at(-1)?.topic ?? topic) === HEARTBEATS_TOPIC;
   }
 
-  /** Returns whether a topic belongs to Kafka or to a replicator. Such a topic is never copied. */
+  /** Whether a topic is internal to Kafka or MirrorMaker. Such topics are never replicated. */
   isInternal(topic: string): boolean {
     if (topic.startsWith('__') || topic.startsWith('.') || topic.endsWith(this.checkpointsTopic(''))) return true;
     return topic.startsWith('mm2') && topic.endsWith(this.#internal(''));
@@ -62,12 +62,12 @@ export class Naming {
     return this.#internal(source, 'checkpoints');
   }
 
-  /** `other` is the alias of the cluster that does not have the topic. */
+  /** Returns the name of the offset-syncs topic. `other` is the alias of the flow's other cluster, the one that does not host this topic. */
   syncsTopic(other: string): string {
     return this.#internal('mm2-offset-syncs', other);
   }
 
-  /** The JVM does not know this topic and the next, but their names keep it from copying them. */
+  /** Returns the name of the offset-runs topic. JVM MirrorMaker does not use this topic or the gaps topic, but their names make it treat them as internal and not replicate them. */
   runsTopic(other: string): string {
     return this.#internal('mm2-offset-runs', other);
   }

@@ -1,11 +1,11 @@
-/** Decides which topics a flow copies. */
+/** Decides which topics a flow replicates. */
 import { JavaPattern, type SettingsOf } from '@skarab/connector';
 import { Naming } from './naming.ts';
 import { CONFINEMENT, type CommonTable, type SelectingSettings, type SourceSettings } from './settings.ts';
 
 export type Filter = (name: string) => boolean;
 
-/** Returns whether a name matches a pattern of `included` and none of `excluded`. */
+/** Returns a filter that accepts a name if it matches one of the `included` patterns and none of the `excluded` ones. */
 export function filterOf(included: readonly string[], excluded: readonly string[] = []): Filter {
   const [yes, no] = [included, excluded].map((list) =>
     list.length === 0 ? undefined : new JavaPattern(list.join('|')),
@@ -23,7 +23,7 @@ export function namingOf(settings: SettingsOf<CommonTable>): Naming {
   });
 }
 
-/** Returns whether a topic, or the topic that it is a copy of, is confined to other regions than that of the target. */
+/** Returns a filter that matches topics that `topics.confined` restricts to a region other than the target's. It also matches remote topics of such topics. */
 export function confinementOf(settings: SelectingSettings): Filter {
   const naming = namingOf(settings);
   const entries = settings['topics.confined'].map((entry) => CONFINEMENT.exec(entry)!);
@@ -32,7 +32,14 @@ export function confinementOf(settings: SelectingSettings): Filter {
   return (topic) => matches(topic) || naming.prefixes(topic).some((origin) => matches(origin.topic));
 }
 
-/** `ignored` topics are not selected, are internal, or have come from the target. The other two kinds are selected, but held back. */
+/**
+ * What a flow does with a topic.
+ *
+ * - `copied`: it is replicated.
+ * - `ignored`: it is not selected, is internal, or originally came from the target cluster.
+ * - `confined`: it is selected, but must not leave its region.
+ * - `returning`: it is selected, but the opposite flow would replicate it back in an endless cycle.
+ */
 export type Verdict = 'copied' | 'ignored' | 'confined' | 'returning';
 
 export function selectionOf(settings: SourceSettings): (topic: string) => Verdict {
@@ -49,7 +56,7 @@ export function selectionOf(settings: SourceSettings): (topic: string) => Verdic
   };
 }
 
-/** Returns the cluster with the topics of offset syncs and runs, and their names. */
+/** Returns the names of the offset-syncs and offset-runs topics, and which cluster hosts them. */
 export function offsetTopicsOf(settings: SelectingSettings) {
   const side = settings['offset-syncs.topic.location'];
   const other = settings[side === 'source' ? 'target.cluster.alias' : 'source.cluster.alias'];

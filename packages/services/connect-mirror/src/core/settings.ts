@@ -27,7 +27,7 @@ const replicas = (documentation: string) =>
 const seconds = (documentation: string, fallback: number) =>
   setting.long(`${documentation} A negative value switches it off.`, { default: fallback });
 
-/** Splits an entry of `topics.confined`. */
+/** Parses an entry of `topics.confined` into its region and its topic pattern. */
 export const CONFINEMENT = /^([^:\s]+)\s*:\s*(.+)$/;
 
 function checkConfinements(list: readonly string[]): string | undefined {
@@ -198,7 +198,7 @@ export type SourceSettings = SettingsOf<typeof sourceSettings>;
 
 const MIN_INTERVAL_MS = 100;
 
-/** Returns the time between the rounds of an activity such as `refresh.topics`, or Infinity if it is switched off. */
+/** Returns the interval of a periodic activity such as `refresh.topics`, or Infinity if it is disabled. */
 export function intervalMsOf<Name extends string>(
   settings: Readonly<Record<`${NoInfer<Name>}.enabled`, boolean> & Record<`${NoInfer<Name>}.interval.seconds`, number>>,
   name: Name,

@@ -1,9 +1,9 @@
-/** Checks the offsets that a user gives a connector. Source: MirrorUtils. */
+/** Validates the offsets that a user sets through Connect's offsets API. Source: MirrorUtils. */
 import { DataError, type SourceOffsetChange, stringifyJson } from '@skarab/connector';
 
 const isCount = (value: unknown): boolean => Number.isSafeInteger(value) && (value as number) >= 0;
 
-/** `fields` are those of a source partition. Only the offsets of copied partitions can be other than 0. Errors: DataError. */
+/** Checks that each source partition has the keys `fields` and a valid offset. `isZero` is for the checkpoint and heartbeat connectors, whose offset is always 0. Errors: DataError. */
 export function checkOffsets(changes: readonly SourceOffsetChange[], fields: readonly string[], isZero: boolean): true {
   for (const { sourcePartition, sourceOffset } of changes) {
     // Any offset may be deleted, so that one with a wrong key can be removed.

@@ -1,14 +1,14 @@
-/** What must change in the target, so that copies have the configurations and ACLs of their topics. A second round finds nothing to change. */
+/** Computes the changes that give remote topics the configurations and ACLs of their source topics. Once they are applied, a second run finds no changes. */
 import type { AclBinding, ConfigEntry } from '@skarab/client';
 import type { Filter } from './selection.ts';
 
 export interface ConfigRules {
   readonly isExcluded: Filter;
-  /** Whether a configuration that the topic does not set gets the default of the source. */
+  /** Whether a configuration that the source topic does not set takes the source cluster's default, instead of the target's. */
   readonly usesSourceDefaults: boolean;
 }
 
-/** Returns the configurations that a copy must set, and null for those that it must leave to the target's default. */
+/** Returns the configurations that the remote topic should have. A null value means that the target cluster's default should apply. */
 function wantedConfigs(source: readonly ConfigEntry[], rules: ConfigRules): [string, string | null][] {
   return source
     .filter(({ name, isReadOnly, isSensitive }) => !isReadOnly && !isSensitive && !rules.isExcluded(name))
@@ -19,12 +19,12 @@ function wantedConfigs(source: readonly ConfigEntry[], rules: ConfigRules): [str
 const withValues = (configs: readonly [string, string | null][]): Record<string, string> =>
   Object.fromEntries(configs.filter((entry): entry is [string, string] => entry[1] !== null));
 
-/** Returns the configurations of a new copy. */
+/** Returns the configurations with which a remote topic is created. */
 export function initialConfigs(source: readonly ConfigEntry[], rules: ConfigRules): Record<string, string> {
   return withValues(wantedConfigs(source, rules));
 }
 
-/** Returns undefined if nothing differs. Configurations that the target does not know are left out. */
+/** Returns the configurations to set and delete on a remote topic, or undefined if nothing differs. Configurations that the target cluster does not know are skipped. */
 export function configChange(
   source: readonly ConfigEntry[],
   target: readonly ConfigEntry[],
@@ -44,8 +44,9 @@ const keyOf = (acl: AclBinding): string =>
   JSON.stringify([acl.resourceName, acl.principal, acl.host, acl.operation, acl.permissionType]);
 
 /**
- * Returns the ACLs that the target lacks. Both lists have the literal ACLs of topics. `remoteOf` returns undefined for a topic that is not copied. Only the
- * replicator may write to a copy, so the right to write is left out, and the right to do everything becomes the right to read.
+ * Returns the literal topic ACLs that must be created in the target cluster. `remoteOf` maps a topic to its remote name, or to undefined if it is not replicated.
+ *
+ * Only the replicator may write to a remote topic, so ALLOW WRITE is skipped and ALLOW ALL is downgraded to READ.
  */
 export function missingAcls(
   source: readonly AclBinding[],

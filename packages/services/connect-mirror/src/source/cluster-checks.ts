@@ -1,8 +1,8 @@
-/** Finds the two mistakes with addresses that leave a flow running, but writing to the wrong place. */
+/** Detects two misconfigurations with which a flow would run but write to the wrong cluster: source and target are the same, or the worker does not belong to the target. */
 import type { Admin } from '@skarab/client';
 import type { MirrorContext } from '../clients.ts';
 
-/** Returns whether two clients reach one cluster. The ID alone proves nothing, because clusters that were set up from one template share it. */
+/** Whether two clients are connected to the same cluster. It compares broker addresses as well, because clusters created from one template may share a cluster ID. */
 export async function isSameCluster(one: Admin, other: Admin, signal: AbortSignal): Promise<boolean> {
   const identityOf = async (admin: Admin): Promise<string> => {
     const { clusterId, nodes } = await admin.describeCluster({ signal });
@@ -12,7 +12,7 @@ export async function isSameCluster(one: Admin, other: Admin, signal: AbortSigna
   return first === second;
 }
 
-/** Warns if the worker belongs to another cluster than the target, because its producer writes the records. Never rejects. */
+/** Warns if the worker's cluster is not the target cluster. The worker's producer writes the records, so they would end up in the wrong cluster. Never rejects. */
 export async function checkWorkerCluster(context: MirrorContext, target: Admin): Promise<void> {
   const { properties, signal, logger } = context;
   if (properties['producer.override.bootstrap.servers'] !== undefined) return;
@@ -25,6 +25,6 @@ export async function checkWorkerCluster(context: MirrorContext, target: Admin):
       'the worker writes the records to its own cluster, which is not the target: use a worker of the target, or set producer.override.bootstrap.servers',
     );
   } catch {
-    // The worker and the search for topics report a cluster that is away.
+    // Ignore the error. The worker and the topic refresh already report an unavailable cluster.
   }
 }

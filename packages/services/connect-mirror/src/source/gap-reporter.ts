@@ -1,4 +1,4 @@
-/** Reports records that the source has lost: in the log, as metrics, and as a record in the target. */
+/** Reports offsets that are no longer available in the source: in the log, in metrics, and as a record in the target's gaps topic. */
 import { Buffer } from 'node:buffer';
 import { getOrInsert } from '@skarab/base';
 import { type ConnectorContext, PermanentError } from '@skarab/connector';
@@ -42,7 +42,7 @@ export class GapReporter {
     );
   }
 
-  /** Errors: PermanentError with `gap.policy=fail`. */
+  /** Reports one gap. Errors: PermanentError afterwards, if `gap.policy=fail`. */
   async report(gap: Gap): Promise<void> {
     const { settings, logger, clock } = this.#context;
     const { topic, partition, reason, firstOffset, lastOffset } = gap;

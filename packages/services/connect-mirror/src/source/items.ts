@@ -1,4 +1,4 @@
-/** Converts fetched batches into the items of a source task: into batches if the worker takes them, and otherwise into records. */
+/** Converts fetched batches into what a source task yields: whole batches if the worker accepts them, and otherwise single records. */
 import { type Clock, nextTurn, type TimeSlice } from '@skarab/base';
 import type { FetchedBatches } from '@skarab/client/batches';
 import { type SourceBatch, schemaOf } from '@skarab/connector';
@@ -9,7 +9,7 @@ import type { MirroredItem, MirroredPartition, Ranges } from './mirrored-partiti
 const BYTES = schemaOf.bytes({ optional: true });
 /** Limits the memory of a merged batch whose records compress very well. */
 const MAX_UNCOMPRESSED_BYTES = 8 * 1024 * 1024;
-/** The most by which a record grows in another batch, where its offset and timestamp have other deltas. */
+/** The most that a record can grow when it moves to another batch, where its offset and timestamp deltas may need longer varints. */
 const DELTA_BYTES = 16;
 
 export interface Pace {
@@ -17,7 +17,7 @@ export interface Pace {
   readonly slice: TimeSlice;
 }
 
-/** Yields the records of a response. Errors: CorruptDataError. */
+/** Yields the records of a fetch response one by one. Errors: CorruptDataError. */
 export function* recordsOf(fetched: FetchedBatches, partition: MirroredPartition): Generator<MirroredItem> {
   for (const batch of fetched.batches)
     for (const { offset, timestamp, key, value, headers, sizeInBytes } of batch.records()) {
@@ -33,7 +33,7 @@ export function* recordsOf(fetched: FetchedBatches, partition: MirroredPartition
     }
 }
 
-/** Returns the batches of a response, as they are or merged. Errors: CorruptDataError. */
+/** Returns the batches of a fetch response, each either unchanged or merged with its neighbors. Errors: CorruptDataError. */
 export async function batchesOf(
   fetched: FetchedBatches,
   partition: MirroredPartition,
@@ -56,7 +56,7 @@ export async function batchesOf(
   return items;
 }
 
-/** Encodes the records from `offset` on again, with their codec and their timestamps. Mostly they fit into one batch. */
+/** Re-encodes the records from `offset` on, keeping their codec and timestamps. It usually yields one batch, and more if the size limit requires it. */
 async function* merged(batches: readonly RecordBatch[], offset: number, maxBytes: number, { slice }: Pace) {
   const compression = batches[0]!.compressionType;
   const limit = compression === 'none' ? maxBytes : MAX_UNCOMPRESSED_BYTES;

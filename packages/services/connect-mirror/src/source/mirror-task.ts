@@ -1,4 +1,4 @@
-/** Copies partitions of the source. It reads ahead by one response, so that its memory is flat however slow the target is. */
+/** The task of MirrorSourceConnector, which replicates its assigned partitions. It prefetches only one response, so its memory use stays bounded even if the target is slow. */
 import { isUuid, KafkaError, TimeSlice } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import { BatchReader, type Discontinuity, type FetchedBatches } from '@skarab/client/batches';
@@ -31,7 +31,7 @@ type Context = SourceTaskContext<typeof sourceSettings>;
 
 /** How many decoded records are passed to the worker at a time. */
 const MAX_RECORDS = 1000;
-/** While the target takes nothing, there are no fetches that would show the end of the source. Runs that are held back wait for it too. */
+/** How often the source end offsets are looked up. This keeps the lag metric current while a blocked target stops all fetches, and lets withheld runs be released. */
 const END_INTERVAL_MS = 1000;
 
 export class MirrorTask implements SourceTask {
@@ -45,14 +45,14 @@ export class MirrorTask implements SourceTask {
   readonly #runs: RunWriter | undefined;
   readonly #slice: TimeSlice;
 
-  /** Errors: ConfigError. */
+  /** Creates the clients. Errors: ConfigError. */
   constructor(context: Context) {
     const { settings, properties, signal, clock } = context;
     const [naming, verdictOf] = [namingOf(settings), selectionOf(settings)];
     for (const name of namesIn(properties, PARTITIONS_PROPERTY)) {
       const dash = name.lastIndexOf('-');
       const [topic, partition] = [name.slice(0, dash), Number(name.slice(dash + 1))];
-      // The connector may have run with other settings, or on a JVM worker, which knows no regions.
+      // Check again, because the task configuration may come from older settings, or from a JVM worker, which ignores regions.
       if (verdictOf(topic) === 'confined') {
         context.logger.warn(
           { topic, partition },
@@ -101,7 +101,7 @@ export class MirrorTask implements SourceTask {
     const { receipt } = record as MirroredItem;
     const { partition, ranges, isFirst } = receipt;
     partition.onDone(receipt, place !== undefined, this.#context.clock.nowMs());
-    // The broker does not return the offset of a batch that it has received twice long ago, nor any with acks=0.
+    // The downstream offset is unknown with acks=0, and when the broker deduplicates a batch that is too old for its cache.
     if (place === undefined || place.offset < 0) return;
     if (place.topic === partition.remoteTopic) this.#checkCopy(receipt, place.offset);
     let here = place.offset;
@@ -130,7 +130,7 @@ export class MirrorTask implements SourceTask {
     for (const run of runs) this.#runs?.add(partition, run);
   }
 
-  /** Reports a copy that was deleted or truncated, which shows when records get offsets that others have had. */
+  /** Logs an error if the downstream offsets go backwards, which means that the remote topic was deleted or truncated. */
   #checkCopy({ partition, ranges }: Receipt, offset: number): void {
     const { remoteTopic: topic, copyEndOffset } = partition;
     partition.copyEndOffset = offset + 1;
@@ -141,7 +141,7 @@ export class MirrorTask implements SourceTask {
     );
   }
 
-  /** Seeks in all partitions. Returns the positions that must be stored at once, because a restart would choose later ones. */
+  /** Seeks each partition to its stored offset or its initial position. Returns the initial positions that must be committed immediately, because a restart could otherwise choose later ones. */
   async #findPositions(): Promise<SourceItem[]> {
     const all = [...this.#partitions.values()];
     const stored = await this.#context.storedOffsets(all.map(({ key }) => key));
@@ -151,7 +151,7 @@ export class MirrorTask implements SourceTask {
       partition.topicId = typeof topicId === 'string' && isUuid(topicId) ? topicId : undefined;
       if (typeof copyOffset === 'number') {
         partition.held.baseOffset = copyOffset;
-        // It is stored once something has been fetched, and may be from before that was written.
+        // Assume at least one downstream record. `copyOffset` is stored only after a fetch, but may still be 0 because it predates that write.
         partition.copyEndOffset = Math.max(1, copyOffset);
       }
       this.#seek(partition, Math.max(0, offset + 1));
@@ -160,7 +160,7 @@ export class MirrorTask implements SourceTask {
     return fresh.length === 0 ? [] : this.#begin(fresh);
   }
 
-  /** As on the JVM, a partition without a stored offset begins at that of the consumer's `group.id`, or as `auto.offset.reset` says. */
+  /** Positions the partitions that have no stored offset. As on the JVM, they start at the committed offset of the consumer's `group.id`, or else according to `auto.offset.reset`. */
   async #begin(fresh: readonly MirroredPartition[]): Promise<SourceItem[]> {
     const { properties, signal } = this.#context;
     const { 'auto.offset.reset': reset = '', 'group.id': group } = clientProperties(
@@ -178,9 +178,9 @@ export class MirrorTask implements SourceTask {
       const offset = ofGroup.get(nameOf(partition)) ?? starts[index]!;
       const isAtStart = end === 'earliest' && offset === starts[index];
       const here = ends.get(nameOf({ topic: partition.remoteTopic, partition: partition.partition }));
-      // This translates the offsets of a partition that stays empty.
+      // Publish an empty run, so that offsets can be translated even if the partition stays empty.
       if (here !== undefined) this.#report(partition, partition.held.add([isAtStart ? FROM_START : offset, here, 0]));
-      // A first record that arrives late must not displace the runs of a task that has taken over meanwhile.
+      // The first record resets the runs only if the empty run above did not. Otherwise a delayed first record could erase the runs of a task that has taken over.
       partition.isAtStart = isAtStart && here === undefined;
       this.#seek(partition, offset);
       if (isAtStart) return [];
@@ -194,7 +194,7 @@ export class MirrorTask implements SourceTask {
     this.#reader.seek(partition, offset, partition.topicId);
   }
 
-  /** All batches that have arrived are yielded together, because with exactly-once each list costs a transaction. */
+  /** Converts fetch results into items. All batches go into one list, because with exactly-once each list costs a transaction. */
   async *#copy(results: readonly (FetchedBatches | Discontinuity)[]): AsyncGenerator<SourceItem[]> {
     const { acceptsBatches, settings, clock } = this.#context;
     const busyPartitions = [...this.#partitions.values()].filter(({ lag }) => lag > 0).length;
@@ -222,13 +222,13 @@ export class MirrorTask implements SourceTask {
             items = [];
           }
       }
-      // Otherwise markers that retention deletes later would count as a gap.
+      // Advance the stored offset past transaction markers and aborted records. Otherwise their deletion by retention would be reported as a gap.
       if (partition.passedOffset < fetched.nextOffset) items.push(partition.moveTo(fetched.nextOffset));
     }
     if (items.length > 0) yield items;
   }
 
-  /** Reports what is missing, and continues where no record of the source is skipped. Returns the new position. */
+  /** Handles an invalid fetch position: reports the gap, and seeks to an offset that skips no available record. Returns the new position. */
   async #recover(partition: MirroredPartition, { kind, offset, truncatedTo }: Discontinuity): Promise<SourceItem> {
     const { topic, partition: index, topicId = null } = partition;
     const report = (reason: Gap['reason'], firstOffset: number, lastOffset: number | null): Promise<void> =>
@@ -247,7 +247,7 @@ export class MirrorTask implements SourceTask {
       const [start, end] = [await offsetAt('earliest'), await offsetAt('latest')];
       next = offset >= start && offset <= end ? offset : start;
       if (offset < start) await report('retention', offset, start - 1);
-      // It is unknown which of the records before the end are new, so all are copied again.
+      // The log was truncated at an unknown offset, so any record may be new. Replicate the partition from its start again.
       if (offset > end) await report('truncated', end, offset - 1);
       partition.isAtStart ||= offset > end;
     }

@@ -1,18 +1,18 @@
-/** One partition that a task copies: how far it was fetched and written, and the items that it becomes. */
+/** The replication state of one source partition: how far it has been fetched and written, and its metrics. */
 import { type Uuid, ZERO_UUID } from '@skarab/base';
 import type { SourceKey, SourcePosition, SourceRecord, TopicPartition } from '@skarab/connector';
 import { HeldRuns } from '../core/held-runs.ts';
 
-/** The source offsets of an item's records, as first offsets and lengths. */
+/** The upstream offsets of an item's records, as `[first offset, count]` pairs. */
 export type Ranges = [offset: number, length: number][];
 
-/** What the task must know about a record or a batch once it is written. */
+/** Attached to each record or batch, so that the task can update its offsets and metrics when the write is acknowledged. */
 export interface Receipt {
   readonly partition: MirroredPartition;
   readonly ranges: Ranges;
   readonly sizeInBytes: number;
   readonly timestamp: number;
-  /** Whether the partition is copied from its start, beginning with this item. */
+  /** Whether this is the first item of a replication from the start of the partition. */
   readonly isFirst: boolean;
 }
 
@@ -24,22 +24,22 @@ export class MirroredPartition implements TopicPartition {
   readonly topic: string;
   readonly partition: number;
   readonly remoteTopic: string;
-  /** Its fields have the JVM's order. */
+  /** The source partition under which Connect stores the offset. Its field order must match the JVM's. */
   readonly key: SourceKey;
   readonly held: HeldRuns;
   /** The ID of the topic that the offsets belong to. Undefined while it is unknown. */
   topicId: Uuid | undefined;
-  /** Whether the next item begins a copy from the start. */
+  /** Whether the next item begins a replication from the start of the partition. */
   isAtStart = false;
   /** The end of the source partition, as last seen. */
   endOffset = 0;
-  /** The copy had at least this end offset. */
+  /** A lower bound on the end offset of the remote partition. */
   copyEndOffset = 0;
   records = 0;
   bytes = 0;
-  /** How old the latest record was when the target had stored it. */
+  /** The age of the most recent record at the moment the target acknowledged it. */
   latencyMs = 0;
-  /** The offsets after all that was passed to the worker, and after all that it has written. */
+  /** The upstream offset after the last item passed to the worker. `#writtenOffset` is the one after the last acknowledged item. */
   #passedOffset = 0;
   #writtenOffset = 0;
   #pending = 0;
@@ -52,12 +52,12 @@ export class MirroredPartition implements TopicPartition {
     this.held = new HeldRuns(maxRuns);
   }
 
-  /** How many offsets of the source are not in the target yet. */
+  /** The number of upstream offsets that are not replicated yet. */
   get lag(): number {
     return Math.max(0, this.endOffset - this.copiedOffset);
   }
 
-  /** The target has all records before this offset. */
+  /** The upstream offset below which all records are replicated. */
   get copiedOffset(): number {
     return this.#pending === 0 ? this.#passedOffset : this.#writtenOffset;
   }
@@ -66,7 +66,7 @@ export class MirroredPartition implements TopicPartition {
     return this.#passedOffset;
   }
 
-  /** Moves the position to `offset`, and returns what the worker must store for it. As on the JVM, that is the offset before it. */
+  /** Moves the position to `offset`, and returns the source offset for the worker to store. As on the JVM, the stored value is `offset - 1`: the last replicated offset. */
   moveTo(offset: number): SourcePosition {
     const { topicId } = this;
     this.#passedOffset = offset;
@@ -77,7 +77,7 @@ export class MirroredPartition implements TopicPartition {
     };
   }
 
-  /** Returns the fields that a record and a batch have in common. */
+  /** Registers a pending record or batch, advances the position past it, and returns its topic, partition, source offset and receipt. */
   itemOf(ranges: Ranges, sizeInBytes: number, timestamp: number) {
     if (this.#pending++ === 0) this.#writtenOffset = ranges[0]![0];
     const receipt: Receipt = { partition: this, ranges, sizeInBytes, timestamp, isFirst: this.isAtStart };
@@ -86,7 +86,7 @@ export class MirroredPartition implements TopicPartition {
     return { topic: this.remoteTopic, partition: this.partition, sourcePartition, sourceOffset, receipt };
   }
 
-  /** `isStored` is false for a record that a transform or `errors.tolerance` has dropped. */
+  /** Updates the position and metrics for a finished item. `isStored` is false if a transform or `errors.tolerance` dropped the record. */
   onDone({ ranges, sizeInBytes, timestamp }: Receipt, isStored: boolean, nowMs: number): void {
     this.#pending--;
     this.#writtenOffset = endOf(ranges);

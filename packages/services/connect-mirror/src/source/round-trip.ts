@@ -1,4 +1,4 @@
-/** Measures how far away a cluster is. */
+/** Measures the round-trip time to a cluster. */
 import { sleep } from '@skarab/base';
 import type { Admin } from '@skarab/client';
 import type { MirrorContext } from '../clients.ts';
@@ -17,12 +17,12 @@ export class RoundTrip {
     this.#admin = admin;
   }
 
-  /** The shortest of the latest round trips, because a busy process only ever adds to them. It is 0 while there is none. */
+  /** The minimum of the recent samples, or 0 if there are none. The minimum is the best estimate, because load only ever adds delay. */
   get ms(): number {
     return this.#samplesMs.length === 0 ? 0 : Math.min(...this.#samplesMs);
   }
 
-  /** Resolves with the first measurements, and goes on measuring until the task stops. Never rejects: other requests report that a cluster is away. */
+  /** Resolves after the first samples, and keeps sampling until the task stops. Never rejects, because other requests already report an unavailable cluster. */
   async start(): Promise<void> {
     for (let count = 0; count < FIRST_SAMPLES; count++) if (!(await this.#sample())) break;
     void this.#keepSampling();

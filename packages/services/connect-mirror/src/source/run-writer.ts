@@ -1,4 +1,4 @@
-/** Writes where records were copied to: as offset runs, and as the JVM's offset syncs. A loss of either only makes a translation less exact. */
+/** Publishes the mapping from upstream to downstream offsets, both as offset runs and as MirrorMaker 2's offset syncs. Losing either only makes offset translation less exact. */
 import { getOrInsert, sleep, withDeadline } from '@skarab/base';
 import type { ConnectorContext, TopicPartition } from '@skarab/connector';
 import { internalTopic } from '../clients.ts';
@@ -13,7 +13,7 @@ type Context = ConnectorContext<typeof sourceSettings>;
 const INTERVAL_MS = 500;
 const CLOSE_TIMEOUT_MS = 2000;
 const MIB = 1024 * 1024;
-/** Compaction keeps one record of a run that grows, and the size bounds the others. */
+/** The configuration of the offset-runs topic. Compaction keeps only the latest record of a growing run, and `retention.bytes` limits the rest. */
 const RUNS_CONFIGS = {
   'cleanup.policy': 'compact,delete',
   'retention.ms': -1,
@@ -23,13 +23,13 @@ const RUNS_CONFIGS = {
 
 interface Progress {
   readonly partition: TopicPartition;
-  /** The last run that was written, and those after it. */
+  /** The runs to publish next, starting with the last published one, which may have grown. */
   runs: OffsetRuns;
   hasNewRuns: boolean;
-  /** The syncs of the first record that this task has copied, and of the latest one, until they are written. */
+  /** The pending offset sync for the first record that this task replicated. `latest` is the pending one for the most recent record. */
   first: OffsetSync | undefined;
   latest: OffsetSync | undefined;
-  /** The offset in the copy of the last sync that was written. */
+  /** The downstream offset of the last offset sync that was written. */
   syncedOffset: number | undefined;
 }
 
@@ -51,7 +51,7 @@ export class RunWriter {
     this.#loops = Promise.all([this.#loop(() => this.#writeRuns()), this.#loop(() => this.#writeSyncs())]);
   }
 
-  /** Call this with the same object for a partition each time. */
+  /** Queues a run for publishing. Always pass the same object for a partition, because it is used as a map key. */
   add(partition: TopicPartition, run: Run): void {
     const progress = getOrInsert(this.#partitions, partition, () => this.#newProgress(partition));
     progress.runs.add(run);
@@ -63,12 +63,12 @@ export class RunWriter {
     progress.latest = { topic, partition: index, there: there + length - 1, here: here + length - 1 };
   }
 
-  /** Has the next round write a sync for every partition that has moved, however little. */
+  /** Makes the next write emit an offset sync for every partition that has advanced, regardless of `offset.lag.max`. */
   syncAll(): void {
     this.#syncsAll = true;
   }
 
-  /** Writes what is left, if that takes only a moment. */
+  /** Writes the remaining runs and offset syncs, waiting at most `CLOSE_TIMEOUT_MS`. */
   async close(): Promise<void> {
     this.syncAll();
     this.#closing.abort();
@@ -83,7 +83,7 @@ export class RunWriter {
 
   async #loop(write: () => Promise<void>): Promise<void> {
     const { signal } = this.#closing;
-    // The first round has nothing to write, but creates the topic.
+    // The first iteration has no records to write, but creates the topic.
     while (!signal.aborted) {
       await write();
       await sleep(this.#context.clock, INTERVAL_MS, signal);
@@ -98,7 +98,7 @@ export class RunWriter {
       const { partition, runs } = progress;
       progress.runs = this.#newProgress(partition).runs;
       progress.hasNewRuns = false;
-      // The last run may still grow.
+      // Keep the last run, because the next records may extend it.
       if (runs.last![2] > 0) progress.runs.add(runs.last!);
       return encodeRuns({ topic: partition.topic, partition: partition.partition, runs: runs.toArray() });
     });

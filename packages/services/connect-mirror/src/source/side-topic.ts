@@ -1,4 +1,4 @@
-/** A topic that a task writes beside its copies. Copying goes on if it cannot be written, for example because the task has no right to. */
+/** Writes to one of a task's internal topics: offset syncs, offset runs or gaps. Replication continues if this fails, for example because of missing ACLs. */
 import type { NewTopic, Producer } from '@skarab/client';
 import { adminOf, clusterOf, type MirrorContext, RETRY_MS, warn } from '../clients.ts';
 import type { Side } from '../core/client-properties.ts';
@@ -12,7 +12,7 @@ export class SideTopic {
   readonly #topic: NewTopic;
   #producer: Producer | undefined;
   #retryAtMs = 0;
-  /** Not the task's signal, because a task that stops still writes what is left. */
+  /** Separate from the task's signal, because a stopping task still writes its remaining records. */
   readonly #closed = new AbortController();
 
   constructor(context: MirrorContext, side: Side, topic: NewTopic) {
@@ -21,7 +21,7 @@ export class SideTopic {
     this.#topic = topic;
   }
 
-  /** Creates the topic if it is missing, and resolves with whether the records were written. Call it one at a time. It logs failures, and pauses after one. */
+  /** Writes records, creating the topic first if necessary, and returns whether it succeeded. After a failure, it logs a warning and skips writes for `RETRY_MS`. Calls must not overlap. */
   async write(records: readonly KeyAndValue[]): Promise<boolean> {
     const { clock } = this.#context;
     const { name: topic } = this.#topic;

@@ -1,4 +1,4 @@
-/** Learns what the target is like: how far away it is, how large a batch may be, and where copies end. A task also works without the responses. */
+/** Looks up the target cluster's round-trip time, maximum batch sizes and end offsets. The task falls back to defaults if these lookups fail. */
 import type { Admin } from '@skarab/client';
 import { adminOf, type MirrorContext, partly, warn } from '../clients.ts';
 import { nameOf } from '../core/checkpoint-plan.ts';
@@ -7,7 +7,7 @@ import { RoundTrip } from './round-trip.ts';
 
 /** The default of `max.message.bytes`. */
 const DEFAULT_MAX_BYTES = 1_048_588;
-/** Five batches of this size are enough for any link, and fit into the producer's memory. */
+/** The upper limit on a merged batch. Five such batches in flight saturate any link, and still fit into the producer's buffer. */
 const MAX_MERGED_BYTES = 4 * 1024 * 1024;
 const TIMEOUT_MS = 10_000;
 
@@ -29,7 +29,7 @@ export class TargetProbe {
     return Math.min(this.#maxBytes.get(topic) ?? DEFAULT_MAX_BYTES, MAX_MERGED_BYTES);
   }
 
-  /** Resolves with the first measurements, and goes on measuring until the task stops. Never rejects. */
+  /** Reads `max.message.bytes` of the remote topics, and starts measuring the round-trip time. Never rejects. */
   async start(topics: ReadonlySet<string>): Promise<void> {
     const queries = [...topics].map((name) => ({ type: 'TOPIC' as const, name, configs: ['max.message.bytes'] }));
     try {
@@ -41,7 +41,7 @@ export class TargetProbe {
     await this.roundTrip.start();
   }
 
-  /** Returns the end offsets of the copies that it can look up, by `nameOf`. */
+  /** Returns the end offsets of the remote partitions, keyed by `topic-partition`. Partitions whose lookup fails are omitted. */
   async endsOf(partitions: readonly MirroredPartition[]): Promise<Map<string, number>> {
     const queries = partitions.map(({ remoteTopic, partition }) => ({ topic: remoteTopic, partition }));
     const ends = await partly(this.#admin.listOffsets(queries, this.#limits), () => {}).catch(() => []);

@@ -1,4 +1,4 @@
-/** The work of the source connector itself: it finds topics, creates their copies, and keeps their configurations and ACLs in step. */
+/** The background work of MirrorSourceConnector: it discovers topics, creates their remote topics, and syncs their configurations and ACLs. */
 import type { Admin, ConfigEntry, TopicDescription } from '@skarab/client';
 import type { ConnectorContext, Properties } from '@skarab/connector';
 import { adminOf, hasCode, partly, repeat, warn } from '../clients.ts';
@@ -58,7 +58,7 @@ class TopicSync {
   readonly #verdictOf: (topic: string) => Verdict;
   readonly #rules: ConfigRules;
   readonly #limits: { readonly signal: AbortSignal };
-  /** The topics of the source that have a copy. */
+  /** The source topics whose remote topic exists. */
   #copied: readonly string[] = [];
   #heldBack = new Map<string, Verdict>();
   #uncopiedCount = 0;
@@ -84,14 +84,14 @@ class TopicSync {
     );
   }
 
-  /** Creates the missing topics and partitions, and returns the partitions that have a copy. */
+  /** Creates missing remote topics and partitions, and returns the source partitions that can be replicated. */
   async refresh(): Promise<{ names: string[]; isComplete: boolean }> {
     const listed = await this.#source.listTopics(this.#limits);
     const topics = await this.#describe(this.#source, this.#select(listed.map(({ name }) => name)));
     const existing = new Set((await this.#target.listTopics(this.#limits)).map(({ name }) => name));
     const remotes = topics.map(({ name }) => this.#naming.remote(name)).filter((name) => existing.has(name));
     const copies = await this.#describe(this.#target, remotes);
-    // A transform may send the records to a topic of another name.
+    // With transforms, the records may be routed to another topic, so a missing remote topic does not block replication.
     const needsCopy = (this.#context.properties['transforms'] ?? '').trim() === '';
     if (needsCopy) await this.#refuseSelfCopies(topics, copies);
     const counts = new Map(copies.map(({ name, partitions }) => [name, partitions.length]));
@@ -131,7 +131,7 @@ class TopicSync {
     this.#context.logger.info({ topics: changes.map(({ name }) => name) }, 'changed the configurations of copies');
   }
 
-  /** A source without an authorizer has no ACLs. */
+  /** Creates the ACLs that the remote topics lack. A source cluster without an authorizer counts as having no ACLs. */
   async syncAcls(): Promise<void> {
     const filter = { resourceType: 'TOPIC', patternType: 'LITERAL', ...this.#limits } as const;
     const originals = await this.#source.describeAcls(filter).catch((error: unknown) => {
@@ -146,7 +146,7 @@ class TopicSync {
     this.#context.logger.info({ count: missing.length }, 'copied ACLs');
   }
 
-  /** Errors: Error if a topic is its own copy, because it would grow until the disk is full. */
+  /** Rejects a topic that would be replicated into itself, because it would grow until the disk is full. Errors: Error. */
   async #refuseSelfCopies(topics: readonly TopicDescription[], copies: readonly TopicDescription[]): Promise<void> {
     const ids = new Map(copies.map(({ name, topicId }) => [name, topicId]));
     const same = topics.find(({ name, topicId }) => this.#naming.remote(name) === name && ids.get(name) === topicId);
@@ -156,7 +156,7 @@ class TopicSync {
       );
   }
 
-  /** Returns the topics to copy, and logs those that are held back for the first time. */
+  /** Returns the topics to replicate. It warns once about each topic that is confined or would form a cycle. */
   #select(topics: readonly string[]): string[] {
     const known = this.#heldBack;
     this.#heldBack = new Map();
@@ -169,7 +169,7 @@ class TopicSync {
     });
   }
 
-  /** Leaves out topics that were deleted meanwhile. Any other failure ends the round, so that no task loses a partition because of it. */
+  /** Describes topics, and omits those that were just deleted. Any other error fails the whole refresh, so that it cannot remove a partition from its task. */
   #describe(admin: Admin, topics: readonly string[]): Promise<TopicDescription[]> {
     return partly(admin.describeTopics(topics, this.#limits), (error) => {
       if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
@@ -185,7 +185,7 @@ class TopicSync {
     return new Map(found.map(({ name, configs }) => [name, configs]));
   }
 
-  /** Adds the copies that it has created to `counts`. */
+  /** Creates remote topics, and adds their partition counts to `counts`. */
   async #create(topics: readonly TopicDescription[], counts: Map<string, number>): Promise<void> {
     if (topics.length === 0) return;
     const { settings, logger } = this.#context;
@@ -196,7 +196,7 @@ class TopicSync {
     const replicas =
       settings['replication.factor'] ??
       Math.min(DEFAULT_REPLICAS, (await this.#target.describeCluster(this.#limits)).nodes.length);
-    // Without its configuration, the copy of a compacted topic would lose records to retention.
+    // Skip topics whose configuration could not be read. With default settings, the remote topic of a compacted topic would lose records to retention.
     const wanted = topics
       .filter(({ name }) => originals.has(name))
       .map(({ name, partitions }) => ({

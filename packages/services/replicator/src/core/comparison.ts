@@ -1,18 +1,20 @@
-/** Compares the records of a partition with those of its copy, in one pass over both and in constant memory. */
+/** Compares a source partition with its remote partition, in a single pass and in constant memory. */
 import { Buffer } from 'node:buffer';
 import { crc32c, type DecodedRecord } from '@skarab/records';
 
 /**
+ * The result of comparing a remote partition with its source.
+ *
  * - `equal`: both have the same records in the same order.
- * - `extra`: the copy has all records in order, and others besides, such as duplicates after a crash.
- * - `compacted`: the copy is compacted, and has the latest record of each key.
- * - `behind`: the copy has the records up to some offset, and nothing after them.
- * - `different`: the copy lacks a record, and has other records in its place.
- * - `missing`: the target does not have the partition.
+ * - `extra`: the remote partition has all records in order, plus others, such as duplicates after a crash.
+ * - `compacted`: the remote partition is compacted, and has the latest record of each key.
+ * - `behind`: the remote partition has the records up to some offset, and nothing after them.
+ * - `different`: the remote partition lacks a record, and has other records in its place.
+ * - `missing`: the remote partition does not exist.
  */
 export type Verdict = 'equal' | 'extra' | 'compacted' | 'behind' | 'different' | 'missing';
 
-/** The records of one side that were compared. */
+/** The number and checksum of the records that were compared on one side. */
 export interface SideReport {
   readonly count: number;
   /** Eight hexadecimal digits. It depends on keys, values, headers and their order, but not on offsets, batches or compression. */
@@ -23,13 +25,13 @@ export interface PartitionReport {
   readonly verdict: Verdict;
   readonly source: SideReport;
   readonly target: SideReport;
-  /** The offset of the first source record that was not found in the copy, or null. */
+  /** The offset of the first source record that is missing from the remote partition, or null. */
   readonly firstMissingOffset: number | null;
-  /** How many records the copy has before the first one that the source still has. They are not compared. */
+  /** The number of remote records that precede the source's oldest remaining record. They are not compared. */
   readonly olderCount: number;
 }
 
-/** What is compared of a record. The timestamp is undefined if the target has set its own, or if the source has none. */
+/** The parts of a record that are compared: a hash of its key, value and headers, and its timestamp. The timestamp is undefined if the target broker assigned it, or if the record has none. */
 export interface Fingerprint {
   readonly offset: number;
   readonly hash: number;
@@ -74,22 +76,22 @@ class Tally {
 export class Comparison {
   readonly #source = new Tally();
   readonly #target = new Tally();
-  /** Whether records of the copy may be older than all of the source, because the source has deleted some and none has matched yet. */
+  /** Whether the current remote records may predate the source's log start. This holds if the source has deleted records and none has matched yet. */
   #mayBeOlder: boolean;
   #olderCount = 0;
   #unmatchedCount = 0;
-  /** Whether the last record without a match has a later timestamp than the one that is missing. The copy then does not merely end early. */
+  /** Whether the last remote record is newer than the source record being looked for. If so, the remote partition has skipped that record and is not merely behind. */
   #endsLater = false;
   #firstMissingOffset: number | null = null;
   readonly #isCompacted: boolean;
 
-  /** With `isCompacted`, the source's side has only the records that survive compaction. */
+  /** With `isCompacted`, the caller passes only those source records that survive compaction. */
   constructor(hasSourceDeleted: boolean, isCompacted = false) {
     this.#isCompacted = isCompacted;
     this.#mayBeOlder = hasSourceDeleted;
   }
 
-  /** Takes the next record of each side, or undefined after its last. The copy always moves on. Returns whether the source does too. */
+  /** Compares the current record of each side; undefined means that the side has ended. The caller always advances the remote side, and advances the source only if this returns true. */
   step(source: Fingerprint | undefined, target: Fingerprint | undefined): boolean {
     const isMatch = source !== undefined && target !== undefined && areEqual(source, target);
     this.#mayBeOlder &&= !isMatch;

@@ -6,7 +6,7 @@ const NAME = 'mm2';
 const ALLOWLIST = 'allowlist.pattern';
 const CLASS_NAME = 'skarab.ReplicatorFileProvider';
 
-/** Replaces each secret with a placeholder, unless it has one of the file's own providers. */
+/** Replaces each secret with a placeholder, unless it already refers to one of the file's own config providers. */
 export function withPlaceholders(file: Properties): Properties {
   const own = providerDefinitions(new Map(Object.entries(file))).map(({ name }) => `\${${name}:`);
   const isLiteral = (value: string): boolean => !own.some((start) => value.includes(start));

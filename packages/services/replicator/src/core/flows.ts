@@ -4,7 +4,7 @@ import { plugins } from '@skarab/connect-mirror';
 import { clientProperties, isConnectionProperty, sourceSettings } from '@skarab/connect-mirror/flow';
 import { type Properties, withoutPrefix } from '@skarab/connector';
 
-/** The aliases of two clusters. */
+/** A replication flow, identified by the aliases of its source and target clusters. */
 export interface Flow {
   readonly source: string;
   readonly target: string;
@@ -14,11 +14,11 @@ export const nameOfFlow = ({ source, target }: Flow): string => `${source}->${ta
 
 const BYTE_ARRAYS = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 const OF_CLIENT = /^(producer|consumer|admin)/;
-/** The properties without a prefix that reach workers, and connectors besides their own settings. */
+/** The unprefixed properties that are passed to workers. `CONNECTOR_PROPERTY` matches those passed to connectors in addition to their own settings. */
 const FOR_WORKERS = /^((offset|config|status)\.storage|(key|value|header)\.converter|task|worker|config\.providers)/;
 const FOR_CONNECTORS =
   /^(tasks\.max(\.enforce)?|(key|value|header)\.converter|transforms|predicates|config\.action\.reload|errors\..+|config\.providers.*)$/;
-/** What else connectors take, but only with the prefix of a flow. */
+/** Additional connector properties that take effect only with a flow prefix, such as `A->B.`. */
 const FOR_ONE_FLOW =
   /^(source|target|consumer|producer|admin|transforms|predicates|(key|value|header)\.converter|topic\.creation|exactly\.once(?!\.source)|transaction|offsets\.storage|task\.restart)\./;
 const FOR_PROGRAM = /^(clusters$|dedicated\.mode\.enable\.internal\.rest$|listeners|rest\.advertised\.)/;
@@ -32,7 +32,7 @@ const picked = (properties: Properties, isWanted: (name: string) => boolean): Pr
 
 export const isTrue = (value: string | undefined): boolean => value?.trim().toLowerCase() === 'true';
 
-/** Errors: ConfigError. */
+/** Returns the cluster aliases in the property `clusters`. Errors: ConfigError. */
 function aliasesIn(file: Properties): string[] {
   const aliases = (file['clusters'] ?? '').split(',').map((alias) => alias.trim());
   if (!aliases.includes('')) return [...new Set(aliases)];
@@ -47,11 +47,11 @@ function aliasesIn(file: Properties): string[] {
 const beats = (file: Properties, flow: Flow): boolean =>
   isTrue(file[`${nameOfFlow(flow)}.emit.heartbeats.enabled`] ?? file['emit.heartbeats.enabled'] ?? 'true');
 
-/** As on the JVM, `enabled` without a prefix reaches only the flows that run for their heartbeats. */
+/** Whether a flow replicates topics. As on the JVM, an unprefixed `enabled` applies only to flows that emit heartbeats. */
 export const isEnabled = (file: Properties, flow: Flow): boolean =>
   isTrue(file[`${nameOfFlow(flow)}.enabled`] ?? (beats(file, flow) ? file['enabled'] : undefined));
 
-/** Returns the flows into `targets`, by default into all clusters. A flow that is not enabled still writes heartbeats, unless they are off. Errors: ConfigError. */
+/** Returns the flows whose target is in `targets`, or all flows if that list is empty. A disabled flow is included if it emits heartbeats. Errors: ConfigError. */
 export function flowsOf(file: Properties, targets: readonly string[] = []): Flow[] {
   const aliases = aliasesIn(file);
   const unknown = targets.find((target) => !aliases.includes(target));
@@ -77,7 +77,7 @@ export function flowsOf(file: Properties, targets: readonly string[] = []): Flow
   return flows;
 }
 
-/** Returns the file with all configuration providers of a flow: its own, those of its target, and those without a prefix. */
+/** Returns the file's properties with all config providers that apply to a flow merged into `config.providers`: those of the flow, those of its target cluster, and unprefixed ones. */
 export function withProvidersOf(file: Properties, flow: Flow): Properties {
   const scopes = [`${flow.target}.`, '', `${nameOfFlow(flow)}.`].map((prefix) =>
     picked(withoutPrefix(file, prefix), (name) => name.startsWith('config.providers')),
@@ -86,7 +86,7 @@ export function withProvidersOf(file: Properties, flow: Flow): Properties {
   return names.size === 0 ? file : Object.assign({}, file, ...scopes, { 'config.providers': [...names].join() });
 }
 
-/** Returns the properties of a cluster. Each of its clients also gets those of the connection. */
+/** Returns a cluster's properties without the alias prefix. Connection properties are also repeated under `producer.`, `consumer.` and `admin.`. */
 function clusterProperties(file: Properties, alias: string): Properties {
   const own = { ...picked(file, isConnectionProperty), ...withoutPrefix(file, `${alias}.`) };
   const shared = Object.entries(picked(own, isConnectionProperty)).flatMap(([name, value]) =>
@@ -95,7 +95,7 @@ function clusterProperties(file: Properties, alias: string): Properties {
   return { ...Object.fromEntries(shared), ...own };
 }
 
-/** Returns the properties of a flow's worker, which belongs to the target. */
+/** Returns the properties of a flow's Connect worker, which uses the target cluster. */
 export function workerProperties(file: Properties, flow: Flow): Properties {
   const { source, target } = flow;
   return {
@@ -107,14 +107,14 @@ export function workerProperties(file: Properties, flow: Flow): Properties {
     'key.converter': BYTE_ARRAYS,
     'value.converter': BYTE_ARRAYS,
     'header.converter': BYTE_ARRAYS,
-    // There is no REST API by which a person could restart a task.
+    // Restart failed tasks automatically, because there is no REST API to do it by hand.
     'task.restart.enable': 'true',
-    // A request then has the batches of several partitions.
+    // Large enough for one produce request to carry the batches of several partitions.
     'producer.max.request.size': String(8 * 1024 * 1024),
     ...clusterProperties(file, target),
     ...picked(file, (name) => FOR_WORKERS.test(name)),
-    // As on the JVM, whoever writes the file may override any property of a client, and name any file or URL.
-    // The brokers are listed, so that their clients may use the JAAS file and the ticket cache of the process.
+    // As on the JVM, the file's author is trusted to override any client property and to name any file or URL.
+    // The brokers are listed explicitly, so that their clients may use the process's JAAS file and Kerberos ticket cache.
     'connector.allowed.paths': '/',
     'connector.allowed.urls': [
       '*',
@@ -125,7 +125,7 @@ export function workerProperties(file: Properties, flow: Flow): Properties {
   };
 }
 
-/** Returns what the three connectors of a flow are configured with, except for their names and classes. `resolved` is the file without placeholders. */
+/** Returns the configuration that a flow's three connectors share, without `name` and `connector.class`. `resolved` is the file with its placeholders resolved. */
 export function connectorProperties(file: Properties, flow: Flow, resolved = file): Properties {
   const ofSide = (side: keyof Flow): [string, string][] =>
     Object.entries(clusterProperties(file, flow[side])).map(([name, value]) => [
@@ -139,7 +139,7 @@ export function connectorProperties(file: Properties, flow: Flow, resolved = fil
     ...Object.fromEntries([...ofSide('source'), ...ofSide('target')]),
     ...(isCopiedBack(resolved, flow) ? returningTopics(file, flow) : {}),
     ...withoutPrefix(file, `${nameOfFlow(flow)}.`),
-    // Any other value than true means false, such as one that a comment follows.
+    // Normalize the value: anything but `true` means false, even `true` followed by a comment.
     enabled: String(isEnabled(resolved, flow)),
   };
 }
@@ -152,7 +152,7 @@ const oppositeSettings = (file: Properties, { source, target }: Flow): Propertie
   ...withoutPrefix(file, `${target}->${source}.`),
 });
 
-/** Returns whether the opposite flow copies topics under their own names. */
+/** Whether the opposite flow is enabled and replicates topics without adding a prefix. */
 function isCopiedBack(file: Properties, flow: Flow): boolean {
   const back = oppositeSettings(file, flow);
   const prefix = `${back['source.cluster.alias'] ?? flow.target}${back['replication.policy.separator'] ?? '.'}`;
@@ -160,14 +160,14 @@ function isCopiedBack(file: Properties, flow: Flow): boolean {
   return keepsNames && isEnabled(file, { source: flow.target, target: flow.source });
 }
 
-/** Without prefixes, nothing shows that a topic has come from the target. So a flow must know what the opposite flow copies. */
+/** Returns the opposite flow's topic filters. Without prefixes, a topic's name does not show that it came from the target, so these filters are the only way to prevent a cycle. */
 function returningTopics(file: Properties, flow: Flow): Properties {
   const back = oppositeSettings(file, flow);
   const listOf = (name: 'topics' | 'topics.exclude'): string => back[name] ?? sourceSettings[name].defaultText!;
   return { 'returning.topics': listOf('topics'), 'returning.topics.exclude': listOf('topics.exclude') };
 }
 
-/** Returns the properties that reach nothing, as on the JVM. Errors: ConfigError if one is meant to confine topics. */
+/** Returns the properties that have no effect, here and on the JVM. Errors: ConfigError if one looks like a misspelled `topics.confined`. */
 export function ignoredProperties(file: Properties): string[] {
   const aliases = aliasesIn(file);
   const flows = aliases.flatMap((source) => aliases.map((target) => `${source}->${target}.`));
@@ -186,7 +186,7 @@ export function ignoredProperties(file: Properties): string[] {
   return Object.keys(file).filter((name) => !isKnown(name));
 }
 
-/** A filter without effect would copy what it was meant to keep in its cluster. Errors: ConfigError. */
+/** Rejects an ignored property that looks like a topic or group filter, because ignoring it would replicate data that the user meant to exclude. Errors: ConfigError. */
 function checkExclusion(name: string, value: string): void {
   const renamed = name.replace(/(topics|groups|config\.properties)\.blacklist$/, '$1.exclude');
   const isFilter =
@@ -204,9 +204,9 @@ function checkExclusion(name: string, value: string): void {
   );
 }
 
-/** Returns what the user should know about a file that can run. Errors: ConfigError. */
+/** Returns warnings about a valid file, such as properties that have no effect. Errors: ConfigError. */
 export function warningsAbout(file: Properties): string[] {
-  // The lines of such a key are names of properties, which the warnings would quote.
+  // A PEM key without line continuations is parsed as property names. Fail early, so that the warnings below do not log the key.
   if ('-----END' in file)
     throw new ConfigError(
       'ssl.keystore.key',

@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import type { DecodedRecord } from '@skarab/records';
 
 const MAX_BYTES = 64 * 1024 * 1024;
-/** What an entry costs besides its key. */
+/** The estimated memory of a map entry in bytes, without its key. */
 const ENTRY_BYTES = 64;
 
 const textOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1');
@@ -13,12 +13,12 @@ export class Survivors {
   readonly #expiredBeforeMs: number;
   #bytes = 0;
 
-  /** Tombstones with a timestamp before `expiredBeforeMs` may be gone. */
+  /** Tombstones with a timestamp before `expiredBeforeMs` may already have been removed by compaction. */
   constructor(expiredBeforeMs: number) {
     this.#expiredBeforeMs = expiredBeforeMs;
   }
 
-  /** Takes all records in order. Returns false once their keys need too much memory. */
+  /** Adds the partition's next record. Returns false once the keys exceed the memory limit. */
   add({ key, offset }: DecodedRecord): boolean {
     const { size } = this.#latestOffsets;
     if (key !== null && this.#latestOffsets.set(textOf(key), offset).size > size)
