@@ -10,12 +10,12 @@ export type MirrorContext = ConnectorContext<CommonTable>;
 /** The delay before periodic work is retried after a failure, unless its normal interval is shorter. */
 export const RETRY_MS = 10_000;
 
-export function clusterOf(context: MirrorContext, side: Side, kind: ClientKind, role: string): Kafka {
+export function createKafka(context: MirrorContext, side: Side, kind: ClientKind, role: string): Kafka {
   return context.kafka(clientProperties(context.properties, side, kind, role));
 }
 
-export function adminOf(context: MirrorContext, side: Side, role: string): Admin {
-  const kafka = clusterOf(context, side, 'admin', `${role}-${side}-admin`);
+export function createAdmin(context: MirrorContext, side: Side, role: string): Admin {
+  const kafka = createKafka(context, side, 'admin', `${role}-${side}-admin`);
   return kafka.admin({ defaultApiTimeoutMs: context.settings['admin.timeout.ms'] });
 }
 
@@ -29,7 +29,7 @@ export const hasCode = (error: unknown, ...codes: string[]): boolean =>
   error instanceof KafkaError && codes.includes(error.code);
 
 /** Whether the request will keep failing until an administrator changes the cluster's ACLs or configuration. */
-const isRefusal = (error: unknown): boolean =>
+const isPermanentError = (error: unknown): boolean =>
   hasCode(error, 'SECURITY_DISABLED', 'CLUSTER_AUTHORIZATION_FAILED', 'POLICY_VIOLATION');
 
 /** Logs a failure as a warning, unless the connector is stopping. */
@@ -38,7 +38,7 @@ export function warn({ logger, signal }: MirrorContext, what: string, error: unk
 }
 
 /** Awaits a batched admin call that may partly fail. Returns the successful results, and passes each item's error to `onError`. */
-export async function partly<Result>(call: Promise<Result[]>, onError: (error: KafkaError) => void): Promise<Result[]> {
+export async function collectResults<Result>(call: Promise<Result[]>, onError: (error: KafkaError) => void): Promise<Result[]> {
   try {
     return await call;
   } catch (error) {
@@ -60,7 +60,7 @@ export async function repeat(
     let delayMs = intervalMs;
     await round().catch((error: unknown) => {
       warn(context, what, error);
-      if (!isRefusal(error)) delayMs = Math.min(intervalMs, RETRY_MS);
+      if (!isPermanentError(error)) delayMs = Math.min(intervalMs, RETRY_MS);
     });
     await sleep(clock, delayMs, signal);
   }

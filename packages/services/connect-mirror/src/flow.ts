@@ -1,5 +1,5 @@
 /** The entry point for the replicator, with what it needs to configure and verify a replication flow. */
 export { clientProperties, isConnectionProperty, readsCommitted } from './core/client-properties.ts';
-export { namingOf, selectionOf } from './core/selection.ts';
+export { createReplicationPolicy, createTopicClassifier } from './core/selection.ts';
 export { sourceSettings } from './core/settings.ts';
 export { type CursorBatch, PartitionCursor } from './partition-cursor.ts';

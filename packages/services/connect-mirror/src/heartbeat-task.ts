@@ -1,9 +1,9 @@
 /** The task of MirrorHeartbeatConnector. It writes heartbeats to the target cluster. Other flows replicate them, which shows which clusters are connected. */
 import { sleep } from '@skarab/base';
 import { type SourceTask, type SourceTaskContext, schemaOf } from '@skarab/connector';
-import { adminOf, internalTopic, warn } from './clients.ts';
+import { createAdmin, internalTopic, warn } from './clients.ts';
 import { encodeHeartbeat } from './core/formats.ts';
-import { HEARTBEATS_TOPIC } from './core/naming.ts';
+import { HEARTBEATS_TOPIC } from './core/replication-policy.ts';
 import { type heartbeatSettings, intervalMsOf } from './core/settings.ts';
 
 const BYTES = schemaOf.bytes();
@@ -12,7 +12,7 @@ type Context = SourceTaskContext<typeof heartbeatSettings>;
 
 async function createTopic(context: Context): Promise<void> {
   const { settings, signal } = context;
-  await using admin = adminOf(context, 'target', 'heartbeats');
+  await using admin = createAdmin(context, 'target', 'heartbeats');
   await admin.ensureTopic(internalTopic(HEARTBEATS_TOPIC, settings['heartbeats.topic.replication.factor']), { signal });
 }
 

@@ -75,7 +75,7 @@ const checkpoint = defineSource({
   alterOffsets: (_, changes) => checkOffsets(changes, ['group', 'topic', 'partition'], true),
   async *tasks(context, maxTasks) {
     if (context.settings.enabled && Number.isFinite(intervalMsOf(context.settings, 'emit.checkpoints')))
-      yield* (await import('./checkpoint/group-search.ts')).checkpointTasks(context, maxTasks);
+      yield* (await import('./checkpoint/group-discovery.ts')).checkpointTasks(context, maxTasks);
     else yield [];
   },
   start: async (context) => new (await import('./checkpoint/checkpoint-task.ts')).CheckpointTask(context),

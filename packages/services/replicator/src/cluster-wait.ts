@@ -6,15 +6,15 @@ const FIRST_TIMEOUT_MS = 5000;
 const TIMEOUT_MS = 30_000;
 const RETRY_MS = 1000;
 
-export interface WaitSurroundings {
+export interface WaitContext {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Called after each attempt that has failed. */
-  readonly onAway: (error: KafkaError) => void;
+  readonly onUnavailable: (error: KafkaError) => void;
 }
 
 /** Resolves when the cluster responds. Errors: non-retriable ones, such as an authentication failure; the reason of the signal. */
-export async function untilReachable(kafka: Kafka, { clock, signal, onAway }: WaitSurroundings): Promise<void> {
+export async function untilReachable(kafka: Kafka, { clock, signal, onUnavailable }: WaitContext): Promise<void> {
   await using admin = kafka.admin();
   for (let timeoutMs = FIRST_TIMEOUT_MS; ; timeoutMs = TIMEOUT_MS)
     try {
@@ -22,13 +22,13 @@ export async function untilReachable(kafka: Kafka, { clock, signal, onAway }: Wa
       return;
     } catch (error) {
       if (signal.aborted || !(error instanceof KafkaError && error.retriable)) throw error;
-      onAway(error);
+      onUnavailable(error);
       await sleep(clock, RETRY_MS, signal);
     }
 }
 
 /** Returns an admin client for health checks. It opens a new connection for each request, so it needs no closing. */
-export const probeOf = (kafkaOf: () => Kafka): Pick<Admin, 'describeCluster'> => ({
+export const createHealthProbe = (kafkaOf: () => Kafka): Pick<Admin, 'describeCluster'> => ({
   async describeCluster(options) {
     await using admin = kafkaOf().admin();
     return await admin.describeCluster(options);

@@ -8,7 +8,7 @@ import type { Properties } from '@skarab/connector';
 const RETRY_MS = 1000;
 const INVALID = 400;
 
-export interface FlowSurroundings {
+export interface FlowContext {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly signal: AbortSignal;
@@ -18,13 +18,13 @@ export interface FlowSurroundings {
 
 export class FlowConnectors {
   readonly #properties: Properties;
-  readonly #surroundings: FlowSurroundings;
+  readonly #context: FlowContext;
   #wasLeader = false;
   #configuring: Promise<void> = Promise.resolve();
 
-  constructor(properties: Properties, surroundings: FlowSurroundings) {
+  constructor(properties: Properties, context: FlowContext) {
     this.#properties = properties;
-    this.#surroundings = surroundings;
+    this.#context = context;
   }
 
   /** Resolves when the connectors are configured, or when this worker is not the leader. Never rejects. */
@@ -38,7 +38,7 @@ export class FlowConnectors {
   };
 
   async #configure(herder: Herder): Promise<void> {
-    const { clock, logger, signal, fail } = this.#surroundings;
+    const { clock, logger, signal, fail } = this.#context;
     for (const { className } of plugins)
       while (herder.isLeader && !signal.aborted) {
         const name = className.slice(className.lastIndexOf('.') + 1);

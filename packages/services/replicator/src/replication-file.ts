@@ -1,7 +1,7 @@
 /** Resolves the config provider placeholders in `mm2.properties`, for the whole file or for each flow. */
 import { type ConfigProviderFactory, kafkaProviders, withResolvedVariables } from '@skarab/config';
 import type { Properties } from '@skarab/connector';
-import { type Flow, flowsOf, withProvidersOf } from './core/flows.ts';
+import { type Flow, parseFlows, withFlowProviders } from './core/flows.ts';
 
 export interface FileOptions {
   /** The properties of `mm2.properties`, with their placeholders. */
@@ -26,8 +26,8 @@ export function mapFlows<Result>(
   options: FileOptions,
   use: (flow: Flow, resolved: Properties, unresolved: Properties) => Result,
 ): Result[] {
-  return withResolvedFile(options, (file) => flowsOf(file, options.targets)).map((flow) => {
-    const properties = withProvidersOf(options.properties, flow);
+  return withResolvedFile(options, (file) => parseFlows(file, options.targets)).map((flow) => {
+    const properties = withFlowProviders(options.properties, flow);
     return withResolvedFile({ ...options, properties }, (resolved) => use(flow, resolved, properties));
   });
 }

@@ -24,7 +24,7 @@ import { clientProperties, sourceSettings } from '@skarab/connect-mirror/flow';
 import { type Properties, readSettings } from '@skarab/connector';
 import { KafkaHealth, type ServiceEnvironment } from '@skarab/service';
 import type { MetricsRegistry } from '@skarab/telemetry';
-import { probeOf, untilReachable } from './cluster-wait.ts';
+import { createHealthProbe, untilReachable } from './cluster-wait.ts';
 import { providerProperties, withFileProvider, withPlaceholders } from './core/file-secrets.ts';
 import {
   connectorProperties,
@@ -32,7 +32,7 @@ import {
   ignoredProperties,
   isEnabled,
   nameOfFlow,
-  warningsAbout,
+  collectWarnings,
   workerProperties,
 } from './core/flows.ts';
 import { FlowConnectors } from './flow-connectors.ts';
@@ -69,7 +69,7 @@ interface FlowPlan {
 }
 
 /** How much longer startup waits for any target cluster, after the first connection attempts have failed. */
-const PATIENCE_MS = 55_000;
+const STARTUP_TIMEOUT_MS = 55_000;
 
 const withoutPeers: LeaderPort = async () => {
   const message =
@@ -105,7 +105,7 @@ export class Replicator implements AsyncDisposable {
   /** Starts all flows. Resolves when the workers have joined their groups and the leaders have configured the connectors. A flow whose target cluster is unavailable starts later, and does not delay the others. Errors: ConfigError; ClientError if no target responds for a minute; those of `ConnectWorker.start`. */
   static async start(options: ReplicatorOptions): Promise<Replicator> {
     const replicator = new Replicator();
-    for (const warning of withResolvedFile(options, warningsAbout)) options.logger?.warn({}, warning);
+    for (const warning of withResolvedFile(options, collectWarnings)) options.logger?.warn({}, warning);
     withResolvedFile(options, (file) => {
       for (const name of ignoredProperties(file)) serviceCode.catalogue.checkIgnored(name, file[name]!);
     });
@@ -154,14 +154,14 @@ export class Replicator implements AsyncDisposable {
   async #startFlows(plans: readonly FlowPlan[], options: ReplicatorOptions): Promise<void> {
     const { clock = systemClock } = options;
     const attempts = plans.map((plan) => {
-      const { promise: away, resolve: onAway } = Promise.withResolvers<Error>();
-      const start = this.#startFlow(plan, options, onAway);
+      const { promise: unavailable, resolve: onUnavailable } = Promise.withResolvers<Error>();
+      const start = this.#startFlow(plan, options, onUnavailable);
       start.catch((error: unknown) => this.#stop.signal.aborted || this.#fail(error));
       this.#starts.push(start);
-      return Promise.race([start, away]);
+      return Promise.race([start, unavailable]);
     });
     const [error] = await Promise.all(attempts);
-    await withDeadline(clock, PATIENCE_MS, Promise.race(this.#starts), () => {
+    await withDeadline(clock, STARTUP_TIMEOUT_MS, Promise.race(this.#starts), () => {
       if (this.#workers.size === 0) throw error;
     });
   }
@@ -169,7 +169,7 @@ export class Replicator implements AsyncDisposable {
   async #startFlow(
     { flow, config, source, worker: given }: FlowPlan,
     options: ReplicatorOptions,
-    onAway: (error: Error) => void,
+    onUnavailable: (error: Error) => void,
   ): Promise<void> {
     const { properties: file, peers, metrics, clock = systemClock, random = systemRandom } = options;
     const name = nameOfFlow(flow);
@@ -177,14 +177,14 @@ export class Replicator implements AsyncDisposable {
     const { signal } = this.#stop;
     const connectors = new FlowConnectors(config, { clock, logger, signal, fail: this.#fail });
     const waitFor = async (side: keyof Flow, kafkaOf: () => Kafka): Promise<void> => {
-      const health = new KafkaHealth({ admin: () => probeOf(kafkaOf), clock, logger });
+      const health = new KafkaHealth({ admin: () => createHealthProbe(kafkaOf), clock, logger });
       this.#checks.push(() => health.reasonNotReady().then((reason) => reason && `the ${side} of ${name}: ${reason}`));
       await untilReachable(kafkaOf(), {
         clock,
         signal,
-        onAway(error) {
+        onUnavailable(error) {
           logger.warn({ error: error.message }, `the flow waits for its ${side}`);
-          if (side === 'target') onAway(error);
+          if (side === 'target') onUnavailable(error);
         },
       });
     };

@@ -5,16 +5,16 @@ import { knownToClients } from '@skarab/connect';
 import {
   type CursorBatch,
   clientProperties,
-  namingOf,
+  createReplicationPolicy,
   PartitionCursor,
   readsCommitted,
-  selectionOf,
+  createTopicClassifier,
   sourceSettings,
 } from '@skarab/connect-mirror/flow';
 import { type Properties, readSettings } from '@skarab/connector';
-import { Comparison, type Fingerprint, fingerprintOf, type PartitionReport } from './core/comparison.ts';
+import { Comparison, type Fingerprint, computeFingerprint, type PartitionReport } from './core/comparison.ts';
 import { connectorProperties, type Flow, isEnabled, nameOfFlow } from './core/flows.ts';
-import { Survivors } from './core/survivors.ts';
+import { CompactionSurvivors } from './core/compaction-survivors.ts';
 import { type FileOptions, mapFlows } from './replication-file.ts';
 
 /** The options of `verify`. */
@@ -32,7 +32,7 @@ export interface VerifiedPartition extends TopicPartition, PartitionReport {
 }
 
 /** The offset range of a partition that is compared, and the clients that read it. */
-interface Extent extends TopicPartition {
+interface OffsetRange extends TopicPartition {
   readonly kafka: Kafka;
   readonly admin: Kafka;
   readonly isolationLevel: 'read_committed' | 'read_uncommitted';
@@ -42,8 +42,8 @@ interface Extent extends TopicPartition {
 
 interface Pair {
   readonly flow: string;
-  readonly source: Extent;
-  readonly target: Extent;
+  readonly source: OffsetRange;
+  readonly target: OffsetRange;
   readonly hasCopy: boolean;
 }
 
@@ -55,11 +55,11 @@ const PARTITIONS_AT_ONCE = 4;
 export async function verify(options: VerifyOptions): Promise<VerifiedPartition[]> {
   const { onProgress, clock = systemClock } = options;
   const flows = mapFlows(options, (flow, file) =>
-    isEnabled(file, flow) ? [sidesOf(flow, connectorProperties(file, flow))] : [],
+    isEnabled(file, flow) ? [createFlowClients(flow, connectorProperties(file, flow))] : [],
   ).flat();
   if (flows.length === 0)
     throw new ConfigError('enabled', null, '', 'No flow is enabled, so there is nothing to verify');
-  const pairs = (await Promise.all(flows.map(pairsOf))).flat();
+  const pairs = (await Promise.all(flows.map(findPartitionPairs))).flat();
   const total = pairs
     .flatMap(({ source, target }) => [source, target])
     .reduce((sum, { start, end }) => sum + end - start, 0);
@@ -72,7 +72,7 @@ export async function verify(options: VerifyOptions): Promise<VerifiedPartition[
   return Promise.all(pairs.map((pair) => limit.run(() => verifyPair(pair, clock, onRead))));
 }
 
-function sidesOf(flow: Flow, properties: Properties) {
+function createFlowClients(flow: Flow, properties: Properties) {
   const kafkaOf = (side: keyof Flow, kind: 'admin' | 'consumer'): Kafka =>
     Kafka.fromProperties(knownToClients(clientProperties(properties, side, kind, 'verify')));
   const sideOf = (side: keyof Flow, isCommitted: boolean) => ({
@@ -89,36 +89,36 @@ function sidesOf(flow: Flow, properties: Properties) {
   };
 }
 
-type Sides = ReturnType<typeof sidesOf>;
+type Sides = ReturnType<typeof createFlowClients>;
 
-async function pairsOf({ name: flow, settings, source, target }: Sides): Promise<Pair[]> {
-  const [naming, verdictOf] = [namingOf(settings), selectionOf(settings)];
-  const isCompared = (topic: string): boolean => verdictOf(topic) === 'copied' && !naming.isHeartbeats(topic);
+async function findPartitionPairs({ name: flow, settings, source, target }: Sides): Promise<Pair[]> {
+  const [policy, classify] = [createReplicationPolicy(settings), createTopicClassifier(settings)];
+  const isCompared = (topic: string): boolean => classify(topic) === 'copied' && !policy.isHeartbeats(topic);
   await using admin = source.admin.admin();
   const topics = (await admin.listTopics())
     .map(({ name }) => name)
     .filter(isCompared)
     .sort();
   // Look up the remote end offsets first, so that the remote range has no record beyond the source range.
-  const remotes = await extentsOf(
+  const remotes = await fetchOffsetRanges(
     target,
-    topics.map((topic) => naming.remote(topic)),
+    topics.map((topic) => policy.remote(topic)),
   );
-  const copies = new Map(remotes.map((extent) => [`${extent.topic}-${extent.partition}`, extent]));
-  return (await extentsOf(source, topics)).map((extent) => {
-    const [topic, { partition }] = [naming.remote(extent.topic), extent];
+  const copies = new Map(remotes.map((range) => [`${range.topic}-${range.partition}`, range]));
+  return (await fetchOffsetRanges(source, topics)).map((range) => {
+    const [topic, { partition }] = [policy.remote(range.topic), range];
     const copy = copies.get(`${topic}-${partition}`);
     return {
       flow,
-      source: extent,
-      target: copy ?? { ...extent, topic, start: 0, end: 0 },
+      source: range,
+      target: copy ?? { ...range, topic, start: 0, end: 0 },
       hasCopy: copy !== undefined,
     };
   });
 }
 
 /** Looks up the start and end offsets of all partitions of these topics. Topics that do not exist are omitted. */
-async function extentsOf(side: Sides['source'], topics: readonly string[]): Promise<Extent[]> {
+async function fetchOffsetRanges(side: Sides['source'], topics: readonly string[]): Promise<OffsetRange[]> {
   const { isolationLevel } = side;
   await using admin = side.admin.admin();
   const existing = new Set((await admin.listTopics()).map(({ name }) => name));
@@ -144,14 +144,14 @@ async function verifyPair(pair: Pair, clock: Clock, onRead: OnRead): Promise<Ver
   const { flow, source, target, hasCopy } = pair;
   let report = await compare(pair, clock, onRead);
   // A missing record may only have been compacted, because the two sides compact at different times. Compare again with just the records that must survive.
-  const survivors = hasCopy && report.firstMissingOffset !== null ? await survivorsOf(pair, clock) : undefined;
+  const survivors = hasCopy && report.firstMissingOffset !== null ? await findSurvivors(pair, clock) : undefined;
   if (survivors !== undefined) report = await compare(pair, clock, () => {}, survivors);
   const verdict = hasCopy ? report.verdict : 'missing';
   return { flow, topic: source.topic, partition: source.partition, remoteTopic: target.topic, ...report, verdict };
 }
 
 /** Scans the source partition for the records that survive compaction. Returns undefined if the remote topic is not compacted, or if the keys do not fit into memory. */
-async function survivorsOf({ source, target }: Pair, clock: Clock): Promise<Survivors | undefined> {
+async function findSurvivors({ source, target }: Pair, clock: Clock): Promise<CompactionSurvivors | undefined> {
   await using admin = target.admin.admin();
   const { configs } = await admin.describeConfigs({ type: 'TOPIC', name: target.topic }).catch((error: unknown) => {
     if (error instanceof KafkaError && error.code === 'TOPIC_AUTHORIZATION_FAILED') return { configs: [] };
@@ -159,7 +159,7 @@ async function survivorsOf({ source, target }: Pair, clock: Clock): Promise<Surv
   });
   const configOf = (name: string) => configs.find((config) => config.name === name)?.value;
   if (configOf('cleanup.policy')?.includes('compact') !== true) return undefined;
-  const survivors = new Survivors(clock.nowMs() - Number(configOf('delete.retention.ms')));
+  const survivors = new CompactionSurvivors(clock.nowMs() - Number(configOf('delete.retention.ms')));
   for await (const { records } of read(source, clock, () => {}))
     if (!records.every((record) => survivors.add(record))) return undefined;
   return survivors;
@@ -169,7 +169,7 @@ async function compare(
   { source, target }: Pair,
   clock: Clock,
   onRead: OnRead,
-  survivors?: Survivors,
+  survivors?: CompactionSurvivors,
 ): Promise<PartitionReport> {
   const comparison = new Comparison(source.start > 0, survivors !== undefined);
   // The source's timestamps always count, even with LogAppendTime, because replication preserves them.
@@ -208,7 +208,7 @@ class Fingerprints implements AsyncDisposable {
   /** Loads the next batch and returns its first fingerprint, or undefined at the end of the range. */
   async refill(): Promise<Fingerprint | undefined> {
     const { value: batch } = await this.#batches.next();
-    this.#batch = batch?.records.map((record) => fingerprintOf(record, this.#isSource || batch.hasCreateTime)) ?? [];
+    this.#batch = batch?.records.map((record) => computeFingerprint(record, this.#isSource || batch.hasCreateTime)) ?? [];
     this.#index = 0;
     return this.current;
   }
@@ -220,12 +220,12 @@ class Fingerprints implements AsyncDisposable {
 
 /** Yields the records of an offset range in non-empty batches. With `survivors`, it skips records that compaction may remove. */
 async function* read(
-  extent: Extent,
+  range: OffsetRange,
   clock: Clock,
   onRead: OnRead,
-  survivors?: Survivors,
+  survivors?: CompactionSurvivors,
 ): AsyncGenerator<CursorBatch, undefined> {
-  const { kafka, topic, partition, isolationLevel, start, end } = extent;
+  const { kafka, topic, partition, isolationLevel, start, end } = range;
   if (start >= end) return;
   await using cursor = new PartitionCursor(kafka, { topic, partition }, { clock, isolationLevel });
   let next = start;

@@ -23,7 +23,7 @@ const topicsIn = async ({ admin }: Side): Promise<string[]> =>
     .filter((name) => !name.endsWith('.internal'))
     .sort();
 
-const offsetsIn = async ({ admin }: Side, group: string) =>
+const fetchGroupOffsets = async ({ admin }: Side, group: string) =>
   Object.fromEntries(
     (await admin.listGroupOffsets(group)).offsets.map((one) => [`${one.topic}-${one.partition}`, one.offset]),
   );
@@ -100,7 +100,7 @@ test('translates offsets exactly across markers, in an empty partition and after
   const expectTranslation = async (offset: number): Promise<void> => {
     await commit('g', offset);
     const expected = (await recordsIn(a, 't')).filter((record) => record.offset < offset).length;
-    await eventually(async () => assert.deepEqual(await offsetsIn(b, 'g'), { 'A.t-0': expected, 'A.t-1': 0 }));
+    await eventually(async () => assert.deepEqual(await fetchGroupOffsets(b, 'g'), { 'A.t-0': expected, 'A.t-1': 0 }));
   };
   await commit('busy', 50);
   {
@@ -110,9 +110,9 @@ test('translates offsets exactly across markers, in an empty partition and after
   }
   await using _ = await Replicator.start({ properties });
   for (const offset of [777, 3030]) await expectTranslation(offset);
-  assert.ok(!('A.t-0' in (await offsetsIn(b, 'busy'))));
+  assert.ok(!('A.t-0' in (await fetchGroupOffsets(b, 'busy'))));
   await member.close();
-  await eventually(async () => assert.equal((await offsetsIn(b, 'busy'))['A.t-0'], 50));
+  await eventually(async () => assert.equal((await fetchGroupOffsets(b, 'busy'))['A.t-0'], 50));
 });
 
 test('copies in both directions without a cycle, keeps topics in their region, and stores no password', async (t) => {
@@ -206,13 +206,13 @@ test('on the way back, copies only new records, and translates no offset from be
   });
   {
     await using _ = await Replicator.start({ properties });
-    await eventually(async () => assert.deepEqual(await offsetsIn(b, 'fast'), { 't-0': 10 }));
+    await eventually(async () => assert.deepEqual(await fetchGroupOffsets(b, 'fast'), { 't-0': 10 }));
   }
   await produce(a, 't', numbers(10, 15));
   await commit('fast', 9);
   await using _ = await Replicator.start({ properties });
-  await eventually(async () => assert.deepEqual(await offsetsIn(b, 'fast'), { 't-0': 12 }));
-  assert.deepEqual([await valuesIn(b, 't'), await offsetsIn(b, 'slow')], [numbers(0, 15), {}]);
+  await eventually(async () => assert.deepEqual(await fetchGroupOffsets(b, 'fast'), { 't-0': 12 }));
+  assert.deepEqual([await valuesIn(b, 't'), await fetchGroupOffsets(b, 'slow')], [numbers(0, 15), {}]);
 });
 
 test('a task obeys the regions of its file, even if its stored configuration has none', async (t) => {

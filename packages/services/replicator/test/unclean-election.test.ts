@@ -22,11 +22,11 @@ test('reports the offsets that an unclean election has lost, and copies the reco
   await using _ = await Replicator.start({ properties });
   await copied(numbers(0, 6));
   // The log is longer than before when the replicator sees it again, so that only its epochs show the loss.
-  const away = a.network.silence({ clientId: 'A->B|MirrorSourceConnector|replication-consumer' });
+  const unavailable = a.network.silence({ clientId: 'A->B|MirrorSourceConnector|replication-consumer' });
   await a.kill(first);
   await a.start(second);
   await produce({ kafka }, 't', numbers(10, 15));
-  away.heal();
+  unavailable.heal();
   await copied([...numbers(0, 6), ...numbers(10, 15)]);
   const { reason, firstOffset, lastOffset } = JSON.parse((await valuesIn(b, 'mm2-gaps.A.internal'))[0]!);
   assert.deepEqual([reason, firstOffset, lastOffset], ['truncated', 3, 5]);

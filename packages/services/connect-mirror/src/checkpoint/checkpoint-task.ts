@@ -8,17 +8,17 @@ import {
   schemaOf,
   type TopicPartition,
 } from '@skarab/connector';
-import { adminOf, hasCode, internalTopic, partly, RETRY_MS, repeat, warn } from '../clients.ts';
-import { Checkpoints, type EndOffsets, nameOf } from '../core/checkpoint-plan.ts';
+import { createAdmin, hasCode, internalTopic, collectResults, RETRY_MS, repeat, warn } from '../clients.ts';
+import { CheckpointStore, type EndOffsets, nameOf } from '../core/checkpoint-plan.ts';
 import type { Side } from '../core/client-properties.ts';
 import { type Checkpoint, decodeCheckpoint, decodeRuns, decodeSync, encodeCheckpoint } from '../core/formats.ts';
-import type { Naming } from '../core/naming.ts';
+import type { ReplicationPolicy } from '../core/replication-policy.ts';
 import { OffsetTranslator } from '../core/offset-runs.ts';
-import { confinementOf, type Filter, filterOf, namingOf, offsetTopicsOf } from '../core/selection.ts';
+import { createConfinementFilter, type Filter, createFilter, createReplicationPolicy, locateOffsetTopics } from '../core/selection.ts';
 import { type checkpointSettings, intervalMsOf } from '../core/settings.ts';
-import { namesIn } from '../task-lists.ts';
-import { GROUPS_PROPERTY } from './group-search.ts';
-import { TopicTail } from './topic-tail.ts';
+import { readAssignedNames } from '../task-configs.ts';
+import { GROUPS_PROPERTY } from './group-discovery.ts';
+import { TopicFollower } from './topic-follower.ts';
 
 type Context = SourceTaskContext<typeof checkpointSettings>;
 
@@ -27,35 +27,35 @@ const BYTES = schemaOf.bytes();
 export class CheckpointTask implements SourceTask {
   readonly #context: Context;
   readonly #groups: readonly string[];
-  readonly #naming: Naming;
+  readonly #policy: ReplicationPolicy;
   readonly #isTopic: Filter;
   readonly #topic: string;
   readonly #admins: Readonly<Record<Side, Admin>>;
-  readonly #tails: readonly TopicTail[];
+  readonly #followers: readonly TopicFollower[];
   readonly #translators = new Map<string, OffsetTranslator>();
-  readonly #checkpoints = new Checkpoints();
+  readonly #checkpoints = new CheckpointStore();
   #isRestored = false;
   #roundMs: number;
 
   constructor(context: Context) {
     const { settings, properties, metrics, clock } = context;
-    const { side, runs, syncs } = offsetTopicsOf(settings);
-    const [isListed, isConfined] = [filterOf(settings.topics, settings['topics.exclude']), confinementOf(settings)];
+    const { side, runs, syncs } = locateOffsetTopics(settings);
+    const [isListed, isConfined] = [createFilter(settings.topics, settings['topics.exclude']), createConfinementFilter(settings)];
     this.#context = context;
-    this.#groups = namesIn(properties, GROUPS_PROPERTY);
-    this.#naming = namingOf(settings);
+    this.#groups = readAssignedNames(properties, GROUPS_PROPERTY);
+    this.#policy = createReplicationPolicy(settings);
     this.#isTopic = (topic) => isListed(topic) && !isConfined(topic);
-    this.#topic = this.#naming.checkpointsTopic(settings['source.cluster.alias']);
+    this.#topic = this.#policy.checkpointsTopic(settings['source.cluster.alias']);
     this.#admins = {
-      source: adminOf(context, 'source', 'checkpoint'),
-      target: adminOf(context, 'target', 'checkpoint'),
+      source: createAdmin(context, 'source', 'checkpoint'),
+      target: createAdmin(context, 'target', 'checkpoint'),
     };
-    this.#tails = [
-      new TopicTail(context, side, syncs, (record) => {
+    this.#followers = [
+      new TopicFollower(context, side, syncs, (record) => {
         const sync = decodeSync(record);
-        this.#translatorOf(sync).syncs.addSync(sync.there, sync.here);
+        this.#translatorOf(sync).syncs.addSync(sync.upstreamOffset, sync.downstreamOffset);
       }),
-      new TopicTail(context, side, runs, (record) => {
+      new TopicFollower(context, side, runs, (record) => {
         const found = decodeRuns(record);
         for (const run of found.runs) this.#translatorOf(found).runs.add(run);
       }),
@@ -72,19 +72,19 @@ export class CheckpointTask implements SourceTask {
     const commitIntervalMs = intervalMsOf(settings, 'sync.group.offsets');
     let isCommitting = false;
     while (!signal.aborted) {
-      const news = await this.#translate().catch((error: unknown) => warn(context, 'cannot translate offsets', error));
+      const checkpoints = await this.#translate().catch((error: unknown) => warn(context, 'cannot translate offsets', error));
       // Start committing even if translation failed, so that the restored checkpoints are committed while the source cluster is unavailable.
       if (this.#isRestored && !isCommitting)
         void repeat(context, commitIntervalMs, 'cannot commit translated offsets', () => this.#commit());
       isCommitting = this.#isRestored;
-      if (news !== undefined && news.length > 0) yield news.map((checkpoint) => this.#recordOf(checkpoint));
-      await sleep(clock, news === undefined ? Math.min(intervalMs, RETRY_MS) : intervalMs, signal);
+      if (checkpoints !== undefined && checkpoints.length > 0) yield checkpoints.map((checkpoint) => this.#toSourceRecord(checkpoint));
+      await sleep(clock, checkpoints === undefined ? Math.min(intervalMs, RETRY_MS) : intervalMs, signal);
     }
   }
 
   async close(): Promise<void> {
     const { source, target } = this.#admins;
-    await Promise.all([source, target, ...this.#tails].map((client) => client[Symbol.asyncDispose]()));
+    await Promise.all([source, target, ...this.#followers].map((client) => client[Symbol.asyncDispose]()));
   }
 
   #translatorOf(partition: TopicPartition): OffsetTranslator {
@@ -98,11 +98,11 @@ export class CheckpointTask implements SourceTask {
     const topic = internalTopic(this.#topic, settings['checkpoints.topic.replication.factor']);
     await this.#admins.target.ensureTopic(topic, { signal });
     const groups = new Set(this.#groups);
-    await using tail = new TopicTail(this.#context, 'target', this.#topic, (record) => {
+    await using follower = new TopicFollower(this.#context, 'target', this.#topic, (record) => {
       const checkpoint = decodeCheckpoint(record);
       if (groups.has(checkpoint.group)) this.#checkpoints.restore(checkpoint);
     });
-    await tail.catchUp(this.#admins.target);
+    await follower.catchUp(this.#admins.target);
     this.#isRestored = true;
   }
 
@@ -110,33 +110,33 @@ export class CheckpointTask implements SourceTask {
   async #translate(): Promise<Checkpoint[]> {
     const { settings, clock } = this.#context;
     if (!this.#isRestored) await this.#restore();
-    const groups = await this.#offsetsIn('source');
-    for (const tail of this.#tails) await tail.catchUp(this.#admins[settings['offset-syncs.topic.location']]);
+    const groups = await this.#fetchGroupOffsets('source');
+    for (const follower of this.#followers) await follower.catchUp(this.#admins[settings['offset-syncs.topic.location']]);
     const slice = new TimeSlice(clock);
     const translated: Checkpoint[] = [];
     for (const { groupId: group, offsets } of groups) {
-      for (const { topic, partition, offset: there, metadata } of offsets) {
-        const here = this.#translators.get(nameOf({ topic, partition }))?.translate(there);
-        if (here === undefined || there < 0 || !this.#isTopic(topic)) continue;
-        translated.push({ group, topic: this.#naming.remote(topic), partition, there, here, metadata });
+      for (const { topic, partition, offset: upstreamOffset, metadata } of offsets) {
+        const downstreamOffset = this.#translators.get(nameOf({ topic, partition }))?.translate(upstreamOffset);
+        if (downstreamOffset === undefined || upstreamOffset < 0 || !this.#isTopic(topic)) continue;
+        translated.push({ group, topic: this.#policy.remote(topic), partition, upstreamOffset, downstreamOffset, metadata });
       }
       if (slice.isOver) await slice.renew();
     }
-    const ends = await this.#endsOf(translated);
+    const ends = await this.#fetchEndOffsets(translated);
     this.#roundMs = clock.monotonicMs();
     return translated.filter((checkpoint) => this.#checkpoints.advance(checkpoint, ends));
   }
 
   async #commit(): Promise<void> {
     const { signal } = this.#context;
-    const ends = await this.#endsOf(this.#groups.flatMap((group) => this.#checkpoints.of(group)));
-    for (const { groupId, offsets } of await this.#offsetsIn('target')) {
+    const ends = await this.#fetchEndOffsets(this.#groups.flatMap((group) => this.#checkpoints.of(group)));
+    for (const { groupId, offsets } of await this.#fetchGroupOffsets('target')) {
       const ahead = this.#checkpoints.ahead(groupId, offsets, ends);
       if (ahead.length === 0) continue;
-      const commits = ahead.map(({ topic, partition, here, metadata }) => ({
+      const commits = ahead.map(({ topic, partition, downstreamOffset, metadata }) => ({
         topic,
         partition,
-        offset: here,
+        offset: downstreamOffset,
         metadata,
       }));
       await this.#admins.target.alterGroupOffsets(groupId, commits, { signal }).catch((error: unknown) => {
@@ -146,13 +146,13 @@ export class CheckpointTask implements SourceTask {
     }
   }
 
-  #offsetsIn(side: Side) {
+  #fetchGroupOffsets(side: Side) {
     const call = this.#admins[side].listGroupOffsets(this.#groups, { signal: this.#context.signal });
-    return partly(call, (error) => warn(this.#context, `cannot read the offsets of a group in the ${side}`, error));
+    return collectResults(call, (error) => warn(this.#context, `cannot read the offsets of a group in the ${side}`, error));
   }
 
   /** Fetches the end offsets of the checkpoints' remote partitions. Topics that do not exist in the target are omitted. */
-  async #endsOf(checkpoints: readonly Checkpoint[]): Promise<EndOffsets> {
+  async #fetchEndOffsets(checkpoints: readonly Checkpoint[]): Promise<EndOffsets> {
     const { signal } = this.#context;
     const { target } = this.#admins;
     const topics = new Set((await target.listTopics({ signal })).map(({ name }) => name));
@@ -161,11 +161,11 @@ export class CheckpointTask implements SourceTask {
       wanted.map(({ topic, partition }) => [nameOf({ topic, partition }), { topic, partition }]),
     );
     const call = target.listOffsets([...partitions.values()], { signal });
-    const ends = await partly(call, (error) => warn(this.#context, 'cannot look up the end of a copy', error));
+    const ends = await collectResults(call, (error) => warn(this.#context, 'cannot look up the end of a copy', error));
     return new Map(ends.map((end) => [nameOf(end), end.offset]));
   }
 
-  #recordOf(checkpoint: Checkpoint): SourceRecord {
+  #toSourceRecord(checkpoint: Checkpoint): SourceRecord {
     const { group, topic, partition } = checkpoint;
     return {
       topic: this.#topic,

@@ -8,11 +8,11 @@ export const nameOf = ({ topic, partition }: TopicPartition): string => `${topic
 /** The end offsets of remote partitions in the target cluster, keyed by `topic-partition`. */
 export type EndOffsets = ReadonlyMap<string, number>;
 
-const isInCopy = (checkpoint: Checkpoint, ends: EndOffsets): boolean =>
-  checkpoint.here <= (ends.get(nameOf(checkpoint)) ?? -1);
+const isWithinRemoteLog = (checkpoint: Checkpoint, ends: EndOffsets): boolean =>
+  checkpoint.downstreamOffset <= (ends.get(nameOf(checkpoint)) ?? -1);
 
 /** The latest checkpoint of each group and partition. */
-export class Checkpoints {
+export class CheckpointStore {
   readonly #groups = new Map<string, Map<string, Checkpoint>>();
 
   /** Records a checkpoint that is already in the checkpoints topic. */
@@ -26,10 +26,10 @@ export class Checkpoints {
 
   /** Returns true, and remembers the checkpoint, if it should be emitted. A checkpoint moves backwards only if the group has rewound its upstream offset, or if the remote partition has lost records. */
   advance(checkpoint: Checkpoint, ends: EndOffsets): boolean {
-    if (!isInCopy(checkpoint, ends)) return false;
+    if (!isWithinRemoteLog(checkpoint, ends)) return false;
     const last = this.#groups.get(checkpoint.group)?.get(nameOf(checkpoint));
-    const isNews = last === undefined || checkpoint.there < last.there || checkpoint.here > last.here;
-    if (!isNews && isInCopy(last, ends)) return false;
+    const hasAdvanced = last === undefined || checkpoint.upstreamOffset < last.upstreamOffset || checkpoint.downstreamOffset > last.downstreamOffset;
+    if (!hasAdvanced && isWithinRemoteLog(last, ends)) return false;
     this.restore(checkpoint);
     return true;
   }
@@ -37,6 +37,6 @@ export class Checkpoints {
   /** Returns a group's checkpoints that are ahead of its `committed` offsets in the target cluster, and not past the end of their remote partition. */
   ahead(group: string, committed: readonly PartitionOffset[], ends: EndOffsets): Checkpoint[] {
     const offsets = new Map(committed.map((one) => [nameOf(one), one.offset]));
-    return this.of(group).filter((one) => one.here > (offsets.get(nameOf(one)) ?? -1) && isInCopy(one, ends));
+    return this.of(group).filter((one) => one.downstreamOffset > (offsets.get(nameOf(one)) ?? -1) && isWithinRemoteLog(one, ends));
   }
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type BatchOptions, buildBatch, RecordBatch } from '@skarab/records';
-import { fetchBytes, mergeSizes, planCopies } from './copy-plan.ts';
+import { fetchBytes, mergeSizes, groupBatches } from './copy-plan.ts';
 
 function batchOf(offsets: readonly number[], options: BatchOptions = {}): RecordBatch {
   const records = offsets.map((offset) => ({ offset, timestamp: 1, key: null, value: new Uint8Array(100) }));
@@ -9,7 +9,7 @@ function batchOf(offsets: readonly number[], options: BatchOptions = {}): Record
 }
 
 const plan = (batches: RecordBatch[], offset: number, mergeBytes: number, maxBytes = 1_000_000): string[] =>
-  [...planCopies(batches, offset, { compressedBytes: mergeBytes, uncompressedBytes: mergeBytes, maxBytes })].map(
+  [...groupBatches(batches, offset, { compressedBytes: mergeBytes, uncompressedBytes: mergeBytes, maxBytes })].map(
     ({ batches: some, isWhole }) => `${isWhole ? 'whole' : 'decoded'} ${some.map(({ baseOffset }) => baseOffset)}`,
   );
 

@@ -2,7 +2,7 @@
 import { Buffer } from 'node:buffer';
 import { CorruptDataError } from '@skarab/base';
 import type { TopicPartition } from '@skarab/connector';
-import { FROM_START, type Run } from './offset-runs.ts';
+import { createRun, FROM_START, type Run } from './offset-runs.ts';
 
 export interface KeyAndValue {
   readonly key: Uint8Array;
@@ -11,8 +11,8 @@ export interface KeyAndValue {
 
 /** Says that the source record at `upstreamOffset` was written to `downstreamOffset` of the remote partition. */
 export interface OffsetSync extends TopicPartition {
-  readonly there: number;
-  readonly here: number;
+  readonly upstreamOffset: number;
+  readonly downstreamOffset: number;
 }
 
 /** A group's committed offset in the source cluster, and its translation. `topic` is the name of the remote topic. */
@@ -24,6 +24,8 @@ export interface Checkpoint extends OffsetSync {
 export interface PartitionRuns extends TopicPartition {
   readonly runs: readonly Run[];
 }
+
+type EncodedRun = [upstreamOffset: number, downstreamOffset: number, length: number];
 
 function integer(size: 2 | 4 | 8, value: number): Buffer {
   const bytes = Buffer.alloc(8);
@@ -64,22 +66,22 @@ export function encodeHeartbeat(source: string, target: string, timestamp: numbe
   };
 }
 
-export function encodeSync({ topic, partition, there, here }: OffsetSync): KeyAndValue {
+export function encodeSync({ topic, partition, upstreamOffset, downstreamOffset }: OffsetSync): KeyAndValue {
   return {
     key: Buffer.concat([string(topic), integer(4, partition)]),
-    value: Buffer.concat([integer(8, there), integer(8, here)]),
+    value: Buffer.concat([integer(8, upstreamOffset), integer(8, downstreamOffset)]),
   };
 }
 
 export function decodeSync(record: KeyAndValue): OffsetSync {
   const [key, value] = [new Fields(record.key), new Fields(record.value)];
-  return { topic: key.string(), partition: key.integer(4), there: value.integer(8), here: value.integer(8) };
+  return { topic: key.string(), partition: key.integer(4), upstreamOffset: value.integer(8), downstreamOffset: value.integer(8) };
 }
 
-export function encodeCheckpoint({ group, topic, partition, there, here, metadata }: Checkpoint): KeyAndValue {
+export function encodeCheckpoint({ group, topic, partition, upstreamOffset, downstreamOffset, metadata }: Checkpoint): KeyAndValue {
   return {
     key: Buffer.concat([string(group), string(topic), integer(4, partition)]),
-    value: Buffer.concat([integer(2, VERSION), integer(8, there), integer(8, here), string(metadata)]),
+    value: Buffer.concat([integer(2, VERSION), integer(8, upstreamOffset), integer(8, downstreamOffset), string(metadata)]),
   };
 }
 
@@ -87,18 +89,18 @@ export function decodeCheckpoint(record: KeyAndValue): Checkpoint {
   const [key, value] = [new Fields(record.key), new Fields(record.value)];
   if (value.integer(2) !== VERSION) throw new CorruptDataError('the checkpoint has an unknown version');
   const names = { group: key.string(), topic: key.string(), partition: key.integer(4) };
-  return { ...names, there: value.integer(8), here: value.integer(8), metadata: value.string() };
+  return { ...names, upstreamOffset: value.integer(8), downstreamOffset: value.integer(8), metadata: value.string() };
 }
 
 /** Encodes runs as a record whose value is a JSON array of `[upstreamOffset, downstreamOffset, length]`. The key includes the first run's upstream offset, so compaction keeps only the latest record of a run that is still growing. */
 export function encodeRuns({ topic, partition, runs }: PartitionRuns): KeyAndValue {
   return {
-    key: Buffer.from(JSON.stringify({ topic, partition, offset: runs[0]![0] })),
-    value: Buffer.from(JSON.stringify(runs)),
+    key: Buffer.from(JSON.stringify({ topic, partition, offset: runs[0]!.upstreamOffset })),
+    value: Buffer.from(JSON.stringify(runs.map((run): EncodedRun => [run.upstreamOffset, run.downstreamOffset, run.length]))),
   };
 }
 
-const isRun = (run: unknown): run is Run =>
+const isEncodedRun = (run: unknown): run is EncodedRun =>
   Array.isArray(run) &&
   run.length === 3 &&
   run.every((field, i) => Number.isSafeInteger(field) && field >= (i === 0 ? FROM_START : 0));
@@ -106,7 +108,7 @@ const isRun = (run: unknown): run is Run =>
 export function decodeRuns({ key, value }: KeyAndValue): PartitionRuns {
   const { topic, partition } = JSON.parse(Buffer.from(key).toString());
   const runs: unknown = JSON.parse(Buffer.from(value).toString());
-  if (typeof topic !== 'string' || !Number.isInteger(partition) || !Array.isArray(runs) || !runs.every(isRun))
+  if (typeof topic !== 'string' || !Number.isInteger(partition) || !Array.isArray(runs) || !runs.every(isEncodedRun))
     throw new CorruptDataError('the record has no offset runs');
-  return { topic, partition, runs };
+  return { topic, partition, runs: runs.map((run) => createRun(...run)) };
 }

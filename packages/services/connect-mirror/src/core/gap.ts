@@ -18,7 +18,7 @@ export interface Gap extends TopicPartition {
   readonly topicId: string | null;
 }
 
-export function gapText({ reason, topic, partition, firstOffset, lastOffset }: Gap): string {
+export function describeGap({ reason, topic, partition, firstOffset, lastOffset }: Gap): string {
   const name = `${topic}-${partition}`;
   const range = `the offsets ${firstOffset} to ${lastOffset} of ${name}`;
   if (reason === 'retention') return `${range} were deleted in the source before they were copied`;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
-import { FROM_START, OffsetRuns, OffsetTranslator, type Run } from './offset-runs.ts';
+import { createRun, FROM_START, OffsetRuns, OffsetTranslator, type Run } from './offset-runs.ts';
 
 function runsOf(...given: Run[]): OffsetRuns {
   const runs = new OffsetRuns(8);
@@ -10,7 +10,7 @@ function runsOf(...given: Run[]): OffsetRuns {
 }
 
 test('joins runs that continue each other, and translates holes to the next record', () => {
-  const runs = runsOf([10, 0, 5], [15, 5, 5], [30, 10, 2]);
+  const runs = runsOf(createRun(10, 0, 5), createRun(15, 5, 5), createRun(30, 10, 2));
   assert.equal(runs.length, 2);
   const offsets = [9, 10, 17, 20, 25, 30, 32, 99];
   assert.deepEqual(
@@ -20,7 +20,7 @@ test('joins runs that continue each other, and translates holes to the next reco
 });
 
 test('keeps the first copy of records that a superseded task has written again', () => {
-  const runs = runsOf([0, 0, 1000], [100, 1000, 100], [1000, 1100, 10]);
+  const runs = runsOf(createRun(0, 0, 1000), createRun(100, 1000, 100), createRun(1000, 1100, 10));
   assert.deepEqual(
     [150, 500, 1005].map((offset) => runs.translate(offset)),
     [150, 500, 1105],
@@ -29,26 +29,26 @@ test('keeps the first copy of records that a superseded task has written again',
 
 test('translates exactly again after the copy was recreated with more records', () => {
   const translator = new OffsetTranslator(8);
-  translator.runs.add([1000, 0, 500]);
-  translator.runs.add([FROM_START, 0, 0]);
-  translator.runs.add([0, 0, 1500]);
+  translator.runs.add(createRun(1000, 0, 500));
+  translator.runs.add(createRun(FROM_START, 0, 0));
+  translator.runs.add(createRun(0, 0, 1500));
   assert.equal(translator.translate(1200), 1200);
 });
 
 test('forgets all runs when a partition is copied from its start, and those that the copy has lost', () => {
-  assert.equal(runsOf([0, 0, 100], [FROM_START, 100, 0], [0, 100, 5]).translate(3), 103);
-  assert.equal(runsOf([0, 0, 100], [100, 0, 5]).translate(50), undefined);
+  assert.equal(runsOf(createRun(0, 0, 100), createRun(FROM_START, 100, 0), createRun(0, 100, 5)).translate(3), 103);
+  assert.equal(runsOf(createRun(0, 0, 100), createRun(100, 0, 5)).translate(50), undefined);
 });
 
 test('falls back to syncs before and after the runs, and when they show that the copy was recreated', () => {
   const translator = new OffsetTranslator(8);
-  translator.runs.add([100, 1000, 100]);
-  for (const [there, here] of [
+  translator.runs.add(createRun(100, 1000, 100));
+  for (const [upstreamOffset, downstreamOffset] of [
     [0, 900],
     [199, 1099],
     [300, 1200],
   ] as const)
-    translator.syncs.addSync(there, here);
+    translator.syncs.addSync(upstreamOffset, downstreamOffset);
   assert.deepEqual(
     [0, 50, 150, 250, 300, 400].map((offset) => translator.translate(offset)),
     [900, 901, 1050, 1100, 1200, 1201],
@@ -67,16 +67,16 @@ test('never passes an unread record, whatever is repeated, lost or dropped for l
     for (let next = 0; next < source.length; next++) {
       if (random.int(40) === 0) next -= random.int(Math.min(next, 20) + 1);
       if (random.int(10) === 0) copy.push(-1);
-      if (random.int(10) > 0) translator.runs.add([source[next]!, copy.length, 1]);
+      if (random.int(10) > 0) translator.runs.add(createRun(source[next]!, copy.length, 1));
       if (random.int(20) === 0) translator.syncs.addSync(source[next]!, copy.length);
       copy.push(source[next]!);
       assert.ok(translator.runs.length <= 8);
     }
     for (let offset = 0; offset <= 301; offset += 3) {
-      const here = translator.translate(offset) ?? 0;
-      const ahead = new Set(copy.slice(here));
+      const downstreamOffset = translator.translate(offset) ?? 0;
+      const ahead = new Set(copy.slice(downstreamOffset));
       assert.ok(
-        here <= copy.length && source.every((one) => one < offset || ahead.has(one)),
+        downstreamOffset <= copy.length && source.every((one) => one < offset || ahead.has(one)),
         `seed ${seed}, offset ${offset}`,
       );
     }

@@ -1,123 +1,175 @@
 /**
- * Translates the offsets of a source partition into those of its copy.
+ * Translates the offsets of a source partition (upstream) into those of its remote partition (downstream).
  *
- * The invariant: every record at or after a source offset has a copy at or after its translation. Within runs, and between runs that follow each other, the
- * translation is also exact: no earlier record follows it, unless it was copied twice. Each run must keep the invariant by itself; see `HeldRuns`.
+ * A replicated record rarely keeps its offset. Retention, compaction and transaction markers leave holes upstream, and
+ * duplicates and markers take up offsets downstream. A consumer group that fails over needs the downstream offset that
+ * corresponds to its committed upstream offset. If the translation is too low, the group reads records again. If it is
+ * too high, the group skips records, and that must never happen.
+ *
+ * MirrorMaker 2 samples single pairs of offsets (offset syncs), so its translations are approximate. We also record
+ * runs: ranges of records whose offsets are consecutive on both sides. For example:
+ *
+ * ```text
+ * upstream     10 11 12 13 14   (15 to 29 were compacted)   30 31
+ * downstream    0  1  2  3  4                                5  6
+ *
+ * runs         { upstreamOffset: 10, downstreamOffset: 0, length: 5 }
+ *              { upstreamOffset: 30, downstreamOffset: 5, length: 2 }
+ *
+ * translate(12) = 2           inside a run
+ * translate(20) = 5           in a hole: the end of the previous run
+ * translate(99) = 7           not replicated yet: the end of the last run
+ * translate(9)  = undefined   before the first run
+ * ```
+ *
+ * The invariant: every record at or after an upstream offset has a copy at or after the translation of that offset.
+ * Inside a run, and between adjacent runs, the translation is also exact, except for records that were replicated twice.
+ * If the second run above is lost, `translate(31)` returns 5 instead of 6, which only repeats a record. Because any run
+ * may be lost, each must uphold the invariant on its own; `WithheldRuns` ensures that.
  */
 
 /**
- * `length` records from the offset `there` on were copied to consecutive offsets from `here` on. A run without records only says that later records follow
- * `here`. If its `there` is `FROM_START`, the partition is copied from its start, and all earlier runs are superseded.
+ * Says that `length` records from `upstreamOffset` on were written to consecutive offsets from `downstreamOffset` on.
+ *
+ * An empty run only says that later records will be at or after `downstreamOffset`. If its `upstreamOffset` is
+ * `FROM_START`, the partition is being replicated from its start, and all earlier runs are superseded.
  */
-export type Run = readonly [there: number, here: number, length: number];
+export interface Run {
+  readonly upstreamOffset: number;
+  readonly downstreamOffset: number;
+  readonly length: number;
+}
 
 export const FROM_START = -1;
-const FIELDS = 3;
 
-/** The runs of one partition, in ascending order on both sides. */
+export function createRun(upstreamOffset: number, downstreamOffset: number, length: number): Run {
+  return { upstreamOffset, downstreamOffset, length };
+}
+
+export const upstreamEnd = (run: Run): number => run.upstreamOffset + run.length;
+export const downstreamEnd = (run: Run): number => run.downstreamOffset + run.length;
+
+const FIELDS_PER_RUN = 3;
+
+/** The runs of one partition, in ascending order of both upstream and downstream offsets. */
 export class OffsetRuns {
   readonly #limit: number;
-  /** The fields of all runs, because objects would take three times the memory. */
+  /** The three numbers of each run, in one flat array, because objects would take three times the memory. */
   #fields: number[] = [];
 
-  /** Beyond `limit` runs, every other one of the older half is dropped. */
+  /** When there are more than `limit` runs, every second run of the older half is dropped. */
   constructor(limit: number) {
     this.#limit = limit;
   }
 
   get length(): number {
-    return this.#fields.length / FIELDS;
+    return this.#fields.length / FIELDS_PER_RUN;
   }
 
   get last(): Run | undefined {
-    return this.length === 0 ? undefined : this.#at(this.length - 1);
+    return this.#at(this.length - 1);
   }
 
   toArray(): Run[] {
-    return Array.from({ length: this.length }, (_, index) => this.#at(index));
+    return Array.from({ length: this.length }, (_, index) => this.#at(index)!);
   }
 
-  /** Adds a run. Of records that were copied twice, the first copy counts. */
+  /** Adds a run. If records were replicated twice, their first copy is kept, so the overlap with known runs is skipped. */
   add(run: Run): void {
-    const [there, here, length] = run;
-    const isEarlierCopy = length > 0 && here < (this.translate(there) ?? -1);
-    const known = there === FROM_START || isEarlierCopy ? 0 : Math.max(0, this.#end - there);
-    if (known > 0 && known >= length) return;
-    if (there === FROM_START) this.#fields = [];
-    this.#append([there + known, here + known, length - known]);
+    const { upstreamOffset, downstreamOffset, length } = run;
+    const isEarlierCopy = length > 0 && downstreamOffset < (this.translate(upstreamOffset) ?? -1);
+    const overlap = upstreamOffset === FROM_START || isEarlierCopy ? 0 : Math.max(0, this.#end - upstreamOffset);
+    if (overlap > 0 && overlap >= length) return;
+
+    if (upstreamOffset === FROM_START) this.#fields = [];
+    this.#append(createRun(upstreamOffset + overlap, downstreamOffset + overlap, length - overlap));
   }
 
-  /** Adds an offset sync. As on the JVM, it supersedes those with the same or a later source offset. */
-  addSync(there: number, here: number): void {
-    while (this.length > 0 && this.last![0] >= there) this.#fields.length -= FIELDS;
-    this.#append([there, here, 1]);
+  /** Adds an offset sync as a run of one record. As on the JVM, it replaces syncs with the same or a later upstream offset. */
+  addSync(upstreamOffset: number, downstreamOffset: number): void {
+    while (this.length > 0 && this.last!.upstreamOffset >= upstreamOffset) this.#removeLast();
+    this.#append(createRun(upstreamOffset, downstreamOffset, 1));
   }
 
-  /** Returns undefined for an offset before the first run. After a run, it returns the end of that run. */
+  /** Returns the downstream offset for an upstream offset, or undefined if that is before the first run. */
   translate(offset: number): number | undefined {
-    const index = this.#countUpTo(offset) - 1;
-    if (index < 0) return undefined;
-    const [there, here, length] = this.#at(index);
-    return here + Math.min(offset - there, length);
+    const run = this.#runAtOrBefore(offset);
+    if (run === undefined) return undefined;
+    return run.downstreamOffset + Math.min(offset - run.upstreamOffset, run.length);
   }
 
-  /** Returns whether an offset is within a run, or at its end. */
+  /** Whether an upstream offset is inside a run or exactly at its end. */
   covers(offset: number): boolean {
-    const index = this.#countUpTo(offset) - 1;
-    return index >= 0 && offset <= this.#at(index)[0] + this.#at(index)[2];
+    const run = this.#runAtOrBefore(offset);
+    return run !== undefined && offset <= upstreamEnd(run);
   }
 
-  /** Returns where the first run after a source offset begins in the copy, or Infinity. */
+  /** Returns the downstream offset of the first run that starts after an upstream offset, or Infinity. */
   nextAfter(offset: number): number {
-    return this.#fields[this.#countUpTo(offset) * FIELDS + 1] ?? Number.POSITIVE_INFINITY;
+    return this.#at(this.#countUpTo(offset))?.downstreamOffset ?? Number.POSITIVE_INFINITY;
   }
 
-  /** Returns the source offset after the run that `translate` uses, or -1. */
+  /** Returns the upstream end of the run that `translate` uses for this offset, or -1 if there is none. */
   endOfRunAt(offset: number): number {
-    const index = this.#countUpTo(offset) - 1;
-    return index < 0 ? -1 : this.#at(index)[0] + this.#at(index)[2];
+    const run = this.#runAtOrBefore(offset);
+    return run === undefined ? -1 : upstreamEnd(run);
   }
 
-  /** The source offset after the last run. */
+  /** The upstream offset after the last run. */
   get #end(): number {
     return this.endOfRunAt(Number.POSITIVE_INFINITY);
   }
 
   #append(run: Run): void {
-    const [there, here, length] = run;
-    const fields = this.#fields;
-    // The copy has lost records, because it was recreated or truncated.
-    while (fields.length > 0 && fields.at(-2)! + fields.at(-1)! > here) fields.length -= FIELDS;
+    // Runs that reach past the new one describe records that are gone: the remote partition was recreated or truncated.
+    while (this.length > 0 && downstreamEnd(this.last!) > run.downstreamOffset) this.#removeLast();
+
     const { last } = this;
-    if (last !== undefined && last[0] + last[2] === there && last[1] + last[2] === here)
-      fields[fields.length - 1] = last[2] + length;
-    else fields.push(there, here, length);
-    if (this.length <= this.#limit) return;
-    const older = this.#limit / 2;
-    this.#fields = fields.filter((_, field) => field / FIELDS >= older || field % (2 * FIELDS) < FIELDS);
+    if (last !== undefined && upstreamEnd(last) === run.upstreamOffset && downstreamEnd(last) === run.downstreamOffset)
+      this.#fields[this.#fields.length - 1] = last.length + run.length;
+    else this.#fields.push(run.upstreamOffset, run.downstreamOffset, run.length);
+
+    if (this.length > this.#limit) this.#thinOutOlderHalf();
   }
 
-  #at(index: number): Run {
-    const fields = this.#fields;
-    return [fields[index * FIELDS]!, fields[index * FIELDS + 1]!, fields[index * FIELDS + 2]!];
+  #removeLast(): void {
+    this.#fields.length -= FIELDS_PER_RUN;
   }
 
-  /** Returns how many runs begin at or before a source offset. */
+  #thinOutOlderHalf(): void {
+    const olderCount = this.#limit / 2;
+    this.#fields = this.#fields.filter((_, field) => {
+      const index = Math.floor(field / FIELDS_PER_RUN);
+      return index >= olderCount || index % 2 === 0;
+    });
+  }
+
+  #at(index: number): Run | undefined {
+    if (index < 0 || index >= this.length) return undefined;
+    const start = index * FIELDS_PER_RUN;
+    return createRun(this.#fields[start]!, this.#fields[start + 1]!, this.#fields[start + 2]!);
+  }
+
+  #runAtOrBefore(offset: number): Run | undefined {
+    return this.#at(this.#countUpTo(offset) - 1);
+  }
+
+  /** Returns the number of runs that start at or before an upstream offset. */
   #countUpTo(offset: number): number {
     let [low, high] = [0, this.length];
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.#fields[middle * FIELDS]! <= offset) low = middle + 1;
+      if (this.#fields[middle * FIELDS_PER_RUN]! <= offset) low = middle + 1;
       else high = middle;
     }
     return low;
   }
 }
 
-/** As many syncs as the JVM keeps of a partition. */
+/** The number of offset syncs per partition that JVM MirrorMaker keeps. */
 const MAX_SYNCS = 64;
 
-/** Translates by runs, and by offset syncs where the runs say nothing, such as for records that the JVM has copied. */
+/** Translates by runs, and falls back to offset syncs where there are none, as for records that JVM MirrorMaker replicated. */
 export class OffsetTranslator {
   readonly runs: OffsetRuns;
   readonly syncs = new OffsetRuns(MAX_SYNCS);
@@ -126,17 +178,19 @@ export class OffsetTranslator {
     this.runs = new OffsetRuns(maxRuns);
   }
 
-  /** Returns undefined if the offset is before all that is known. */
+  /** Returns the downstream offset, or undefined if `offset` is before all known runs and syncs. */
   translate(offset: number): number | undefined {
     const bySyncs = this.syncs.translate(offset);
     const byRuns = this.runs.translate(offset);
     if (byRuns === undefined) return bySyncs;
-    // A sync of a record that the runs know is that of a second copy.
+
+    // Use a sync only if it is past the nearest run. A sync inside a run may describe a second copy of the record.
     const best =
       this.syncs.endOfRunAt(offset) <= this.runs.endOfRunAt(offset) || this.runs.covers(offset)
         ? byRuns
         : Math.min(Math.max(byRuns, bySyncs ?? 0), this.runs.nextAfter(offset));
-    // A later record with a lower offset shows that the runs are of a copy that has been recreated since.
+
+    // If a later record has a lower downstream offset, the remote partition was recreated and the runs are stale.
     return best > this.syncs.nextAfter(offset) ? bySyncs : best;
   }
 }

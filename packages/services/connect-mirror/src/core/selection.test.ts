@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Properties, readSettings } from '@skarab/connector';
-import { namingOf, offsetTopicsOf, selectionOf } from './selection.ts';
+import { createReplicationPolicy, locateOffsetTopics, createTopicClassifier } from './selection.ts';
 import { PACKAGE, sourceSettings } from './settings.ts';
 
 const settingsOf = (more: Properties) =>
@@ -9,7 +9,7 @@ const settingsOf = (more: Properties) =>
 const copied = (more: Properties, topics: string): string =>
   topics
     .split(' ')
-    .filter((topic) => selectionOf(settingsOf(more))(topic) === 'copied')
+    .filter((topic) => createTopicClassifier(settingsOf(more))(topic) === 'copied')
     .join(' ');
 const IDENTITY = { 'replication.policy.class': `${PACKAGE}.IdentityReplicationPolicy` };
 
@@ -24,7 +24,7 @@ test('copies heartbeats that the list lacks, with a prefix even if names are kep
     'a bc heartbeats C.heartbeats',
   );
   assert.deepEqual(
-    ['t', 'heartbeats'].map((topic) => namingOf(settingsOf(IDENTITY)).remote(topic)),
+    ['t', 'heartbeats'].map((topic) => createReplicationPolicy(settingsOf(IDENTITY)).remote(topic)),
     ['t', 'A.heartbeats'],
   );
 });
@@ -39,11 +39,11 @@ test('a confined topic and its copies reach only clusters of its region', () => 
 
 test('the separator also names internal topics, unless that is switched off', () => {
   const separator = { 'replication.policy.separator': '_' };
-  assert.equal(offsetTopicsOf(settingsOf(separator)).syncs, 'mm2-offset-syncs_B_internal');
+  assert.equal(locateOffsetTopics(settingsOf(separator)).syncs, 'mm2-offset-syncs_B_internal');
   const old = {
     ...separator,
     'replication.policy.internal.topic.separator.enabled': 'false',
     'offset-syncs.topic.location': 'target',
   };
-  assert.equal(offsetTopicsOf(settingsOf(old)).syncs, 'mm2-offset-syncs.A.internal');
+  assert.equal(locateOffsetTopics(settingsOf(old)).syncs, 'mm2-offset-syncs.A.internal');
 });

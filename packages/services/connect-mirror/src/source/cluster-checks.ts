@@ -18,10 +18,10 @@ export async function checkWorkerCluster(context: MirrorContext, target: Admin):
   if (properties['producer.override.bootstrap.servers'] !== undefined) return;
   try {
     await using own = context.kafka({}).admin();
-    const [here, there] = await Promise.all([own, target].map((admin) => admin.describeCluster({ signal })));
-    if (here!.clusterId === there!.clusterId) return;
+    const [workerCluster, targetCluster] = await Promise.all([own, target].map((admin) => admin.describeCluster({ signal })));
+    if (workerCluster!.clusterId === targetCluster!.clusterId) return;
     logger.warn(
-      { workerCluster: here!.clusterId, targetCluster: there!.clusterId },
+      { workerCluster: workerCluster!.clusterId, targetCluster: targetCluster!.clusterId },
       'the worker writes the records to its own cluster, which is not the target: use a worker of the target, or set producer.override.bootstrap.servers',
     );
   } catch {

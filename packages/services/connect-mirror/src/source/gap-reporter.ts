@@ -3,10 +3,10 @@ import { Buffer } from 'node:buffer';
 import { getOrInsert } from '@skarab/base';
 import { type ConnectorContext, PermanentError } from '@skarab/connector';
 import { internalTopic } from '../clients.ts';
-import { type Gap, gapText } from '../core/gap.ts';
-import { namingOf } from '../core/selection.ts';
+import { type Gap, describeGap } from '../core/gap.ts';
+import { createReplicationPolicy } from '../core/selection.ts';
 import type { sourceSettings } from '../core/settings.ts';
-import { SideTopic } from './side-topic.ts';
+import { InternalTopicWriter } from './internal-topic-writer.ts';
 
 type Context = ConnectorContext<typeof sourceSettings>;
 
@@ -19,15 +19,15 @@ const CONFIGS = {
 
 export class GapReporter {
   readonly #context: Context;
-  readonly #topic: SideTopic;
+  readonly #topic: InternalTopicWriter;
   readonly #counts = new Map<string, { readonly labels: Record<string, string>; gaps: number; offsets: number }>();
 
   constructor(context: Context) {
     const { settings, metrics } = context;
-    const name = namingOf(settings).gapsTopic(settings['source.cluster.alias']);
+    const name = createReplicationPolicy(settings).gapsTopic(settings['source.cluster.alias']);
     const topic = internalTopic(name, settings['offset-syncs.topic.replication.factor'], CONFIGS);
     this.#context = context;
-    this.#topic = new SideTopic(context, 'target', topic);
+    this.#topic = new InternalTopicWriter(context, 'target', topic);
     const read = (field: 'gaps' | 'offsets') => () =>
       [...this.#counts.values()].map((count) => [count.labels, count[field]] as const);
     metrics.counter(
@@ -50,14 +50,14 @@ export class GapReporter {
     const count = getOrInsert(this.#counts, JSON.stringify(labels), () => ({ labels, gaps: 0, offsets: 0 }));
     count.gaps++;
     if (lastOffset !== null) count.offsets += lastOffset - firstOffset + 1;
-    logger.error({ ...gap }, gapText(gap));
+    logger.error({ ...gap }, describeGap(gap));
     const cluster = settings['source.cluster.alias'];
     const key = Buffer.from(JSON.stringify({ cluster, topic, partition }));
     await this.#topic.write([
       { key, value: Buffer.from(JSON.stringify({ cluster, ...gap, timestamp: clock.nowMs() })) },
     ]);
     if (settings['gap.policy'] === 'fail')
-      throw new PermanentError(`${gapText(gap)}. To go on without them, set gap.policy=continue.`);
+      throw new PermanentError(`${describeGap(gap)}. To go on without them, set gap.policy=continue.`);
   }
 
   close(): Promise<void> {

@@ -4,7 +4,7 @@ import { crc32 } from 'node:zlib';
 import { foregroundClock as clock, TimeSlice, ZERO_UUID } from '@skarab/base';
 import { isCopyable } from '@skarab/client/batches';
 import { batchAt, buildBatch, RecordBatch } from '@skarab/records';
-import { batchesOf } from './items.ts';
+import { toBatches } from './items.ts';
 import { MirroredPartition } from './mirrored-partition.ts';
 
 /** Returns a message of the format v0, without a key. */
@@ -25,17 +25,17 @@ test('encodes old messages and the rest of a compacted batch again, and keeps tr
   );
   const place = { topic: 't', partition: 0 };
   const offsets = { topicId: ZERO_UUID, offset: 3, nextOffset: 12, endOffset: 12 };
-  const items = await batchesOf(
+  const items = await toBatches(
     { kind: 'batches', ...place, ...offsets, batches: [compacted, oldMessage(10), oldMessage(11)] },
     new MirroredPartition('A', place, 'A.t', 8),
     { compressedBytes: 0, uncompressedBytes: 0, maxBytes: 1000 },
     { clock, slice: new TimeSlice(clock) },
   );
-  const described = items.map(({ value, receipt, sourceOffset }) => {
+  const described = items.map(({ value, writeContext, sourceOffset }) => {
     const batch = new RecordBatch(value);
     assert.ok(isCopyable(batch) && batch.isValidCrc());
     const copies = [...batch.records()].map((record) => `${record.value![0]}@${record.timestamp}`);
-    return `${batch.compressionType} ${copies} ${JSON.stringify([receipt.ranges, sourceOffset])}`;
+    return `${batch.compressionType} ${copies} ${JSON.stringify([writeContext.ranges, sourceOffset])}`;
   });
   assert.deepEqual(described, [
     'lz4 4@4,5@5,8@8 [[[4,2],[8,1]],{"offset":8}]',

@@ -3,7 +3,7 @@ import { type Clock, nextTurn, type TimeSlice } from '@skarab/base';
 import type { FetchedBatches } from '@skarab/client/batches';
 import { type SourceBatch, schemaOf } from '@skarab/connector';
 import { BatchBuilder, compressInBackground, RECORD_BATCH_OVERHEAD, type RecordBatch } from '@skarab/records';
-import { type MergeSizes, planCopies } from '../core/copy-plan.ts';
+import { type MergeSizes, groupBatches } from '../core/copy-plan.ts';
 import type { MirroredItem, MirroredPartition, Ranges } from './mirrored-partition.ts';
 
 const BYTES = schemaOf.bytes({ optional: true });
@@ -12,17 +12,17 @@ const MAX_UNCOMPRESSED_BYTES = 8 * 1024 * 1024;
 /** The most that a record can grow when it moves to another batch, where its offset and timestamp deltas may need longer varints. */
 const DELTA_BYTES = 16;
 
-export interface Pace {
+export interface Scheduling {
   readonly clock: Clock;
   readonly slice: TimeSlice;
 }
 
 /** Yields the records of a fetch response one by one. Errors: CorruptDataError. */
-export function* recordsOf(fetched: FetchedBatches, partition: MirroredPartition): Generator<MirroredItem> {
+export function* toRecords(fetched: FetchedBatches, partition: MirroredPartition): Generator<MirroredItem> {
   for (const batch of fetched.batches)
     for (const { offset, timestamp, key, value, headers, sizeInBytes } of batch.records()) {
       if (offset < fetched.offset) continue;
-      yield Object.assign(partition.itemOf([[offset, 1]], sizeInBytes, timestamp), {
+      yield Object.assign(partition.createItem([{ offset, length: 1 }], sizeInBytes, timestamp), {
         keySchema: BYTES,
         key,
         valueSchema: BYTES,
@@ -34,30 +34,30 @@ export function* recordsOf(fetched: FetchedBatches, partition: MirroredPartition
 }
 
 /** Returns the batches of a fetch response, each either unchanged or merged with its neighbors. Errors: CorruptDataError. */
-export async function batchesOf(
+export async function toBatches(
   fetched: FetchedBatches,
   partition: MirroredPartition,
   sizes: MergeSizes,
-  pace: Pace,
+  scheduling: Scheduling,
 ): Promise<(MirroredItem & SourceBatch)[]> {
   const items: (MirroredItem & SourceBatch)[] = [];
   const add = (value: Uint8Array, ranges: Ranges, recordCount: number, timestamp: number): void =>
-    void items.push(Object.assign(partition.itemOf(ranges, value.length, timestamp), { value, recordCount }));
-  for (const { batches, isWhole } of planCopies(fetched.batches, fetched.offset, sizes)) {
+    void items.push(Object.assign(partition.createItem(ranges, value.length, timestamp), { value, recordCount }));
+  for (const { batches, isWhole } of groupBatches(fetched.batches, fetched.offset, sizes)) {
     const { view, baseOffset, recordCount, maxTimestamp } = batches[0]!;
-    if (isWhole) add(view, [[baseOffset, recordCount]], recordCount, maxTimestamp);
+    if (isWhole) add(view, [{ offset: baseOffset, length: recordCount }], recordCount, maxTimestamp);
     else
-      for await (const { builder, ranges } of merged(batches, fetched.offset, sizes.maxBytes, pace)) {
-        if (builder.options.compression !== 'none') await compressInBackground(builder, () => nextTurn(pace.clock));
+      for await (const { builder, ranges } of merged(batches, fetched.offset, sizes.maxBytes, scheduling)) {
+        if (builder.options.compression !== 'none') await compressInBackground(builder, () => nextTurn(scheduling.clock));
         add(builder.build(), ranges, builder.recordCount, batches.at(-1)!.maxTimestamp);
       }
-    if (pace.slice.isOver) await pace.slice.renew();
+    if (scheduling.slice.isOver) await scheduling.slice.renew();
   }
   return items;
 }
 
 /** Re-encodes the records from `offset` on, keeping their codec and timestamps. It usually yields one batch, and more if the size limit requires it. */
-async function* merged(batches: readonly RecordBatch[], offset: number, maxBytes: number, { slice }: Pace) {
+async function* merged(batches: readonly RecordBatch[], offset: number, maxBytes: number, { slice }: Scheduling) {
   const compression = batches[0]!.compressionType;
   const limit = compression === 'none' ? maxBytes : MAX_UNCOMPRESSED_BYTES;
   let unread = batches.reduce((sum, batch) => sum + batch.sizeInBytes + batch.recordCount * DELTA_BYTES, 0);
@@ -77,8 +77,8 @@ async function* merged(batches: readonly RecordBatch[], offset: number, maxBytes
       const { timestamp, key, value, headers } = record;
       part.builder.append({ timestamp, key, value, headers });
       const last = part.ranges.at(-1);
-      if (last !== undefined && last[0] + last[1] === record.offset) last[1]++;
-      else part.ranges.push([record.offset, 1]);
+      if (last !== undefined && last.offset + last.length === record.offset) last.length++;
+      else part.ranges.push({ offset: record.offset, length: 1 });
     }
     unread -= batch.sizeInBytes;
     if (slice.isOver) await slice.renew();

@@ -10,18 +10,18 @@ import {
   type SourceTask,
   type SourceTaskContext,
 } from '@skarab/connector';
-import { adminOf, clusterOf, repeat } from '../clients.ts';
+import { createAdmin, createKafka, repeat } from '../clients.ts';
 import { nameOf } from '../core/checkpoint-plan.ts';
 import { clientProperties } from '../core/client-properties.ts';
 import { fetchBytes, mergeSizes } from '../core/copy-plan.ts';
 import type { Gap } from '../core/gap.ts';
-import { FROM_START, type Run } from '../core/offset-runs.ts';
-import { namingOf, selectionOf } from '../core/selection.ts';
+import { createRun, FROM_START, type Run } from '../core/offset-runs.ts';
+import { createReplicationPolicy, createTopicClassifier } from '../core/selection.ts';
 import type { sourceSettings } from '../core/settings.ts';
-import { namesIn } from '../task-lists.ts';
+import { readAssignedNames } from '../task-configs.ts';
 import { GapReporter } from './gap-reporter.ts';
-import { batchesOf, recordsOf } from './items.ts';
-import { type MirroredItem, MirroredPartition, type Receipt } from './mirrored-partition.ts';
+import { toBatches, toRecords } from './items.ts';
+import { type MirroredItem, MirroredPartition, type WriteContext } from './mirrored-partition.ts';
 import { RoundTrip } from './round-trip.ts';
 import { RunWriter } from './run-writer.ts';
 import { TargetProbe } from './target-probe.ts';
@@ -48,12 +48,12 @@ export class MirrorTask implements SourceTask {
   /** Creates the clients. Errors: ConfigError. */
   constructor(context: Context) {
     const { settings, properties, signal, clock } = context;
-    const [naming, verdictOf] = [namingOf(settings), selectionOf(settings)];
-    for (const name of namesIn(properties, PARTITIONS_PROPERTY)) {
+    const [policy, classify] = [createReplicationPolicy(settings), createTopicClassifier(settings)];
+    for (const name of readAssignedNames(properties, PARTITIONS_PROPERTY)) {
       const dash = name.lastIndexOf('-');
       const [topic, partition] = [name.slice(0, dash), Number(name.slice(dash + 1))];
       // Check again, because the task configuration may come from older settings, or from a JVM worker, which ignores regions.
-      if (verdictOf(topic) === 'confined') {
+      if (classify(topic) === 'confined') {
         context.logger.warn(
           { topic, partition },
           'the task leaves out a partition that topics.confined keeps in another region',
@@ -63,13 +63,13 @@ export class MirrorTask implements SourceTask {
       const cluster = settings['source.cluster.alias'];
       this.#partitions.set(
         name,
-        new MirroredPartition(cluster, { topic, partition }, naming.remote(topic), settings['offset.runs.max']),
+        new MirroredPartition(cluster, { topic, partition }, policy.remote(topic), settings['offset.runs.max']),
       );
     }
     this.#context = context;
     this.#slice = new TimeSlice(clock);
-    this.#reader = new BatchReader(clusterOf(context, 'source', 'consumer', 'replication-consumer'));
-    this.#admin = adminOf(context, 'source', 'replication-task');
+    this.#reader = new BatchReader(createKafka(context, 'source', 'consumer', 'replication-consumer'));
+    this.#admin = createAdmin(context, 'source', 'replication-task');
     this.#roundTrip = new RoundTrip(context, this.#admin);
     this.#target = new TargetProbe(context);
     this.#gaps = new GapReporter(context);
@@ -98,17 +98,17 @@ export class MirrorTask implements SourceTask {
   }
 
   onWritten(record: SourceRecord, place: PartitionOffset | undefined): void {
-    const { receipt } = record as MirroredItem;
-    const { partition, ranges, isFirst } = receipt;
-    partition.onDone(receipt, place !== undefined, this.#context.clock.nowMs());
+    const { writeContext } = record as MirroredItem;
+    const { partition, ranges, isFirst } = writeContext;
+    partition.onDone(writeContext, place !== undefined, this.#context.clock.nowMs());
     // The downstream offset is unknown with acks=0, and when the broker deduplicates a batch that is too old for its cache.
     if (place === undefined || place.offset < 0) return;
-    if (place.topic === partition.remoteTopic) this.#checkCopy(receipt, place.offset);
-    let here = place.offset;
-    if (isFirst) this.#report(partition, partition.held.add([FROM_START, here, 0]));
-    for (const [there, length] of ranges) {
-      this.#report(partition, partition.held.add([there, here, length]));
-      here += length;
+    if (place.topic === partition.remoteTopic) this.#checkDownstreamOffset(writeContext, place.offset);
+    let downstreamOffset = place.offset;
+    if (isFirst) this.#report(partition, partition.withheldRuns.add(createRun(FROM_START, downstreamOffset, 0)));
+    for (const { offset: upstreamOffset, length } of ranges) {
+      this.#report(partition, partition.withheldRuns.add(createRun(upstreamOffset, downstreamOffset, length)));
+      downstreamOffset += length;
     }
   }
 
@@ -131,12 +131,12 @@ export class MirrorTask implements SourceTask {
   }
 
   /** Logs an error if the downstream offsets go backwards, which means that the remote topic was deleted or truncated. */
-  #checkCopy({ partition, ranges }: Receipt, offset: number): void {
-    const { remoteTopic: topic, copyEndOffset } = partition;
-    partition.copyEndOffset = offset + 1;
-    if (offset >= copyEndOffset) return;
+  #checkDownstreamOffset({ partition, ranges }: WriteContext, offset: number): void {
+    const { remoteTopic: topic, downstreamEndOffset } = partition;
+    partition.downstreamEndOffset = offset + 1;
+    if (offset >= downstreamEndOffset) return;
     this.#context.logger.error(
-      { topic, partition: partition.partition, sourceOffset: ranges[0]![0] },
+      { topic, partition: partition.partition, sourceOffset: ranges[0]!.offset },
       'the copy was deleted or truncated in the target; the records before sourceOffset are copied again only if the offsets of the connector are reset',
     );
   }
@@ -150,9 +150,9 @@ export class MirrorTask implements SourceTask {
       if (typeof offset !== 'number') return true;
       partition.topicId = typeof topicId === 'string' && isUuid(topicId) ? topicId : undefined;
       if (typeof copyOffset === 'number') {
-        partition.held.baseOffset = copyOffset;
+        partition.withheldRuns.baseOffset = copyOffset;
         // Assume at least one downstream record. `copyOffset` is stored only after a fetch, but may still be 0 because it predates that write.
-        partition.copyEndOffset = Math.max(1, copyOffset);
+        partition.downstreamEndOffset = Math.max(1, copyOffset);
       }
       this.#seek(partition, Math.max(0, offset + 1));
       return false;
@@ -173,15 +173,15 @@ export class MirrorTask implements SourceTask {
     const starts = await this.#reader.offsetsAt(end, fresh, { signal });
     const committed = group === undefined ? [] : (await this.#admin.listGroupOffsets(group, { signal })).offsets;
     const ofGroup = new Map(committed.map((one) => [nameOf(one), one.offset]));
-    const ends = await this.#target.endsOf(fresh);
+    const ends = await this.#target.fetchEndOffsets(fresh);
     return fresh.flatMap((partition, index) => {
       const offset = ofGroup.get(nameOf(partition)) ?? starts[index]!;
       const isAtStart = end === 'earliest' && offset === starts[index];
-      const here = ends.get(nameOf({ topic: partition.remoteTopic, partition: partition.partition }));
+      const downstreamOffset = ends.get(nameOf({ topic: partition.remoteTopic, partition: partition.partition }));
       // Publish an empty run, so that offsets can be translated even if the partition stays empty.
-      if (here !== undefined) this.#report(partition, partition.held.add([isAtStart ? FROM_START : offset, here, 0]));
+      if (downstreamOffset !== undefined) this.#report(partition, partition.withheldRuns.add(createRun(isAtStart ? FROM_START : offset, downstreamOffset, 0)));
       // The first record resets the runs only if the empty run above did not. Otherwise a delayed first record could erase the runs of a task that has taken over.
-      partition.isAtStart = isAtStart && here === undefined;
+      partition.isAtStart = isAtStart && downstreamOffset === undefined;
       this.#seek(partition, offset);
       if (isAtStart) return [];
       this.#context.requestCommit();
@@ -214,9 +214,9 @@ export class MirrorTask implements SourceTask {
           { roundTripMs: this.#target.roundTrip.ms, busyPartitions, maxBytes },
           settings['batch.merge.bytes'],
         );
-        for (const item of await batchesOf(fetched, partition, sizes, { clock, slice: this.#slice })) items.push(item);
+        for (const item of await toBatches(fetched, partition, sizes, { clock, slice: this.#slice })) items.push(item);
       } else {
-        for (const item of recordsOf(fetched, partition))
+        for (const item of toRecords(fetched, partition))
           if (items.push(item) >= MAX_RECORDS) {
             yield items;
             items = [];
@@ -263,11 +263,11 @@ export class MirrorTask implements SourceTask {
 
   async #findEnds(): Promise<void> {
     const all = [...this.#partitions.values()];
-    for (const { held } of all) held.seal();
+    for (const { withheldRuns: held } of all) held.seal();
     const ends = await this.#reader.offsetsAt('latest', all, { signal: this.#context.signal });
     for (const [index, partition] of all.entries()) {
       partition.endOffset = ends[index]!;
-      this.#report(partition, partition.held.release(partition.endOffset, partition.copiedOffset));
+      this.#report(partition, partition.withheldRuns.release(partition.endOffset, partition.copiedOffset));
     }
   }
 

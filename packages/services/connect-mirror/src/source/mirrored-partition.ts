@@ -1,13 +1,13 @@
 /** The replication state of one source partition: how far it has been fetched and written, and its metrics. */
 import { type Uuid, ZERO_UUID } from '@skarab/base';
 import type { SourceKey, SourcePosition, SourceRecord, TopicPartition } from '@skarab/connector';
-import { HeldRuns } from '../core/held-runs.ts';
+import { WithheldRuns } from '../core/withheld-runs.ts';
 
-/** The upstream offsets of an item's records, as `[first offset, count]` pairs. */
-export type Ranges = [offset: number, length: number][];
+/** The upstream offsets of an item's records, as ranges of consecutive offsets. */
+export type Ranges = { readonly offset: number; length: number }[];
 
 /** Attached to each record or batch, so that the task can update its offsets and metrics when the write is acknowledged. */
-export interface Receipt {
+export interface WriteContext {
   readonly partition: MirroredPartition;
   readonly ranges: Ranges;
   readonly sizeInBytes: number;
@@ -17,7 +17,7 @@ export interface Receipt {
 }
 
 export interface MirroredItem extends SourceRecord {
-  readonly receipt: Receipt;
+  readonly writeContext: WriteContext;
 }
 
 export class MirroredPartition implements TopicPartition {
@@ -26,7 +26,7 @@ export class MirroredPartition implements TopicPartition {
   readonly remoteTopic: string;
   /** The source partition under which Connect stores the offset. Its field order must match the JVM's. */
   readonly key: SourceKey;
-  readonly held: HeldRuns;
+  readonly withheldRuns: WithheldRuns;
   /** The ID of the topic that the offsets belong to. Undefined while it is unknown. */
   topicId: Uuid | undefined;
   /** Whether the next item begins a replication from the start of the partition. */
@@ -34,7 +34,7 @@ export class MirroredPartition implements TopicPartition {
   /** The end of the source partition, as last seen. */
   endOffset = 0;
   /** A lower bound on the end offset of the remote partition. */
-  copyEndOffset = 0;
+  downstreamEndOffset = 0;
   records = 0;
   bytes = 0;
   /** The age of the most recent record at the moment the target acknowledged it. */
@@ -49,7 +49,7 @@ export class MirroredPartition implements TopicPartition {
     this.partition = partition;
     this.remoteTopic = remoteTopic;
     this.key = { cluster, partition, topic };
-    this.held = new HeldRuns(maxRuns);
+    this.withheldRuns = new WithheldRuns(maxRuns);
   }
 
   /** The number of upstream offsets that are not replicated yet. */
@@ -73,28 +73,28 @@ export class MirroredPartition implements TopicPartition {
     const hasId = topicId !== undefined && topicId !== ZERO_UUID;
     return {
       sourcePartition: this.key,
-      sourceOffset: hasId ? { offset: offset - 1, topicId, copyOffset: this.held.baseOffset } : { offset: offset - 1 },
+      sourceOffset: hasId ? { offset: offset - 1, topicId, copyOffset: this.withheldRuns.baseOffset } : { offset: offset - 1 },
     };
   }
 
   /** Registers a pending record or batch, advances the position past it, and returns its topic, partition, source offset and receipt. */
-  itemOf(ranges: Ranges, sizeInBytes: number, timestamp: number) {
-    if (this.#pending++ === 0) this.#writtenOffset = ranges[0]![0];
-    const receipt: Receipt = { partition: this, ranges, sizeInBytes, timestamp, isFirst: this.isAtStart };
+  createItem(ranges: Ranges, sizeInBytes: number, timestamp: number) {
+    if (this.#pending++ === 0) this.#writtenOffset = ranges[0]!.offset;
+    const writeContext: WriteContext = { partition: this, ranges, sizeInBytes, timestamp, isFirst: this.isAtStart };
     this.isAtStart = false;
     const { sourcePartition, sourceOffset } = this.moveTo(endOf(ranges));
-    return { topic: this.remoteTopic, partition: this.partition, sourcePartition, sourceOffset, receipt };
+    return { topic: this.remoteTopic, partition: this.partition, sourcePartition, sourceOffset, writeContext };
   }
 
   /** Updates the position and metrics for a finished item. `isStored` is false if a transform or `errors.tolerance` dropped the record. */
-  onDone({ ranges, sizeInBytes, timestamp }: Receipt, isStored: boolean, nowMs: number): void {
+  onDone({ ranges, sizeInBytes, timestamp }: WriteContext, isStored: boolean, nowMs: number): void {
     this.#pending--;
     this.#writtenOffset = endOf(ranges);
     if (!isStored) return;
-    for (const [, length] of ranges) this.records += length;
+    for (const { length } of ranges) this.records += length;
     this.bytes += sizeInBytes;
     if (timestamp >= 0) this.latencyMs = nowMs - timestamp;
   }
 }
 
-const endOf = (ranges: Ranges): number => ranges.at(-1)![0] + ranges.at(-1)![1];
+const endOf = (ranges: Ranges): number => ranges.at(-1)!.offset + ranges.at(-1)!.length;

@@ -3,10 +3,10 @@ import { getOrInsert, sleep, withDeadline } from '@skarab/base';
 import type { ConnectorContext, TopicPartition } from '@skarab/connector';
 import { internalTopic } from '../clients.ts';
 import { encodeRuns, encodeSync, type OffsetSync } from '../core/formats.ts';
-import { OffsetRuns, type Run } from '../core/offset-runs.ts';
-import { offsetTopicsOf } from '../core/selection.ts';
+import { downstreamEnd, upstreamEnd, OffsetRuns, type Run } from '../core/offset-runs.ts';
+import { locateOffsetTopics } from '../core/selection.ts';
 import type { sourceSettings } from '../core/settings.ts';
-import { SideTopic } from './side-topic.ts';
+import { InternalTopicWriter } from './internal-topic-writer.ts';
 
 type Context = ConnectorContext<typeof sourceSettings>;
 
@@ -35,19 +35,19 @@ interface Progress {
 
 export class RunWriter {
   readonly #context: Context;
-  readonly #runsTopic: SideTopic;
-  readonly #syncsTopic: SideTopic;
+  readonly #runsTopic: InternalTopicWriter;
+  readonly #syncsTopic: InternalTopicWriter;
   readonly #partitions = new Map<TopicPartition, Progress>();
   readonly #loops: Promise<unknown>;
   readonly #closing = new AbortController();
   #syncsAll = false;
 
   constructor(context: Context) {
-    const { side, runs, syncs } = offsetTopicsOf(context.settings);
+    const { side, runs, syncs } = locateOffsetTopics(context.settings);
     const replicas = context.settings['offset-syncs.topic.replication.factor'];
     this.#context = context;
-    this.#runsTopic = new SideTopic(context, side, internalTopic(runs, replicas, RUNS_CONFIGS));
-    this.#syncsTopic = new SideTopic(context, side, internalTopic(syncs, replicas));
+    this.#runsTopic = new InternalTopicWriter(context, side, internalTopic(runs, replicas, RUNS_CONFIGS));
+    this.#syncsTopic = new InternalTopicWriter(context, side, internalTopic(syncs, replicas));
     this.#loops = Promise.all([this.#loop(() => this.#writeRuns()), this.#loop(() => this.#writeSyncs())]);
   }
 
@@ -56,11 +56,11 @@ export class RunWriter {
     const progress = getOrInsert(this.#partitions, partition, () => this.#newProgress(partition));
     progress.runs.add(run);
     progress.hasNewRuns = true;
-    const [there, here, length] = run;
+    const { upstreamOffset, downstreamOffset, length } = run;
     if (length === 0) return;
     const { topic, partition: index } = partition;
-    if (progress.syncedOffset === undefined) progress.first ??= { topic, partition: index, there, here };
-    progress.latest = { topic, partition: index, there: there + length - 1, here: here + length - 1 };
+    if (progress.syncedOffset === undefined) progress.first ??= { topic, partition: index, upstreamOffset, downstreamOffset };
+    progress.latest = { topic, partition: index, upstreamOffset: upstreamEnd(run) - 1, downstreamOffset: downstreamEnd(run) - 1 };
   }
 
   /** Makes the next write emit an offset sync for every partition that has advanced, regardless of `offset.lag.max`. */
@@ -99,7 +99,7 @@ export class RunWriter {
       progress.runs = this.#newProgress(partition).runs;
       progress.hasNewRuns = false;
       // Keep the last run, because the next records may extend it.
-      if (runs.last![2] > 0) progress.runs.add(runs.last!);
+      if (runs.last!.length > 0) progress.runs.add(runs.last!);
       return encodeRuns({ topic: partition.topic, partition: partition.partition, runs: runs.toArray() });
     });
     if (await this.#runsTopic.write(records)) return;
@@ -116,13 +116,13 @@ export class RunWriter {
     const due = [...this.#partitions.values()].flatMap((progress) => {
       const { first, latest, syncedOffset } = progress;
       const isDue =
-        latest !== undefined && (syncedOffset === undefined || Math.abs(latest.here - syncedOffset) >= minLag);
+        latest !== undefined && (syncedOffset === undefined || Math.abs(latest.downstreamOffset - syncedOffset) >= minLag);
       return isDue ? [{ progress, latest, syncs: first === undefined ? [latest] : [first, latest] }] : [];
     });
     if (!(await this.#syncsTopic.write(due.flatMap(({ syncs }) => syncs.map(encodeSync))))) return this.syncAll();
     for (const { progress, latest } of due) {
       progress.first = undefined;
-      progress.syncedOffset = latest.here;
+      progress.syncedOffset = latest.downstreamOffset;
       if (progress.latest === latest) progress.latest = undefined;
     }
   }

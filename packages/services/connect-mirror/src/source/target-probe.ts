@@ -1,6 +1,6 @@
 /** Looks up the target cluster's round-trip time, maximum batch sizes and end offsets. The task falls back to defaults if these lookups fail. */
 import type { Admin } from '@skarab/client';
-import { adminOf, type MirrorContext, partly, warn } from '../clients.ts';
+import { createAdmin, type MirrorContext, collectResults, warn } from '../clients.ts';
 import { nameOf } from '../core/checkpoint-plan.ts';
 import type { MirroredPartition } from './mirrored-partition.ts';
 import { RoundTrip } from './round-trip.ts';
@@ -20,7 +20,7 @@ export class TargetProbe {
 
   constructor(context: MirrorContext) {
     this.#context = context;
-    this.#admin = adminOf(context, 'target', 'replication-task');
+    this.#admin = createAdmin(context, 'target', 'replication-task');
     this.roundTrip = new RoundTrip(context, this.#admin);
     this.#limits = { signal: context.signal, timeoutMs: TIMEOUT_MS };
   }
@@ -33,7 +33,7 @@ export class TargetProbe {
   async start(topics: ReadonlySet<string>): Promise<void> {
     const queries = [...topics].map((name) => ({ type: 'TOPIC' as const, name, configs: ['max.message.bytes'] }));
     try {
-      for (const { name, configs } of await partly(this.#admin.describeConfigs(queries, this.#limits), () => {}))
+      for (const { name, configs } of await collectResults(this.#admin.describeConfigs(queries, this.#limits), () => {}))
         this.#maxBytes.set(name, Number(configs[0]?.value ?? DEFAULT_MAX_BYTES));
     } catch (error) {
       warn(this.#context, 'cannot reach the target', error);
@@ -42,9 +42,9 @@ export class TargetProbe {
   }
 
   /** Returns the end offsets of the remote partitions, keyed by `topic-partition`. Partitions whose lookup fails are omitted. */
-  async endsOf(partitions: readonly MirroredPartition[]): Promise<Map<string, number>> {
+  async fetchEndOffsets(partitions: readonly MirroredPartition[]): Promise<Map<string, number>> {
     const queries = partitions.map(({ remoteTopic, partition }) => ({ topic: remoteTopic, partition }));
-    const ends = await partly(this.#admin.listOffsets(queries, this.#limits), () => {}).catch(() => []);
+    const ends = await collectResults(this.#admin.listOffsets(queries, this.#limits), () => {}).catch(() => []);
     return new Map(ends.map((end) => [nameOf(end), end.offset]));
   }
 

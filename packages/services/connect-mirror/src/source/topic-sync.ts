@@ -1,12 +1,12 @@
 /** The background work of MirrorSourceConnector: it discovers topics, creates their remote topics, and syncs their configurations and ACLs. */
 import type { Admin, ConfigEntry, TopicDescription } from '@skarab/client';
 import type { ConnectorContext, Properties } from '@skarab/connector';
-import { adminOf, hasCode, partly, repeat, warn } from '../clients.ts';
-import type { Naming } from '../core/naming.ts';
-import { filterOf, namingOf, selectionOf, type Verdict } from '../core/selection.ts';
+import { createAdmin, hasCode, collectResults, repeat, warn } from '../clients.ts';
+import type { ReplicationPolicy } from '../core/replication-policy.ts';
+import { createFilter, createReplicationPolicy, createTopicClassifier, type TopicDecision } from '../core/selection.ts';
 import { intervalMsOf, type sourceSettings } from '../core/settings.ts';
 import { type ConfigRules, configChange, initialConfigs, missingAcls } from '../core/topic-plan.ts';
-import { taskLists } from '../task-lists.ts';
+import { generateTaskConfigs } from '../task-configs.ts';
 import { checkWorkerCluster, isSameCluster } from './cluster-checks.ts';
 
 type Context = ConnectorContext<typeof sourceSettings>;
@@ -14,15 +14,15 @@ type Context = ConnectorContext<typeof sourceSettings>;
 export const PARTITIONS_PROPERTY = 'task.assigned.partitions';
 const DEFAULT_REPLICAS = 2;
 const ACLS_FAILED = 'cannot sync ACLs; to do without them, set sync.topic.acls.enabled=false';
-const HELD_BACK: Partial<Record<Verdict, string>> = {
+const EXCLUSION_WARNINGS: Partial<Record<TopicDecision, string>> = {
   confined: 'the topic is not copied, because topics.confined keeps it in another region',
   returning: 'the topic is not copied, because another flow would copy it back for ever: exclude it from one of them',
 };
 
 export async function* sourceTasks(context: Context, maxTasks: number): AsyncGenerator<Properties[]> {
   const { settings } = context;
-  await using source = adminOf(context, 'source', 'replication');
-  await using target = adminOf(context, 'target', 'replication');
+  await using source = createAdmin(context, 'source', 'replication');
+  await using target = createAdmin(context, 'target', 'replication');
   const ended = new AbortController();
   const own = { ...context, signal: AbortSignal.any([context.signal, ended.signal]) };
   const sync = new TopicSync(own, source, target);
@@ -30,7 +30,7 @@ export async function* sourceTasks(context: Context, maxTasks: number): AsyncGen
   const intervalMs = intervalMsOf(settings, 'refresh.topics');
   let rounds: Promise<unknown> | undefined;
   try {
-    for await (const tasks of taskLists(own, {
+    for await (const tasks of generateTaskConfigs(own, {
       property: PARTITIONS_PROPERTY,
       maxTasks,
       intervalMs,
@@ -54,13 +54,13 @@ class TopicSync {
   readonly #context: Context;
   readonly #source: Admin;
   readonly #target: Admin;
-  readonly #naming: Naming;
-  readonly #verdictOf: (topic: string) => Verdict;
+  readonly #policy: ReplicationPolicy;
+  readonly #classify: (topic: string) => TopicDecision;
   readonly #rules: ConfigRules;
   readonly #limits: { readonly signal: AbortSignal };
   /** The source topics whose remote topic exists. */
   #copied: readonly string[] = [];
-  #heldBack = new Map<string, Verdict>();
+  #excluded = new Map<string, TopicDecision>();
   #uncopiedCount = 0;
 
   constructor(context: Context, source: Admin, target: Admin) {
@@ -68,14 +68,14 @@ class TopicSync {
     this.#context = context;
     this.#source = source;
     this.#target = target;
-    this.#naming = namingOf(settings);
-    this.#verdictOf = selectionOf(settings);
-    const isExcluded = filterOf(settings['config.properties.exclude']);
+    this.#policy = createReplicationPolicy(settings);
+    this.#classify = createTopicClassifier(settings);
+    const isExcluded = createFilter(settings['config.properties.exclude']);
     this.#rules = { isExcluded, usesSourceDefaults: settings['use.defaults.from'] === 'source' };
     this.#limits = { signal };
     const prefix = 'kafka_connect_mirror_source_connector';
     metrics.gauge(`${prefix}_held_back`, '1 for a topic that is confined to a region or would circle', () =>
-      [...this.#heldBack].map(([topic, reason]) => [{ topic, reason }, 1]),
+      [...this.#excluded].map(([topic, reason]) => [{ topic, reason }, 1]),
     );
     metrics.gauge(
       `${prefix}_partitions_without_copy`,
@@ -89,18 +89,18 @@ class TopicSync {
     const listed = await this.#source.listTopics(this.#limits);
     const topics = await this.#describe(this.#source, this.#select(listed.map(({ name }) => name)));
     const existing = new Set((await this.#target.listTopics(this.#limits)).map(({ name }) => name));
-    const remotes = topics.map(({ name }) => this.#naming.remote(name)).filter((name) => existing.has(name));
+    const remotes = topics.map(({ name }) => this.#policy.remote(name)).filter((name) => existing.has(name));
     const copies = await this.#describe(this.#target, remotes);
     // With transforms, the records may be routed to another topic, so a missing remote topic does not block replication.
     const needsCopy = (this.#context.properties['transforms'] ?? '').trim() === '';
-    if (needsCopy) await this.#refuseSelfCopies(topics, copies);
+    if (needsCopy) await this.#rejectSelfReplication(topics, copies);
     const counts = new Map(copies.map(({ name, partitions }) => [name, partitions.length]));
-    const countOf = ({ name }: TopicDescription): number => counts.get(this.#naming.remote(name)) ?? 0;
+    const countOf = ({ name }: TopicDescription): number => counts.get(this.#policy.remote(name)) ?? 0;
     await this.#create(
       topics.filter((topic) => countOf(topic) === 0),
       counts,
     );
-    await this.#widen(
+    await this.#addPartitions(
       topics.filter((topic) => countOf(topic) > 0 && countOf(topic) < topic.partitions.length),
       counts,
     );
@@ -116,13 +116,13 @@ class TopicSync {
 
   async syncConfigs(): Promise<void> {
     const topics = this.#copied;
-    const originals = await this.#configsOf(this.#source, topics);
-    const copies = await this.#configsOf(
+    const originals = await this.#fetchConfigs(this.#source, topics);
+    const copies = await this.#fetchConfigs(
       this.#target,
-      topics.map((topic) => this.#naming.remote(topic)),
+      topics.map((topic) => this.#policy.remote(topic)),
     );
     const changes = [...originals].flatMap(([topic, configs]) => {
-      const name = this.#naming.remote(topic);
+      const name = this.#policy.remote(topic);
       const change = configChange(configs, copies.get(name) ?? [], this.#rules);
       return change === undefined ? [] : [{ type: 'TOPIC' as const, name, ...change }];
     });
@@ -138,7 +138,7 @@ class TopicSync {
       if (hasCode(error, 'SECURITY_DISABLED')) return [];
       throw error;
     });
-    const remoteOf = (topic: string) => (this.#verdictOf(topic) === 'copied' ? this.#naming.remote(topic) : undefined);
+    const remoteOf = (topic: string) => (this.#classify(topic) === 'copied' ? this.#policy.remote(topic) : undefined);
     if (missingAcls(originals, [], remoteOf).length === 0) return;
     const missing = missingAcls(originals, await this.#target.describeAcls(filter), remoteOf);
     if (missing.length === 0) return;
@@ -147,9 +147,9 @@ class TopicSync {
   }
 
   /** Rejects a topic that would be replicated into itself, because it would grow until the disk is full. Errors: Error. */
-  async #refuseSelfCopies(topics: readonly TopicDescription[], copies: readonly TopicDescription[]): Promise<void> {
+  async #rejectSelfReplication(topics: readonly TopicDescription[], copies: readonly TopicDescription[]): Promise<void> {
     const ids = new Map(copies.map(({ name, topicId }) => [name, topicId]));
-    const same = topics.find(({ name, topicId }) => this.#naming.remote(name) === name && ids.get(name) === topicId);
+    const same = topics.find(({ name, topicId }) => this.#policy.remote(name) === name && ids.get(name) === topicId);
     if (same !== undefined && (await isSameCluster(this.#source, this.#target, this.#context.signal)))
       throw new Error(
         `${same.name} would be copied into itself, because source and target are one cluster: check their bootstrap.servers`,
@@ -158,30 +158,30 @@ class TopicSync {
 
   /** Returns the topics to replicate. It warns once about each topic that is confined or would form a cycle. */
   #select(topics: readonly string[]): string[] {
-    const known = this.#heldBack;
-    this.#heldBack = new Map();
+    const known = this.#excluded;
+    this.#excluded = new Map();
     return topics.filter((topic) => {
-      const verdict = this.#verdictOf(topic);
-      const reason = HELD_BACK[verdict];
-      if (reason !== undefined) this.#heldBack.set(topic, verdict);
+      const decision = this.#classify(topic);
+      const reason = EXCLUSION_WARNINGS[decision];
+      if (reason !== undefined) this.#excluded.set(topic, decision);
       if (reason !== undefined && !known.has(topic)) this.#context.logger.warn({ topic }, reason);
-      return verdict === 'copied';
+      return decision === 'copied';
     });
   }
 
   /** Describes topics, and omits those that were just deleted. Any other error fails the whole refresh, so that it cannot remove a partition from its task. */
   #describe(admin: Admin, topics: readonly string[]): Promise<TopicDescription[]> {
-    return partly(admin.describeTopics(topics, this.#limits), (error) => {
+    return collectResults(admin.describeTopics(topics, this.#limits), (error) => {
       if (error.code !== 'UNKNOWN_TOPIC_OR_PARTITION') throw error;
     });
   }
 
-  async #configsOf(admin: Admin, topics: readonly string[]): Promise<Map<string, readonly ConfigEntry[]>> {
+  async #fetchConfigs(admin: Admin, topics: readonly string[]): Promise<Map<string, readonly ConfigEntry[]>> {
     const call = admin.describeConfigs(
       topics.map((name) => ({ type: 'TOPIC' as const, name })),
       this.#limits,
     );
-    const found = await partly(call, (error) => warn(this.#context, 'cannot read the configuration of a topic', error));
+    const found = await collectResults(call, (error) => warn(this.#context, 'cannot read the configuration of a topic', error));
     return new Map(found.map(({ name, configs }) => [name, configs]));
   }
 
@@ -189,7 +189,7 @@ class TopicSync {
   async #create(topics: readonly TopicDescription[], counts: Map<string, number>): Promise<void> {
     if (topics.length === 0) return;
     const { settings, logger } = this.#context;
-    const originals = await this.#configsOf(
+    const originals = await this.#fetchConfigs(
       this.#source,
       topics.map(({ name }) => name),
     );
@@ -200,13 +200,13 @@ class TopicSync {
     const wanted = topics
       .filter(({ name }) => originals.has(name))
       .map(({ name, partitions }) => ({
-        name: this.#naming.remote(name),
+        name: this.#policy.remote(name),
         partitions: partitions.length,
         replicationFactor: replicas > 0 ? replicas : undefined,
         configs: initialConfigs(originals.get(name)!, this.#rules),
       }));
     const what = 'cannot create a copy: check replication.factor, config.properties.exclude and the ACLs of the target';
-    const created = await partly(this.#target.createTopics(wanted, this.#limits), (error) =>
+    const created = await collectResults(this.#target.createTopics(wanted, this.#limits), (error) =>
       warn(this.#context, what, error),
     );
     const names = new Set(created.map(({ name }) => name));
@@ -216,9 +216,9 @@ class TopicSync {
     }
   }
 
-  async #widen(topics: readonly TopicDescription[], counts: Map<string, number>): Promise<void> {
+  async #addPartitions(topics: readonly TopicDescription[], counts: Map<string, number>): Promise<void> {
     for (const { name, partitions } of topics) {
-      const [topic, total] = [this.#naming.remote(name), partitions.length];
+      const [topic, total] = [this.#policy.remote(name), partitions.length];
       await this.#target.createPartitions({ topic, total }, this.#limits).then(
         () => counts.set(topic, total),
         (error: unknown) => warn(this.#context, 'cannot add partitions to a copy', error),

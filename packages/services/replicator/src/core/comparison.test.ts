@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { Comparison, fingerprintOf } from './comparison.ts';
+import { Comparison, computeFingerprint } from './comparison.ts';
 
 const record = { offset: 0, timestamp: 1, sequence: -1, key: null, value: null, headers: [], sizeInBytes: 0 };
 
 /** Each letter is a record. */
 function compare(source: string, target: string, hasSourceDeleted = false): string {
   const [originals, copies] = [source, target].map((letters) =>
-    [...letters].map((letter, offset) => fingerprintOf({ ...record, offset, value: Buffer.from(letter) }, true)),
+    [...letters].map((letter, offset) => computeFingerprint({ ...record, offset, value: Buffer.from(letter) }, true)),
   );
   const comparison = new Comparison(hasSourceDeleted);
   while (originals!.length + copies!.length > 0)
@@ -36,11 +36,11 @@ test('notices a change in any field', () => {
     { headers: [{ key: 'x', value: null }] },
   ];
   assert.equal(
-    new Set(changes.map((change) => fingerprintOf({ ...record, ...change }, true).hash)).size,
+    new Set(changes.map((change) => computeFingerprint({ ...record, ...change }, true).hash)).size,
     changes.length,
   );
   assert.equal(
-    new Comparison(false).step(fingerprintOf(record, true), fingerprintOf({ ...record, timestamp: 2 }, true)),
+    new Comparison(false).step(computeFingerprint(record, true), computeFingerprint({ ...record, timestamp: 2 }, true)),
     false,
   );
 });

@@ -50,7 +50,7 @@ function mixed(hash: number, next: number, size: number): number {
 const withField = (hash: number, field: Uint8Array | null): number =>
   field === null ? mixed(hash, 0, -1) : mixed(hash, crc32c(field), field.length);
 
-export function fingerprintOf(
+export function computeFingerprint(
   { offset, timestamp, key, value, headers }: DecodedRecord,
   hasTime: boolean,
 ): Fingerprint {
@@ -59,7 +59,7 @@ export function fingerprintOf(
   return { offset, hash, timestamp: hasTime && timestamp >= 0 ? timestamp : undefined };
 }
 
-class Tally {
+class RunningChecksum {
   count = 0;
   #checksum = 0;
 
@@ -74,8 +74,8 @@ class Tally {
 }
 
 export class Comparison {
-  readonly #source = new Tally();
-  readonly #target = new Tally();
+  readonly #source = new RunningChecksum();
+  readonly #target = new RunningChecksum();
   /** Whether the current remote records may predate the source's log start. This holds if the source has deleted records and none has matched yet. */
   #mayBeOlder: boolean;
   #olderCount = 0;

@@ -2,15 +2,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseProperties } from '@skarab/config';
-import { clientProperties, namingOf, selectionOf, sourceSettings } from '@skarab/connect-mirror/flow';
+import { clientProperties, createReplicationPolicy, createTopicClassifier, sourceSettings } from '@skarab/connect-mirror/flow';
 import { readSettings } from '@skarab/connector';
 import { withPlaceholders } from './file-secrets.ts';
 import {
   connectorProperties,
-  flowsOf,
+  parseFlows,
   ignoredProperties,
   nameOfFlow,
-  warningsAbout,
+  collectWarnings,
   workerProperties,
 } from './flows.ts';
 
@@ -22,7 +22,7 @@ const FLOW = { source: 'A', target: 'B' };
 const settingsOf = (text: string, flow = FLOW) => readSettings(sourceSettings, connectorProperties(fileOf(text), flow));
 
 test('runs a flow that is enabled or writes heartbeats, into the chosen clusters', () => {
-  const names = (text: string, targets?: string[]) => flowsOf(fileOf(text), targets).map(nameOfFlow);
+  const names = (text: string, targets?: string[]) => parseFlows(fileOf(text), targets).map(nameOfFlow);
   assert.deepEqual(names('A->B.enabled = true '), ['A->B', 'B->A']);
   assert.deepEqual(names('A->B.enabled = true', ['B']), ['A->B']);
   assert.deepEqual(names('A->B.enabled = true\nB->A.emit.heartbeats.enabled = false'), ['A->B']);
@@ -33,9 +33,9 @@ test('runs a flow that is enabled or writes heartbeats, into the chosen clusters
 
 test('lets enabled without a prefix reach the flows that write heartbeats, and a flow name its own source', () => {
   const text = 'enabled = true\nB->A.emit.heartbeats.enabled = false';
-  assert.deepEqual([settingsOf(text).enabled, flowsOf(fileOf(text))], [true, [FLOW]]);
+  assert.deepEqual([settingsOf(text).enabled, parseFlows(fileOf(text))], [true, [FLOW]]);
   const own = 'clusters = C, B\nC->B.enabled = true\nC->B.source.cluster.bootstrap.servers = c:9092';
-  assert.equal(flowsOf(fileOf(own), ['B']).length, 1);
+  assert.equal(parseFlows(fileOf(own), ['B']).length, 1);
 });
 
 test('gives each client the properties of its cluster, and lets the more specific one win', () => {
@@ -78,8 +78,8 @@ test('takes the patterns of older files, and their way of keeping names', () => 
     replication.policy.separator =
     source.cluster.alias =
     target.cluster.alias =`);
-  assert.deepEqual(['orders', 'a-internal'].map(selectionOf(settings)), ['copied', 'ignored']);
-  assert.equal(namingOf(settings).remote('orders'), 'orders');
+  assert.deepEqual(['orders', 'a-internal'].map(createTopicClassifier(settings)), ['copied', 'ignored']);
+  assert.equal(createReplicationPolicy(settings).remote('orders'), 'orders');
 });
 
 test('lists properties without an effect, and refuses a misspelled confinement', () => {
@@ -108,16 +108,16 @@ test('warns of properties of a flow or a cluster that reach nothing, and if no f
     A->B.producer.override.linger.ms = 1
     A->B.transforms.x.type = X
     A.consumer.isolation.level = read_committed`);
-  assert.deepEqual(warningsAbout(file), [
+  assert.deepEqual(collectWarnings(file), [
     'A->B.other has no effect',
     'No flow is enabled, so nothing is copied. Add a line such as: A->B.enabled = true',
   ]);
 });
 
 test('a filter without effect prevents the start, because more would be copied', () => {
-  assert.throws(() => warningsAbout(fileOf('A->B.topics.blacklist = private')), /Rename it to A->B.topics.exclude/);
+  assert.throws(() => collectWarnings(fileOf('A->B.topics.blacklist = private')), /Rename it to A->B.topics.exclude/);
   for (const name of ['A->B.topic', 'A.topics', 'A->C.topics.exclude', 'groups.whitelist'])
-    assert.throws(() => warningsAbout(fileOf(`${name} = orders`)), /more would be copied/, name);
+    assert.throws(() => collectWarnings(fileOf(`${name} = orders`)), /more would be copied/, name);
 });
 
 test('enables a flow and prevents a cycle by the values of placeholders', () => {
@@ -130,5 +130,5 @@ test('enables a flow and prevents a cycle by the values of placeholders', () => 
 
 test('refuses a key whose lines are not continued, and quotes none of them', () => {
   const file = fileOf('A.ssl.keystore.key = -----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----');
-  assert.throws(() => warningsAbout(file), { message: /^Each line of a key .* backslash$/ });
+  assert.throws(() => collectWarnings(file), { message: /^Each line of a key .* backslash$/ });
 });

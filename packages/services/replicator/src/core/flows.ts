@@ -13,15 +13,15 @@ export interface Flow {
 export const nameOfFlow = ({ source, target }: Flow): string => `${source}->${target}`;
 
 const BYTE_ARRAYS = 'org.apache.kafka.connect.converters.ByteArrayConverter';
-const OF_CLIENT = /^(producer|consumer|admin)/;
+const CLIENT_PROPERTY = /^(producer|consumer|admin)/;
 /** The unprefixed properties that are passed to workers. `CONNECTOR_PROPERTY` matches those passed to connectors in addition to their own settings. */
-const FOR_WORKERS = /^((offset|config|status)\.storage|(key|value|header)\.converter|task|worker|config\.providers)/;
-const FOR_CONNECTORS =
+const WORKER_PROPERTY = /^((offset|config|status)\.storage|(key|value|header)\.converter|task|worker|config\.providers)/;
+const CONNECTOR_PROPERTY =
   /^(tasks\.max(\.enforce)?|(key|value|header)\.converter|transforms|predicates|config\.action\.reload|errors\..+|config\.providers.*)$/;
 /** Additional connector properties that take effect only with a flow prefix, such as `A->B.`. */
-const FOR_ONE_FLOW =
+const FLOW_ONLY_PROPERTY =
   /^(source|target|consumer|producer|admin|transforms|predicates|(key|value|header)\.converter|topic\.creation|exactly\.once(?!\.source)|transaction|offsets\.storage|task\.restart)\./;
-const FOR_PROGRAM = /^(clusters$|dedicated\.mode\.enable\.internal\.rest$|listeners|rest\.advertised\.)/;
+const PROCESS_PROPERTY = /^(clusters$|dedicated\.mode\.enable\.internal\.rest$|listeners|rest\.advertised\.)/;
 /** The properties of the HTTP server that all services have. */
 export const HTTP_PROPERTY =
   /^(authentication\.(method|realm|users\.file|roles|scopes)|allowed\.hosts|trusted\.proxies|rest\.extension\.classes)$/;
@@ -33,7 +33,7 @@ const picked = (properties: Properties, isWanted: (name: string) => boolean): Pr
 export const isTrue = (value: string | undefined): boolean => value?.trim().toLowerCase() === 'true';
 
 /** Returns the cluster aliases in the property `clusters`. Errors: ConfigError. */
-function aliasesIn(file: Properties): string[] {
+function parseAliases(file: Properties): string[] {
   const aliases = (file['clusters'] ?? '').split(',').map((alias) => alias.trim());
   if (!aliases.includes('')) return [...new Set(aliases)];
   throw new ConfigError(
@@ -44,21 +44,21 @@ function aliasesIn(file: Properties): string[] {
   );
 }
 
-const beats = (file: Properties, flow: Flow): boolean =>
+const emitsHeartbeats = (file: Properties, flow: Flow): boolean =>
   isTrue(file[`${nameOfFlow(flow)}.emit.heartbeats.enabled`] ?? file['emit.heartbeats.enabled'] ?? 'true');
 
 /** Whether a flow replicates topics. As on the JVM, an unprefixed `enabled` applies only to flows that emit heartbeats. */
 export const isEnabled = (file: Properties, flow: Flow): boolean =>
-  isTrue(file[`${nameOfFlow(flow)}.enabled`] ?? (beats(file, flow) ? file['enabled'] : undefined));
+  isTrue(file[`${nameOfFlow(flow)}.enabled`] ?? (emitsHeartbeats(file, flow) ? file['enabled'] : undefined));
 
 /** Returns the flows whose target is in `targets`, or all flows if that list is empty. A disabled flow is included if it emits heartbeats. Errors: ConfigError. */
-export function flowsOf(file: Properties, targets: readonly string[] = []): Flow[] {
-  const aliases = aliasesIn(file);
+export function parseFlows(file: Properties, targets: readonly string[] = []): Flow[] {
+  const aliases = parseAliases(file);
   const unknown = targets.find((target) => !aliases.includes(target));
   if (unknown !== undefined) throw new ConfigError('clusters', unknown, `the file has only ${aliases.join(', ')}`);
   const flows = aliases
     .flatMap((source) => (targets.length > 0 ? [...new Set(targets)] : aliases).map((target) => ({ source, target })))
-    .filter((flow) => flow.source !== flow.target && (isEnabled(file, flow) || beats(file, flow)));
+    .filter((flow) => flow.source !== flow.target && (isEnabled(file, flow) || emitsHeartbeats(file, flow)));
   if (flows.length === 0)
     throw new ConfigError(
       'enabled',
@@ -78,7 +78,7 @@ export function flowsOf(file: Properties, targets: readonly string[] = []): Flow
 }
 
 /** Returns the file's properties with all config providers that apply to a flow merged into `config.providers`: those of the flow, those of its target cluster, and unprefixed ones. */
-export function withProvidersOf(file: Properties, flow: Flow): Properties {
+export function withFlowProviders(file: Properties, flow: Flow): Properties {
   const scopes = [`${flow.target}.`, '', `${nameOfFlow(flow)}.`].map((prefix) =>
     picked(withoutPrefix(file, prefix), (name) => name.startsWith('config.providers')),
   );
@@ -112,7 +112,7 @@ export function workerProperties(file: Properties, flow: Flow): Properties {
     // Large enough for one produce request to carry the batches of several partitions.
     'producer.max.request.size': String(8 * 1024 * 1024),
     ...clusterProperties(file, target),
-    ...picked(file, (name) => FOR_WORKERS.test(name)),
+    ...picked(file, (name) => WORKER_PROPERTY.test(name)),
     // As on the JVM, the file's author is trusted to override any client property and to name any file or URL.
     // The brokers are listed explicitly, so that their clients may use the process's JAAS file and Kerberos ticket cache.
     'connector.allowed.paths': '/',
@@ -129,7 +129,7 @@ export function workerProperties(file: Properties, flow: Flow): Properties {
 export function connectorProperties(file: Properties, flow: Flow, resolved = file): Properties {
   const ofSide = (side: keyof Flow): [string, string][] =>
     Object.entries(clusterProperties(file, flow[side])).map(([name, value]) => [
-      OF_CLIENT.test(name) ? `${side}.${name}` : `${side}.cluster.${name}`,
+      CLIENT_PROPERTY.test(name) ? `${side}.${name}` : `${side}.cluster.${name}`,
       value,
     ]);
   return {
@@ -145,7 +145,7 @@ export function connectorProperties(file: Properties, flow: Flow, resolved = fil
 }
 
 const sharedSettings = (file: Properties): Properties =>
-  picked(file, (name) => SETTINGS.has(name) || FOR_CONNECTORS.test(name));
+  picked(file, (name) => SETTINGS.has(name) || CONNECTOR_PROPERTY.test(name));
 
 const oppositeSettings = (file: Properties, { source, target }: Flow): Properties => ({
   ...sharedSettings(file),
@@ -169,7 +169,7 @@ function returningTopics(file: Properties, flow: Flow): Properties {
 
 /** Returns the properties that have no effect, here and on the JVM. Errors: ConfigError if one looks like a misspelled `topics.confined`. */
 export function ignoredProperties(file: Properties): string[] {
-  const aliases = aliasesIn(file);
+  const aliases = parseAliases(file);
   const flows = aliases.flatMap((source) => aliases.map((target) => `${source}->${target}.`));
   for (const name of Object.keys(file))
     if (/confin/.test(name) && !['', ...flows].some((prefix) => name === `${prefix}topics.confined`))
@@ -180,8 +180,8 @@ export function ignoredProperties(file: Properties): string[] {
   const isKnown = (name: string): boolean =>
     SETTINGS.has(name) ||
     isConnectionProperty(name) ||
-    [FOR_WORKERS, FOR_CONNECTORS, FOR_PROGRAM, HTTP_PROPERTY].some((one) => one.test(name)) ||
-    after(flows, name).some((rest) => SETTINGS.has(rest) || FOR_CONNECTORS.test(rest) || FOR_ONE_FLOW.test(rest)) ||
+    [WORKER_PROPERTY, CONNECTOR_PROPERTY, PROCESS_PROPERTY, HTTP_PROPERTY].some((one) => one.test(name)) ||
+    after(flows, name).some((rest) => SETTINGS.has(rest) || CONNECTOR_PROPERTY.test(rest) || FLOW_ONLY_PROPERTY.test(rest)) ||
     after(clusters, name).some((rest) => !SETTINGS.has(rest));
   return Object.keys(file).filter((name) => !isKnown(name));
 }
@@ -205,7 +205,7 @@ function checkExclusion(name: string, value: string): void {
 }
 
 /** Returns warnings about a valid file, such as properties that have no effect. Errors: ConfigError. */
-export function warningsAbout(file: Properties): string[] {
+export function collectWarnings(file: Properties): string[] {
   // A PEM key without line continuations is parsed as property names. Fail early, so that the warnings below do not log the key.
   if ('-----END' in file)
     throw new ConfigError(
@@ -218,7 +218,7 @@ export function warningsAbout(file: Properties): string[] {
     checkExclusion(name, file[name]!);
     return `${name} has no effect`;
   });
-  const aliases = aliasesIn(file);
+  const aliases = parseAliases(file);
   if (aliases.some((source) => aliases.some((target) => isEnabled(file, { source, target })))) return warnings;
   return [...warnings, 'No flow is enabled, so nothing is copied. Add a line such as: A->B.enabled = true'];
 }

@@ -8,7 +8,7 @@ const ENTRY_BYTES = 64;
 
 const textOf = (key: Uint8Array): string => Buffer.from(key).toString('latin1');
 
-export class Survivors {
+export class CompactionSurvivors {
   readonly #latestOffsets = new Map<string, number>();
   readonly #expiredBeforeMs: number;
   #bytes = 0;

@@ -1,12 +1,12 @@
 /** Writes to one of a task's internal topics: offset syncs, offset runs or gaps. Replication continues if this fails, for example because of missing ACLs. */
 import type { NewTopic, Producer } from '@skarab/client';
-import { adminOf, clusterOf, type MirrorContext, RETRY_MS, warn } from '../clients.ts';
+import { createAdmin, createKafka, type MirrorContext, RETRY_MS, warn } from '../clients.ts';
 import type { Side } from '../core/client-properties.ts';
 import type { KeyAndValue } from '../core/formats.ts';
 
 const TIMEOUT_MS = 30_000;
 
-export class SideTopic {
+export class InternalTopicWriter {
   readonly #context: MirrorContext;
   readonly #side: Side;
   readonly #topic: NewTopic;
@@ -44,9 +44,9 @@ export class SideTopic {
 
   async #open(): Promise<Producer> {
     const context = this.#context;
-    await using admin = adminOf(context, this.#side, 'offset-syncs');
+    await using admin = createAdmin(context, this.#side, 'offset-syncs');
     await admin.ensureTopic(this.#topic, { signal: this.#closed.signal, timeoutMs: TIMEOUT_MS });
-    const kafka = clusterOf(context, this.#side, 'producer', `offset-syncs-${this.#side}-producer`);
+    const kafka = createKafka(context, this.#side, 'producer', `offset-syncs-${this.#side}-producer`);
     this.#producer = kafka.producer({ maxBlockMs: TIMEOUT_MS });
     if (this.#closed.signal.aborted) await this.close();
     return this.#producer;

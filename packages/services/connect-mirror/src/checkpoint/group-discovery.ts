@@ -1,9 +1,9 @@
 /** The background work of MirrorCheckpointConnector: it finds the consumer groups that read replicated topics, and assigns them to tasks. */
 import type { ConnectorContext, Properties } from '@skarab/connector';
-import { adminOf, partly, warn } from '../clients.ts';
-import { filterOf } from '../core/selection.ts';
+import { createAdmin, collectResults, warn } from '../clients.ts';
+import { createFilter } from '../core/selection.ts';
 import { type checkpointSettings, intervalMsOf } from '../core/settings.ts';
-import { taskLists } from '../task-lists.ts';
+import { generateTaskConfigs } from '../task-configs.ts';
 
 export const GROUPS_PROPERTY = 'task.assigned.groups';
 
@@ -12,9 +12,9 @@ export async function* checkpointTasks(
   maxTasks: number,
 ): AsyncGenerator<Properties[]> {
   const { settings, signal, logger } = context;
-  await using source = adminOf(context, 'source', 'checkpoint');
-  const isGroup = filterOf(settings.groups, settings['groups.exclude']);
-  const isTopic = filterOf(settings.topics, settings['topics.exclude']);
+  await using source = createAdmin(context, 'source', 'checkpoint');
+  const isGroup = createFilter(settings.groups, settings['groups.exclude']);
+  const isTopic = createFilter(settings.topics, settings['topics.exclude']);
   const find = async () => {
     const listed = (await source.listGroups({ signal }))
       .filter(({ groupId, protocolType }) => isGroup(groupId) && (protocolType === 'consumer' || protocolType === ''))
@@ -25,7 +25,7 @@ export async function* checkpointTasks(
       listed.filter((name) => !name.includes(',')),
       { signal },
     );
-    const groups = await partly(call, (error) => {
+    const groups = await collectResults(call, (error) => {
       if (error.retriable) throw error;
       warn(context, 'cannot read the offsets of a group', error);
     });
@@ -33,5 +33,5 @@ export async function* checkpointTasks(
     return { names: reading.map(({ groupId }) => groupId), isComplete: true };
   };
   const intervalMs = intervalMsOf(settings, 'refresh.groups');
-  yield* taskLists(context, { property: GROUPS_PROPERTY, maxTasks, intervalMs, find });
+  yield* generateTaskConfigs(context, { property: GROUPS_PROPERTY, maxTasks, intervalMs, find });
 }

@@ -14,20 +14,20 @@
  */
 import { OffsetRuns, type Run } from './offset-runs.ts';
 
-/** A closed set of runs that are released when the task reaches `sourceEndOffset`. Later runs go into the next set, so a producer that keeps writing to the remote topic cannot delay a run forever. */
-interface Sealed {
+/** A closed set of runs that are released when the task reaches `upstreamEndOffset`. Later runs go into the next set, so a producer that keeps writing to the remote topic cannot delay a run forever. */
+interface SealedRuns {
   readonly runs: readonly Run[];
-  readonly copyEndOffset: number;
-  sourceEndOffset?: number;
+  readonly downstreamEndOffset: number;
+  upstreamEndOffset?: number;
 }
 
-export class HeldRuns {
+export class WithheldRuns {
   /** Bounds how far the remote partition can be ahead of this task: by at most its end offset minus `baseOffset` records. The bound stays valid as the task advances, so it is stored with the source offset (as `copyOffset`). */
   baseOffset = 0;
   readonly #limit: number;
-  #copyEndOffset = 0;
+  #downstreamEndOffset = 0;
   #open: OffsetRuns;
-  #sealed: Sealed | undefined;
+  #sealed: SealedRuns | undefined;
 
   /** `limit` is the maximum number of runs to keep, as in `OffsetRuns`. */
   constructor(limit: number) {
@@ -37,15 +37,15 @@ export class HeldRuns {
 
   /** Adds the task's next run, and returns the runs that are now safe to publish. */
   add(run: Run): Run[] {
-    const [, here, length] = run;
-    if (here < Math.max(this.baseOffset, this.#copyEndOffset)) {
+    const { downstreamOffset, length } = run;
+    if (downstreamOffset < Math.max(this.baseOffset, this.#downstreamEndOffset)) {
       // The downstream offsets went backwards, so the remote partition was recreated or truncated. Discard the withheld runs.
       this.baseOffset = 0;
       this.#takeAll();
     }
-    const lead = Math.max(0, here - this.baseOffset - length);
-    this.#copyEndOffset = here + length;
-    this.baseOffset = this.#copyEndOffset - lead;
+    const lead = Math.max(0, downstreamOffset - this.baseOffset - length);
+    this.#downstreamEndOffset = downstreamOffset + length;
+    this.baseOffset = this.#downstreamEndOffset - lead;
     if (lead === 0) return [...this.#takeAll(), run];
     this.#open.add(run);
     return [];
@@ -53,17 +53,17 @@ export class HeldRuns {
 
   /** Closes the current set of withheld runs, unless an earlier set is still waiting. Call it before each lookup of the source end offset. */
   seal(): void {
-    if (this.#open.length > 0) this.#sealed ??= { runs: this.#takeOpen(), copyEndOffset: this.#copyEndOffset };
+    if (this.#open.length > 0) this.#sealed ??= { runs: this.#takeOpen(), downstreamEndOffset: this.#downstreamEndOffset };
   }
 
   /** Returns the sealed runs once the task has reached the source end offset. Call it after each lookup. `copiedOffset` is the upstream offset below which everything is replicated. */
-  release(sourceEndOffset: number, copiedOffset: number): readonly Run[] {
+  release(upstreamEndOffset: number, copiedOffset: number): readonly Run[] {
     const sealed = this.#sealed;
     if (sealed === undefined) return [];
     // Keep the lowest end offset seen, because the end moves back if the source partition is recreated or truncated.
-    sealed.sourceEndOffset = Math.min(sealed.sourceEndOffset ?? sourceEndOffset, sourceEndOffset);
-    if (copiedOffset < sealed.sourceEndOffset) return [];
-    this.baseOffset = Math.max(this.baseOffset, sealed.copyEndOffset);
+    sealed.upstreamEndOffset = Math.min(sealed.upstreamEndOffset ?? upstreamEndOffset, upstreamEndOffset);
+    if (copiedOffset < sealed.upstreamEndOffset) return [];
+    this.baseOffset = Math.max(this.baseOffset, sealed.downstreamEndOffset);
     this.#sealed = undefined;
     return sealed.runs;
   }

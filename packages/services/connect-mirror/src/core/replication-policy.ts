@@ -1,6 +1,6 @@
 /** The replication policy: how remote topics and internal topics are named. Source: DefaultReplicationPolicy, IdentityReplicationPolicy. */
 
-export interface NamingRules {
+export interface ReplicationPolicyOptions {
   /** The alias of the source cluster. */
   readonly source: string;
   /** Whether remote topics keep the names of their source topics. Heartbeat topics always get a prefix. */
@@ -13,15 +13,15 @@ export interface NamingRules {
 export const HEARTBEATS_TOPIC = 'heartbeats';
 
 /** One replication hop in a topic's history: the cluster that it came from, and its name in that cluster. */
-export interface Origin {
+export interface UpstreamTopic {
   readonly cluster: string;
   readonly topic: string;
 }
 
-export class Naming {
-  readonly #rules: NamingRules;
+export class ReplicationPolicy {
+  readonly #rules: ReplicationPolicyOptions;
 
-  constructor(rules: NamingRules) {
+  constructor(rules: ReplicationPolicyOptions) {
     this.#rules = rules;
   }
 
@@ -32,12 +32,12 @@ export class Naming {
   }
 
   /** Returns the hops that a topic's name reveals, most recent first. For `B.A.orders`, they are `A.orders` in B and `orders` in A. */
-  origins(topic: string): Origin[] {
+  upstreamTopics(topic: string): UpstreamTopic[] {
     return this.#keepsName(topic) ? [] : this.prefixes(topic);
   }
 
   /** Like `upstreamTopics`, but it parses prefixes even under the identity policy, because an earlier flow may have added them. */
-  prefixes(topic: string): Origin[] {
+  prefixes(topic: string): UpstreamTopic[] {
     const { separator } = this.#rules;
     if (separator === '') return [];
     const parts = topic.split(separator);
@@ -49,7 +49,7 @@ export class Naming {
   }
 
   isHeartbeats(topic: string): boolean {
-    return (this.origins(topic).at(-1)?.topic ?? topic) === HEARTBEATS_TOPIC;
+    return (this.upstreamTopics(topic).at(-1)?.topic ?? topic) === HEARTBEATS_TOPIC;
   }
 
   /** Whether a topic is internal to Kafka or MirrorMaker. Such topics are never replicated. */

@@ -1,11 +1,11 @@
 /** Reads an internal topic (offset syncs, offset runs or checkpoints) incrementally. Records with a null key or value are ignored. */
 import type { Admin } from '@skarab/client';
-import { clusterOf, hasCode, type MirrorContext, warn } from '../clients.ts';
+import { createKafka, hasCode, type MirrorContext, warn } from '../clients.ts';
 import type { Side } from '../core/client-properties.ts';
 import type { KeyAndValue } from '../core/formats.ts';
 import { PartitionCursor } from '../partition-cursor.ts';
 
-export class TopicTail implements AsyncDisposable {
+export class TopicFollower implements AsyncDisposable {
   readonly #context: MirrorContext;
   readonly #side: Side;
   readonly #topic: string;
@@ -46,7 +46,7 @@ export class TopicTail implements AsyncDisposable {
   async #open(admin: Admin): Promise<PartitionCursor> {
     const { clock, signal } = this.#context;
     await admin.describeTopics(this.#topic, { signal });
-    const kafka = clusterOf(this.#context, this.#side, 'consumer', `offset-syncs-${this.#side}-consumer`);
+    const kafka = createKafka(this.#context, this.#side, 'consumer', `offset-syncs-${this.#side}-consumer`);
     return new PartitionCursor(
       kafka,
       { topic: this.#topic, partition: 0 },

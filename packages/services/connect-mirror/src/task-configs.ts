@@ -3,7 +3,7 @@ import { sleep } from '@skarab/base';
 import type { Properties } from '@skarab/connector';
 import { type MirrorContext, RETRY_MS, warn } from './clients.ts';
 
-export interface Work {
+export interface TaskDistribution {
   /** The task property that lists the assigned names, such as `task.assigned.partitions`. */
   readonly property: string;
   readonly maxTasks: number;
@@ -13,7 +13,7 @@ export interface Work {
   find(): Promise<{ readonly names: readonly string[]; readonly isComplete: boolean }>;
 }
 
-export async function* taskLists(context: MirrorContext, work: Work): AsyncGenerator<Properties[]> {
+export async function* generateTaskConfigs(context: MirrorContext, work: TaskDistribution): AsyncGenerator<Properties[]> {
   const { clock, signal, properties } = context;
   let published: string | undefined;
   while (!signal.aborted) {
@@ -37,6 +37,6 @@ export async function* taskLists(context: MirrorContext, work: Work): AsyncGener
 }
 
 /** Returns the partition or group names in a task's configuration. */
-export function namesIn(properties: Properties, property: string): string[] {
+export function readAssignedNames(properties: Properties, property: string): string[] {
   return (properties[property] ?? '').split(',').filter((name) => name !== '');
 }
