@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { KafkaError, silentLogger, systemClock } from '@skarab/base';
 import { type MirrorContext, RETRY_MS, repeat } from './clients.ts';
 
-test('repeats a round soon after a failure, but not after a refusal', async () => {
+test('repeats a round soon after a failure, but not after a permanent error', async () => {
   const codes = ['TIMEOUT', 'CLUSTER_AUTHORIZATION_FAILED', 'SECURITY_DISABLED'];
   const [delays, stop] = [[] as number[], new AbortController()];
   const after = (delayMs: number, callback: () => void) => {

@@ -38,7 +38,10 @@ export function warn({ logger, signal }: MirrorContext, what: string, error: unk
 }
 
 /** Awaits a batched admin call that may partly fail. Returns the successful results, and passes each item's error to `onError`. */
-export async function collectResults<Result>(call: Promise<Result[]>, onError: (error: KafkaError) => void): Promise<Result[]> {
+export async function collectResults<Result>(
+  call: Promise<Result[]>,
+  onError: (error: KafkaError) => void,
+): Promise<Result[]> {
   try {
     return await call;
   } catch (error) {

@@ -11,7 +11,7 @@ const VALID = {
   'target.cluster.bootstrap.servers': 'b:1',
 };
 
-test('refuses a bad setting with its name and what is allowed', async () => {
+test('rejects a bad setting with its name and what is allowed', async () => {
   const problemsOf = async (more: Properties, connector = source): Promise<string> =>
     (
       await validateConnector(
@@ -36,7 +36,7 @@ test('refuses a bad setting with its name and what is allowed', async () => {
   assert.match(await problemsOf({ 'emit.offset-syncs.enabled': 'false' }, checkpoint), /without offset syncs/);
 });
 
-test('refuses an offset that no task could use, but deletes any', () => {
+test('rejects an offset that no task could use, but deletes any', () => {
   const alter = (sourcePartition: Record<string, string | number>, sourceOffset: { offset: string | number } | null) =>
     source.alterOffsets!(undefined as never, [{ sourcePartition, sourceOffset }]);
   const partition = { cluster: 'A', partition: 0, topic: 't' };

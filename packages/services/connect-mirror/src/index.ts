@@ -46,7 +46,7 @@ const source = defineSource({
       });
     if (properties['exactly.once.support'] === 'required' && !readsCommitted(properties)) {
       const message =
-        'Set source.consumer.isolation.level=read_committed, or the records of aborted transactions are copied.';
+        'Set source.consumer.isolation.level=read_committed, or the records of aborted transactions are replicated.';
       problems.push({ setting: 'exactly.once.support', message });
     }
     return problems;

@@ -13,13 +13,16 @@ export interface TaskDistribution {
   find(): Promise<{ readonly names: readonly string[]; readonly isComplete: boolean }>;
 }
 
-export async function* generateTaskConfigs(context: MirrorContext, work: TaskDistribution): AsyncGenerator<Properties[]> {
+export async function* generateTaskConfigs(
+  context: MirrorContext,
+  work: TaskDistribution,
+): AsyncGenerator<Properties[]> {
   const { clock, signal, properties } = context;
   let published: string | undefined;
   while (!signal.aborted) {
     const found = await work
       .find()
-      .catch((error: unknown) => warn(context, 'cannot find the work of the tasks', error));
+      .catch((error: unknown) => warn(context, 'cannot refresh the partitions or groups of the tasks', error));
     const names = found?.names.toSorted();
     if (names !== undefined && names.join() !== published) {
       published = names.join();

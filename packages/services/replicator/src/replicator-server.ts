@@ -39,11 +39,18 @@ class ReplicatorServer extends Service {
     )[0]!;
     const { clock, logger, random } = options;
     const service = { kafka, host, port, advertisedHost, http, clock, logger, random, ...options.address };
-    return new ReplicatorServer(KIND, service, [], (context) => createServiceLogic(file, options, service, context)).open();
+    return new ReplicatorServer(KIND, service, [], (context) =>
+      createServiceLogic(file, options, service, context),
+    ).open();
   }
 }
 
-function createServiceLogic(file: Properties, options: Options, { http }: ServiceOptions, context: ServiceContext): ServiceLogic {
+function createServiceLogic(
+  file: Properties,
+  options: Options,
+  { http }: ServiceOptions,
+  context: ServiceContext,
+): ServiceLogic {
   const hasPeers = isTrue(file[INTERNAL_REST]);
   let replicator: Replicator | undefined;
   const herderOf = ({ params }: HttpRequest) => {

@@ -27,12 +27,12 @@ import type { MetricsRegistry } from '@skarab/telemetry';
 import { createHealthProbe, untilReachable } from './cluster-wait.ts';
 import { providerProperties, withFileProvider, withPlaceholders } from './core/file-secrets.ts';
 import {
+  collectWarnings,
   connectorProperties,
   type Flow,
   ignoredProperties,
   isEnabled,
   nameOfFlow,
-  collectWarnings,
   workerProperties,
 } from './core/flows.ts';
 import { FlowConnectors } from './flow-connectors.ts';

@@ -6,15 +6,15 @@ import {
   type CursorBatch,
   clientProperties,
   createReplicationPolicy,
+  createTopicClassifier,
   PartitionCursor,
   readsCommitted,
-  createTopicClassifier,
   sourceSettings,
 } from '@skarab/connect-mirror/flow';
 import { type Properties, readSettings } from '@skarab/connector';
-import { Comparison, type Fingerprint, computeFingerprint, type PartitionReport } from './core/comparison.ts';
-import { connectorProperties, type Flow, isEnabled, nameOfFlow } from './core/flows.ts';
 import { CompactionSurvivors } from './core/compaction-survivors.ts';
+import { Comparison, computeFingerprint, type Fingerprint, type PartitionReport } from './core/comparison.ts';
+import { connectorProperties, type Flow, isEnabled, nameOfFlow } from './core/flows.ts';
 import { type FileOptions, mapFlows } from './replication-file.ts';
 
 /** The options of `verify`. */
@@ -208,7 +208,8 @@ class Fingerprints implements AsyncDisposable {
   /** Loads the next batch and returns its first fingerprint, or undefined at the end of the range. */
   async refill(): Promise<Fingerprint | undefined> {
     const { value: batch } = await this.#batches.next();
-    this.#batch = batch?.records.map((record) => computeFingerprint(record, this.#isSource || batch.hasCreateTime)) ?? [];
+    this.#batch =
+      batch?.records.map((record) => computeFingerprint(record, this.#isSource || batch.hasCreateTime)) ?? [];
     this.#index = 0;
     return this.current;
   }

@@ -94,7 +94,7 @@ test('merges small batches, skips aborted ones, and keeps the time of the source
   assert.equal((await batchesIn(b, 'A.t')).length, 1);
 });
 
-test('splits a batch that the target refuses for its size, and compresses as the producer is told to', async (t) => {
+test('splits a batch that the target rejects for its size, and compresses as the producer is told to', async (t) => {
   const { a, b, start, metric } = await setUp(t, {
     'sync.topic.configs.enabled': 'false',
     'B.producer.compression.type': 'lz4',
@@ -258,16 +258,18 @@ test('verifying a compacted copy asks for the latest record of each key, and for
   );
 });
 
-test('reports a copy that was deleted in the target', async (t) => {
+test('reports a remote topic that was deleted', async (t) => {
   const { a, b, start, lines } = await setUp(t);
   await produce(a, 't', numbers(0, 5));
   {
     await using _ = await start();
     await eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t'), numbers(0, 5)));
   }
-  assert.doesNotMatch(lines.join('\n'), /the copy was deleted/);
+  assert.doesNotMatch(lines.join('\n'), /the remote topic was deleted/);
   await b.admin.deleteTopics('A.t');
   await produce(a, 't', ['5']);
   await using _ = await start();
-  await eventually(() => assert.match(lines.join('\n'), /the copy was deleted.*"topic":"A.t".*"sourceOffset":5/));
+  await eventually(() =>
+    assert.match(lines.join('\n'), /the remote topic was deleted.*"topic":"A.t".*"sourceOffset":5/),
+  );
 });

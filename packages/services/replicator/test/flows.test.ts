@@ -70,7 +70,7 @@ test('follows partitions, configurations and ACLs, and then requests no further 
   await produce(a, 't', ['new'], 2);
   await eventually(async () => assert.deepEqual(await valuesIn(b, 'A.t', 2), ['new']));
   const count = (pattern: RegExp): number => lines.filter((line) => pattern.test(line)).length;
-  assert.deepEqual([count(/^changed the configurations/), count(/^copied ACLs/)], [1, 1]);
+  assert.deepEqual([count(/^changed the configurations/), count(/^synced ACLs/)], [1, 1]);
 });
 
 test('translates offsets exactly across markers, in an empty partition and after a restart, and leaves a group with members alone', async (t) => {
@@ -149,7 +149,7 @@ test('copies in both directions without a cycle, keeps topics in their region, a
   );
 });
 
-test('with the same names on both sides, holds back a topic that both flows select, and connects only through the given dialer', async (t) => {
+test('with the same names on both sides, excludes a topic that both flows select, and connects only through the given dialer', async (t) => {
   const [a, b] = await Promise.all([startSide(t, { topics: ['both', 'mine'] }), startSide(t)]);
   await produce(a, 'mine', ['1']);
   const lines: string[] = [];
@@ -228,7 +228,7 @@ test('a task obeys the regions of its file, even if its stored configuration has
   });
 });
 
-test('starts the other flows while one cluster is away, says so, and starts its flow when it returns', async (t) => {
+test('starts the other flows while one cluster is unavailable, says so, and starts its flow when it returns', async (t) => {
   const [a, b, c] = await Promise.all([startSide(t, { topics: ['t'] }), startSide(t), startSide(t)]);
   await produce(a, 't', ['1']);
   c.broker.pause();
@@ -285,7 +285,7 @@ test('copies no topic into itself, and warns if the worker does not belong to th
     'A->B.target.admin.bootstrap.servers': a.broker.bootstrapServers,
   });
   await using replicator = await Replicator.start({ properties, logger: recordingLogger(lines) });
-  await eventually(() => assert.match(lines.join('\n'), /t would be copied into itself/));
+  await eventually(() => assert.match(lines.join('\n'), /t would be replicated into itself/));
   await eventually(() => assert.match(lines.join('\n'), /its own cluster, which is not the target/));
   const herder = replicator.herderOf({ source: 'A', target: 'B' })!;
   assert.deepEqual(herder.status('MirrorSourceConnector').tasks, []);

@@ -8,13 +8,19 @@ import {
   schemaOf,
   type TopicPartition,
 } from '@skarab/connector';
-import { createAdmin, hasCode, internalTopic, collectResults, RETRY_MS, repeat, warn } from '../clients.ts';
+import { collectResults, createAdmin, hasCode, internalTopic, RETRY_MS, repeat, warn } from '../clients.ts';
 import { CheckpointStore, type EndOffsets, nameOf } from '../core/checkpoint-plan.ts';
 import type { Side } from '../core/client-properties.ts';
 import { type Checkpoint, decodeCheckpoint, decodeRuns, decodeSync, encodeCheckpoint } from '../core/formats.ts';
-import type { ReplicationPolicy } from '../core/replication-policy.ts';
 import { OffsetTranslator } from '../core/offset-runs.ts';
-import { createConfinementFilter, type Filter, createFilter, createReplicationPolicy, locateOffsetTopics } from '../core/selection.ts';
+import type { ReplicationPolicy } from '../core/replication-policy.ts';
+import {
+  createConfinementFilter,
+  createFilter,
+  createReplicationPolicy,
+  type Filter,
+  locateOffsetTopics,
+} from '../core/selection.ts';
 import { type checkpointSettings, intervalMsOf } from '../core/settings.ts';
 import { readAssignedNames } from '../task-configs.ts';
 import { GROUPS_PROPERTY } from './group-discovery.ts';
@@ -40,7 +46,10 @@ export class CheckpointTask implements SourceTask {
   constructor(context: Context) {
     const { settings, properties, metrics, clock } = context;
     const { side, runs, syncs } = locateOffsetTopics(settings);
-    const [isListed, isConfined] = [createFilter(settings.topics, settings['topics.exclude']), createConfinementFilter(settings)];
+    const [isListed, isConfined] = [
+      createFilter(settings.topics, settings['topics.exclude']),
+      createConfinementFilter(settings),
+    ];
     this.#context = context;
     this.#groups = readAssignedNames(properties, GROUPS_PROPERTY);
     this.#policy = createReplicationPolicy(settings);
@@ -72,12 +81,15 @@ export class CheckpointTask implements SourceTask {
     const commitIntervalMs = intervalMsOf(settings, 'sync.group.offsets');
     let isCommitting = false;
     while (!signal.aborted) {
-      const checkpoints = await this.#translate().catch((error: unknown) => warn(context, 'cannot translate offsets', error));
+      const checkpoints = await this.#translate().catch((error: unknown) =>
+        warn(context, 'cannot translate offsets', error),
+      );
       // Start committing even if translation failed, so that the restored checkpoints are committed while the source cluster is unavailable.
       if (this.#isRestored && !isCommitting)
         void repeat(context, commitIntervalMs, 'cannot commit translated offsets', () => this.#commit());
       isCommitting = this.#isRestored;
-      if (checkpoints !== undefined && checkpoints.length > 0) yield checkpoints.map((checkpoint) => this.#toSourceRecord(checkpoint));
+      if (checkpoints !== undefined && checkpoints.length > 0)
+        yield checkpoints.map((checkpoint) => this.#toSourceRecord(checkpoint));
       await sleep(clock, checkpoints === undefined ? Math.min(intervalMs, RETRY_MS) : intervalMs, signal);
     }
   }
@@ -111,14 +123,22 @@ export class CheckpointTask implements SourceTask {
     const { settings, clock } = this.#context;
     if (!this.#isRestored) await this.#restore();
     const groups = await this.#fetchGroupOffsets('source');
-    for (const follower of this.#followers) await follower.catchUp(this.#admins[settings['offset-syncs.topic.location']]);
+    for (const follower of this.#followers)
+      await follower.catchUp(this.#admins[settings['offset-syncs.topic.location']]);
     const slice = new TimeSlice(clock);
     const translated: Checkpoint[] = [];
     for (const { groupId: group, offsets } of groups) {
       for (const { topic, partition, offset: upstreamOffset, metadata } of offsets) {
         const downstreamOffset = this.#translators.get(nameOf({ topic, partition }))?.translate(upstreamOffset);
         if (downstreamOffset === undefined || upstreamOffset < 0 || !this.#isTopic(topic)) continue;
-        translated.push({ group, topic: this.#policy.remote(topic), partition, upstreamOffset, downstreamOffset, metadata });
+        translated.push({
+          group,
+          topic: this.#policy.remote(topic),
+          partition,
+          upstreamOffset,
+          downstreamOffset,
+          metadata,
+        });
       }
       if (slice.isOver) await slice.renew();
     }
@@ -148,7 +168,9 @@ export class CheckpointTask implements SourceTask {
 
   #fetchGroupOffsets(side: Side) {
     const call = this.#admins[side].listGroupOffsets(this.#groups, { signal: this.#context.signal });
-    return collectResults(call, (error) => warn(this.#context, `cannot read the offsets of a group in the ${side}`, error));
+    return collectResults(call, (error) =>
+      warn(this.#context, `cannot read the offsets of a group in the ${side}`, error),
+    );
   }
 
   /** Fetches the end offsets of the checkpoints' remote partitions. Topics that do not exist in the target are omitted. */
@@ -161,7 +183,9 @@ export class CheckpointTask implements SourceTask {
       wanted.map(({ topic, partition }) => [nameOf({ topic, partition }), { topic, partition }]),
     );
     const call = target.listOffsets([...partitions.values()], { signal });
-    const ends = await collectResults(call, (error) => warn(this.#context, 'cannot look up the end of a copy', error));
+    const ends = await collectResults(call, (error) =>
+      warn(this.#context, 'cannot look up the end offset of a remote partition', error),
+    );
     return new Map(ends.map((end) => [nameOf(end), end.offset]));
   }
 

@@ -1,6 +1,6 @@
 /** The background work of MirrorCheckpointConnector: it finds the consumer groups that read replicated topics, and assigns them to tasks. */
 import type { ConnectorContext, Properties } from '@skarab/connector';
-import { createAdmin, collectResults, warn } from '../clients.ts';
+import { collectResults, createAdmin, warn } from '../clients.ts';
 import { createFilter } from '../core/selection.ts';
 import { type checkpointSettings, intervalMsOf } from '../core/settings.ts';
 import { generateTaskConfigs } from '../task-configs.ts';

@@ -3,7 +3,14 @@ import { test } from 'node:test';
 import { CheckpointStore } from './checkpoint-plan.ts';
 import { decodeCheckpoint, encodeCheckpoint } from './formats.ts';
 
-const at = (upstreamOffset: number, downstreamOffset: number) => ({ group: 'g', topic: 'A.t', partition: 0, upstreamOffset, downstreamOffset, metadata: 'ü' });
+const at = (upstreamOffset: number, downstreamOffset: number) => ({
+  group: 'g',
+  topic: 'A.t',
+  partition: 0,
+  upstreamOffset,
+  downstreamOffset,
+  metadata: 'ü',
+});
 const endingAt = (offset: number) => new Map([['A.t-0', offset]]);
 
 test('a checkpoint goes back only with its group, also after a restart', () => {
@@ -16,7 +23,7 @@ test('a checkpoint goes back only with its group, also after a restart', () => {
   );
 });
 
-test('neither a checkpoint nor a commit passes the end of the copy', () => {
+test('neither a checkpoint nor a commit passes the end of the remote partition', () => {
   const checkpoints = new CheckpointStore();
   assert.equal(checkpoints.advance(at(50, 40), endingAt(39)), false);
   assert.equal(checkpoints.advance(at(50, 40), endingAt(40)), true);

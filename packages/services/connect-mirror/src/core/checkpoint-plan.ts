@@ -28,7 +28,10 @@ export class CheckpointStore {
   advance(checkpoint: Checkpoint, ends: EndOffsets): boolean {
     if (!isWithinRemoteLog(checkpoint, ends)) return false;
     const last = this.#groups.get(checkpoint.group)?.get(nameOf(checkpoint));
-    const hasAdvanced = last === undefined || checkpoint.upstreamOffset < last.upstreamOffset || checkpoint.downstreamOffset > last.downstreamOffset;
+    const hasAdvanced =
+      last === undefined ||
+      checkpoint.upstreamOffset < last.upstreamOffset ||
+      checkpoint.downstreamOffset > last.downstreamOffset;
     if (!hasAdvanced && isWithinRemoteLog(last, ends)) return false;
     this.restore(checkpoint);
     return true;
@@ -37,6 +40,8 @@ export class CheckpointStore {
   /** Returns a group's checkpoints that are ahead of its `committed` offsets in the target cluster, and not past the end of their remote partition. */
   ahead(group: string, committed: readonly PartitionOffset[], ends: EndOffsets): Checkpoint[] {
     const offsets = new Map(committed.map((one) => [nameOf(one), one.offset]));
-    return this.of(group).filter((one) => one.downstreamOffset > (offsets.get(nameOf(one)) ?? -1) && isWithinRemoteLog(one, ends));
+    return this.of(group).filter(
+      (one) => one.downstreamOffset > (offsets.get(nameOf(one)) ?? -1) && isWithinRemoteLog(one, ends),
+    );
   }
 }

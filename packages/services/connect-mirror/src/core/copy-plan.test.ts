@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type BatchOptions, buildBatch, RecordBatch } from '@skarab/records';
-import { fetchBytes, mergeSizes, groupBatches } from './copy-plan.ts';
+import { fetchBytes, groupBatches, mergeSizes } from './copy-plan.ts';
 
 function batchOf(offsets: readonly number[], options: BatchOptions = {}): RecordBatch {
   const records = offsets.map((offset) => ({ offset, timestamp: 1, key: null, value: new Uint8Array(100) }));

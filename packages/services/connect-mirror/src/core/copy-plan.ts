@@ -56,9 +56,16 @@ export function fetchBytes(roundTripMs: number, isExactlyOnce: boolean): number 
 }
 
 /** Groups the batches of one fetch response into units that are forwarded or merged. `offset` is the first offset to replicate. */
-export function* groupBatches(batches: Iterable<RecordBatch>, offset: number, sizes: MergeSizes): Generator<BatchGroup> {
+export function* groupBatches(
+  batches: Iterable<RecordBatch>,
+  offset: number,
+  sizes: MergeSizes,
+): Generator<BatchGroup> {
   const isIntact = (batch: RecordBatch): boolean => isCopyable(batch) && batch.baseOffset >= offset;
-  const copyOf = (some: RecordBatch[]): BatchGroup => ({ batches: some, isWhole: some.length === 1 && isIntact(some[0]!) });
+  const copyOf = (some: RecordBatch[]): BatchGroup => ({
+    batches: some,
+    isWhole: some.length === 1 && isIntact(some[0]!),
+  });
   let group: RecordBatch[] = [];
   let groupBytes = 0;
   for (const batch of batches) {

@@ -75,13 +75,30 @@ export function encodeSync({ topic, partition, upstreamOffset, downstreamOffset 
 
 export function decodeSync(record: KeyAndValue): OffsetSync {
   const [key, value] = [new Fields(record.key), new Fields(record.value)];
-  return { topic: key.string(), partition: key.integer(4), upstreamOffset: value.integer(8), downstreamOffset: value.integer(8) };
+  return {
+    topic: key.string(),
+    partition: key.integer(4),
+    upstreamOffset: value.integer(8),
+    downstreamOffset: value.integer(8),
+  };
 }
 
-export function encodeCheckpoint({ group, topic, partition, upstreamOffset, downstreamOffset, metadata }: Checkpoint): KeyAndValue {
+export function encodeCheckpoint({
+  group,
+  topic,
+  partition,
+  upstreamOffset,
+  downstreamOffset,
+  metadata,
+}: Checkpoint): KeyAndValue {
   return {
     key: Buffer.concat([string(group), string(topic), integer(4, partition)]),
-    value: Buffer.concat([integer(2, VERSION), integer(8, upstreamOffset), integer(8, downstreamOffset), string(metadata)]),
+    value: Buffer.concat([
+      integer(2, VERSION),
+      integer(8, upstreamOffset),
+      integer(8, downstreamOffset),
+      string(metadata),
+    ]),
   };
 }
 
@@ -96,7 +113,9 @@ export function decodeCheckpoint(record: KeyAndValue): Checkpoint {
 export function encodeRuns({ topic, partition, runs }: PartitionRuns): KeyAndValue {
   return {
     key: Buffer.from(JSON.stringify({ topic, partition, offset: runs[0]!.upstreamOffset })),
-    value: Buffer.from(JSON.stringify(runs.map((run): EncodedRun => [run.upstreamOffset, run.downstreamOffset, run.length]))),
+    value: Buffer.from(
+      JSON.stringify(runs.map((run): EncodedRun => [run.upstreamOffset, run.downstreamOffset, run.length])),
+    ),
   };
 }
 

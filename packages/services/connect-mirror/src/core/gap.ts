@@ -21,7 +21,7 @@ export interface Gap extends TopicPartition {
 export function describeGap({ reason, topic, partition, firstOffset, lastOffset }: Gap): string {
   const name = `${topic}-${partition}`;
   const range = `the offsets ${firstOffset} to ${lastOffset} of ${name}`;
-  if (reason === 'retention') return `${range} were deleted in the source before they were copied`;
-  if (reason === 'truncated') return `${range} were copied, but the source has lost them since`;
-  return `${name} was deleted and created again; if it had records from the offset ${firstOffset} on, they were not copied`;
+  if (reason === 'retention') return `${range} were deleted in the source before they were replicated`;
+  if (reason === 'truncated') return `${range} were replicated, but the source has lost them since`;
+  return `${name} was deleted and created again; if it had records from the offset ${firstOffset} on, they were not replicated`;
 }

@@ -27,7 +27,7 @@ test('keeps the first copy of records that a superseded task has written again',
   );
 });
 
-test('translates exactly again after the copy was recreated with more records', () => {
+test('translates exactly again after the remote topic was recreated with more records', () => {
   const translator = new OffsetTranslator(8);
   translator.runs.add(createRun(1000, 0, 500));
   translator.runs.add(createRun(FROM_START, 0, 0));
@@ -40,7 +40,7 @@ test('forgets all runs when a partition is copied from its start, and those that
   assert.equal(runsOf(createRun(0, 0, 100), createRun(100, 0, 5)).translate(50), undefined);
 });
 
-test('falls back to syncs before and after the runs, and when they show that the copy was recreated', () => {
+test('falls back to syncs before and after the runs, and when they show that the remote topic was recreated', () => {
   const translator = new OffsetTranslator(8);
   translator.runs.add(createRun(100, 1000, 100));
   for (const [upstreamOffset, downstreamOffset] of [

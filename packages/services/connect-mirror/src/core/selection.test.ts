@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Properties, readSettings } from '@skarab/connector';
-import { createReplicationPolicy, locateOffsetTopics, createTopicClassifier } from './selection.ts';
+import { createReplicationPolicy, createTopicClassifier, locateOffsetTopics } from './selection.ts';
 import { PACKAGE, sourceSettings } from './settings.ts';
 
 const settingsOf = (more: Properties) =>

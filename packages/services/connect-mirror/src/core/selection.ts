@@ -49,7 +49,9 @@ export function createTopicClassifier(settings: SourceSettings): (topic: string)
   const returns = createFilter(settings['returning.topics'], settings['returning.topics.exclude']);
   return (topic) => {
     const isWanted = isListed(topic) || (settings['heartbeats.replication.enabled'] && policy.isHeartbeats(topic));
-    const isFromTarget = policy.upstreamTopics(topic).some(({ cluster }) => cluster === settings['target.cluster.alias']);
+    const isFromTarget = policy
+      .upstreamTopics(topic)
+      .some(({ cluster }) => cluster === settings['target.cluster.alias']);
     if (!isWanted || isFromTarget || policy.isInternal(topic)) return 'ignored';
     if (isConfined(topic)) return 'confined';
     return policy.remote(topic) === topic && returns(topic) ? 'returning' : 'copied';

@@ -25,7 +25,7 @@ const replicas = (documentation: string) =>
   setting.short(`${documentation} -1 selects the broker's default.`, { default: null, min: -1 });
 
 const seconds = (documentation: string, fallback: number) =>
-  setting.long(`${documentation} A negative value switches it off.`, { default: fallback });
+  setting.long(`${documentation} A negative value disables it.`, { default: fallback });
 
 /** Parses an entry of `topics.confined` into its region and its topic pattern. */
 export const CONFINEMENT = /^([^:\s]+)\s*:\s*(.+)$/;
@@ -44,7 +44,7 @@ function checkPolicy(name: string): string | undefined {
 }
 
 const policy = {
-  ...setting.string('How copies are named: with the alias of the source before the name, or with the same name.', {
+  ...setting.string('How remote topics are named: with the source cluster alias as a prefix, or with the same name.', {
     default: POLICIES[0]!,
     check: checkPolicy,
   }),
@@ -52,26 +52,28 @@ const policy = {
 };
 
 const common = {
-  enabled: setting.boolean('Whether the flow copies topics and offsets. Heartbeats do not depend on it.', {
+  enabled: setting.boolean('Whether the flow replicates topics and offsets. Heartbeats do not depend on it.', {
     default: true,
   }),
-  'source.cluster.alias': setting.string('The name of the cluster that is read.'),
-  'target.cluster.alias': setting.string('The name of the cluster that is written.', { default: 'target' }),
+  'source.cluster.alias': setting.string('The alias of the source cluster.'),
+  'target.cluster.alias': setting.string('The alias of the target cluster.', { default: 'target' }),
   'source.cluster.bootstrap.servers': setting.string(
-    'Some brokers of the source. `security.protocol`, `ssl.*` and `sasl.*` work with the same prefix.',
+    'The bootstrap servers of the source cluster. `security.protocol`, `ssl.*` and `sasl.*` work with the same prefix.',
     { default: null, importance: 'HIGH' },
   ),
   'target.cluster.bootstrap.servers': setting.string(
-    "Some brokers of the target, which must be the cluster that the worker's producer writes to. `security.protocol`, `ssl.*` and `sasl.*` work with the same prefix.",
+    "The bootstrap servers of the target cluster, which must be the cluster that the worker's producer writes to. `security.protocol`, `ssl.*` and `sasl.*` work with the same prefix.",
     { default: null, importance: 'HIGH' },
   ),
-  'admin.timeout.ms': setting.long('How long a request about topics, ACLs or groups may take.', {
+  'admin.timeout.ms': setting.long('The timeout of admin requests for topics, ACLs and groups.', {
     default: 60_000,
     min: 1,
     max: 0x7fffffff,
   }),
   'replication.policy.class': policy,
-  'replication.policy.separator': setting.string('The text between the alias and the name.', { default: '.' }),
+  'replication.policy.separator': setting.string('The separator between the cluster alias and the topic name.', {
+    default: '.',
+  }),
   'replication.policy.internal.topic.separator.enabled': setting.boolean(
     'Whether the names of internal topics also use that separator, instead of a dot.',
     { default: true, importance: 'LOW' },
@@ -81,21 +83,24 @@ const common = {
 
 const selecting = {
   ...common,
-  topics: patterns('The topics to copy, as names or regular expressions.', '.*'),
+  topics: patterns('The topics to replicate, as names or regular expressions.', '.*'),
   'topics.exclude': patterns(
-    'The topics not to copy, even if `topics` has them.',
+    'The topics to exclude, even if they match `topics`.',
     'mm2.*\\.internal,.*\\.replica,__.*',
   ),
   'topics.confined': setting.list(
-    'The topics that must not leave a region, as entries `REGION:PATTERN`. Such a topic, and each copy of it, is copied only into clusters of that region.',
+    'The topics that must not leave a region, as entries `REGION:PATTERN`. Such a topic and its remote topics are replicated only to clusters in that region.',
     { default: '', check: checkConfinements },
   ),
-  'target.cluster.region': setting.string('The region of the target. Without one, it gets no confined topic.', {
-    default: null,
-  }),
+  'target.cluster.region': setting.string(
+    'The region of the target cluster. If it is not set, no confined topic is replicated there.',
+    {
+      default: null,
+    },
+  ),
   'topic.filter.class': onlyClass('Selects topics.', `${PACKAGE}.DefaultTopicFilter`),
   'offset-syncs.topic.location': setting.choice(
-    'The cluster with the topics of offset syncs and offset runs. With `target`, nothing is written to the source.',
+    'The cluster that hosts the offset-syncs and offset-runs topics. With `target`, nothing is written to the source.',
     ['source', 'target'],
     { default: 'source' },
   ),
@@ -110,44 +115,51 @@ const selecting = {
 
 export const sourceSettings = {
   ...selecting,
-  'replication.factor': replicas('The replicas of a new copy. By default, there are two, or one with a single broker.'),
-  'refresh.topics.enabled': setting.boolean('Whether new topics and partitions are found.', { default: true }),
-  'refresh.topics.interval.seconds': seconds('The time between searches for topics and partitions.', 600),
-  'sync.topic.configs.enabled': setting.boolean('Whether copies follow the configuration of their topic.', {
+  'replication.factor': replicas(
+    'The replication factor of new remote topics. The default is 2, or 1 with a single broker.',
+  ),
+  'refresh.topics.enabled': setting.boolean('Whether to check periodically for new topics and partitions.', {
     default: true,
   }),
-  'sync.topic.configs.interval.seconds': seconds('The time between comparisons of configurations.', 600),
+  'refresh.topics.interval.seconds': seconds('The interval between checks for new topics and partitions.', 600),
+  'sync.topic.configs.enabled': setting.boolean('Whether to sync topic configurations to the remote topics.', {
+    default: true,
+  }),
+  'sync.topic.configs.interval.seconds': seconds('The interval between syncs of topic configurations.', 600),
   'config.properties.exclude': patterns(
-    'The configurations of topics that are neither copied nor changed.',
+    'The topic configurations that are not replicated.',
     'follower.replication.throttled.replicas,leader.replication.throttled.replicas,message.timestamp.difference.max.ms,' +
       'log.message.timestamp.before.max.ms,log.message.timestamp.after.max.ms,message.timestamp.type,' +
       'unclean.leader.election.enable,min.insync.replicas',
   ),
   'use.defaults.from': setting.choice(
-    'Whose default a copy gets for a configuration that its topic does not set.',
+    'Which cluster provides the default for a configuration that the source topic does not set.',
     ['source', 'target'],
     { default: 'target' },
   ),
   'config.property.filter.class': onlyClass('Selects configurations.', `${PACKAGE}.DefaultConfigPropertyFilter`),
   'sync.topic.acls.enabled': setting.boolean(
-    'Whether the ACLs of topics are copied, except those that allow writing.',
+    'Whether to sync topic ACLs to the remote topics, except ACLs that allow writing.',
     {
       default: true,
     },
   ),
-  'sync.topic.acls.interval.seconds': seconds('The time between comparisons of ACLs.', 600),
-  'heartbeats.replication.enabled': setting.boolean('Whether heartbeats are copied even if `topics` lacks them.', {
-    default: true,
-  }),
+  'sync.topic.acls.interval.seconds': seconds('The interval between syncs of topic ACLs.', 600),
+  'heartbeats.replication.enabled': setting.boolean(
+    'Whether heartbeat topics are replicated even if they do not match `topics`.',
+    {
+      default: true,
+    },
+  ),
   'offset-syncs.topic.replication.factor': replicas(
-    'The replicas of the topics of offset syncs, runs and gaps. By default, there are three, or as many as there are brokers.',
+    'The replication factor of the offset-syncs, offset-runs and gaps topics. The default is 3, or the number of brokers if that is lower.',
   ),
   'offset.lag.max': setting.long(
     'After this many records, a partition gets an offset sync within half a second. After fewer, it gets one with the next commit.',
     { default: 100, min: 0 },
   ),
   'gap.policy': setting.choice(
-    'What happens after records were reported that the source has lost before they were copied: the task continues, or it fails.',
+    'Whether a task continues or fails after it has reported a gap: offsets that are no longer available in the source.',
     ['continue', 'fail'],
     { default: 'continue' },
   ),
@@ -156,7 +168,7 @@ export const sourceSettings = {
     { default: null, min: 0, importance: 'LOW' },
   ),
   'returning.topics': patterns(
-    'The topics that another flow copies back under the same name. They are not copied, because their records would circle for ever. `skarab replicate` sets this itself.',
+    'The topics that another flow replicates back under the same name. They are excluded, because they would form a replication cycle. `skarab replicate` sets this itself.',
     '',
   ),
   'returning.topics.exclude': patterns('The exceptions from `returning.topics`.', ''),
@@ -165,30 +177,32 @@ export const sourceSettings = {
 export const checkpointSettings = {
   ...selecting,
   groups: patterns('The consumer groups whose offsets are translated, as names or regular expressions.', '.*'),
-  'groups.exclude': patterns('The groups to leave out.', 'console-consumer-.*,connect-.*,__.*'),
+  'groups.exclude': patterns('The consumer groups to exclude.', 'console-consumer-.*,connect-.*,__.*'),
   'group.filter.class': onlyClass('Selects groups.', `${PACKAGE}.DefaultGroupFilter`),
-  'refresh.groups.enabled': setting.boolean('Whether new groups are found.', { default: true }),
-  'refresh.groups.interval.seconds': seconds('The time between searches for groups.', 600),
+  'refresh.groups.enabled': setting.boolean('Whether to check periodically for new consumer groups.', {
+    default: true,
+  }),
+  'refresh.groups.interval.seconds': seconds('The interval between checks for new consumer groups.', 600),
   'emit.checkpoints.enabled': setting.boolean('Whether translated offsets are written as checkpoints.', {
     default: true,
   }),
-  'emit.checkpoints.interval.seconds': seconds('The time between checkpoints.', 60),
+  'emit.checkpoints.interval.seconds': seconds('The interval between checkpoints.', 60),
   'sync.group.offsets.enabled': setting.boolean(
     'Whether translated offsets are committed in the target, for groups that have no members there.',
     { default: false },
   ),
-  'sync.group.offsets.interval.seconds': seconds('The time between these commits.', 60),
+  'sync.group.offsets.interval.seconds': seconds('The interval between commits of translated offsets.', 60),
   'checkpoints.topic.replication.factor': replicas(
-    'The replicas of the checkpoints topic. By default, there are three, or as many as there are brokers.',
+    'The replication factor of the checkpoints topic. The default is 3, or the number of brokers if that is lower.',
   ),
 };
 
 export const heartbeatSettings = {
   ...common,
   'emit.heartbeats.enabled': setting.boolean('Whether heartbeats are written to the target.', { default: true }),
-  'emit.heartbeats.interval.seconds': seconds('The time between heartbeats.', 1),
+  'emit.heartbeats.interval.seconds': seconds('The interval between heartbeats.', 1),
   'heartbeats.topic.replication.factor': replicas(
-    'The replicas of the heartbeats topic. By default, there are three, or as many as there are brokers.',
+    'The replication factor of the heartbeats topic. The default is 3, or the number of brokers if that is lower.',
   ),
 };
 

@@ -16,7 +16,7 @@ export function checkOffsets(changes: readonly SourceOffsetChange[], fields: rea
     }
     const { offset } = sourceOffset;
     if (isZero ? offset !== 0 : !isCount(offset) && offset !== -1) {
-      const allowed = isZero ? '0' : 'the offset of the last record that counts as copied';
+      const allowed = isZero ? '0' : 'the offset of the last record that counts as replicated';
       throw new DataError(`Source offset ${stringifyJson(sourceOffset)} needs ${allowed} for the 'offset' key`);
     }
   }

@@ -31,7 +31,7 @@ test('changes only configurations that differ, and leaves excluded and unknown o
   assert.equal(configChange(source, changed, rules), undefined);
 });
 
-test('copies no right to write, turns ALL into READ, and finds nothing in a second round', () => {
+test('syncs no WRITE permission, turns ALL into READ, and finds nothing in a second round', () => {
   const acl = (
     resourceName: string,
     operation: AclBinding['operation'],

@@ -1,17 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { seededRandom } from '@skarab/base';
-import { WithheldRuns } from './withheld-runs.ts';
 import { createRun, type Run } from './offset-runs.ts';
+import { WithheldRuns } from './withheld-runs.ts';
 
-test('passes runs on at once, and after foreign records once it has appended as many', () => {
+test('passes runs on at once, and after records of other producers once it has appended as many', () => {
   const withheld = new WithheldRuns(8);
   assert.deepEqual(withheld.add(createRun(0, 0, 5)), [createRun(0, 0, 5)]);
   assert.deepEqual(withheld.add(createRun(5, 15, 9)), []);
-  assert.deepEqual(withheld.add(createRun(14, 24, 1)), [
-    createRun(5, 15, 9),
-    createRun(14, 24, 1),
-  ]);
+  assert.deepEqual(withheld.add(createRun(14, 24, 1)), [createRun(5, 15, 9), createRun(14, 24, 1)]);
 });
 
 test('releases runs at the end that the source had, although a producer in the target is faster', () => {
@@ -24,7 +21,7 @@ test('releases runs at the end that the source had, although a producer in the t
   assert.deepEqual(withheld.release(20, 10), [createRun(0, 100, 5)]);
 });
 
-test('drops the runs of a copy that was recreated', () => {
+test('drops the runs of a remote topic that was recreated', () => {
   const withheld = new WithheldRuns(8);
   withheld.add(createRun(0, 100, 5));
   assert.deepEqual(withheld.add(createRun(5, 0, 1)), [createRun(5, 0, 1)]);

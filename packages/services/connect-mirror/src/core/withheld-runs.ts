@@ -53,7 +53,8 @@ export class WithheldRuns {
 
   /** Closes the current set of withheld runs, unless an earlier set is still waiting. Call it before each lookup of the source end offset. */
   seal(): void {
-    if (this.#open.length > 0) this.#sealed ??= { runs: this.#takeOpen(), downstreamEndOffset: this.#downstreamEndOffset };
+    if (this.#open.length > 0)
+      this.#sealed ??= { runs: this.#takeOpen(), downstreamEndOffset: this.#downstreamEndOffset };
   }
 
   /** Returns the sealed runs once the task has reached the source end offset. Call it after each lookup. `copiedOffset` is the upstream offset below which everything is replicated. */

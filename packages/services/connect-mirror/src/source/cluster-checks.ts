@@ -18,7 +18,9 @@ export async function checkWorkerCluster(context: MirrorContext, target: Admin):
   if (properties['producer.override.bootstrap.servers'] !== undefined) return;
   try {
     await using own = context.kafka({}).admin();
-    const [workerCluster, targetCluster] = await Promise.all([own, target].map((admin) => admin.describeCluster({ signal })));
+    const [workerCluster, targetCluster] = await Promise.all(
+      [own, target].map((admin) => admin.describeCluster({ signal })),
+    );
     if (workerCluster!.clusterId === targetCluster!.clusterId) return;
     logger.warn(
       { workerCluster: workerCluster!.clusterId, targetCluster: targetCluster!.clusterId },

@@ -3,7 +3,7 @@ import { Buffer } from 'node:buffer';
 import { getOrInsert } from '@skarab/base';
 import { type ConnectorContext, PermanentError } from '@skarab/connector';
 import { internalTopic } from '../clients.ts';
-import { type Gap, describeGap } from '../core/gap.ts';
+import { describeGap, type Gap } from '../core/gap.ts';
 import { createReplicationPolicy } from '../core/selection.ts';
 import type { sourceSettings } from '../core/settings.ts';
 import { InternalTopicWriter } from './internal-topic-writer.ts';
@@ -32,12 +32,12 @@ export class GapReporter {
       [...this.#counts.values()].map((count) => [count.labels, count[field]] as const);
     metrics.counter(
       'kafka_connect_mirror_source_connector_gaps_total',
-      'Ranges that the source has lost',
+      'Offset ranges that were no longer available in the source',
       read('gaps'),
     );
     metrics.counter(
       'kafka_connect_mirror_source_connector_gap_offsets_total',
-      'Offsets in these ranges',
+      'Offsets that were no longer available in the source',
       read('offsets'),
     );
   }

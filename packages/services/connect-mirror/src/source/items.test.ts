@@ -35,7 +35,7 @@ test('encodes old messages and the rest of a compacted batch again, and keeps tr
     const batch = new RecordBatch(value);
     assert.ok(isCopyable(batch) && batch.isValidCrc());
     const copies = [...batch.records()].map((record) => `${record.value![0]}@${record.timestamp}`);
-    return `${batch.compressionType} ${copies} ${JSON.stringify([writeContext.ranges, sourceOffset])}`;
+    return `${batch.compressionType} ${copies} ${JSON.stringify([writeContext.ranges.map(({ offset, length }) => [offset, length]), sourceOffset])}`;
   });
   assert.deepEqual(described, [
     'lz4 4@4,5@5,8@8 [[[4,2],[8,1]],{"offset":8}]',

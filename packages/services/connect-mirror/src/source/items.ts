@@ -3,7 +3,7 @@ import { type Clock, nextTurn, type TimeSlice } from '@skarab/base';
 import type { FetchedBatches } from '@skarab/client/batches';
 import { type SourceBatch, schemaOf } from '@skarab/connector';
 import { BatchBuilder, compressInBackground, RECORD_BATCH_OVERHEAD, type RecordBatch } from '@skarab/records';
-import { type MergeSizes, groupBatches } from '../core/copy-plan.ts';
+import { groupBatches, type MergeSizes } from '../core/copy-plan.ts';
 import type { MirroredItem, MirroredPartition, Ranges } from './mirrored-partition.ts';
 
 const BYTES = schemaOf.bytes({ optional: true });
@@ -48,7 +48,8 @@ export async function toBatches(
     if (isWhole) add(view, [{ offset: baseOffset, length: recordCount }], recordCount, maxTimestamp);
     else
       for await (const { builder, ranges } of merged(batches, fetched.offset, sizes.maxBytes, scheduling)) {
-        if (builder.options.compression !== 'none') await compressInBackground(builder, () => nextTurn(scheduling.clock));
+        if (builder.options.compression !== 'none')
+          await compressInBackground(builder, () => nextTurn(scheduling.clock));
         add(builder.build(), ranges, builder.recordCount, batches.at(-1)!.maxTimestamp);
       }
     if (scheduling.slice.isOver) await scheduling.slice.renew();

@@ -86,8 +86,8 @@ export class MirrorTask implements SourceTask {
       this.#sizeFetches();
       const positions = await this.#findPositions();
       if (positions.length > 0) yield positions;
-      context.logger.info({ count: this.#partitions.size }, 'copying partitions');
-      void repeat(context, END_INTERVAL_MS, 'cannot look up the end of the source', () => this.#findEnds());
+      context.logger.info({ count: this.#partitions.size }, 'replicating partitions');
+      void repeat(context, END_INTERVAL_MS, 'cannot look up the source end offsets', () => this.#findEnds());
       while (await this.#reader.ready()) yield* this.#copy(this.#reader.take());
     } catch (error) {
       if (context.signal.aborted) return;
@@ -137,7 +137,7 @@ export class MirrorTask implements SourceTask {
     if (offset >= downstreamEndOffset) return;
     this.#context.logger.error(
       { topic, partition: partition.partition, sourceOffset: ranges[0]!.offset },
-      'the copy was deleted or truncated in the target; the records before sourceOffset are copied again only if the offsets of the connector are reset',
+      'the remote topic was deleted or truncated; the records before sourceOffset are replicated again only if the connector offsets are reset',
     );
   }
 
@@ -179,7 +179,11 @@ export class MirrorTask implements SourceTask {
       const isAtStart = end === 'earliest' && offset === starts[index];
       const downstreamOffset = ends.get(nameOf({ topic: partition.remoteTopic, partition: partition.partition }));
       // Publish an empty run, so that offsets can be translated even if the partition stays empty.
-      if (downstreamOffset !== undefined) this.#report(partition, partition.withheldRuns.add(createRun(isAtStart ? FROM_START : offset, downstreamOffset, 0)));
+      if (downstreamOffset !== undefined)
+        this.#report(
+          partition,
+          partition.withheldRuns.add(createRun(isAtStart ? FROM_START : offset, downstreamOffset, 0)),
+        );
       // The first record resets the runs only if the empty run above did not. Otherwise a delayed first record could erase the runs of a task that has taken over.
       partition.isAtStart = isAtStart && downstreamOffset === undefined;
       this.#seek(partition, offset);
@@ -278,13 +282,13 @@ export class MirrorTask implements SourceTask {
         (one) => [{ topic: one.topic, partition: String(one.partition) }, one[field]] as const,
       );
     const prefix = 'kafka_connect_mirror_source_connector';
-    metrics.gauge(`${prefix}_lag`, 'Offsets of the source that are not in the target yet', read('lag'));
+    metrics.gauge(`${prefix}_lag`, 'Upstream offsets that are not replicated yet', read('lag'));
     metrics.gauge(
       `${prefix}_replication_latency_ms`,
-      'The age of the latest record when it was stored',
+      'The age of the latest record when the target acknowledged it',
       read('latencyMs'),
     );
-    metrics.counter(`${prefix}_records_total`, 'Records that the target has stored', read('records'));
-    metrics.counter(`${prefix}_bytes_total`, 'Bytes that the target has stored', read('bytes'));
+    metrics.counter(`${prefix}_records_total`, 'Records replicated to the target', read('records'));
+    metrics.counter(`${prefix}_bytes_total`, 'Bytes replicated to the target', read('bytes'));
   }
 }

@@ -73,7 +73,9 @@ export class MirroredPartition implements TopicPartition {
     const hasId = topicId !== undefined && topicId !== ZERO_UUID;
     return {
       sourcePartition: this.key,
-      sourceOffset: hasId ? { offset: offset - 1, topicId, copyOffset: this.withheldRuns.baseOffset } : { offset: offset - 1 },
+      sourceOffset: hasId
+        ? { offset: offset - 1, topicId, copyOffset: this.withheldRuns.baseOffset }
+        : { offset: offset - 1 },
     };
   }
 

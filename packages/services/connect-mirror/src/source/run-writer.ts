@@ -3,7 +3,7 @@ import { getOrInsert, sleep, withDeadline } from '@skarab/base';
 import type { ConnectorContext, TopicPartition } from '@skarab/connector';
 import { internalTopic } from '../clients.ts';
 import { encodeRuns, encodeSync, type OffsetSync } from '../core/formats.ts';
-import { downstreamEnd, upstreamEnd, OffsetRuns, type Run } from '../core/offset-runs.ts';
+import { downstreamEnd, OffsetRuns, type Run, upstreamEnd } from '../core/offset-runs.ts';
 import { locateOffsetTopics } from '../core/selection.ts';
 import type { sourceSettings } from '../core/settings.ts';
 import { InternalTopicWriter } from './internal-topic-writer.ts';
@@ -59,8 +59,14 @@ export class RunWriter {
     const { upstreamOffset, downstreamOffset, length } = run;
     if (length === 0) return;
     const { topic, partition: index } = partition;
-    if (progress.syncedOffset === undefined) progress.first ??= { topic, partition: index, upstreamOffset, downstreamOffset };
-    progress.latest = { topic, partition: index, upstreamOffset: upstreamEnd(run) - 1, downstreamOffset: downstreamEnd(run) - 1 };
+    if (progress.syncedOffset === undefined)
+      progress.first ??= { topic, partition: index, upstreamOffset, downstreamOffset };
+    progress.latest = {
+      topic,
+      partition: index,
+      upstreamOffset: upstreamEnd(run) - 1,
+      downstreamOffset: downstreamEnd(run) - 1,
+    };
   }
 
   /** Makes the next write emit an offset sync for every partition that has advanced, regardless of `offset.lag.max`. */
@@ -116,7 +122,8 @@ export class RunWriter {
     const due = [...this.#partitions.values()].flatMap((progress) => {
       const { first, latest, syncedOffset } = progress;
       const isDue =
-        latest !== undefined && (syncedOffset === undefined || Math.abs(latest.downstreamOffset - syncedOffset) >= minLag);
+        latest !== undefined &&
+        (syncedOffset === undefined || Math.abs(latest.downstreamOffset - syncedOffset) >= minLag);
       return isDue ? [{ progress, latest, syncs: first === undefined ? [latest] : [first, latest] }] : [];
     });
     if (!(await this.#syncsTopic.write(due.flatMap(({ syncs }) => syncs.map(encodeSync))))) return this.syncAll();

@@ -1,6 +1,6 @@
 /** Looks up the target cluster's round-trip time, maximum batch sizes and end offsets. The task falls back to defaults if these lookups fail. */
 import type { Admin } from '@skarab/client';
-import { createAdmin, type MirrorContext, collectResults, warn } from '../clients.ts';
+import { collectResults, createAdmin, type MirrorContext, warn } from '../clients.ts';
 import { nameOf } from '../core/checkpoint-plan.ts';
 import type { MirroredPartition } from './mirrored-partition.ts';
 import { RoundTrip } from './round-trip.ts';
@@ -33,7 +33,10 @@ export class TargetProbe {
   async start(topics: ReadonlySet<string>): Promise<void> {
     const queries = [...topics].map((name) => ({ type: 'TOPIC' as const, name, configs: ['max.message.bytes'] }));
     try {
-      for (const { name, configs } of await collectResults(this.#admin.describeConfigs(queries, this.#limits), () => {}))
+      for (const { name, configs } of await collectResults(
+        this.#admin.describeConfigs(queries, this.#limits),
+        () => {},
+      ))
         this.#maxBytes.set(name, Number(configs[0]?.value ?? DEFAULT_MAX_BYTES));
     } catch (error) {
       warn(this.#context, 'cannot reach the target', error);

@@ -1,7 +1,7 @@
 /** The background work of MirrorSourceConnector: it discovers topics, creates their remote topics, and syncs their configurations and ACLs. */
 import type { Admin, ConfigEntry, TopicDescription } from '@skarab/client';
 import type { ConnectorContext, Properties } from '@skarab/connector';
-import { createAdmin, hasCode, collectResults, repeat, warn } from '../clients.ts';
+import { collectResults, createAdmin, hasCode, repeat, warn } from '../clients.ts';
 import type { ReplicationPolicy } from '../core/replication-policy.ts';
 import { createFilter, createReplicationPolicy, createTopicClassifier, type TopicDecision } from '../core/selection.ts';
 import { intervalMsOf, type sourceSettings } from '../core/settings.ts';
@@ -15,8 +15,9 @@ export const PARTITIONS_PROPERTY = 'task.assigned.partitions';
 const DEFAULT_REPLICAS = 2;
 const ACLS_FAILED = 'cannot sync ACLs; to do without them, set sync.topic.acls.enabled=false';
 const EXCLUSION_WARNINGS: Partial<Record<TopicDecision, string>> = {
-  confined: 'the topic is not copied, because topics.confined keeps it in another region',
-  returning: 'the topic is not copied, because another flow would copy it back for ever: exclude it from one of them',
+  confined: 'the topic is not replicated, because topics.confined keeps it in another region',
+  returning:
+    'the topic is not replicated, because the opposite flow would replicate it back in a cycle: exclude it from one of them',
 };
 
 export async function* sourceTasks(context: Context, maxTasks: number): AsyncGenerator<Properties[]> {
@@ -74,11 +75,13 @@ class TopicSync {
     this.#rules = { isExcluded, usesSourceDefaults: settings['use.defaults.from'] === 'source' };
     this.#limits = { signal };
     const prefix = 'kafka_connect_mirror_source_connector';
-    metrics.gauge(`${prefix}_held_back`, '1 for a topic that is confined to a region or would circle', () =>
-      [...this.#excluded].map(([topic, reason]) => [{ topic, reason }, 1]),
+    metrics.gauge(
+      `${prefix}_excluded_topics`,
+      '1 for each topic that is confined to another region or would form a replication cycle',
+      () => [...this.#excluded].map(([topic, reason]) => [{ topic, reason }, 1]),
     );
     metrics.gauge(
-      `${prefix}_partitions_without_copy`,
+      `${prefix}_unreplicated_partitions`,
       'Partitions that cannot be created in the target',
       () => this.#uncopiedCount,
     );
@@ -128,7 +131,10 @@ class TopicSync {
     });
     if (changes.length === 0) return;
     await this.#target.alterConfigs(changes, this.#limits);
-    this.#context.logger.info({ topics: changes.map(({ name }) => name) }, 'changed the configurations of copies');
+    this.#context.logger.info(
+      { topics: changes.map(({ name }) => name) },
+      'changed the configurations of remote topics',
+    );
   }
 
   /** Creates the ACLs that the remote topics lack. A source cluster without an authorizer counts as having no ACLs. */
@@ -143,16 +149,19 @@ class TopicSync {
     const missing = missingAcls(originals, await this.#target.describeAcls(filter), remoteOf);
     if (missing.length === 0) return;
     await this.#target.createAcls(missing, this.#limits);
-    this.#context.logger.info({ count: missing.length }, 'copied ACLs');
+    this.#context.logger.info({ count: missing.length }, 'synced ACLs');
   }
 
   /** Rejects a topic that would be replicated into itself, because it would grow until the disk is full. Errors: Error. */
-  async #rejectSelfReplication(topics: readonly TopicDescription[], copies: readonly TopicDescription[]): Promise<void> {
+  async #rejectSelfReplication(
+    topics: readonly TopicDescription[],
+    copies: readonly TopicDescription[],
+  ): Promise<void> {
     const ids = new Map(copies.map(({ name, topicId }) => [name, topicId]));
     const same = topics.find(({ name, topicId }) => this.#policy.remote(name) === name && ids.get(name) === topicId);
     if (same !== undefined && (await isSameCluster(this.#source, this.#target, this.#context.signal)))
       throw new Error(
-        `${same.name} would be copied into itself, because source and target are one cluster: check their bootstrap.servers`,
+        `${same.name} would be replicated into itself, because source and target are one cluster: check their bootstrap.servers`,
       );
   }
 
@@ -181,7 +190,9 @@ class TopicSync {
       topics.map((name) => ({ type: 'TOPIC' as const, name })),
       this.#limits,
     );
-    const found = await collectResults(call, (error) => warn(this.#context, 'cannot read the configuration of a topic', error));
+    const found = await collectResults(call, (error) =>
+      warn(this.#context, 'cannot read the configuration of a topic', error),
+    );
     return new Map(found.map(({ name, configs }) => [name, configs]));
   }
 
@@ -205,14 +216,15 @@ class TopicSync {
         replicationFactor: replicas > 0 ? replicas : undefined,
         configs: initialConfigs(originals.get(name)!, this.#rules),
       }));
-    const what = 'cannot create a copy: check replication.factor, config.properties.exclude and the ACLs of the target';
+    const what =
+      'cannot create a remote topic: check replication.factor, config.properties.exclude and the ACLs of the target';
     const created = await collectResults(this.#target.createTopics(wanted, this.#limits), (error) =>
       warn(this.#context, what, error),
     );
     const names = new Set(created.map(({ name }) => name));
     for (const { name, partitions } of wanted.filter((topic) => names.has(topic.name))) {
       counts.set(name, partitions);
-      logger.info({ topic: name, partitions }, 'created a copy');
+      logger.info({ topic: name, partitions }, 'created a remote topic');
     }
   }
 
@@ -221,7 +233,7 @@ class TopicSync {
       const [topic, total] = [this.#policy.remote(name), partitions.length];
       await this.#target.createPartitions({ topic, total }, this.#limits).then(
         () => counts.set(topic, total),
-        (error: unknown) => warn(this.#context, 'cannot add partitions to a copy', error),
+        (error: unknown) => warn(this.#context, 'cannot add partitions to a remote topic', error),
       );
     }
   }

@@ -2,15 +2,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseProperties } from '@skarab/config';
-import { clientProperties, createReplicationPolicy, createTopicClassifier, sourceSettings } from '@skarab/connect-mirror/flow';
+import {
+  clientProperties,
+  createReplicationPolicy,
+  createTopicClassifier,
+  sourceSettings,
+} from '@skarab/connect-mirror/flow';
 import { readSettings } from '@skarab/connector';
 import { withPlaceholders } from './file-secrets.ts';
 import {
+  collectWarnings,
   connectorProperties,
-  parseFlows,
   ignoredProperties,
   nameOfFlow,
-  collectWarnings,
+  parseFlows,
   workerProperties,
 } from './flows.ts';
 
@@ -67,7 +72,7 @@ test('gives each client the properties of its cluster, and lets the more specifi
   );
 });
 
-test('lists the brokers of all clusters, so that their clients may use the login of the process', () => {
+test('lists the brokers of all clusters, so that their clients may use the credentials of the process', () => {
   const file = { 'A.bootstrap.servers': 'a:1,a:2', 'B.bootstrap.servers': 'b:1' };
   assert.equal(workerProperties(file, FLOW)['connector.allowed.urls'], '*,a:1,a:2,b:1');
 });
@@ -82,7 +87,7 @@ test('takes the patterns of older files, and their way of keeping names', () => 
   assert.equal(createReplicationPolicy(settings).remote('orders'), 'orders');
 });
 
-test('lists properties without an effect, and refuses a misspelled confinement', () => {
+test('lists properties without an effect, and rejects a misspelled confinement', () => {
   const text =
     'topics.blacklist = x\nmetadata.max.age.ms = 1\ntasks.max = 1\nA->B.topics.confined = eu:x\nreplication.factor = 1';
   assert.deepEqual(ignoredProperties(fileOf(text)), ['topics.blacklist', 'metadata.max.age.ms']);
@@ -110,7 +115,7 @@ test('warns of properties of a flow or a cluster that reach nothing, and if no f
     A.consumer.isolation.level = read_committed`);
   assert.deepEqual(collectWarnings(file), [
     'A->B.other has no effect',
-    'No flow is enabled, so nothing is copied. Add a line such as: A->B.enabled = true',
+    'No flow is enabled, so nothing is replicated. Add a line such as: A->B.enabled = true',
   ]);
 });
 
@@ -128,7 +133,7 @@ test('enables a flow and prevents a cycle by the values of placeholders', () => 
   assert.deepEqual([connector['enabled'], connector['returning.topics']], ['true', 't']);
 });
 
-test('refuses a key whose lines are not continued, and quotes none of them', () => {
+test('rejects a key whose lines are not continued, and quotes none of them', () => {
   const file = fileOf('A.ssl.keystore.key = -----BEGIN PRIVATE KEY-----\nc2VjcmV0\n-----END PRIVATE KEY-----');
   assert.throws(() => collectWarnings(file), { message: /^Each line of a key .* backslash$/ });
 });

@@ -15,7 +15,8 @@ export const nameOfFlow = ({ source, target }: Flow): string => `${source}->${ta
 const BYTE_ARRAYS = 'org.apache.kafka.connect.converters.ByteArrayConverter';
 const CLIENT_PROPERTY = /^(producer|consumer|admin)/;
 /** The unprefixed properties that are passed to workers. `CONNECTOR_PROPERTY` matches those passed to connectors in addition to their own settings. */
-const WORKER_PROPERTY = /^((offset|config|status)\.storage|(key|value|header)\.converter|task|worker|config\.providers)/;
+const WORKER_PROPERTY =
+  /^((offset|config|status)\.storage|(key|value|header)\.converter|task|worker|config\.providers)/;
 const CONNECTOR_PROPERTY =
   /^(tasks\.max(\.enforce)?|(key|value|header)\.converter|transforms|predicates|config\.action\.reload|errors\..+|config\.providers.*)$/;
 /** Additional connector properties that take effect only with a flow prefix, such as `A->B.`. */
@@ -181,7 +182,9 @@ export function ignoredProperties(file: Properties): string[] {
     SETTINGS.has(name) ||
     isConnectionProperty(name) ||
     [WORKER_PROPERTY, CONNECTOR_PROPERTY, PROCESS_PROPERTY, HTTP_PROPERTY].some((one) => one.test(name)) ||
-    after(flows, name).some((rest) => SETTINGS.has(rest) || CONNECTOR_PROPERTY.test(rest) || FLOW_ONLY_PROPERTY.test(rest)) ||
+    after(flows, name).some(
+      (rest) => SETTINGS.has(rest) || CONNECTOR_PROPERTY.test(rest) || FLOW_ONLY_PROPERTY.test(rest),
+    ) ||
     after(clusters, name).some((rest) => !SETTINGS.has(rest));
   return Object.keys(file).filter((name) => !isKnown(name));
 }
@@ -200,7 +203,7 @@ function checkExclusion(name: string, value: string): void {
     name,
     null,
     '',
-    `${name} would have no effect, and more would be copied than it seems. ${advice}.`,
+    `${name} would have no effect, and more would be replicated than intended. ${advice}.`,
   );
 }
 
@@ -220,5 +223,5 @@ export function collectWarnings(file: Properties): string[] {
   });
   const aliases = parseAliases(file);
   if (aliases.some((source) => aliases.some((target) => isEnabled(file, { source, target })))) return warnings;
-  return [...warnings, 'No flow is enabled, so nothing is copied. Add a line such as: A->B.enabled = true'];
+  return [...warnings, 'No flow is enabled, so nothing is replicated. Add a line such as: A->B.enabled = true'];
 }
