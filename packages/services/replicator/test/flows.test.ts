@@ -162,7 +162,7 @@ test('with the same names on both sides, excludes a topic that both flows select
   await using _ = await Replicator.start({ properties, clients: { dialer }, logger: recordingLogger(lines) });
   await eventually(async () => assert.deepEqual(await valuesIn(b, 'mine'), ['1']));
   assert.deepEqual(await topicsIn(b), ['mine']);
-  assert.match(lines.join('\n'), /would copy it back for ever.*"topic":"both"/);
+  assert.match(lines.join('\n'), /would replicate it back in a cycle.*"topic":"both"/);
 });
 
 test('several processes share the tasks, and reach their leader by HTTP', async (t) => {

@@ -119,10 +119,10 @@ test('warns of properties of a flow or a cluster that reach nothing, and if no f
   ]);
 });
 
-test('a filter without effect prevents the start, because more would be copied', () => {
+test('a filter without effect prevents the start, because more would be replicated', () => {
   assert.throws(() => collectWarnings(fileOf('A->B.topics.blacklist = private')), /Rename it to A->B.topics.exclude/);
   for (const name of ['A->B.topic', 'A.topics', 'A->C.topics.exclude', 'groups.whitelist'])
-    assert.throws(() => collectWarnings(fileOf(`${name} = orders`)), /more would be copied/, name);
+    assert.throws(() => collectWarnings(fileOf(`${name} = orders`)), /more would be replicated/, name);
 });
 
 test('enables a flow and prevents a cycle by the values of placeholders', () => {
