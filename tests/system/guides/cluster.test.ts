@@ -1,0 +1,22 @@
+// Needs Linux, where every address in 127.0.0.0/8 is a loopback address.
+import { test } from 'node:test';
+import { readSteps } from '../../harness/guide.ts';
+import { threeMachines } from './three-machines.ts';
+
+const deployment = readSteps('docs/deploy/cluster.md');
+
+test('the guides deploy, upgrade, repair, back up and restore a cluster of three nodes', async (t) => {
+  const { follow, nodes } = await threeMachines(t);
+  await follow(deployment);
+  await follow(readSteps('docs/upgrades.md'));
+
+  nodes[2]!.powerOff();
+  await nodes[2]!.shell('rm -r "$DATA_DIR"');
+  await follow(readSteps('docs/disaster-recovery.md'));
+});
+
+test('the security guide gives a cluster with TLS, SASL and ACLs', async (t) => {
+  const { follow } = await threeMachines(t);
+  await follow(deployment.filter(({ section }) => /^[1-4]\. /.test(section)));
+  await follow(readSteps('docs/deploy/security.md'));
+});
